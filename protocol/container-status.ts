@@ -9,7 +9,7 @@ export function staleReason({
   return hostEngine === 'unreachable' ? 'engine-silent' : undefined;
 }
 
-/** Checks that a container is ready and that its state is current. A container that completed its work counts as ready. */
+/** Checks that a container is ready and that its state is current. */
 const isReady = (container: Pick<Container, 'ready' | 'hostStatus' | 'hostEngine'>): boolean =>
   container.ready && staleReason(container) === undefined;
 

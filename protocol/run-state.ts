@@ -9,3 +9,10 @@ export const isActive = ({ state }: Pick<Run, 'state'>): boolean => state === 'p
 
 /** Returns a text by which the runs of a job sort from oldest to newest. */
 export const runOrder = ({ createdAt, id }: Pick<Run, 'createdAt' | 'id'>): string => `${createdAt} ${id}`;
+
+/** Returns how long the last attempt of a run ran or has been running, or undefined if it has not started. */
+export function runDurationMs({ attempts }: Pick<Run, 'attempts'>, nowMs: number): number | undefined {
+  const { startedAt, finishedAt } = attempts.at(-1) ?? {};
+  if (startedAt === undefined) return undefined;
+  return Math.max(0, (finishedAt === undefined ? nowMs : Date.parse(finishedAt)) - Date.parse(startedAt));
+}

@@ -9,6 +9,7 @@ const shorthands = {
   cpu: 'cpuMilli',
   shmSize: 'shmSizeBytes',
   stopGrace: 'stopGraceMs',
+  timeout: 'timeoutMs',
 } as const;
 type Shorthand = keyof typeof shorthands;
 

@@ -121,11 +121,13 @@ const deploymentCommands = [
     ],
     decide: deploy,
     event: (command) =>
-      appEvent(
-        command,
-        'app.deployed',
-        msg('apps.event-deploy', { ...namesOf(command), target: deployTarget(command) }),
-      ),
+      command.startsRun === true
+        ? appEvent(command, 'run.requested', msg('apps.event-run', { app: nameOf(command) }))
+        : appEvent(
+            command,
+            'app.deployed',
+            msg('apps.event-deploy', { ...namesOf(command), target: deployTarget(command) }),
+          ),
   }),
   defineCommand('app.scale', {
     ...onDeployment,

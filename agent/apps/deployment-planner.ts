@@ -1,5 +1,6 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { isJob } from '../../protocol/run-state.ts';
 import type { App, Deployment } from '../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import { type AppOperationRecord, isAppOperation } from '../../protocol/schemas/operation.ts';
@@ -62,7 +63,9 @@ export class DeploymentPlanner {
     const after = overlay(before, verdict.writes);
     const state = this.#stateOf(command, verdict, after);
     const { app, deployment, containers } = state;
-    const plan = this.#next(state, after);
+    // A run is placed like one new replica, beside any containers of earlier runs.
+    const asRun = { ...state, containers: [], deployment: { ...deployment, replicas: state.operation?.replicas ?? 0 } };
+    const plan = this.#next(isJob(app) ? asRun : state, after);
     const places = plan.actions.filter((action) => action.type === 'place');
     const dryRun = (action: PlaceAction, removed?: Removed) =>
       this.#dryRun(state, action, after, context.signal, removed);
@@ -156,6 +159,7 @@ export class DeploymentPlanner {
     before: CatalogView,
     { writes, operation }: Accepted,
   ): Pick<DeploymentPlan, 'joins' | 'supersedes'> {
+    if (operation !== undefined && 'runId' in operation) return writes.length === 0 ? { joins: operation.id } : {};
     const current = before.get(appRecords.key(group, app))?.deployments.find((one) => one.cluster === cluster);
     const running = current === undefined ? undefined : runningOperation(before, current);
     if (running === undefined) return {};

@@ -13,6 +13,7 @@ import type { AppsApi } from './api.ts';
 import { capacityOf } from './capacity.ts';
 import { checkCanaries } from './check-canaries.ts';
 import { appCommands } from './commands.ts';
+import { AppController } from './controller/app-controller.ts';
 import { FleetController } from './controller/fleet-controller.ts';
 import { OperationWriter } from './controller/operation-writer.ts';
 import { readGroupDefaults } from './core/groups.ts';
@@ -79,7 +80,12 @@ export function createAppsModule(deps: AppsModuleDeps) {
     selfId: hostId,
     isReady: () => deps.isReady() && mesh.hasEveryRecord(),
   };
-  const controller = new FleetController({ ...controllerDeps, auctioneer, operations: new OperationWriter(deps) });
+  const operations = new OperationWriter(deps);
+  const controller = new FleetController({
+    ...controllerDeps,
+    createController: (group, app, own) =>
+      new AppController(group, app, { ...controllerDeps, auctioneer, operations, ...own }),
+  });
   const moves = new MoveController(controllerDeps);
   wakeControllersOnChange({ ...deps, controller, moves });
   deps.presentOperations(appOperationPresenter(deps));

@@ -8,7 +8,7 @@ import { parseHistoryKey } from '../mesh/core/records/keys.ts';
 import type { MeshEvents } from '../mesh/index.ts';
 import type { FleetController } from './controller/fleet-controller.ts';
 import type { MoveController } from './moves/move-controller.ts';
-import { appRecords, stuckRecords, versionRecords } from './records.ts';
+import { appRecords, runRecords, stuckRecords, versionRecords } from './records.ts';
 
 interface WakeDeps {
   readonly catalog: Catalog;
@@ -42,9 +42,9 @@ export function wakeControllersOnChange({ catalog, hostChanges, meshEvents, cont
 }
 
 /** Returns the `group/app` whose controller must look at a changed key. */
-function affectedApp(catalog: Catalog, key: string): string | undefined {
+export function affectedApp(catalog: Catalog, key: string): string | undefined {
   const appOf = (recordKey: string) => recordKey.split('/').slice(1, 3).join('/');
-  if (appRecords.owns(key) || versionRecords.owns(key)) return appOf(key);
+  if (appRecords.owns(key) || versionRecords.owns(key) || runRecords.owns(key)) return appOf(key);
   // The losing side of a conflict may name an operation that must be ended, even if the app is gone.
   const conflicted = parseHistoryKey(key)?.of;
   if (conflicted !== undefined && appRecords.owns(conflicted)) return appOf(conflicted);

@@ -69,9 +69,14 @@ export class Session {
     this.#deadline = setTimeout(expire, Math.min(timeout, TIMER_MAX_MS));
   }
 
+  /** Stops the --timeout timer. */
+  clearDeadline(): void {
+    clearTimeout(this.#deadline);
+  }
+
   /** Aborts all requests and streams. */
   end(): void {
-    clearTimeout(this.#deadline);
+    this.clearDeadline();
     this.#ending.abort();
   }
 

@@ -131,6 +131,10 @@ function reportOutcome(session: Session, operation: Operation, isCancelExpected 
   if (operation.state === 'running') return operation;
   if (operation.state === 'succeeded') {
     session.info(session.paint('good', `${operationTitle(operation)}: done`));
+    if (isAppOperation(operation) && operation.runId !== undefined) {
+      if (operation.replicas === 0) session.info('this version already has a run; to start another, use shoal run');
+      session.suggest(`shoal job logs -f ${operation.group}/${operation.app} ${operation.runId}`);
+    }
     return operation;
   }
   if (isCancelExpected && operation.problem?.code === 'cancelled') {

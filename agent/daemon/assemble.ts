@@ -9,6 +9,7 @@ import { createHostsModule } from '../hosts/index.ts';
 import { createImagesModule, type ImagesAdapters } from '../images/index.ts';
 import type { RegistryBackend } from '../images/registry-backend.ts';
 import { createIngressModule, type IngressAdapters } from '../ingress/index.ts';
+import { createJobsModule } from '../jobs/index.ts';
 import { createLogsModule, type LogsAdapters } from '../logs/index.ts';
 import { createMeshModule, type MeshModuleDeps } from '../mesh/index.ts';
 import { createMetricsModule, type MetricsAdapters } from '../metrics/index.ts';
@@ -78,6 +79,7 @@ export function assemble(adapters: Adapters): Services {
     .add(createCertificatesModule)
     .add(createIngressModule)
     .add(createLogsModule)
+    .add(createJobsModule)
     .add(createTerminalModule)
     .add((deps, earlier) =>
       createMetricsModule({ ...deps, moduleMetrics: earlier.flatMap(({ metrics = [] }) => metrics) }),

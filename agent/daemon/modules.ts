@@ -10,6 +10,7 @@ import { hostsModule } from '../hosts/index.ts';
 import type { Routes } from '../http/route-context.ts';
 import { imagesModule } from '../images/index.ts';
 import { ingressModule } from '../ingress/index.ts';
+import { jobsModule } from '../jobs/index.ts';
 import { logsModule } from '../logs/index.ts';
 import { metricsModule } from '../metrics/index.ts';
 import { networkModule } from '../network/index.ts';
@@ -40,6 +41,7 @@ const modules: readonly ModuleDeclaration[] = [
   certificatesModule,
   ingressModule,
   logsModule,
+  jobsModule,
   terminalModule,
   metricsModule,
   autoscalingModule,

@@ -7,6 +7,7 @@ import type { EventsApi } from '../events/api.ts';
 import type { HostsApi } from '../hosts/api.ts';
 import type { ImagesApi } from '../images/api.ts';
 import type { IngressApi } from '../ingress/api.ts';
+import type { JobsApi } from '../jobs/api.ts';
 import type { LogsApi } from '../logs/api.ts';
 import type { MetricsApi } from '../metrics/api.ts';
 import type { NetworkApi } from '../network/api.ts';
@@ -28,6 +29,7 @@ export interface Platform
     CertificatesApi,
     IngressApi,
     LogsApi,
+    JobsApi,
     TerminalApi,
     MetricsApi,
     AutoscalingApi {}

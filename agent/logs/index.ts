@@ -75,6 +75,7 @@ export function createLogsModule(deps: LogsModuleDeps) {
   };
 
   return {
+    services: { logs: api },
     api,
     metrics: forwardingMetrics(forwarding),
     start() {

@@ -187,6 +187,7 @@ export class LogReader {
             request = { ...rest, after: last };
           }
           yield { entries, isLive: records.some(({ isLive }) => isLive === true) };
+          if (records.some(({ isEnd }) => isEnd === true)) return;
         }
       } catch (error) {
         if (signal.aborted) return;

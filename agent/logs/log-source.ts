@@ -113,6 +113,7 @@ export class LogSource {
     }
     if (!request.follow) return;
     yield [{ isLive: true }];
+    if (last === '' && request.untilExit === true) last = request.since ?? new Date(0).toISOString();
     if (last === '') last = new Date(clock.nowMs()).toISOString().replace('Z', '000000Z');
     yield* this.#live(request, last, signal);
   }
@@ -120,13 +121,15 @@ export class LogSource {
   /** Yields the lines written after `last`. The container may not exist in Docker yet, and may restart at any time. */
   async *#live(request: LogRequest, last: string, signal: AbortSignal): AsyncGenerator<readonly LogRecord[]> {
     const { clock, engine } = this.#deps;
+    const { untilExit = false } = request;
     let seen = { last, startedAt: '' };
+    let hasFollowed = false;
     while (!signal.aborted) {
       const state = this.#find(request);
       if (state === undefined) return;
       const container = state.engineId === undefined ? undefined : await engine.inspect(state.engineId, signal);
       const isRunning = container?.state === 'running';
-      if (container !== undefined && (isRunning || container.startedAt !== seen.startedAt)) {
+      if (container !== undefined && (isRunning || untilExit || container.startedAt !== seen.startedAt)) {
         const since = seen.last;
         const range = { ...rangeOf(request), since, follow: isRunning };
         seen = { last: since, startedAt: container.startedAt };
@@ -137,7 +140,10 @@ export class LogSource {
           if (newRecords.length > 0) yield newRecords;
         }
       }
-      await pause(clock, POLL_MS, signal);
+      if (untilExit && !isRunning) return yield [{ isEnd: true }];
+      // Docker ends a followed log when the container exits, so that case needs no wait.
+      if (!untilExit || hasFollowed) await pause(clock, POLL_MS, signal);
+      hasFollowed = true;
     }
   }
 

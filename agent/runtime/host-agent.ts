@@ -10,7 +10,7 @@ import { Bidder, defaultPortRange, defaultReserveBytes } from './bidder.ts';
 import { classifyContainers } from './classify-containers.ts';
 import { containerEventOf, needsList } from './container-events.ts';
 import { ContainerFiles } from './container-files.ts';
-import { type ContainerIdentity, engineIdOf, type ManagedContainer } from './core/container.ts';
+import { type ContainerIdentity, engineIdOf, type ManagedContainer, runsOnce } from './core/container.ts';
 import type { PowerAction, TimelineKind } from './core/messages.ts';
 import { DesiredStateStore } from './desired-state-store.ts';
 import { EngineDisk } from './engine-disk.ts';
@@ -235,6 +235,10 @@ export class HostAgent implements HostService {
     if (action === 'remove') return this.remove(containerId, why ?? 'on request');
     if (lifecycle.phase === 'failed')
       throw new ShoalError('conflict', msg('runtime.container-failed', { name: identity.name }));
+    if (runsOnce({ identity }) && (action === 'start' || action === 'restart')) {
+      const params = { name: identity.name, app: `${identity.group}/${identity.app}` };
+      throw new ShoalError('conflict', msg('runtime.job-runs-once', params));
+    }
     if (action === 'kill' && this.#engine !== 'ready') {
       throw new ShoalError(
         'engine-unavailable',

@@ -10,12 +10,15 @@ import {
   type Lifecycle,
   type ManagedContainer,
   newContainer,
+  runsOnce,
 } from './core/container.ts';
 import type { ContainerEvent, Effect, ObservedState, TimelineKind } from './core/messages.ts';
 import { step } from './core/step.ts';
 
 /** Limit on the failed containers in the host record. The oldest are dropped first. */
 const FAILED_MAX = 32;
+/** Limit on the completed containers that are kept for their logs. The oldest are removed first. */
+const COMPLETED_MAX = 100;
 /** How many removed containers are remembered. This exceeds the number that can be removed while one list is in flight. */
 const GONE_MAX = 1_000;
 
@@ -39,6 +42,8 @@ interface Entry {
   readonly container: ManagedContainer;
   /** The change counter at this container's last change. Container lists requested before then are outdated for it. */
   touchedAt: number;
+  /** The change counter when the container completed, or 0. */
+  completedAt: number;
   timer: { readonly dueMs: number; readonly cancel: () => void } | undefined;
 }
 
@@ -96,7 +101,9 @@ export class Supervisor {
     // Agent health checks do not reflect the engine's state, so they do not make a list in flight outdated.
     const isOfCheck = (event.type === 'tick' || event.type === 'checked') && lifecycle.phase === before.phase;
     if (!isOfCheck) entry.touchedAt = this.#changes + 1;
-    this.#settle(entry, effects, isStartingUp(before) && isStartingUp(lifecycle));
+    // Clients wait for the start of a job, to stream its output.
+    const hasJobStarted = runsOnce(entry.container) && lifecycle.phase === 'running';
+    this.#settle(entry, effects, isStartingUp(before) && isStartingUp(lifecycle) && !hasJobStarted);
   }
 
   /**
@@ -131,7 +138,7 @@ export class Supervisor {
   }
 
   #insert(container: ManagedContainer): Entry {
-    const entry: Entry = { container, touchedAt: this.#changes + 1, timer: undefined };
+    const entry: Entry = { container, touchedAt: this.#changes + 1, completedAt: 0, timer: undefined };
     this.#entries.set(container.identity.containerId, entry);
     return entry;
   }
@@ -144,6 +151,10 @@ export class Supervisor {
     this.#deps.onStep(entry.container);
     for (const effect of effects) this.#execute(identity, effect);
     if (entry.container.lifecycle.phase === 'failed') this.#forgetOldestFailed();
+    if (entry.container.lifecycle.phase === 'completed' && entry.completedAt === 0) {
+      entry.completedAt = this.#changes;
+      this.#removeOldestCompleted();
+    }
     this.#deps.changed(isProgress);
   }
 
@@ -180,6 +191,15 @@ export class Supervisor {
   #forgetOldestFailed(): void {
     const failed = [...this.#entries.values()].filter((entry) => entry.container.lifecycle.phase === 'failed');
     for (const entry of failed.slice(0, Math.max(0, failed.length - FAILED_MAX))) this.#forget(entry);
+  }
+
+  /** Goes by the order of completion, not by age: a long job that has just ended has not had its result recorded yet. */
+  #removeOldestCompleted(): void {
+    const completed = [...this.#entries.values()]
+      .filter(({ container }) => container.lifecycle.phase === 'completed')
+      .sort((a, b) => a.completedAt - b.completedAt);
+    for (const { container } of completed.slice(0, -COMPLETED_MAX))
+      this.apply(container.identity.containerId, { type: 'remove', why: 'job finished' });
   }
 
   #context() {

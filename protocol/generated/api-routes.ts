@@ -70,6 +70,8 @@ interface Schemas {
   RoutePlan: Static<typeof import('../schemas/route.ts').RoutePlan>;
   RoutePlanRequest: Static<typeof import('../schemas/route.ts').RoutePlanRequest>;
   RouteRequest: Static<typeof import('../schemas/route.ts').RouteRequest>;
+  Run: Static<typeof import('../schemas/run.ts').Run>;
+  RunRequest: Static<typeof import('../schemas/run-request.ts').RunRequest>;
   ScaleRequest: Static<typeof import('../schemas/app.ts').ScaleRequest>;
   Secret: Static<typeof import('../schemas/secret.ts').Secret>;
   SecretChange: Static<typeof import('../schemas/secret.ts').SecretChange>;
@@ -336,6 +338,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number; route: string | number }; query?: never; body?: never };
     response: Schemas['Route'];
   };
+  getRun: {
+    request: { params: { group: string | number; app: string | number; run: string | number }; query?: never; body?: never };
+    response: Schemas['Run'];
+  };
   getSecret: {
     request: { params: { group: string | number; secret: string | number }; query?: never; body?: never };
     response: Schemas['Secret'];
@@ -478,6 +484,11 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Route']>; nextCursor?: string };
     item: Schemas['Route'];
   };
+  listRuns: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string }; body?: never };
+    response: { items: Array<Schemas['Run']>; nextCursor?: string };
+    item: Schemas['Run'];
+  };
   listSecrets: {
     request: { params?: never; query?: { limit?: number; cursor?: string; group?: string }; body?: never };
     response: { items: Array<Schemas['Secret']>; nextCursor?: string };
@@ -578,6 +589,11 @@ export interface RouteTypes {
   readRecording: {
     request: { params: { recording: string | number }; query?: never; body?: never };
   };
+  readRunLogs: {
+    request: { params: { group: string | number; app: string | number; run: string | number }; query?: { container?: string; follow?: boolean; since?: string; until?: string; tail?: number; stream?: 'stdout' | 'stderr'; grep?: string }; body?: never };
+    event: { event: 'line'; data: Schemas['LogLine'] } | { event: 'missing'; data: Schemas['LogMissing'] } | { event: 'end'; data: {  } };
+    line: Schemas['LogEntry'];
+  };
   rebalance: {
     request: { params?: never; query?: never; body?: Schemas['RebalanceRequest'] };
     response: Schemas['Operation'];
@@ -634,9 +650,17 @@ export interface RouteTypes {
     request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Container'];
   };
+  startRun: {
+    request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['RunRequest'] };
+    response: Schemas['Run'];
+  };
   stopContainer: {
     request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Container'];
+  };
+  stopRun: {
+    request: { params: { group: string | number; app: string | number; run: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Run'];
   };
   undeploy: {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
@@ -726,6 +750,7 @@ export const routes = {
   getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
   getRepository: { method: 'GET', path: '/v1/repositories/{repository}' },
   getRoute: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
+  getRun: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/runs/{run}' },
   getSecret: { method: 'GET', path: '/v1/groups/{group}/secrets/{secret}' },
   getService: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/service' },
   getShellSettings: { method: 'GET', path: '/v1/shell-settings' },
@@ -756,6 +781,7 @@ export const routes = {
   listRecordings: { method: 'GET', path: '/v1/recordings' },
   listRepositories: { method: 'GET', path: '/v1/repositories' },
   listRoutes: { method: 'GET', path: '/v1/routes' },
+  listRuns: { method: 'GET', path: '/v1/runs' },
   listSecrets: { method: 'GET', path: '/v1/secrets' },
   listServices: { method: 'GET', path: '/v1/services' },
   listShells: { method: 'GET', path: '/v1/containers/{container}/shells' },
@@ -779,6 +805,7 @@ export const routes = {
   readAppLogs: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/logs' },
   readContainerLogs: { method: 'GET', path: '/v1/containers/{container}/logs' },
   readRecording: { method: 'GET', path: '/v1/recordings/{recording}' },
+  readRunLogs: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/runs/{run}/logs' },
   rebalance: { method: 'POST', path: '/v1/rebalance', hasBody: true, hasIdempotencyKey: true },
   removeContainer: { method: 'DELETE', path: '/v1/containers/{container}' },
   removeHost: { method: 'DELETE', path: '/v1/hosts/{host}' },
@@ -793,7 +820,9 @@ export const routes = {
   setRolloutTraffic: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/rollout/traffic', hasBody: true },
   setSecret: { method: 'PUT', path: '/v1/groups/{group}/secrets/{secret}', hasBody: true },
   startContainer: { method: 'POST', path: '/v1/containers/{container}/start', hasBody: true, hasIdempotencyKey: true },
+  startRun: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/runs', hasBody: true, hasIdempotencyKey: true },
   stopContainer: { method: 'POST', path: '/v1/containers/{container}/stop', hasBody: true, hasIdempotencyKey: true },
+  stopRun: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/runs/{run}/stop', hasBody: true, hasIdempotencyKey: true },
   undeploy: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}' },
   verifyImages: { method: 'POST', path: '/v1/images/verify', hasBody: true, hasIdempotencyKey: true },
   watchChanges: { method: 'GET', path: '/v1/changes' },

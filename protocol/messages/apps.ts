@@ -158,6 +158,7 @@ export const apps = {
   'apps.event-app-deleting': 'deleting {app}',
   'apps.event-app-deleted': '{app} was deleted',
   'apps.event-version-created': 'a version of {app} was created with image {image}',
+  'apps.event-run': 'Run {app}',
   'apps.event-deploy': 'deploying {app} to cluster {cluster}: {target}',
   'apps.event-scale': 'scaling {app} to {count} {count|replica|replicas} in cluster {cluster}',
   'apps.event-undeploy': 'undeploying {app} from cluster {cluster}',

@@ -12,6 +12,7 @@ import { hosts } from './hosts.ts';
 import { http } from './http.ts';
 import { images } from './images.ts';
 import { ingress } from './ingress.ts';
+import { jobs } from './jobs.ts';
 import { lib } from './lib.ts';
 import { logs } from './logs.ts';
 import { mesh } from './mesh.ts';
@@ -49,6 +50,7 @@ export const english = {
   ...ingress,
   ...proxy,
   ...logs,
+  ...jobs,
   ...terminal,
   ...metrics,
   ...autoscaling,

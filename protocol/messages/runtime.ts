@@ -14,7 +14,6 @@ export const runtime = {
     '{name} was stopped outside Shoal and will restart. To keep it stopped, stop it through Shoal',
   'runtime.paused': '{name} was paused outside Shoal and gets no traffic until it is unpaused',
   'runtime.unpaused': '{name} was unpaused',
-  'runtime.completed': '{name} completed',
   'runtime.failed': '{name} failed: {reason}',
   'runtime.removed': '{name} was removed ({reason})',
   'runtime.removed-externally': '{name} was removed outside Shoal',
@@ -45,9 +44,7 @@ export const runtime = {
   'runtime.exit-oom': 'ran out of memory',
   'runtime.exit-oom-host': 'was killed because it has no memory limit and its host ran out of memory',
   'runtime.exit-oom-limit': 'was killed for using more than its {limitMiB} MiB of memory',
-  'runtime.exited-once': '{exit} within {seconds} s of starting',
   'runtime.exited-repeatedly': '{exit} within {seconds} s of starting, {count} times in a row',
-  'runtime.exited-in-outage': '{exit} while Docker or the agent was down, and its restart policy is "never"',
   'runtime.never-healthy':
     'did not pass a health check within {seconds} s. If it needs longer to start, raise --healthy-deadline',
   'runtime.not-healthy-yet': 'has not passed a health check since it started',
@@ -81,6 +78,14 @@ export const runtime = {
     'Container "{container}" does not exist, or more than one container starts with that prefix.',
   'runtime.container-not-in-app': 'App {app} has no container {container}.',
   'runtime.container-not-on-host': 'Host {host} has no container {container}.',
+  'runtime.job-runs-once':
+    'Container {name} belongs to a job, so it cannot be started again. Start a new run: shoal run {app}',
+  'runtime.job-interrupted':
+    'the outcome is unknown, because the host or Docker went down while the container was running',
+  'runtime.job-signalled': 'was stopped by a signal from outside the container',
+  'runtime.job-stopped-before-start': 'stopped before it started',
+  'runtime.removal-job-finished': 'its job has finished',
+  'runtime.removal-run-expired': 'its run is no longer kept',
   'runtime.container-failed': 'Container {name} has failed and can only be removed.',
   'runtime.host-dead': 'Cannot reach the container because its host {host} is down. Nothing was changed.',
   'runtime.host-left': 'Cannot reach the container because its host {host} has left the mesh. Nothing was changed.',

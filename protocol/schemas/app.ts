@@ -194,11 +194,14 @@ const resolved = {
   extraPlatforms,
 };
 
+/** Makes the deploy of a job start a run even if this version has already run. */
+const startsRun = Type.Optional(Type.Literal(true));
+
 export const appCommands = [
   command('app.put', { ...app, ...AppChange.properties }),
   command('app.delete', app),
   command('version.create', { ...app, ...VersionRequest.properties, ...resolved }),
-  command('app.deploy', { ...app, ...DeployRequest.properties, cluster: Name, ...resolved }),
+  command('app.deploy', { ...app, ...DeployRequest.properties, cluster: Name, ...resolved, startsRun }),
   command('app.scale', { ...app, cluster: Name, ...ScaleRequest.properties }),
   command('app.undeploy', { ...app, cluster: Name }),
   command('app.rollback', { ...app, ...RollbackRequest.properties, cluster: Name }),

@@ -14,6 +14,7 @@ import { moveCommands } from './move.ts';
 import { networkCommands } from './network.ts';
 import { shellCommands } from './recording.ts';
 import { routeCommands } from './route.ts';
+import { runCommands } from './run-request.ts';
 import { secretCommands } from './secret.ts';
 
 /** A change to the desired state. The API turns each write request into one command, and the record's steward accepts or refuses it. */
@@ -21,6 +22,7 @@ export const Command = Type.Union([
   ...groupCommands,
   ...appCommands,
   ...secretCommands,
+  ...runCommands,
   ...clusterCommands,
   ...hostCommands,
   ...moveCommands,

@@ -101,6 +101,8 @@ export const LogRequest = Type.Object({
   grep: logQuery.grep,
   /** Requests the last output of a container that was removed. */
   previous: Type.Optional(Type.Boolean()),
+  /** With `follow`, ends the log when the container exits. The container must have started. */
+  untilExit: Type.Optional(Type.Boolean()),
   /** True if the reader is a guest. Guests may use only a share of a host's log streams. */
   isGuest: Type.Optional(Type.Boolean()),
 });
@@ -126,5 +128,7 @@ export const LogRecord = Type.Object({
   text: Type.Optional(Type.String({ maxLength: limits.logLineBytes })),
   isCut: Type.Optional(Type.Boolean()),
   isLive: Type.Optional(Type.Boolean()),
+  /** Marks the end of a log that was requested with `untilExit`. */
+  isEnd: Type.Optional(Type.Boolean()),
 });
 export type LogRecord = Type.Static<typeof LogRecord>;

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
-import { ContainerIdSchema, HostIdSchema, Name, OperationIdSchema, Timestamp } from './common.ts';
+import { AppName, ContainerIdSchema, HostIdSchema, Name, OperationIdSchema, Timestamp } from './common.ts';
 import { codedDetail } from './message.ts';
 
 export const RunId = Type.String({ pattern: '^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$', description: 'Run id.' });
@@ -59,11 +59,11 @@ export const Run = Type.Object(
   {
     id: RunId,
     group: Name,
-    app: Name,
+    app: AppName,
     appUid: Type.String({ maxLength: 64 }),
     cluster: Name,
     version: Type.Integer({ minimum: 1 }),
-    /** The `operationId` of the run's containers. An operation with this id exists only if a deploy created the run. */
+    /** The `operationId` of the run's containers. A run that a schedule created has no such operation. */
     operationId: OperationIdSchema,
     state: RunState,
     /** Oldest first. */

@@ -23,6 +23,7 @@ const moduleOrder = [
   'certificates',
   'ingress',
   'logs',
+  'jobs',
   'terminal',
   'metrics',
   'autoscaling',

@@ -5,7 +5,7 @@ import { readGroupDefaults } from '../../agent/apps/core/groups.ts';
 import { composeMoves } from '../../agent/apps/core/moves/compose-moves.ts';
 import { composeOperation } from '../../agent/apps/core/operation-view.ts';
 import { diffVersions } from '../../agent/apps/core/version-diff.ts';
-import { fileRecords } from '../../agent/apps/records.ts';
+import { fileRecords, runRecords } from '../../agent/apps/records.ts';
 import { autoscalersOf } from '../../agent/autoscaling/core/writes.ts';
 import type { CommandContext, CommandResult } from '../../agent/catalog/api.ts';
 import type { Actor } from '../../agent/catalog/core/permission.ts';
@@ -43,6 +43,7 @@ import {
   type OperationRecord,
 } from '../../protocol/schemas/operation.ts';
 import type { DeploymentPlan } from '../../protocol/schemas/plan.ts';
+import type { Run } from '../../protocol/schemas/run.ts';
 import type { Version } from '../../protocol/schemas/version.ts';
 import { FakeImages } from './images-fake.ts';
 import { hostA, newWorld, type World } from './model-world.ts';
@@ -96,6 +97,13 @@ export class FakePlatform implements Platform {
     this.logRequests.push(args);
     yield this.logEntries;
   }
+
+  runs: Platform['runs'] = ({ group, app }) =>
+    this.world
+      .list<Run>(runRecords.prefix())
+      .map(({ value }) => value)
+      .filter((run) => (group ?? run.group) === run.group && (app ?? run.app) === run.app);
+  runLogs: Platform['runLogs'] = ({ group, app }, ...rest) => this.logs({ group, app }, ...rest);
 
   change(...topics: Topic[]): void {
     for (const watcher of this.#watchers) watcher(new Set(topics));

@@ -1,8 +1,9 @@
 import type { HostId } from '../../../protocol/ids.ts';
+import type { Catalog } from '../../catalog/catalog.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
+import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { appRecords } from '../records.ts';
-import { AppController, type AppControllerDeps } from './app-controller.ts';
 
 /** All apps are reconciled this often, because no event signals that a timeout has passed. */
 const SWEEP_MS = 5_000;
@@ -11,8 +12,26 @@ const RETRY_MS = 1_000;
 const SOON_MS = 10;
 const MAX_AT_ONCE = 16;
 
-export interface FleetControllerDeps extends Omit<AppControllerDeps, 'requeueAfter' | 'signal'> {
-  readonly view: AppControllerDeps['view'] & Pick<MeshView, 'memberIds' | 'appsOn' | 'stewardOf'>;
+/** Reconciles one app. */
+interface Controller {
+  step(): Promise<void>;
+}
+
+/** What the fleet gives to each of its controllers. */
+interface ControllerContext {
+  readonly log: Log;
+  /** Aborted when the agent stops. */
+  readonly signal: AbortSignal;
+  /** Schedules another step for this app after a delay. */
+  readonly requeueAfter: (delayMs: number) => void;
+}
+
+export interface FleetControllerDeps {
+  readonly catalog: Pick<Catalog, 'list'>;
+  readonly view: Pick<MeshView, 'memberIds' | 'appsOn' | 'stewardOf'>;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly createController: (group: string, app: string, context: ControllerContext) => Controller;
   /** Checks whether this member has synced enough state to act. */
   readonly isReady: () => boolean;
   readonly selfId: HostId;
@@ -22,7 +41,7 @@ export interface FleetControllerDeps extends Omit<AppControllerDeps, 'requeueAft
 export class FleetController {
   readonly #deps: FleetControllerDeps;
   readonly #log: Log;
-  readonly #controllers = new Map<string, AppController>();
+  readonly #controllers = new Map<string, Controller>();
   readonly #dirty = new Set<string>();
   readonly #busy = new Map<string, Promise<void>>();
   /** Apps whose last step failed. */
@@ -111,13 +130,12 @@ export class FleetController {
     }
   }
 
-  #controllerOf(app: string): AppController {
+  #controllerOf(app: string): Controller {
     const known = this.#controllers.get(app);
     if (known !== undefined) return known;
     const [group = '', name = ''] = app.split('/');
     const requeueAfter = (delayMs: number) => this.#wakeLater(app, delayMs);
-    const created = new AppController(group, name, {
-      ...this.#deps,
+    const created = this.#deps.createController(group, name, {
       log: this.#log,
       signal: this.#stopped.signal,
       requeueAfter,

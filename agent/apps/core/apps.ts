@@ -1,6 +1,7 @@
 import { newId, type OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RolloutPolicy } from '../../../protocol/schemas/rollout.ts';
@@ -18,6 +19,7 @@ import { appRecords } from '../records.ts';
 import { noSuchGroup, readGroup } from './groups.ts';
 import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
 import { withoutHealthyDeadlines } from './rollout/healthy-deadlines.ts';
+import { runsOf } from './runs.ts';
 
 export const readApp = (view: CatalogView, group: string, app: string): App | undefined =>
   view.get(appRecords.key(group, app));
@@ -113,8 +115,8 @@ export function deleteApp(command: CommandOf<'app.delete'>, view: CatalogView, c
     if (running !== undefined) return { ok: true, writes: [], body: running, primaryKey: key, operation: running };
   }
   const id = newId<OperationId>('operation', context.nowMs, context.rng);
-  const superseded = before.deployments.flatMap((deployment): Write[] => {
-    const running = runningOperation(view, deployment);
+  const superseded = (isJob(before) ? runsOf(view, before) : before.deployments).flatMap((started): Write[] => {
+    const running = runningOperation(view, started);
     return running === undefined ? [] : [supersede(running, id, context)];
   });
   const toRemove = before.deployments.reduce((sum, deployment) => sum + deployment.replicas, 0);

@@ -23,9 +23,9 @@ import { activeApp, createApp, readApp, refusePolicy } from './apps.ts';
 import { alsoSetAutoscale, refuseAutoscale, refuseOutsideRange, replicasUnder } from './autoscale-policy.ts';
 import { refuseHostAccess } from './container-options.ts';
 import { savedVolumeLocations } from './deploy/volume-locations.ts';
-import { deployJob } from './job-deployments.ts';
+import { deployJob, refuseJobSettings } from './job-deployments.ts';
 import { operationKindName } from './messages.ts';
-import { withMode } from './modes.ts';
+import { withImpliedMode, withMode } from './modes.ts';
 import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
 import { withHealthyDeadline } from './rollout/healthy-deadlines.ts';
 import { abandonedFor, isRolling, rescale, type Start, startRollout } from './rollout/rollout.ts';
@@ -48,9 +48,13 @@ export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, cont
   if (!found.ok) return found;
   const moded = withMode(found.app, command.mode);
   if (!moded.ok) return moded;
-  const chosen = chooseVersion(command, view, moded.app, context);
-  if (!chosen.ok) return chosen;
-  const forbidden = refuseHostAccess(chosen.version, context.actor);
+  const picked = chooseVersion(command, view, moded.app, context);
+  if (!picked.ok) return picked;
+  const chosen = {
+    ...picked,
+    app: command.mode === undefined ? withImpliedMode(picked.app, picked.version) : picked.app,
+  };
+  const forbidden = refuseHostAccess(chosen.version, context.actor) ?? refuseJobSettings(chosen.app, chosen.version);
   if (forbidden !== undefined) return forbidden;
   const current = found.app.deployments.find(({ cluster }) => cluster === command.cluster);
   const { autoscale = current?.autoscale ?? null } = command;

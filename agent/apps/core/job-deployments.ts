@@ -17,7 +17,7 @@ import {
 import { operationRecords } from '../../catalog/records.ts';
 import { appRecords } from '../records.ts';
 import { operationKindName } from './messages.ts';
-import { newOperation, runningOperation, supersede } from './operations.ts';
+import { newOperation, runningOperation } from './operations.ts';
 import { newRun, refuseAnotherRun, runsOf, runWrite } from './runs.ts';
 import type { ChosenVersion } from './versions.ts';
 
@@ -44,8 +44,9 @@ export function deployJob(
   const target = { cluster: command.cluster, version: version.number };
   const latest = runsOf(view, app).at(-1);
   const isSame = latest?.version === target.version && latest.cluster === target.cluster;
-  const kept = isSame && (isActive(latest) || latest.state === 'succeeded') ? latest : undefined;
-  const running = app.deployments[0] && runningOperation(view, app.deployments[0]);
+  const kept =
+    isSame && command.startsRun !== true && (isActive(latest) || latest.state === 'succeeded') ? latest : undefined;
+  const running = latest && runningOperation(view, latest);
   if (running !== undefined && running.id === kept?.operationId) {
     return { ok: true, writes: [], body: running, primaryKey, operation: running };
   }
@@ -53,11 +54,11 @@ export function deployJob(
     const params = { id: running.id, kind: operationKindName(running.kind) };
     return refuse('in-progress', msg('apps.operation-in-progress', params));
   }
-  const startsRun = app.mode === 'job' && kept === undefined;
+  const startsRun = command.startsRun === true || (app.mode === 'job' && kept === undefined);
   const refused = startsRun ? refuseAnotherRun(view, app) : undefined;
   if (refused !== undefined) return refused;
   const run = newRun(app, { ...target, createdBy: context.actor.id }, context);
-  const runId = app.mode === 'job' ? { runId: (kept ?? run).id } : {};
+  const runId = startsRun || app.mode === 'job' ? { runId: (kept ?? run).id } : {};
   const requested = { id: run.operationId, kind: 'deploy', ...target, replicas: Number(startsRun) } as const;
   const operation: AppOperationRecord = {
     ...newOperation(app, requested, context),
@@ -69,7 +70,6 @@ export function deployJob(
     ...writes,
     ...(startsRun ? [runWrite(run)] : []),
     { key: operationRecords.key(operation.id), value: operation },
-    ...(running === undefined ? [] : [supersede(running, operation.id, context)]),
   ];
   return { ok: true, writes: all, body: operation, primaryKey, operation };
 }
@@ -78,7 +78,7 @@ export function deployJob(
  * Returns the write that sets the cluster and version of a job's next runs. A job has one deployment, without replicas. It also
  * holds the location of the job's volumes, as that of replica 0.
  */
-export function withJobDeployment(
+function withJobDeployment(
   app: App,
   { cluster, version, operationId }: Pick<Run, 'cluster' | 'version'> & { readonly operationId: string },
   context: DecideContext,

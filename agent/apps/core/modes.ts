@@ -1,5 +1,6 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import type { App, AppMode } from '../../../protocol/schemas/app.ts';
+import type { Version } from '../../../protocol/schemas/version.ts';
 import { type Refused, refuse } from '../../catalog/core/verdict.ts';
 
 export const modeOf = (app: Pick<App, 'mode'>): AppMode => app.mode ?? 'replicated';
@@ -19,3 +20,7 @@ export function withMode(app: App, wanted: AppMode | undefined): { ok: true; app
   const { mode: _old, ...rest } = app;
   return { ok: true, app: wanted === 'replicated' ? rest : { ...rest, mode: wanted } };
 }
+
+/** Makes an app a job if it is not deployed yet and its version has the restart policy `never`. */
+export const withImpliedMode = (app: App, { spec }: Pick<Version, 'spec'>): App =>
+  spec.restart === 'never' && app.mode === undefined && app.deployments.length === 0 ? { ...app, mode: 'job' } : app;

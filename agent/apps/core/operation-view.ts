@@ -123,7 +123,9 @@ function progress(
       return running(record, wanted, keep, leaving);
     case 'succeeded': {
       const total = wanted + (record.toRemove ?? 0);
-      return { steps: keep.map(reached), done: total, total };
+      // A job is only known to have started.
+      const started = (c: LocatedContainer): OperationStep => ({ ...reached(c), step: 'started' });
+      return { steps: keep.map(record.runId === undefined ? reached : started), done: total, total };
     }
     case 'failed':
     case 'cancelled':
@@ -142,6 +144,7 @@ const isAffectedBy =
     container.appUid === record.appUid &&
     (record.cluster === undefined || container.cluster === record.cluster) &&
     (isRemoval(record) || container.version === record.version) &&
+    (record.runId === undefined || container.operationId === record.id) &&
     container.hostStatus !== 'dead' &&
     container.hostStatus !== 'left';
 

@@ -23,8 +23,11 @@ function readAppOperation(view: CatalogView, id: string): AppOperationRecord | u
   return operation === undefined || !isAppOperation(operation) ? undefined : operation;
 }
 
-/** Returns the operation of a deployment, if it is still running. */
-export function runningOperation(view: CatalogView, deployment: Deployment): AppOperationRecord | undefined {
+/** Returns the operation of a deployment or a run, if it is still running. */
+export function runningOperation(
+  view: CatalogView,
+  deployment: Pick<Deployment, 'operationId'>,
+): AppOperationRecord | undefined {
   const operation = readAppOperation(view, deployment.operationId);
   return operation?.state === 'running' ? operation : undefined;
 }

@@ -15,6 +15,7 @@ import {
 import { operationRecords } from '../../catalog/records.ts';
 import { appRecords } from '../records.ts';
 import { applyChange, deployedIn, withDeployment } from './deployments.ts';
+import { refuseJobSettings } from './job-deployments.ts';
 import { newOperation, runningOperation, supersede } from './operations.ts';
 import { continueRollout, isRolling, pause, type Rolling, resume, revert } from './rollout/rollout.ts';
 import { readVersion } from './versions.ts';
@@ -40,11 +41,14 @@ export function rollback(command: CommandOf<'app.rollback'>, view: CatalogView, 
       { pointer: '/to', detail: msg('apps.field-no-earlier-version') },
     ]);
   }
-  if (readVersion(view, app, to) === undefined) {
+  const version = readVersion(view, app, to);
+  if (version === undefined) {
     return refuse('not-found', msg('apps.version-not-found', { ...names, version: to }), [
       { pointer: '/to', detail: msg('apps.field-no-version') },
     ]);
   }
+  const refused = refuseJobSettings(app, version);
+  if (refused !== undefined) return refused;
   const target = { cluster: command.cluster, version: to, replicas: deployment.replicas };
   return applyChange({ kind: 'rollback', target, app, options: command }, view, context);
 }

@@ -1,5 +1,7 @@
 import { type Command, Option } from 'commander';
 import { countReadyReplicas } from '../../../protocol/container-status.ts';
+import { limits } from '../../../protocol/limits.ts';
+import { isJob } from '../../../protocol/run-state.ts';
 import type { App, HostLossPolicy } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
@@ -14,12 +16,13 @@ import {
   withClusterFlag,
   withRolloutFlags,
 } from '../flags/rollout.ts';
-import { parseApp, parseDuration, parseReplicas } from '../parse/values.ts';
+import { parseApp, parseDuration, parseReplicas, wholeNumber } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { formatAge } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
 import { policyText } from './autoscale.ts';
 import { containerTable } from './container.ts';
+import { runTable } from './job.ts';
 import { serviceFields } from './network.ts';
 
 interface SettingFlags extends RolloutFlags {
@@ -27,6 +30,7 @@ interface SettingFlags extends RolloutFlags {
   readonly onHostLoss?: HostLossPolicy['replace'];
   readonly after?: number;
   readonly defaultRollout?: boolean;
+  readonly history?: number;
 }
 
 export const appCommands: CommandModule = {
@@ -46,6 +50,13 @@ function addApp(program: Command, handle: Handle): void {
     withRolloutFlags(set)
       .option('--default-rollout', 'Reset the rollout policy to the defaults')
       .option('--description <text>', 'Description of the app')
+      .addOption(
+        option(
+          '--history <number>',
+          `Jobs: finished runs to keep (default: ${limits.runHistory})`,
+          wholeNumber('number of runs', 1, limits.runHistoryMax),
+        ),
+      )
       .addOption(
         new Option(
           '--on-host-loss <policy>',
@@ -76,6 +87,7 @@ const readyCount = (app: App, cluster: string, containers: readonly Container[])
 const deploymentsText = (app: App, containers: readonly Container[]): string =>
   app.deployments
     .map(({ cluster, version, replicas, rollout }) => {
+      if (isJob(app)) return `${app.mode} v${version} in ${cluster}`;
       const rolling =
         rollout === undefined ? '' : ` (from v${rollout.from.version}, ${rollout.open} updated or updating)`;
       const ready = readyCount(app, cluster, containers);
@@ -141,7 +153,8 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
     ['created', app.createdAt],
   ] as const;
   session.lines([...fieldLines(fields, session.paint), '']);
-  containerTable(session, containers, 'no containers');
+  if (isJob(app)) runTable(session, await api.list('listRuns', { query: name }));
+  else containerTable(session, containers, 'no containers');
 }
 
 const onHostLoss = ({ replace, afterMs }: HostLossPolicy): string =>
@@ -157,6 +170,7 @@ async function setApp(session: Session, flags: SettingFlags, args: readonly stri
   const kept = defaultRollout === true ? {} : before?.rollout;
   const change = {
     description,
+    history: flags.history,
     ...((onHostLoss ?? after) === undefined
       ? {}
       : { onHostLoss: { replace: onHostLoss ?? replace, afterMs: after ?? afterMs } }),

@@ -46,7 +46,7 @@ Examples:
   shoal deploy shop/web -f web.yaml
 
   # Override the image's command
-  shoal deploy shop/job --image busybox -- sh -c 'while sleep 60; do date; done'
+  shoal deploy shop/clock --image busybox -- sh -c 'while sleep 60; do date; done'
 `;
 
 export const deployCommands: CommandModule = { add: addDeploy };

@@ -18,6 +18,7 @@ import { groupCommands } from './group.ts';
 import { hostCommands } from './host.ts';
 import { imageCommands } from './image.ts';
 import { ingressCommands } from './ingress.ts';
+import { jobCommands } from './job.ts';
 import { logForwardCommands } from './log-forward.ts';
 import { logsCommands } from './logs.ts';
 import { memberCommands } from './member.ts';
@@ -27,6 +28,7 @@ import { operationCommands } from './operation.ts';
 import { recordingCommands } from './recording.ts';
 import { rolloutCommands } from './rollout.ts';
 import { routeCommands } from './route.ts';
+import { runCommands } from './run.ts';
 import { secretCommands } from './secret.ts';
 import { shellCommands } from './shell.ts';
 import { statusCommands } from './status.ts';
@@ -38,6 +40,8 @@ import { versionCommands } from './version.ts';
 /** All commands, in the order in which help lists them. */
 export const commandModules: readonly CommandModule[] = [
   deployCommands,
+  runCommands,
+  jobCommands,
   rolloutCommands,
   autoscaleCommands,
   routeCommands,

@@ -35,6 +35,7 @@ const FLAGS_BY_FIELD: ReadonlyMap<string, string> = new Map([
   ['requestsPerSecond', 'rps'],
   ['schedules', 'schedule'],
   ['secrets', 'secret'],
+  ['timeout', 'runTimeout'],
   ['traffic/cookie', 'canaryCookie'],
   ['traffic/header', 'canaryHeader'],
   ['url', 'to'],

@@ -27,8 +27,16 @@ export interface VersionSource extends SpecFlags, ExtraFlags {
   readonly from?: string;
 }
 
+const FROM_VERSION = [
+  '--from <version>',
+  "Start from an existing version (a number or 'latest'); flags override it",
+] as const;
+
 /** Adds the flags that describe a version. */
-export function withSpecFlags(command: Command): Command {
+export function withSpecFlags(
+  command: Command,
+  from: readonly [flags: string, description: string] = FROM_VERSION,
+): Command {
   command
     .option('-i, --image <image>', 'Image to run')
     .addOption(
@@ -111,7 +119,21 @@ export function withSpecFlags(command: Command): Command {
     .addOption(
       option('--health-start-period <duration>', 'Time after start in which failed checks do not count', parseDuration),
     )
-    .addOption(new Option('--restart <policy>', 'Restart policy').choices(['always', 'on-failure', 'never']))
+    .addOption(
+      new Option('--restart <policy>', "Restart policy; 'never' creates a job").choices([
+        'always',
+        'on-failure',
+        'never',
+      ]),
+    )
+    .addOption(
+      option(
+        '--retries <number>',
+        'Jobs: retries after a failure, a timeout or a lost host (default: 0)',
+        wholeNumber('number of retries', 0, limits.attemptsPerRun - 1),
+      ),
+    )
+    .addOption(option('--run-timeout <duration>', 'Jobs: stop each attempt after this time', parseDuration))
     .option('--no-init', 'Do not run an init process as PID 1; this is the default if the entrypoint is an init')
     .option('--stop-signal <signal>', 'Signal that stops the container, such as SIGTERM')
     .addOption(option('--stop-grace <duration>', 'Time between the stop signal and SIGKILL', parseDuration))
@@ -119,7 +141,7 @@ export function withSpecFlags(command: Command): Command {
     .option('--entrypoint <program>', "Override the image's entrypoint")
     .option('--description <text>', 'Description of the version')
     .option('-f, --file <file>', "Read the spec from a YAML or JSON file ('-' for stdin); flags override it")
-    .option('--from <version>', "Start from an existing version (a number or 'latest'); flags override it");
+    .option(...from);
   return withContainerOptionFlags(withExtraFlags(command));
 }
 
@@ -136,14 +158,10 @@ export async function readVersionSource(
 ): Promise<Omit<SpecFile, 'spec'> & { readonly spec: VersionSpec | undefined; readonly keepImageOf?: string }> {
   if (source.file !== undefined && source.from !== undefined)
     throw usageError('--file and --from cannot be used together');
-  const file = source.file === undefined ? undefined : await readSpecFile(session, source.file);
-  if (file === undefined && source.from === undefined && !describesVersion(source, command) && !hasExtraFlags(source))
-    return { spec: undefined };
   const earlier = source.from === undefined ? undefined : await earlierVersion(api, app, source.from);
-  const base = earlier?.spec ?? file?.spec ?? {};
-  const sources = { env: session.io.env, readFile: readSmallFile() };
-  const mainFlags = () => withSpecFlags(new Command()).options;
-  const spec = withExtras(specFromFlags(base, source, command, sources), source, mainFlags, sources);
+  const draft = await readDraftSpec(session, source, command, earlier?.spec);
+  if (draft === undefined) return { spec: undefined };
+  const { spec } = draft;
   if (spec.image === undefined) {
     throw usageError(
       '--image is required',
@@ -151,7 +169,23 @@ export async function readVersionSource(
     );
   }
   const kept = earlier !== undefined && source.image === undefined ? { keepImageOf: String(earlier.number) } : {};
-  return { ...file, ...kept, spec: { ...spec, image: spec.image } };
+  return { ...draft, ...kept, spec: { ...spec, image: spec.image } };
+}
+
+/** Applies the flags to the content of --file, or else to `base`. Returns undefined if nothing describes a spec. */
+export async function readDraftSpec(
+  session: Session,
+  flags: Omit<VersionSource, 'from'>,
+  command: readonly string[],
+  base?: DraftSpec,
+): Promise<SpecFile | undefined> {
+  const file = flags.file === undefined ? undefined : await readSpecFile(session, flags.file);
+  if (file === undefined && base === undefined && !describesVersion(flags, command) && !hasExtraFlags(flags))
+    return undefined;
+  const sources = { env: session.io.env, readFile: readSmallFile() };
+  const mainFlags = () => withSpecFlags(new Command()).options;
+  const main = specFromFlags(file?.spec ?? base ?? {}, flags, command, sources);
+  return { ...file, spec: withExtras(main, flags, mainFlags, sources) };
 }
 
 async function readSpecFile(session: Session, path: string): Promise<SpecFile> {

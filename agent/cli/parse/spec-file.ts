@@ -39,6 +39,7 @@ export async function parseSpecFile(text: string, name: string, readFile: ReadFi
     cpu: forFlag(`${name}: cpu`, parseCpu),
     shmSize: forFlag(`${name}: shmSize`, parseMemory),
     stopGrace: forFlag(`${name}: stopGrace`, parseDuration),
+    timeout: forFlag(`${name}: timeout`, parseDuration),
   });
   if (!read.ok) throw usageError(`${name}: ${read.detail}`);
   const withFiles = (container: Readonly<Record<string, unknown>>): Record<string, unknown> =>

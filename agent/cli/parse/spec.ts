@@ -48,6 +48,8 @@ export interface SpecFlags {
   readonly init?: boolean;
   readonly stopSignal?: string;
   readonly stopGrace?: number;
+  readonly retries?: number;
+  readonly runTimeout?: number;
   readonly label?: readonly string[];
   readonly entrypoint?: string;
   readonly description?: string;
@@ -102,6 +104,8 @@ const SPEC_FLAGS = [
   'restart',
   'stopSignal',
   'stopGrace',
+  'retries',
+  'runTimeout',
   'label',
   'entrypoint',
   'description',
@@ -219,6 +223,8 @@ export function specFromFlags(
   if (flags.init === false) spec.init = false;
   if (flags.stopSignal !== undefined) spec.stopSignal = flags.stopSignal;
   if (flags.stopGrace !== undefined) spec.stopGraceMs = flags.stopGrace;
+  if (flags.retries !== undefined) spec.retries = flags.retries;
+  if (flags.runTimeout !== undefined) spec.timeoutMs = flags.runTimeout;
   if (flags.entrypoint !== undefined) spec.entrypoint = [flags.entrypoint];
   if (flags.description !== undefined) spec.description = flags.description;
   if (command.length > 0) spec.command = [...command];

@@ -62,6 +62,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   blocked: 'bad',
   dead: 'bad',
   failed: 'bad',
+  'timed-out': 'bad',
   unhealthy: 'bad',
   unreachable: 'bad',
   evicted: 'bad',

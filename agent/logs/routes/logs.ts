@@ -20,7 +20,7 @@ const tags = ['logs'];
 const description =
   'Returns log lines as newline-delimited JSON, oldest first. With `follow=true`, streams the server-sent events `line` and `missing` ' +
   'as new lines are written, and `end` when no more can follow. A slow client slows the stream down and loses no lines.';
-const response = responses({
+export const logResponse = responses({
   200: {
     description: 'The log',
     content: {
@@ -43,7 +43,7 @@ export const logRoutes: Routes<LogsPlatform> = (app, context) => {
         tags,
         params: containerParams,
         querystring: query(logQuery),
-        response,
+        response: logResponse,
       },
     },
     (request, reply) => {
@@ -68,7 +68,7 @@ export const logRoutes: Routes<LogsPlatform> = (app, context) => {
         tags,
         params: Type.Object({ group: Name, app: AppName }),
         querystring: query({ ...logQuery, replica: Type.Optional(Type.Integer({ minimum: 0, maximum: 1_000_000 })) }),
-        response,
+        response: logResponse,
       },
     },
     (request, reply) => {
@@ -102,8 +102,18 @@ function send(
   target: LogTarget,
   params: LogsQuery,
 ) {
+  return sendLogs(streams, reply, params, (options, signal) => platform.logs(target, options, signal));
+}
+
+/** Responds with the log that `open` reads, in the format that the query asks for. */
+export function sendLogs(
+  streams: RouteContext<unknown>['streams'],
+  reply: FastifyReply,
+  params: LogsQuery,
+  open: (options: LogOptions, signal: AbortSignal) => AsyncIterable<readonly LogEntry[]>,
+) {
   const options = optionsOf(params, reply);
-  const read = (signal: AbortSignal) => platform.logs(target, options, signal);
+  const read = (signal: AbortSignal) => open(options, signal);
   return options.follow
     ? streams.sendText(reply, 'text/event-stream', (signal) => asEvents(read(signal), signal))
     : streams.sendText(reply, 'application/x-ndjson', (signal) => asLines(read(signal)));

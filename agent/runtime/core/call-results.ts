@@ -1,7 +1,6 @@
 import { formatMessage, type Message, msg, verbatim } from '../../../protocol/messages/message.ts';
 import type { Context } from '../../lib/core/context.ts';
-import { FAILURES_AFTER_READY_MAX, type ManagedContainer, NO_CALL, type Reason } from './container.ts';
-import { restartDecision } from './exits.ts';
+import { FAILURES_AFTER_READY_MAX, type ManagedContainer, NO_CALL, type Reason, runsOnce } from './container.ts';
 import type { ContainerEvent, Effect } from './messages.ts';
 import {
   toBackoff,
@@ -81,8 +80,11 @@ export function afterStop(
 }
 
 /** creating -> starting, or stopped if a user has requested a stop in the meantime. */
-export const onCreated = (c: ManagedContainer, engineId: string, ctx: Context): Effect[] =>
-  c.wanted === 'stopped' ? toStopped(c, engineId) : toStarting(c, engineId, ctx);
+export function onCreated(c: ManagedContainer, engineId: string, ctx: Context): Effect[] {
+  if (c.wanted === 'running') return toStarting(c, engineId, ctx);
+  if (!runsOnce(c)) return toStopped(c, engineId);
+  return toDiscarding(c, engineId, { code: 'create-failed', detail: msg('runtime.job-stopped-before-start') });
+}
 
 /** starting -> running, and on to stopping if a user has requested a stop in the meantime. */
 export function onStarted(c: ManagedContainer, engineId: string, issuedAtMs: number, ctx: Context): Effect[] {
@@ -137,8 +139,7 @@ function onRefused(c: ManagedContainer, code: string, detail: Message, ctx: Cont
  * in use) is rarely temporary, and another host may succeed. A container that was ready before is retried a few times.
  */
 function onStartRefused(c: ManagedContainer, engineId: string, reason: Reason, ctx: Context): Effect[] {
-  const mayRestart = restartDecision(c.identity.spec.restart ?? 'always', 1) === 'restart';
-  if (!c.hasBeenReady || !mayRestart) return toDiscarding(c, engineId, reason);
+  if (!c.hasBeenReady) return toDiscarding(c, engineId, reason);
   c.failuresAfterReady += 1;
   c.restartReason = reason;
   return c.failuresAfterReady >= FAILURES_AFTER_READY_MAX

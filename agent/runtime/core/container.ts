@@ -29,7 +29,13 @@ export type DesiredState = ContainerState['wanted'];
 
 /** Explains why a container failed or is restarting. */
 export interface Reason {
-  readonly code: 'container-exited' | 'container-unhealthy' | 'image-not-found' | 'disk-full' | 'create-failed';
+  readonly code:
+    | 'container-exited'
+    | 'container-interrupted'
+    | 'container-unhealthy'
+    | 'image-not-found'
+    | 'disk-full'
+    | 'create-failed';
   readonly detail: Message;
 }
 
@@ -57,6 +63,7 @@ export type Lifecycle =
     }
   | { readonly phase: 'stopped'; readonly engineId: string }
   | { readonly phase: 'backoff'; readonly engineId: string; readonly untilMs: number }
+  /** A job's container has ended, with any exit code. It holds no resources, and stays in Docker for its logs. */
   | { readonly phase: 'completed'; readonly engineId: string }
   /** The container has failed for good. The agent reads its last output and then removes it from the engine. */
   | { readonly phase: 'discarding'; readonly call: Call; readonly engineId: string; readonly reason: Reason }
@@ -116,12 +123,14 @@ export interface ManagedContainer {
   checkedBy: CheckedBy;
   /** Exits, health failures and failed starts since the container was first ready. A long run resets the count. */
   failuresAfterReady: number;
-  /** Why the container is restarting, if the cause is not its last exit. */
+  /** Why the container is restarting or its job did not succeed, if the cause is not its last exit code. */
   restartReason: Reason | undefined;
   /** How many times the restart delay has doubled. */
   backoffSteps: number;
   /** True if Docker has reported an OOM kill in the container since its last start. */
   isOomSeen: boolean;
+  /** True once its memory, CPU and ports have been released. */
+  isFreed: boolean;
   lastExit: { readonly code: number; readonly isOomKilled: boolean } | undefined;
   lastCrash: { readonly atMs: number; readonly detail: Message } | undefined;
 }
@@ -155,6 +164,7 @@ export function newContainer(identity: ContainerIdentity, wanted: DesiredState =
     restartReason: undefined,
     backoffSteps: 0,
     isOomSeen: false,
+    isFreed: false,
     lastExit: undefined,
     lastCrash: undefined,
   };
@@ -165,6 +175,10 @@ function checkedBy(health: HealthSpec | undefined): CheckedBy {
   if (health?.command !== undefined) return 'engine';
   return health?.http !== undefined || health?.tcp !== undefined ? 'agent' : 'none';
 }
+
+/** Checks whether a container belongs to a job. Such a container is started at most once, and no other kind can complete. */
+export const runsOnce = ({ identity }: Pick<ManagedContainer, 'identity'>): boolean =>
+  identity.spec.restart === 'never';
 
 /** Returns the Docker container id, or undefined if the container does not exist on the engine. */
 export const engineIdOf = (lifecycle: Lifecycle): string | undefined =>

@@ -7,6 +7,7 @@ import {
   type ManagedContainer,
   type Reason,
   type Running,
+  runsOnce,
 } from './container.ts';
 import type { Effect } from './messages.ts';
 import { graceMs, seconds, timelineEvent, toBackoff, toCompleted, toDiscarding, toStopped } from './transitions.ts';
@@ -16,17 +17,7 @@ const KILLED = 137;
 /** An exit counts as the effect of a signal until the stop grace period and this much more have passed. */
 const SIGNAL_SLACK_MS = 5_000;
 
-/** What happens to a container after it exits. */
-export type RestartDecision = 'restart' | 'completed' | 'failed';
-
-/** Applies the restart policy to an exit code. Unless the policy is `always`, exit code 0 completes the container. */
-export function restartDecision(policy: 'always' | 'on-failure' | 'never', exitCode: number): RestartDecision {
-  if (policy === 'always') return 'restart';
-  if (exitCode === 0) return 'completed';
-  return policy === 'on-failure' ? 'restart' : 'failed';
-}
-
-/** running -> backoff, completed or stopped, or discarding if the container keeps exiting or must not restart. */
+/** running -> backoff, completed or stopped, or discarding if the container keeps exiting. */
 export function onExit(c: ManagedContainer, running: Running, exitCode: number, ctx: Context): Effect[] {
   const { engineId } = running;
   const ranMs = Math.max(0, ctx.nowMs - running.startedAtMs);
@@ -40,14 +31,17 @@ export function onExit(c: ManagedContainer, running: Running, exitCode: number, 
   ];
 
   if (c.wanted === 'stopped') return [...events, ...toStopped(c, engineId)];
-  const next = restartDecision(c.identity.spec.restart ?? 'always', exitCode);
-  if (next === 'completed') return [...events, ...toCompleted(c, engineId)];
   const isSignalled = ctx.nowMs - (running.signalledAtMs ?? Number.NEGATIVE_INFINITY) <= graceMs(c) + SIGNAL_SLACK_MS;
+  if (runsOnce(c)) {
+    // Many programs exit with 0 when Docker stops them, although they have not finished their work.
+    if (isSignalled && exitCode === 0)
+      c.restartReason = { code: 'container-exited', detail: msg('runtime.job-signalled') };
+    return [...events, ...toCompleted(c, engineId)];
+  }
   if (!isSignalled) {
     const detail = isOomKilled ? msg('runtime.exit-oom') : msg('runtime.exit-code', { code: exitCode });
     c.lastCrash = { atMs: ctx.nowMs, detail };
   }
-  if (next === 'failed') return [...events, ...toDiscarding(c, engineId, exitReason(c, 1, ranMs))];
 
   if (ranMs >= BACKOFF_RESET_MS) {
     c.backoffSteps = 0;
@@ -72,6 +66,8 @@ export function onExit(c: ManagedContainer, running: Running, exitCode: number, 
 /** Records an OOM kill. On a busy host, Docker may report it after the exit, so the failure reason is corrected. */
 export function onOom(c: ManagedContainer): Effect[] {
   c.isOomSeen = true;
+  if (c.lifecycle.phase === 'completed' && c.lastExit?.code === KILLED)
+    c.lastExit = { code: KILLED, isOomKilled: true };
   if (c.lifecycle.phase !== 'discarding' || c.lastExit?.code !== KILLED) return [];
   const { reason } = c.lifecycle;
   if (reason.code !== 'container-exited') return [];
@@ -85,7 +81,7 @@ function exitReason(c: ManagedContainer, count: number, longestRunMs: number): R
   const exit =
     c.lastExit?.isOomKilled === true ? outOfMemory(c) : msg('runtime.exit-code', { code: c.lastExit?.code ?? 0 });
   const run = { exit, seconds: seconds(longestRunMs) };
-  const detail = count === 1 ? msg('runtime.exited-once', run) : msg('runtime.exited-repeatedly', { ...run, count });
+  const detail = msg('runtime.exited-repeatedly', { ...run, count });
   return { code: 'container-exited', detail };
 }
 

@@ -84,7 +84,6 @@ export type TimelineKind =
   | 'container.restarting'
   | 'container.stopped'
   | 'container.stopped-externally'
-  | 'container.completed'
   | 'container.failed'
   | 'container.removed'
   | 'container.removed-externally';

@@ -1,8 +1,8 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { assertNever, type Context } from '../../lib/core/context.ts';
 import { afterStop, onCreated, onStarted } from './call-results.ts';
-import { isCalling, type ManagedContainer, NO_CALL, type Running } from './container.ts';
-import { onExit, restartDecision } from './exits.ts';
+import { isCalling, type ManagedContainer, NO_CALL, type Running, runsOnce } from './container.ts';
+import { onExit } from './exits.ts';
 import { onHealth } from './health.ts';
 import type { Effect, ObservedState } from './messages.ts';
 import { onPaused } from './pause.ts';
@@ -20,6 +20,9 @@ import {
   toStopped,
   toStopping,
 } from './transitions.ts';
+
+/** The exit code that Docker reports for a container whose real one was lost, for example in a power failure. */
+const EXIT_CODE_LOST = 255;
 
 /**
  * Reconciles a container with its state in a container list. This recovers from missed events and resumes calls whose outcome is
@@ -42,8 +45,9 @@ export function onObserved(c: ManagedContainer, seen: ObservedState, isAfterLoss
       return afterStop(c, { next: lifecycle.next, engineId: seen.engineId }, ctx);
     case 'stopped':
     case 'backoff':
-    case 'completed':
       return seen.state === 'up' ? toRunningExternally(c, seen.engineId, seen.startedAtMs, ctx) : [];
+    case 'completed':
+      return seen.state === 'up' ? killRerun(seen.engineId) : [];
     case 'discarding':
       return toDiscarding(c, seen.engineId, lifecycle.reason);
     case 'removing':
@@ -70,6 +74,7 @@ function onUp(c: ManagedContainer, seen: ObservedState, ctx: Context): Effect[] 
 /** Resumes from the observed state after the response to a create or start was lost. */
 function onUnknownOutcome(c: ManagedContainer, seen: ObservedState, ctx: Context): Effect[] {
   if (seen.state === 'up') return onStarted(c, seen.engineId, seen.startedAtMs, ctx);
+  if (seen.state === 'down' && runsOnce(c)) return onStoppedInOutage(c, seen, ctx);
   return onCreated(c, seen.engineId, ctx);
 }
 
@@ -86,22 +91,21 @@ function onDown(
   return onExit(c, { ...running, engineId: seen.engineId }, seen.exitCode, ctx);
 }
 
-/** Handles a container that stopped while the engine, host or agent was down. The restart policy applies, with no delay or penalty. */
+/** Handles a container that stopped while the engine, host or agent was down. A service restarts with no delay or penalty. */
 export function onStoppedInOutage(c: ManagedContainer, seen: ObservedState, ctx: Context): Effect[] {
-  c.lastExit = { code: seen.exitCode, isOomKilled: false };
-  if (c.wanted === 'stopped') return toStopped(c, seen.engineId);
-  switch (restartDecision(c.identity.spec.restart ?? 'always', seen.exitCode)) {
-    case 'restart':
-      c.restarts += 1;
-      return toStarting(c, seen.engineId, ctx);
-    case 'completed':
-      return toCompleted(c, seen.engineId);
-    case 'failed': {
-      const detail = msg('runtime.exited-in-outage', { exit: msg('runtime.exit-code', { code: seen.exitCode }) });
-      return toDiscarding(c, seen.engineId, { code: 'container-exited', detail });
-    }
+  c.lastExit = { code: seen.exitCode, isOomKilled: seen.isOomKilled };
+  if (runsOnce(c)) {
+    if (seen.exitCode === EXIT_CODE_LOST)
+      c.restartReason = { code: 'container-interrupted', detail: msg('runtime.job-interrupted') };
+    return toCompleted(c, seen.engineId);
   }
+  if (c.wanted === 'stopped') return toStopped(c, seen.engineId);
+  c.restarts += 1;
+  return toStarting(c, seen.engineId, ctx);
 }
+
+/** Kills a job's container that was started again outside Shoal. Its address and resources may belong to another container by now. */
+export const killRerun = (engineId: string): Effect[] => [{ type: 'kill', engineId, signal: 'SIGKILL' }];
 
 /** Handles a container that does not exist on the engine. */
 export function onAbsent(c: ManagedContainer, ctx: Context): Effect[] {

@@ -1,5 +1,5 @@
 import { assertNever, type Context } from '../../lib/core/context.ts';
-import { type ManagedContainer, NO_CALL } from './container.ts';
+import { type ManagedContainer, NO_CALL, runsOnce } from './container.ts';
 import type { Effect, PowerAction } from './messages.ts';
 import { toRemovedByShoal, toRemoving, toStarting, toStopped, toStopping } from './transitions.ts';
 
@@ -10,6 +10,7 @@ export function onPower(
   signal: string | undefined,
   ctx: Context,
 ): Effect[] {
+  if (runsOnce(c) && (action === 'start' || action === 'restart' || c.lifecycle.phase === 'completed')) return [];
   switch (action) {
     case 'start':
       return start(c, ctx);
@@ -29,7 +30,6 @@ function start(c: ManagedContainer, ctx: Context): Effect[] {
   c.wanted = 'running';
   switch (lifecycle.phase) {
     case 'stopped':
-    case 'completed':
       c.backoffSteps = 0;
       c.failuresAfterReady = 0;
       return toStarting(c, lifecycle.engineId, ctx);
@@ -52,7 +52,6 @@ function stop(c: ManagedContainer): Effect[] {
     case 'running':
       return toStopping(c, lifecycle.engineId, 'stopped');
     case 'backoff':
-    case 'completed':
       return toStopped(c, lifecycle.engineId);
     case 'stopping':
       c.lifecycle = { ...lifecycle, next: 'stopped' };

@@ -9,6 +9,8 @@ const reasons: ReadonlyMap<string, Message> = new Map([
   ['old-version', msg('runtime.removal-old-version')],
   ['moved', msg('runtime.removal-moved')],
   ['stop-first', msg('runtime.removal-stop-first')],
+  ['job finished', msg('runtime.removal-job-finished')],
+  ['run expired', msg('runtime.removal-run-expired')],
   ['drain deadline', msg('runtime.removal-drain-deadline')],
   ['address conflict', msg('runtime.removal-address-conflict')],
   ['disconnected', msg('runtime.removal-disconnected')],

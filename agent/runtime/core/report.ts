@@ -7,19 +7,19 @@ import { withLastCheck } from './health.ts';
 /** The `maxLength` of `reason.detail` in the host record. */
 const DETAIL_MAX = 4_096;
 
-/** Converts a container to its entry in the host record. A failed container reserves no memory, CPU or ports. */
+/** Converts a container to its entry in the host record. A failed or completed container reserves no memory, CPU or ports. */
 export function report(c: ManagedContainer): ContainerState {
   const { identity, lifecycle } = c;
   const reason = statusReason(c);
   const running = lifecycle.phase === 'running' && lifecycle.isPaused !== true ? lifecycle : undefined;
   return {
     ...described(identity),
-    ...(lifecycle.phase === 'failed' ? {} : held(identity)),
+    ...(c.isFreed ? {} : held(identity)),
     ...('engineId' in lifecycle && lifecycle.engineId !== undefined ? { engineId: lifecycle.engineId } : {}),
     phase: visiblePhase(lifecycle),
     wanted: c.wanted,
     health: running?.health ?? 'none',
-    ready: lifecycle.phase === 'completed' || running?.isReady === true,
+    ready: running?.isReady === true,
     restarts: c.restarts,
     ...(c.lastExit !== undefined && lifecycle.phase !== 'running' ? { exitCode: c.lastExit.code } : {}),
     ...(c.lastCrash && {
@@ -79,6 +79,11 @@ function statusReason({ lifecycle, lastExit, restartReason }: ManagedContainer):
   if (lifecycle.phase === 'failed' || lifecycle.phase === 'discarding') return lifecycle.reason;
   if (lifecycle.phase === 'running' && lifecycle.health === 'unhealthy' && lifecycle.isPaused !== true)
     return { code: 'container-unhealthy', detail: withLastCheck(lifecycle, msg('runtime.not-healthy-yet')) };
+  if (lifecycle.phase === 'completed' && restartReason !== undefined) return restartReason;
+  if (lifecycle.phase === 'completed' && lastExit !== undefined && lastExit.code !== 0) {
+    const detail = lastExit.isOomKilled ? msg('runtime.exit-oom') : msg('runtime.exit-code', { code: lastExit.code });
+    return { code: 'container-exited', detail };
+  }
   const isDown = lifecycle.phase === 'backoff' || (lifecycle.phase === 'stopping' && lifecycle.next === 'backoff');
   if (isDown && restartReason !== undefined) {
     return { code: restartReason.code, detail: msg('runtime.will-restart', { reason: restartReason.detail }) };

@@ -5,7 +5,7 @@ import { type ManagedContainer, NO_CALL } from './container.ts';
 import { onExit, onOom } from './exits.ts';
 import { onChecked, onHealth, onStartupEnd, toChecking } from './health.ts';
 import type { ContainerEvent, Effect } from './messages.ts';
-import { onAbsent, onObserved } from './observed.ts';
+import { killRerun, onAbsent, onObserved } from './observed.ts';
 import { onPaused } from './pause.ts';
 import { onPower, onRemove } from './power.ts';
 import {
@@ -98,7 +98,11 @@ function onEngineDie(c: ManagedContainer, exitCode: number, atMs: number, ctx: C
   const isOfThisRun =
     lifecycle.phase === 'running' && (atMs >= lifecycle.issuedAtMs || ctx.nowMs < lifecycle.issuedAtMs);
   if (isOfThisRun) return onExit(c, lifecycle, exitCode, ctx);
-  if (lifecycle.phase === 'stopping' || lifecycle.phase === 'stopped')
+  if (
+    lifecycle.phase === 'stopping' ||
+    lifecycle.phase === 'stopped' ||
+    (lifecycle.phase === 'completed' && c.lastExit === undefined)
+  )
     c.lastExit = { code: exitCode, isOomKilled: false };
   return [];
 }
@@ -111,8 +115,9 @@ function onEngineStart(c: ManagedContainer, atMs: number, ctx: Context): Effect[
       return atMs >= lifecycle.issuedAtMs ? onStarted(c, lifecycle.engineId, lifecycle.issuedAtMs, ctx) : [];
     case 'backoff':
     case 'stopped':
-    case 'completed':
       return toRunningExternally(c, lifecycle.engineId, atMs, ctx);
+    case 'completed':
+      return killRerun(lifecycle.engineId);
     default:
       return [];
   }

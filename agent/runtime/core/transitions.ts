@@ -1,7 +1,14 @@
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Context } from '../../lib/core/context.ts';
 import { backoffMs } from './backoff.ts';
-import { type Call, FAILED_RETENTION_MS, type ManagedContainer, type Reason, type Running } from './container.ts';
+import {
+  type Call,
+  FAILED_RETENTION_MS,
+  type ManagedContainer,
+  type Reason,
+  type Running,
+  runsOnce,
+} from './container.ts';
 import { firstCheck } from './health-check.ts';
 import type { Effect, TimelineKind } from './messages.ts';
 import { removalReason } from './removal-reason.ts';
@@ -34,7 +41,7 @@ export function toCreating(c: ManagedContainer): Effect[] {
   return [{ type: 'create', call }];
 }
 
-/** (creating | backoff | stopped | completed | stopping) -> starting */
+/** (creating | backoff | stopped | stopping) -> starting */
 export function toStarting(c: ManagedContainer, engineId: string, ctx: Context): Effect[] {
   const call = nextCall(c);
   c.isOomSeen = false;
@@ -63,7 +70,7 @@ export function toRunning(c: ManagedContainer, engineId: string, issuedAtMs: num
   return [timelineEvent('container.started', message)];
 }
 
-/** (stopped | backoff | completed) -> running, after a `docker start` outside Shoal. The next list updates the desired state. */
+/** (stopped | backoff) -> running, after a `docker start` outside Shoal. The next list updates the desired state. */
 export function toRunningExternally(c: ManagedContainer, engineId: string, atMs: number, ctx: Context): Effect[] {
   toRunning(c, engineId, atMs, ctx);
   return [
@@ -87,21 +94,28 @@ export function toStopping(c: ManagedContainer, engineId: string, next: 'stopped
   return [{ type: 'stop', call, engineId, graceMs: graceMs(c) }];
 }
 
-/** (stopping | starting | running | backoff | completed) -> stopped */
+/** (stopping | starting | running | backoff) -> stopped, or completed for a job */
 export function toStopped(c: ManagedContainer, engineId: string): Effect[] {
   c.lifecycle = { phase: 'stopped', engineId };
-  return [timelineEvent('container.stopped', msg('runtime.stopped', { name: c.identity.name }))];
+  const event = timelineEvent('container.stopped', msg('runtime.stopped', { name: c.identity.name }));
+  return runsOnce(c) ? [event, ...toCompleted(c, engineId)] : [event];
 }
 
-/** running -> completed. A completed container counts as ready. */
+/** (starting | running | stopping) -> completed */
 export function toCompleted(c: ManagedContainer, engineId: string): Effect[] {
   c.lifecycle = { phase: 'completed', engineId };
-  c.hasBeenReady = true;
-  return [timelineEvent('container.completed', msg('runtime.completed', { name: c.identity.name }))];
+  return free(c);
+}
+
+function free(c: ManagedContainer): Effect[] {
+  if (c.isFreed) return [];
+  c.isFreed = true;
+  return [{ type: 'free' }];
 }
 
 /** (running | starting | stopping) -> backoff */
 export function toBackoff(c: ManagedContainer, engineId: string, ctx: Context): Effect[] {
+  if (runsOnce(c)) return toCompleted(c, engineId);
   const delayMs = backoffMs(c.backoffSteps, ctx.rng);
   c.backoffSteps += 1;
   c.lifecycle = { phase: 'backoff', engineId, untilMs: ctx.nowMs + delayMs };
@@ -124,7 +138,7 @@ export function toDiscarding(c: ManagedContainer, engineId: string, reason: Reas
 export function toFailed(c: ManagedContainer, reason: Reason, ctx: Context): Effect[] {
   c.lifecycle = { phase: 'failed', reason, untilMs: ctx.nowMs + FAILED_RETENTION_MS };
   return [
-    { type: 'free' },
+    ...free(c),
     timelineEvent('container.failed', msg('runtime.failed', { name: c.identity.name, reason: reason.detail })),
   ];
 }
@@ -138,9 +152,8 @@ export function toRemoving(c: ManagedContainer, engineId: string, why: string): 
 
 /** anything -> removed. This is the final phase, and the supervisor then drops the container. */
 export function toRemoved(c: ManagedContainer, kind: TimelineKind, message: Message): Effect[] {
-  const held = c.lifecycle.phase !== 'failed';
   c.lifecycle = { phase: 'removed' };
-  return [...(held ? [{ type: 'free' } as const] : []), timelineEvent(kind, message)];
+  return [...free(c), timelineEvent(kind, message)];
 }
 
 /** anything -> removed, after Shoal has removed the container. */

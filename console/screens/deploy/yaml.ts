@@ -20,6 +20,7 @@ const readers = {
   cpu: orAsWritten(parseCores),
   shmSize: orAsWritten(parseBytes),
   stopGrace: orAsWritten(parseDurationOrSeconds),
+  timeout: orAsWritten(parseDurationOrSeconds),
 };
 
 /** Parses a deployment request, or the flat format of `shoal deploy -f`: spec fields next to `replicas`, `cluster` and `routes`. */

@@ -143,7 +143,7 @@ describe('the command line client on a host', () => {
     },
     {
       name: 'a command that fails',
-      args: ['deploy', 'team/broken', ...image, '--restart', 'never', '--', 'sh', '-c', 'echo lost; exit 9'],
+      args: ['deploy', 'team/broken', ...image, '--', 'sh', '-c', 'echo lost; exit 9'],
       exitCode: 1,
       err: /exited with code 9[\s\S]*lost[\s\S]*next: .*shoal op show op_/,
     },

@@ -252,18 +252,6 @@ describe('a container', () => {
     for (const name of ['team/writer', 'others/writer', 'team/reader']) await deleteApp(cluster.host(1), name);
   });
 
-  it('with restart policy never is completed when it exits with 0', async () => {
-    const job = await one('team/job', { restart: 'never', command: ['true'] });
-    expect(job).toMatchObject({ phase: 'completed', ready: true, restarts: 0, exitCode: 0 });
-    expect((await inspect(job)).State).toMatchObject({ Status: 'exited', ExitCode: 0 });
-  });
-
-  it('with restart policy on-failure restarts until it exits with 0', async () => {
-    const twice = 'if [ -e /second ]; then exit 0; fi; touch /second; exit 1';
-    const job = await one('team/retry', { restart: 'on-failure', command: ['sh', '-c', twice] });
-    expect(job).toMatchObject({ phase: 'completed', ready: true, restarts: 1, exitCode: 0 });
-  });
-
   it('with restart policy always is restarted after each exit, with increasing backoff', async () => {
     const name = 'team/phoenix';
     const first = await one(name, {});

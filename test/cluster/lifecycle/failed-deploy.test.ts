@@ -45,12 +45,6 @@ const broken: readonly BadDeploy[] = [
     detail: /exited with code 3 within .* 3 times in a row; last output: .*the disk is missing/s,
   },
   {
-    name: 'a one-shot that fails',
-    options: { spec: { command: ['sh', '-c', 'exit 4'], restart: 'never' } },
-    code: 'container-exited',
-    detail: /exited with code 4 within/,
-  },
-  {
     name: 'a command that is not in the image',
     options: { spec: { command: ['no-such-program'] }, replicas: 2 },
     code: 'container-exited',

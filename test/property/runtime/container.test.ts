@@ -63,6 +63,8 @@ describe('a container, for any sequence of events', () => {
         const c = newContainer(identityWith({ restart: policy }));
         let nowMs = 0;
         let freed = 0;
+        let hasCompleted = false;
+        let runs = 0;
         for (const [what, passedMs] of happenings) {
           nowMs += passedMs;
           const event =
@@ -77,9 +79,15 @@ describe('a container, for any sequence of events', () => {
           const calls = effects.filter((effect) => 'call' in effect && effect.call === c.lastCall && effect.call !== 0);
           expect(calls.length).toBeLessThanOrEqual(1);
           if (isCalling(c.lifecycle) && !wasCalling) expect(calls.length).toBe(1);
-          const isOver = c.lifecycle.phase === 'failed' || c.lifecycle.phase === 'removed';
+          hasCompleted ||= c.lifecycle.phase === 'completed';
+          runs += effects.filter(
+            (effect) => effect.type === 'timeline' && effect.kind.startsWith('container.started'),
+          ).length;
+          if (policy === 'never') expect(runs).toBeLessThanOrEqual(1);
+          else expect(hasCompleted).toBe(false);
+          const isOver = hasCompleted || c.lifecycle.phase === 'failed' || c.lifecycle.phase === 'removed';
           expect(freed).toBe(isOver ? 1 : 0);
-          expect(report(c).ready && c.lifecycle.phase !== 'running' && c.lifecycle.phase !== 'completed').toBe(false);
+          expect(report(c).ready && c.lifecycle.phase !== 'running').toBe(false);
           expect(deadlineOf(c) ?? nowMs).toBeLessThanOrEqual(nowMs + 300_000);
         }
       }),

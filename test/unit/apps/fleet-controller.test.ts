@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { FleetController } from '../../../agent/apps/controller/fleet-controller.ts';
+import { AppController, type AppControllerDeps } from '../../../agent/apps/controller/app-controller.ts';
+import { FleetController, type FleetControllerDeps } from '../../../agent/apps/controller/fleet-controller.ts';
 import type { OperationWriter } from '../../../agent/apps/controller/operation-writer.ts';
 import type { RecordKey } from '../../../agent/catalog/core/record-kind.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
@@ -34,7 +35,7 @@ function world(apps: readonly string[]) {
       if (state.isSlow) await promise;
     },
   };
-  const fleet = new FleetController({
+  const deps: Omit<FleetControllerDeps, 'createController'> & Omit<AppControllerDeps, 'signal' | 'requeueAfter'> = {
     clock,
     selfId: self,
     log: { ...silentLog, child: () => ({ ...silentLog, warn: (_, message) => logged.push(message) }) },
@@ -63,6 +64,10 @@ function world(apps: readonly string[]) {
     },
     auctioneer: { place: nothingToPlace, dryRun: nothingToPlace },
     hosts: { power: () => (state.isHostAway ? Promise.reject(new Error('away')) : Promise.resolve()) },
+  };
+  const fleet = new FleetController({
+    ...deps,
+    createController: (group, app, own) => new AppController(group, app, { ...deps, ...own }),
   });
   const seen = () => steps.map(({ app }) => app).sort();
   return { clock, fleet, steps, state, logged, seen };

@@ -28,6 +28,7 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'app.rollout', ...deployment, action: 'pause' },
   { kind: 'app.traffic', ...deployment, traffic: { weight: 10 } },
   { kind: 'operation.cancel', ...app, operationId },
+  { kind: 'job.stop', ...app, run: 'rn_1' },
   { kind: 'container.power', ...app, containerId: 'ct_1' as ContainerId, action: 'stop' },
   { kind: 'cluster.put', cluster: 'eu', selector: [] },
   { kind: 'cluster.delete', cluster: 'eu' },

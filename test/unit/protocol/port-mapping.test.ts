@@ -39,7 +39,14 @@ describe('port mappings', () => {
   });
 
   it('may be written in a spec file', () => {
-    const read = { memory: String, memoryReservation: String, cpu: String, shmSize: String, stopGrace: String };
+    const read = {
+      memory: String,
+      memoryReservation: String,
+      cpu: String,
+      shmSize: String,
+      stopGrace: String,
+      timeout: String,
+    };
     const ports = [
       { container: 80, ...tcp },
       { container: 81, ...tcp },

@@ -8,7 +8,6 @@ import {
   type ManagedContainer,
   newContainer,
 } from '../../../agent/runtime/core/container.ts';
-import { restartDecision } from '../../../agent/runtime/core/exits.ts';
 import type { ContainerEvent, ObservedState } from '../../../agent/runtime/core/messages.ts';
 import { report } from '../../../agent/runtime/core/report.ts';
 import { step } from '../../../agent/runtime/core/step.ts';
@@ -139,7 +138,7 @@ describe('container state transitions', () => {
     ['backoff', 'start', power('start'), 'starting', ['start']],
     ['backoff', 'stop', power('stop'), 'stopped', []],
     ['backoff', 'remove', remove, 'removing', ['remove']],
-    ['completed', 'restart', power('restart'), 'starting', ['start']],
+    ['completed', 'restart', power('restart'), 'completed', []],
     ['discarding', 'buried', { type: 'done', call: 1, output: 'oh' }, 'failed', ['free']],
     ['discarding', 'destroyed by us', { type: 'engine-destroy' }, 'discarding', []],
     ['discarding', 'remove', remove, 'removing', []],
@@ -152,7 +151,7 @@ describe('container state transitions', () => {
     ['removing', 'removed', done, 'removed', ['free']],
     ['removing', 'remove again', remove, 'removing', []],
   ])('%s, %s', (from, _why, event, to, effects) => {
-    expect(outcome(at(lives[from]), event)).toEqual({ phase: to, does: effects });
+    expect(outcome(at(lives[from], { isFreed: from === 'failed' }), event)).toEqual({ phase: to, does: effects });
   });
 
   it.each<[Name, ContainerEvent]>([
@@ -211,14 +210,15 @@ describe('requests made while a container is starting', () => {
 
 describe('exits', () => {
   it.each([
-    ['always', 0, 'restart'],
-    ['always', 1, 'restart'],
-    ['on-failure', 0, 'completed'],
-    ['on-failure', 137, 'restart'],
+    ['always', 0, 'backoff'],
+    ['on-failure', 0, 'backoff'],
+    ['on-failure', 137, 'backoff'],
     ['never', 0, 'completed'],
-    ['never', 1, 'failed'],
-  ] as const)('policy %s makes of code %i: %s', (policy, code, expected) => {
-    expect(restartDecision(policy, code)).toBe(expected);
+    ['never', 1, 'completed'],
+  ] as const)('with policy %s and code %i lead to %s', (restart, exitCode, phase) => {
+    const c = { ...at(lives.running), identity: identityWith({ restart }) };
+    step(c, { type: 'engine-die', exitCode, atMs: T }, ctx);
+    expect(c.lifecycle.phase).toBe(phase);
   });
 
   it('fail a container after three in a row, but only if it was never ready', () => {
@@ -319,14 +319,14 @@ describe('adoption', () => {
     ['up', { state: 'up', startedAtMs: T - M }, 'running', {}, 'running', []],
     ['stopped by a host crash', { state: 'down', exitCode: 255 }, 'running', {}, 'starting', ['start']],
     ['exited, and stopped by a user', { state: 'down', exitCode: 255 }, 'stopped', {}, 'stopped', []],
-    ['ended well, policy on-failure', { state: 'down' }, 'running', { restart: 'on-failure' }, 'completed', []],
+    ['ended well, policy on-failure', { state: 'down' }, 'running', { restart: 'on-failure' }, 'starting', ['start']],
     [
       'ended badly, policy never',
       { state: 'down', exitCode: 2 },
       'running',
       { restart: 'never' },
-      'discarding',
-      ['discard'],
+      'completed',
+      ['free'],
     ],
   ])('of one %s', (_what, seen, wanted, spec, phase, does) => {
     const observed = {

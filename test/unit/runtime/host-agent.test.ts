@@ -136,7 +136,7 @@ describe('awarded containers', () => {
   it('that exit successfully are completed under restart policy never', async () => {
     const [id] = await world.run({ restart: 'never', command: ['sh', '-c', 'sleep 1; exit 0'] });
     await world.clock.advance(2_000);
-    expect(world.state(id)).toMatchObject({ phase: 'completed', ready: true, exitCode: 0 });
+    expect(world.state(id)).toMatchObject({ phase: 'completed', ready: false, memoryBytes: 0, exitCode: 0 });
   });
 
   it('show the phases of a pull with its bytes', async () => {

@@ -140,6 +140,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.event-app-deleting': '正在删除 {app}',
   'apps.event-app-deleted': '已删除 {app}',
   'apps.event-version-created': '已使用镜像 {image} 创建 {app} 的版本',
+  'apps.event-run': '运行 {app}',
   'apps.event-deploy': '正在将 {app} 部署到集群 {cluster}：{target}',
   'apps.event-scale': '正在将集群 {cluster} 中的 {app} 调整为 {count} 个副本',
   'apps.event-undeploy': '正在从集群 {cluster} 下线 {app}',

@@ -13,6 +13,7 @@ import { hosts } from './hosts.ts';
 import { http } from './http.ts';
 import { images } from './images.ts';
 import { ingress } from './ingress.ts';
+import { jobs } from './jobs.ts';
 import { lib } from './lib.ts';
 import { logs } from './logs.ts';
 import { mesh } from './mesh.ts';
@@ -50,6 +51,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...ingress,
   ...proxy,
   ...logs,
+  ...jobs,
   ...terminal,
   ...metrics,
   ...autoscaling,

@@ -1,0 +1,57 @@
+import { fromDetail, msg } from '../../../protocol/messages/message.ts';
+import { problemOf } from '../../../protocol/problem.ts';
+import { isActive } from '../../../protocol/run-state.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import type { Run } from '../../../protocol/schemas/run.ts';
+import { activeApp, readApp } from '../../apps/core/apps.ts';
+import { runningOperation } from '../../apps/core/operations.ts';
+import { cancelRun, runWrite } from '../../apps/core/runs.ts';
+import { readVersion } from '../../apps/core/versions.ts';
+import { appRecords, runRecords } from '../../apps/records.ts';
+import { type CatalogView, refuse, timestamp, type Verdict, type Write } from '../../catalog/core/verdict.ts';
+import { operationRecords } from '../../catalog/records.ts';
+import type { Context } from '../../lib/core/context.ts';
+
+/** Requests the cancellation of a run. A run that has already finished is returned unchanged. */
+export function stopRun({ group, app, run: id }: CommandOf<'job.stop'>, view: CatalogView): Verdict {
+  const found = activeApp(view, group, app);
+  if (!found.ok) return found;
+  const primaryKey = runRecords.key(group, app, id);
+  const before = view.get(primaryKey);
+  if (before?.appUid !== found.app.uid) return refuse('not-found', msg('jobs.run-not-found', { group, app, id }));
+  const run = cancelRun(before);
+  const isChanged = run.cancelRequested !== before.cancelRequested;
+  return { ok: true, writes: isChanged ? [runWrite(run)] : [], body: run, primaryKey };
+}
+
+/** Returns the writes for a changed run: the run itself, the end of its operation, and the location of the job's volumes. */
+export const writesOf = (run: Run, view: CatalogView, context: Context): Write[] => [
+  runWrite(run),
+  ...operationEnd(run, view, context),
+  ...volumeLocation(run, view),
+];
+
+/** The operation of a deploy succeeds when its run has started, and fails if the run ends before that. */
+function operationEnd(run: Run, view: CatalogView, context: Context): Write[] {
+  const operation = runningOperation(view, run);
+  const hasStarted = run.attempts.some(({ startedAt }) => startedAt !== undefined);
+  if (operation === undefined || (isActive(run) && !hasStarted)) return [];
+  const key = operationRecords.key(operation.id);
+  const ended = { ...operation, finishedAt: timestamp(context) };
+  if (hasStarted) return [{ key, value: { ...ended, state: 'succeeded' } }];
+  const isCancelled = run.state === 'cancelled';
+  const code = isCancelled ? 'cancelled' : run.attempts.length === 0 ? 'unplaceable' : 'create-failed';
+  const problem = problemOf(code, fromDetail({ detail: '', ...run }), operation.id);
+  return [{ key, value: { ...ended, state: isCancelled ? 'cancelled' : 'failed', problem } }];
+}
+
+/** A job's volumes are on the host where its latest attempt with volumes started. Later runs are placed there. */
+function volumeLocation(run: Run, view: CatalogView): Write[] {
+  const app = readApp(view, run.group, run.app);
+  const [deployment, attempt] = [app?.deployments[0], run.attempts.at(-1)];
+  if (app === undefined || deployment === undefined || attempt?.startedAt === undefined) return [];
+  const hasVolumes = (readVersion(view, app, run.version)?.spec.volumes ?? []).length > 0;
+  if (!hasVolumes || deployment.homes?.[0] === attempt.hostId) return [];
+  const deployments = [{ ...deployment, homes: { 0: attempt.hostId } }];
+  return [{ key: appRecords.key(app.group, app.name), value: { ...app, deployments } }];
+}

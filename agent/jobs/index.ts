@@ -1,0 +1,60 @@
+import { FleetController } from '../apps/controller/fleet-controller.ts';
+import { OperationWriter } from '../apps/controller/operation-writer.ts';
+import type { AppsModuleDeps } from '../apps/index.ts';
+import { runRecords } from '../apps/records.ts';
+import { affectedApp } from '../apps/wake-controllers.ts';
+import type { LogsApi } from '../logs/api.ts';
+import type { JobsApi } from './api.ts';
+import { jobCommands } from './commands.ts';
+import { JobController } from './job-controller.ts';
+import { runRoutes } from './routes.ts';
+import { RunLogs } from './run-logs.ts';
+import { RunOwnership } from './run-ownership.ts';
+import { RunWriter } from './run-writer.ts';
+
+export const jobsModule = { commands: jobCommands, routes: [runRoutes] };
+
+/** Creates the controllers that execute the runs of the jobs that this member is the steward of. */
+export function createJobsModule(deps: AppsModuleDeps & { readonly logs: LogsApi }) {
+  const { catalog, hostChanges, hostId, mesh } = deps;
+  const ownership = new RunOwnership(deps);
+  const shared = {
+    ownership,
+    hosts: deps.hostCalls,
+    writer: new RunWriter(deps),
+    operations: new OperationWriter(deps),
+  };
+  const controller = new FleetController({
+    ...deps,
+    selfId: hostId,
+    isReady: () => deps.isReady() && mesh.hasEveryRecord(),
+    createController: (group, app, own) => new JobController(group, app, { ...deps, ...shared, ...own }),
+  });
+  const logs = new RunLogs(deps);
+  const api: JobsApi = {
+    runs: ({ group, app }) =>
+      catalog
+        .list(runRecords.prefix(...(group === undefined ? [] : app === undefined ? [group] : [group, app])))
+        .map(({ value }) => value)
+        .filter((run) => app === undefined || run.app === app),
+    runLogs: (run, options, signal) => logs.read(run, options, signal),
+  };
+
+  return {
+    api,
+    start() {
+      catalog.onChange((keys) => {
+        for (const key of keys) if (runRecords.owns(key)) ownership.runChanged(key, catalog.get(key)?.value);
+        controller.wake(...keys.flatMap((key) => affectedApp(catalog, key) ?? []));
+      });
+      hostChanges.record.on((_record, apps) => controller.wake(...apps));
+      hostChanges.liveness.on((_hostId, status, previous) => {
+        if (status === previous) return;
+        ownership.membersChanged();
+        controller.wakeAll();
+      });
+      controller.start();
+    },
+    stop: () => controller.stop(),
+  };
+}

@@ -1,0 +1,125 @@
+import type { ContainerId } from '../../protocol/ids.ts';
+import { limits } from '../../protocol/limits.ts';
+import { isActive, isJob } from '../../protocol/run-state.ts';
+import type { App } from '../../protocol/schemas/app.ts';
+import type { Run } from '../../protocol/schemas/run.ts';
+import { cancelRun, runsOf } from '../apps/core/runs.ts';
+import { appRecords, versionRecords } from '../apps/records.ts';
+import { catalogViewOf } from '../catalog/catalog.ts';
+import { isReachable, type PlacedContainer } from '../hosts/core/placed-container.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
+import type { HostCalls } from '../runtime/host-calls.ts';
+import { AttemptObserver } from './attempt-observer.ts';
+import { hasEnded, isOverdue } from './core/attempts.ts';
+import { advanceRun, expiredRuns, nextAttemptAtMs, type RunSettings, withAttempt } from './core/run-progress.ts';
+import { RunStarter, type RunStarterDeps } from './run-starter.ts';
+
+/** How long an ended container without a run is kept. The record of its run may not have reached this member yet. */
+const STRAY_MS = 60_000;
+
+export interface JobControllerDeps extends RunStarterDeps {
+  readonly view: MeshView;
+  readonly hosts: HostCalls;
+}
+
+/** Executes the runs of one job. All durable state is in the run records, so a new steward can continue at any point. */
+export class JobController {
+  readonly #key: ReturnType<typeof appRecords.key>;
+  readonly #deps: JobControllerDeps;
+  readonly #observer: AttemptObserver;
+  readonly #starter: RunStarter;
+  /** When each container without a run was first seen, on the monotonic clock. */
+  #strays = new Map<ContainerId, number>();
+
+  constructor(group: string, app: string, deps: JobControllerDeps) {
+    this.#key = appRecords.key(group, app);
+    this.#deps = deps;
+    this.#observer = new AttemptObserver(deps);
+    this.#starter = new RunStarter(deps);
+  }
+
+  async step(): Promise<void> {
+    const { catalog, writer, clock } = this.#deps;
+    const app = catalog.get(this.#key)?.value;
+    // The apps module removes the containers and runs of an app that is being deleted.
+    if (app?.state !== 'active' || !isJob(app)) return;
+    const current = () => runsOf(catalogViewOf(catalog), app);
+    for (const run of current()) if (isActive(run) || run.state === 'unknown') await this.#advance(app, run);
+    this.#observer.retain(current());
+    await this.#stopAndRemove(app, current());
+    await this.#starter.step(app, current());
+    await writer.remove(app, expiredRuns(current(), app.history ?? limits.runHistory, clock.nowMs()));
+  }
+
+  #containersOf({ group, name, uid }: App): PlacedContainer[] {
+    return this.#deps.view.containersOf(group, name).filter(({ appUid }) => appUid === uid);
+  }
+
+  #settingsOf({ group, app, version }: Run): RunSettings | undefined {
+    return this.#deps.catalog.get(versionRecords.key(group, app, version))?.value.spec;
+  }
+
+  async #advance(app: App, seen: Run): Promise<void> {
+    const { writer, operations, view } = this.#deps;
+    await writer.change(seen, (stored, context) => {
+      const containers = this.#containersOf(app);
+      let run = operations.running(stored.operationId)?.cancelRequested === true ? cancelRun(stored) : stored;
+      // A container that the record does not list was started by another steward, whose write was overridden or is still on its way.
+      const unlisted = containers.find(
+        ({ id, operationId }) => operationId === run.operationId && !run.attempts.some((a) => a.containerId === id),
+      );
+      if (unlisted !== undefined && nextAttemptAtMs({ ...run, cancelRequested: false }) !== undefined) {
+        const { id: containerId, hostId, createdAt: awardedAt } = unlisted;
+        run = withAttempt(run, { containerId, hostId, hostName: view.nameOf(hostId), awardedAt });
+      }
+      const observe = (attempt: Run['attempts'][number]) => this.#observer.observe(app, run, attempt, containers);
+      return advanceRun(run, this.#settingsOf(run) ?? {}, observe, context);
+    });
+  }
+
+  /** Stops the containers that must not go on, and removes those whose logs need not be kept. */
+  async #stopAndRemove(app: App, runs: readonly Run[]): Promise<void> {
+    const { clock, view, hosts, log, signal, requeueAfter } = this.#deps;
+    const { mustLeave } = view.conditions();
+    const strays = new Map<ContainerId, number>();
+    const requests = this.#containersOf(app).flatMap((container) => {
+      const { id, hostId, phase } = container;
+      if (!isReachable(container) || phase === 'removing') return [];
+      const remove = (why: string) => hosts.power(hostId, id, 'remove', { why, signal });
+      const run = runs.find(({ operationId }) => operationId === container.operationId);
+      if (run === undefined) {
+        const sinceMs = this.#strays.get(id) ?? clock.monotonicMs();
+        strays.set(id, sinceMs);
+        return hasEnded(container) && clock.monotonicMs() - sinceMs >= STRAY_MS ? remove('run expired') : [];
+      }
+      if (hasEnded(container)) {
+        const isRecorded = !run.attempts.some((a) => a.containerId === id && a.outcome === undefined);
+        return isRecorded && mustLeave(container) ? remove('job finished') : [];
+      }
+      if (!this.#mustStop(run, container)) return [];
+      if (phase === 'claimed' || phase === 'pulling') return remove('on request');
+      return container.wanted === 'stopped' ? [] : hosts.power(hostId, id, 'stop', { signal });
+    });
+    this.#strays = strays;
+    for (const result of await Promise.allSettled(requests)) {
+      if (result.status === 'fulfilled') continue;
+      log.debug({ error: result.reason }, 'failed to stop or remove the container of a run; will retry');
+      requeueAfter(1_000);
+    }
+  }
+
+  /** A container stops if its run is cancelled or has timed out, or if its host has returned after the run went on without it. */
+  #mustStop(run: Run, container: PlacedContainer): boolean {
+    const { clock, view, requeueAfter } = this.#deps;
+    const attempt = run.attempts.find(({ containerId }) => containerId === container.id);
+    if (run.cancelRequested === true || view.host(container.hostId)?.drainedAt !== undefined) return true;
+    if (attempt === undefined) return false;
+    if (attempt !== run.attempts.at(-1) || run.state === 'failed') return true;
+    const { timeoutMs } = this.#settingsOf(run) ?? {};
+    const nowMs = clock.nowMs();
+    if (isOverdue(attempt, { timeoutMs, nowMs, isCancelled: false })) return true;
+    if (timeoutMs !== undefined && attempt.startedAt !== undefined)
+      requeueAfter(Date.parse(attempt.startedAt) + timeoutMs - nowMs);
+    return false;
+  }
+}

@@ -1,0 +1,83 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import type { Run } from '../../protocol/schemas/run.ts';
+import { appRecords } from '../apps/records.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
+import type { AuctionCalls } from '../placement/auction-calls.ts';
+import { Auctioneer, type AuctioneerDeps, type PlacementRequest } from '../placement/auctioneer.ts';
+import type { AuctionOutcome } from '../placement/core/auction-types.ts';
+import type { Award } from '../placement/core/types.ts';
+import { nextAttemptAtMs, withAttempt } from './core/run-progress.ts';
+import type { RunWriter } from './run-writer.ts';
+
+export interface PlaceAttemptDeps extends AuctioneerDeps {
+  readonly view: AuctioneerDeps['view'] & Pick<MeshView, 'nameOf' | 'stewardOf'>;
+  readonly writer: RunWriter;
+  /** Aborted when the agent stops. */
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Auctions the next attempt of a run. The attempt is on the disks of two members before its host gets the award, so a steward that
+ * takes over never starts it again. If it cannot be recorded, nothing is awarded and the auction ends as `cancelled`.
+ */
+export async function placeAttempt(
+  deps: PlaceAttemptDeps,
+  run: Run,
+  request: PlacementRequest,
+): Promise<AuctionOutcome> {
+  const { hosts, writer, signal } = deps;
+  /** The auction repeats an award that gets no response. */
+  const awards = new Map<string, { readonly isRecorded: Promise<boolean>; sent: number }>();
+  const award: AuctionCalls['award'] = async (hostId, original) => {
+    const state = awards.get(original.reservationId) ?? { isRecorded: record(deps, run, hostId, original), sent: 0 };
+    awards.set(original.reservationId, state);
+    if (!(await state.isRecorded)) {
+      auctioneer.stop();
+      await hosts.release(hostId, original.reservationId);
+      throw new ShoalError('cancelled', msg('jobs.cancelled'));
+    }
+    state.sent += 1;
+    // The host must never restart the container, which it also does after failed health checks.
+    const spec = { ...original.spec, restart: 'never', health: { none: true } } as const;
+    const result = await hosts.award(hostId, { ...original, spec });
+    if (result.ok) return result;
+    // A repeated award is also refused if the first one was accepted and its container has ended, so that proves nothing.
+    if (state.sent > 1) throw new ShoalError(result.reason, msg('runtime.award-mismatch'));
+    state.sent = Number.POSITIVE_INFINITY;
+    const refusedId = original.assignments[0]?.containerId;
+    await writer.change(run, (current) => ({
+      ...current,
+      attempts: current.attempts.filter(({ containerId }) => containerId !== refusedId),
+    }));
+    return result;
+  };
+  const auctioneer = new Auctioneer({
+    ...deps,
+    hosts: { ask: hosts.ask.bind(hosts), quote: hosts.quote.bind(hosts), release: hosts.release.bind(hosts), award },
+  });
+  const stop = () => auctioneer.stop();
+  signal.addEventListener('abort', stop);
+  if (signal.aborted) stop();
+  return auctioneer.place(request).finally(() => signal.removeEventListener('abort', stop));
+}
+
+/** Records an attempt. Resolves to false if the run no longer needs it, this member is no longer its steward, or the write fails. */
+async function record(deps: PlaceAttemptDeps, run: Run, hostId: HostId, { assignments }: Award): Promise<boolean> {
+  const { writer, view, log } = deps;
+  const containerId = assignments[0]?.containerId;
+  const change = writer.change(run, (current, { nowMs }) => {
+    const isWaiting = nextAttemptAtMs(current) !== undefined && current.attempts.length === run.attempts.length;
+    const isSteward = view.stewardOf(appRecords.key(run.group, run.app)) === deps.hostId;
+    if (containerId === undefined || !isWaiting || !isSteward) return current;
+    const awardedAt = new Date(nowMs).toISOString();
+    return withAttempt(current, { containerId, hostId, hostName: view.nameOf(hostId), awardedAt });
+  });
+  try {
+    return (await change) !== undefined;
+  } catch (error) {
+    log.warn({ run: run.id, error }, 'cannot record the attempt of a run; will retry');
+    return false;
+  }
+}

@@ -1,0 +1,108 @@
+import type { HostId } from '../../protocol/ids.ts';
+import { type Message, msg, toDetail } from '../../protocol/messages/message.ts';
+import type { App } from '../../protocol/schemas/app.ts';
+import { RUN_DETAIL_MAX, type Run } from '../../protocol/schemas/run.ts';
+import type { Version } from '../../protocol/schemas/version.ts';
+import type { OperationWriter } from '../apps/controller/operation-writer.ts';
+import { hasVolume } from '../apps/controller/plan-step.ts';
+import { refusalMessage } from '../apps/core/messages.ts';
+import { endRun, runsOf } from '../apps/core/runs.ts';
+import { appRecords, versionRecords } from '../apps/records.ts';
+import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
+import { clusterRecords } from '../hosts/records.ts';
+import { nextAttemptAtMs } from './core/run-progress.ts';
+import { type PlaceAttemptDeps, placeAttempt } from './place-attempt.ts';
+import type { RunOwnership } from './run-ownership.ts';
+
+/** How long a run waits for a host, if it is unattended or the hosts are only busy. A user's run otherwise fails at once. */
+const PLACEMENT_MS = 5 * 60_000;
+const AUCTION_EVERY_MS = 2_000;
+const HOSTS_NAMED_MAX = 8;
+
+export interface RunStarterDeps extends PlaceAttemptDeps {
+  readonly catalog: Catalog;
+  readonly view: PlaceAttemptDeps['view'] & Pick<MeshView, 'isMember'>;
+  readonly ownership: Pick<RunOwnership, 'canStart'>;
+  readonly operations: Pick<OperationWriter, 'running' | 'addDecisions'>;
+  /** Schedules another step for this job after a delay. */
+  readonly requeueAfter: (delayMs: number) => void;
+}
+
+/** The times of a run that waits for its next attempt, on the monotonic clock. */
+interface Waiting {
+  readonly sinceMs: number;
+  nextAuctionMs: number;
+}
+
+/** Finds hosts for the runs of one job that are waiting for an attempt. */
+export class RunStarter {
+  readonly #deps: RunStarterDeps;
+  #waiting = new Map<string, Waiting>();
+
+  constructor(deps: RunStarterDeps) {
+    this.#deps = deps;
+  }
+
+  async step(app: App, runs: readonly Run[]): Promise<void> {
+    const { clock, requeueAfter, ownership } = this.#deps;
+    const before = this.#waiting;
+    this.#waiting = new Map();
+    for (const run of runs) {
+      const atMs = nextAttemptAtMs(run);
+      if (atMs === undefined) continue;
+      const waiting = before.get(run.id) ?? { sinceMs: clock.monotonicMs(), nextAuctionMs: 0 };
+      this.#waiting.set(run.id, waiting);
+      const retryInMs = run.attempts.length === 0 ? 0 : atMs - clock.nowMs();
+      const waitMs = Math.max(retryInMs, waiting.nextAuctionMs - clock.monotonicMs());
+      if (waitMs > 0) requeueAfter(waitMs);
+      else if (ownership.canStart(run, waiting.sinceMs)) await this.#start(app, run, waiting);
+    }
+  }
+
+  async #start(app: App, run: Run, waiting: Waiting): Promise<void> {
+    const { catalog, clock, operations, writer, requeueAfter } = this.#deps;
+    const { cluster, operationId } = run;
+    const version = catalog.get(versionRecords.key(app.group, app.name, run.version))?.value;
+    const selector = cluster === 'default' ? [] : catalog.get(clusterRecords.key(cluster))?.value.selector;
+    const isLate = clock.monotonicMs() - waiting.sinceMs >= PLACEMENT_MS;
+    const unplaced = (why: Message, isFinal: boolean) =>
+      writer.change(run, (current, context) => {
+        if (nextAttemptAtMs(current) === undefined) return current;
+        if (isFinal) return endRun(current, 'failed', why, context);
+        // Refusals contain numbers that keep changing, so only the first explanation is written.
+        return current.detail === undefined ? { ...current, ...toDetail(why, RUN_DETAIL_MAX) } : current;
+      });
+    if (version === undefined || selector === undefined) {
+      const why =
+        version === undefined
+          ? msg('apps.version-unreadable', { version: run.version })
+          : msg('apps.cluster-unreadable', { cluster });
+      await unplaced(why, isLate);
+      return;
+    }
+    const deployment = { cluster, version: version.number, replicas: 1, operationId };
+    const volumeHost = this.#volumeHost(app, version);
+    const request = { app, deployment, version, selector, replicas: [0], volumeHost, allOrNothing: true };
+    const outcome = await placeAttempt(this.#deps, run, request);
+    const operation = operations.running(operationId);
+    if (operation !== undefined) await operations.addDecisions(operation, outcome.decisions);
+    if (outcome.kind === 'placed') return;
+    waiting.nextAuctionMs = clock.monotonicMs() + AUCTION_EVERY_MS;
+    requeueAfter(AUCTION_EVERY_MS);
+    if (outcome.kind === 'cancelled') return;
+    const isAttended = run.attempts.length === 0 && run.scheduledAt === undefined;
+    const lines = [msg('jobs.unplaceable'), ...outcome.refusals.slice(0, HOSTS_NAMED_MAX).map(refusalMessage)];
+    await unplaced(msg('common.lines', { lines }), isLate || (isAttended && !outcome.isTransient));
+  }
+
+  /** Returns the host that has the job's volumes, or on which another run is about to create them. */
+  #volumeHost(app: App, version: Version): HostId | undefined {
+    const { catalog, view } = this.#deps;
+    if (!hasVolume(version)) return undefined;
+    const known = catalog.get(appRecords.key(app.group, app.name))?.value.deployments[0]?.homes?.[0];
+    if (known !== undefined && view.isMember(known)) return known;
+    const attempts = runsOf(catalogViewOf(catalog), app).flatMap((run) => run.attempts);
+    return attempts.find(({ outcome }) => outcome === undefined)?.hostId;
+  }
+}

@@ -1,0 +1,24 @@
+export const jobs = {
+  // Requests
+  'jobs.job-not-found': 'Job {group}/{app} does not exist. Create it with: shoal run {group}/{app} --image IMAGE',
+  'jobs.run-not-found': 'Job {group}/{app} has no run "{id}". List its runs with: shoal job ls {group}/{app}',
+  'jobs.from-not-found':
+    'App {group}/{app} does not exist or has no version. A job can borrow only from an app of its own group.',
+  'jobs.image-required': 'A run needs an image. Set one, or borrow it from an app.',
+  'jobs.field-image-required': 'required unless the run borrows from an app',
+  'jobs.logs-expired': 'the container was removed, and its output is no longer kept',
+
+  // Why a run did not succeed
+  'jobs.cancelled': 'stopped on request',
+  'jobs.timed-out': 'stopped after its timeout of {seconds} s',
+  'jobs.host-lost': 'the outcome is unknown, because host {host} was lost',
+  'jobs.container-gone': 'the outcome is unknown, because the container was removed from {host} while it was running',
+  'jobs.container-never-reported':
+    'the outcome is unknown, because {host} does not have the container. It probably never started',
+  'jobs.unplaceable': 'no host can run the job',
+
+  // Events
+  'jobs.event-stop': 'Stop run {id} of {app}',
+  'jobs.event-succeeded': 'Run {id} of {app} succeeded',
+  'jobs.event-ended': 'Run {id} of {app} did not succeed: {reason}',
+} as const;
