@@ -8,12 +8,13 @@ import type { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../proto
 import type { Version } from '../../protocol/schemas/version.ts';
 import { overlay } from '../catalog/core/overlay.ts';
 import type { Accepted, CatalogView } from '../catalog/core/verdict.ts';
-import { isSettled, type PlacedContainer } from '../hosts/core/placed-container.ts';
+import { isGone, isSettled, type PlacedContainer } from '../hosts/core/placed-container.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { clusterRecords } from '../hosts/records.ts';
 import type { Auctioneer } from '../placement/auctioneer.ts';
 import { plannedAuction } from '../placement/core/planned-auction.ts';
 import type { PlanContext } from './api.ts';
+import { observeRoster, type RosterView } from './controller/observe-roster.ts';
 import {
   canStopOldFirst,
   hasVolume,
@@ -22,7 +23,9 @@ import {
   STOPS_FOR_VOLUMES,
   stoppedBy,
 } from './controller/plan-step.ts';
-import type { PlaceAction, Plan } from './core/deploy/plan.ts';
+import type { Pins, PlaceAction, Plan, RemoveAction } from './core/deploy/plan.ts';
+import { type Roster, withSkipped } from './core/global/roster.ts';
+import { rolloutPolicyOf } from './core/modes.ts';
 import { runningOperation } from './core/operations.ts';
 import { outlineRollout } from './core/rollout/outline.ts';
 import { resolvePolicy, stopFirstReason } from './core/rollout/policy.ts';
@@ -31,7 +34,7 @@ import { decideLocally, type LocalDecisionDeps } from './local-decisions.ts';
 import { appRecords, versionRecords } from './records.ts';
 
 export interface DeploymentPlannerDeps extends LocalDecisionDeps {
-  readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'host'>;
+  readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'host'> & RosterView;
   readonly auctioneer: Pick<Auctioneer, 'dryRun'>;
 }
 
@@ -43,7 +46,12 @@ interface DeploymentState {
   readonly operation: AppOperationRecord | undefined;
   readonly containers: readonly PlacedContainer[];
   readonly policy: ReturnType<typeof resolvePolicy>;
+  readonly roster?: Roster & Pins;
 }
+
+type Prediction = Pick<DeploymentPlan, 'replicas' | 'isGlobal' | 'fits' | 'auctions' | 'rollout'> & {
+  readonly removals: readonly RemoveAction[];
+};
 
 type Removed = Parameters<Auctioneer['dryRun']>[2];
 
@@ -63,12 +71,31 @@ export class DeploymentPlanner {
     const after = overlay(before, verdict.writes);
     const state = this.#stateOf(command, verdict, after);
     const { app, deployment, containers } = state;
+    const { removals, ...predicted } =
+      app.mode === 'global'
+        ? await this.#predictGlobal(state, after, context.signal)
+        : await this.#predict(state, after, context.signal);
+    return {
+      cluster: deployment.cluster,
+      version: deployment.version,
+      isNewVersion: before.get(versionRecords.key(app.group, app.name, deployment.version)) === undefined,
+      ...predicted,
+      ...this.#runningBefore(command, before, verdict),
+      removals: removals.map(({ containerId, hostId, why }) => ({
+        ...{ containerId, hostId, why },
+        replica: containers.find(({ id }) => id === containerId)?.replica ?? 0,
+        hostName: this.#deps.view.host(hostId)?.name ?? hostId,
+      })),
+    };
+  }
+
+  async #predict(state: DeploymentState, after: CatalogView, signal: AbortSignal): Promise<Prediction> {
+    const { app, deployment } = state;
     // A run is placed like one new replica, beside any containers of earlier runs.
     const asRun = { ...state, containers: [], deployment: { ...deployment, replicas: state.operation?.replicas ?? 0 } };
     const plan = this.#next(isJob(app) ? asRun : state, after);
     const places = plan.actions.filter((action) => action.type === 'place');
-    const dryRun = (action: PlaceAction, removed?: Removed) =>
-      this.#dryRun(state, action, after, context.signal, removed);
+    const dryRun = (action: PlaceAction, removed?: Removed) => this.#dryRun(state, action, after, signal, removed);
     const auctions = await Promise.all(places.map((action) => dryRun(action)));
     const afterStops = await Promise.all(plan.afterStops.map((action) => dryRun(action, stoppedBy(state, plan))));
     const blocked = afterStops.filter(({ wanted, placed }) => placed.length < wanted.length);
@@ -77,22 +104,43 @@ export class DeploymentPlanner {
       ({ wanted, placed, refusals }, index) =>
         placed.length === wanted.length || (places[index]?.isReplacement === true && canStopOldFirst(state, refusals)),
     );
+    const removals = plan.actions.filter((action) => action.type === 'remove');
     return {
-      cluster: deployment.cluster,
-      version: deployment.version,
-      isNewVersion: before.get(versionRecords.key(app.group, app.name, deployment.version)) === undefined,
-      replicas: deployment.replicas,
+      replicas: state.deployment.replicas,
       fits: blocked.length === 0 && (rollout?.canProceed ?? isPlaced),
-      ...this.#runningBefore(command, before, verdict),
       auctions: [...auctions, ...blocked],
-      removals: plan.actions
-        .filter((action) => action.type === 'remove')
-        .filter(({ why }) => blocked.length === 0 || why !== 'stop-first')
-        .map(({ containerId, hostId, why }) => ({
-          ...{ containerId, hostId, why },
-          replica: containers.find(({ id }) => id === containerId)?.replica ?? 0,
-          hostName: this.#deps.view.host(hostId)?.name ?? hostId,
-        })),
+      removals: removals.filter(({ why }) => blocked.length === 0 || why !== 'stop-first'),
+      ...(rollout === undefined ? {} : { rollout: rollout.planned }),
+    };
+  }
+
+  /** Asks every eligible host that does not run the version yet, including those that are skipped now. */
+  async #predictGlobal(given: DeploymentState, after: CatalogView, signal: AbortSignal): Promise<Prediction> {
+    const roster = observeRoster(this.#deps.view, {
+      ...given,
+      ...readInputs(given, given.deployment.version, after),
+      deployment: withSkipped(given.deployment, []),
+      origin: undefined,
+    });
+    const { deployment, containers, hosts, strays } = roster;
+    const state = { ...given, deployment, containers, roster };
+    const { version, replicas } = deployment;
+    const done = new Set(containers.filter((c) => c.version === version && !isGone(c)).map((c) => c.replica));
+    const wanted = [...hosts].filter(([replica]) => !done.has(replica)).sort(([a], [b]) => a - b);
+    const action: PlaceAction = {
+      ...{ type: 'place', version, avoid: [], leaving: [], isReplacement: false },
+      replicas: wanted.map(([replica]) => replica),
+      hosts: wanted.map(([, hostId]) => hostId),
+    };
+    const stopped = state.policy.maxUnavailable === 0 ? [] : containers;
+    const removed = stopped.map(({ hostId, id }) => ({ hostId, containerId: id }));
+    const auction = await this.#dryRun(state, action, after, signal, removed);
+    const rollout = rolloutOf(state, this.#next(state, after), []);
+    return {
+      ...{ replicas, isGlobal: true },
+      fits: done.size + auction.placed.length > 0 && rollout?.canProceed !== false,
+      auctions: [{ ...auction, refusals: [...auction.refusals, ...roster.refusals] }],
+      removals: strays.map(({ hostId, id }) => ({ type: 'remove', hostId, containerId: id, why: 'surplus' })),
       ...(rollout === undefined ? {} : { rollout: rollout.planned }),
     };
   }
@@ -109,7 +157,7 @@ export class DeploymentPlanner {
       version: after.get(versionRecords.key(group, name, deployment.version)),
       operation: isRunning ? operation : undefined,
       containers: view.containersOf(group, name).filter((c) => c.appUid === app.uid && c.cluster === cluster),
-      policy: deployment.rollout ?? resolvePolicy(app.rollout ?? {}, deployment.replicas),
+      policy: deployment.rollout ?? resolvePolicy(rolloutPolicyOf(app), deployment.replicas),
     };
   }
 
@@ -137,12 +185,7 @@ export class DeploymentPlanner {
     removed: Removed,
   ): Promise<PlannedAuction> {
     const { app, deployment } = state;
-    const version = after.get(versionRecords.key(app.group, app.name, action.version));
-    const { cluster } = deployment;
-    const selector = cluster === ALL_HOSTS ? [] : after.get(clusterRecords.key(cluster))?.selector;
-    if (version === undefined)
-      throw new ShoalError('not-found', msg('apps.version-unreadable', { version: action.version }));
-    if (selector === undefined) throw new ShoalError('not-found', msg('apps.cluster-unreadable', { cluster }));
+    const { version, selector } = readInputs(state, action.version, after);
     const allOrNothing = isAllOrNothing(state, action);
     const outcome = await this.#deps.auctioneer.dryRun(
       { ...action, app, deployment, version, selector, allOrNothing },
@@ -165,6 +208,15 @@ export class DeploymentPlanner {
     if (running === undefined) return {};
     return writes.length === 0 && operation?.id === running.id ? { joins: running.id } : { supersedes: running.id };
   }
+}
+
+/** Reads a version and the selector of the deployment's cluster. @throws ShoalError not-found */
+function readInputs({ app, deployment: { cluster } }: DeploymentState, number: number, after: CatalogView) {
+  const version = after.get(versionRecords.key(app.group, app.name, number));
+  const selector = cluster === ALL_HOSTS ? [] : after.get(clusterRecords.key(cluster))?.selector;
+  if (version === undefined) throw new ShoalError('not-found', msg('apps.version-unreadable', { version: number }));
+  if (selector === undefined) throw new ShoalError('not-found', msg('apps.cluster-unreadable', { cluster }));
+  return { version, selector };
 }
 
 /**

@@ -4,7 +4,7 @@ import { CliError, exitCodeOf, formatProblem, nextStep } from './cli-error.ts';
 import type { Api } from './client/api.ts';
 import { reconnecting } from './client/reconnect.ts';
 import type { Session } from './session.ts';
-import { hostNames, refusalLines } from './view/decision.ts';
+import { hostNames, refusalLines, skippedText } from './view/decision.ts';
 import { printableLine } from './view/format.ts';
 import { LiveArea } from './view/live-area.ts';
 import { operationFrame, operationTitle } from './view/operation-frame.ts';
@@ -130,6 +130,8 @@ function liveDisplay(session: Session): Display {
 function reportOutcome(session: Session, operation: Operation, isCancelExpected = false): Operation {
   if (operation.state === 'running') return operation;
   if (operation.state === 'succeeded') {
+    const skipped = (isAppOperation(operation) && operation.skipped) || [];
+    for (const host of skipped) session.info(session.paint('busy', `warning: skipped ${skippedText(host)}`));
     session.info(session.paint('good', `${operationTitle(operation)}: done`));
     if (isAppOperation(operation) && operation.runId !== undefined) {
       if (operation.replicas === 0) session.info('this version already has a run; to start another, use shoal run');
@@ -167,7 +169,10 @@ export function operationError(session: Session, operation: Operation): CliError
     ),
   );
   const refusals = operation.decisions.at(-1)?.refusals ?? [];
-  const explained = problem.code === 'unplaceable' && refusals.length > 0 ? refusalLines(refusals, session.paint) : [];
+  const explained =
+    problem.code === 'unplaceable' && refusals.length > 0 && operation.skipped === undefined
+      ? refusalLines(refusals, session.paint)
+      : [];
   const lines = [...failures, ...explained];
   return new CliError(exitCode, what, { lines, next: adviceFor(problem.code, operation) });
 }
@@ -180,6 +185,7 @@ function adviceFor(code: string, operation: AppOperation): string {
     case 'disk-full':
       return 'free up disk space on those hosts, for example with docker system prune, and deploy again';
     case 'unplaceable':
+      if (operation.skipped !== undefined) return 'fix what the hosts name, and deploy again';
       if (operation.decisions.at(-1)?.refusals.some(({ rule }) => rule === 'platform' || rule === 'low-disk'))
         return `shoal why ${operation.id}   (then fix what the hosts name, or add a host)`;
       return operation.rollout === undefined

@@ -76,7 +76,7 @@ export function appState(
   app: App,
   containers: readonly Container[],
 ): StatusDisplay & { readonly ready: number; readonly wanted: number } {
-  const wanted = app.deployments.reduce((sum, { replicas }) => sum + replicas, 0);
+  const wanted = app.deployments.reduce((sum, { replicas, skipped = [] }) => sum + replicas + skipped.length, 0);
   const ready = countReadyReplicas(containers);
   const shown = (tone: Tone, label: MessageKey) => ({ tone, label, ready, wanted });
   if (app.state === 'deleting') return shown('busy', 'app.deleting');

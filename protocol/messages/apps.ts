@@ -38,6 +38,11 @@ export const apps = {
     '{group}/{app} is not a job, so it cannot have retries, a timeout or the restart policy "never". Remove them, or deploy a new app with --mode job.',
   'apps.too-many-runs':
     '{group}/{app} already has {max} active runs. Wait for one to finish, or stop them: shoal job stop {group}/{app}',
+  'apps.global-has-no-count':
+    'App {group}/{app} is global and runs one replica on every eligible host, so its replica count cannot be set. To run it on fewer hosts, add a constraint or undeploy it.',
+  'apps.global-no-host': 'No host can run this global app.',
+  'apps.event-hosts-skipped': '{app} skips {count} {count|host|hosts} for now and will retry: {reasons*; }',
+  'apps.move-global': 'a global app, which stops after all other containers have left',
   'apps.one-source': 'Specify only one of version, spec and image.',
   'apps.cluster-not-found':
     'Cluster "{cluster}" does not exist. Create it, or use "default", which contains all hosts.',
@@ -232,6 +237,7 @@ export const apps = {
   'apps.field-mode-fixed': 'must be {mode} for this app',
   'apps.field-not-for-jobs': 'does not apply to a job',
   'apps.field-only-for-jobs': 'applies only to a job',
+  'apps.field-global-has-no-count': 'cannot be set for a global app',
   'apps.field-one-source': 'only one of spec, image and version is allowed',
   'apps.field-surge-and-unavailable-zero': 'maxSurge and maxUnavailable cannot both be 0',
   'apps.field-nothing-to-roll-out': 'no other version is running',

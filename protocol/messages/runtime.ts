@@ -34,6 +34,7 @@ export const runtime = {
   'runtime.removal-old-version': 'replaced by a new version',
   'runtime.removal-moved': 'moved to another host',
   'runtime.removal-stop-first': 'stopped before its replacement starts',
+  'runtime.removal-drained': 'the host was drained',
   'runtime.removal-drain-deadline': 'the drain deadline passed',
   'runtime.removal-address-conflict': 'another container has its LAN address',
   'runtime.removal-subnet-changed': "the host's subnet changed",

@@ -12,6 +12,7 @@ import {
   Timestamp,
 } from './common.ts';
 import { Platforms, ResolvedImageName } from './image.ts';
+import { SkippedHost } from './operation.ts';
 import { command, orNull, requestBody } from './request.ts';
 import { Canary, CanaryTraffic, Probation, Rollout, RolloutPolicy } from './rollout.ts';
 import { extraImages, extraPlatforms, VersionSpec } from './version.ts';
@@ -38,9 +39,12 @@ export const Deployment = Type.Object(
     healthyDeadlinesMs: Type.Optional(
       Type.Record(Type.String({ pattern: '^[0-9]{1,7}$' }), Type.Integer({ minimum: 0 })),
     ),
+    /** A global app has an entry for every host that was ever eligible, even if it has no volumes. */
     homes: Type.Optional(VolumeLocations),
     /** While it is present, the app's steward adjusts `replicas`. */
     autoscale: Type.Optional(AutoscalePolicy),
+    /** Global apps only: the eligible hosts that cannot take their replica. `replicas` counts the other eligible hosts. */
+    skipped: Type.Optional(Type.Array(SkippedHost, { maxItems: limits.members })),
   },
   { $id: 'Deployment' },
 );

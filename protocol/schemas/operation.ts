@@ -60,6 +60,19 @@ export const Refusal = Type.Object(
 );
 export type Refusal = Type.Static<typeof Refusal>;
 
+/** An eligible host that cannot take its replica of a global app for now. It keeps the container that it has, if any. */
+export const SkippedHost = Type.Object({
+  hostId: HostIdSchema,
+  hostName: Refusal.properties.hostName,
+  /** The version that it cannot take. */
+  version: Type.Integer({ minimum: 1 }),
+  rule: RefusalRule,
+  /** Present for the first 16 hosts. */
+  detail: Type.Optional(Refusal.properties.detail),
+  codedDetail,
+});
+export type SkippedHost = Type.Static<typeof SkippedHost>;
+
 /** A host's offer in an auction. */
 export const OfferView = Type.Object(
   {
@@ -147,6 +160,8 @@ export const AppOperationRecord = Type.Object({
   replicas: Type.Optional(Type.Integer({ minimum: 0 })),
   /** Jobs only: the run that the deploy started, or the earlier run of the same version that made another one unnecessary. */
   runId: Type.Optional(RunId),
+  /** Present for a global app only: the first 16 hosts that the operation goes on without. */
+  skipped: Type.Optional(Type.Array(SkippedHost, { maxItems: 16 })),
   /** The deployment before this operation, which is restored if the operation fails. Absent if there was none. */
   previous: Type.Optional(
     Type.Object({ version: Type.Integer({ minimum: 1 }), replicas: Type.Integer({ minimum: 0 }) }),

@@ -51,7 +51,10 @@ export const DeploymentPlan = Type.Object(
     version: Type.Integer({ minimum: 1 }),
     isNewVersion: Type.Boolean({ description: 'True if the request would create this version.' }),
     replicas: Type.Integer({ minimum: 0, maximum: limits.replicas }),
-    fits: Type.Boolean({ description: 'True if every missing replica would be placed.' }),
+    isGlobal: Type.Optional(Type.Boolean({ description: 'True for a global app. `auctions` then covers all hosts.' })),
+    fits: Type.Boolean({
+      description: 'True if every missing replica would be placed. A global app fits if any host would run it.',
+    }),
     joins: Type.Optional(OperationIdSchema),
     supersedes: Type.Optional(OperationIdSchema),
     auctions: Type.Array(PlannedAuction, {

@@ -241,6 +241,21 @@ it("prefills the next version with the app's cluster and configuration files", a
   await region('Configuration files').getByText('size = 2').waitFor();
 });
 
+it('deploys a global app, which has no replica count', async () => {
+  await page.goto(`${proxy.url}/#/deploy`);
+  await page.getByLabel('Group', { exact: true }).fill('shop');
+  await page.getByLabel('App', { exact: true }).fill('agent');
+  await page.getByLabel('Image').fill('shoal-test:1');
+  await page.getByLabel('App mode').selectOption('global');
+  await page.getByText('Would run on 3 of 3 eligible hosts').waitFor();
+  await page.getByRole('button', { name: 'Deploy', exact: true }).click();
+  await title().getByText('succeeded').waitFor();
+  await page.goto(`${proxy.url}/#/apps/shop/agent`);
+  const panel = region(/one replica per host/);
+  await panel.getByRole('button', { name: 'Undeploy' }).waitFor();
+  expect(await panel.getByRole('button', { name: 'Scale' }).count()).toBe(0);
+});
+
 it('shows a pushed image being transferred to the other hosts', async () => {
   await makeImage(cluster.host(1), `${MESH_REGISTRY}/team/big:1`, 24 * MB);
   for (const host of cluster.hosts) await cluster.script('limit', host.name, '20mbit');

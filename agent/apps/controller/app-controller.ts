@@ -10,6 +10,7 @@ import type { HostCalls } from '../../runtime/host-calls.ts';
 import { planRemoval } from '../core/deploy/plan.ts';
 import { appRecords } from '../records.ts';
 import { DeploymentDriver } from './deployment-driver.ts';
+import type { RosterView } from './observe-roster.ts';
 import type { OperationWriter } from './operation-writer.ts';
 import { ReadyTimes } from './ready-times.ts';
 import { Removals } from './removals.ts';
@@ -17,7 +18,7 @@ import { type Stuck, StuckReporter } from './stuck-reporter.ts';
 
 export interface AppControllerDeps {
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'aliveIds' | 'memberIds'>;
+  readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'aliveIds' | 'memberIds' | 'nameOf'> & RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly operations: OperationWriter;

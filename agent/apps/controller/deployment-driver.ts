@@ -15,17 +15,20 @@ import type { HostCalls } from '../../runtime/host-calls.ts';
 import { evaluateFailures, type Plan } from '../core/deploy/plan.ts';
 import { replacementsToStop } from '../core/deploy/replacements-to-stop.ts';
 import { updateVolumeLocations } from '../core/deploy/volume-locations.ts';
+import { rolloutPolicyOf } from '../core/modes.ts';
 import { type ResolvedPolicy, resolvePolicy, stopFirstFields } from '../core/rollout/policy.ts';
 import { probationFailure } from '../core/rollout/probation.ts';
 import { isRolling, isSwitching, SWITCH_SETTLE_MS } from '../core/rollout/rollout.ts';
 import { versionRecords } from '../records.ts';
 import { type DeploymentState, isUnattended } from './deployment-state.ts';
+import { observeRoster, type RosterView } from './observe-roster.ts';
 import type { OperationWriter } from './operation-writer.ts';
 import { hasVolume, planStep, STOPS_FOR_VOLUMES } from './plan-step.ts';
 import type { ReadyTimes } from './ready-times.ts';
 import type { Removals } from './removals.ts';
 import { ReplicaPlacer } from './replica-placer.ts';
 import { type ActiveRollout, RolloutDriver } from './rollout-driver.ts';
+import { RosterDriver } from './roster-driver.ts';
 import type { Stuck } from './stuck-reporter.ts';
 
 /** The built-in cluster of all hosts. It has no record. */
@@ -37,7 +40,7 @@ const RESTARTED_MS = 30_000;
 
 export interface DeploymentDriverDeps {
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'conditions' | 'aliveIds' | 'memberIds'>;
+  readonly view: Pick<MeshView, 'conditions' | 'aliveIds' | 'memberIds' | 'nameOf'> & RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
   /** Aborted when the agent stops. */
   readonly signal: AbortSignal;
@@ -61,6 +64,7 @@ export class DeploymentDriver {
    */
   #watched = { id: '', sinceMs: 0, limitMs: 0 };
   readonly #rollout: RolloutDriver;
+  readonly #roster: RosterDriver;
 
   constructor(deps: DeploymentDriverDeps) {
     this.#deps = deps;
@@ -69,7 +73,8 @@ export class DeploymentDriver {
       hasVersion: (app, number) => this.#version(app, number) !== undefined,
     });
     const versionOf = (app: App, number: number) => this.#version(app, number);
-    this.#placer = new ReplicaPlacer({ ...deps, versionOf, rollout: this.#rollout });
+    this.#roster = new RosterDriver({ ...deps, rollout: this.#rollout });
+    this.#placer = new ReplicaPlacer({ ...deps, versionOf, rollout: this.#rollout, roster: this.#roster });
   }
 
   /** Runs one step. Returns the containers that must leave their hosts but cannot. */
@@ -80,13 +85,20 @@ export class DeploymentDriver {
   }
 
   #stateOf(app: App, deployment: Deployment, containers: readonly PlacedContainer[]): DeploymentState {
-    const { catalog, operations } = this.#deps;
-    const { cluster, version, operationId, rollout } = deployment;
+    const { catalog, operations, view } = this.#deps;
+    const { cluster, operationId, rollout } = deployment;
     const operation = operations.running(operationId);
+    const version = this.#version(app, deployment.version);
+    const selector = cluster === ALL_HOSTS ? [] : catalog.get(clusterRecords.key(cluster))?.value.selector;
+    const origin = rollout && this.#version(app, rollout.from.version);
+    const roster =
+      app.mode === 'global' && operation?.kind !== 'undeploy' && version !== undefined && selector !== undefined
+        ? observeRoster(view, { app, deployment, containers, version, origin, selector })
+        : undefined;
     return {
-      ...{ app, deployment, containers, operation },
-      version: this.#version(app, version),
-      selector: cluster === ALL_HOSTS ? [] : catalog.get(clusterRecords.key(cluster))?.value.selector,
+      ...{ app, deployment, operation, version, selector, roster },
+      containers: roster?.containers ?? containers,
+      allContainers: containers,
       activeRollout: operation !== undefined && isRolling(deployment) ? { app, deployment, operation } : undefined,
       policy: rollout ?? this.#policyOf(app, deployment),
     };
@@ -94,7 +106,7 @@ export class DeploymentDriver {
 
   /** Returns the policy for replacements outside a rollout, for example of a superseded deploy or on a host that came back. */
   #policyOf(app: App, deployment: Deployment): ResolvedPolicy {
-    const policy = resolvePolicy(app.rollout ?? {}, deployment.replicas);
+    const policy = resolvePolicy(rolloutPolicyOf(app), deployment.replicas);
     if (!this.#placer.stopsOldFirst(deployment)) return policy;
     return {
       ...policy,
@@ -117,6 +129,7 @@ export class DeploymentDriver {
     if (operation === undefined && isRolling(deployment) && (await operations.endOrphan(app, deployment))) return;
     if (await this.#rollBackIfCrashed(state)) return;
     if (await this.#syncVolumes(state)) return;
+    if (state.roster !== undefined && (await this.#roster.sync(state, state.roster))) return;
     const failed = containers.filter((c) => c.phase === 'failed' && c.hostStatus === 'alive');
     if (failed.length > 0 && (await this.#recordFailures(state, failed))) return;
     if (activeRollout !== undefined && (await this.#isCrashing(activeRollout, containers))) return;
@@ -205,7 +218,7 @@ export class DeploymentDriver {
     return this.#watched.sinceMs + this.#watched.limitMs - this.#deps.clock.monotonicMs();
   }
 
-  /** Records failed containers, removes them and backs off. Returns true if the failures are fatal for the operation. */
+  /** Records failed containers, removes them and backs off. Returns true if the step must end. */
   async #recordFailures(state: DeploymentState, failed: readonly PlacedContainer[]): Promise<boolean> {
     const { operations, removals } = this.#deps;
     const { app, deployment, operation, activeRollout } = state;
@@ -223,7 +236,7 @@ export class DeploymentDriver {
     }
     await removals.execute(failed.map((c) => ({ type: 'remove', hostId: c.hostId, containerId: c.id, why: 'failed' })));
     if (isUnattended(state, deployment.version)) this.#placer.backOff();
-    return fatal !== undefined;
+    return fatal !== undefined || (state.roster !== undefined && this.#roster.skipFailed(state, own));
   }
 
   /** Fails the rollout if a new container is in a crash loop, before the version reaches all replicas. Returns true if it did. */

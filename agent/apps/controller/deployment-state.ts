@@ -3,6 +3,8 @@ import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
+import type { Pins } from '../core/deploy/plan.ts';
+import type { Roster } from '../core/global/roster.ts';
 import type { ResolvedPolicy } from '../core/rollout/policy.ts';
 import { isAwaitingVersion } from '../core/rollout/rollout.ts';
 import type { ActiveRollout } from './rollout-driver.ts';
@@ -11,7 +13,11 @@ import type { ActiveRollout } from './rollout-driver.ts';
 export interface DeploymentState {
   readonly app: App;
   readonly deployment: Deployment;
+  /** The containers to plan with. For a global app, only those of its roster. */
   readonly containers: readonly PlacedContainer[];
+  readonly allContainers: readonly PlacedContainer[];
+  /** Present for a global app, unless it is being undeployed. */
+  readonly roster: (Roster & Pins) | undefined;
   /** Undefined if the version record is missing or unreadable. Nothing can be placed then. */
   readonly version: Version | undefined;
   /** The cluster's selector. Undefined if the cluster record is missing or unreadable. */

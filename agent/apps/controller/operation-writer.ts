@@ -254,6 +254,16 @@ export class OperationWriter {
     });
   }
 
+  /** Records how many hosts an operation on a global app covers, and which ones it skips. */
+  async setHosts(
+    operation: AppOperationRecord,
+    hosts: Pick<AppOperationRecord, 'replicas' | 'skipped'>,
+  ): Promise<void> {
+    const { replicas = 0, skipped = [] } = operation;
+    if (canonicalJson({ replicas, skipped }) === canonicalJson(hosts)) return;
+    await this.#update(operation, (current) => ({ ...current, ...hosts }));
+  }
+
   /** Records failed containers. Returns all failures of the operation, including these. */
   async addFailures(operation: AppOperationRecord, failed: readonly PlacedContainer[]): Promise<readonly Failure[]> {
     let all: readonly Failure[] = operation.failures;

@@ -5,7 +5,7 @@ import type { AppOperationRecord, Refusal } from '../../../protocol/schemas/oper
 import type { Version } from '../../../protocol/schemas/version.ts';
 import { isSettled, type PlacedContainer } from '../../hosts/core/placed-container.ts';
 import { planBlueGreen } from '../core/deploy/blue-green.ts';
-import { type PlaceAction, type Plan, type PlanInput, planDeployment } from '../core/deploy/plan.ts';
+import { type Pins, type PlaceAction, type Plan, type PlanInput, planDeployment } from '../core/deploy/plan.ts';
 import type { Pace } from '../core/deploy/replacements.ts';
 import type { ResolvedPolicy } from '../core/rollout/policy.ts';
 import { isBlockedByOldContainers, mustKeepOld } from '../core/rollout/rollout.ts';
@@ -21,6 +21,7 @@ interface PlannedState {
   readonly version: Version | undefined;
   readonly operation: AppOperationRecord | undefined;
   readonly policy: ResolvedPolicy;
+  readonly roster?: Pins | undefined;
 }
 
 /** The planning inputs that do not come from the deployment itself. */
@@ -41,7 +42,15 @@ export function planStep(state: PlannedState, { areMovesStuck = false, nowMs, ..
     areMovesStuck,
   };
   const hasVolumes = memoize(observed.hasVolumes);
-  const input = { app, deployment, specHash: version?.specHash, containers, ...observed, hasVolumes };
+  const input = {
+    app,
+    deployment,
+    specHash: version?.specHash,
+    containers,
+    ...observed,
+    hasVolumes,
+    pins: state.roster,
+  };
   const removingOld = { ...input, pace: { ...pace, mustKeepOld: false } };
   if (rollout === undefined) return planDeployment(removingOld);
   const keepingOld = { ...input, pace: { ...pace, mustKeepOld: true } };
@@ -70,9 +79,11 @@ export function canStopOldFirst({ app, deployment, containers }: PlannedState, r
   return isBlockedByOldContainers(refusals, new Set(containers.map(({ hostId }) => hostId)));
 }
 
-/** Checks whether either all replicas must be placed or none. This applies to an operation's new replicas, outside a rollout. */
-export const isAllOrNothing = ({ deployment, operation }: PlannedState, { isReplacement }: PlaceAction): boolean =>
-  operation !== undefined && deployment.rollout === undefined && !isReplacement;
+/** Checks whether either all replicas must be placed or none. This applies to an operation's new replicas, outside a rollout, unless the app is global. */
+export const isAllOrNothing = (
+  { deployment, operation }: PlannedState,
+  { isReplacement, hosts }: PlaceAction,
+): boolean => operation !== undefined && deployment.rollout === undefined && !isReplacement && hosts === undefined;
 
 /** Returns the containers that will be gone when the plan's `afterStops` are placed. */
 export const stoppedBy = ({ containers }: PlannedState, { actions }: Plan) => [

@@ -12,6 +12,7 @@ import type { Auctioneer, PlacementRequest } from '../../placement/auctioneer.ts
 import type { AuctionOutcome, Placement } from '../../placement/core/auction-types.ts';
 import type { PlaceAction, Plan } from '../core/deploy/plan.ts';
 import { refusalMessage } from '../core/messages.ts';
+import { mayStopFirst } from '../core/rollout/rollout.ts';
 import { type DeploymentState, isUnattended } from './deployment-state.ts';
 import { FailedHosts } from './failed-hosts.ts';
 import type { OperationWriter } from './operation-writer.ts';
@@ -20,6 +21,7 @@ import { PlacementBackoff } from './placement-backoff.ts';
 import { canStopOldFirst, isAllOrNothing, stoppedBy } from './plan-step.ts';
 import { unplaceableProblem, whyUnplaced } from './problems.ts';
 import type { RolloutDriver } from './rollout-driver.ts';
+import type { RosterDriver } from './roster-driver.ts';
 import type { Stuck } from './stuck-reporter.ts';
 
 /** Events are cut to this length, so a difference beyond it is not worth a new event. */
@@ -31,6 +33,7 @@ export interface ReplicaPlacerDeps {
   readonly signal: AbortSignal;
   readonly operations: OperationWriter;
   readonly rollout: RolloutDriver;
+  readonly roster: Pick<RosterDriver, 'skip'>;
   readonly versionOf: (app: App, number: number) => Version | undefined;
   readonly clock: Clock;
   readonly log: Log;
@@ -174,6 +177,7 @@ export class ReplicaPlacer {
   }
 
   async #unplaced(state: DeploymentState, action: PlaceAction, plan: Plan, outcome: AuctionOutcome): Promise<boolean> {
+    if (action.hosts !== undefined) return this.#refusedByHosts(state, action, outcome);
     const { requeueAfter, operations } = this.#deps;
     const { app, deployment, operation, activeRollout } = state;
     const ownHosts = new Set(state.containers.map(({ hostId }) => hostId));
@@ -197,6 +201,28 @@ export class ReplicaPlacer {
       this.#reportUnplaced(state, outcome, backoff);
     else requeueAfter(backoff.failed());
     return false;
+  }
+
+  /** Skips the hosts that refused their replica of a global app, unless stopping the old containers first would help. */
+  async #refusedByHosts(state: DeploymentState, action: PlaceAction, outcome: AuctionOutcome): Promise<boolean> {
+    const { requeueAfter, rollout, roster } = this.#deps;
+    const { deployment, activeRollout, policy } = state;
+    const refusals = outcome.refusals.filter(({ transient }) => !transient);
+    const [first] = refusals;
+    if (first === undefined) {
+      requeueAfter(this.#missingBackoff.failed());
+      return false;
+    }
+    if (action.isReplacement && policy.stopFirst === undefined && canStopOldFirst(state, refusals)) {
+      if (activeRollout === undefined) {
+        this.#stopFirstOperationId = deployment.operationId;
+        requeueAfter(0);
+        return true;
+      }
+      if (mayStopFirst(activeRollout.deployment)) return rollout.stopsFirst(activeRollout, refusalMessage(first));
+    }
+    await roster.skip(state, refusals);
+    return true;
   }
 
   /**

@@ -5,7 +5,7 @@ import { isJob } from '../../../protocol/run-state.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
-import type { RolloutOrigin, RolloutPolicy } from '../../../protocol/schemas/rollout.ts';
+import type { RolloutOrigin } from '../../../protocol/schemas/rollout.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -25,7 +25,7 @@ import { refuseHostAccess } from './container-options.ts';
 import { savedVolumeLocations } from './deploy/volume-locations.ts';
 import { deployJob, refuseJobSettings } from './job-deployments.ts';
 import { operationKindName } from './messages.ts';
-import { withImpliedMode, withMode } from './modes.ts';
+import { refuseCount, rolloutPolicyOf, withImpliedMode, withMode } from './modes.ts';
 import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
 import { withHealthyDeadline } from './rollout/healthy-deadlines.ts';
 import { abandonedFor, isRolling, rescale, type Start, startRollout } from './rollout/rollout.ts';
@@ -48,6 +48,8 @@ export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, cont
   if (!found.ok) return found;
   const moded = withMode(found.app, command.mode);
   if (!moded.ok) return moded;
+  const counted = refuseCount(moded.app, command.replicas);
+  if (counted !== undefined) return counted;
   const picked = chooseVersion(command, view, moded.app, context);
   if (!picked.ok) return picked;
   const chosen = {
@@ -61,6 +63,7 @@ export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, cont
   const invalid = autoscale && refuseAutoscale(autoscale, chosen, '/autoscale', context.nowMs);
   if (invalid) return invalid;
   if (isJob(chosen.app)) return deployJob(command, chosen, view, context);
+  // The controller corrects the count of a global app, because only it knows the hosts.
   const requested = command.replicas ?? current?.replicas ?? 1;
   const replicas = autoscale ? replicasUnder(autoscale, requested, current?.replicas ?? 0, context.nowMs) : requested;
   const target = { cluster: command.cluster, version: chosen.version.number, replicas };
@@ -75,6 +78,8 @@ export function scale(command: CommandOf<'app.scale'>, view: CatalogView, contex
   const found = deployedIn(command, view);
   if (!found.ok) return found;
   const { app, deployment } = found;
+  const counted = refuseCount(app, command.replicas);
+  if (counted !== undefined) return counted;
   const outside = refuseOutsideRange(app, deployment, command.replicas, context.nowMs);
   if (outside !== undefined) return outside;
   const running = runningOperation(view, deployment);
@@ -245,7 +250,7 @@ function rolloutOf(
   const wasReached = running === undefined || running.kind === 'scale' || current.rollout !== undefined;
   const from = originFor(target, current, running);
   if (!wasReached || from.replicas === 0 || from.version === target.version) return undefined;
-  const policy: RolloutPolicy = { ...app.rollout, ...options.rollout };
+  const policy = rolloutPolicyOf(app, options.rollout);
   const { canary, traffic, hold } = options;
   return { from, replicas: target.replicas, policy, canary, traffic, hold, nowMs: context.nowMs };
 }
@@ -319,7 +324,8 @@ function operationFor(
     ...(isRollout ? {} : createdBy(change, running)),
     ...reductionOf(current, change.target),
   } as const;
-  return newOperation(change.app, requested, context);
+  const isGlobal = change.app.mode === 'global' && change.kind !== 'undeploy';
+  return { ...newOperation(change.app, requested, context), ...(isGlobal ? { skipped: [] } : {}) };
 }
 
 const targetOf = ({ cluster, version, replicas }: Target): Target => ({ cluster, version, replicas });

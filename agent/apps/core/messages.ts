@@ -68,5 +68,5 @@ export const alreadyEnded = (id: string, state: Exclude<OperationState, 'running
   msg(alreadyEndedCodes[state], { id });
 
 /** Returns a host's reason for refusing replicas, prefixed with the name of the host. */
-export const refusalMessage = (refusal: Refusal): Message =>
+export const refusalMessage = (refusal: Pick<Refusal, 'hostName' | 'detail' | 'codedDetail'>): Message =>
   msg('common.labelled', { label: refusal.hostName, text: fromDetail(refusal) });

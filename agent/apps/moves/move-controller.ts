@@ -1,5 +1,5 @@
 import { staleReason } from '../../../protocol/container-status.ts';
-import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
+import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import type { HostIntent } from '../../../protocol/schemas/host.ts';
 import type { RebalanceRecord } from '../../../protocol/schemas/move.ts';
@@ -173,13 +173,13 @@ export class MoveController {
   async #stopAll(containers: readonly ObservedContainer[]): Promise<void> {
     const { hosts, log } = this.#deps;
     const { signal } = this.#stopped;
-    const stop = (hostId: HostId, id: ContainerId) =>
-      hosts.power(hostId, id, 'remove', { why: 'drain deadline', signal });
-    const results = await Promise.allSettled(containers.map(({ hostId, id }) => stop(hostId, id)));
+    const stop = ({ hostId, id, isGlobal }: ObservedContainer) =>
+      hosts.power(hostId, id, 'remove', { why: isGlobal === true ? 'drained' : 'drain deadline', signal });
+    const results = await Promise.allSettled(containers.map(stop));
     // The container stays in its host's record, so the next round retries.
     for (const result of results) {
       if (result.status === 'rejected')
-        log.debug({ error: result.reason }, 'failed to remove a container after the drain deadline; will retry');
+        log.debug({ error: result.reason }, 'failed to remove a container from a drained host; will retry');
     }
   }
 }

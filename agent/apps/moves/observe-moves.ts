@@ -2,11 +2,11 @@ import type { Container } from '../../../protocol/schemas/host.ts';
 import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
-import type { ObservedMoves } from '../core/moves/evaluate-moves.ts';
-import { stuckRecords } from '../records.ts';
+import type { ObservedContainer, ObservedMoves } from '../core/moves/evaluate-moves.ts';
+import { appRecords, stuckRecords } from '../records.ts';
 
 export interface ObserveMovesDeps {
-  readonly catalog: Pick<Catalog, 'list'>;
+  readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly view: Pick<MeshView, 'containers' | 'host' | 'hosts' | 'effectiveStatusOf'>;
 }
 
@@ -20,10 +20,11 @@ export function observeMoves(
   const stuck = catalog.list(stuckRecords.prefix()).map(({ value }) => [value.containerId, value] as const);
   const host = hostId === undefined ? undefined : view.host(hostId);
   const blobs = host?.record?.blobs;
+  const isGlobal = ({ group, app }: Container) => catalog.get(appRecords.key(group, app))?.value.mode === 'global';
   // A host whose engine is lost counts as dead: nothing can be removed there, so containers with a ready replacement count as
   // moved.
-  const withEffectiveStatus = (c: Container): Container =>
-    c.hostId === hostId ? { ...c, hostStatus: view.effectiveStatusOf(hostId).hostStatus } : c;
+  const withEffectiveStatus = (c: Container): ObservedContainer =>
+    c.hostId === hostId ? { ...c, hostStatus: view.effectiveStatusOf(hostId).hostStatus, isGlobal: isGlobal(c) } : c;
   return {
     containers: view.containers().map(withEffectiveStatus),
     stuck: new Map(stuck),

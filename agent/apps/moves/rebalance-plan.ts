@@ -21,7 +21,7 @@ export interface RebalancePlanDeps {
   readonly view: Pick<MeshView, 'hosts' | 'containers'>;
 }
 
-/** Proposes the moves that would balance the hosts, from this member's view. Stopped containers and those with volumes never move. */
+/** Proposes the moves that would balance the hosts, from this member's view. Stopped containers, global apps and those with volumes never move. */
 export function rebalancePlan({ catalog, view }: RebalancePlanDeps, maxMoves: number): readonly Move[] {
   const taking = view
     .hosts()
@@ -44,6 +44,7 @@ export function rebalancePlan({ catalog, view }: RebalancePlanDeps, maxMoves: nu
       !isMovable ||
       app === undefined ||
       isJob(app) ||
+      app.mode === 'global' ||
       version === undefined ||
       selector === undefined ||
       fromAllContainers(version.spec, ({ volumes }) => volumes).length > 0

@@ -46,6 +46,7 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
       const moves = platform
         .containers({ host: id })
         .filter(({ phase }) => phase !== 'failed')
+        .filter(({ group, app: name }) => platform.app(group, name)?.item.mode !== 'global')
         .slice(0, limits.moves)
         .map(({ id: containerId, group, app: name, cluster, replica, hostId }): Move => {
           return { containerId, group, app: name, cluster, replica, hostId };

@@ -18,7 +18,8 @@ import {
 } from '../flags/rollout.ts';
 import { parseApp, parseDuration, parseReplicas, wholeNumber } from '../parse/values.ts';
 import type { Session } from '../session.ts';
-import { formatAge } from '../view/format.ts';
+import { skippedText } from '../view/decision.ts';
+import { count, formatAge } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
 import { policyText } from './autoscale.ts';
 import { containerTable } from './container.ts';
@@ -86,12 +87,16 @@ const readyCount = (app: App, cluster: string, containers: readonly Container[])
 /** Summarizes an app's deployments. The ready count is shown only if some replicas are not ready. */
 const deploymentsText = (app: App, containers: readonly Container[]): string =>
   app.deployments
-    .map(({ cluster, version, replicas, rollout }) => {
+    .map(({ cluster, version, replicas, rollout, skipped }) => {
       if (isJob(app)) return `${app.mode} v${version} in ${cluster}`;
       const rolling =
         rollout === undefined ? '' : ` (from v${rollout.from.version}, ${rollout.open} updated or updating)`;
       const ready = readyCount(app, cluster, containers);
-      return `${replicas} of v${version} in ${cluster}${rolling}${ready < replicas ? `, ${ready} ready` : ''}`;
+      return [
+        `${app.mode === 'global' ? 'one per host: ' : ''}${replicas} of v${version} in ${cluster}${rolling}`,
+        ...(ready < replicas ? [`${ready} ready`] : []),
+        ...(skipped === undefined ? [] : [`${count(skipped.length, 'host')} skipped`]),
+      ].join(', ');
     })
     .join(', ');
 
@@ -145,6 +150,7 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
     ...app.deployments.map(
       ({ cluster, autoscale }) => ['autoscale', autoscale && `${policyText(autoscale)} in ${cluster}`] as const,
     ),
+    ...app.deployments.flatMap(({ skipped = [] }) => skipped.map((host) => ['skipped', skippedText(host)] as const)),
     ['warning', warning && `${formatAge(warning.at, Date.now())} ago: ${warning.message}`],
     ...(service === undefined ? [] : serviceFields(service)),
     ['latest version', app.latestVersion || undefined],

@@ -1,5 +1,5 @@
-import type { AppOperation, Decision, OfferView, Refusal } from '../../../protocol/schemas/operation.ts';
-import { count, formatBytes } from './format.ts';
+import type { AppOperation, Decision, OfferView, Refusal, SkippedHost } from '../../../protocol/schemas/operation.ts';
+import { count, formatBytes, printableLine } from './format.ts';
 import type { Paint } from './paint.ts';
 import { type Column, tableLines } from './table.ts';
 
@@ -81,3 +81,7 @@ export function hostNames(operation: AppOperation): Map<string, string> {
   }
   return names;
 }
+
+/** Names a host that a global app skips, and the reason. */
+export const skippedText = ({ hostName, rule, detail = rule }: SkippedHost): string =>
+  `${hostName}: ${printableLine(detail)}`;

@@ -55,7 +55,9 @@ export function operationTitle(operation: Operation): string {
   if (isImageOperation(operation)) return imageOperationTitle(operation);
   if (isMoveOperation(operation)) return moveOperationTitle(operation);
   const version = operation.version === undefined ? '' : ` v${operation.version}`;
-  const replicas = operation.replicas === undefined ? '' : `, ${count(operation.replicas, 'replica')}`;
+  const counted = operation.replicas === undefined ? '' : `, ${count(operation.replicas, 'replica')}`;
+  // Only operations on global apps have `skipped`.
+  const replicas = operation.skipped === undefined ? counted : ', one replica per host';
   const cluster = operation.cluster === undefined ? '' : ` in ${operation.cluster}`;
   return `${operation.kind} ${operation.group}/${operation.app}${version}${replicas}${cluster}`;
 }

@@ -13,7 +13,10 @@ export function planLines(app: string, plan: DeploymentPlan, paint: Paint): stri
     ...(supersedes === undefined ? [] : [`supersedes the running operation ${supersedes}`]),
     ...(rollout === undefined ? [] : rolloutLines(rollout, version)),
     ...removals.map(({ replica, hostName, why }) => `  replica ${replica} would be removed from ${hostName}: ${why}`),
-    ...auctions.flatMap((auction) => ['', ...auctionLines(auction, rollout !== undefined, paint)]),
+    ...auctions.flatMap((auction) => [
+      '',
+      ...auctionLines(auction, rollout !== undefined && plan.isGlobal !== true, paint),
+    ]),
     ...(auctions.length + removals.length > 0 || rollout !== undefined ? [] : ['nothing to place or remove']),
   ];
 }

@@ -131,6 +131,7 @@ function AppView({ app, containers, section }: AppViewProps) {
           {app.deployments.length === 0 && <Empty title={t('app.notDeployed')} />}
           {app.deployments.map((deployment) => (
             <DeploymentPanel
+              isGlobal={app.mode === 'global'}
               key={deployment.cluster}
               name={name}
               deployment={deployment}

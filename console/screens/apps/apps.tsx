@@ -127,7 +127,7 @@ function columns(containers: ReadonlyMap<string, readonly Container[]>): readonl
       isNumber: true,
       cell: (app) => {
         const { ready, wanted } = stateOf(app);
-        return `${ready}/${wanted}`;
+        return app.mode === 'global' ? t('app.readyGlobal', { ready, wanted }) : `${ready}/${wanted}`;
       },
     },
     {

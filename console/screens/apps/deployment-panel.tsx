@@ -16,6 +16,7 @@ import { isAppOperation } from '../operations/subject.tsx';
 import { ContainerTable } from './container-table.tsx';
 import { RestartDialog } from './restart-dialog.tsx';
 import { ScaleDialog } from './scale-dialog.tsx';
+import { SkippedHosts } from './skipped-hosts.tsx';
 
 const AutoscaleDialog = lazy(async () => (await import('./autoscale-dialog.tsx')).AutoscaleDialog);
 const AutoscalePanel = lazy(async () => (await import('./autoscale-panel.tsx')).AutoscalePanel);
@@ -24,11 +25,12 @@ const RollbackDialog = lazy(async () => (await import('./rollback-dialog.tsx')).
 interface DeploymentPanelProps {
   readonly name: { readonly group: string; readonly app: string };
   readonly deployment: Deployment;
+  readonly isGlobal: boolean;
   readonly containers: readonly Container[];
 }
 
 /** Shows an app's deployment in one cluster: its containers, the current operation and the placement decisions. */
-export function DeploymentPanel({ name, deployment, containers }: DeploymentPanelProps) {
+export function DeploymentPanel({ name, deployment, isGlobal, containers }: DeploymentPanelProps) {
   const { cluster, version, replicas, operationId, reached = [], autoscale } = deployment;
   const { value: operation } = useOperation(operationId);
   const appOperation = operation !== undefined && isAppOperation(operation) ? operation : undefined;
@@ -49,21 +51,27 @@ export function DeploymentPanel({ name, deployment, containers }: DeploymentPane
         </Panel>
       )}
       <Panel
-        title={t('app.inCluster', { cluster, version, replicas })}
+        title={
+          isGlobal ? t('app.inClusterGlobal', { cluster, version }) : t('app.inCluster', { cluster, version, replicas })
+        }
         isFlush
         actions={
           <>
-            <IfAllowed permission="app.scale">
-              <button
-                type="button"
-                onClick={() =>
-                  openDialog(() => <ScaleDialog name={name} deployment={deployment} replicas={replicas} />)
-                }
-              >
-                {t('scale.action')}
-              </button>
-            </IfAllowed>
-            {autoscale === undefined && <AutoscaleButton name={name} cluster={cluster} replicas={replicas} />}
+            {!isGlobal && (
+              <IfAllowed permission="app.scale">
+                <button
+                  type="button"
+                  onClick={() =>
+                    openDialog(() => <ScaleDialog name={name} deployment={deployment} replicas={replicas} />)
+                  }
+                >
+                  {t('scale.action')}
+                </button>
+              </IfAllowed>
+            )}
+            {!isGlobal && autoscale === undefined && (
+              <AutoscaleButton name={name} cluster={cluster} replicas={replicas} />
+            )}
             {replicas > 0 && (
               <IfAllowed permission="app.restart">
                 <button type="button" onClick={() => openDialog(() => <RestartDialog name={name} cluster={cluster} />)}>
@@ -96,6 +104,7 @@ export function DeploymentPanel({ name, deployment, containers }: DeploymentPane
         {containers.length === 0 ? <Empty title={t('app.noContainers')} /> : <ContainerTable containers={inOrder} />}
       </Panel>
       {autoscale !== undefined && <AutoscalePanel params={{ ...name, cluster }} policy={autoscale} />}
+      <SkippedHosts skipped={deployment.skipped} />
       {appOperation !== undefined && <Decisions operation={appOperation} />}
     </>
   );

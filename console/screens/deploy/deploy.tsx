@@ -6,6 +6,7 @@ import { route } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { DeployForm } from './deploy-form.tsx';
+import type { Request } from './draft.ts';
 import { discardDraft, isOperationDraftKey, operationDraftKey } from './drafts.ts';
 
 /**
@@ -49,16 +50,18 @@ function Redeploy({ cluster, version, ...props }: RedeployProps) {
   if (result.problem?.code === 'not-found') return <DeployForm title={t('deploy.title')} {...props} request={blank} />;
   return (
     <ResourceView of={result}>
-      {({ deployments }) => {
+      {({ deployments, mode }) => {
         const running =
           cluster === null ? (runsIn(deployments, 'default') ?? deployments[0]) : runsIn(deployments, cluster);
         const into = cluster ?? running?.cluster ?? 'default';
         const number = version === null ? running?.version : Number(version);
         // Drafts are saved per version, because another user may deploy a different version in the meantime.
         const draftKey = isOperationDraftKey(props.draftKey) ? props.draftKey : `${props.draftKey} ${number}`;
-        const wanted = { ...props, draftKey, cluster: into, replicas: running?.replicas ?? 1 };
+        const size = mode === 'global' ? { mode } : { replicas: running?.replicas ?? 1 };
+        const wanted = { ...props, draftKey, cluster: into, size };
         const other = now && runsIn(now.deployments, into);
-        const isOther = other?.version !== running?.version || other?.replicas !== running?.replicas;
+        const isOther =
+          other?.version !== running?.version || (mode !== 'global' && other?.replicas !== running?.replicas);
         return (
           <div class="stack">
             {other !== undefined && isOther && (
@@ -89,7 +92,7 @@ const runsIn = (deployments: readonly Deployment[], name: string): Deployment | 
 
 interface FromLatestProps extends AppProps {
   readonly cluster: string;
-  readonly replicas: number;
+  readonly size: Pick<Request, 'mode' | 'replicas'>;
 }
 
 /** Starts from the latest version. There may be none, because a failed deployment deletes the version that it created. */
@@ -112,7 +115,7 @@ interface FromVersionProps extends FromLatestProps {
   readonly number: number;
 }
 
-function FromVersion({ cluster, number, replicas, ...props }: FromVersionProps) {
+function FromVersion({ cluster, number, size, ...props }: FromVersionProps) {
   const result = useOnce('getVersion', { params: { ...props, number } });
   return (
     <ResourceView of={result}>
@@ -120,7 +123,7 @@ function FromVersion({ cluster, number, replicas, ...props }: FromVersionProps) 
         <DeployForm
           title={t('deploy.from', { version: number })}
           {...props}
-          request={{ replicas, spec, ...(cluster === 'default' ? {} : { cluster }) }}
+          request={{ ...size, spec, ...(cluster === 'default' ? {} : { cluster }) }}
           version={number}
         />
       )}

@@ -1,7 +1,7 @@
 import type Type from 'typebox';
 import { optionNames } from '../../../protocol/container-options.ts';
 import type { RouteEntry } from '../../../protocol/route-settings.ts';
-import type { DeployRequest } from '../../../protocol/schemas/app.ts';
+import type { AppMode, DeployRequest } from '../../../protocol/schemas/app.ts';
 import type { ContainerOptions } from '../../../protocol/schemas/container-options.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { parseSecretRef, writeSecretRef } from '../../../protocol/secret-refs.ts';
@@ -45,6 +45,7 @@ type Policy = NonNullable<Request['rollout']>;
 export interface Form extends OptionDraft {
   readonly image: string;
   readonly cluster: string;
+  readonly mode: '' | AppMode;
   readonly replicas: string;
   readonly memory: string;
   readonly memoryReservation: string;
@@ -98,7 +99,7 @@ const text = (value: number | undefined): string => (value === undefined ? '' : 
 const size = (bytes: number | undefined): string => (bytes === undefined ? '' : writeBytes(bytes));
 const time = (ms: number | undefined): string => (ms === undefined ? '' : writeDuration(ms));
 
-export function formOf({ cluster, replicas, spec, rollout = {}, canary, traffic, hold, routes }: Request): Form {
+export function formOf({ cluster, mode, replicas, spec, rollout = {}, canary, traffic, hold, routes }: Request): Form {
   const { image = '', memoryBytes, cpuMilli, ports = [], env = {}, command = [], files = [], health } = spec ?? {};
   const kind =
     health === undefined ? 'image' : health.none ? 'none' : health.http ? 'http' : health.tcp ? 'tcp' : 'command';
@@ -106,6 +107,7 @@ export function formOf({ cluster, replicas, spec, rollout = {}, canary, traffic,
     ...optionDraftOf(spec),
     image,
     cluster: cluster ?? 'default',
+    mode: mode ?? '',
     replicas: text(replicas),
     memory: size(memoryBytes),
     memoryReservation: size(spec?.memoryReservationBytes),
@@ -177,14 +179,26 @@ export function requestOf(
     if (value === undefined) unparsed.add(field);
     return value ?? kept;
   };
-  const { canary, rollout: _r, replicas: _n, cluster: _c, hold: _h, traffic: _t, routes, spec = {}, ...rest } = before;
+  const {
+    canary,
+    mode: _m,
+    rollout: _r,
+    replicas: _n,
+    cluster: _c,
+    hold: _h,
+    traffic: _t,
+    routes,
+    spec = {},
+    ...rest
+  } = before;
   const count = read('canary', parseInteger);
   const policy = policyOf(form, read);
   const traffic = trafficOf(read, before.traffic);
   const request = {
     ...rest,
     ...(form.cluster === 'default' ? {} : { cluster: form.cluster }),
-    ...defined('replicas', read('replicas', parseInteger)),
+    ...defined('mode', form.mode || undefined),
+    ...defined('replicas', form.mode === 'global' ? undefined : read('replicas', parseInteger)),
     ...(canary?.replicas === undefined ? defined('canary', count === undefined ? undefined : { count }) : { canary }),
     ...(Object.keys(traffic).length === 0 ? {} : { traffic }),
     ...(form.hold === '' || form.strategy !== 'blue-green' ? {} : { hold: true }),

@@ -24,6 +24,7 @@ const pointers: Partial<Record<FieldName, string>> = {
   ...Object.fromEntries(optionNames.map((name) => [name, `/spec/${name}`])),
   image: '/spec/image',
   cluster: '/cluster',
+  mode: '/mode',
   replicas: '/replicas',
   memory: '/spec/memoryBytes',
   memoryReservation: '/spec/memoryReservationBytes',

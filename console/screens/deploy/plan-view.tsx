@@ -39,8 +39,15 @@ function Verdict({ plan, hasRoutes }: { readonly plan: DeploymentPlan; readonly 
   );
 }
 
-function verdictOf({ fits, auctions, removals, rollout }: DeploymentPlan, hasRoutes: boolean): string {
+function verdictOf(
+  { fits, auctions, removals, rollout, isGlobal, replicas }: DeploymentPlan,
+  hasRoutes: boolean,
+): string {
   if (rollout !== undefined) return t(fits ? 'plan.canRoll' : 'plan.cannotRoll');
+  if (isGlobal === true) {
+    const refused = auctions.reduce((sum, { wanted, placed }) => sum + wanted.length - placed.length, 0);
+    return t('plan.global', { count: replicas - refused, total: replicas });
+  }
   const more = auctions.reduce((sum, { wanted }) => sum + wanted.length, 0);
   if (more === 0) return t(removals.length > 0 ? 'plan.fewer' : hasRoutes ? 'plan.onlyRoutes' : 'plan.nothing');
   const total = auctions.reduce((sum, { offers }) => sum + offers.reduce((slots, offer) => slots + offer.slots, 0), 0);

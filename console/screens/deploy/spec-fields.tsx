@@ -12,6 +12,8 @@ import { OptionFields } from './option-fields.tsx';
 import { PlacementFields } from './placement-fields.tsx';
 import { RolloutFields } from './rollout-fields.tsx';
 
+const modes = ['replicated', 'global', 'job', 'cron'] as const;
+
 interface SpecFieldsProps extends FieldsProps {
   readonly app: { readonly group: string; readonly app: string };
 }
@@ -27,7 +29,11 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
       <Panel title={t('deploy.container')}>
         <div class="form-grid">
           <div class="whole">{input('image', 'column.image', 'deploy.imageHint', '127.0.0.1:5000/shop/web:1')}</div>
-          {input('replicas', 'column.replicas', 'deploy.replicasHint')}
+          {choice('mode', 'deploy.mode', 'deploy.modeHint', [
+            { value: '', label: t('deploy.mode.default') },
+            ...modes.map((mode) => ({ value: mode, label: t(`deploy.mode.${mode}`) })),
+          ])}
+          {form.mode !== 'global' && input('replicas', 'column.replicas', 'deploy.replicasHint')}
           {choice(
             'cluster',
             'cluster.one',

@@ -14,6 +14,7 @@ import { Facts, PageHead, Panel } from '../../ui/panel.tsx';
 import { ProblemBox } from '../../ui/problem-box.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { Badge } from '../../ui/status.tsx';
+import { SkippedHosts } from '../apps/skipped-hosts.tsx';
 import { Decisions } from './decisions.tsx';
 import { RolloutPanel } from './rollout-panel.tsx';
 import { Steps } from './steps.tsx';
@@ -96,6 +97,7 @@ function OperationView({ operation }: { readonly operation: Operation }) {
             />
           </Panel>
         </div>
+        {isAppOperation(operation) && <SkippedHosts skipped={operation.skipped} />}
         {isAppOperation(operation) && <Decisions operation={operation} />}
       </div>
     </>

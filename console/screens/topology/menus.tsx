@@ -31,13 +31,13 @@ export function clusterMenu(app: App, cluster: string, deployment: Deployment | 
     {
       label: t('topology.addContainer'),
       permission: 'app.scale',
-      isDisabled: deployment === undefined,
+      isDisabled: deployment === undefined || app.mode === 'global',
       onChoose: () => ask((running) => <AddContainerDialog name={name} deployment={running} />),
     },
     {
       label: t('topology.removeContainer'),
       permission: 'app.scale',
-      isDisabled: (deployment?.replicas ?? 0) < 1,
+      isDisabled: (deployment?.replicas ?? 0) < 1 || app.mode === 'global',
       onChoose: () =>
         ask((running) => <ScaleDialog name={name} deployment={running} replicas={running.replicas - 1} />),
     },

@@ -128,3 +128,20 @@ describe('a drain before a host leaves', () => {
     );
   });
 });
+
+describe('a global app', () => {
+  it('skips a host whose Docker disk is full, and does not block a drain', async () => {
+    const shoal = (...args: string[]) => runInCluster(cluster, 'h1', ['shoal', ...args]);
+    const hostsOf = async () => (await containersOf(one, 'team/agent')).map(({ hostName }) => hostName).sort();
+    await shoal('app', 'rm', 'team/web', '--yes');
+    const three = cluster.host(3);
+    const downloads = `${(await three.exec('docker', 'info', '--format', '{{.DockerRootDir}}')).trim()}/tmp`;
+    await three.exec('mount', '-t', 'tmpfs', '-o', 'size=64k', 'tmpfs', downloads);
+    const deploy = await shoal('deploy', 'team/agent', '--mode', 'global', '--image', 'team/kept:1', '--memory', '16m');
+    await three.exec('umount', downloads);
+    expect(deploy).toMatchObject({ exitCode: 0, err: expect.stringContaining("skipped h3: Docker's disk has") });
+    await waitFor('h3 to catch up', async () => (await hostsOf()).join() === 'h1,h2,h3', 60_000);
+    expect(await ended(one, await drain(one, 'h2'))).toMatchObject({ state: 'succeeded', unmoved: [] });
+    await waitFor('two replicas', async () => (await hostsOf()).join() === 'h1,h3');
+  });
+});

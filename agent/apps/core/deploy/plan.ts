@@ -40,7 +40,16 @@ export interface RemoveAction {
   readonly why: ExcessReason | 'undeployed' | 'failed' | 'stop-first';
 }
 
+/** Ties each replica of a global app to one host. */
+export interface Pins {
+  /** The host of each desired replica, by replica number. */
+  readonly hosts: ReadonlyMap<number, HostId>;
+  /** The hosts that cannot run the version that a rollout started from. They get the new version at once. */
+  readonly withoutOrigin: ReadonlySet<HostId>;
+}
+
 export interface PlanInput {
+  readonly pins?: Pins | undefined;
   readonly app: App;
   readonly deployment: Deployment;
   /**
@@ -107,6 +116,7 @@ export function planDeployment(input: PlanInput): Plan {
   const removing = containers.filter((c) => c.phase === 'removing');
   const { slots, excess } = arrangeSlots({
     replicas: deployment.replicas,
+    numbers: input.pins && new Set(input.pins.hosts.keys()),
     open: rollout?.open,
     first: rollout?.first ?? [],
     counted,
@@ -139,7 +149,9 @@ export function planDeployment(input: PlanInput): Plan {
     ...moves.removals.map(({ container, why }) => removal(container, why)),
   ];
   const missing = slots.filter((slot) => isMissing(slot, input.pace));
-  const canHeal = missing.length > 0 && isConfirmedMissing(policy, conditions, input.operationAgeMs);
+  // A pinned replica cannot be running on any other host.
+  const canHeal =
+    missing.length > 0 && (input.pins !== undefined || isConfirmedMissing(policy, conditions, input.operationAgeMs));
   const healed = canHeal ? limitClosed(missing, slots, deployment) : [];
   const leaving = [
     ...excess.map(({ container }) => container.id),
@@ -199,22 +211,25 @@ function limitClosed(missing: readonly Slot[], slots: readonly Slot[], { rollout
 /** Returns one action per version and volume location. */
 function placements(
   slots: readonly Slot[],
-  { deployment, hasVolumes, conditions, origin }: PlanInput,
+  { deployment, hasVolumes, conditions, origin, pins }: PlanInput,
   leaving: readonly ContainerId[],
   isReplacement: boolean,
 ): PlaceAction[] {
   const { version, homes } = deployment;
   const groups = Map.groupBy(slots, ({ isOpen, replica }) => {
-    const placed = isOpen ? version : (origin ?? version);
-    return `${placed} ${(hasVolumes(placed) && homes?.[replica]) || ''}`;
+    const pinned = pins?.hosts.get(replica);
+    const placed = isOpen || (pinned && pins?.withoutOrigin.has(pinned)) ? version : (origin ?? version);
+    return `${placed} ${(pinned === undefined && hasVolumes(placed) && homes?.[replica]) || ''}`;
   });
   const isAvoided = (c: PlacedContainer): boolean => conditions.mustLeave(c) || !conditions.takesContainers(c.hostId);
   return [...groups].map(([key, group]) => {
     const [number = '', volumeHost = ''] = key.split(' ');
+    const replicas = group.map(({ replica }) => replica).sort((a, b) => a - b);
     return {
       type: 'place',
       version: Number(number),
-      replicas: group.map(({ replica }) => replica).sort((a, b) => a - b),
+      replicas,
+      ...(pins === undefined ? {} : { hosts: replicas.flatMap((replica) => pins.hosts.get(replica) ?? []) }),
       ...(volumeHost === '' ? {} : { volumeHost: volumeHost as HostId }),
       // Never place a replacement on the host that the replica is leaving, even if that host would accept it by now.
       avoid: [...new Set(group.flatMap(({ outgoing }) => (outgoing && isAvoided(outgoing) ? outgoing.hostId : [])))],

@@ -27,6 +27,8 @@ export interface Excess {
 
 export interface SlotsInput {
   readonly replicas: number;
+  /** The numbers of the desired replicas, if they are fixed as in a global app. */
+  readonly numbers?: ReadonlySet<number> | undefined;
   /** The number of open slots. Undefined means all. */
   readonly open: number | undefined;
   /** The replicas to open first (canaries). */
@@ -53,7 +55,7 @@ export function arrangeSlots(input: SlotsInput): {
   readonly excess: readonly Excess[];
 } {
   const byReplica = Map.groupBy([...input.counted].sort(byKeepPriority), (c) => c.replica);
-  const kept = chooseReplicas(input, byReplica);
+  const kept = input.numbers ?? chooseReplicas(input, byReplica);
   const surplus = [...byReplica].flatMap(([replica, all]) => (kept.has(replica) ? [] : all));
   const order = openingOrder(input, kept, byReplica);
   const leaving = new Set(input.leaving.filter(isReachable).map((c) => c.replica));
@@ -119,7 +121,10 @@ function openingOrder(
   const isOnLostHost = (replica: number) => byReplica.get(replica)?.every((c) => !isReachable(c)) === true;
   const rankOf = (replica: number) => {
     if (chosen.has(replica)) return 0;
-    return hasNew(replica) ? 1 : isOnLostHost(replica) ? 3 : 2;
+    if (hasNew(replica)) return 1;
+    // A global replica that is down cannot recover elsewhere, and would use up `maxUnavailable` until its turn came.
+    if (input.numbers !== undefined && byReplica.get(replica)?.some(isSettled) !== true) return 2;
+    return isOnLostHost(replica) ? 4 : 3;
   };
   return [...kept].sort((a, b) => rankOf(a) - rankOf(b) || a - b);
 }

@@ -1,5 +1,5 @@
 import type { HostId } from '../../../../protocol/ids.ts';
-import { copyDetail, toDetail } from '../../../../protocol/messages/message.ts';
+import { copyDetail, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { Move, MoveOperation, MoveOperationRecord, MoveStep } from '../../../../protocol/schemas/operation.ts';
 import { phaseName } from '../messages.ts';
 import {
@@ -96,6 +96,7 @@ function leavingStep(container: ObservedContainer, observed: ObservedMoves): Mov
   return {
     ...{ containerId, name, group, app, hostId, hostName, step },
     ...(replacement === undefined ? {} : { toHostName: replacement.hostName }),
+    ...(step === 'waiting' && container.isGlobal === true ? toDetail(msg('apps.move-global')) : {}),
     ...(step === 'blocked' && stuck ? copyDetail(stuck) : {}),
     ...(step === 'replacing' && replacement ? toDetail(phaseName(replacement.phase)) : {}),
   };

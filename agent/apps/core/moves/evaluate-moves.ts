@@ -17,6 +17,8 @@ export interface ObservedContainer extends ContainerState {
   readonly hostId: HostId;
   readonly hostName: string;
   readonly hostStatus: Liveness;
+  /** True for a container of a global app on the host being drained. It is not replaced, and stops last. */
+  readonly isGlobal?: boolean;
 }
 
 /** The observed state that a drain or rebalance depends on. */
@@ -43,7 +45,7 @@ type Unmoved = MoveOperationRecord['unmoved'];
 
 export type MoveDecision =
   | { readonly kind: 'wait' }
-  /** The drain deadline has passed. `stop` lists the containers to stop now, and `unmoved` those that have no replacement. */
+  /** The drain deadline has passed, or only global apps are left. `stop` lists the containers to stop now, and `unmoved` those that have no replacement. */
   | { readonly kind: 'expire'; readonly stop: readonly ObservedContainer[]; readonly unmoved: Unmoved }
   /** The rebalance gives up on `unmoved` and continues with `moves`. */
   | { readonly kind: 'narrow'; readonly moves: readonly ContainerId[]; readonly unmoved: Unmoved }
@@ -71,10 +73,16 @@ function withinRecordLimit(record: MoveOperationRecord, decision: MoveDecision):
 
 function evaluateDrain(record: MoveOperationRecord, observed: ObservedMoves): MoveDecision {
   const { host, nowMs } = observed;
-  const left = remainingOnHost(record, observed);
+  const { left = [], globals = [] } = Object.groupBy(remainingOnHost(record, observed), (c) =>
+    c.isGlobal === true ? 'globals' : 'left',
+  );
   const unreachableReason = whyUnreachable(host);
   const isEmpty = left.length === 0;
   if (record.cancelRequested === true) return ended(record, 'cancelled', false, nowMs);
+  const isLate = !(nowMs < Date.parse(record.deadlineAt ?? ''));
+  // Global containers never hold up a drain. Any that remain are removed after it has ended.
+  if (isEmpty && globals.length > 0 && unreachableReason === undefined && !isLate)
+    return { kind: 'expire', stop: globals.filter((c) => c.phase !== 'removing'), unmoved: record.unmoved };
   const areBlobsSafe = host?.blobsLeftBytes === 0;
   const lost = record.unmoved.filter(({ outcome }) => outcome === 'lost');
   if (isEmpty && (areBlobsSafe || host === undefined)) {
@@ -82,7 +90,7 @@ function evaluateDrain(record: MoveOperationRecord, observed: ObservedMoves): Mo
       ? ended(record, 'succeeded', true, nowMs)
       : failed(record, lostDetail(record), true, nowMs);
   }
-  if (nowMs < Date.parse(record.deadlineAt ?? '')) return { kind: 'wait' };
+  if (!isLate) return { kind: 'wait' };
   if (isEmpty) return failed(record, [...lostDetail(record), blobsDetail(observed)], true, nowMs);
   // If no other host can take the containers, stopping them would only cause an outage. But once stopping has begun, it
   // continues.

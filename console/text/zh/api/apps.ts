@@ -36,6 +36,11 @@ export const apps: Record<keyof typeof english, string> = {
     '{group}/{app} 不是任务，不能设置重试、超时或重启策略“never”。请移除这些设置，或使用 --mode job 部署新应用。',
   'apps.too-many-runs':
     '{group}/{app} 已有 {max} 个未结束的运行。请等待其结束，或停止它们：shoal job stop {group}/{app}',
+  'apps.global-has-no-count':
+    '应用 {group}/{app} 是全局应用，在每台符合条件的主机上运行一个副本，因此不能设置副本数。若要在更少的主机上运行，请添加约束或取消部署。',
+  'apps.global-no-host': '没有主机能运行此全局应用。',
+  'apps.event-hosts-skipped': '{app} 暂时跳过 {count} 台主机，稍后重试：{reasons*；}',
+  'apps.move-global': '全局应用，在其他容器全部迁出后停止',
   'apps.one-source': 'version、spec 和 image 只能指定其中一个。',
   'apps.cluster-not-found': '集群“{cluster}”不存在。请先创建，或使用包含所有主机的“default”。',
   'apps.cluster-in-use': '应用“{group}/{app}”部署在集群“{cluster}”中，请先将其下线。',
@@ -211,6 +216,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.field-mode-fixed': '此应用的模式必须是 {mode}',
   'apps.field-not-for-jobs': '不适用于任务',
   'apps.field-only-for-jobs': '仅适用于任务',
+  'apps.field-global-has-no-count': '全局应用不能设置此项',
   'apps.field-one-source': 'spec、image 和 version 只能指定其中一个',
   'apps.field-surge-and-unavailable-zero': 'maxSurge 和 maxUnavailable 不能同时为 0',
   'apps.field-nothing-to-roll-out': '没有运行其他版本',

@@ -34,6 +34,7 @@ export const runtime: Record<keyof typeof english, string> = {
   'runtime.removal-old-version': '已被新版本替换',
   'runtime.removal-moved': '已迁移到其他主机',
   'runtime.removal-stop-first': '在替代容器启动前停止',
+  'runtime.removal-drained': '主机已排空',
   'runtime.removal-drain-deadline': '已超过排空期限',
   'runtime.removal-address-conflict': '另一个容器占用了它的局域网地址',
   'runtime.removal-subnet-changed': '主机的子网已更改',

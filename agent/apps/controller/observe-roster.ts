@@ -1,0 +1,38 @@
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
+import type { Cluster } from '../../../protocol/schemas/cluster.ts';
+import type { Version } from '../../../protocol/schemas/version.ts';
+import { isReachable, type PlacedContainer } from '../../hosts/core/placed-container.ts';
+import { hostItem } from '../../hosts/host-item.ts';
+import type { MeshView } from '../../hosts/mesh-view.ts';
+import { requirementOf } from '../../placement/auctioneer.ts';
+import { refuseAsUnsuitable, refuseHost } from '../../placement/core/filter.ts';
+import type { Pins } from '../core/deploy/plan.ts';
+import { type Roster, rosterOf } from '../core/global/roster.ts';
+
+export type RosterView = Pick<MeshView, 'hosts' | 'effectiveStatusOf'>;
+
+interface GlobalDeployment {
+  readonly app: App;
+  readonly deployment: Deployment;
+  readonly containers: readonly PlacedContainer[];
+  readonly version: Version;
+  /** The version that a rollout started from. */
+  readonly origin: Version | undefined;
+  readonly selector: Cluster['selector'];
+}
+
+/** Computes the roster of a global deployment from this member's view of the hosts. */
+export function observeRoster(view: RosterView, state: GlobalDeployment): Roster & Pins {
+  const { app, deployment, containers, version, origin = version, selector } = state;
+  const requirement = requirementOf(app, deployment, version, selector);
+  const originRequirement = requirementOf(app, deployment, origin, selector);
+  const hosts = view.hosts().map((host) => hostItem(host, host.hostId));
+  const fits = hosts.map((host) => ({
+    hostId: host.id,
+    isUp: isReachable(view.effectiveStatusOf(host.id)) && host.engine.state === 'ready',
+    unsuitable: refuseAsUnsuitable(host, requirement, selector),
+    closed: refuseHost(host, requirement, { selector }),
+  }));
+  const newOnly = hosts.filter((host) => refuseAsUnsuitable(host, originRequirement, selector) !== undefined);
+  return { ...rosterOf(deployment, fits, containers), withoutOrigin: new Set(newOnly.map(({ id }) => id)) };
+}
