@@ -47,6 +47,7 @@ export const errors = {
   },
   'upstream-unavailable': { status: 503, exit: 1, retryable: true, title: 'The upstream registry is not responding' },
   'container-exited': { status: 409, exit: 1, retryable: false, title: 'The container exited' },
+  'container-interrupted': { status: 409, exit: 1, retryable: false, title: 'The container was interrupted' },
   'container-unhealthy': { status: 409, exit: 1, retryable: false, title: 'The container is unhealthy' },
   'create-failed': { status: 409, exit: 1, retryable: false, title: 'Docker could not create the container' },
   'disk-full': { status: 507, exit: 1, retryable: true, title: "The host's disk is full" },

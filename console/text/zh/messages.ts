@@ -1224,6 +1224,7 @@ export const problemTitles: Readonly<Record<ErrorCode, string>> = {
   'upstream-denied': '其他镜像仓库拒绝登录',
   'upstream-unavailable': '其他镜像仓库没有响应',
   'container-exited': '容器退出而未持续运行',
+  'container-interrupted': '容器被中断',
   'container-unhealthy': '容器未能变为健康',
   'disk-full': '主机的磁盘已满',
   'create-failed': '引擎拒绝创建容器',
