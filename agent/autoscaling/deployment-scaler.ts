@@ -90,6 +90,7 @@ export class DeploymentScaler {
     const isBusy = runningOperation(catalogViewOf(catalog), deployment) !== undefined;
     const evaluation = evaluate({
       ...{ policy, measurements, current: deployment.replicas, history: this.#history, nowMs: clock.monotonicMs() },
+      isWarmingUp: this.#readyTimes.nextMs(WARM_UP_MS) !== undefined,
       schedule: activeSchedule(policy, clock.nowMs()),
       restriction: restrictionOf(app, deployment, isBusy, conditions),
       capacity: () => this.#capacity(deployment, containers),

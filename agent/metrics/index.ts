@@ -45,16 +45,7 @@ export function createMetricsModule(deps: MetricsModuleDeps) {
   };
   /** Returns the latest usage of each running container on this host. */
   const localUsage = () =>
-    new Map(
-      [...sampler.containers].map(
-        ([
-          id,
-          {
-            sample: [cpuMilli, memoryBytes],
-          },
-        ]) => [id, { cpuMilli, memoryBytes }],
-      ),
-    );
+    new Map([...sampler.containers].map(([id, { sample }]) => [id, { cpuMilli: sample[0], memoryBytes: sample[1] }]));
   return { services: { localUsage }, api, start: () => sampler.start(), stop: () => sampler.stop() };
 }
 

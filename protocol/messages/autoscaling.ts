@@ -14,11 +14,12 @@ export const autoscaling = {
   'autoscaling.active': 'The replica count matches the policy (min {min}, max {max}).',
   'autoscaling.stabilizing':
     'The policy calls for {wanted} {wanted|replica|replicas}. The count changes if that lasts for {window}.',
+  'autoscaling.warming-up': 'Waiting for the first metrics of some replicas.',
   'autoscaling.at-max': 'The load needs {wanted} replicas, but the maximum is {max}.',
   'autoscaling.no-capacity':
     '{wanted} replicas are needed, but only {replicas} {replicas|fits|fit}. Add a host or free capacity.',
   'autoscaling.no-usage-metrics':
-    'The usage of some replicas is unknown, because they are starting or their host does not respond. No replicas are removed meanwhile.',
+    'The usage of some replicas is unknown, because they are not ready or their host does not respond. No replicas are removed meanwhile.',
   'autoscaling.no-traffic-metrics':
     'The request rate is incomplete. Check that the app has an HTTP route and a ready replica, and that every host and its proxy is up. No replicas are removed meanwhile.',
   'autoscaling.paused-at-zero': 'The app is scaled to 0. Scale it up to resume autoscaling.',

@@ -62,9 +62,9 @@ function* problemsOf(
   if (memoryPercent !== undefined && policy.memoryBytes !== undefined)
     yield ['memoryBytes', msg('autoscaling.two-targets')];
   if (version !== undefined) {
-    const { cpuMilli: cpuLimit, memoryReservationBytes } = version.spec;
-    // Usage cannot exceed a limit, so a target at or above it would never add a replica.
-    for (const { metric, target } of targetsOf(policy)) {
+    const { cpuMilli: cpuLimit, memoryReservationBytes, sidecars = [] } = version.spec;
+    // Usage cannot exceed a limit, so a target at or above it would never add a replica. Sidecars have their own limits.
+    for (const { metric, target } of sidecars.length === 0 ? targetsOf(policy) : []) {
       const limit = { cpu: cpuLimit, memory: version.memoryLimitBytes, rps: undefined }[settingOf(metric)];
       if (limit && target >= (metric.endsWith('Percent') ? 100 : limit))
         yield [metric, msg('autoscaling.target-above-limit')];

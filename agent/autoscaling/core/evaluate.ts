@@ -28,6 +28,8 @@ export interface EvaluateInput {
   readonly current: number;
   readonly schedule: AutoscaleSchedule | undefined;
   readonly measurements: readonly Measurement[];
+  /** True while a replica is ready, but its usage does not count yet. */
+  readonly isWarmingUp: boolean;
   readonly restriction: Restriction | undefined;
   /** Returns how many replicas fit in total. It is costly, and only called before a scale-up. */
   readonly capacity: () => number;
@@ -74,6 +76,7 @@ export function evaluate(input: EvaluateInput): Evaluation {
     if (restriction !== undefined) return ['paused', restriction.reason];
     if (byLoad > max && replicas === max) return ['at-max', msg('autoscaling.at-max', { wanted: byLoad, max })];
     const missing = measurements.find(({ isComplete }) => !isComplete);
+    if (missing !== undefined && input.isWarmingUp) return ['stabilizing', msg('autoscaling.warming-up')];
     if (missing?.metric === 'requestsPerSecond') return ['no-metrics', msg('autoscaling.no-traffic-metrics')];
     if (missing !== undefined) return ['no-metrics', msg('autoscaling.no-usage-metrics')];
     if (inRange(byLoad) === replicas) return ['active', msg('autoscaling.active', { min, max })];

@@ -33,7 +33,12 @@ describe('evaluate', () => {
     const results = totals.map((total, index) => {
       const replicas = history?.replicas ?? current;
       const result = evaluate({
-        ...{ policy: { max: 20, scaleDownWindowMs: 10_000 }, schedule: undefined, restriction: undefined },
+        ...{
+          policy: { max: 20, scaleDownWindowMs: 10_000 },
+          schedule: undefined,
+          restriction: undefined,
+          isWarmingUp: false,
+        },
         ...{
           current: replicas,
           measurements: [cpu(total, replicas)],
@@ -71,6 +76,7 @@ describe('evaluate', () => {
       { measurements: [cpu(0, 2), cpu(0, 0, false)] },
       '2 2 2 2 no-metrics',
     ],
+    ['waits for new replicas', 2, [0], { measurements: [cpu(0, 1, false)], isWarmingUp: true }, '2 stabilizing'],
     ['stops at the capacity', 2, [600, 600], { capacity: () => 3 }, '2 3 no-capacity'],
     ['removes nothing for lack of capacity', 2, [600, 600], { capacity: () => 0 }, '2 2 no-capacity'],
     ['does nothing while paused', 2, [600, 600], restricted(false), '2 2 paused'],

@@ -13,9 +13,10 @@ export const autoscaling: Record<keyof typeof english, string> = {
     '{app} 在 {min} 到 {max} 个副本之间自动扩缩容。请选择该范围内的数量，或修改、删除其自动扩缩容策略。',
   'autoscaling.active': '副本数符合策略（最小 {min}，最大 {max}）。',
   'autoscaling.stabilizing': '策略需要 {wanted} 个副本。若持续 {window}，副本数将随之改变。',
+  'autoscaling.warming-up': '正在等待部分副本的首批指标。',
   'autoscaling.at-max': '负载需要 {wanted} 个副本，但最大值为 {max}。',
   'autoscaling.no-capacity': '需要 {wanted} 个副本，但只能容纳 {replicas} 个。请添加主机或释放容量。',
-  'autoscaling.no-usage-metrics': '部分副本正在启动或其主机无响应，用量未知。在此期间不会移除副本。',
+  'autoscaling.no-usage-metrics': '部分副本尚未就绪或其主机无响应，用量未知。在此期间不会移除副本。',
   'autoscaling.no-traffic-metrics':
     '请求速率不完整。请检查应用是否有 HTTP 路由和就绪的副本，以及每台主机及其代理是否正常。在此期间不会移除副本。',
   'autoscaling.paused-at-zero': '应用已缩容到 0。扩容后将恢复自动扩缩容。',
