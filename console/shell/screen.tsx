@@ -1,6 +1,4 @@
 import { AppsScreen } from '../screens/apps/apps.tsx';
-import { HostsScreen } from '../screens/hosts/hosts.tsx';
-import { OperationsScreen } from '../screens/operations/operations.tsx';
 import { OverviewScreen } from '../screens/overview/overview.tsx';
 import { route } from '../store/router.ts';
 import { t } from '../text/text.ts';
@@ -15,10 +13,12 @@ const ContainerScreen = lazy(async () => (await import('../screens/containers/co
 const DeployScreen = lazy(async () => (await import('../screens/deploy/deploy.tsx')).DeployScreen);
 const EventsScreen = lazy(async () => (await import('../screens/events/events.tsx')).EventsScreen);
 const HostScreen = lazy(async () => (await import('../screens/hosts/host.tsx')).HostScreen);
+const HostsScreen = lazy(async () => (await import('../screens/hosts/hosts.tsx')).HostsScreen);
 const ImageScreen = lazy(async () => (await import('../screens/images/image.tsx')).ImageScreen);
 const ImagesScreen = lazy(async () => (await import('../screens/images/images.tsx')).ImagesScreen);
 const NetworkScreen = lazy(async () => (await import('../screens/network/network.tsx')).NetworkScreen);
 const OperationScreen = lazy(async () => (await import('../screens/operations/operation.tsx')).OperationScreen);
+const OperationsScreen = lazy(async () => (await import('../screens/operations/operations.tsx')).OperationsScreen);
 const RepositoryScreen = lazy(async () => (await import('../screens/images/repository.tsx')).RepositoryScreen);
 const RouteScreen = lazy(async () => (await import('../screens/network/route.tsx')).RouteScreen);
 const TopologyScreen = lazy(async () => (await import('../screens/topology/topology.tsx')).TopologyScreen);
