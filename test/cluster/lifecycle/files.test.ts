@@ -138,12 +138,35 @@ describe('configuration files on real hosts', () => {
     expect(readFileSync(source, 'utf8')).toBe('two\n');
   });
 
+  const shoal = (...args: string[]) => runInCluster(cluster, 'h1', ['shoal', ...args]);
+  const inSidecar = (script: string) => shoal('exec', '-c', 'applog', 'team/side', '--', 'sh', '-c', script);
+  const fromSidecar = 'wget -qO- 127.0.0.1:8080; cat /run/secrets/key';
+
+  it('are shared through scratch volumes with sidecars and init containers, which also share the network', async () => {
+    const { image } = await onHost(2);
+    await cluster.host(1).api('PUT', '/v1/groups/team/secrets/key', { body: { value: 'hunter2' } });
+    const result = await shoal(
+      ...['deploy', 'team/side', '--image', image, '--constraint', 'host==h2', '--user', '1000'],
+      ...['--scratch', 'www:/site:ro', '--scratch', 'logs:/var/log/app', '--health-http', '8080/'],
+      ...['--init-container', `page --scratch www:/out ${image} sh -c 'echo run >>/out/index.html'`],
+      ...['--sidecar', `applog --scratch logs:/logs:ro --secret key ${image} tail -F /logs/app.log`],
+      ...['--', 'sh', '-c', 'exec httpd -f -vv -p 8080 -h /site 2>>/var/log/app/app.log'],
+    );
+    expect(result).toMatchObject({ exitCode: 0 });
+    expect((await inSidecar(fromSidecar)).out).toBe('run\nhunter2');
+    // NET_RAW, with which it could forge the replica's address, is bit 13.
+    expect(Number.parseInt((await inSidecar('grep CapBnd /proc/1/status')).out.slice(-5), 16) & 0x2000).toBe(0);
+    const isShipped = async () => (await shoal('logs', 'team/side', '-c', 'applog')).out.includes('response:200');
+    await waitFor("the app's log file", isShipped, DEADLINE_MS);
+  });
+
   it('are present after a power cut, even if the disk lost them', async () => {
     const [second, third] = [await onHost(2), await onHost(3)];
     const sources = [await sourceOf(second), await sourceOf(third)];
     // Disable replacement, so that the containers stay on their hosts even if those boot slowly.
     const waits = { onHostLoss: { replace: 'never', afterMs: 0 } };
     expect((await cluster.host(1).api('PUT', '/v1/groups/team/apps/web', { body: waits })).status).toBe(200);
+    expect((await cluster.host(1).api('PUT', '/v1/groups/team/apps/side', { body: waits })).status).toBe(200);
     await cluster.script('off', 'h2');
     await cluster.script('off', 'h3');
     rmSync(sources[1] ?? '');
@@ -157,6 +180,14 @@ describe('configuration files on real hosts', () => {
       expect((await waitFor('the content after the power cut', read, DEADLINE_MS)).id).toBe(before.id);
       expect(await inContainer(before, `cat ${secretPath}`)).toBe('new-horse');
     }
+  });
+
+  it('stay in scratch volumes after the power cut, which reruns init containers, and go with the replica', async () => {
+    const isBack = async () => /^(run\n){2,}hunter2$/.test((await inSidecar(fromSidecar)).out);
+    await waitFor('the replica to start again', isBack, DEADLINE_MS);
+    await cluster.host(1).api('DELETE', '/v1/groups/team/apps/side');
+    const isGone = async () => (await cluster.host(2).docker.listVolumes()).Volumes.length === 0;
+    await waitFor('the scratch volumes to be removed', isGone, DEADLINE_MS);
   });
 
   it('fail the deploy with a clear error if their path is a directory in the image', async () => {
