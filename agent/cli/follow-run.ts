@@ -34,12 +34,19 @@ export async function printOutput(session: Session, entry: LogEntry): Promise<vo
  * Waits for a run to finish, and returns it. If the stream breaks, it resumes on any member without repeating lines.
  *
  * @param hasOutput false to discard the output
+ * @param container the sidecar or init container whose output is shown instead of the main container's
  */
-export async function followRun(session: Session, api: Api, run: Run, hasOutput = true): Promise<Run> {
+export async function followRun(
+  session: Session,
+  api: Api,
+  run: Run,
+  hasOutput = true,
+  container?: string,
+): Promise<Run> {
   const params = paramsOf(run);
   const position = new LogPosition();
   const open = () => {
-    const query = { follow: true, since: position.resume(Date.now()), tail: hasOutput ? undefined : 0 };
+    const query = { follow: true, container, since: position.resume(Date.now()), tail: hasOutput ? undefined : 0 };
     return api.stream('readRunLogs', { params, query });
   };
   const explaining = setTimeout(() => void explainWait(session, api, run).catch(() => {}), EXPLAIN_WAIT_MS);

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { MAIN } from '../../protocol/extra-containers.ts';
 import { msg, toDetail } from '../../protocol/messages/message.ts';
 import { isActive } from '../../protocol/run-state.ts';
 import type { Container } from '../../protocol/schemas/host.ts';
@@ -26,7 +27,7 @@ export interface RunLogsDeps {
 
 type Batches = AsyncGenerator<readonly LogEntry[]>;
 
-/** Reads the output of a run: that of each attempt in turn. */
+/** Reads the output of a run: that of each attempt in turn, and by default only that of its main container. */
 export class RunLogs {
   readonly #deps: RunLogsDeps;
 
@@ -54,7 +55,7 @@ export class RunLogs {
       const follow = options.follow && !isLost();
       if (follow) void this.#until(isLost, done.signal).then(() => lost.abort());
       try {
-        yield* this.#attempt(attempt, { ...options, follow }, AbortSignal.any([signal, lost.signal]));
+        yield* this.#attempt(attempt, { container: MAIN, ...options, follow }, AbortSignal.any([signal, lost.signal]));
       } finally {
         done.abort();
         lost.abort();

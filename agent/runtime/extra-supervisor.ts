@@ -64,7 +64,11 @@ export class ExtraSupervisor {
     this.#listed = listed;
     adopt();
     this.#listed = undefined;
-    for (const containerId of this.#replicas.keys()) this.wake(containerId);
+    for (const [containerId, { main }] of this.#replicas) {
+      const isAnyUp = [...(listed.get(containerId)?.values() ?? [])].some(({ state }) => state === 'up');
+      // A host keeps many completed jobs, which need nothing more.
+      if (isAnyUp || main.lifecycle.phase !== 'completed') this.wake(containerId);
+    }
     for (const [containerId, seen] of listed)
       if (!this.#replicas.has(containerId) && !seen.has(MAIN)) void this.#deps.remover.sweep(containerId, seen);
   }
@@ -133,8 +137,7 @@ export class ExtraSupervisor {
   report(state: ContainerState): ContainerState {
     const extras = this.#replicas.get(state.id)?.extras;
     if (extras === undefined) return state;
-    const ready = state.ready && (extras.hasSettled || state.phase === 'completed');
-    return { ...state, ready, extras: reportExtras(extras) };
+    return { ...state, ready: state.ready && extras.hasSettled, extras: reportExtras(extras) };
   }
 
   async #run(replica: Replica): Promise<void> {

@@ -54,7 +54,7 @@ const TimeOrAgo = Type.String({
 
 /** The query parameters of both log routes. */
 export const logQuery = {
-  container: containerChoice('Default: all of them.'),
+  container: containerChoice('Default: all of them, or `main` for a run of a job.'),
   follow: Type.Optional(Type.Union([Type.Literal('true'), Type.Literal('false')])),
   since: Type.Optional(TimeOrAgo),
   until: Type.Optional(TimeOrAgo),

@@ -28,7 +28,9 @@ function addJob(program: Command, handle: Handle): void {
   );
   handle(ofRun('show', 'Show the result of a run and its attempts'), showRun);
   handle(
-    ofRun('logs', 'Show the output of a run').option('-f, --follow', 'Follow the output until the run ends'),
+    ofRun('logs', 'Show the output of a run')
+      .option('-f, --follow', 'Follow the output until the run ends')
+      .option('-c, --container <name>', 'Show the output of a sidecar or init container instead'),
     showLogs,
   );
   handle(ofRun('wait', "Wait for a run to finish, and exit as 'shoal run' would"), waitForRun);
@@ -109,13 +111,15 @@ async function showRun(session: Session, _flags: object, args: readonly string[]
 
 async function showLogs(
   session: Session,
-  flags: { readonly follow?: boolean },
+  { follow, container }: { readonly follow?: boolean; readonly container?: string },
   args: readonly string[],
 ): Promise<void> {
   const api = await session.api();
   const run = await findRun(api, args);
-  if (flags.follow === true) return untilInterrupt(session, async () => void (await followRun(session, api, run)));
-  for await (const entry of api.jsonLines('readRunLogs', { params: paramsOf(run) })) await printOutput(session, entry);
+  if (follow === true)
+    return untilInterrupt(session, async () => void (await followRun(session, api, run, true, container)));
+  for await (const entry of api.jsonLines('readRunLogs', { params: paramsOf(run), query: { container } }))
+    await printOutput(session, entry);
 }
 
 async function waitForRun(session: Session, _flags: object, args: readonly string[]): Promise<void> {

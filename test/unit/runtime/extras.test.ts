@@ -145,7 +145,7 @@ describe('a replica with extra containers', () => {
 
   it('stops its sidecars when the main container completes', async () => {
     const { state, running } = await replica({ ...usual, restart: 'never', command: ['sh', '-c', 'sleep 0.2'] });
-    expect([state()?.phase, state()?.ready, running()]).toEqual(['completed', true, []]);
+    expect([state()?.phase, running()]).toEqual(['completed', []]);
   });
 
   it.each([0, 25, 300, 1_000, 2_600, 10_000])('leaves nothing if it is removed after %i ms', async (afterMs) => {
