@@ -1,5 +1,6 @@
 import { Cron } from 'croner';
 import { type Message, msg } from './messages/message.ts';
+import type { CronPolicy } from './schemas/cron.ts';
 import type { Schedule } from './schemas/schedule.ts';
 
 /*
@@ -40,6 +41,12 @@ export const nextTick = (schedule: Schedule, afterMs: number): number | undefine
 export const previousTick = (schedule: Schedule, atMs: number): number | undefined =>
   // Croner looks strictly before the reference time, in whole seconds.
   evaluate(schedule, (cron) => cron.previousRuns(1, new Date(Math.floor(atMs / 1_000) * 1_000 + 1_000))[0]);
+
+/** Returns when a cron job runs next, in RFC 3339, or undefined if it is suspended. */
+export function upcomingTick({ schedule, timeZone, suspended }: CronPolicy, nowMs: number): string | undefined {
+  const tickMs = suspended ? undefined : nextTick({ expression: schedule, timeZone }, nowMs);
+  return tickMs === undefined ? undefined : new Date(tickMs).toISOString();
+}
 
 /** Without a callback, Croner starts no timer. */
 const parse = ({ expression, timeZone = 'UTC' }: Schedule) =>

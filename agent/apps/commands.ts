@@ -90,7 +90,12 @@ const deploymentCommands = [
     ...onApp,
     action: 'app.put',
     decide: putApp,
-    event: (command) => appEvent(command, 'app.set', msg('apps.event-app-set', { app: nameOf(command) })),
+    event: (command) => {
+      const params = { app: nameOf(command) };
+      if (command.suspended === true) return appEvent(command, 'cron.suspended', msg('cron.event-suspended', params));
+      if (command.suspended === false) return appEvent(command, 'cron.resumed', msg('cron.event-resumed', params));
+      return appEvent(command, 'app.set', msg('apps.event-app-set', params));
+    },
   }),
   defineCommand('app.delete', {
     ...onApp,

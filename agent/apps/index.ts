@@ -18,6 +18,8 @@ import { FleetController } from './controller/fleet-controller.ts';
 import { OperationWriter } from './controller/operation-writer.ts';
 import { readGroupDefaults } from './core/groups.ts';
 import { diffVersions } from './core/version-diff.ts';
+import { CronScheduler } from './cron/cron-scheduler.ts';
+import { TickClaims } from './cron/tick-claims.ts';
 import { DeploymentPlanner } from './deployment-planner.ts';
 import { FileContents } from './file-contents.ts';
 import { MoveController } from './moves/move-controller.ts';
@@ -28,6 +30,7 @@ import {
   fileRecords,
   groupDefaultsRecord,
   groupRecords,
+  lastTickRecords,
   runRecords,
   stuckRecords,
   versionRecords,
@@ -44,7 +47,16 @@ import { submitWithGroup } from './submit-with-group.ts';
 import { wakeControllersOnChange } from './wake-controllers.ts';
 
 export const appsModule = {
-  records: [groupRecords, groupDefaultsRecord, appRecords, versionRecords, fileRecords, runRecords, stuckRecords],
+  records: [
+    groupRecords,
+    groupDefaultsRecord,
+    appRecords,
+    versionRecords,
+    fileRecords,
+    runRecords,
+    lastTickRecords,
+    stuckRecords,
+  ],
   commands: appCommands,
   routes: [
     groupRoutes,
@@ -74,9 +86,11 @@ export function createAppsModule(deps: AppsModuleDeps) {
   const { hostId, mesh, view, runner, hostsApi, hostCalls } = deps;
   const files = new FileContents({ ...deps, aliveIds: () => view.aliveIds() });
   const auctioneer = new Auctioneer({ ...deps, hosts: hostCalls });
+  const tickClaims = new TickClaims(deps);
   const controllerDeps = {
     ...deps,
     hosts: hostCalls,
+    cron: new CronScheduler({ ...deps, claims: tickClaims }),
     selfId: hostId,
     isReady: () => deps.isReady() && mesh.hasEveryRecord(),
   };
@@ -93,7 +107,7 @@ export function createAppsModule(deps: AppsModuleDeps) {
   runner.handle('app.deploy', (command, context) => submitWithGroup(deps, command, context));
 
   return {
-    services: { files },
+    services: { tickClaims, files },
     api: createAppsApi(deps, files, new DeploymentPlanner({ ...deps, auctioneer })),
     start() {
       controller.start();

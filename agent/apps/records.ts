@@ -1,5 +1,6 @@
 import type { ContainerId } from '../../protocol/ids.ts';
 import { App } from '../../protocol/schemas/app.ts';
+import { LastTick } from '../../protocol/schemas/cron.ts';
 import { FileRecord } from '../../protocol/schemas/file.ts';
 import { Group, GroupDefaults } from '../../protocol/schemas/group.ts';
 import { StuckRecord } from '../../protocol/schemas/move.ts';
@@ -61,6 +62,14 @@ export const runRecords = defineRecordKind({
   idOf: (run) => [run.group, run.app, run.id] as const,
   topics: ['apps'],
   retention: { isBulk: true },
+});
+
+/** The last recorded tick of each cron job. */
+export const lastTickRecords = defineRecordKind({
+  name: 'ticks',
+  schema: LastTick,
+  path: (group: string, app: string) => `${group}/${app}/last`,
+  idOf: (tick) => [tick.group, tick.app] as const,
 });
 
 /** Why a container that must leave its host cannot be moved. */

@@ -1,5 +1,6 @@
 import { FleetController } from '../apps/controller/fleet-controller.ts';
 import { OperationWriter } from '../apps/controller/operation-writer.ts';
+import type { TickClaims } from '../apps/cron/tick-claims.ts';
 import type { AppsModuleDeps } from '../apps/index.ts';
 import { runRecords } from '../apps/records.ts';
 import { affectedApp } from '../apps/wake-controllers.ts';
@@ -15,7 +16,7 @@ import { RunWriter } from './run-writer.ts';
 export const jobsModule = { commands: jobCommands, routes: [runRoutes] };
 
 /** Creates the controllers that execute the runs of the jobs that this member is the steward of. */
-export function createJobsModule(deps: AppsModuleDeps & { readonly logs: LogsApi }) {
+export function createJobsModule(deps: AppsModuleDeps & { readonly logs: LogsApi; readonly tickClaims: TickClaims }) {
   const { catalog, hostChanges, hostId, mesh } = deps;
   const ownership = new RunOwnership(deps);
   const shared = {

@@ -2,6 +2,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Run } from '../../protocol/schemas/run.ts';
+import type { TickClaims } from '../apps/cron/tick-claims.ts';
 import { appRecords } from '../apps/records.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { AuctionCalls } from '../placement/auction-calls.ts';
@@ -14,6 +15,7 @@ import type { RunWriter } from './run-writer.ts';
 export interface PlaceAttemptDeps extends AuctioneerDeps {
   readonly view: AuctioneerDeps['view'] & Pick<MeshView, 'nameOf' | 'stewardOf'>;
   readonly writer: RunWriter;
+  readonly tickClaims: Pick<TickClaims, 'storeOnMajority'>;
   /** Aborted when the agent stops. */
   readonly signal: AbortSignal;
 }
@@ -46,11 +48,7 @@ export async function placeAttempt(
     // A repeated award is also refused if the first one was accepted and its container has ended, so that proves nothing.
     if (state.sent > 1) throw new ShoalError(result.reason, msg('runtime.award-mismatch'));
     state.sent = Number.POSITIVE_INFINITY;
-    const refusedId = original.assignments[0]?.containerId;
-    await writer.change(run, (current) => ({
-      ...current,
-      attempts: current.attempts.filter(({ containerId }) => containerId !== refusedId),
-    }));
+    await forget(writer, run, original.assignments[0]?.containerId);
     return result;
   };
   const auctioneer = new Auctioneer({
@@ -62,6 +60,13 @@ export async function placeAttempt(
   if (signal.aborted) stop();
   return auctioneer.place(request).finally(() => signal.removeEventListener('abort', stop));
 }
+
+/** Removes an attempt whose container is certain not to start. */
+const forget = (writer: RunWriter, run: Run, id: string | undefined) =>
+  writer.change(run, (current) => ({
+    ...current,
+    attempts: current.attempts.filter(({ containerId }) => containerId !== id),
+  }));
 
 /** Records an attempt. Resolves to false if the run no longer needs it, this member is no longer its steward, or the write fails. */
 async function record(deps: PlaceAttemptDeps, run: Run, hostId: HostId, { assignments }: Award): Promise<boolean> {
@@ -75,7 +80,10 @@ async function record(deps: PlaceAttemptDeps, run: Run, hostId: HostId, { assign
     return withAttempt(current, { containerId, hostId, hostName: view.nameOf(hostId), awardedAt });
   });
   try {
-    return (await change) !== undefined;
+    if ((await change) === undefined) return false;
+    if (run.scheduledAt === undefined || (await deps.tickClaims.storeOnMajority(run, deps.signal))) return true;
+    await forget(writer, run, containerId);
+    return false;
   } catch (error) {
     log.warn({ run: run.id, error }, 'cannot record the attempt of a run; will retry');
     return false;

@@ -4,6 +4,7 @@ import { autoscaling } from './autoscaling.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
 import { common } from './common.ts';
+import { cron } from './cron.ts';
 import { daemon } from './daemon.ts';
 import { dataplane } from './dataplane.ts';
 import { docker } from './docker.ts';
@@ -38,6 +39,7 @@ export const english = {
   ...events,
   ...hosts,
   ...operations,
+  ...cron,
   ...placement,
   ...runtime,
   ...apps,

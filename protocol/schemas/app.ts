@@ -11,6 +11,7 @@ import {
   signal,
   Timestamp,
 } from './common.ts';
+import { CronChange, CronPolicy } from './cron.ts';
 import { Platforms, ResolvedImageName } from './image.ts';
 import { SkippedHost } from './operation.ts';
 import { command, orNull, requestBody } from './request.ts';
@@ -98,6 +99,8 @@ export const App = Type.Object(
     onHostLoss: Type.Optional(HostLossPolicy),
     rollout: Type.Optional(RolloutPolicy),
     history: Type.Optional(RunHistory),
+    /** Present if the mode is `cron`. */
+    cron: Type.Optional(CronPolicy),
     createdAt: Timestamp,
     updatedAt: Timestamp,
   },
@@ -112,6 +115,7 @@ export const AppChange = requestBody(
     onHostLoss: Type.Optional(HostLossPolicy),
     rollout: Type.Optional(RolloutPolicy),
     history: Type.Optional(RunHistory),
+    ...CronChange.properties,
   },
   'Omitted fields keep their value. `rollout` is replaced as a whole.',
 );
@@ -141,6 +145,8 @@ export const DeployRequest = requestBody(
     image: Type.Optional(VersionSpec.properties.image),
     canary: Type.Optional(Canary),
     traffic: Type.Optional(CanaryTraffic),
+    ...CronChange.properties,
+    history: Type.Optional(RunHistory),
     hold: Type.Optional(
       Type.Boolean({ description: 'Blue-green only: wait for `continue` before removing the old containers.' }),
     ),
@@ -148,7 +154,7 @@ export const DeployRequest = requestBody(
   },
   'Give at most one of `version` (an existing version), `spec` (creates the next version) and `image` (the deployed version with ' +
     'another image). With none of them, the deployed version is used, or the latest version if nothing is deployed. ' +
-    '`replicas` defaults to the current count. The cluster `default` contains all hosts. Running replicas are replaced by a rollout; ' +
+    '`schedule` makes a new app a cron job. `replicas` defaults to the current count. The cluster `default` contains all hosts. Running replicas are replaced by a rollout; ' +
     "`rollout` overrides fields of the app's rollout policy. `autoscale` replaces the autoscaling policy, and null removes it. " +
     'Under a policy, `replicas` can raise the current count but not lower it, except to 0.',
 );

@@ -8,6 +8,7 @@ import type { Log } from '../../lib/log.ts';
 import type { Auctioneer } from '../../placement/auctioneer.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import { planRemoval } from '../core/deploy/plan.ts';
+import type { CronScheduler } from '../cron/cron-scheduler.ts';
 import { appRecords } from '../records.ts';
 import { DeploymentDriver } from './deployment-driver.ts';
 import type { RosterView } from './observe-roster.ts';
@@ -22,6 +23,7 @@ export interface AppControllerDeps {
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly operations: OperationWriter;
+  readonly cron: Pick<CronScheduler, 'step'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
   readonly log: Log;
@@ -93,6 +95,8 @@ export class AppController {
       if (plan.isSettled) await operations.finishDeletion(app);
       return [];
     }
+    const tickInMs = app.mode === 'cron' ? await this.#deps.cron.step(app, this.#deps.signal) : undefined;
+    if (tickInMs !== undefined) this.#deps.requeueAfter(tickInMs);
     // The `jobs` module starts and removes the containers of runs.
     if (isJob(app)) return [];
     const deployed = new Set(app.deployments.map((d) => d.cluster));

@@ -24,7 +24,7 @@ import { appOperationName, operationEnded } from '../core/messages.ts';
 import { newOperation, supersede } from '../core/operations.ts';
 import { failProbation } from '../core/rollout/probation.ts';
 import { isRolling, type Rolling } from '../core/rollout/rollout.ts';
-import { appRecords, fileRecords, runRecords, versionRecords } from '../records.ts';
+import { appRecords, fileRecords, lastTickRecords, runRecords, versionRecords } from '../records.ts';
 
 const MAX_DECISIONS = 16;
 const MAX_FAILURES = 32;
@@ -336,10 +336,10 @@ export class OperationWriter {
     return [...writes, ...created.map((key) => ({ key, value: undefined }))];
   }
 
-  /** Returns the keys of the app's versions, file contents and runs. */
+  /** Returns the keys of the app's versions, file contents, ticks and runs. */
   #keysBelow({ group, name }: App): string[] {
     const { catalog } = this.#deps;
-    const prefixes: KeyPrefix<unknown>[] = [versionRecords, fileRecords, runRecords].map((kind) =>
+    const prefixes: KeyPrefix<unknown>[] = [versionRecords, fileRecords, lastTickRecords, runRecords].map((kind) =>
       kind.prefix(group, name),
     );
     return prefixes.flatMap((prefix) => catalog.list(prefix).map(({ key }) => key));

@@ -16,6 +16,7 @@ import {
 } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import { appRecords } from '../records.ts';
+import { withCronChange } from './cron/policy.ts';
 import { noSuchGroup, readGroup } from './groups.ts';
 import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
 import { withoutHealthyDeadlines } from './rollout/healthy-deadlines.ts';
@@ -89,13 +90,14 @@ export function putApp(command: CommandOf<'app.put'>, view: CatalogView, context
   if (refused !== undefined) return refused;
   const isNewDeadline =
     command.rollout !== undefined && command.rollout.healthyDeadlineMs !== found.app.rollout?.healthyDeadlineMs;
+  const scheduled = withCronChange(found.app, command, context);
+  if (!scheduled.ok) return scheduled;
   const app: App = {
-    ...found.app,
+    ...scheduled.app,
     ...(command.description === undefined ? {} : { description: command.description }),
     ...(command.onHostLoss === undefined ? {} : { onHostLoss: command.onHostLoss }),
     ...(command.rollout === undefined ? {} : { rollout: command.rollout }),
     ...(isNewDeadline ? { deployments: found.app.deployments.map(withoutHealthyDeadlines) } : {}),
-    ...(command.history === undefined ? {} : { history: command.history }),
     updatedAt: timestamp(context),
   };
   const key = appRecords.key(app.group, app.name);

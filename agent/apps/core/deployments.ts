@@ -22,6 +22,7 @@ import { appRecords } from '../records.ts';
 import { activeApp, createApp, readApp, refusePolicy } from './apps.ts';
 import { alsoSetAutoscale, refuseAutoscale, refuseOutsideRange, replicasUnder } from './autoscale-policy.ts';
 import { refuseHostAccess } from './container-options.ts';
+import { withCronChange } from './cron/policy.ts';
 import { savedVolumeLocations } from './deploy/volume-locations.ts';
 import { deployJob, refuseJobSettings } from './job-deployments.ts';
 import { operationKindName } from './messages.ts';
@@ -46,7 +47,8 @@ export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, cont
   const isNew = readApp(view, command.group, command.app) === undefined && command.spec !== undefined;
   const found = isNew ? createApp(view, command, context) : activeApp(view, command.group, command.app);
   if (!found.ok) return found;
-  const moded = withMode(found.app, command.mode);
+  const typed = withMode(found.app, command.mode ?? (command.schedule === undefined ? undefined : 'cron'));
+  const moded = typed.ok ? withCronChange(typed.app, command, context) : typed;
   if (!moded.ok) return moded;
   const counted = refuseCount(moded.app, command.replicas);
   if (counted !== undefined) return counted;

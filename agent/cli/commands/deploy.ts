@@ -7,17 +7,20 @@ import type { Route } from '../../../protocol/schemas/route.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
+import { cronSettingsOf, withCronFlags } from '../flags/cron.ts';
 import { type DetachFlag, withDetachFlag } from '../flags/detach.ts';
 import { option } from '../flags/option.ts';
 import { policyOf, type RolloutFlags, withRolloutFlags } from '../flags/rollout.ts';
 import { followDeploy, planRoutes, type RouteFlag, requestedRoutes, withRouteFlag } from '../flags/routes.ts';
 import { readVersionSource, type VersionSource, withSpecFlags } from '../flags/spec.ts';
+import type { CronSettings } from '../parse/cron.ts';
 import { type AppName, parseApp, parseMode, parseName, parseReplicas, parseVersion } from '../parse/values.ts';
 import type { Session } from '../session.ts';
+import { nextTickText } from '../view/cron.ts';
 import { planLines, planSummary } from '../view/plan.ts';
 import { routeText } from '../view/routes.ts';
 
-interface DeployFlags extends VersionSource, RolloutFlags, RouteFlag, DetachFlag {
+interface DeployFlags extends VersionSource, CronSettings, RolloutFlags, RouteFlag, DetachFlag {
   readonly mode?: AppMode;
   readonly replicas?: number;
   readonly cluster?: string;
@@ -45,6 +48,9 @@ Examples:
   shoal version show shop/web > web.yaml
   shoal deploy shop/web -f web.yaml
 
+  # Run a cron job at 03:00 every day
+  shoal deploy shop/backup --image backup:1 --schedule '0 3 * * *'
+
   # Override the image's command
   shoal deploy shop/clock --image busybox -- sh -c 'while sleep 60; do date; done'
 `;
@@ -57,7 +63,7 @@ function addDeploy(program: Command, handle: Handle): void {
     .description('Deploy an app from flags or a file, and wait for its replicas to start')
     .argument('<group/app>', 'App to deploy; it and its group are created if they do not exist')
     .argument('[command...]', "Command to run instead of the image's (after --)");
-  withRolloutFlags(withRouteFlag(withSpecFlags(deploy)))
+  withRolloutFlags(withRouteFlag(withCronFlags(withSpecFlags(deploy))))
     .addOption(
       option(
         '--mode <mode>',
@@ -98,6 +104,7 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
     mode: flags.mode ?? source.mode,
     replicas: flags.replicas ?? source.replicas,
     autoscale: source.autoscale,
+    ...cronSettingsOf(flags, source),
     spec: source.spec,
     version: flags.version,
     rollout: policyOf(flags),
@@ -114,6 +121,8 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
   if (body.replicas !== undefined && replicas !== undefined && replicas !== body.replicas)
     session.info(`${name.group}/${name.app} is autoscaled: deploying ${replicas} replicas instead of ${body.replicas}`);
   await followDeploy(session, flags, name, response, routes);
+  const cron = body.schedule === undefined ? undefined : (await api.find('getApp', { params: name })).item?.cron;
+  if (cron !== undefined) session.info(`next run: ${nextTickText(cron)}`);
 }
 
 function showPlan(session: Session, app: string, plan: DeploymentPlan, routes: readonly Route[]): void {

@@ -10,6 +10,7 @@ import { completionCommands } from './completion.ts';
 import { containerCommands } from './container.ts';
 import { contextCommands } from './context.ts';
 import { credentialCommands } from './credential.ts';
+import { cronCommands } from './cron.ts';
 import { deployCommands } from './deploy.ts';
 import { doctorCommands } from './doctor.ts';
 import { eventCommands } from './event.ts';
@@ -44,6 +45,7 @@ export const commandModules: readonly CommandModule[] = [
   jobCommands,
   rolloutCommands,
   autoscaleCommands,
+  cronCommands,
   routeCommands,
   ingressCommands,
   containerCommands,

@@ -52,7 +52,8 @@ function addRun(program: Command, handle: Handle): void {
   handle(run, runJob);
 }
 
-async function runJob(session: Session, flags: RunFlags, args: readonly string[]): Promise<void> {
+/** Starts a run and follows it. `shoal cron run` uses it too. */
+export async function runJob(session: Session, flags: RunFlags, args: readonly string[]): Promise<void> {
   const name = parseApp(positionals(args)[0]);
   session.clearDeadline();
   const api = await session.api();

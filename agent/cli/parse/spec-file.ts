@@ -6,12 +6,13 @@ import { expandShorthands } from '../../../protocol/spec-shorthands.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import { autoscaleOfSpec } from './autoscale.ts';
 import { filesOfSpec, type ReadFile } from './config-file.ts';
+import { type CronSettings, splitCronSettings } from './cron.ts';
 import { routesOfSpec } from './route.ts';
 import type { DraftSpec } from './spec.ts';
 import { parseCpu, parseDuration, parseMemory, parseMode, parseReplicas } from './values.ts';
 
 /** The content of a `--file`. The server validates the spec and names any invalid field. */
-export interface SpecFile {
+export interface SpecFile extends CronSettings {
   readonly spec: DraftSpec;
   readonly mode?: AppMode;
   readonly replicas?: number;
@@ -31,7 +32,8 @@ export interface SpecFile {
 export async function parseSpecFile(text: string, name: string, readFile: ReadFile): Promise<SpecFile> {
   const document = await parseYaml(text, name);
   if (!isMapping(document)) throw usageError(`${name}: expected a mapping with fields such as 'image: nginx'`);
-  const { mode, replicas, cluster, routes, autoscale, ...fields } = document;
+  const { cron, rest } = splitCronSettings(document, name);
+  const { mode, replicas, cluster, routes, autoscale, ...fields } = rest;
   const written = 'spec' in fields ? specOfRequest(fields, name) : fields;
   const read = expandShorthands(written, {
     memory: forFlag(`${name}: memory`, parseMemory),
@@ -52,6 +54,7 @@ export async function parseSpecFile(text: string, name: string, readFile: ReadFi
   }
   return {
     spec,
+    ...cron,
     ...(mode === undefined ? {} : { mode: forFlag(`${name}: mode`, parseMode)(String(mode)) }),
     ...(replicas === undefined ? {} : { replicas: parseReplicas(String(replicas)) }),
     ...(autoscale === undefined ? {} : { autoscale: autoscaleOfSpec(autoscale, name) }),

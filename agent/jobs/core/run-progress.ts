@@ -59,9 +59,16 @@ export function withAttempt({ detail: _waited, codedDetail: _coded, ...run }: Ru
 /** A run stays this long after it has finished, whatever the history limit, so that clients can read its result. */
 const RESULT_MS = 60_000;
 
-/** Returns the finished runs beyond the history limit. `runs` are sorted from oldest to newest. */
+/**
+ * Returns the finished runs beyond the history limit. `runs` are sorted from oldest to newest. Ticks that started no run are
+ * counted separately, so that they cannot push out the result of the long run that caused them.
+ */
 export const expiredRuns = (runs: readonly Run[], history: number, nowMs: number): Run[] =>
-  runs
-    .filter((run) => !isActive(run))
-    .slice(0, -history)
+  [
+    ...Map.groupBy(
+      runs.filter((run) => !isActive(run)),
+      ({ state }) => state === 'skipped' || state === 'missed',
+    ).values(),
+  ]
+    .flatMap((kind) => kind.slice(0, -history))
     .filter(({ finishedAt, createdAt }) => nowMs - Date.parse(finishedAt ?? createdAt) >= RESULT_MS);

@@ -24,6 +24,7 @@ import { DeploymentPanel } from './deployment-panel.tsx';
 
 const AppNetwork = lazy(async () => (await import('../network/app-network.tsx')).AppNetwork);
 const AppSettings = lazy(async () => (await import('./app-settings.tsx')).AppSettings);
+const SchedulePanel = lazy(async () => (await import('./schedule-panel.tsx')).SchedulePanel);
 const VersionsPanel = lazy(async () => (await import('./versions-panel.tsx')).VersionsPanel);
 
 interface AppScreenProps {
@@ -114,6 +115,7 @@ function AppView({ app, containers, section }: AppViewProps) {
       />
       {app.description !== undefined && <p class="muted wrap">{app.description}</p>}
       <AppUrls app={name} />
+      {app.cron !== undefined && <SchedulePanel app={app} cron={app.cron} />}
       <Tabs
         label={app.name}
         current={tab}

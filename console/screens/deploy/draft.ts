@@ -36,13 +36,14 @@ import { type ExtraDraft, extraDraftsOf, extraListsOf, extraOf } from './extra-d
 import { type FileDraft, fileDraftOf, fileOf } from './file-draft.ts';
 import { type OptionDraft, optionDraftOf, parseOption } from './option-draft.ts';
 import { parseRouteLines, writeRouteLines } from './route-entries.ts';
+import { type ScheduleDraft, scheduleDraftOf, withSchedule } from './schedule-draft.ts';
 
 /** The body of a deployment request, possibly incomplete, and the routes to add. Properties that have no form field are preserved. */
 export type Request = Type.Static<typeof DeployRequest> & { readonly routes?: readonly RouteEntry[] };
 type Policy = NonNullable<Request['rollout']>;
 
 /** The raw values of the form's fields. */
-export interface Form extends OptionDraft {
+export interface Form extends ScheduleDraft, OptionDraft {
   readonly image: string;
   readonly cluster: string;
   readonly mode: '' | AppMode;
@@ -99,12 +100,14 @@ const text = (value: number | undefined): string => (value === undefined ? '' : 
 const size = (bytes: number | undefined): string => (bytes === undefined ? '' : writeBytes(bytes));
 const time = (ms: number | undefined): string => (ms === undefined ? '' : writeDuration(ms));
 
-export function formOf({ cluster, mode, replicas, spec, rollout = {}, canary, traffic, hold, routes }: Request): Form {
+export function formOf(request: Request): Form {
+  const { cluster, mode, replicas, spec, rollout = {}, canary, traffic, hold, routes } = request;
   const { image = '', memoryBytes, cpuMilli, ports = [], env = {}, command = [], files = [], health } = spec ?? {};
   const kind =
     health === undefined ? 'image' : health.none ? 'none' : health.http ? 'http' : health.tcp ? 'tcp' : 'command';
   return {
     ...optionDraftOf(spec),
+    ...scheduleDraftOf(request),
     image,
     cluster: cluster ?? 'default',
     mode: mode ?? '',
@@ -195,7 +198,7 @@ export function requestOf(
   const policy = policyOf(form, read);
   const traffic = trafficOf(read, before.traffic);
   const request = {
-    ...rest,
+    ...withSchedule(rest, form),
     ...(form.cluster === 'default' ? {} : { cluster: form.cluster }),
     ...defined('mode', form.mode || undefined),
     ...defined('replicas', form.mode === 'global' ? undefined : read('replicas', parseInteger)),

@@ -11,6 +11,7 @@ import { NetworkFields } from './network-fields.tsx';
 import { OptionFields } from './option-fields.tsx';
 import { PlacementFields } from './placement-fields.tsx';
 import { RolloutFields } from './rollout-fields.tsx';
+import { ScheduleFields } from './schedule-fields.tsx';
 
 const modes = ['replicated', 'global', 'job', 'cron'] as const;
 
@@ -67,6 +68,7 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
           {input('description', 'column.description', 'deploy.descriptionHint')}
         </div>
       </Collapsible>
+      <ScheduleFields {...props} />
       <FilesFields {...props} app={app} />
       <ExtraFields {...props} />
       <OptionFields {...props} />

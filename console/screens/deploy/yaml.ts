@@ -32,11 +32,13 @@ export function parseYaml(text: string, describe: (error: YamlSyntaxError) => st
     return { ok: false, detail: error instanceof YAMLError ? describe(errorOf(error)) : String(error) };
   }
   if (!isMapping(document)) return { ok: true, value: document };
-  const { mode, replicas, cluster, routes, autoscale, ...fields } = document;
+  const { mode, replicas, cluster, routes, autoscale, ...rest } = document;
+  const { schedule, timeZone, overlap, suspended, history, ...fields } = rest;
+  const cron = { schedule, timeZone, overlap, suspended, history };
   // A setting that cannot be read stays as it was written, so that schema validation reports it.
   const scaling = isMapping(autoscale) ? readAutoscale(autoscale) : undefined;
   const request: Readonly<Record<string, unknown>> = {
-    ...('spec' in document ? document : { mode, replicas, cluster, spec: fields, routes }),
+    ...('spec' in document ? document : { mode, replicas, cluster, ...cron, spec: fields, routes }),
     ...(autoscale === undefined ? {} : { autoscale: scaling?.invalid.length === 0 ? scaling.policy : autoscale }),
   };
   if (!isMapping(request.spec)) return { ok: true, value: request };

@@ -42,6 +42,7 @@ function world(apps: readonly string[]) {
     isReady: () => state.isReady,
     operations: operations as OperationWriter,
     events: { record: () => {} },
+    cron: { step: async () => undefined },
     catalog: {
       get: <T>(key: RecordKey<T>) => ({ key, value: { state: 'deleting' } as T, revision: '' }),
       list: <T>() => apps.map((app) => ({ key: `apps/${app}` as RecordKey<T>, value: {} as T, revision: '' })),

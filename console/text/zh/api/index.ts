@@ -5,6 +5,7 @@ import { autoscaling } from './autoscaling.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
 import { common } from './common.ts';
+import { cron } from './cron.ts';
 import { daemon } from './daemon.ts';
 import { dataplane } from './dataplane.ts';
 import { docker } from './docker.ts';
@@ -39,6 +40,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...events,
   ...hosts,
   ...operations,
+  ...cron,
   ...placement,
   ...runtime,
   ...apps,
