@@ -124,10 +124,14 @@ export class LogSource {
     const { untilExit = false } = request;
     let seen = { last, startedAt: '' };
     let hasFollowed = false;
+    /** A completed container writes no more, so Docker need not be asked again. */
+    let isComplete = false;
     while (!signal.aborted) {
       const state = this.#find(request);
       if (state === undefined) return;
-      const container = state.engineId === undefined ? undefined : await engine.inspect(state.engineId, signal);
+      const container =
+        state.engineId === undefined || isComplete ? undefined : await engine.inspect(state.engineId, signal);
+      isComplete = state.phase === 'completed' && !untilExit;
       const isRunning = container?.state === 'running';
       if (container !== undefined && (isRunning || untilExit || container.startedAt !== seen.startedAt)) {
         const since = seen.last;

@@ -1,8 +1,10 @@
 import type { ApiLine, ApiQuery } from '../../protocol/api-client.ts';
 import { open, type RequestOptions } from './client.ts';
 
-/** The app or container whose log is read. */
-export type LogSource = { readonly group: string; readonly app: string } | { readonly container: string };
+/** The app, run or container whose log is read. */
+export type LogSource =
+  | { readonly group: string; readonly app: string; readonly run?: string }
+  | { readonly container: string };
 export type LogQuery = ApiQuery<'readAppLogs'>;
 
 /** A download is truncated at this size because the tab holds it in memory. The CLI streams logs of any size. */
@@ -13,7 +15,9 @@ const DOWNLOAD_TIMEOUT_MS = 10 * 60_000;
 export const openLog = (params: LogSource, query: LogQuery, options: RequestOptions): Promise<Response> =>
   'container' in params
     ? open('readContainerLogs', { params, query, ...options })
-    : open('readAppLogs', { params, query, ...options });
+    : params.run !== undefined
+      ? open('readRunLogs', { params: { ...params, run: params.run }, query, ...options })
+      : open('readAppLogs', { params, query, ...options });
 
 export const parseLogEntry = (json: string): ApiLine<'readAppLogs'> => JSON.parse(json);
 

@@ -1,5 +1,6 @@
 import { countReadyReplicas, staleReason } from '../../protocol/container-status.ts';
 import { phaseOf } from '../../protocol/rollout-phase.ts';
+import { isJob } from '../../protocol/run-state.ts';
 import type { App } from '../../protocol/schemas/app.ts';
 import type { Container, Host } from '../../protocol/schemas/host.ts';
 import type { Operation } from '../../protocol/schemas/operation.ts';
@@ -32,6 +33,8 @@ export function containerState(container: Container): StatusDisplay {
   const why = staleReason(container);
   if (why !== undefined) return { tone: 'bad', label: why === 'host-lost' ? 'container.lost' : 'host.noEngine' };
   if (container.hostStatus === 'suspect') return { tone: 'warn', label: 'container.hostSuspect' };
+  if (container.phase === 'completed' && container.reason !== undefined)
+    return { tone: 'warn', label: 'container.failed' };
   if (container.phase !== 'running') return { tone: phases[container.phase], label: `container.${container.phase}` };
   if (container.health === 'unhealthy') return { tone: 'bad', label: 'container.unhealthy' };
   if (container.ready)
@@ -80,6 +83,10 @@ export function appState(
   const ready = countReadyReplicas(containers);
   const shown = (tone: Tone, label: MessageKey) => ({ tone, label, ready, wanted });
   if (app.state === 'deleting') return shown('busy', 'app.deleting');
+  if (isJob(app))
+    return containers.some(({ phase }) => phase === 'running')
+      ? shown('busy', 'app.jobRunning')
+      : shown('idle', 'app.job');
   const phases = app.deployments.flatMap(({ rollout }) => (rollout === undefined ? [] : phaseOf(rollout)));
   if (phases.includes('paused')) return shown('warn', 'app.rolloutPaused');
   if (phases.length > 0 && (ready > 0 || wanted === 0))

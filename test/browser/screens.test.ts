@@ -465,6 +465,28 @@ it("removes a group's default memory limit when the field is cleared", async () 
   await page.close();
 });
 
+it('deploys a job, lists its runs, starts another and stops it', async () => {
+  const { page, visit } = await openSignedIn();
+  await visit('deploy');
+  await page.locator('[name=group]').fill('shop');
+  await page.locator('[name=app]').fill('migrate');
+  await page.locator('[name=image]').fill('test:1');
+  await page.getByLabel('App mode').selectOption('job');
+  await page.getByLabel('Job retries').fill('2');
+  await page.getByRole('button', { name: 'Deploy', exact: true }).click();
+  await page.waitForURL(/operations/);
+  expect(mesh.versions('shop', 'migrate')).toMatchObject([{ spec: { retries: 2 } }]);
+  await visit('apps/shop/migrate');
+  const dialog = page.getByRole('dialog');
+  await page.getByRole('button', { name: 'Run now' }).click();
+  await dialog.getByRole('button', { name: 'Run now' }).click();
+  await page.getByText(/^Output of rn_/).waitFor();
+  await page.getByRole('button', { name: 'Stop', exact: true }).nth(1).click();
+  await dialog.getByRole('button', { name: 'Stop' }).click();
+  await expect.poll(() => mesh.runs({ app: 'migrate' }).filter((run) => run.cancelRequested)).toHaveLength(1);
+  await page.close();
+});
+
 it('creates a secret, changes it and deletes it', async () => {
   const { page, visit } = await openSignedIn();
   await visit('apps?tab=secrets');

@@ -22,7 +22,7 @@ import { newRun, refuseAnotherRun, runsOf, runWrite } from './runs.ts';
 import type { ChosenVersion } from './versions.ts';
 
 /** The fields of a deploy request that apply only to apps with replicas. */
-const REPLICA_FIELDS = ['replicas', 'canary', 'traffic', 'hold', 'rollout'] as const;
+const REPLICA_FIELDS = ['replicas', 'canary', 'traffic', 'hold', 'rollout', 'autoscale'] as const;
 
 /**
  * Deploys a version of a job or a cron job. A job gets a run, and the operation ends when that run has started. If the latest run
@@ -35,7 +35,7 @@ export function deployJob(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const field = REPLICA_FIELDS.find((name) => command[name] !== undefined && command[name] !== 1);
+  const field = REPLICA_FIELDS.find((name) => (command[name] ?? 1) !== 1);
   if (field !== undefined) {
     const fieldErrors = [{ pointer: `/${field}`, detail: msg('apps.field-not-for-jobs') }];
     return refuse('invalid-request', msg('apps.job-has-no-replicas', { group: app.group, app: app.name }), fieldErrors);

@@ -56,6 +56,8 @@ export const selectorText = ({ selector }: { readonly selector: readonly Constra
 
 /** Formats a memory reservation, and the limit if it differs: `64M`, `64M (no limit)` or `64M (limit 1G)`. */
 export function formatMemory({ memoryBytes, memoryLimitBytes }: Memory): string {
+  // A container that has ended reserves nothing.
+  if (memoryBytes === 0) return '';
   if (memoryLimitBytes === memoryBytes) return formatBytes(memoryBytes);
   const limit = memoryLimitBytes === undefined ? 'no limit' : `limit ${formatBytes(memoryLimitBytes)}`;
   return `${formatBytes(memoryBytes)} (${limit})`;

@@ -55,7 +55,8 @@ export function operationTitle(operation: Operation): string {
   if (isImageOperation(operation)) return imageOperationTitle(operation);
   if (isMoveOperation(operation)) return moveOperationTitle(operation);
   const version = operation.version === undefined ? '' : ` v${operation.version}`;
-  const counted = operation.replicas === undefined ? '' : `, ${count(operation.replicas, 'replica')}`;
+  const isJob = operation.runId !== undefined;
+  const counted = operation.replicas === undefined || isJob ? '' : `, ${count(operation.replicas, 'replica')}`;
   // Only operations on global apps have `skipped`.
   const replicas = operation.skipped === undefined ? counted : ', one replica per host';
   const cluster = operation.cluster === undefined ? '' : ` in ${operation.cluster}`;

@@ -1,3 +1,4 @@
+import { isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import { call } from '../../api/client.ts';
@@ -25,6 +26,7 @@ import { DeploymentPanel } from './deployment-panel.tsx';
 const AppNetwork = lazy(async () => (await import('../network/app-network.tsx')).AppNetwork);
 const AppSettings = lazy(async () => (await import('./app-settings.tsx')).AppSettings);
 const SchedulePanel = lazy(async () => (await import('./schedule-panel.tsx')).SchedulePanel);
+const RunsPanel = lazy(async () => (await import('./runs-panel.tsx')).RunsPanel);
 const VersionsPanel = lazy(async () => (await import('./versions-panel.tsx')).VersionsPanel);
 
 interface AppScreenProps {
@@ -73,7 +75,7 @@ function AppView({ app, containers, section }: AppViewProps) {
               {app.name}
             </span>
             <Badge tone={tone}>
-              {t(label)} {ready}/{wanted}
+              {t(label)} {!isJob(app) && `${ready}/${wanted}`}
             </Badge>
           </span>
         }
@@ -121,14 +123,15 @@ function AppView({ app, containers, section }: AppViewProps) {
         current={tab}
         tabs={tabs.map((id) => ({
           id,
-          label: t(`app.tab.${id}`),
+          label: t(id === 'replicas' && isJob(app) ? 'run.many' : `app.tab.${id}`),
           href:
             id === 'logs' || id === 'metrics'
               ? linkTo(['apps', app.group, app.name, id])
               : linkTo(['apps', app.group, app.name], { tab: id }),
         }))}
       />
-      {tab === 'replicas' && (
+      {tab === 'replicas' && isJob(app) && <RunsPanel name={name} />}
+      {tab === 'replicas' && !isJob(app) && (
         <div class="stack">
           {app.deployments.length === 0 && <Empty title={t('app.notDeployed')} />}
           {app.deployments.map((deployment) => (

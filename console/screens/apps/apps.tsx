@@ -1,4 +1,5 @@
 import { useMemo } from 'preact/hooks';
+import { isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import { appState } from '../../format/state.ts';
@@ -126,6 +127,7 @@ function columns(containers: ReadonlyMap<string, readonly Container[]>): readonl
       label: t('column.replicas'),
       isNumber: true,
       cell: (app) => {
+        if (isJob(app)) return '–';
         const { ready, wanted } = stateOf(app);
         return app.mode === 'global' ? t('app.readyGlobal', { ready, wanted }) : `${ready}/${wanted}`;
       },

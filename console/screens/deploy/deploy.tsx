@@ -57,7 +57,7 @@ function Redeploy({ cluster, version, ...props }: RedeployProps) {
         const number = version === null ? running?.version : Number(version);
         // Drafts are saved per version, because another user may deploy a different version in the meantime.
         const draftKey = isOperationDraftKey(props.draftKey) ? props.draftKey : `${props.draftKey} ${number}`;
-        const size = mode === 'global' ? { mode } : { replicas: running?.replicas ?? 1 };
+        const size = mode !== undefined ? { mode } : { replicas: running?.replicas ?? 1 };
         const wanted = { ...props, draftKey, cluster: into, size };
         const other = now && runsIn(now.deployments, into);
         const isOther =

@@ -47,6 +47,8 @@ export interface Form extends ScheduleDraft, OptionDraft {
   readonly image: string;
   readonly cluster: string;
   readonly mode: '' | AppMode;
+  readonly retries: string;
+  readonly timeout: string;
   readonly replicas: string;
   readonly memory: string;
   readonly memoryReservation: string;
@@ -111,6 +113,8 @@ export function formOf(request: Request): Form {
     image,
     cluster: cluster ?? 'default',
     mode: mode ?? '',
+    retries: text(spec?.retries),
+    timeout: time(spec?.timeoutMs),
     replicas: text(replicas),
     memory: size(memoryBytes),
     memoryReservation: size(spec?.memoryReservationBytes),
@@ -167,6 +171,9 @@ const unlessSplit =
   (text: string): T | undefined =>
     values.some((value) => value.includes('\n')) ? undefined : parse(text);
 
+/** Checks whether the user chooses the number of replicas. */
+export const hasReplicas = ({ mode }: Form): boolean => mode === '' || mode === 'replicated';
+
 /** Converts the form to a request, and also returns the fields that cannot be parsed. */
 export function requestOf(
   form: Form,
@@ -201,7 +208,7 @@ export function requestOf(
     ...withSchedule(rest, form),
     ...(form.cluster === 'default' ? {} : { cluster: form.cluster }),
     ...defined('mode', form.mode || undefined),
-    ...defined('replicas', form.mode === 'global' ? undefined : read('replicas', parseInteger)),
+    ...defined('replicas', hasReplicas(form) ? read('replicas', parseInteger) : undefined),
     ...(canary?.replicas === undefined ? defined('canary', count === undefined ? undefined : { count }) : { canary }),
     ...(Object.keys(traffic).length === 0 ? {} : { traffic }),
     ...(form.hold === '' || form.strategy !== 'blue-green' ? {} : { hold: true }),
@@ -240,6 +247,7 @@ const writtenKeys = [
   ...(['image', 'memoryBytes', 'cpuMilli', 'ports', 'env', 'command', 'volumes', 'restart', 'description'] as const),
   ...(['files', 'constraints', 'affinity', 'spread', 'maxPerHost', 'health', 'networkMode', 'networks'] as const),
   'secrets' as const,
+  ...(['retries', 'timeoutMs'] as const),
   'memoryReservationBytes' as const,
   ...(['scratch', 'sidecars', 'initContainers'] as const),
   ...optionNames,
@@ -261,6 +269,8 @@ function specOf(form: Form, before: VersionSpec, read: Read): VersionSpec {
     ...defined('volumes', read('volumes', eachLine(parseVolume), before.volumes)),
     ...readOptions(before, read),
     ...defined('restart', form.restart || undefined),
+    ...defined('retries', read('retries', parseInteger)),
+    ...defined('timeoutMs', read('timeout', parseDurationOrSeconds)),
     ...defined('description', form.description.trim() || undefined),
     ...(files.length === 0 ? {} : { files }),
     ...defined('scratch', read('scratch', eachLine(parseVolume), before.scratch)),

@@ -3,6 +3,7 @@ import { t } from '../../text/text.ts';
 import { Collapsible } from '../../ui/collapsible.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import type { Form } from './draft.ts';
+import { hasReplicas } from './draft.ts';
 import { ExtraFields } from './extra-fields.tsx';
 import { FilesFields } from './files-fields.tsx';
 import { type FieldsProps, fieldsOf } from './form-fields.tsx';
@@ -24,6 +25,7 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
   const { value: clusters = [] } = useClusters();
   const { form } = props;
   const { input, area, choice, hasError } = fieldsOf(props);
+  const hasJobFields = form.mode === 'job' || form.mode === 'cron' || form.retries + form.timeout !== '';
   const names = [...new Set(['default', form.cluster, ...clusters.map(({ name }) => name)])];
   return (
     <>
@@ -34,7 +36,9 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
             { value: '', label: t('deploy.mode.default') },
             ...modes.map((mode) => ({ value: mode, label: t(`deploy.mode.${mode}`) })),
           ])}
-          {form.mode !== 'global' && input('replicas', 'column.replicas', 'deploy.replicasHint')}
+          {hasReplicas(form) && input('replicas', 'column.replicas', 'deploy.replicasHint')}
+          {hasJobFields && input('retries', 'deploy.retries', 'deploy.retriesHint', '0')}
+          {hasJobFields && input('timeout', 'deploy.timeLimit', 'deploy.timeLimitHint', '10m')}
           {choice(
             'cluster',
             'cluster.one',
@@ -52,7 +56,7 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
       <Collapsible
         title={t('deploy.environment')}
         summary={describeEnvironment(form)}
-        hasError={hasError('env', 'secrets', 'command', 'volumes', 'description')}
+        hasError={hasError('env', 'secrets', 'command', 'volumes', 'restart', 'description')}
       >
         <div class="form-grid">
           {area('env', 'deploy.env', 'deploy.envHint', 4)}

@@ -131,14 +131,17 @@ function evaluateRebalance(record: MoveOperationRecord, observed: ObservedMoves)
 
 /**
  * Returns the containers that remain on a draining host. Failed containers hold no resources and do not count. A lost host sends
- * no more reports, so its containers count as moved once their replacements are ready.
+ * no more reports, so its containers count as moved once their replacements are ready. Completed ones need no replacement.
  */
 export const remainingOnHost = (
   { hostId }: Pick<MoveOperationRecord, 'hostId'>,
   observed: ObservedMoves,
 ): readonly ObservedContainer[] =>
   observed.containers.filter(
-    (c) => c.hostId === hostId && c.phase !== 'failed' && !(isHostGone(c.hostStatus) && isReplaced(c, observed)),
+    (c) =>
+      c.hostId === hostId &&
+      c.phase !== 'failed' &&
+      !(isHostGone(c.hostStatus) && (c.phase === 'completed' || isReplaced(c, observed))),
   );
 
 /** Returns the containers of a rebalance that have not moved yet and have not been given up. */
