@@ -166,7 +166,8 @@ export class Executor {
   }
 
   /**
-   * Verifies the container's files before every start, because they may have been modified on disk, and writes its secrets, which a reboot erases.
+   * Verifies the container's files before every start, because they may have been modified on disk. Also writes its secrets,
+   * which a reboot erases.
    *
    * @param network set if the container owns the replica's network
    */

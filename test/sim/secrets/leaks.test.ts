@@ -52,12 +52,16 @@ it('shows a secret to nobody, and environment values and file contents only to a
       return { status, ...JSON.parse(text) };
     };
     const set = (payload: object) => change('PUT', '/v1/groups/team/secrets/db', payload);
-    const specOf = (suffix: string) => ({
+    const containerOf = (suffix: string) => ({
       image: 'test:1',
       memoryBytes: 64 * MiB,
       env: { PASSWORD: VARIABLE + suffix },
       files: [{ path: '/etc/app.conf', content: CONTENT + suffix }],
       secrets: [{ name: 'db' }, { name: 'db', env: 'DB' }],
+    });
+    const specOf = (suffix: string) => ({
+      ...containerOf(suffix),
+      sidecars: [{ name: 'side', ...containerOf(suffix) }],
     });
 
     for (const bad of [{ value: [SECRET] }, { valueBase64: SECRET }, { value: SECRET, fromVersion: 1 }, { value: '' }])

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { labelKeys } from '../../../agent/runtime/labels.ts';
 import { stewardKeyOf } from '../../../agent/secrets/records.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onMesh, settledAt } from '../framework/agent-scenario.ts';
@@ -14,11 +13,11 @@ function set(mesh: MemoryMesh, via: number, value: string) {
   return mesh.run(via, { kind: 'secret.set', group: 'team', secret: 'db', encrypted });
 }
 
-/** Returns `file/variable` for each running container of `web`, as it was started. */
-const seen = (mesh: MemoryMesh, hosts = mesh.hosts): string[] =>
-  hosts.flatMap(({ engine }) =>
+/** Returns `file/variable` for each running container of an app, as it was started. */
+const seen = (mesh: MemoryMesh, app = 'web'): string[] =>
+  mesh.hosts.flatMap(({ engine }) =>
     engine.containers
-      .filter(({ labels, state }) => labels[labelKeys.app] === 'web' && state === 'running')
+      .filter(({ name, state }) => name.startsWith(`team-${app}-`) && state === 'running')
       .map(({ engineId }) => engine.startedWith(engineId))
       .map(({ files, env }) => `${files.get('/run/secrets/db')}/${env.DB}`),
   );
@@ -58,6 +57,26 @@ describe('secrets', () => {
       await mesh.advance(10_000);
       await deployed(mesh, 1, { kind: 'app.undeploy', ...web });
       await mesh.until('no files', () => secretFiles.files.size === 0);
+    });
+  });
+
+  it('reach a sidecar, also after an agent restart, and a job', async () => {
+    await onMesh({ ...three, hosts: 1 }, async (mesh) => {
+      await set(mesh, 1, 'one');
+      await deployed(mesh, 1, deployOf('web', 1, { sidecars: [{ name: 'side', image: 'test:1', secrets }] }));
+      expect(seen(mesh).filter((values) => values === 'one/one')).toHaveLength(1);
+      await expect(mesh.run(1, remove)).rejects.toThrow('is used by 1 app: web');
+      mesh.kill(1);
+      await mesh.restart(1);
+      await mesh.advance(5_000);
+      const { engine, secretFiles } = mesh.host(1);
+      expect([...secretFiles.files.values()]).toEqual(['one']);
+      await deployed(mesh, 1, { kind: 'app.undeploy', ...web });
+      await mesh.until('no files', () => secretFiles.files.size === 0 && engine.containers.length === 0);
+
+      await begin(mesh, 1, { ...deployOf('task', 1, { secrets }), mode: 'job' });
+      await mesh.until('the run', () => seen(mesh, 'task').length === 1);
+      expect(seen(mesh, 'task')).toEqual(['one/one']);
     });
   });
 
