@@ -86,6 +86,19 @@ describe('a global app', () => {
     });
   });
 
+  it('holds at a canary host, and can start new containers beside the old ones', async () => {
+    await onMesh(three, async (mesh) => {
+      await deployed(mesh, 1, globalOf());
+      const id = await begin(mesh, 1, { ...globalOf(v2), canary: { count: 1 }, rollout: { maxSurge: 1 } });
+      await runsOn(mesh, 'h1 v2, h2 v1, h3 v1');
+      await mesh.run(1, { kind: 'app.rollout', group: 'team', app: 'agent', cluster: 'default', action: 'continue' });
+      const isDone = () => mesh.host(1).platform.operation(id)?.state === 'succeeded';
+      expect(await watching(mesh, 'agent', 'the end', isDone)).toEqual({ minReady: 3, maxContainers: 4 });
+      await deployed(mesh, 1, { ...globalOf({ env: { A: '1' } }), rollout: { strategy: 'blue-green' } });
+      await runsOn(mesh, 'h1 v3, h2 v3, h3 v3');
+    });
+  });
+
   it('goes on without a full host, which keeps its container and catches up later', async () => {
     await onMesh(three, async (mesh) => {
       await deployed(mesh, 1, deployOf('big', 1, { ...only('host', 'h1'), memoryBytes: 900 * MiB }));
