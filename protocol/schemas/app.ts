@@ -72,7 +72,7 @@ export const AppMode = Type.Union(
 );
 export type AppMode = Type.Static<typeof AppMode>;
 
-export const RunHistory = Type.Integer({
+const RunHistory = Type.Integer({
   minimum: 1,
   maximum: limits.runHistoryMax,
   description: `Jobs and cron jobs only: how many finished runs are kept. Default: ${limits.runHistory}.`,

@@ -38,7 +38,7 @@ export const Attempt = Type.Object(
 );
 export type Attempt = Type.Static<typeof Attempt>;
 
-export const RunState = Type.Union(
+const RunState = Type.Union(
   [
     Type.Literal('pending'),
     Type.Literal('running'),
@@ -52,7 +52,6 @@ export const RunState = Type.Union(
       'the lost host returns. `missed` and `skipped` are ticks of a schedule that started no container.',
   },
 );
-export type RunState = Type.Static<typeof RunState>;
 
 /** One execution of a job. The record outlives its containers and their hosts. */
 export const Run = Type.Object(
