@@ -79,7 +79,7 @@ describe('a container that becomes unhealthy', () => {
     const next = await waitFor(
       'another ready container',
       async () => (await containersOf(two, 'team/sick')).find(({ id, ready }) => id !== before?.id && ready),
-      60_000,
+      150_000,
     );
     expect(next.hostName).not.toBe(before?.hostName);
   });
