@@ -333,7 +333,7 @@ describe('a container', () => {
       await host.docker.getContainer(greedy.name).kill({ signal: 'SIGUSR1' });
       await until('team/greedy', 'restarted', ({ restarts, ready }) => restarts > 0 && ready);
     }
-    expect(await host.exec('docker', 'top', neighbor.name)).toMatch(/\d dd if/);
+    expect(await host.exec('docker', 'top', neighbor.name)).toMatch(/\d +dd if/);
     expect(await now('team/neighbor')).toMatchObject({ ready: true, restarts: 0 });
     // Nothing restarts a killed agent on a test host, so a response proves that it survived.
     await waitFor('the event of the kill', async () => {
