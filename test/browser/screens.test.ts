@@ -487,6 +487,31 @@ it('deploys a job, lists its runs, starts another and stops it', async () => {
   await page.close();
 });
 
+it('deploys a cron job, edits its schedule and suspends it', async () => {
+  const { page, visit } = await openSignedIn();
+  await visit('deploy');
+  await page.locator('[name=group]').fill('shop');
+  await page.locator('[name=app]').fill('report');
+  await page.locator('[name=image]').fill('test:1');
+  await page.getByText('Schedule', { exact: true }).click();
+  await page.getByLabel('Cron expression').fill('0 3 * * *');
+  await page.getByRole('button', { name: 'Deploy', exact: true }).click();
+  await page.waitForURL(/operations/);
+  await visit('apps/shop/report');
+  const dialog = page.getByRole('dialog');
+  await page.getByRole('button', { name: 'Edit schedule' }).click();
+  await dialog.getByLabel('Time zone').fill('Mars');
+  await dialog.getByText('"Mars" is unknown').waitFor();
+  await dialog.getByLabel('Time zone').fill('Asia/Shanghai');
+  await dialog.getByRole('button', { name: 'Save' }).click();
+  await page.getByRole('button', { name: 'Suspend' }).click();
+  await dialog.getByRole('button', { name: 'Suspend' }).click();
+  await page.getByRole('button', { name: 'Resume' }).waitFor();
+  const cron = { schedule: '0 3 * * *', timeZone: 'Asia/Shanghai', suspended: true };
+  expect(mesh.app('shop', 'report')?.item).toMatchObject({ mode: 'cron', cron });
+  await page.close();
+});
+
 it('creates a secret, changes it and deletes it', async () => {
   const { page, visit } = await openSignedIn();
   await visit('apps?tab=secrets');

@@ -59,7 +59,8 @@ export function deployJob(
   if (refused !== undefined) return refused;
   const run = newRun(app, { ...target, createdBy: context.actor.id }, context);
   const runId = startsRun || app.mode === 'job' ? { runId: (kept ?? run).id } : {};
-  const requested = { id: run.operationId, kind: 'deploy', ...target, replicas: Number(startsRun) } as const;
+  const size = 'runId' in runId ? { replicas: Number(startsRun) } : {};
+  const requested = { id: run.operationId, kind: 'deploy', ...target, ...size } as const;
   const operation: AppOperationRecord = {
     ...newOperation(app, requested, context),
     ...runId,

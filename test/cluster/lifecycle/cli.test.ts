@@ -127,6 +127,17 @@ describe('the command line client on a host', () => {
     expect(await shoal('app', 'rm', 'team/task', '--yes')).toMatchObject({ exitCode: 0 });
   });
 
+  it('deploys a cron job, refuses an invalid schedule, suspends it and runs it now', async () => {
+    const deploy = (schedule: string) =>
+      shoal('deploy', 'team/report', '--image', 'shoal-test:1', '--schedule', schedule, '--', 'echo', 'done');
+    expect(await deploy('61 * * * *')).toMatchObject({ exitCode: 2, err: expect.stringContaining('--schedule') });
+    expect(await deploy('0 0 29 2 *')).toMatchObject({ exitCode: 0, err: expect.stringMatching(/next run: .*-02-29/) });
+    expect(await shoal('cron', 'suspend', 'team/report')).toMatchObject({ exitCode: 0 });
+    expect(await shoal('cron', 'run', 'team/report')).toMatchObject({ exitCode: 0, out: 'done\n' });
+    expect((await shoal('cron', 'ls')).out).toMatch(/team\/report +0 0 29 2 \* +UTC +succeeded.* suspended/);
+    expect(await shoal('app', 'rm', 'team/report', '--yes')).toMatchObject({ exitCode: 0 });
+  });
+
   const wrong: readonly { name: string; args: readonly string[]; exitCode: number; err: RegExp }[] = [
     { name: 'a flag that does not exist', args: ['ps', '--hots', 'h1'], exitCode: 2, err: /--hots/ },
     { name: 'an invalid replica count', args: ['app', 'scale', 'team/web', 'many'], exitCode: 2, err: /many/ },

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { planTicks } from '../../../agent/apps/core/cron/ticks.ts';
 import { isClaimWon, type Vote, voteOn, votersOf } from '../../../agent/apps/core/cron/votes.ts';
 import { runsOf, runWrite } from '../../../agent/apps/core/runs.ts';
+import { expiredRuns } from '../../../agent/jobs/core/run-progress.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
@@ -87,6 +88,15 @@ describe('ticks', () => {
     expect(runsOf(world, app())[0]?.cancelRequested ?? false).toBe(overlap === 'replace');
     finish();
     expect(at('02:00:10')).toEqual(after);
+  });
+
+  it('that are skipped do not push the result of a long run out of the history', () => {
+    const { world, app, at } = cronJob({ schedule: '@hourly' });
+    for (const time of ['01:00:00', '02:00:00', '03:00:00']) at(time);
+    const runs = runsOf(world, app()).map((run, index) =>
+      index === 0 ? { ...run, state: 'succeeded' as const } : run,
+    );
+    expect(expiredRuns(runs, 1, Date.parse('2030-01-02')).map(({ id }) => id)).toEqual(['20300101-0200-skipped']);
   });
 
   it('neither run nor count as missed while suspended, or before a new schedule', () => {
