@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { ShoalError } from '../../protocol/errors.ts';
+import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { runOrder } from '../../protocol/run-state.ts';
 import { AppName, Name } from '../../protocol/schemas/common.ts';
@@ -52,6 +53,7 @@ export const runRoutes: Routes<JobsPlatform> = (app, { platform, streams }) => {
     path,
     {
       config: requires('app.deploy', 'app'),
+      bodyLimit: limits.apiSpecBodyBytes,
       schema: {
         operationId: 'startRun',
         description:

@@ -11,7 +11,7 @@ import { lastTickRecords } from '../../records.ts';
 import { cancelRun, endRun, newRun, runsOf, runWrite } from '../runs.ts';
 
 /** A tick that is later than this starts no run. */
-export const LATE_MAX_MS = 5 * 60_000;
+const LATE_MAX_MS = 5 * 60_000;
 /** After a long outage, only the newest ticks are recorded. */
 const RECORDED_TICKS_MAX = 10;
 /** How often to check whether the runs that a tick replaces have stopped. */
