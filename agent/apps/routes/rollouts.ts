@@ -1,11 +1,12 @@
 import Type from 'typebox';
-import { AppName } from '../../../protocol/schemas/common.ts';
-import { Name } from '../../../protocol/schemas/common.ts';
-import { RestartRequest } from '../../../protocol/schemas/app.ts';
-import { RollbackRequest } from '../../../protocol/schemas/app.ts';
-import { RolloutAction } from '../../../protocol/schemas/app.ts';
-import { RolloutRequest } from '../../../protocol/schemas/app.ts';
-import { TrafficRequest } from '../../../protocol/schemas/app.ts';
+import {
+  RestartRequest,
+  RollbackRequest,
+  RolloutAction,
+  RolloutRequest,
+  TrafficRequest,
+} from '../../../protocol/schemas/app.ts';
+import { AppName, Name } from '../../../protocol/schemas/common.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
