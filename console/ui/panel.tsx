@@ -32,7 +32,7 @@ interface PageHeadProps {
 export function PageHead({ title, crumbs, actions }: PageHeadProps) {
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
-    document.title = `${heading.current?.textContent.replaceAll(/\s+/g, ' ')} · Shoal`;
+    document.title = `${heading.current?.innerText.replaceAll(/\s+/g, ' ')} · Shoal`;
   });
   useEffect(
     () => () => {
