@@ -250,17 +250,6 @@ it("deploys a canary with its traffic, and changes that in the rollout's panel",
   await expect.poll(() => panel.innerText()).toMatch(/50%\s+Canary header\s+X-Canary=1\s+Canary cookie\s+beta/);
 });
 
-it('shows the screens and the route errors in Chinese', async () => {
-  await page.evaluate("localStorage.setItem('shoal-language', 'zh')");
-  await visit('network');
-  await page.reload();
-  await button('添加路由').click();
-  await dialog().getByRole('textbox', { name: '路由' }).fill('shop');
-  await dialog().getByText('不是有效的路由').waitFor();
-});
-
-it('has no script errors or Content-Security-Policy violations', () => expect(errors).toEqual([]));
-
 it('sets, edits and removes an autoscaling policy', async () => {
   const [{ group, name } = { group: '', name: '' }] = mesh.apps().map(({ item }) => item);
   await visit(`apps/${group}/${name}`);
@@ -280,3 +269,14 @@ it('sets, edits and removes an autoscaling policy', async () => {
   await submit('Delete');
   await panel.waitFor({ state: 'hidden' });
 });
+
+it('shows the screens and the route errors in Chinese', async () => {
+  await page.evaluate("localStorage.setItem('shoal-language', 'zh')");
+  await visit('network');
+  await page.reload();
+  await button('添加路由').click();
+  await dialog().getByRole('textbox', { name: '路由' }).fill('shop');
+  await dialog().getByText('不是有效的路由').waitFor();
+});
+
+it('has no script errors or Content-Security-Policy violations', () => expect(errors).toEqual([]));

@@ -34,6 +34,8 @@ afterAll(async () => {
 }, 120_000);
 
 const title = (): Locator => page.getByRole('heading', { level: 1 });
+/** Waits for the operation on this page to succeed. On a busy machine, a rollout takes longer than the default timeout. */
+const succeeded = (): Promise<void> => title().getByText('succeeded').waitFor({ timeout: 120_000 });
 const dialog = (): Locator => page.getByRole('dialog');
 const region = (name: string | RegExp): Locator => page.getByRole('region', { name });
 
@@ -61,7 +63,7 @@ it('deploys a canary, waits for approval, then updates the other replicas', asyn
   const containers = await containersOf(cluster.host(2), 'shop/web');
   expect(containers.filter(({ version }) => version === 2)).toHaveLength(1);
   await press('Continue');
-  await title().getByText('succeeded').waitFor();
+  await succeeded();
   await expect.poll(() => versionsOf('shop/web')).toEqual([2]);
 });
 
@@ -98,7 +100,7 @@ it('rolls back to the previous version', async () => {
   const sent = page.waitForRequest(/\/rollbacks$/);
   await dialog.getByRole('button', { name: 'Roll back' }).click();
   expect((await sent).postDataJSON()).toMatchObject({ to: 1, rollout: { batch: 1 } });
-  await title().getByText('succeeded').waitFor();
+  await succeeded();
   await expect.poll(() => versionsOf('shop/web')).toEqual([1]);
 });
 
@@ -202,7 +204,7 @@ it('creates a cluster, shows its capacity, deploys to it, and refuses to delete 
   await sidecar.getByLabel('Image', { exact: true }).fill(image);
   await sidecar.getByLabel('Command', { exact: true }).fill('sh\n-c\necho from the sidecar; exec sleep 9999');
   await page.getByRole('button', { name: 'Deploy', exact: true }).click();
-  await title().getByText('succeeded').waitFor();
+  await succeeded();
   const [container] = await containersOf(cluster.host(1), 'shop/cache');
   expect(container?.hostName).toBe('h2');
   const read = await cluster
@@ -233,7 +235,7 @@ it("prefills the next version with the app's cluster and configuration files", a
   await expect.poll(() => content.inputValue()).toBe('size = 1\n');
   await content.fill('size = 2\n');
   await page.getByRole('button', { name: 'Deploy', exact: true }).click();
-  await title().getByText('succeeded').waitFor();
+  await succeeded();
   await page.goto(`${proxy.url}/#/apps/shop/cache?tab=versions`);
   await region('v1 to v2').getByText('− 1 size = 1').waitFor();
   await region('v1 to v2').getByText('+ 1 size = 2').waitFor();
@@ -249,7 +251,7 @@ it('deploys a global app, which has no replica count', async () => {
   await page.getByLabel('App mode').selectOption('global');
   await page.getByText('Would run on 3 of 3 eligible hosts').waitFor();
   await page.getByRole('button', { name: 'Deploy', exact: true }).click();
-  await title().getByText('succeeded').waitFor();
+  await succeeded();
   await page.goto(`${proxy.url}/#/apps/shop/agent`);
   const panel = region(/one replica per host/);
   await panel.getByRole('button', { name: 'Undeploy' }).waitFor();
@@ -267,7 +269,7 @@ it('shows a pushed image being transferred to the other hosts', async () => {
   await region('Repositories').getByRole('link', { name: 'team/big' }).click();
   await page.getByRole('link', { name: '1', exact: true }).click();
   await press('Pre-pull on all hosts');
-  await title().getByText('succeeded').waitFor();
+  await succeeded();
   for (const host of cluster.hosts) await cluster.script('limit', host.name, 'none');
 });
 
@@ -292,7 +294,7 @@ it('sets and shows a quota, an upstream registry, a bandwidth limit and a retent
   await dialog().getByRole('button', { name: 'Save' }).click();
   await page.getByText('50 MiB/s').waitFor();
   await press('Verify');
-  await title().getByText('succeeded').waitFor();
+  await succeeded();
   await page.goto(`${proxy.url}/#/images/team%2Fbig`);
   await page.getByRole('button', { name: 'Settings' }).click();
   await dialog().getByLabel('Number of newest tags to keep').fill('3');

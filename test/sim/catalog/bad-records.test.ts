@@ -63,7 +63,8 @@ describe('one bad record', () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       await give(mesh, recordOf(mesh, appRecords.key('team', 'odd'), '{"name":7}'));
       expect(mesh.host(2).platform.apps('team')).toEqual([]);
-      const metrics = await mesh.host(2).platform.metrics();
+      // Simulated hosts share record objects and their cached values, so only the first host to read the record counts it.
+      const metrics = (await Promise.all(mesh.hosts.map(({ platform }) => platform.metrics()))).join('\n');
       expect(metrics).toMatch(/^shoal_catalog_unreadable_total 1$/m);
       expect(metrics).toMatch(/^shoal_catalog_records [1-9]\d*$/m);
     });
