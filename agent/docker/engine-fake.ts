@@ -175,7 +175,7 @@ export class FakeEngine implements Engine {
     await this.#call('events', 0, signal, () => undefined);
     const stream = new EventQueue();
     this.#streams.add(stream);
-    const end = () => stream.end();
+    const end = endWeakly(new WeakRef(stream));
     signal.addEventListener('abort', end, { once: true });
     try {
       yield { engineId: '', action: SUBSCRIBED, atMs: this.#clock.nowMs(), labels: {} };
@@ -536,3 +536,9 @@ export class FakeEngine implements Engine {
 }
 
 const unavailable = () => new ShoalError('engine-unavailable', verbatim('connect ECONNREFUSED /var/run/docker.sock'));
+
+/**
+ * Returns an abort listener that ends a stream without keeping it alive. Node.js keeps a signal from `AbortSignal.any` for as long as
+ * it has a listener, and a killed simulated agent never aborts it, so a strong reference would keep every simulated mesh in memory.
+ */
+const endWeakly = (stream: WeakRef<EventQueue>) => () => stream.deref()?.end();
