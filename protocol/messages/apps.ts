@@ -10,8 +10,8 @@ export const apps = {
   'apps.too-many-groups': 'The mesh has reached its limit of {max} groups. Delete one first.',
   'apps.app-not-found': 'App "{group}/{app}" does not exist.',
   'apps.app-not-found-create': 'App "{group}/{app}" does not exist. Create it, or deploy it with a spec.',
-  'apps.name-differs-in-case':
-    'App "{group}/{existing}" exists, and DNS cannot distinguish "{app}" from it. Use that name, or one that differs in more than case.',
+  'apps.dns-name-taken':
+    'App "{app}" would have the DNS name {dnsName}, which belongs to app "{group}/{existing}". Choose another name.',
   'apps.app-being-deleted':
     'App "{group}/{app}" is being deleted. Wait until the deletion finishes, then create it again.',
   'apps.too-many-apps': 'Group "{group}" has reached its limit of {max} apps. Use another group.',

@@ -5,6 +5,7 @@ import { isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RolloutPolicy } from '../../../protocol/schemas/rollout.ts';
+import { serviceNamesOf } from '../../../protocol/service-names.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -49,9 +50,12 @@ export function createApp(
 ): { ok: true; app: App } | Refused {
   if (readGroup(view, names.group) === undefined) return noSuchGroup(names.group);
   const siblings = view.list(appRecords.prefix(names.group));
-  const existing = siblings.find(({ value }) => value.name.toLowerCase() === names.app.toLowerCase())?.value.name;
-  if (existing !== undefined) {
-    const detail = msg('apps.name-differs-in-case', { group: names.group, app: names.app, existing });
+  const dnsNamesOf = (app: string) => Object.values(serviceNamesOf({ group: names.group, app: app.toLowerCase() }));
+  const wanted = dnsNamesOf(names.app);
+  for (const { value: other } of siblings) {
+    const dnsName = dnsNamesOf(other.name).find((name) => wanted.includes(name));
+    if (dnsName === undefined) continue;
+    const detail = msg('apps.dns-name-taken', { group: names.group, app: names.app, existing: other.name, dnsName });
     return refuse('conflict', detail, [{ pointer: '/app', detail }]);
   }
   if (siblings.length >= limits.appsPerGroup) {

@@ -99,7 +99,7 @@ describe('a route', () => {
   });
 });
 
-it('apps whose names differ only in punctuation get different host names, and a difference in case alone is refused', async () => {
+it('apps whose names differ only in punctuation get different host names, and a DNS name that is taken is refused', async () => {
   await onMesh(three, async (mesh) => {
     await mesh.run(1, { kind: 'ingress.set', domain: 'apps.test' });
     const subdomains = [];
@@ -108,7 +108,8 @@ it('apps whose names differ only in punctuation get different host names, and a 
       subdomains.push((await add(mesh, 1, app, '80')).subdomain);
     }
     expect(subdomains).toEqual(['my-api-team', 'my-api-team-80', expect.stringMatching(/^my-api-team-[a-z0-9]{4,}$/)]);
-    await expect(mesh.run(2, deployOf('my_API', 1))).rejects.toMatchObject({ code: 'conflict' });
+    for (const app of ['my_API', 'my-api.team', 'my-api.team.internal'])
+      await expect(mesh.run(2, deployOf(app, 1))).rejects.toMatchObject({ code: 'conflict' });
   });
 });
 

@@ -11,8 +11,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.too-many-groups': '组的数量已达上限 {max}，请先删除一个。',
   'apps.app-not-found': '应用“{group}/{app}”不存在。',
   'apps.app-not-found-create': '应用“{group}/{app}”不存在。请先创建，或在部署时提供规格。',
-  'apps.name-differs-in-case':
-    '应用“{group}/{existing}”已存在，DNS 无法将“{app}”与其区分。请使用该名称，或使用不只是大小写不同的名称。',
+  'apps.dns-name-taken': '应用“{app}”的 DNS 名称 {dnsName} 已属于应用“{group}/{existing}”。请选择其他名称。',
   'apps.app-being-deleted': '应用“{group}/{app}”正在删除。请等待删除完成后再重新创建。',
   'apps.too-many-apps': '组“{group}”的应用数量已达上限 {max}，请使用其他组。',
   'apps.version-not-found': '应用“{group}/{app}”没有版本 {version}。',
