@@ -17,6 +17,7 @@ import { secretCommands } from './commands.ts';
 import { settleDeleted } from './core/deleted-secrets.ts';
 import { listSecrets } from './core/secrets.ts';
 import { checkHasNoSecrets, checkSecretsExist } from './core/usage.ts';
+import { checkFitsVariables } from './core/variables.ts';
 import { LocalSecrets } from './local-secrets.ts';
 import { secretRecords, secretVersionRecords, stewardKeyOf } from './records.ts';
 import { secretRoutes } from './routes.ts';
@@ -62,6 +63,7 @@ export function createSecretsModule(deps: SecretsModuleDeps) {
 
   for (const kind of specCommands)
     runner.check(kind, (command) => checkSecretsExist(catalogView, command.group, specOfCommand(command, catalogView)));
+  runner.check('secret.set', (command) => checkFitsVariables(catalogView, command, (value) => values.decrypt(value)));
   runner.check('group.delete', ({ group }) => checkHasNoSecrets(catalogView, group));
 
   const containerSecrets: ContainerSecrets = new LocalSecrets(values, deps.secretFiles);

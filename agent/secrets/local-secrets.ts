@@ -1,10 +1,10 @@
-import { isUtf8 } from 'node:buffer';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { ContainerId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { SecretRef } from '../../protocol/schemas/secret-ref.ts';
 import { secretPathOf } from '../../protocol/secret-refs.ts';
 import type { ContainerSecrets, SecretsOwner } from '../runtime/container-secrets.ts';
+import { fitsVariable } from './core/variables.ts';
 import type { SecretFiles } from './secret-files.ts';
 import type { SecretValues } from './secret-values.ts';
 
@@ -37,8 +37,7 @@ export class LocalSecrets implements ContainerSecrets {
     const refs = (owner.spec.secrets ?? []).flatMap(({ name, env }) => (env === undefined ? [] : { name, env }));
     const entries = await this.#map(owner, refs, signal, async ({ env }, value) => {
       // Docker would refuse such a value with an error that quotes it.
-      if (!isUtf8(value) || value.includes(0))
-        throw new ShoalError('create-failed', msg('secrets.not-text', { variable: env }));
+      if (!fitsVariable(value)) throw new ShoalError('create-failed', msg('secrets.not-text', { variable: env }));
       return [env, value.toString()] as const;
     });
     return Object.fromEntries(entries);

@@ -59,7 +59,7 @@ export class SecretValues {
   }
 
   /** @throws ShoalError not-ready if this host has no mesh key, or another one */
-  decrypt({ group, name, encrypted }: SecretVersionRecord): Buffer {
+  decrypt({ group, name, encrypted }: Pick<SecretVersionRecord, 'group' | 'name' | 'encrypted'>): Buffer {
     return Buffer.from(this.#deps.cipher.decrypt(encrypted, purposeOf(group, name)), 'base64');
   }
 

@@ -13,6 +13,8 @@ export const secrets = {
     'Group "{group}" still has {count} {count|secret|secrets}: {secrets}. Delete {count|it|them} first.',
   'secrets.unavailable':
     'Secret "{secret}" does not exist, or has not reached this host. Create it with: shoal secret set {secret}',
+  'secrets.used-as-variable':
+    'The value must be UTF-8 text without NUL bytes, because secret "{secret}" is an environment variable of {count} {count|app|apps}: {apps}. Encode the value, for example with base64, or first deploy {count|it|them} with the secret as a file.',
   'secrets.not-text':
     'It cannot be the variable {variable}, because it is not UTF-8 text without NUL bytes. Mount it as a file.',
   'secrets.failed': 'Cannot provide secret "{secret}": {reason}',

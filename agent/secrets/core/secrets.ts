@@ -50,6 +50,10 @@ function describe(
 
 const notFound = (secret: string): Refused => refuse('not-found', msg('secrets.not-found', { secret }));
 
+/** Returns the value that a command sets, or undefined if it reuses a version that does not exist. */
+export const encryptedValueOf = (command: CommandOf<'secret.set'>, versions: readonly SecretVersionRecord[]) =>
+  command.encrypted ?? versions.find(({ number }) => number === command.fromVersion)?.encrypted;
+
 /** Adds a version to a secret, and drops the oldest ones. Creates the secret and its group if needed. */
 export function setSecret(command: CommandOf<'secret.set'>, view: CatalogView, context: DecideContext): Verdict {
   const { group, secret: name } = command;
@@ -62,7 +66,7 @@ export function setSecret(command: CommandOf<'secret.set'>, view: CatalogView, c
   const stored = versionsOf(view, group, name);
   // What remains of a deleted secret is not part of a new one with the same name.
   const earlier = before === undefined ? [] : stored;
-  const encrypted = command.encrypted ?? earlier.find(({ number }) => number === command.fromVersion)?.encrypted;
+  const encrypted = encryptedValueOf(command, earlier);
   if (encrypted === undefined) return versionNotFound(command, earlier);
   const version: SecretVersionRecord = {
     group,

@@ -32,7 +32,7 @@ export const liveSecrets = (view: CatalogView, group?: string): readonly SecretR
 /** Lists the secrets that a spec refers to, each with the pointer of its field. */
 const referencesOf = (spec: SpecWithSecrets) =>
   [{ extra: spec, pointer: '/spec' }, ...extrasWithPointers<WithSecrets>(spec)].flatMap(({ extra, pointer }) =>
-    (extra.secrets ?? []).map(({ name }, index) => ({ name, pointer: `${pointer}/secrets/${index}/name` })),
+    (extra.secrets ?? []).map(({ name, env }, index) => ({ name, env, pointer: `${pointer}/secrets/${index}/name` })),
   );
 
 /** Returns the numbers of the versions from which an app may still start containers. */
@@ -48,14 +48,18 @@ function activeVersions(view: CatalogView, app: App): number[] {
   ];
 }
 
-/** Returns the names of the apps that use each secret of a group. */
-export function appsBySecret(view: CatalogView, group: string): ReadonlyMap<string, readonly string[]> {
+/** Returns the names of the apps that use each secret of a group, optionally counting only some uses. */
+export function appsBySecret(
+  view: CatalogView,
+  group: string,
+  counts: (use: { env: string | undefined }) => boolean = () => true,
+): ReadonlyMap<string, readonly string[]> {
   const apps = new Map<string, string[]>();
   for (const { value: app } of view.list(appRecords.prefix(group))) {
     const references = activeVersions(view, app).flatMap((number) =>
       referencesOf(readVersion(view, app, number)?.spec ?? {}),
     );
-    for (const name of new Set(references.map((reference) => reference.name)))
+    for (const name of new Set(references.filter(counts).map((reference) => reference.name)))
       apps.set(name, [...(apps.get(name) ?? []), app.name]);
   }
   return apps;

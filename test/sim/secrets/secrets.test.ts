@@ -116,6 +116,22 @@ describe('secrets', () => {
     });
   });
 
+  it('must stay text while an app uses them as a variable', async () => {
+    await onMesh({ ...three, hosts: 1 }, async (mesh) => {
+      await set(mesh, 1, 'one');
+      await deployed(mesh, 1, deployOf('file', 1, { secrets: [{ name: 'db' }] }));
+      await set(mesh, 1, 'hun\0ter');
+      await set(mesh, 1, 'three');
+      await deployed(mesh, 1, deployOf('web', 1, { sidecars: [{ name: 'side', image: 'test:1', secrets }] }));
+      const notUtf8 = mesh.host(1).platform.secrets.encrypt('team', 'db', Buffer.of(0xff));
+      for (const source of [{ encrypted: notUtf8 }, { fromVersion: 2 }])
+        await expect(mesh.run(1, { kind: 'secret.set', group: 'team', secret: 'db', ...source })).rejects.toThrow(
+          'is an environment variable of 1 app: web.',
+        );
+      expect(listed(mesh)).toMatchObject([[{ version: 3 }]]);
+    });
+  });
+
   it('are restored if a deletion races with a deploy', async () => {
     await onMesh({ hosts: 4, latencyMs: 20 }, async (mesh) => {
       await set(mesh, 1, 'one');

@@ -9,6 +9,8 @@ export const secrets = {
   'secrets.in-use': '密钥“{secret}”正被 {count} 个应用使用：{apps}。请先部署不使用该密钥的版本，或删除这些应用。',
   'secrets.group-not-empty': '组“{group}”仍有 {count} 个密钥：{secrets}。请先删除它们。',
   'secrets.unavailable': '密钥“{secret}”不存在，或尚未同步到此主机。请创建：shoal secret set {secret}',
+  'secrets.used-as-variable':
+    '值必须是不含 NUL 字节的 UTF-8 文本，因为“{secret}”被 {count} 个应用用作环境变量：{apps}。请对值进行编码（例如 base64），或先重新部署这些应用，将其挂载为文件。',
   'secrets.not-text': '它不是不含 NUL 字节的 UTF-8 文本，不能用作变量 {variable}。请将其挂载为文件。',
   'secrets.failed': '无法提供密钥“{secret}”：{reason}',
   'secrets.not-in-memory':
