@@ -62,6 +62,26 @@ it("a run borrows neither an app's aliases nor its ports", () => {
   });
 });
 
+describe("a run's variables and secrets replace borrowed ones by target", () => {
+  const [file, variable] = [{ name: 'pw' }, { name: 'pw', env: 'PW' }];
+  const [other, atPath, asPw, asA] = [
+    { name: 'pw', env: 'OTHER' },
+    { name: 'new', target: '/run/secrets/pw' },
+    { name: 'new', env: 'PW' },
+    { name: 'new', env: 'A' },
+  ];
+  it.each([
+    [{ secrets: [other] }, [file, variable, other], { A: '1' }],
+    [{ secrets: [atPath] }, [variable, atPath], { A: '1' }],
+    [{ secrets: [asPw] }, [file, asPw], { A: '1' }],
+    [{ secrets: [asA] }, [file, variable, asA], {}],
+    [{ env: { PW: 'x' } }, [file], { A: '1', PW: 'x' }],
+  ])('%j', (own, secrets, env) => {
+    const image = 'web:1';
+    expect(borrowSpec({ image, env: { A: '1' }, secrets: [file, variable] }, own)).toEqual({ image, env, secrets });
+  });
+});
+
 describe('a command is refused', () => {
   const [job, web] = ['job', 'web'].map((app) => ({ group: 'jobs', app, cluster: 'default' }));
   const image = 'test:1';
