@@ -265,6 +265,8 @@ export const apps = {
   'apps.field-ports-with-mode': 'ports cannot be published in network mode {mode}; remove the ports or the mode',
   'apps.field-check-without-network': 'cannot reach a container in network mode none; use a command check instead',
   'apps.field-one-health-check': 'specify exactly one of command, http, tcp and none',
+  'apps.field-hidden-value':
+    '"{value}" is the placeholder that guests see; set the real value, or export the spec as an admin',
   'apps.field-option-syntax': '"{value}" is invalid; expected {syntax}',
   'apps.field-host-access': 'gives access to the host, which needs the permission container.host-access',
   'apps.field-reserved-label': 'labels that start with "{prefix}" are reserved for Shoal',

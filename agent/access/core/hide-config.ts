@@ -1,7 +1,8 @@
 import type { Actor } from '../../catalog/core/permission.ts';
 import { may } from './access.ts';
 
-const HIDDEN = '(hidden)';
+/** Replaces a value that the actor may not see. */
+export const HIDDEN = '(hidden)';
 /** Replaces the digest of a file, and still matches its schema. */
 const HIDDEN_DIGEST = '0'.repeat(64);
 /** Matches the `path` of a `VersionChange` that is about one environment variable. */

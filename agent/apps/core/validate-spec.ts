@@ -4,6 +4,7 @@ import { parseImageReference } from '../../../protocol/image-reference.ts';
 import { pointerPart } from '../../../protocol/json-pointer.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { PortSpec, VersionSpec } from '../../../protocol/schemas/version.ts';
+import { HIDDEN } from '../../access/core/hide-config.ts';
 import { validateConstraints } from '../../hosts/core/constraints.ts';
 import { validateContainerOptions } from './container-options.ts';
 import { atPointer, validateExtras } from './extra-containers.ts';
@@ -36,6 +37,7 @@ export function validateSpec(spec: VersionSpec, groupDefaultMemoryBytes: number 
 /** Validates the fields that the main container has in common with sidecars and init containers. */
 const validateContainer = (spec: VersionSpec): FieldError[] => [
   ...validateImage(spec),
+  ...validateEnv(spec),
   ...validateContainerOptions(spec),
   ...validateMounts(spec),
   ...validateFilePaths(spec),
@@ -45,6 +47,16 @@ const validateContainer = (spec: VersionSpec): FieldError[] => [
 function validateImage({ image }: VersionSpec): FieldError[] {
   if (parseImageReference(image) !== undefined) return [];
   return [{ pointer: '/spec/image', detail: msg('apps.field-invalid-image') }];
+}
+
+/** A spec that a guest exported has placeholders instead of its environment values. */
+function validateEnv({ env = {} }: VersionSpec): FieldError[] {
+  return Object.keys(env)
+    .filter((name) => env[name] === HIDDEN)
+    .map((name) => ({
+      pointer: `/spec/env/${pointerPart(name)}`,
+      detail: msg('apps.field-hidden-value', { value: HIDDEN }),
+    }));
 }
 
 const protocolOf = (port: PortSpec): string => port.protocol ?? 'tcp';

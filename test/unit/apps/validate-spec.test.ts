@@ -14,3 +14,17 @@ describe('the network fields of a spec', () => {
     expect(validateSpec({ image: 'nginx', ...fields }, 1).map(({ pointer }) => pointer)).toEqual(pointers);
   });
 });
+
+it('refuses the placeholder that guests see as an environment value, in every container', () => {
+  const container = { image: 'nginx', env: { A: '(hidden)', B: 'not (hidden)' } };
+  const spec = {
+    ...container,
+    initContainers: [{ name: 'init', ...container }],
+    sidecars: [{ name: 'side', ...container }],
+  };
+  expect(validateSpec(spec, 1).map(({ pointer }) => pointer)).toEqual([
+    '/spec/env/A',
+    '/spec/initContainers/0/env/A',
+    '/spec/sidecars/0/env/A',
+  ]);
+});
