@@ -267,6 +267,8 @@ export const apps = {
   'apps.field-one-health-check': 'specify exactly one of command, http, tcp and none',
   'apps.field-hidden-value':
     '"{value}" is the placeholder that guests see; set the real value, or export the spec as an admin',
+  'apps.field-unknown-capability':
+    '"{value}" is not a Linux capability; use ALL or a name from capabilities(7), such as NET_ADMIN',
   'apps.field-option-syntax': '"{value}" is invalid; expected {syntax}',
   'apps.field-host-access': 'gives access to the host, which needs the permission container.host-access',
   'apps.field-reserved-label': 'labels that start with "{prefix}" are reserved for Shoal',

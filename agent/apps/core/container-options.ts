@@ -6,6 +6,7 @@ import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { may } from '../../access/core/access.ts';
 import { type Actor, appResource } from '../../catalog/core/permission.ts';
 import { type Refused, refuse } from '../../catalog/core/verdict.ts';
+import { isCapability } from './capabilities.ts';
 
 /** Checks the notation of a spec's container options. The pointers start at the command's `spec` field. */
 export function validateContainerOptions(spec: VersionSpec): FieldError[] {
@@ -13,11 +14,12 @@ export function validateContainerOptions(spec: VersionSpec): FieldError[] {
     const format = optionFormats[name];
     if (!('pattern' in format)) return [];
     return [spec[name] ?? []].flat().flatMap((value, index) => {
+      const pointer = format.kind === 'list' ? `/spec/${name}/${index}` : `/spec/${name}`;
+      const shown = String(value).slice(0, 80);
+      if ((name === 'capAdd' || name === 'capDrop') && !isCapability(String(value)))
+        return { pointer, detail: msg('apps.field-unknown-capability', { value: shown }) };
       if (format.pattern.test(String(value))) return [];
-      return {
-        pointer: format.kind === 'list' ? `/spec/${name}/${index}` : `/spec/${name}`,
-        detail: msg('apps.field-option-syntax', { value: String(value).slice(0, 80), syntax: format.syntax }),
-      };
+      return { pointer, detail: msg('apps.field-option-syntax', { value: shown, syntax: format.syntax }) };
     });
   });
 }

@@ -11,6 +11,7 @@ describe('container options', () => {
   it.each<Options>([
     { user: 'www-data:33', groupAdd: ['video', '44'], workdir: '/srv/my app', hostname: 'mail.example' },
     { extraHosts: ['a:192.0.2.1', 'b=2001:db8::1', 'c:host-gateway'], dns: ['192.0.2.53'], dnsSearch: ['.'] },
+    { capAdd: ['net_admin', 'CAP_BPF', 'cap_Wake_Alarm'], capDrop: ['all'] },
     { binds: ['/:/host:ro,rslave'], tmpfs: ['/run', '/tmp:rw,noexec,size=64m,mode=1777'] },
     { ulimits: ['memlock=-1:-1', 'nofile=1024'], sysctls: ['net.ipv4.ip_local_port_range=1024 65000'] },
     {
@@ -22,6 +23,8 @@ describe('container options', () => {
 
   it.each<[Options, string]>([
     [{ user: 'a:b:c' }, '/spec/user'],
+    [{ capAdd: ['CHOWN', 'BOGUS'] }, '/spec/capAdd/1'],
+    [{ capDrop: ['CAP_ALL'] }, '/spec/capDrop/0'],
     [{ workdir: 'srv' }, '/spec/workdir'],
     [{ dns: ['192.0.2.53', '192.0.2.256'] }, '/spec/dns/1'],
     [{ dnsSearch: ['a\nnameserver 192.0.2.1'] }, '/spec/dnsSearch/0'],
