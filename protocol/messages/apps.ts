@@ -32,6 +32,8 @@ export const apps = {
   // Deploying
   'apps.mode-fixed':
     'App {group}/{app} has mode {mode}, which cannot be changed to {wanted}. Use another name, or remove the app first: shoal app rm {group}/{app}',
+  'apps.cron-job-has-no-replicas':
+    '{group}/{app} is a cron job, so it has no replicas or rollouts. Start a run with: shoal cron run {group}/{app}. Remove it with: shoal app rm {group}/{app}',
   'apps.job-has-no-replicas':
     '{group}/{app} is a job, so it has no replicas or rollouts. Start a run with: shoal run {group}/{app}. Remove it with: shoal app rm {group}/{app}',
   'apps.not-a-job-settings':
@@ -105,7 +107,6 @@ export const apps = {
   'apps.progress-deadline':
     '{count} of {open} new {open|replica|replicas} did not become ready, and the rollout made no progress for {deadline}.',
   'apps.waiting-for-lost-hosts': '{count} {count|replica is|replicas are} waiting for a lost host.',
-  'apps.restart-job': '{group}/{app} is a job, so it has no replicas to restart. Start a new run instead.',
   'apps.restart-in-progress': 'Operation {id} ({kind}) is in progress. Wait until it ends, then restart the app.',
   'apps.crashed-after-rollout': 'Version {version} crashed within {seconds} s of its rollout: {name} {reason}.',
   'apps.crash-loop': '{name} keeps exiting after {restarts} restarts.',

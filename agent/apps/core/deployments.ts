@@ -24,7 +24,7 @@ import { alsoSetAutoscale, refuseAutoscale, refuseOutsideRange, replicasUnder } 
 import { refuseHostAccess } from './container-options.ts';
 import { withCronChange } from './cron/policy.ts';
 import { savedVolumeLocations } from './deploy/volume-locations.ts';
-import { deployJob, refuseJobSettings } from './job-deployments.ts';
+import { deployJob, hasNoReplicas, refuseJobSettings } from './job-deployments.ts';
 import { operationKindName } from './messages.ts';
 import { refuseCount, rolloutPolicyOf, withImpliedMode, withMode } from './modes.ts';
 import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
@@ -143,9 +143,7 @@ export function deployedIn(
 ): { ok: true; app: App; deployment: Deployment } | Refused {
   const found = activeApp(view, command.group, command.app);
   if (!found.ok) return found;
-  if (isJob(found.app)) {
-    return refuse('conflict', msg('apps.job-has-no-replicas', { group: command.group, app: command.app }));
-  }
+  if (isJob(found.app)) return refuse('conflict', hasNoReplicas(found.app));
   const deployment = found.app.deployments.find(({ cluster }) => cluster === command.cluster);
   if (deployment !== undefined) return { ok: true, app: found.app, deployment };
   const { group, app, cluster } = command;

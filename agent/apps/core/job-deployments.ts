@@ -24,6 +24,12 @@ import type { ChosenVersion } from './versions.ts';
 /** The fields of a deploy request that apply only to apps with replicas. */
 const REPLICA_FIELDS = ['replicas', 'canary', 'traffic', 'hold', 'rollout', 'autoscale'] as const;
 
+/** Says that a job or cron job has no replicas, and how to start a run of it. */
+export const hasNoReplicas = ({ group, name: app, mode }: App) =>
+  mode === 'cron'
+    ? msg('apps.cron-job-has-no-replicas', { group, app })
+    : msg('apps.job-has-no-replicas', { group, app });
+
 /**
  * Deploys a version of a job or a cron job. A job gets a run, and the operation ends when that run has started. If the latest run
  * has this version and is active or has succeeded, no run is added, so repeating a deploy does not repeat the work. A cron job
@@ -38,7 +44,7 @@ export function deployJob(
   const field = REPLICA_FIELDS.find((name) => (command[name] ?? 1) !== 1);
   if (field !== undefined) {
     const fieldErrors = [{ pointer: `/${field}`, detail: msg('apps.field-not-for-jobs') }];
-    return refuse('invalid-request', msg('apps.job-has-no-replicas', { group: app.group, app: app.name }), fieldErrors);
+    return refuse('invalid-request', hasNoReplicas(app), fieldErrors);
   }
   const primaryKey = appRecords.key(app.group, app.name);
   const target = { cluster: command.cluster, version: version.number };

@@ -4,7 +4,6 @@ import { type CatalogView, type DecideContext, refuse, type Verdict } from '../.
 import { healthyDeadlineOf } from '../../placement/core/resolved-spec.ts';
 import { applyChange, deployedIn } from './deployments.ts';
 import { operationKindName } from './messages.ts';
-import { modeOf } from './modes.ts';
 import { runningOperation } from './operations.ts';
 import { copyVersion, readVersion } from './versions.ts';
 
@@ -17,7 +16,6 @@ export function restart(command: CommandOf<'app.restart'>, view: CatalogView, co
   if (!found.ok) return found;
   const { app, deployment } = found;
   const names = { group: app.group, app: app.name };
-  if (modeOf(app) === 'job' || modeOf(app) === 'cron') return refuse('conflict', msg('apps.restart-job', names));
   const running = runningOperation(view, deployment);
   if (running !== undefined) {
     const params = { id: running.id, kind: operationKindName(running.kind) };

@@ -153,3 +153,9 @@ describe('the claim of a tick', () => {
     expect(isClaimWon(hostA, three, new Map(votes.map((vote, index) => [three[index] ?? hostA, vote])))).toBe(isWon);
   });
 });
+
+it.each(['app.restart', 'app.rollback'] as const)('%s of a cron job suggests shoal cron run', (kind) => {
+  const { world } = cronJob({ schedule: '@hourly' });
+  const verdict = world.ask({ kind, ...names, cluster: 'default' });
+  expect(JSON.stringify(verdict)).toContain('apps.cron-job-has-no-replicas');
+});

@@ -29,6 +29,8 @@ export const apps: Record<keyof typeof english, string> = {
   // Deploying
   'apps.mode-fixed':
     '应用 {group}/{app} 的模式是 {mode}，不能改为 {wanted}。请换一个名称，或先删除该应用：shoal app rm {group}/{app}',
+  'apps.cron-job-has-no-replicas':
+    '{group}/{app} 是定时任务，没有副本和滚动发布。启动一次运行：shoal cron run {group}/{app}。删除定时任务：shoal app rm {group}/{app}',
   'apps.job-has-no-replicas':
     '{group}/{app} 是任务，没有副本和滚动发布。启动一次运行：shoal run {group}/{app}。删除任务：shoal app rm {group}/{app}',
   'apps.not-a-job-settings':
@@ -89,7 +91,6 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.healthy-deadline': '{open} 个新副本中有 {count} 个未在 {deadline} 内就绪。',
   'apps.progress-deadline': '{open} 个新副本中有 {count} 个未就绪，且发布已有 {deadline} 没有进展。',
   'apps.waiting-for-lost-hosts': '{count} 个副本正在等待失联的主机。',
-  'apps.restart-job': '{group}/{app} 是任务，没有可重启的副本。请改为启动一次新的运行。',
   'apps.restart-in-progress': '操作 {id}（{kind}）正在进行。请等它结束后再重启应用。',
   'apps.crashed-after-rollout': '版本 {version} 在发布后 {seconds} 秒内崩溃：{name} {reason}。',
   'apps.crash-loop': '{name} 重启 {restarts} 次后仍然退出。',
