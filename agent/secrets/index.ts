@@ -17,12 +17,12 @@ import { secretCommands } from './commands.ts';
 import { settleDeleted } from './core/deleted-secrets.ts';
 import { listSecrets } from './core/secrets.ts';
 import { checkHasNoSecrets, checkSecretsExist } from './core/usage.ts';
-import { checkFitsVariables } from './core/variables.ts';
 import { LocalSecrets } from './local-secrets.ts';
 import { secretRecords, secretVersionRecords, stewardKeyOf } from './records.ts';
 import { secretRoutes } from './routes.ts';
 import type { SecretFiles } from './secret-files.ts';
 import { SecretValues } from './secret-values.ts';
+import { checkFitsVariables } from './variables.ts';
 
 export const secretsModule = {
   records: [secretRecords, secretVersionRecords],

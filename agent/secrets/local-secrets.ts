@@ -4,9 +4,9 @@ import { msg } from '../../protocol/messages/message.ts';
 import type { SecretRef } from '../../protocol/schemas/secret-ref.ts';
 import { secretPathOf } from '../../protocol/secret-refs.ts';
 import type { ContainerSecrets, SecretsOwner } from '../runtime/container-secrets.ts';
-import { fitsVariable } from './core/variables.ts';
 import type { SecretFiles } from './secret-files.ts';
 import type { SecretValues } from './secret-values.ts';
+import { fitsVariable } from './variables.ts';
 
 /** As in Docker and Compose, so that a container can read its secrets under any user. */
 const DEFAULT_MODE = '0444';

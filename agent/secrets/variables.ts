@@ -1,11 +1,11 @@
 import { isUtf8 } from 'node:buffer';
-import { ShoalError } from '../../../protocol/errors.ts';
-import { msg } from '../../../protocol/messages/message.ts';
-import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { SecretVersionRecord } from '../../../protocol/schemas/secret.ts';
-import type { CatalogView } from '../../catalog/core/verdict.ts';
-import { encryptedValueOf, versionsOf } from './secrets.ts';
-import { appsBySecret, NAMES_LISTED_MAX } from './usage.ts';
+import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import type { CommandOf } from '../../protocol/schemas/commands.ts';
+import type { SecretVersionRecord } from '../../protocol/schemas/secret.ts';
+import type { CatalogView } from '../catalog/core/verdict.ts';
+import { encryptedValueOf, versionsOf } from './core/secrets.ts';
+import { appsBySecret, NAMES_LISTED_MAX } from './core/usage.ts';
 
 /** Returns whether a value can be that of an environment variable. */
 export const fitsVariable = (value: Uint8Array): boolean => isUtf8(value) && !value.includes(0);
