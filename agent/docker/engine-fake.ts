@@ -158,7 +158,7 @@ export class FakeEngine implements Engine {
   async list(signal: AbortSignal): Promise<readonly EngineContainer[]> {
     const { listMs = 0 } = this.#options;
     const shown = await this.#call('list', 0, signal, () =>
-      [...this.#entries.values()].map(({ container }) => container),
+      [...this.#entries.values()].map(({ container }) => withPid(container)),
     );
     if (listMs > 0) await this.#wait(listMs, signal);
     return shown;
@@ -167,7 +167,7 @@ export class FakeEngine implements Engine {
   inspect(engineId: string, signal: AbortSignal): Promise<EngineContainer | undefined> {
     return this.#call('inspect', 0, signal, () => {
       const container = this.#find(engineId)?.container;
-      return container?.state === 'running' ? { ...container, pid: 1 } : container;
+      return container && withPid(container);
     });
   }
 
@@ -542,3 +542,6 @@ const unavailable = () => new ShoalError('engine-unavailable', verbatim('connect
  * it has a listener, and a killed simulated agent never aborts it, so a strong reference would keep every simulated mesh in memory.
  */
 const endWeakly = (stream: WeakRef<EventQueue>) => () => stream.deref()?.end();
+
+const withPid = (container: EngineContainer): EngineContainer =>
+  container.state === 'running' ? { ...container, pid: 1 } : container;
