@@ -179,7 +179,7 @@ describe('isolation', () => {
 describe('traffic during changes', () => {
   it('loses no POST in an upgrade, a rollback, a drain and a scale-down', async () => {
     await Promise.all(
-      ['web', 'worker', 'redis', 'db', 'musl', 'front', 'api'].map((app) => deleteApp(h1, `shop/${app}`)),
+      ['web', 'worker', 'redis', 'db', 'musl', 'Front_end.v2', 'api'].map((app) => deleteApp(h1, `shop/${app}`)),
     );
     await deleteApp(h1, 'other/locked');
     await h1.api('PUT', pathOf('shop/echo'), { body: { rollout: { minHealthyMs: 0, batch: 2 } } });
