@@ -135,6 +135,24 @@ describe('a mesh that has permanently lost its first member', () => {
     expect(await joinWith(cluster, newcomer(2), through(token, cluster.host(3)))).toEqual({ isIn: true });
     await startJoined(cluster, newcomer(2));
     await allSee(stay, newcomer(2).name, 'alive');
+    // A new member is alive before it can bid, because it first needs a subnet of the container network.
+    const dryRun = [
+      'deploy',
+      'team/after',
+      '--image',
+      'shoal-test:1',
+      '--dry-run',
+      '--constraint',
+      `host==${newcomer(2).name}`,
+    ];
+    await waitFor('the new member to bid', () =>
+      newcomer(2)
+        .exec('shoal', ...dryRun)
+        .then(
+          () => true,
+          () => false,
+        ),
+    );
     await deployed(newcomer(2), 'team/after', { replicas: 4 });
     const replicas = await waitForReplicas([...stay, newcomer(2)], 'after', 4);
     expect(new Set(replicas.map(({ host }) => host))).toEqual(new Set(['h2', 'h3', 'h4', 'h6']));

@@ -273,9 +273,11 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       await until('it has died', () => of(id).some((event) => event.action === 'die'));
       await act(subject.engine.remove(id, signal));
       await until('it is destroyed', () => of(id).some((event) => event.action === 'destroy'));
-      expect(of(id).map((event) => event.action)).toEqual(['create', 'start', 'die', 'destroy']);
-      expect(of(id).map((event) => event.labels['shoal.test'])).toEqual(Array(4).fill('conformance'));
-      expect(of(id)[2]?.exitCode).toBe(5);
+      // Docker also reports that the container left its network, before or after the exit and without labels.
+      const own = of(id).filter((event) => event.action !== 'disconnect');
+      expect(own.map((event) => event.action)).toEqual(['create', 'start', 'die', 'destroy']);
+      expect(own.map((event) => event.labels['shoal.test'])).toEqual(Array(4).fill('conformance'));
+      expect(own[2]?.exitCode).toBe(5);
       await close();
     });
 
