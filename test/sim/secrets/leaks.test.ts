@@ -39,7 +39,7 @@ async function serve(mesh: MemoryMesh, log: Log) {
   return { ask, [Symbol.asyncDispose]: () => api.close() };
 }
 
-it('shows a secret to nobody, and environment values and file contents only to admins', async () => {
+it('never returns a secret, and shows environment values and file contents only to admins', async () => {
   const output: string[] = [];
   const write = (...args: unknown[]) => void output.push(JSON.stringify(args));
   const log: Log = { debug: write, info: write, warn: write, error: write, child: () => log };
