@@ -169,6 +169,9 @@ export const limits = {
   /** Published ports. Each port of a range counts. */
   ports: 256,
   volumes: 32,
+  /** Volumes that move together because replicas mount them together. */
+  volumesPerMove: 64,
+  volumesPerGroup: 2_000,
   sidecars: 8,
   initContainers: 8,
   /** Distinct scratch volumes of one replica. The pause image has a directory for each. */

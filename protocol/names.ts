@@ -7,6 +7,9 @@ export const NAME_PATTERN = '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$';
 export const APP_NAME = '[A-Za-z0-9](?:(?:[A-Za-z0-9_-]|\\.(?!\\.)){0,61}[A-Za-z0-9_])?';
 export const APP_NAME_PATTERN = `^${APP_NAME}$`;
 
+/** Matches the name of a volume. Those of a per-replica mount have a suffix after the first: `data`, `data@1`, `data@2`. */
+export const VOLUME_NAME_PATTERN = `^${APP_NAME}(@[a-z0-9][a-z0-9.-]{0,126})?$`;
+
 const name = new RegExp(NAME_PATTERN);
 const appName = new RegExp(APP_NAME_PATTERN);
 

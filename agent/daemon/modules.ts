@@ -18,6 +18,7 @@ import { operationsModule } from '../operations/index.ts';
 import { runtimeModule } from '../runtime/index.ts';
 import { secretsModule } from '../secrets/index.ts';
 import { terminalModule } from '../terminal/index.ts';
+import { volumesModule } from '../volumes/index.ts';
 import type { Platform } from './platform.ts';
 
 /** What a module declares before any agent runs. */
@@ -37,6 +38,7 @@ const modules: readonly ModuleDeclaration[] = [
   appsModule,
   secretsModule,
   imagesModule,
+  volumesModule,
   networkModule,
   certificatesModule,
   ingressModule,

@@ -14,6 +14,7 @@ import type { NetworkApi } from '../network/api.ts';
 import type { OperationsApi } from '../operations/api.ts';
 import type { SecretsApi } from '../secrets/api.ts';
 import type { TerminalApi } from '../terminal/api.ts';
+import type { VolumesApi } from '../volumes/api.ts';
 
 /** Everything that the HTTP API serves: the APIs of all modules, merged into one object. */
 export interface Platform
@@ -25,6 +26,7 @@ export interface Platform
     AppsApi,
     SecretsApi,
     ImagesApi,
+    VolumesApi,
     NetworkApi,
     CertificatesApi,
     IngressApi,

@@ -56,6 +56,28 @@ export interface EngineHealthcheck {
 export interface EngineImage {
   /** True if the image defines a HEALTHCHECK. */
   readonly hasHealthcheck: boolean;
+  /** The paths that the image declares as `VOLUME`: absolute, normalized and sorted. Absent if there are none. */
+  readonly volumes?: readonly string[];
+}
+
+/** A named Docker volume. */
+export interface DockerVolume {
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  /** True if it is a plain directory of Docker's: it has the `local` driver and no options. */
+  readonly isPlain: boolean;
+}
+
+export interface CreateVolume extends Omit<DockerVolume, 'isPlain'> {
+  /** Options of the `local` driver. They can mount any host path, so they must never come from a user. */
+  readonly options?: Readonly<Record<string, string>>;
+}
+
+/** A container, managed or not, that mounts a volume. */
+export interface VolumeUser extends Pick<EngineContainer, 'engineId' | 'name' | 'labels'> {
+  /** Also true while it is paused or restarting. */
+  readonly isRunning: boolean;
+  readonly isWriter: boolean;
 }
 
 /** A user-defined bridge network on which Docker neither masquerades nor lets containers talk. Shoal's own rules do both. */
@@ -255,6 +277,14 @@ export interface Engine {
   connect(engineId: string, attachment: EngineAttachment, signal: AbortSignal): Promise<void>;
   /** Returns the path of a container's network namespace, or undefined if it is not running. */
   networkNamespaceOf(engineId: string, signal: AbortSignal): Promise<string | undefined>;
+  /** Returns undefined if the volume does not exist. There is no list of volumes, because one hanging NFS mount blocks it. */
+  findVolume(name: string, signal: AbortSignal): Promise<DockerVolume | undefined>;
+  /** Creates a volume and returns it. If the name is taken, it returns the existing volume unchanged. */
+  createVolume(volume: CreateVolume, signal: AbortSignal): Promise<DockerVolume>;
+  /** Deletes a volume with its data. Succeeds if it does not exist. @throws ShoalError conflict if a container mounts it */
+  removeVolume(name: string, signal: AbortSignal): Promise<void>;
+  /** Lists the containers that mount a volume, including stopped ones. */
+  volumeUsers(name: string, signal: AbortSignal): Promise<readonly VolumeUser[]>;
   /** Creates a container and returns its engine id. */
   create(container: CreateContainer, signal: AbortSignal): Promise<string>;
   start(engineId: string, signal: AbortSignal): Promise<void>;

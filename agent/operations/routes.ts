@@ -10,6 +10,7 @@ import {
   isAppOperation,
   isImageOperation,
   isMoveOperation,
+  isVolumeOperation,
   MoveOperation,
   Operation,
   OperationState,
@@ -129,6 +130,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
 function cancellationOf(operation: Operation): Command {
   const { id: operationId } = operation;
   if (isImageOperation(operation)) return { kind: 'image-operation.cancel', operationId };
+  if (isVolumeOperation(operation)) return { kind: 'volume-operation.cancel', group: operation.group, operationId };
   if (isMoveOperation(operation)) {
     const { hostId } = operation;
     return hostId === undefined

@@ -94,6 +94,11 @@ interface Schemas {
   Version: Static<typeof import('../schemas/version.ts').Version>;
   VersionDiff: Static<typeof import('../schemas/version-diff.ts').VersionDiff>;
   VersionRequest: Static<typeof import('../schemas/app.ts').VersionRequest>;
+  Volume: Static<typeof import('../schemas/volume.ts').Volume>;
+  VolumeChange: Static<typeof import('../schemas/volume.ts').VolumeChange>;
+  VolumeMoveRequest: Static<typeof import('../schemas/volume.ts').VolumeMoveRequest>;
+  VolumeRequest: Static<typeof import('../schemas/volume.ts').VolumeRequest>;
+  VolumeResetRequest: Static<typeof import('../schemas/volume.ts').VolumeResetRequest>;
 }
 
 export interface RouteTypes {
@@ -168,6 +173,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number }; query?: { keepImageOf?: string }; body: Schemas['VersionRequest'] };
     response: Schemas['Version'];
   };
+  createVolume: {
+    request: { params: { group: string | number }; query?: never; body: Schemas['VolumeRequest'] };
+    response: Schemas['Volume'];
+  };
   deleteApp: {
     request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
@@ -218,6 +227,10 @@ export interface RouteTypes {
   };
   deleteUpstream: {
     request: { params: { host: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteVolume: {
+    request: { params: { group: string | number; volume: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deploy: {
@@ -361,6 +374,10 @@ export interface RouteTypes {
   getVersion: {
     request: { params: { group: string | number; app: string | number; number: string | number }; query?: never; body?: never };
     response: Schemas['Version'];
+  };
+  getVolume: {
+    request: { params: { group: string | number; volume: string | number }; query?: never; body?: never };
+    response: Schemas['Volume'];
   };
   isLive: {
     request: { params?: never; query?: never; body?: never };
@@ -524,6 +541,15 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Version']>; nextCursor?: string };
     item: Schemas['Version'];
   };
+  listVolumes: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; host?: string }; body?: never };
+    response: { items: Array<Schemas['Volume']>; nextCursor?: string };
+    item: Schemas['Volume'];
+  };
+  moveVolume: {
+    request: { params: { group: string | number; volume: string | number }; query?: never; body: Schemas['VolumeMoveRequest'] };
+    response: Schemas['Operation'];
+  };
   openShell: {
     request: { params: { container: string | number }; query?: never; body?: Schemas['ShellRequest'] };
     response: Schemas['ShellTicket'];
@@ -606,6 +632,10 @@ export interface RouteTypes {
     request: { params: { host: string | number }; query?: { force?: boolean }; body?: never };
     response: { hostId: string };
   };
+  resetVolume: {
+    request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['VolumeResetRequest'] };
+    response: Schemas['Operation'];
+  };
   restartApp: {
     request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['RestartRequest'] };
     response: Schemas['Operation'];
@@ -666,6 +696,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
   };
+  updateVolume: {
+    request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['VolumeChange'] };
+    response: Schemas['Volume'];
+  };
   verifyImages: {
     request: { params?: never; query?: never; body?: Schemas['VerifyRequest'] };
     response: Schemas['Operation'];
@@ -707,6 +741,7 @@ export const routes = {
   createShellTicket: { method: 'POST', path: '/v1/containers/{container}/shells/{session}/tickets', hasBody: true },
   createToken: { method: 'POST', path: '/v1/tokens', hasBody: true, hasIdempotencyKey: true },
   createVersion: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/versions', hasBody: true, hasIdempotencyKey: true },
+  createVolume: { method: 'POST', path: '/v1/groups/{group}/volumes', hasBody: true, hasIdempotencyKey: true },
   deleteApp: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}' },
   deleteAutoscaler: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
   deleteCertificate: { method: 'DELETE', path: '/v1/certificates/{certificate}' },
@@ -720,6 +755,7 @@ export const routes = {
   deleteRoute: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
   deleteSecret: { method: 'DELETE', path: '/v1/groups/{group}/secrets/{secret}' },
   deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{host}' },
+  deleteVolume: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}' },
   deploy: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
   diffVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{from}/diff/{to}' },
   drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
@@ -756,6 +792,7 @@ export const routes = {
   getShellSettings: { method: 'GET', path: '/v1/shell-settings' },
   getUsage: { method: 'GET', path: '/v1/usage' },
   getVersion: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
+  getVolume: { method: 'GET', path: '/v1/groups/{group}/volumes/{volume}' },
   isLive: { method: 'GET', path: '/livez' },
   isReady: { method: 'GET', path: '/readyz' },
   killContainer: { method: 'POST', path: '/v1/containers/{container}/kill', hasBody: true, hasIdempotencyKey: true },
@@ -789,6 +826,8 @@ export const routes = {
   listTransfers: { method: 'GET', path: '/v1/transfers' },
   listUpstreams: { method: 'GET', path: '/v1/upstreams' },
   listVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions' },
+  listVolumes: { method: 'GET', path: '/v1/volumes' },
+  moveVolume: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/move', hasBody: true, hasIdempotencyKey: true },
   openShell: { method: 'POST', path: '/v1/containers/{container}/shells', hasBody: true },
   planDeployment: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments/plan', hasBody: true },
   planRebalance: { method: 'GET', path: '/v1/rebalance' },
@@ -809,6 +848,7 @@ export const routes = {
   rebalance: { method: 'POST', path: '/v1/rebalance', hasBody: true, hasIdempotencyKey: true },
   removeContainer: { method: 'DELETE', path: '/v1/containers/{container}' },
   removeHost: { method: 'DELETE', path: '/v1/hosts/{host}' },
+  resetVolume: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/reset', hasBody: true, hasIdempotencyKey: true },
   restartApp: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/restarts', hasBody: true, hasIdempotencyKey: true },
   restartContainer: { method: 'POST', path: '/v1/containers/{container}/restart', hasBody: true, hasIdempotencyKey: true },
   revokeCredential: { method: 'DELETE', path: '/v1/credentials/{credential}' },
@@ -824,6 +864,7 @@ export const routes = {
   stopContainer: { method: 'POST', path: '/v1/containers/{container}/stop', hasBody: true, hasIdempotencyKey: true },
   stopRun: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/runs/{run}/stop', hasBody: true, hasIdempotencyKey: true },
   undeploy: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}' },
+  updateVolume: { method: 'PATCH', path: '/v1/groups/{group}/volumes/{volume}', hasBody: true },
   verifyImages: { method: 'POST', path: '/v1/images/verify', hasBody: true, hasIdempotencyKey: true },
   watchChanges: { method: 'GET', path: '/v1/changes' },
   watchEvents: { method: 'GET', path: '/v1/events/stream' },

@@ -26,6 +26,7 @@ import { registry } from './registry.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
 import { terminal } from './terminal.ts';
+import { volumes } from './volumes.ts';
 
 /** The English template of every message, by code. */
 export const english = {
@@ -44,6 +45,7 @@ export const english = {
   ...runtime,
   ...apps,
   ...secrets,
+  ...volumes,
   ...images,
   ...registry,
   ...network,

@@ -16,12 +16,14 @@ import { shellCommands } from './recording.ts';
 import { routeCommands } from './route.ts';
 import { runCommands } from './run-request.ts';
 import { secretCommands } from './secret.ts';
+import { volumeCommands } from './volume.ts';
 
 /** A change to the desired state. The API turns each write request into one command, and the record's steward accepts or refuses it. */
 export const Command = Type.Union([
   ...groupCommands,
   ...appCommands,
   ...secretCommands,
+  ...volumeCommands,
   ...runCommands,
   ...clusterCommands,
   ...hostCommands,

@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import type { ContainerId, HostId, OperationId } from '../ids.ts';
 import { limits } from '../limits.ts';
-import { APP_NAME_PATTERN, NAME_PATTERN } from '../names.ts';
+import { APP_NAME_PATTERN, NAME_PATTERN, VOLUME_NAME_PATTERN } from '../names.ts';
 import { codedDetail } from './message.ts';
 
 /** Creates a string schema whose static type is a branded id. */
@@ -18,6 +18,7 @@ export const TokenIdSchema = id<string>(`^tk_${ULID}$`, 'Join token id.');
 export const Name = Type.String({ pattern: NAME_PATTERN, maxLength: 63 });
 /** The name of an app or a volume. */
 export const AppName = Type.String({ pattern: APP_NAME_PATTERN, maxLength: 63 });
+export const VolumeName = Type.String({ pattern: VOLUME_NAME_PATTERN, maxLength: 191 });
 /** The name of a sidecar or init container. It is short because it becomes part of a Docker name. */
 export const ExtraName = Type.String({ pattern: NAME_PATTERN, maxLength: 48 });
 /** Creates the parameter that selects one of a replica's containers. */

@@ -27,6 +27,9 @@ export const StuckRecord = Type.Object({
 export type StuckRecord = Type.Static<typeof StuckRecord>;
 
 export const DrainRequest = requestBody('DrainRequest', {
+  moveVolumes: Type.Optional(
+    Type.Boolean({ description: "Move the host's volumes too. The deadline does not interrupt a move." }),
+  ),
   deadlineMs: Type.Optional(
     Type.Integer({
       minimum: 0,

@@ -9,6 +9,7 @@ import {
   OperationIdSchema,
   Problem,
   Timestamp,
+  VolumeName,
 } from './common.ts';
 import { ContainerPhase, PullProgress } from './host.ts';
 import { DigestSchema, RepositoryName } from './image.ts';
@@ -260,6 +261,8 @@ export const MoveOperationRecord = Type.Object({
   hostName: Type.Optional(Name),
   /** `drain` only: containers that have not moved by this time are stopped. */
   deadlineAt: Type.Optional(Timestamp),
+  /** `drain` only: the host's volumes move too. Each move is a volume operation with this `drainId`. */
+  moveVolumes: Type.Optional(Type.Boolean()),
   /** The containers to move, as of the request. If there are more than `limits.moves`, only the first ones are listed. */
   moves: Type.Array(Move, { maxItems: limits.moves }),
   /** Empty until the operation ends. */
@@ -267,7 +270,49 @@ export const MoveOperationRecord = Type.Object({
 });
 export type MoveOperationRecord = Type.Static<typeof MoveOperationRecord>;
 
-export const OperationRecord = Type.Union([AppOperationRecord, ImageOperationRecord, MoveOperationRecord]);
+const VolumeOperationKind = Type.Union([
+  Type.Literal('volume-create'),
+  Type.Literal('volume-move'),
+  Type.Literal('volume-reset'),
+  Type.Literal('volume-snapshot'),
+  Type.Literal('volume-restore'),
+]);
+
+/** An operation on the data of volumes. One host performs it, and writes its progress to the record. */
+export const VolumeOperationRecord = Type.Object({
+  ...common,
+  kind: VolumeOperationKind,
+  group: Name,
+  /** The requested volume. A move adds those that are mounted together with it. */
+  volumes: Type.Array(VolumeName, { minItems: 1, maxItems: limits.volumesPerMove }),
+  /** The host that performs the operation. For a move, this is the source. */
+  hostId: HostIdSchema,
+  toHostId: Type.Optional(HostIdSchema),
+  /** The drain that started this move. */
+  drainId: Type.Optional(OperationIdSchema),
+  /** The Docker volume to adopt. */
+  adopt: Type.Optional(Type.String({ maxLength: 255 })),
+  /** A move is `copying` while the app runs and `finalizing` while it is stopped. Once it is `switched`, only the target is current. */
+  phase: Type.Union([
+    Type.Literal('pending'),
+    Type.Literal('copying'),
+    Type.Literal('stopping'),
+    Type.Literal('finalizing'),
+    Type.Literal('starting'),
+    Type.Literal('switched'),
+  ]),
+  bytes: Bytes,
+  /** An estimate, or 0 while unknown. */
+  totalBytes: Bytes,
+});
+export type VolumeOperationRecord = Type.Static<typeof VolumeOperationRecord>;
+
+export const OperationRecord = Type.Union([
+  AppOperationRecord,
+  ImageOperationRecord,
+  MoveOperationRecord,
+  VolumeOperationRecord,
+]);
 export type OperationRecord = Type.Static<typeof OperationRecord>;
 
 type ImageKind = Type.Static<typeof ImageOperationKind>;
@@ -286,11 +331,18 @@ export const isMoveOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
 ): operation is Extract<T, { kind: MoveKind }> => moveKinds.has(operation.kind);
 
+type VolumeKind = Type.Static<typeof VolumeOperationKind>;
+
+/** Checks whether an operation works on the data of volumes. */
+export const isVolumeOperation = <T extends Pick<OperationRecord, 'kind'>>(
+  operation: T,
+): operation is Extract<T, { kind: VolumeKind }> => operation.kind.startsWith('volume-');
+
 /** Checks whether an operation changes one app. */
 export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
-): operation is Exclude<T, { kind: ImageKind | MoveKind }> =>
-  !isImageOperation(operation) && !isMoveOperation(operation);
+): operation is Exclude<T, { kind: ImageKind | MoveKind | VolumeKind }> =>
+  !isImageOperation(operation) && !isMoveOperation(operation) && !isVolumeOperation(operation);
 
 /** The progress of one replica in a running operation. */
 export const OperationStep = Type.Object({
@@ -400,6 +452,17 @@ export const MoveStep = Type.Object({
 });
 export type MoveStep = Type.Static<typeof MoveStep>;
 
+export const VolumeOperation = Type.Object(
+  {
+    ...VolumeOperationRecord.properties,
+    ...apiFields,
+    hostName: Type.String(),
+    toHostName: Type.Optional(Type.String()),
+  },
+  { $id: 'VolumeOperation' },
+);
+export type VolumeOperation = Type.Static<typeof VolumeOperation>;
+
 export const MoveOperation = Type.Object(
   {
     ...MoveOperationRecord.properties,
@@ -407,10 +470,14 @@ export const MoveOperation = Type.Object(
     steps: Type.Array(MoveStep, { maxItems: 2 * limits.containersPerHost }),
     /** The drained host's pinned bytes that have not yet been replicated to other hosts. Absent until it is known. */
     blobsLeftBytes: Type.Optional(Bytes),
+    /** The latest move of each volume that the drain has started. */
+    volumeMoves: Type.Optional(Type.Array(VolumeOperation)),
   },
   { $id: 'MoveOperation' },
 );
 export type MoveOperation = Type.Static<typeof MoveOperation>;
 
-export const Operation = Type.Union([AppOperation, ImageOperation, MoveOperation], { $id: 'Operation' });
+export const Operation = Type.Union([AppOperation, ImageOperation, MoveOperation, VolumeOperation], {
+  $id: 'Operation',
+});
 export type Operation = Type.Static<typeof Operation>;

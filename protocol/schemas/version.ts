@@ -45,7 +45,7 @@ export const PortSpec = Type.Object(
 );
 export type PortSpec = Type.Static<typeof PortSpec>;
 
-const VolumeSpec = Type.Object(
+const ScratchSpec = Type.Object(
   {
     name: AppName,
     target: Type.String({
@@ -57,6 +57,26 @@ const VolumeSpec = Type.Object(
   },
   closed,
 );
+
+export const VolumeSharing = Type.Union([Type.Literal('shared'), Type.Literal('per-replica')], {
+  description:
+    '`shared`: one copy, and everything that mounts it runs on its host. `per-replica`: each replica has its own.',
+});
+
+/** A mount of a volume. `sharing` is required as soon as several replicas or apps would write to it. */
+const VolumeSpec = Type.Object(
+  {
+    ...ScratchSpec.properties,
+    sharing: Type.Optional(VolumeSharing),
+    multiWriter: Type.Optional(
+      Type.Boolean({
+        description: 'The data is safe for several writers, so a replica may overlap with its replacement.',
+      }),
+    ),
+  },
+  closed,
+);
+export type VolumeSpec = Type.Static<typeof VolumeSpec>;
 
 /** An HTTP `GET` to the container. It passes if the status is expected and the body contains `bodyIncludes`, if that is set. */
 const HttpCheck = Type.Object(
@@ -169,9 +189,10 @@ const MainSpec = Type.Object(
     cpuMilli: Type.Optional(CpuMilli),
     volumes: Type.Optional(Type.Array(VolumeSpec, { maxItems: limits.volumes })),
     scratch: Type.Optional(
-      Type.Array(VolumeSpec, {
+      Type.Array(ScratchSpec, {
         maxItems: limits.scratchVolumes,
-        description: "Empty directories that a replica's containers share by name. They are removed with the replica.",
+        description:
+          'Directories that are deleted with the replica, even if the image declares them as `VOLUME`. Its containers share them by name.',
       }),
     ),
     files: Type.Optional(Type.Array(FileSpec, { maxItems: limits.files })),

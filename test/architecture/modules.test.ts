@@ -19,6 +19,7 @@ const moduleOrder = [
   'apps',
   'secrets',
   'images',
+  'volumes',
   'network',
   'certificates',
   'ingress',

@@ -27,6 +27,7 @@ import { registry } from './registry.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
 import { terminal } from './terminal.ts';
+import { volumes } from './volumes.ts';
 
 /** The Chinese template of every message that the API sends, by code. */
 export const apiMessages: Readonly<Record<MessageCode, string>> = {
@@ -45,6 +46,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...runtime,
   ...apps,
   ...secrets,
+  ...volumes,
   ...images,
   ...registry,
   ...network,

@@ -1,0 +1,20 @@
+import type { HostId } from '../../protocol/ids.ts';
+import type { Volume } from '../../protocol/schemas/volume.ts';
+import type { OperationsPlatform } from '../operations/api.ts';
+
+/** What routes use of the volumes module. */
+export interface VolumesApi {
+  readonly volumes: {
+    /** Lists the volumes of one group, or of all groups. */
+    list(group?: string): readonly Volume[];
+    /**
+     * Returns the host that should get a volume's data. The volume need not exist.
+     *
+     * @param wanted the name or id of a host. Default: the volume's host if it is alive, otherwise a host that can run its apps
+     * @throws ShoalError not-found, host-unreachable, or unplaceable if its apps cannot run there
+     */
+    chooseHost(group: string, name: string, wanted: string | undefined, signal: AbortSignal): Promise<HostId>;
+  };
+}
+
+export type VolumesPlatform = VolumesApi & OperationsPlatform;

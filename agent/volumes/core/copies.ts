@@ -1,0 +1,50 @@
+import type { OperationId } from '../../../protocol/ids.ts';
+import { isVolumeOperation, type VolumeOperationRecord } from '../../../protocol/schemas/operation.ts';
+import type { VolumeCopy, VolumeRecord } from '../../../protocol/schemas/volume.ts';
+import type { CatalogView, Write } from '../../catalog/core/verdict.ts';
+import { operationRecords } from '../../catalog/records.ts';
+import { compareText } from '../../lib/core/order.ts';
+import { copyRecords, volumeRecords } from '../records.ts';
+
+export const readVolume = (view: CatalogView, group: string, name: string): VolumeRecord | undefined =>
+  view.get(volumeRecords.key(group, name));
+
+export const copiesOf = (view: CatalogView, group: string, name: string): readonly VolumeCopy[] =>
+  view.list(copyRecords.prefix(group, name)).map(({ value }) => value);
+
+/**
+ * Returns the copy that containers must mount: the latest generation, but never a disposable copy in place of one with data. If
+ * both sides of a partition created the same generation, the older copy wins.
+ */
+export const currentCopy = (view: CatalogView, group: string, name: string): VolumeCopy | undefined =>
+  copiesOf(view, group, name)
+    .filter(({ generation }) => generation > 0)
+    .sort(
+      (a, b) =>
+        Number(a.isDisposable ?? false) - Number(b.isDisposable ?? false) ||
+        b.generation - a.generation ||
+        compareText(a.id, b.id),
+    )[0];
+
+export const nextGeneration = (view: CatalogView, group: string, name: string): number =>
+  1 + Math.max(0, ...copiesOf(view, group, name).map(({ generation }) => generation));
+
+export const copyKey = ({ group, volume, id }: VolumeCopy) => copyRecords.key(group, volume, id);
+export const copyWrite = (copy: VolumeCopy): Write => ({ key: copyKey(copy), value: copy });
+export const volumeWrite = (volume: VolumeRecord): Write => ({
+  key: volumeRecords.key(volume.group, volume.name),
+  value: volume,
+});
+
+export function readVolumeOperation(view: CatalogView, id: OperationId | undefined): VolumeOperationRecord | undefined {
+  const operation = id && view.get(operationRecords.key(id));
+  return operation && isVolumeOperation(operation) ? operation : undefined;
+}
+
+export function runningOperationOf(
+  view: CatalogView,
+  volume: VolumeRecord | undefined,
+): VolumeOperationRecord | undefined {
+  const operation = readVolumeOperation(view, volume?.operationId);
+  return operation?.state === 'running' ? operation : undefined;
+}

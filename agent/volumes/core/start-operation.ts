@@ -1,0 +1,68 @@
+import { newId, type OperationId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { VolumeOperationRecord } from '../../../protocol/schemas/operation.ts';
+import type { VolumeRecord } from '../../../protocol/schemas/volume.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  type Refused,
+  refuse,
+  timestamp,
+  type Verdict,
+} from '../../catalog/core/verdict.ts';
+import { operationRecords } from '../../catalog/records.ts';
+import { volumeRecords } from '../records.ts';
+import { runningOperationOf, volumeWrite } from './copies.ts';
+
+type Generated =
+  | 'id'
+  | 'state'
+  | 'createdAt'
+  | 'actor'
+  | 'acceptedBy'
+  | 'group'
+  | 'volumes'
+  | 'phase'
+  | 'bytes'
+  | 'totalBytes';
+
+export const refuseUnknown = (group: string, name: string): Refused =>
+  refuse('not-found', msg('volumes.not-found', { volume: `${group}/${name}` }));
+
+export function refuseBusy(view: CatalogView, volume: VolumeRecord): Refused | undefined {
+  const running = runningOperationOf(view, volume);
+  return (
+    running && refuse('in-progress', msg('volumes.busy', { volume: `${volume.group}/${volume.name}`, id: running.id }))
+  );
+}
+
+/** Starts an operation on local volumes of one group, unless one of them is busy. It writes the volumes, which may be new. */
+export function startOperation(
+  volumes: readonly [VolumeRecord, ...VolumeRecord[]],
+  fields: Omit<VolumeOperationRecord, Generated>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const [{ group, name, nfs }] = volumes;
+  if (nfs !== undefined) return refuse('conflict', msg('volumes.is-nfs', { volume: `${group}/${name}` }));
+  const [busy] = volumes.flatMap((volume) => refuseBusy(view, volume) ?? []);
+  if (busy !== undefined) return busy;
+  const operation: VolumeOperationRecord = {
+    ...fields,
+    id: newId<OperationId>('operation', context.nowMs, context.rng),
+    state: 'running',
+    createdAt: timestamp(context),
+    actor: context.actor.id,
+    acceptedBy: context.acceptedBy,
+    group,
+    volumes: volumes.map((volume) => volume.name),
+    phase: 'pending',
+    bytes: 0,
+    totalBytes: 0,
+  };
+  const writes = [
+    ...volumes.map((volume) => volumeWrite({ ...volume, operationId: operation.id })),
+    { key: operationRecords.key(operation.id), value: operation },
+  ];
+  return { ok: true, writes, body: operation, primaryKey: volumeRecords.key(group, name), operation };
+}

@@ -1,0 +1,22 @@
+import { VolumeCopy, VolumeRecord } from '../../protocol/schemas/volume.ts';
+import { defineRecordKind } from '../catalog/core/record-kind.ts';
+
+export const volumeRecords = defineRecordKind({
+  name: 'volumes',
+  schema: VolumeRecord,
+  path: (group: string, name: string) => `${group}/${name}`,
+  idOf: (volume) => [volume.group, volume.name] as const,
+  topics: ['volumes'],
+});
+
+/** Each copy has its own key, so that no merge after a partition can lose track of data. */
+export const copyRecords = defineRecordKind({
+  name: 'volumecopies',
+  schema: VolumeCopy,
+  path: (group: string, volume: string, id: string) => `${group}/${volume}/${id}`,
+  idOf: (copy) => [copy.group, copy.volume, copy.id] as const,
+  topics: ['volumes'],
+});
+
+/** The volumes of a group share one steward, because volumes that a replica mounts together are placed and moved together. */
+export const stewardKeyOf = (group: string): string => volumeRecords.prefix(group);

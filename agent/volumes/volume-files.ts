@@ -1,0 +1,41 @@
+/** What a volume holds. */
+export interface VolumeUsage {
+  /** The disk space in use. */
+  readonly sizeBytes: number;
+  /** True if it holds nothing but directories. */
+  readonly isEmpty: boolean;
+}
+
+export interface SendOptions {
+  /** The IP addresses of the receiving host, best first. */
+  readonly addresses: readonly string[];
+  /** What `receive` returned on that host. It contains a secret, so it must not be logged or stored. */
+  readonly ticket: string;
+  /** True once all writers have stopped. The pass then succeeds only if the copy is verified and on the receiver's disk. */
+  readonly isFinal: boolean;
+  /** Reports the bytes that this pass has copied so far. */
+  readonly onProgress: (bytes: number) => void;
+}
+
+/**
+ * Reads and writes the files in this host's Docker volumes, which are identified by their Docker names. Owners, modes, links,
+ * sparse files and extended attributes are preserved. The files belong to containers, so they are treated as hostile.
+ *
+ * Errors are ShoalErrors: `not-found`, `disk-full`, `host-unreachable`, `invalid-request` for a bad archive, `cancelled` if the
+ * caller aborted, and `not-ready` for anything else.
+ */
+export interface VolumeFiles {
+  measure(volume: string, signal: AbortSignal): Promise<VolumeUsage>;
+  /**
+   * Lets one other host write to a volume until the signal aborts, and returns the ticket for its `send`.
+   *
+   * @throws ShoalError disk-full if `sizeBytes` do not fit
+   */
+  receive(volume: string, sizeBytes: number, signal: AbortSignal): Promise<string>;
+  /** Makes the receiver's volume equal to this one. Later passes with the same ticket copy only what has changed. */
+  send(volume: string, options: SendOptions, signal: AbortSignal): Promise<void>;
+  /** Streams a volume as a tar archive. Files that change meanwhile are not an error. */
+  archive(volume: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
+  /** Unpacks an untrusted tar archive into an empty volume, and syncs it to disk. An error of `archive` is passed on. */
+  extract(volume: string, archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void>;
+}

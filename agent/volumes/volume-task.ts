@@ -1,0 +1,27 @@
+import type { ContainerState } from '../../protocol/schemas/host.ts';
+import type { VolumeOperationRecord } from '../../protocol/schemas/operation.ts';
+
+export type TaskProgress = Partial<Pick<VolumeOperationRecord, 'phase' | 'bytes' | 'totalBytes'>>;
+
+/** What a task can do with the first volume of its operation. */
+export interface TaskContext {
+  readonly operation: VolumeOperationRecord;
+  /** Aborts when the operation is cancelled or the agent stops. */
+  readonly signal: AbortSignal;
+  /** Reports progress. Call it as often as you like: bytes are published once per second. */
+  report(progress: TaskProgress): void;
+  /** Returns the Docker name of the current copy. @throws ShoalError conflict if it is not on this host or is missing */
+  currentCopy(): Promise<string>;
+  /** Lists the running containers that mount the current copy. */
+  runningUsers(): Promise<readonly ContainerState[]>;
+  /** Stops the containers that mount the volume, runs `work`, and starts them again whatever happens. */
+  whileStopped<T>(work: () => Promise<T>): Promise<T>;
+  /**
+   * Creates an empty copy on this host and lets `fill` write to it. If that succeeds, the copy becomes current, and the volume's
+   * containers are replaced. Otherwise nothing changes.
+   */
+  replaceCopy(fill: (dockerName: string) => Promise<void>): Promise<void>;
+}
+
+/** Performs one kind of volume operation on the operation's host. It fails the operation by throwing a ShoalError. */
+export type VolumeTask = (context: TaskContext) => Promise<void>;
