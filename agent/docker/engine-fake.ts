@@ -4,6 +4,8 @@ import type { Clock } from '../lib/clock.ts';
 import { sortedByKey } from '../lib/core/order.ts';
 import {
   type CreateContainer,
+  type CreateVolume,
+  type DockerVolume,
   type Engine,
   type EngineContainer,
   type EngineEvent,
@@ -15,6 +17,7 @@ import {
   type LogRange,
   type PullProgress,
   SUBSCRIBED,
+  type VolumeUser,
 } from './engine.ts';
 import { EventQueue } from './engine-event-queue.ts';
 import { runScript, type Script } from './engine-script.ts';
@@ -34,6 +37,13 @@ export interface FakeEngineOptions {
   readonly listMs?: number;
   /** Reads a host file for mounting, or returns undefined if it does not exist. Default: no files exist. */
   readonly readFile?: (path: string) => string | undefined;
+}
+
+interface FakeVolume {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly options: Readonly<Record<string, string>>;
+  /** File contents by path. */
+  readonly files: Map<string, string>;
 }
 
 interface Entry {
@@ -58,6 +68,10 @@ const KILLED = 137;
  */
 export class FakeEngine implements Engine {
   readonly networks = new Set<string>();
+  /** All volumes by name. An anonymous volume is named after its container's id and its path. */
+  readonly volumes = new Map<string, FakeVolume>();
+  /** The paths that each image declares as `VOLUME`. */
+  readonly imageVolumes = new Map<string, string[]>();
   readonly #clock: Clock;
   readonly #options: FakeEngineOptions;
   readonly #images: Set<string>;
@@ -191,8 +205,11 @@ export class FakeEngine implements Engine {
   }
 
   findImage(reference: string, signal: AbortSignal): Promise<EngineImage | undefined> {
+    const volumes = this.imageVolumes.get(reference)?.toSorted();
     return this.#call('findImage', 0, signal, () =>
-      this.#images.has(reference) ? { hasHealthcheck: this.#healthOf(reference) !== undefined } : undefined,
+      this.#images.has(reference)
+        ? { hasHealthcheck: this.#healthOf(reference) !== undefined, ...(volumes && { volumes }) }
+        : undefined,
     );
   }
 
@@ -241,6 +258,51 @@ export class FakeEngine implements Engine {
     return this.#find(engineId)?.container.state === 'running' ? `/run/docker/netns/${engineId}` : undefined;
   }
 
+  findVolume(name: string, signal: AbortSignal): Promise<DockerVolume | undefined> {
+    return this.#call('findVolume', 0, signal, () => {
+      const volume = this.volumes.get(name);
+      return volume && describeVolume(name, volume);
+    });
+  }
+
+  createVolume(volume: CreateVolume, signal: AbortSignal): Promise<DockerVolume> {
+    return this.#call('createVolume', 0, signal, () => describeVolume(volume.name, this.#ensureVolume(volume)));
+  }
+
+  removeVolume(name: string, signal: AbortSignal): Promise<void> {
+    return this.#call('removeVolume', 0, signal, () => {
+      if (this.#usersOf(name).length > 0)
+        throw new ShoalError('conflict', verbatim(`remove ${name}: volume is in use`));
+      this.volumes.delete(name);
+    });
+  }
+
+  volumeUsers(name: string, signal: AbortSignal): Promise<readonly VolumeUser[]> {
+    return this.#call('volumeUsers', 0, signal, () => this.#usersOf(name));
+  }
+
+  #ensureVolume({ name, labels, options = {} }: CreateVolume): FakeVolume {
+    const volume = this.volumes.get(name) ?? { labels, options, files: new Map() };
+    this.volumes.set(name, volume);
+    return volume;
+  }
+
+  #usersOf(volume: string): readonly VolumeUser[] {
+    return [...this.#entries.values()].flatMap(({ request, container: { engineId, name, labels, state, volumes } }) => {
+      const mounts = this.#mountsOf(request).filter(({ target }) => volumes?.[target] === volume);
+      const isRunning = ['running', 'paused', 'restarting'].includes(state);
+      const isWriter = mounts.some(({ readOnly }) => !readOnly);
+      return mounts.length === 0 ? [] : { engineId, name, labels, isRunning, isWriter };
+    });
+  }
+
+  /** Adds an anonymous volume for each `VOLUME` of the image that the request does not mount. */
+  #mountsOf({ image, volumes, scratch = [] }: CreateContainer): CreateContainer['volumes'] {
+    const given = [...volumes, ...scratch];
+    const paths = (this.imageVolumes.get(image) ?? []).filter((path) => !given.some(({ target }) => target === path));
+    return [...given, ...paths.map((target) => ({ name: '', target, readOnly: false }))];
+  }
+
   create(request: CreateContainer, signal: AbortSignal): Promise<string> {
     return this.#call('create', this.#options.createMs ?? 0, signal, () => {
       const { name, image, labels, memoryBytes, cpuMilli, ports } = request;
@@ -250,10 +312,8 @@ export class FakeEngine implements Engine {
       this.#mount(request);
       this.#createdCount += 1;
       const engineId = this.#createdCount.toString(16).padStart(64, '0');
-      const volumes = [...request.volumes, ...(request.scratch ?? [])].map((volume) => [
-        volume.target,
-        volume.name || engineId + volume.target,
-      ]);
+      const volumes = this.#mountsOf(request).map(({ name, target }) => [target, name || engineId + target] as const);
+      for (const [, volume] of volumes) this.#ensureVolume({ name: volume, labels: {} });
       const container: EngineContainer = {
         engineId,
         name,
@@ -354,6 +414,8 @@ export class FakeEngine implements Engine {
       if (entry.container.state === 'running') this.#emit(entry, 'kill');
       this.#end(entry, KILLED, true);
       this.#entries.delete(entry.container.engineId);
+      for (const name of this.volumes.keys())
+        if (name.startsWith(entry.container.engineId) && this.#usersOf(name).length === 0) this.volumes.delete(name);
       this.#emit(entry, 'destroy');
     });
   }
@@ -534,6 +596,12 @@ export class FakeEngine implements Engine {
     return new Date(this.#clock.nowMs()).toISOString();
   }
 }
+
+const describeVolume = (name: string, { labels, options }: FakeVolume): DockerVolume => ({
+  name,
+  labels: sortedByKey(labels),
+  isPlain: Object.keys(options).length === 0,
+});
 
 const unavailable = () => new ShoalError('engine-unavailable', verbatim('connect ECONNREFUSED /var/run/docker.sock'));
 

@@ -120,6 +120,8 @@ interface EngineVolume {
   readonly name: string;
   readonly target: string;
   readonly readOnly: boolean;
+  /** Stops Docker from copying the image's files and owner into an empty volume, which an NFS server may refuse. */
+  readonly noCopy?: boolean;
 }
 
 export interface CreateContainer {

@@ -13,6 +13,7 @@ import type { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
 import { FakeMachine } from '../../agent/runtime/machine-fake.ts';
 import type { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import type { FakeSecretFiles } from '../../agent/secrets/secret-files-fake.ts';
+import type { FakeVolumeFiles } from '../../agent/volumes/volume-files-fake.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import type { AgentProcess, Traffic } from './agent-process.ts';
 import type { FakeDisk } from './disk-fake.ts';
@@ -35,6 +36,7 @@ export class MemoryHost {
   /** Its HTTP proxy, which also outlives the agent. */
   readonly proxy = new FakeProxy();
   readonly meter: FakeUsageMeter;
+  readonly volumeFiles: FakeVolumeFiles;
   readonly machine = new FakeMachine();
   readonly memoryBytes: number;
   readonly traffic: Traffic = new Map();
@@ -61,6 +63,7 @@ export class MemoryHost {
     dataplane: FakeDataplane,
     secretFiles: FakeSecretFiles,
     meter: FakeUsageMeter,
+    volumeFiles: FakeVolumeFiles,
   ) {
     this.number = number;
     this.identity = identity;
@@ -72,6 +75,7 @@ export class MemoryHost {
     this.secretFiles = secretFiles;
     this.dataplane = dataplane;
     this.meter = meter;
+    this.volumeFiles = volumeFiles;
   }
 
   /** Returns a folder of the agent's data directory. */

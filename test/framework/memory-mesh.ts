@@ -26,6 +26,7 @@ import { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
 import { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import { FakeProber } from '../../agent/runtime/prober-fake.ts';
 import { FakeSecretFiles } from '../../agent/secrets/secret-files-fake.ts';
+import { FakeVolumeFiles } from '../../agent/volumes/volume-files-fake.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import type { Operation } from '../../protocol/schemas/operation.ts';
@@ -128,6 +129,11 @@ export class MemoryMesh {
         dataplane,
         secretFiles,
         new FakeUsageMeter(this.clock),
+        new FakeVolumeFiles(engine, this.clock, () =>
+          this.running
+            .filter(({ id }) => !this.network.isCut(identity.hostId, id))
+            .map(({ volumeFiles }) => volumeFiles),
+        ),
       );
     });
   }
@@ -177,6 +183,7 @@ export class MemoryMesh {
   kill(number: number): void {
     const host = this.host(number);
     host.agent?.process.kill();
+    host.volumeFiles.kill();
     void host.agent?.transport.stop();
     host.agent?.blobs.stop();
     host.agent = undefined;
@@ -186,6 +193,7 @@ export class MemoryMesh {
   async stopAgent(number: number): Promise<void> {
     const host = this.host(number);
     await this.settle(host.agent?.services.stop() ?? Promise.resolve());
+    host.volumeFiles.kill();
     host.agent?.blobs.stop();
     host.agent = undefined;
   }
@@ -212,6 +220,7 @@ export class MemoryMesh {
       prober: this.prober,
       mountFiles: process.wrap(host.files),
       secretFiles: process.wrap(host.secretFiles),
+      volumeFiles: process.wrap(host.volumeFiles),
       meter: host.meter,
       disk: { ...(await loadMesh(store, clock, silentLog, retentionRules)), hosts: new HostRecordStore(this.#decode) },
       clock,

@@ -52,7 +52,10 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
       NanoCpus: cpuMilli * NANOS_PER_MS,
       PortBindings: portBindings(ports),
       Mounts: [
-        ...volumes.map(({ name, target, readOnly }) => mount('volume', name, target, readOnly)),
+        ...volumes.map(({ name, target, readOnly, noCopy }) => ({
+          ...mount('volume', name, target, readOnly),
+          ...(noCopy ? { VolumeOptions: NO_COPY } : {}),
+        })),
         ...(container.scratch ?? []).map(({ name, target, readOnly }) => ({
           ...mount('volume', name, target, readOnly),
           VolumeOptions: NO_COPY,

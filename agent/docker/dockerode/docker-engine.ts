@@ -8,6 +8,8 @@ import { msg, verbatim } from '../../../protocol/messages/message.ts';
 import { compareText } from '../../lib/core/order.ts';
 import {
   type CreateContainer,
+  type CreateVolume,
+  type DockerVolume,
   type Engine,
   type EngineAttachment,
   type EngineContainer,
@@ -21,6 +23,7 @@ import {
   type LogRange,
   type PullProgress,
   SUBSCRIBED,
+  type VolumeUser,
 } from '../engine.ts';
 import { canonical, canonicalFromList, hasHealthcheck } from './canonical.ts';
 import { createOptions, isInit, networkOptions, seconds } from './create-options.ts';
@@ -32,6 +35,7 @@ import { endExec } from './exec-end.ts';
 import { jsonLines } from './json-lines.ts';
 import { engineTime, LogFrameReader, printable, textOfLog } from './log-frames.ts';
 import { failureOf, PullMeter } from './pull-progress.ts';
+import { declaredPaths, isVolumeName, usersOf, volumeOf } from './volumes.ts';
 
 const READ_MS = 10_000;
 /** Timeout for creates, starts and removals, which wait for the disk and for each other. */
@@ -154,7 +158,8 @@ export class DockerEngine implements Engine {
     if (!isImageReference(reference)) return undefined;
     try {
       const { Config: config } = await this.#read(signal, (abortSignal) => this.#inspectImage(reference, abortSignal));
-      return { hasHealthcheck: hasHealthcheck(config?.Healthcheck?.Test) };
+      const volumes = declaredPaths(config?.Volumes);
+      return { hasHealthcheck: hasHealthcheck(config?.Healthcheck?.Test), ...(volumes.length > 0 ? { volumes } : {}) };
     } catch (error) {
       return undefinedIf('not-found', error);
     }
@@ -278,6 +283,40 @@ export class DockerEngine implements Engine {
       this.#docker.getContainer(engineId).inspect({ abortSignal }),
     ).catch((error: unknown) => undefinedIf('not-found', error));
     return found?.State.Running ? found.NetworkSettings.SandboxKey : undefined;
+  }
+
+  async findVolume(name: string, signal: AbortSignal): Promise<DockerVolume | undefined> {
+    if (!isVolumeName(name)) return undefined;
+    return this.#inspectVolume(name, signal).catch((error: unknown) => undefinedIf('not-found', error));
+  }
+
+  async #inspectVolume(name: string, signal: AbortSignal): Promise<DockerVolume> {
+    return volumeOf(await this.#read(signal, (abortSignal) => this.#docker.getVolume(name).inspect({ abortSignal })));
+  }
+
+  async createVolume({ name, labels, options = {} }: CreateVolume, signal: AbortSignal): Promise<DockerVolume> {
+    const existing = await this.findVolume(name, signal);
+    if (existing !== undefined) return existing;
+    await this.#call('create', WRITE_MS, signal, (abortSignal) =>
+      this.#docker.createVolume({ Name: name, Driver: 'local', Labels: labels, DriverOpts: options, abortSignal }),
+    );
+    return this.#inspectVolume(name, signal);
+  }
+
+  async removeVolume(name: string, signal: AbortSignal): Promise<void> {
+    if (!isVolumeName(name)) return;
+    const volume = this.#docker.getVolume(name);
+    await this.#call('change', WRITE_MS, signal, (abortSignal) => volume.remove({ abortSignal })).catch(
+      (error: unknown) => undefinedIf('not-found', error),
+    );
+  }
+
+  async volumeUsers(name: string, signal: AbortSignal): Promise<readonly VolumeUser[]> {
+    const options = { all: true, filters: { volume: [name] } };
+    return usersOf(
+      name,
+      await this.#read(signal, (abortSignal) => this.#docker.listContainers({ ...options, abortSignal })),
+    );
   }
 
   async create(container: CreateContainer, signal: AbortSignal): Promise<string> {

@@ -106,6 +106,34 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
       return { events, of, close };
     }
 
+    it('keeps a volume unchanged until it is removed, which its containers prevent', async () => {
+      const { engine } = subject;
+      const name = 'conformance-data';
+      const volume = { name, labels: { owner: 'first' }, isPlain: true };
+      expect(await act(engine.createVolume({ name, labels: volume.labels }, signal))).toEqual(volume);
+      expect(await act(engine.createVolume({ name, labels: { owner: 'second' } }, signal))).toEqual(volume);
+      const writer = await run('sleep 60', { volumes: [{ name, target: '/data', readOnly: false, noCopy: true }] });
+      const reader = await create('exit 0', { volumes: [{ name, target: '/data', readOnly: true }] });
+      const users = await act(engine.volumeUsers(name, signal));
+      expect(Object.fromEntries(users.map((user) => [user.engineId, user]))).toMatchObject({
+        [writer]: { isRunning: true, isWriter: true },
+        [reader]: { isRunning: false, isWriter: false },
+      });
+      await act(engine.remove(writer, signal));
+      await expect(act(engine.removeVolume(name, signal))).rejects.toMatchObject({ code: 'conflict' });
+      await act(engine.remove(reader, signal));
+      expect(await act(engine.findVolume(name, signal))).toEqual(volume);
+      await act(engine.removeVolume(name, signal));
+      await act(engine.removeVolume(name, signal));
+      expect(await act(engine.findVolume(name, signal))).toBeUndefined();
+    });
+
+    it('does not report a volume with driver options as plain', async () => {
+      const volume = { name: 'conformance-tmpfs', labels: {}, options: { type: 'tmpfs', device: 'tmpfs' } };
+      expect(await act(subject.engine.createVolume(volume, signal))).toMatchObject({ isPlain: false });
+      await act(subject.engine.removeVolume(volume.name, signal));
+    });
+
     it('reports its version', async () => {
       expect(await act(subject.engine.version(signal))).toMatch(/^\d+\./);
     });

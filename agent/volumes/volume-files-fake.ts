@@ -1,0 +1,102 @@
+import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
+import { verbatim } from '../../protocol/messages/message.ts';
+import type { FakeEngine } from '../docker/engine-fake.ts';
+import type { Clock } from '../lib/clock.ts';
+import type { SendOptions, VolumeFiles, VolumeUsage } from './volume-files.ts';
+
+type Files = ReadonlyMap<string, string>;
+
+/** Works on the volumes of a fake engine. Each character of a file counts as one byte, and an archive is JSON. */
+export class FakeVolumeFiles implements VolumeFiles {
+  /** The size of the largest volume that this host can receive or extract. */
+  freeBytes = Number.POSITIVE_INFINITY;
+  /** How long each `send` takes. It copies the files as they were when it started. */
+  passMs = 500;
+  readonly #engine: FakeEngine;
+  readonly #clock: Clock;
+  readonly #reachable: () => readonly FakeVolumeFiles[];
+  readonly #tickets = new Map<string, { readonly volume: string; readonly signal: AbortSignal }>();
+  #kills = 0;
+
+  /** @param reachable returns the hosts that this one can reach at the moment */
+  constructor(engine: FakeEngine, clock: Clock, reachable: () => readonly FakeVolumeFiles[]) {
+    this.#engine = engine;
+    this.#clock = clock;
+    this.#reachable = reachable;
+  }
+
+  /** Ends all tickets and transfers, as the death of the agent does. */
+  kill(): void {
+    this.#kills += 1;
+    this.#tickets.clear();
+  }
+
+  async measure(volume: string, signal: AbortSignal): Promise<VolumeUsage> {
+    const files = this.#files(volume, signal);
+    return { sizeBytes: sizeOf(files), isEmpty: files.size === 0 };
+  }
+
+  async receive(volume: string, sizeBytes: number, signal: AbortSignal): Promise<string> {
+    this.#files(volume, signal);
+    this.#requireSpace(sizeBytes);
+    const ticket = `ticket-${this.#clock.random()}`;
+    this.#tickets.set(ticket, { volume, signal });
+    return ticket;
+  }
+
+  async send(volume: string, { ticket, onProgress }: SendOptions, signal: AbortSignal): Promise<void> {
+    const files = new Map(this.#files(volume, signal));
+    const kills = this.#kills;
+    for (const share of [0.5, 1]) {
+      await new Promise<void>((resolve) => this.#clock.after(this.passMs / 2, resolve));
+      if (signal.aborted || kills !== this.#kills) throw failure('cancelled', 'cancelled');
+      const receiver = this.#reachable().find((host) => host.#tickets.has(ticket));
+      const target = receiver && receiver.#tickets.get(ticket);
+      if (receiver === undefined || target === undefined || target.signal.aborted)
+        throw failure('host-unreachable', 'connection reset by peer');
+      const old = receiver.#files(target.volume, signal);
+      const changed = new Map([...files].filter(([path, content]) => old.get(path) !== content));
+      onProgress(Math.floor(sizeOf(changed) * share));
+      if (share === 1) receiver.#replace(old, files);
+    }
+  }
+
+  async *archive(volume: string, signal: AbortSignal): AsyncIterable<Uint8Array> {
+    yield Buffer.from(JSON.stringify([...this.#files(volume, signal)]));
+  }
+
+  async extract(volume: string, archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of archive) chunks.push(chunk);
+    this.#replace(this.#files(volume, signal), parseArchive(Buffer.concat(chunks).toString()));
+  }
+
+  #replace(target: Map<string, string>, files: Files): void {
+    this.#requireSpace(sizeOf(files));
+    target.clear();
+    for (const [path, content] of files) target.set(path, content);
+  }
+
+  #requireSpace(sizeBytes: number): void {
+    if (sizeBytes > this.freeBytes) throw failure('disk-full', 'No space left on device');
+  }
+
+  #files(volume: string, signal: AbortSignal): Map<string, string> {
+    if (signal.aborted) throw failure('cancelled', 'cancelled');
+    const found = this.#engine.volumes.get(volume);
+    if (found === undefined) throw failure('not-found', `no such volume: ${volume}`);
+    return found.files;
+  }
+}
+
+function parseArchive(text: string): Files {
+  try {
+    return new Map(JSON.parse(text));
+  } catch {
+    throw failure('invalid-request', 'This does not look like a tar archive');
+  }
+}
+
+const sizeOf = (files: Files): number => [...files.values()].reduce((sum, { length }) => sum + length, 0);
+
+const failure = (code: ErrorCode, text: string) => new ShoalError(code, verbatim(text));
