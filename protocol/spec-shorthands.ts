@@ -1,6 +1,7 @@
 import { extraFields } from './extra-containers.ts';
 import { parsePortMapping } from './port-mapping.ts';
 import { parseSecretRef } from './secret-refs.ts';
+import { parseScratchMount, parseVolumeMount } from './volume-mounts.ts';
 
 /** Maps each shorthand that users may write in a spec to its API field. */
 const shorthands = {
@@ -13,6 +14,14 @@ const shorthands = {
 } as const;
 type Shorthand = keyof typeof shorthands;
 
+/** The lists whose items may be written as text. */
+const itemParsers = {
+  networks: (name: string) => ({ name }),
+  secrets: parseSecretRef,
+  volumes: parseVolumeMount,
+  scratch: parseScratchMount,
+};
+
 export type ExpandedSpec =
   | { readonly ok: true; readonly spec: Readonly<Record<string, unknown>> }
   | { readonly ok: false; readonly detail: string };
@@ -24,7 +33,7 @@ const isShorthand = (key: string): key is Shorthand => Object.hasOwn(shorthands,
 
 /**
  * Expands the shorthands of a YAML spec, such as `memory: 256m`, `cpu: 0.5` and `stopGrace: 5s`, into API fields. A network
- * may be a name, a port may be written like `8080:80`, and a secret like `--secret`. Sidecars and init containers
+ * may be a name, a port may be written like `8080:80`, and a secret or a mount like its flag. Sidecars and init containers
  * have the same shorthands. All other fields are left unchanged for the schema to validate.
  *
  * @param read a parser for the value of each shorthand
@@ -40,16 +49,15 @@ export function expandShorthands(
       return { ok: false, detail: `set either ${key} or ${shorthands[key]}, not both` };
     else spec[shorthands[key]] = read[key](String(value));
   }
-  if (Array.isArray(spec.networks))
-    spec.networks = spec.networks.map((network: unknown) =>
-      typeof network === 'string' ? { name: network } : network,
-    );
   if (Array.isArray(spec.ports))
     spec.ports = spec.ports.flatMap((port: unknown) =>
       typeof port === 'object' ? [port] : (parsePortMapping(String(port)) ?? [port]),
     );
-  if (Array.isArray(spec.secrets))
-    spec.secrets = spec.secrets.map((ref: unknown) => (typeof ref === 'string' ? (parseSecretRef(ref) ?? ref) : ref));
+  for (const [field, parse] of Object.entries(itemParsers)) {
+    const items = spec[field];
+    if (Array.isArray(items))
+      spec[field] = items.map((item: unknown) => (typeof item === 'string' ? (parse(item) ?? item) : item));
+  }
   for (const field of extraFields) {
     const extras = spec[field];
     if (!Array.isArray(extras)) continue;

@@ -14,6 +14,7 @@ import {
   MoveOperation,
   Operation,
   OperationState,
+  VolumeOperation,
 } from '../../protocol/schemas/operation.ts';
 import { NoRequest } from '../../protocol/schemas/request.ts';
 import type { EventStream } from '../http/event-stream.ts';
@@ -44,7 +45,12 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
           app: Type.Optional(AppName),
           state: Type.Optional(OperationState),
           kind: Type.Optional(
-            Type.Union([AppOperation.properties.kind, ImageOperation.properties.kind, MoveOperation.properties.kind]),
+            Type.Union([
+              AppOperation.properties.kind,
+              ImageOperation.properties.kind,
+              MoveOperation.properties.kind,
+              VolumeOperation.properties.kind,
+            ]),
           ),
         }),
         response: responses({ 200: pageOf(Operation) }),

@@ -39,12 +39,16 @@ import {
   type AppOperationRecord,
   isAppOperation,
   isImageOperation,
+  isVolumeOperation,
   type Move,
   type OperationRecord,
+  type VolumeOperation,
+  type VolumeOperationRecord,
 } from '../../protocol/schemas/operation.ts';
 import type { DeploymentPlan } from '../../protocol/schemas/plan.ts';
 import type { Run } from '../../protocol/schemas/run.ts';
 import type { Version } from '../../protocol/schemas/version.ts';
+import type { Volume } from '../../protocol/schemas/volume.ts';
 import { FakeImages } from './images-fake.ts';
 import { hostA, newWorld, type World } from './model-world.ts';
 
@@ -62,6 +66,7 @@ export class FakePlatform implements Platform {
   readonly allHosts: Host[] = [];
   readonly allContainers: Container[] = [];
   readonly allEvents: Event[] = [];
+  readonly allVolumes: Volume[] = [];
   readonly moves: Move[] = [];
   /** Every command that was run, with its context. */
   readonly commands: { readonly command: Command; readonly context: CommandContext }[] = [];
@@ -83,6 +88,10 @@ export class FakePlatform implements Platform {
   recordings = {} as Platform['recordings'];
   certificates = {} as Platform['certificates'];
   secrets: Platform['secrets'] = { list: (group) => listSecrets(this.world, group), encrypt: () => 'encrypted' };
+  volumes: Platform['volumes'] = {
+    list: (group) => this.allVolumes.filter((volume) => (group ?? volume.group) === volume.group),
+    chooseHost: async (_group, _name, wanted) => this.host(wanted ?? '')?.id ?? this.hostId,
+  };
   ingress = {} as Platform['ingress'];
   forwards = {} as Platform['forwards'];
   groupDefaults = () => readGroupDefaults(this.world);
@@ -183,14 +192,16 @@ export class FakePlatform implements Platform {
           ? composeImageOperation(item, (hostId) => this.#seen(hostId))
           : isAppOperation(item)
             ? composeOperation(item, this.allContainers, { deployment: this.#deploymentOf(item) })
-            : composeMoves(item, {
-                containers: [],
-                stuck: new Map(),
-                host: undefined,
-                hasOtherHosts: true,
-                nowMs: 0,
-                nameOf: (hostId) => hostId,
-              }),
+            : isVolumeOperation(item)
+              ? this.#volumeOperation(item)
+              : composeMoves(item, {
+                  containers: [],
+                  stuck: new Map(),
+                  host: undefined,
+                  hasOtherHosts: true,
+                  nowMs: 0,
+                  nameOf: (hostId) => hostId,
+                }),
       );
   /** The services with their endpoints, by `group/app`. */
   readonly liveServices = new Map<string, NetworkService>();
@@ -235,6 +246,18 @@ export class FakePlatform implements Platform {
 
   async metrics(): Promise<string> {
     return 'shoal_members 3\n';
+  }
+
+  #volumeOperation(record: VolumeOperationRecord): VolumeOperation {
+    const nameOf = (hostId: HostId) => this.host(hostId)?.name ?? hostId;
+    const target = record.toHostId === undefined ? {} : { toHostName: nameOf(record.toHostId) };
+    return {
+      ...record,
+      ...target,
+      hostName: nameOf(record.hostId),
+      done: Number(record.state === 'succeeded'),
+      total: 1,
+    };
   }
 
   #deploymentOf({ id, group, app }: AppOperationRecord): Deployment | undefined {

@@ -21,6 +21,8 @@ import type { Session } from '../session.ts';
 import { skippedText } from '../view/decision.ts';
 import { count, formatAge } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
+import { volumeLocation, volumeName, volumeProblems } from '../view/volumes.ts';
+import { relatedVolumes } from '../volume-notes.ts';
 import { policyText } from './autoscale.ts';
 import { containerTable } from './container.ts';
 import { runTable } from './job.ts';
@@ -135,7 +137,8 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
   const containers = await api.list('listContainers', { query: name });
   const urls = (await api.list('listRoutes', { query: name })).flatMap((route) => route.urls);
   const { item: service } = await api.find('getService', { params: name });
-  if (session.options.json === true) return session.json({ ...app, urls, service, containers });
+  const volumes = await relatedVolumes(session, name);
+  if (session.options.json === true) return session.json({ ...app, urls, service, containers, volumes });
   const loss = app.onHostLoss;
   const isDegraded = app.deployments.some(({ cluster, replicas }) => readyCount(app, cluster, containers) < replicas);
   const [warning] = isDegraded
@@ -152,6 +155,10 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
     ),
     ...app.deployments.flatMap(({ skipped = [] }) => skipped.map((host) => ['skipped', skippedText(host)] as const)),
     ['warning', warning && `${formatAge(warning.at, Date.now())} ago: ${warning.message}`],
+    ...volumeProblems(volumes).map((problem) => ['warning', problem] as const),
+    ...volumes.map(
+      (volume) => ['volume', `${volumeName(volume)} on ${volumeLocation(volume) ?? 'no host yet'}`] as const,
+    ),
     ...(service === undefined ? [] : serviceFields(service)),
     ['latest version', app.latestVersion || undefined],
     ['on host loss', loss && onHostLoss(loss)],
@@ -215,6 +222,11 @@ async function removeApp(session: Session, flags: RemovalFlags, args: readonly s
   const name = parseApp(text);
   await confirm(session, flags, text, `This removes ${text} with all its containers, versions and settings.`);
   const api = await session.api();
+  const used = new Set((await relatedVolumes(session, name)).map(volumeName));
   const response = await api.send('deleteApp', { params: name });
   await followOperation(session, flags, response, `${text} removed`);
+  if (used.size === 0) return;
+  // An image's volume that is still empty is removed with the app.
+  const kept = (await relatedVolumes(session, { group: name.group })).map(volumeName).filter((one) => used.has(one));
+  if (kept.length > 0) session.info(`volumes kept: ${kept.join(', ')}; to delete one: shoal volume rm ${kept[0]}`);
 }

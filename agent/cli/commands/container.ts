@@ -12,6 +12,8 @@ import type { Session } from '../session.ts';
 import { formatAge, formatCpu, formatMemory, printable } from '../view/format.ts';
 import { amount, sources } from '../view/progress.ts';
 import { type Column, fieldLines } from '../view/table.ts';
+import { volumeProblems } from '../view/volumes.ts';
+import { relatedVolumes } from '../volume-notes.ts';
 import { formatAttachments } from './network.ts';
 import { addUsage } from './usage.ts';
 
@@ -123,6 +125,10 @@ async function listContainers(session: Session, flags: FilterFlags): Promise<voi
     if (app !== undefined) await api.call('getApp', { params: app });
   }
   containerTable(session, containers, 'no containers');
+  if (session.options.json === true || session.options.quiet === true) return;
+  // A replica that waits for its volume may have no container to list.
+  const used = (await relatedVolumes(session, filter)).filter(({ users }) => users.length > 0);
+  for (const problem of volumeProblems(used)) session.info(`warning: ${problem}`);
 }
 
 async function showContainer(session: Session, _flags: object, args: readonly string[]): Promise<void> {

@@ -5,6 +5,7 @@ import { exitCodes } from '../../../protocol/errors.ts';
 import type { HostImageUsage } from '../../../protocol/schemas/image.ts';
 import { PINNED_SHARE_MAX } from '../../../protocol/schemas/image.ts';
 import type { Ingress } from '../../../protocol/schemas/route.ts';
+import type { Volume } from '../../../protocol/schemas/volume.ts';
 import { CliError, nextStep } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { hostSettings } from '../client/host-settings.ts';
@@ -154,6 +155,11 @@ function storageChecks({ hostName, pinnedBytes, quotaBytes, diskFreeBytes }: Hos
   ];
 }
 
+function volumeChecks({ group, name, status, detail = `volume ${group}/${name} is ${status}` }: Volume): Check[] {
+  const isUsable = status !== 'missing' && status !== 'unreachable';
+  return isUsable ? [] : [{ ok: false, what: detail, next: `shoal volume show ${group}/${name}` }];
+}
+
 /** Checks the proxies that have something to serve. A host that is down has already failed another check. */
 function ingressChecks({ hosts }: Ingress): Check[] {
   const checks = hosts
@@ -194,6 +200,7 @@ async function meshChecks(api: Api): Promise<Check[]> {
       ...(await api.list('listImageUsage')).flatMap(storageChecks),
       ...(await api.call('checkNetwork')).checks.map(({ ok, detail }) => ({ ok, what: detail })),
       ...ingressChecks(await api.call('getIngress')),
+      ...(await api.list('listVolumes')).flatMap(volumeChecks),
     ];
   } catch (error) {
     if (!(error instanceof CliError)) throw error;

@@ -1,6 +1,4 @@
 import type { Command } from 'commander';
-import type { HostId } from '../../../protocol/ids.ts';
-import type { App } from '../../../protocol/schemas/app.ts';
 import { hasCode, withNext } from '../cli-error.ts';
 import { type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
@@ -9,6 +7,8 @@ import { option } from '../flags/option.ts';
 import { parseDuration, wholeNumber } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { count } from '../view/format.ts';
+import { volumeNames } from '../view/volumes.ts';
+import { lostVolumesWarning, relatedVolumes } from '../volume-notes.ts';
 import { watchOperation } from '../watch.ts';
 
 /** Adds `host drain`, `host rm` and `rebalance`. */
@@ -20,6 +20,7 @@ export function addDrain(program: Command, host: Command, handle: Handle): void 
     .addOption(
       option('--deadline <duration>', 'Stop any remaining containers after this time (default: 10m)', parseDuration),
     )
+    .option('--move-volumes', "Move the host's volumes too; their replicas stop while the last changes are copied")
     .option('--wait', 'Show progress until the drain finishes')
     .option('--cancel', 'Cancel the drain; containers that have moved do not move back');
   handle(drain, drainHost);
@@ -40,6 +41,7 @@ export function addDrain(program: Command, host: Command, handle: Handle): void 
 
 interface DrainFlags {
   readonly deadline?: number;
+  readonly moveVolumes?: boolean;
   readonly wait?: boolean;
   readonly cancel?: boolean;
 }
@@ -51,7 +53,8 @@ async function drainHost(session: Session, flags: DrainFlags, args: readonly str
   const { body, operationId } =
     flags.cancel === true
       ? await api.send('cancelDrain', { params })
-      : await api.send('drainHost', { params, body: { deadlineMs: flags.deadline } });
+      : await api.send('drainHost', { params, body: { deadlineMs: flags.deadline, moveVolumes: flags.moveVolumes } });
+  if (flags.cancel !== true) await noteVolumes(session, name, flags);
   if (flags.wait === true && flags.cancel !== true && operationId !== undefined) {
     await watchOperation(session, operationId);
     return;
@@ -63,6 +66,13 @@ async function drainHost(session: Session, flags: DrainFlags, args: readonly str
   session.suggest(`shoal op watch ${operationId}   (to cancel: shoal host drain ${name} --cancel)`);
 }
 
+async function noteVolumes(session: Session, host: string, { moveVolumes }: DrainFlags): Promise<void> {
+  const names = volumeNames(await relatedVolumes(session, { host }));
+  if (names === '') return;
+  if (moveVolumes === true) return session.info(`volumes to move: ${names}`);
+  session.info(`warning: these volumes stay on ${host}: ${names}; to move their data, drain with --move-volumes`);
+}
+
 async function removeHost(
   session: Session,
   flags: ConfirmFlags & { readonly force?: boolean },
@@ -70,8 +80,7 @@ async function removeHost(
 ): Promise<void> {
   const api = await session.api();
   const host = await api.call('getHost', { params: { host: positionals(args)[0] } });
-  const lost = (await api.list('listApps')).filter((app) => hasVolumesOn(app, host.id));
-  const volumes = lost.length === 0 ? '' : ` These apps lose their volumes on it: ${lost.map(nameOf).join(', ')}.`;
+  const volumes = await lostVolumesWarning(session, host.id);
   await confirm(
     session,
     flags,
@@ -91,11 +100,6 @@ async function removeHost(
   }
   session.done(`host ${host.name} removed`, { hostId: host.id });
 }
-
-const hasVolumesOn = ({ deployments }: App, hostId: HostId): boolean =>
-  deployments.some(({ homes = {} }) => Object.values(homes).includes(hostId));
-
-const nameOf = ({ group, name }: App): string => `${group}/${name}`;
 
 async function runRebalance(
   session: Session,

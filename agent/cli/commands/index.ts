@@ -37,6 +37,7 @@ import { tokenCommands } from './token.ts';
 import { topCommands } from './top.ts';
 import { upstreamCommands } from './upstream.ts';
 import { versionCommands } from './version.ts';
+import { volumeCommands } from './volume.ts';
 
 /** All commands, in the order in which help lists them. */
 export const commandModules: readonly CommandModule[] = [
@@ -60,6 +61,7 @@ export const commandModules: readonly CommandModule[] = [
   versionCommands,
   groupCommands,
   secretCommands,
+  volumeCommands,
   networkCommands,
   certificateCommands,
   operationCommands,

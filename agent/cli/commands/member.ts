@@ -5,6 +5,7 @@ import { type CommandModule, type Handle, positionals } from '../command-module.
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import type { Session } from '../session.ts';
 import { formatAge } from '../view/format.ts';
+import { lostVolumesWarning } from '../volume-notes.ts';
 
 export const memberCommands: CommandModule = {
   add: addMember,
@@ -58,7 +59,8 @@ async function evictMember(
       next: `shoal member evict ${member.hostId}`,
     });
   }
-  await confirm(session, flags, member.name, `This permanently evicts ${member.name} from the mesh.`);
+  const volumes = await lostVolumesWarning(session, member.hostId);
+  await confirm(session, flags, member.name, `This permanently evicts ${member.name} from the mesh.${volumes}`);
   await api.call('evictMember', { params: { member: member.hostId }, body: { reason: flags.reason } });
   session.done(`member ${member.name} evicted; ${nextStep('evicted')}`);
 }

@@ -8,6 +8,7 @@ import { findVersion, readDraftSpec, type VersionSource, withSpecFlags } from '.
 import { followRun, paramsOf, reportRun } from '../follow-run.ts';
 import { type AppName, parseApp, parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
+import { noteImageVolumes } from '../volume-notes.ts';
 
 interface RunFlags extends VersionSource {
   readonly cluster?: string;
@@ -69,7 +70,9 @@ export async function runJob(session: Session, flags: RunFlags, args: readonly s
       await api.call('stopRun', { params: paramsOf(run) });
     });
     const finished = followRun(session, api, run);
-    reportRun(session, await Promise.race([finished, stopping.then(() => finished)]));
+    const outcome = await Promise.race([finished, stopping.then(() => finished)]);
+    await noteImageVolumes(session, name);
+    reportRun(session, outcome);
   } finally {
     release();
   }

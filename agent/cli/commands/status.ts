@@ -7,6 +7,8 @@ import type { Session } from '../session.ts';
 import { count, formatBytes } from '../view/format.ts';
 import { operationTitle } from '../view/operation-frame.ts';
 import { fieldLines } from '../view/table.ts';
+import { volumeProblems } from '../view/volumes.ts';
+import { relatedVolumes } from '../volume-notes.ts';
 
 export const statusCommands: CommandModule = { add: addStatus };
 
@@ -19,12 +21,13 @@ function addStatus(program: Command, handle: Handle): void {
 
 async function showStatus(session: Session): Promise<void> {
   const api = await session.api();
-  const [mesh, hosts, apps, containers, operations] = await Promise.all([
+  const [mesh, hosts, apps, containers, operations, volumes] = await Promise.all([
     api.call('getMesh'),
     api.list('listHosts'),
     api.list('listApps'),
     api.list('listContainers'),
     api.list('listOperations'),
+    relatedVolumes(session),
   ]);
   const running = operations.filter((operation) => operation.state === 'running');
   const self = hosts.find((host) => host.isSelf);
@@ -38,6 +41,7 @@ async function showStatus(session: Session): Promise<void> {
       containers: tally(containers, phaseOf),
       ready: countReadyReplicas(containers),
       wanted,
+      volumes: tally(volumes, (volume) => volume.status),
       operations: running.map((operation) => operation.id),
     });
   }
@@ -66,6 +70,7 @@ async function showStatus(session: Session): Promise<void> {
       'containers',
       `${countReadyReplicas(containers)} ready, ${wanted} desired${others(tally(containers, phaseOf), 'running')}`,
     ],
+    ...volumeProblems(volumes).map((problem) => ['warning', problem] as const),
   ] as const;
   session.lines(fieldLines(fields, session.paint));
   session.lines(

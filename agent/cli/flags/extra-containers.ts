@@ -31,7 +31,6 @@ export function withExtraFlags(command: Command): Command {
       '--init-container <container>',
       'Run a container to completion before the others; written like --sidecar',
     ),
-    repeatable('--scratch <volume>', "Mount an empty directory that a replica's containers share: NAME:/path[:ro]"),
     repeatable('--remove-container <name>', 'Remove a sidecar or init container of --from or --file'),
   ];
   for (const flag of flags) command.addOption(flag.helpGroup('Sidecars and init containers:'));
@@ -70,7 +69,6 @@ export function withExtras(
       ...added[field].filter(({ name }) => !kept.some((old) => old.name === name)),
     ];
   }
-  if (extrasOf(spec).length === 0) delete spec.scratch;
   return spec;
 }
 

@@ -29,6 +29,7 @@ const FLAGS_BY_FIELD: ReadonlyMap<string, string> = new Map([
   ['memoryPercent', 'memory'],
   ['networkMode', 'network'],
   ['networks', 'network'],
+  ['nfs/options', 'nfsOption'],
   ['onHostLoss/after', 'after'],
   ['operationId', 'operation'],
   ['ports', 'publish'],

@@ -6,6 +6,7 @@ import type { Api, ApiResult } from '../client/api.ts';
 import { routeRequest } from '../parse/route.ts';
 import type { AppName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
+import { noteImageVolumes } from '../volume-notes.ts';
 import { type DetachFlag, followOperation } from './detach.ts';
 import { repeatable } from './option.ts';
 
@@ -66,6 +67,7 @@ export async function followDeploy(
     `${app}: nothing to change`,
     urls.length === 0 ? {} : { extra: { urls } },
   );
+  if (flags.detach !== true) await noteImageVolumes(session, name);
   // With --detach, stdout has only the operation id.
   if (flags.detach === true) for (const url of urls) session.info(url);
   else if (session.options.json !== true && session.options.quiet !== true) session.lines(urls);

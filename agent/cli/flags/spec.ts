@@ -72,7 +72,16 @@ export function withSpecFlags(
     )
     .addOption(repeatable('--env-file <file>', 'Read environment variables from a file of KEY=VALUE lines'))
     .addOption(
-      repeatable('-v, --volume <volume>', 'Mount a named volume or a host path: NAME:/path[:ro], /HOST:/path[:ro]'),
+      repeatable(
+        '-v, --volume <volume>',
+        'Mount a volume or a host path: NAME:/path[:ro,shared,per-replica,multi-writer], /HOST:/path[:ro]',
+      ),
+    )
+    .addOption(
+      repeatable(
+        '--scratch <path>',
+        "Mount a directory that is deleted with the replica, even for an image's VOLUME: [NAME:]/path[:ro]; sidecars share it by name",
+      ),
     )
     .addOption(
       repeatable('--config-file <file>', 'Mount a local file or directory read-only: LOCAL:/path/in/container[:MODE]'),

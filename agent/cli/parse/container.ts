@@ -1,11 +1,10 @@
 import { limits } from '../../../protocol/limits.ts';
 import { parsePortMapping } from '../../../protocol/port-mapping.ts';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
-import type { Affinity, PortSpec, Spread, VersionSpec } from '../../../protocol/schemas/version.ts';
+import type { Affinity, PortSpec, Spread, VersionSpec, VolumeSpec } from '../../../protocol/schemas/version.ts';
+import { parseScratchMount, parseVolumeMount } from '../../../protocol/volume-mounts.ts';
 import { usageError } from '../cli-error.ts';
 import { parseAppName, parsePair } from './values.ts';
-
-type VolumeSpec = NonNullable<VersionSpec['volumes']>[number];
 
 /** Parses `80`, `53/udp`, `8080:80`, `127.0.0.1::80` or `8000-8010`. Without a host port, the container's host picks a free one. */
 export function parsePorts(text: string): readonly PortSpec[] {
@@ -17,16 +16,23 @@ export function parsePorts(text: string): readonly PortSpec[] {
   );
 }
 
-/** Parses `NAME:/path` or `NAME:/path:ro`. */
+/** Parses `NAME:/path[:OPTION,...]`. */
 export function parseVolume(text: string): VolumeSpec {
-  const [name = '', target, mode = 'rw', ...rest] = text.split(':');
-  if (name.startsWith('.')) {
+  if (text.startsWith('.')) {
     throw usageError(`invalid volume '${text}': a host path must be absolute; to send a local file, use --config-file`);
   }
-  if (target === undefined || !target.startsWith('/') || rest.length > 0 || (mode !== 'ro' && mode !== 'rw')) {
-    throw usageError(`invalid volume '${text}': expected NAME:/path or NAME:/path:ro`);
-  }
-  return { name: parseAppName(name, 'volume'), target, ...(mode === 'ro' ? { readOnly: true } : {}) };
+  const mount = parseVolumeMount(text);
+  if (mount !== undefined) return { ...mount, name: parseAppName(mount.name, 'volume') };
+  throw usageError(
+    `invalid volume '${text}': expected NAME:/path[:OPTION,...] with the options ro, shared or per-replica, and multi-writer`,
+  );
+}
+
+/** Parses `[NAME:]/path[:ro]`. */
+export function parseScratch(text: string): NonNullable<VersionSpec['scratch']>[number] {
+  const mount = parseScratchMount(text);
+  if (mount !== undefined) return { ...mount, name: parseAppName(mount.name, 'volume') };
+  throw usageError(`invalid scratch directory '${text}': expected [NAME:]/path[:ro]`);
 }
 
 const LABEL = '[a-zA-Z0-9](?:[a-zA-Z0-9._/-]*[a-zA-Z0-9])?';

@@ -7,6 +7,7 @@ import {
   parseEnv,
   parseEnvFile,
   parsePorts,
+  parseScratch,
   parseSpread,
   parseVolume,
 } from './container.ts';
@@ -197,7 +198,7 @@ export function specFromFlags(
     if (volumes === undefined) delete spec.volumes;
     else spec.volumes = volumes.map(forFlag('--volume', parseVolume));
   }
-  if (isSet(flags.scratch)) spec.scratch = (flags.scratch ?? []).map(forFlag('--scratch', parseVolume));
+  if (isSet(flags.scratch)) spec.scratch = (flags.scratch ?? []).map(forFlag('--scratch', parseScratch));
   if (isSet(flags.configFile)) {
     const added = (flags.configFile ?? []).flatMap(
       forFlag('--config-file', (text) => parseConfigFile(text, sources.readFile)),

@@ -2,14 +2,17 @@ import {
   type AppOperation,
   isImageOperation,
   isMoveOperation,
+  isVolumeOperation,
   type Operation,
   type OperationStep,
+  type VolumeOperation,
 } from '../../../protocol/schemas/operation.ts';
 import { count, formatAge, formatBytes, printableLine } from './format.ts';
 import { IMAGE_URGENCY, imageOperationTitle, imageStepLines } from './image-steps.ts';
 import { blobsLine, MOVE_URGENCY, moveOperationTitle, moveStepLines } from './move-steps.ts';
 import { type Paint, toneOf } from './paint.ts';
 import { amount, bar, sources } from './progress.ts';
+import { volumeOperationTitle, volumeStepText } from './volumes.ts';
 
 /** The inputs of a frame of the live view, other than the operation. */
 export interface FrameContext {
@@ -21,6 +24,7 @@ export interface FrameContext {
 }
 
 type Step = OperationStep['step'];
+type OperationWithSteps = Exclude<Operation, VolumeOperation>;
 
 const MARKS: Readonly<Record<Step, readonly [unicode: string, ascii: string]>> = {
   waiting: ['·', '.'],
@@ -54,6 +58,7 @@ const URGENCY: readonly Step[] = [
 export function operationTitle(operation: Operation): string {
   if (isImageOperation(operation)) return imageOperationTitle(operation);
   if (isMoveOperation(operation)) return moveOperationTitle(operation);
+  if (isVolumeOperation(operation)) return volumeOperationTitle(operation);
   const version = operation.version === undefined ? '' : ` v${operation.version}`;
   const isJob = operation.runId !== undefined;
   const counted = operation.replicas === undefined || isJob ? '' : `, ${count(operation.replicas, 'replica')}`;
@@ -66,12 +71,21 @@ export function operationTitle(operation: Operation): string {
 /** Renders one frame of an operation's live view: a title, one line per replica or host, and a summary. */
 export function operationFrame(operation: Operation, context: FrameContext): string[] {
   const { paint, nowMs } = context;
-  const maxLines = Math.max(1, context.height - 3);
-  const lines = stepLines(operation, context, maxLines);
-  const hidden = operation.steps.length - lines.length;
   const age = formatAge(operation.createdAt, Date.parse(operation.finishedAt ?? '') || nowMs);
+  const title = `${paint('strong', operationTitle(operation))}  ${paint('dim', `${operation.id}  ${age}`)}`;
+  if (isVolumeOperation(operation)) return [title, `  ${volumeStepText(operation, context)}`];
+  const moves = ((isMoveOperation(operation) && operation.volumeMoves) || []).map((move) => ({
+    move,
+    step: move.state,
+  }));
+  const shownMoves = mostUrgent(moves, ['running', 'failed', 'cancelled', 'succeeded'], Math.ceil(context.height / 3));
+  const lines = [
+    ...stepLines(operation, context, Math.max(1, context.height - 3 - shownMoves.length)),
+    ...shownMoves.map(({ move }) => `  ${volumeStepText(move, context)}`),
+  ];
+  const hidden = operation.steps.length + moves.length - lines.length;
   return [
-    `${paint('strong', operationTitle(operation))}  ${paint('dim', `${operation.id}  ${age}`)}`,
+    title,
     ...lines,
     ...noteLines(operation, paint),
     ...(hidden > 0 ? [paint('dim', `  and ${hidden} more`)] : []),
@@ -79,7 +93,7 @@ export function operationFrame(operation: Operation, context: FrameContext): str
   ];
 }
 
-function stepLines(operation: Operation, context: FrameContext, maxLines: number): string[] {
+function stepLines(operation: OperationWithSteps, context: FrameContext, maxLines: number): string[] {
   if (isImageOperation(operation)) {
     return imageStepLines(mostUrgent([...operation.steps].sort(byHost), IMAGE_URGENCY, maxLines), context);
   }
@@ -88,7 +102,7 @@ function stepLines(operation: Operation, context: FrameContext, maxLines: number
 }
 
 /** Returns the notes that appear below the steps. */
-function noteLines(operation: Operation, paint: Paint): string[] {
+function noteLines(operation: OperationWithSteps, paint: Paint): string[] {
   if (isImageOperation(operation)) return [];
   if (isMoveOperation(operation)) return [blobsLine(operation) ?? []].flat();
   return rolloutLines(operation).map((line) => `  ${paint('dim', line)}`);
@@ -160,7 +174,7 @@ function mostUrgent<S extends { readonly step: string }>(
   return steps.filter((step) => kept.has(step));
 }
 
-function summary(operation: Operation): string {
+function summary(operation: OperationWithSteps): string {
   const order: readonly string[] = isImageOperation(operation)
     ? IMAGE_URGENCY
     : isMoveOperation(operation)

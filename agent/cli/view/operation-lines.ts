@@ -2,6 +2,7 @@ import {
   type AppOperation,
   isImageOperation,
   isMoveOperation,
+  isVolumeOperation,
   type Operation,
   type OperationStep,
 } from '../../../protocol/schemas/operation.ts';
@@ -10,6 +11,7 @@ import { imageStepKey, imageStepText } from './image-steps.ts';
 import { moveStepKey, moveStepText } from './move-steps.ts';
 import { operationTitle, rolloutLines } from './operation-frame.ts';
 import { amount, quarter, sources } from './progress.ts';
+import { volumeStepKey, volumeStepText } from './volumes.ts';
 
 /** Converts an operation's updates to plain lines, one per change, for pipes and CI logs. */
 export class OperationLines {
@@ -31,6 +33,8 @@ export class OperationLines {
 
 /** Returns each step's line. A line is printed again when its `state` changes. */
 function linesOf(operation: Operation): { readonly of: string; readonly state: string; readonly text: string }[] {
+  if (isVolumeOperation(operation))
+    return [{ of: operation.id, state: volumeStepKey(operation), text: volumeStepText(operation) }];
   if (isImageOperation(operation)) {
     return operation.steps.map((step) => ({
       of: step.hostId,
@@ -39,11 +43,12 @@ function linesOf(operation: Operation): { readonly of: string; readonly state: s
     }));
   }
   if (isMoveOperation(operation)) {
-    return operation.steps.map((step) => ({
+    const steps = operation.steps.map((step) => ({
       of: step.containerId,
       state: moveStepKey(step),
       text: moveStepText(step),
     }));
+    return [...(operation.volumeMoves ?? []).flatMap(linesOf), ...steps];
   }
   const notes = rolloutLines(operation).map((line, index) => ({ of: `rollout ${index}`, state: line, text: line }));
   const steps = operation.steps.map((step) => ({

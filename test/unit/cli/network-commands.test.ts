@@ -63,6 +63,7 @@ test('app show tells how other containers reach the app', async () => {
 test('doctor fails if a network check fails', async () => {
   api.json('GET /readyz', {}).json('GET /v1', {}).list('GET /v1/hosts', []).list('GET /v1/image-usage', []);
   api.json('GET /v1/ingress', { hosts: [] });
+  api.list('GET /v1/volumes', []);
   api.json('GET /v1/network-checks', { checks: [{ ok: false, detail: 'Allow UDP port 7423 to h2' }] });
   expect(await run('doctor')).toMatchObject({
     exitCode: 1,

@@ -650,7 +650,7 @@ test('member evict sends the reason', async () => {
   api.list('GET /v1/members', [
     { hostId, name: 'h9', status: 'alive', addresses: [], joinedAt: '2026-01-01T00:00:00Z' },
   ]);
-  api.json(`DELETE /v1/members/${hostId}`, {});
+  api.json(`DELETE /v1/members/${hostId}`, {}).list('GET /v1/volumes', []);
   const { exitCode } = await shoal(api.url, ['member', 'evict', 'h9', '--yes', '--reason', 'worn out']);
   expect(exitCode).toBe(0);
   expect(api.asked(`DELETE /v1/members/${hostId}`)).toMatchObject([{ body: { reason: 'worn out' } }]);

@@ -1,0 +1,186 @@
+import type { Command } from 'commander';
+import type { NfsShare, Volume } from '../../../protocol/schemas/volume.ts';
+import { usageError } from '../cli-error.ts';
+import { type CommandModule, type Handle, positionals } from '../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
+import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detach.ts';
+import { option, repeatable } from '../flags/option.ts';
+import { parseApp, parseAppName, parseName } from '../parse/values.ts';
+import { parseNfs, parseVolumeName } from '../parse/volume.ts';
+import type { Session } from '../session.ts';
+import { formatAge, formatBytes } from '../view/format.ts';
+import { fieldLines } from '../view/table.ts';
+import { volumeLocation, volumeName, volumeProblems } from '../view/volumes.ts';
+
+interface SettingFlags {
+  readonly multiWriter?: boolean;
+  readonly failover?: boolean;
+}
+
+interface CreateFlags extends SettingFlags, DetachFlag {
+  readonly host?: string;
+  readonly adopt?: string;
+  readonly nfs?: NfsShare;
+  readonly nfsOption?: readonly string[];
+}
+
+export const volumeCommands: CommandModule = {
+  add: addVolume,
+  listings: [{ command: 'volume ls', collections: ['volumes'], completes: ['group/volume'] }],
+};
+
+const withSettingFlags = (command: Command): Command =>
+  command
+    .option('--multi-writer', 'The data is safe for several writers, so a replica may overlap with its replacement')
+    .option('--failover', 'NFS: replace a writer whose host is unreachable, although it may still be running');
+
+function addVolume(program: Command, handle: Handle): void {
+  const volume = program.command('volume').description('Manage volumes');
+  const subcommand = (name: string, description: string) =>
+    volume.command(name).description(description).argument('<group/volume>');
+  const list = volume.command('ls').description('List volumes').argument('[group]');
+  handle(list.option('--app <group/app>', 'Filter by app').option('--host <host>', 'Filter by host'), listVolumes);
+  handle(subcommand('show', 'Show a volume, the apps that use it and its old copies'), showVolume);
+  const create = subcommand('create', 'Create a volume, adopt a Docker volume, or add an NFS share')
+    .option('--host <host>', 'Host for the data (default: the host of the first replica that mounts it)')
+    .option('--adopt <docker-volume>', 'Use an existing Docker volume on --host')
+    .addOption(option('--nfs <share>', 'Use an NFS share: SERVER:/PATH', parseNfs).conflicts(['host', 'adopt']))
+    .addOption(repeatable('--nfs-option <option>', 'NFS mount option, such as nfsvers=3'));
+  handle(withDetachFlag(withSettingFlags(create)), createVolume);
+  const update = withSettingFlags(subcommand('update', "Change a volume's settings"))
+    .option('--no-multi-writer', 'Stop a replica before its replacement starts')
+    .option('--no-failover', "NFS: wait for a writer's host to return");
+  handle(update, updateVolume);
+  const move = subcommand('move', 'Move a volume and its replicas; they stop only while the last changes are copied');
+  handle(withDetachFlag(move.requiredOption('--to <host>', 'Host to move to')), moveVolume);
+  const reset = subcommand('reset', 'Replace a volume with an empty one, so that replicas can start without its data');
+  reset.option('--to <host>', 'Host for the empty volume (default: the current host, if it is alive)');
+  handle(withConfirmFlags(withDetachFlag(reset)), resetVolume);
+  handle(withConfirmFlags(subcommand('rm', 'Delete a volume that no app uses, with its data')), removeVolume);
+}
+
+const sizeOf = ({ sizeBytes }: Pick<Volume, 'sizeBytes'>): string | undefined =>
+  sizeBytes === undefined ? undefined : formatBytes(sizeBytes);
+
+const lastSnapshotOf = ({ lastSnapshotAt }: Volume): string =>
+  lastSnapshotAt === undefined ? 'never' : `${formatAge(lastSnapshotAt, Date.now())} ago`;
+
+async function listVolumes(
+  session: Session,
+  flags: { readonly app?: string; readonly host?: string },
+  [text]: readonly string[],
+): Promise<void> {
+  const group = text === undefined ? undefined : parseName(text, 'group');
+  const app = flags.app === undefined ? {} : parseApp(flags.app);
+  const api = await session.api();
+  const volumes = await api.list('listVolumes', { query: { group, ...app, host: flags.host } });
+  session.table(
+    [
+      { title: 'VOLUME', cell: volumeName },
+      { title: 'STATUS', cell: ({ status }) => status, isState: true },
+      { title: 'HOST', cell: volumeLocation },
+      { title: 'SIZE', cell: sizeOf, isNumber: true },
+      { title: 'USED BY', cell: ({ users }) => [...new Set(users.map(({ app }) => app))].join(',') || '-' },
+      { title: 'LAST SNAPSHOT', cell: lastSnapshotOf },
+    ],
+    volumes,
+    volumeName,
+    'no volumes',
+  );
+  for (const problem of volumeProblems(volumes)) session.info(`warning: ${problem}`);
+}
+
+function oldCopyText(copy: Volume['oldCopies'][number]): string {
+  const until = `kept until ${copy.expiresAt ?? 'the volume is deleted'}`;
+  return [`${copy.dockerName} on ${copy.hostName}`, sizeOf(copy), until].filter(Boolean).join(', ');
+}
+
+async function showVolume(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const params = parseVolumeName(positionals(args)[0]);
+  const volume = await (await session.api()).call('getVolume', { params });
+  if (session.options.json === true) return session.json(volume);
+  const { group, nfs, image } = volume;
+  const fields = [
+    ['volume', volumeName(volume)],
+    ['status', volume.status],
+    ['problem', volume.detail],
+    [nfs === undefined ? 'host' : 'nfs', volumeLocation(volume)],
+    ['nfs options', nfs?.options?.join(',')],
+    ['docker volume', volume.dockerName],
+    ['size', sizeOf(volume)],
+    ['sharing', volume.sharing],
+    ['multi-writer', volume.multiWriter === true ? 'yes' : 'no'],
+    ['failover', nfs && (volume.failover === true ? 'yes' : 'no')],
+    ['created for', image && `VOLUME ${image.path} in the image of ${group}/${image.app}`],
+    ...volume.users.map(
+      ({ app, target, readOnly }) =>
+        ['used by', `${group}/${app} at ${target}${readOnly ? ' (read-only)' : ''}`] as const,
+    ),
+    ['last snapshot', lastSnapshotOf(volume)],
+    ...volume.oldCopies.map((copy) => ['old copy', oldCopyText(copy)] as const),
+    ['created', volume.createdAt],
+  ] as const;
+  session.lines(fieldLines(fields, session.paint));
+  if (volume.operationId !== undefined) session.suggest(`shoal op watch ${volume.operationId}`);
+}
+
+async function createVolume(session: Session, flags: CreateFlags, args: readonly string[]): Promise<void> {
+  const [text] = positionals(args);
+  const { group, volume } = parseVolumeName(text);
+  const { host, adopt, nfsOption, multiWriter, failover } = flags;
+  if (adopt !== undefined && host === undefined) throw usageError('--adopt requires --host');
+  if (flags.nfs === undefined && (nfsOption ?? failover) !== undefined)
+    throw usageError(`${nfsOption === undefined ? '--failover' : '--nfs-option'} requires --nfs`);
+  const options = nfsOption === undefined ? {} : { options: nfsOption.flatMap((list) => list.split(',')) };
+  const nfs = flags.nfs && { ...flags.nfs, ...options };
+  const body = { name: parseAppName(volume, 'volume'), host, adopt, nfs, multiWriter, failover };
+  const response = await (await session.api()).send('createVolume', { params: { group }, body });
+  const { operationId } = response.body;
+  await followOperation(session, flags, { ...response, operationId }, `volume ${text} created`);
+}
+
+async function updateVolume(session: Session, flags: SettingFlags, args: readonly string[]): Promise<void> {
+  const [text] = positionals(args);
+  const params = parseVolumeName(text);
+  const { multiWriter, failover } = flags;
+  if ((multiWriter ?? failover) === undefined) throw usageError('specify --[no-]multi-writer or --[no-]failover');
+  const api = await session.api();
+  session.done(`volume ${text} updated`, await api.call('updateVolume', { params, body: { multiWriter, failover } }));
+}
+
+async function moveVolume(
+  session: Session,
+  flags: DetachFlag & { readonly to: string },
+  args: readonly string[],
+): Promise<void> {
+  const [text] = positionals(args);
+  const params = parseVolumeName(text);
+  const response = await (await session.api()).send('moveVolume', { params, body: { to: flags.to } });
+  await followOperation(session, flags, response, `volume ${text} is already on ${flags.to}`);
+}
+
+async function resetVolume(
+  session: Session,
+  flags: ConfirmFlags & DetachFlag & { readonly to?: string },
+  args: readonly string[],
+): Promise<void> {
+  const [text] = positionals(args);
+  const params = parseVolumeName(text);
+  await confirm(session, flags, text, `This replaces ${text} with an empty volume. Its apps start without their data.`);
+  const response = await (await session.api()).send('resetVolume', { params, body: { to: flags.to } });
+  await followOperation(session, flags, response, `volume ${text} reset`);
+}
+
+async function removeVolume(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
+  const [text] = positionals(args);
+  const params = parseVolumeName(text);
+  const api = await session.api();
+  const { nfs, hostName } = await api.call('getVolume', { params });
+  const consequence =
+    nfs === undefined
+      ? `This permanently deletes ${text} and its data${hostName === undefined ? '' : ` on ${hostName}`}. Its snapshots are kept.`
+      : `This removes ${text}. The data on the NFS server is kept.`;
+  await confirm(session, flags, text, consequence);
+  await api.call('deleteVolume', { params });
+  session.done(`volume ${text} removed`);
+}

@@ -1,0 +1,49 @@
+import type { VolumeOperation } from '../../../protocol/schemas/operation.ts';
+import type { Volume } from '../../../protocol/schemas/volume.ts';
+import { formatNfsShare } from '../../../protocol/volume-mounts.ts';
+import { printableLine } from './format.ts';
+import { type Paint, toneOf } from './paint.ts';
+import { amount, bar, quarter } from './progress.ts';
+
+/** Returns `GROUP/NAME`. */
+export const volumeName = ({ group, name }: Volume): string => `${group}/${name}`;
+
+export const volumeNames = (volumes: readonly Volume[]): string => volumes.map(volumeName).join(', ');
+
+/** Returns the host or the NFS share that holds a volume. */
+export const volumeLocation = ({ nfs, hostName }: Volume): string | undefined =>
+  nfs === undefined ? hostName : formatNfsShare(nfs);
+
+/** Explains each volume that cannot be used. */
+export const volumeProblems = (volumes: readonly Volume[]): string[] =>
+  volumes.flatMap(({ detail }) => (detail === undefined ? [] : printableLine(detail)));
+
+const subjectOf = ({ group, volumes, hostName, toHostName = hostName }: VolumeOperation): string =>
+  `${volumes.map((name) => `${group}/${name}`).join(', ')} ${toHostName === hostName ? `on ${hostName}` : `from ${hostName} to ${toHostName}`}`;
+
+/** Returns a title such as `move volume shop/data from h1 to h2`. */
+export const volumeOperationTitle = (operation: VolumeOperation): string =>
+  `${operation.kind.replace('volume-', '')} volume ${subjectOf(operation)}`;
+
+const stateOf = ({ state, phase }: VolumeOperation): string => (state === 'running' ? phase : state);
+
+/** Returns a key that changes whenever the operation's line should be printed again. */
+export const volumeStepKey = (operation: VolumeOperation): string => `${stateOf(operation)} ${quarter(operation)}`;
+
+/** Returns a line such as `volume shop/data from h1 to h2 copying 34/120 MB`. The live view adds color and a bar. */
+export function volumeStepText(
+  operation: VolumeOperation,
+  live?: { readonly paint: Paint; readonly isUnicode: boolean },
+): string {
+  const { bytes, totalBytes, drainId, problem } = operation;
+  const state = stateOf(operation);
+  const parts = [
+    `volume ${subjectOf(operation)}`,
+    live?.paint(toneOf(state), state) ?? state,
+    live !== undefined && operation.state === 'running' && totalBytes > 0 && bar(operation, live.isUnicode),
+    bytes + totalBytes > 0 && amount(operation),
+  ];
+  // Outside a drain, the problem is the command's error.
+  const detail = drainId === undefined || problem === undefined ? '' : `: ${printableLine(problem.detail)}`;
+  return parts.filter(Boolean).join(' ') + detail;
+}

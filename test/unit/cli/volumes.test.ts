@@ -1,0 +1,125 @@
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { parseSpecFile } from '../../../agent/cli/parse/spec-file.ts';
+import { isAppName } from '../../../protocol/names.ts';
+import { scratchNameOf } from '../../../protocol/volume-mounts.ts';
+import { FakeApi } from './api-fake.ts';
+import { shoal } from './io-fake.ts';
+
+let api: FakeApi;
+beforeEach(async () => {
+  api = await FakeApi.start();
+});
+afterEach(() => api.stop());
+
+const run = (line: string) => shoal(api.url, line.split(' '));
+const bodies = (route: string) => api.asked(route).map(({ body }) => body);
+const PATH = '/v1/groups/shop/volumes/data';
+const CREATE = 'POST /v1/groups/shop/volumes';
+const DEPLOY = 'POST /v1/groups/shop/apps/db/deployments';
+const accepted = { location: '/v1/operations/op_1' };
+const data = {
+  ...{ group: 'shop', name: 'data', sharing: 'shared', status: 'ready', hostName: 'h1', sizeBytes: 2 ** 30 },
+  users: [{ app: 'db', target: '/data', readOnly: false }],
+  oldCopies: [{ hostName: 'h3', dockerName: 'old' }],
+};
+const move = {
+  ...{ id: 'op_1', kind: 'volume-move', group: 'shop', volumes: ['data'], hostName: 'h1', toHostName: 'h2' },
+  ...{ state: 'running', phase: 'copying', bytes: 30e6, totalBytes: 100e6 },
+};
+
+test('volume ls and show print the host, size, users and last snapshot', async () => {
+  api.list('GET /v1/volumes', [data]).json(`GET ${PATH}`, data);
+  expect((await run('volume ls')).stdout).toMatch(/shop\/data +ready +h1 +1(\.0)?G +db +never/);
+  expect((await run('volume show shop/data')).stdout).toMatch(/shop\/db at \/data.*old on h3, kept until the volume/s);
+});
+
+test('volume create and update send an NFS share and its settings', async () => {
+  api.json(CREATE, data, 201).json(`PATCH ${PATH}`, data);
+  await run('volume create shop/data --nfs [fd00::1]:/srv --nfs-option soft,nfsvers=3 --failover');
+  const nfs = { server: 'fd00::1', path: '/srv', options: ['soft', 'nfsvers=3'] };
+  expect(bodies(CREATE)).toEqual([{ name: 'data', nfs, failover: true }]);
+  await run('volume update shop/data --no-failover');
+  expect(bodies(`PATCH ${PATH}`)).toEqual([{ failover: false }]);
+});
+
+test('volume create fails if the host cannot adopt the Docker volume', async () => {
+  const problem = { code: 'not-found', title: 'Not found', detail: 'h1 has no Docker volume pg' };
+  api.json(CREATE, { ...data, operationId: 'op_1' }, 201);
+  api.operation('op_1', [{ ...move, kind: 'volume-create', state: 'failed', problem }]);
+  const { exitCode, stderr } = await run('volume create shop/data --host h1 --adopt pg');
+  expect(exitCode).not.toBe(0);
+  expect(stderr).toContain(problem.detail);
+});
+
+test.each([
+  'volume show data',
+  'volume create shop/data --adopt pg',
+  'volume create shop/data --nfs server',
+  'volume create shop/data --nfs server:/srv --host h1',
+  'volume create shop/data --failover',
+  'volume update shop/data',
+  'volume move shop/data',
+  'volume rm shop/data',
+  'volume reset shop/data',
+  'deploy shop/db --image db -v data:/data:shared,per-replica',
+  'deploy shop/db --image db --scratch /tmp:shared',
+])('%s is a usage error that changes nothing', async (line) => {
+  api.json(`GET ${PATH}`, data);
+  expect((await run(line)).exitCode).toBe(2);
+  expect(api.seen.filter(({ method }) => method !== 'GET')).toEqual([]);
+});
+
+test('a move shows its progress in bytes, alone and in a drain', async () => {
+  const states = [move, { ...move, bytes: 31e6 }, { ...move, state: 'succeeded', bytes: 100e6 }];
+  const progress =
+    'volume shop/data from h1 to h2 copying 30/100 MB\nvolume shop/data from h1 to h2 succeeded 100/100 MB';
+  api.json(`POST ${PATH}/move`, move, 202, accepted).operation('op_1', states);
+  expect((await run('volume move shop/data --to h2')).stdout).toContain(progress);
+  const drains = states.map((one) => ({ kind: 'drain', state: one.state, steps: [], volumeMoves: [one] }));
+  api.json('POST /v1/hosts/h1/drain', {}, 202, accepted).operation('op_1', drains);
+  expect((await run('host drain h1 --move-volumes --wait')).stdout).toContain(progress);
+  expect(bodies('POST /v1/hosts/h1/drain')).toEqual([{ moveVolumes: true }]);
+  api.json('GET /v1/operations/op_1', drains[0]);
+  expect((await run('op show op_1')).stdout).toContain('copying ####............ 30/100 MB');
+});
+
+test("flags and spec files declare mounts alike, and a deploy names the image's volumes", async () => {
+  const spec = {
+    image: 'db',
+    volumes: [{ name: 'data', target: '/data', sharing: 'shared', multiWriter: true }],
+    scratch: [{ name: 'var-cache', target: '/var/cache' }],
+  };
+  api.json(DEPLOY, {}).list('GET /v1/volumes', [data, { ...data, name: 'db_log', image: { app: 'db', path: '/log' } }]);
+  const { stderr } = await run('deploy shop/db --image db -v data:/data:shared,multi-writer --scratch /var/cache');
+  expect(bodies(DEPLOY)).toMatchObject([{ spec }]);
+  expect(stderr).toMatch(/VOLUME \/log: .* shop\/db_log\n.*--scratch \/log/);
+  const yaml = 'image: db\nvolumes:\n- data:/data:shared,multi-writer\nscratch: [/var/cache]';
+  expect(await parseSpecFile(yaml, 'db.yaml', () => expect.unreachable())).toEqual({ spec });
+});
+
+test('different scratch paths get different valid names', () => {
+  const paths = ['/a/b', '/a-b', '/a_b', '/.a/b', '/数据', '/缓存', `/${'a'.repeat(99)}1`, `/${'a'.repeat(99)}2`];
+  expect(new Set(paths.map(scratchNameOf).filter(isAppName)).size).toBe(paths.length);
+});
+
+test.each([
+  ['ps', 'The data is gone.'],
+  ['status', 'The data is gone.'],
+  ['app show shop/db', 'The data is gone.'],
+  ['app rm shop/db --yes', 'volumes kept: shop/data'],
+  ['host drain h1', 'stay on h1: shop/data'],
+  ['host rm h1', 'volumes on it: shop/data'],
+  ['member evict h1', 'volumes on it: shop/data'],
+])('%s says "%s"', async (line, text) => {
+  for (const name of ['containers', 'hosts', 'apps', 'operations', 'routes']) api.list(`GET /v1/${name}`, []);
+  api
+    .list('GET /v1/volumes', [{ ...data, status: 'missing', detail: 'The data is gone.' }])
+    .list('GET /v1/members', [{ hostId: 'id1', name: 'h1' }])
+    .json('GET /v1', {})
+    .json('GET /v1/hosts/h1', { id: 'id1', name: 'h1' })
+    .json('POST /v1/hosts/h1/drain', { total: 1 }, 202, accepted)
+    .json('GET /v1/groups/shop/apps/db', { deployments: [] })
+    .json('DELETE /v1/groups/shop/apps/db', {});
+  const { stdout, stderr } = await run(line);
+  expect(stdout + stderr).toContain(text);
+});
