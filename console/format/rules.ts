@@ -3,6 +3,7 @@ import type { Constraint } from '../../protocol/schemas/common.ts';
 import type { PublishedPort } from '../../protocol/schemas/host.ts';
 import type { NetworkAttachment } from '../../protocol/schemas/network.ts';
 import type { Affinity, Spread, VersionSpec } from '../../protocol/schemas/version.ts';
+import { parseVolumeMount } from '../../protocol/volume-mounts.ts';
 
 /** Parsers and formatters for spec fields, in the syntax of the CLI. Each parser returns undefined for invalid input. */
 
@@ -71,15 +72,14 @@ export const writeSpread = ({ label, weights }: Spread): string =>
         .map((pair) => pair.join('='))
         .join(',')}`;
 
-/** Parses a volume mount: `data:/var/lib/data`. A trailing `:ro` makes it read-only. */
-export function parseVolume(line: string): Volume | undefined {
-  const [, name, target, mode] = /^([\w.-]+):(\/[^:]*)(?::(ro|rw))?$/.exec(line) ?? [];
-  if (name === undefined || target === undefined) return undefined;
-  return { name, target, ...(mode === 'ro' ? { readOnly: true } : {}) };
-}
+/** Parses a volume mount such as `data:/var/lib/data:shared,ro`. */
+export const parseVolume = (line: string): Volume | undefined =>
+  /^[\w.-]+:/.test(line) ? parseVolumeMount(line) : undefined;
 
-export const writeVolume = ({ name, target, readOnly }: Volume): string =>
-  `${name}:${target}${readOnly === true ? ':ro' : ''}`;
+export function writeVolume({ name, target, readOnly, sharing, multiWriter }: Volume): string {
+  const options = [readOnly && 'ro', sharing, multiWriter && 'multi-writer'].filter(Boolean).join(',');
+  return [name, target, options].filter(Boolean).join(':');
+}
 
 /** Parses port mappings, such as `80, 127.0.0.1:8080:80, 5000-5010/udp`. The default protocol is left out. */
 export const parsePorts = (text: string): Port[] | undefined =>

@@ -11,6 +11,7 @@ const screens = [
   'apps',
   'hosts',
   'network',
+  'volumes',
   'images',
   'operations',
   'events',

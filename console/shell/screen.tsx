@@ -1,4 +1,3 @@
-import { AppsScreen } from '../screens/apps/apps.tsx';
 import { OverviewScreen } from '../screens/overview/overview.tsx';
 import { route } from '../store/router.ts';
 import { t } from '../text/text.ts';
@@ -9,6 +8,7 @@ import { Empty } from '../ui/panel.tsx';
 // These screens are loaded on first use, to keep the first load within its size budget.
 const AccessScreen = lazy(async () => (await import('../screens/access/access.tsx')).AccessScreen);
 const AppScreen = lazy(async () => (await import('../screens/apps/app.tsx')).AppScreen);
+const AppsScreen = lazy(async () => (await import('../screens/apps/apps.tsx')).AppsScreen);
 const ContainerScreen = lazy(async () => (await import('../screens/containers/container.tsx')).ContainerScreen);
 const DeployScreen = lazy(async () => (await import('../screens/deploy/deploy.tsx')).DeployScreen);
 const EventsScreen = lazy(async () => (await import('../screens/events/events.tsx')).EventsScreen);
@@ -22,6 +22,8 @@ const OperationsScreen = lazy(async () => (await import('../screens/operations/o
 const RepositoryScreen = lazy(async () => (await import('../screens/images/repository.tsx')).RepositoryScreen);
 const RouteScreen = lazy(async () => (await import('../screens/network/route.tsx')).RouteScreen);
 const TopologyScreen = lazy(async () => (await import('../screens/topology/topology.tsx')).TopologyScreen);
+const VolumeScreen = lazy(async () => (await import('../screens/volumes/volume.tsx')).VolumeScreen);
+const VolumesScreen = lazy(async () => (await import('../screens/volumes/volumes.tsx')).VolumesScreen);
 
 /** Renders the screen that the URL selects, such as `#/apps/GROUP/APP`, or "Page not found". */
 export function Screen() {
@@ -48,6 +50,9 @@ export function Screen() {
     case 'network':
       if (first === undefined || second === undefined || third === undefined) return <NetworkScreen />;
       return <RouteScreen key={third} group={first} app={second} id={third} />;
+    case 'volumes':
+      if (first === undefined || second === undefined) return <VolumesScreen />;
+      return <VolumeScreen key={`${first}/${second}`} group={first} name={second} />;
     case 'images':
       if (first === undefined) return <ImagesScreen />;
       if (second === undefined) return <RepositoryScreen key={first} name={first} />;

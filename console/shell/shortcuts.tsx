@@ -21,6 +21,7 @@ const shortcuts: readonly Shortcut[] = [
   { key: 'a', screen: 'apps', label: 'nav.apps' },
   { key: 'h', screen: 'hosts', label: 'nav.hosts' },
   { key: 'n', screen: 'network', label: 'nav.network' },
+  { key: 'v', screen: 'volumes', label: 'nav.volumes' },
   { key: 'i', screen: 'images', label: 'nav.images' },
   { key: 'p', screen: 'operations', label: 'nav.operations' },
   { key: 'e', screen: 'events', label: 'nav.events' },

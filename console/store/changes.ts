@@ -5,7 +5,7 @@ import { followStream } from './follow-stream.ts';
 import { token } from './session.ts';
 import { whileActive } from './while-active.ts';
 
-export type Topic = 'hosts' | 'containers' | 'apps' | 'operations' | 'events' | 'members' | 'images';
+export type Topic = 'hosts' | 'containers' | 'apps' | 'operations' | 'events' | 'members' | 'images' | 'volumes';
 
 type Changes = ApiEvent<'watchChanges'>['data'];
 

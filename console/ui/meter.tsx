@@ -26,15 +26,17 @@ export function Meter({ label, used, held = 0, total, text }: MeterProps) {
   );
 }
 
-/** A progress bar with a `done/total` count. */
+/** A progress bar with a `done/total` count, or another text. */
 export function Progress({
   done,
   total,
   label,
+  text = `${done}/${total}`,
 }: {
   readonly done: number;
   readonly total: number;
   readonly label: string;
+  readonly text?: string;
 }) {
   return (
     <span class="progress">
@@ -48,9 +50,7 @@ export function Progress({
       >
         <div style={{ width: percent(done, total) }} />
       </span>
-      <span class="small nowrap">
-        {done}/{total}
-      </span>
+      <span class="small nowrap">{text} </span>
     </span>
   );
 }

@@ -67,6 +67,8 @@ it.each([
     keeps: ['Download the CA'],
   },
   { place: 'network?tab=ingress', hides: ['Edit'], keeps: [] },
+  { place: 'volumes', hides: ['New volume'], keeps: [] },
+  { place: 'volumes/shop/uploads', hides: ['Settings', 'Move', 'Reset', 'Delete volume'], keeps: [] },
   { place: 'hosts/h001', hides: ['Cordon', 'Drain', 'Edit'], keeps: [] },
   { place: 'hosts?tab=clusters', hides: ['New cluster', 'Edit', 'Delete'], keeps: [] },
   { place: 'hosts?tab=rebalance', hides: ['Rebalance'], keeps: [] },

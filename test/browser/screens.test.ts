@@ -46,6 +46,8 @@ const screens = [
   'network?tab=certificates',
   'network?tab=ingress',
   'ROUTE',
+  'volumes',
+  'volumes/shop/uploads',
   'images',
   'images?tab=namespaces',
   'images?tab=registries',

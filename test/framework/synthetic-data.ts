@@ -4,6 +4,7 @@ import type { LogForward } from '../../protocol/schemas/log-forward.ts';
 import { digestOf, factsOf } from '../unit/images/fixtures.ts';
 import type { SyntheticMesh } from './synthetic-mesh.ts';
 import { addSampleNetwork } from './synthetic-network.ts';
+import { addSampleVolumes } from './synthetic-volumes.ts';
 
 const MiB = 1024 ** 2;
 const GiB = 1024 * MiB;
@@ -57,6 +58,7 @@ function forwardsOf(mesh: SyntheticMesh): readonly LogForward[] {
 /** Adds sample data for the other screens to a synthetic mesh: images, clusters, registries, routes and planned work. */
 export function addSampleData(mesh: SyntheticMesh): void {
   addSampleNetwork(mesh);
+  addSampleVolumes(mesh);
   for (const [at, { repository, tags }] of images.entries()) {
     for (const [index, tag] of tags.entries()) {
       const number = 100 * (at + 1) + index;

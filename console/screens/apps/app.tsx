@@ -21,6 +21,7 @@ import { LazyAppMetrics } from '../metrics/lazy-metrics.tsx';
 import { AddRouteButton } from '../network/add-route-button.tsx';
 import { AppUrls } from '../network/app-urls.tsx';
 import { OperationTable } from '../operations/operation-table.tsx';
+import { VolumeProblems, VolumesPanel } from '../volumes/related-volumes.tsx';
 import { DeploymentPanel } from './deployment-panel.tsx';
 
 const AppNetwork = lazy(async () => (await import('../network/app-network.tsx')).AppNetwork);
@@ -130,9 +131,16 @@ function AppView({ app, containers, section }: AppViewProps) {
               : linkTo(['apps', app.group, app.name], { tab: id }),
         }))}
       />
-      {tab === 'replicas' && isJob(app) && <RunsPanel name={name} />}
+      {tab === 'replicas' && isJob(app) && (
+        <div class="stack">
+          <VolumeProblems of={name} />
+          <RunsPanel name={name} />
+          <VolumesPanel of={name} />
+        </div>
+      )}
       {tab === 'replicas' && !isJob(app) && (
         <div class="stack">
+          <VolumeProblems of={name} />
           {app.deployments.length === 0 && <Empty title={t('app.notDeployed')} />}
           {app.deployments.map((deployment) => (
             <DeploymentPanel
@@ -143,6 +151,7 @@ function AppView({ app, containers, section }: AppViewProps) {
               containers={containers.filter(({ cluster }) => cluster === deployment.cluster)}
             />
           ))}
+          <VolumesPanel of={name} />
         </div>
       )}
       {tab === 'network' && <AppNetwork app={name} containers={containers} />}

@@ -13,6 +13,7 @@ import {
   writeCores,
   writeDuration,
 } from '../../../protocol/units.ts';
+import { parseScratchMount } from '../../../protocol/volume-mounts.ts';
 import {
   eachLine,
   lines,
@@ -273,7 +274,7 @@ function specOf(form: Form, before: VersionSpec, read: Read): VersionSpec {
     ...defined('timeoutMs', read('timeout', parseDurationOrSeconds)),
     ...defined('description', form.description.trim() || undefined),
     ...(files.length === 0 ? {} : { files }),
-    ...defined('scratch', read('scratch', eachLine(parseVolume), before.scratch)),
+    ...defined('scratch', read('scratch', eachLine(parseScratchMount), before.scratch)),
     ...extraListsOf(form.extras),
     ...healthOf(form, before.health, read),
     ...defined('constraints', read('constraints', eachLine(parseConstraint), before.constraints)),

@@ -1,6 +1,7 @@
 import type { ExtraSpec, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { parseBytes, writeBytes } from '../../../protocol/units.ts';
-import { eachLine, lines, parseEnv, parseVolume, writeVolume } from '../../format/rules.ts';
+import { parseScratchMount } from '../../../protocol/volume-mounts.ts';
+import { eachLine, lines, parseEnv, writeVolume } from '../../format/rules.ts';
 
 export type ExtraField = 'name' | 'image' | 'command' | 'env' | 'scratch' | 'memory';
 
@@ -46,7 +47,7 @@ export function extraOf(draft: ExtraDraft): { readonly extra: ExtraSpec; readonl
   const isSplit = (values: readonly string[] = []) => values.some((value) => value.includes('\n'));
   read('command', 'command', (text) => (isSplit(draft.before.command) ? undefined : lines(text)));
   read('env', 'env', (text) => (isSplit(Object.values(draft.before.env ?? {})) ? undefined : parseEnv(text)));
-  read('scratch', 'scratch', eachLine(parseVolume));
+  read('scratch', 'scratch', eachLine(parseScratchMount));
   read('memory', 'memoryBytes', parseBytes);
   return { extra, unparsed };
 }

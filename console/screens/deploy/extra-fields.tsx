@@ -3,13 +3,12 @@ import { t } from '../../text/text.ts';
 import { Collapsible } from '../../ui/collapsible.tsx';
 import { Field } from '../../ui/field.tsx';
 import { type ExtraDraft, type ExtraField, extraDraftOf, extraOf } from './extra-draft.ts';
-import { errorAt, type FieldsProps, fieldsOf } from './form-fields.tsx';
+import { errorAt, type FieldsProps } from './form-fields.tsx';
 
-/** Edits the sidecars and init containers, and the scratch volumes of the main container. */
+/** Edits the sidecars and init containers. */
 export function ExtraFields(props: FieldsProps) {
   const { form, errors, unparsed, wasSubmitted, onChange } = props;
   const { extras } = form;
-  const { area, hasError } = fieldsOf(props);
   const add = (list: ExtraDraft['list']) =>
     onChange({ extras: [...extras, extraDraftOf(list, `new-${Date.now()}`, { name: '', image: '' })] });
   const isRefused = wasSubmitted && errorAt(errors, '/spec/sidecars', '/spec/initContainers') !== undefined;
@@ -17,7 +16,7 @@ export function ExtraFields(props: FieldsProps) {
     <Collapsible
       title={t('extras.title')}
       summary={extras.map(({ name }) => name).join(' · ') || t('extras.none')}
-      hasError={isRefused || unparsed.has('extras') || hasError('scratch')}
+      hasError={isRefused || unparsed.has('extras')}
     >
       <div class="stack">
         <p class="note wrap">{t('extras.hint')}</p>
@@ -39,7 +38,6 @@ export function ExtraFields(props: FieldsProps) {
             />
           );
         })}
-        {(extras.length > 0 || form.scratch !== '') && area('scratch', 'extras.mainScratch', 'extras.scratchHint', 1)}
         <div class="row">
           <button type="button" onClick={() => add('sidecars')}>
             {t('extras.addSidecar')}

@@ -56,13 +56,14 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
       <Collapsible
         title={t('deploy.environment')}
         summary={describeEnvironment(form)}
-        hasError={hasError('env', 'secrets', 'command', 'volumes', 'restart', 'description')}
+        hasError={hasError('env', 'secrets', 'command', 'volumes', 'scratch', 'restart', 'description')}
       >
         <div class="form-grid">
           {area('env', 'deploy.env', 'deploy.envHint', 4)}
           {area('secrets', 'secret.many', 'secret.refsHint', 2)}
           {area('command', 'deploy.command', 'deploy.argumentsHint', 3)}
           {area('volumes', 'deploy.volumes', 'deploy.volumesHint', 2)}
+          {area('scratch', 'extras.scratch', 'extras.scratchHint', 2)}
           {choice('restart', 'deploy.restart', 'deploy.restartHint', [
             { value: '', label: t('deploy.restart.default') },
             { value: 'always', label: t('deploy.restart.always') },
@@ -82,13 +83,13 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
   );
 }
 
-function describeEnvironment({ env, secrets, command, volumes }: Form): string {
+function describeEnvironment({ env, secrets, command, volumes, scratch }: Form): string {
   const count = (text: string): number => text.split('\n').filter((line) => line.trim() !== '').length;
   const parts = [
     env.trim() === '' ? '' : t('deploy.variables', { count: count(env) }),
     secrets.trim() === '' ? '' : t('secret.count', { count: count(secrets) }),
     command.trim() === '' ? '' : t('deploy.ownCommand'),
-    volumes.trim() === '' ? '' : t('deploy.volumesCount', { count: count(volumes) }),
+    (volumes + scratch).trim() === '' ? '' : t('deploy.volumesCount', { count: count(volumes) + count(scratch) }),
   ].filter((label) => label !== '');
   return parts.join(' · ') || t('deploy.imageDefaults');
 }

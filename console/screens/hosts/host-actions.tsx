@@ -4,9 +4,12 @@ import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
 import { goTo } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
+import { CheckField } from '../../ui/check-field.tsx';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { Field } from '../../ui/field.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
+import { LostVolumes } from '../volumes/related-volumes.tsx';
+import { useVolumes, volumeName } from '../volumes/use-volumes.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -63,15 +66,22 @@ export function HostActions({ host }: { readonly host: Host }) {
 
 function Drain({ host: { id, name, containers } }: { readonly host: Host }) {
   const [minutes, setMinutes] = useState('10');
+  const [moveVolumes, setMoveVolumes] = useState(false);
+  const names = (useVolumes({ host: id }).value ?? []).map(volumeName).join(', ');
   const isValid = /^\d{1,5}$/.test(minutes) && Number(minutes) <= 7 * 24 * 60;
   return (
     <ActionDialog
       title={t('drain.actionTitle', { name })}
       action={t('drain.action')}
       canSubmit={isValid}
-      onSubmit={() => call('drainHost', { params: { host: id }, body: { deadlineMs: Number(minutes) * MINUTE_MS } })}
+      onSubmit={() =>
+        call('drainHost', { params: { host: id }, body: { deadlineMs: Number(minutes) * MINUTE_MS, moveVolumes } })
+      }
     >
       <p>{t('drain.description', { containers })}</p>
+      {names !== '' && (
+        <CheckField label={t('drain.moveVolumes', { names })} isChecked={moveVolumes} onCheck={setMoveVolumes} />
+      )}
       <Field
         label={t('drain.deadline')}
         hint={t('drain.deadlineHint')}
@@ -116,6 +126,7 @@ function Remove({ host: { id, name, drainedAt } }: { readonly host: Host }) {
       onSubmit={onSubmit}
     >
       <p>{t(drainedAt === undefined ? 'host.removeForced' : 'host.removeDescription')}</p>
+      <LostVolumes host={id} />
       <Field label={t('form.typeName', { name })}>
         {(inputProps) => (
           <input

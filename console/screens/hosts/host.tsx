@@ -16,6 +16,7 @@ import { type Column, Table } from '../../ui/table.tsx';
 import { ContainerTable } from '../apps/container-table.tsx';
 import { LazyHostMetrics } from '../metrics/lazy-metrics.tsx';
 import { Steps } from '../operations/steps.tsx';
+import { VolumeProblems, VolumesPanel } from '../volumes/related-volumes.tsx';
 import { HostActions } from './host-actions.tsx';
 import { CpuMeter, MemoryMeter } from './hosts.tsx';
 import { InventoryPanel } from './inventory-panel.tsx';
@@ -44,6 +45,7 @@ function HostView({ host }: { readonly host: Host }) {
         actions={<HostActions host={host} />}
       />
       <div class="stack">
+        <VolumeProblems of={{ host: host.id }} />
         {host.drainedBy !== undefined && <DrainPanel id={host.drainedBy} />}
         <div class="grid">
           <HostCapacity host={host} />
@@ -58,6 +60,7 @@ function HostView({ host }: { readonly host: Host }) {
             }
           </ResourceView>
         </Panel>
+        <VolumesPanel of={{ host: host.id }} />
         <LazyHostMetrics hostId={host.id} />
         {host.unmanaged.length > 0 && <UnmanagedPanel containers={host.unmanaged} />}
         <ImagesPanel images={host.images ?? []} />

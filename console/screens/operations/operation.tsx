@@ -15,6 +15,7 @@ import { ProblemBox } from '../../ui/problem-box.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { Badge } from '../../ui/status.tsx';
 import { SkippedHosts } from '../apps/skipped-hosts.tsx';
+import { ImageVolumesPanel } from '../volumes/related-volumes.tsx';
 import { Decisions } from './decisions.tsx';
 import { RolloutPanel } from './rollout-panel.tsx';
 import { Steps } from './steps.tsx';
@@ -97,6 +98,9 @@ function OperationView({ operation }: { readonly operation: Operation }) {
             />
           </Panel>
         </div>
+        {isAppOperation(operation) && (kind === 'deploy' || kind === 'upgrade') && (
+          <ImageVolumesPanel group={operation.group} app={operation.app} />
+        )}
         {isAppOperation(operation) && <SkippedHosts skipped={operation.skipped} />}
         {isAppOperation(operation) && <Decisions operation={operation} />}
       </div>

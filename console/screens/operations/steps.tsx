@@ -1,12 +1,20 @@
-import type { ImageOperationStep, MoveStep, Operation, OperationStep } from '../../../protocol/schemas/operation.ts';
+import type {
+  ImageOperationStep,
+  MoveStep,
+  Operation,
+  OperationStep,
+  VolumeOperation,
+} from '../../../protocol/schemas/operation.ts';
 import { formatBytes } from '../../../protocol/units.ts';
+import { operationState } from '../../format/state.ts';
 import type { Tone } from '../../format/tone.ts';
 import { linkTo } from '../../store/link.ts';
 import { detailText, t } from '../../text/text.ts';
+import { Progress } from '../../ui/meter.tsx';
 import { Empty } from '../../ui/panel.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
-import { isImageOperation, isMoveOperation } from './subject.tsx';
+import { isImageOperation, isMoveOperation, isVolumeOperation, Subject } from './subject.tsx';
 
 const tones: Readonly<Record<OperationStep['step'] | ImageOperationStep['step'] | MoveStep['step'], Tone>> = {
   waiting: 'idle',
@@ -31,19 +39,52 @@ const tones: Readonly<Record<OperationStep['step'] | ImageOperationStep['step'] 
 
 /** Lists an operation's steps per replica, container or host. For a drain, it also shows the image data left to hand off. */
 export function Steps({ operation }: { readonly operation: Operation }) {
+  if (isVolumeOperation(operation)) return <VolumeSteps operations={[operation]} />;
+  const moves = (isMoveOperation(operation) && operation.volumeMoves) || [];
   const leftBytes = (isMoveOperation(operation) && operation.blobsLeftBytes) || 0;
   return (
     <>
       {leftBytes > 0 && <p class="panel-body">{t('drain.imagesLeft', { bytes: formatBytes(leftBytes) })}</p>}
       {operation.steps.length > 0 && <StepTable operation={operation} />}
-      {operation.steps.length === 0 && leftBytes === 0 && (
+      {moves.length > 0 && <VolumeSteps operations={moves} />}
+      {operation.steps.length === 0 && moves.length === 0 && leftBytes === 0 && (
         <Empty title={t(operation.state === 'running' ? 'operation.noSteps' : 'operation.hadNoSteps')} />
       )}
     </>
   );
 }
 
-function StepTable({ operation }: { readonly operation: Operation }) {
+function VolumeSteps({ operations }: { readonly operations: readonly VolumeOperation[] }) {
+  const columns: readonly Column<VolumeOperation>[] = [
+    { label: t('volume.one'), cell: (operation) => <Subject operation={operation} /> },
+    {
+      label: t('column.state'),
+      cell: (operation) => {
+        const { tone, label } = operationState(operation);
+        return (
+          <Status tone={tone}>{t(operation.state === 'running' ? `volume.phase.${operation.phase}` : label)}</Status>
+        );
+      },
+    },
+    {
+      label: t('host.one'),
+      cell: ({ hostName, toHostName = hostName }) =>
+        toHostName === hostName ? hostName : `${hostName} → ${toHostName}`,
+    },
+    {
+      label: t('column.progress'),
+      cell: ({ bytes, totalBytes, problem, drainId }) =>
+        drainId !== undefined && problem !== undefined ? (
+          <span class="muted small wrap">{detailText(problem)}</span>
+        ) : (
+          <Progress done={bytes} total={totalBytes} label={t('column.progress')} text={pulled(bytes, totalBytes)} />
+        ),
+    },
+  ];
+  return <Table caption={t('nav.volumes')} columns={columns} items={operations} keyOf={({ id }) => id} />;
+}
+
+function StepTable({ operation }: { readonly operation: Exclude<Operation, VolumeOperation> }) {
   if (isImageOperation(operation))
     return (
       <Table

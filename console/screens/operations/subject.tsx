@@ -1,4 +1,10 @@
-import type { AppOperation, ImageOperation, MoveOperation, Operation } from '../../../protocol/schemas/operation.ts';
+import type {
+  AppOperation,
+  ImageOperation,
+  MoveOperation,
+  Operation,
+  VolumeOperation,
+} from '../../../protocol/schemas/operation.ts';
 import { linkTo } from '../../store/link.ts';
 import { useApps } from '../../store/lists.ts';
 import { t } from '../../text/text.ts';
@@ -8,16 +14,28 @@ const moveKinds: ReadonlySet<string> = new Set<MoveOperation['kind']>(['drain', 
 
 export const isImageOperation = (operation: Operation): operation is ImageOperation => imageKinds.has(operation.kind);
 export const isMoveOperation = (operation: Operation): operation is MoveOperation => moveKinds.has(operation.kind);
+export const isVolumeOperation = (operation: Operation): operation is VolumeOperation =>
+  operation.kind.startsWith('volume-');
 export const isAppOperation = (operation: Operation): operation is AppOperation =>
-  !isImageOperation(operation) && !isMoveOperation(operation);
+  !isImageOperation(operation) && !isMoveOperation(operation) && !isVolumeOperation(operation);
 
-/** Shows the app, image or host that an operation targets. */
+/** Shows the app, image, volumes or host that an operation targets. */
 export function Subject({ operation }: { readonly operation: Operation }) {
   if (isAppOperation(operation)) {
     return <AppSubject operation={operation} />;
   }
   if (isImageOperation(operation))
     return <span class="wrap">{operation.image?.reference ?? t('operation.allImages')}</span>;
+  if (isVolumeOperation(operation)) {
+    const { group, volumes } = operation;
+    return (
+      <span class="row">
+        {volumes.map((name) => (
+          <a key={name} href={linkTo(['volumes', group, name])}>{`${group}/${name}`}</a>
+        ))}
+      </span>
+    );
+  }
   const { hostId, hostName } = operation;
   return hostId === undefined ? (
     <span>{t('operation.allHosts')}</span>

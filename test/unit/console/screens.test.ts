@@ -148,6 +148,7 @@ describe('the deploy form', () => {
       env: { A: '1', B: 'x=y' },
       command: ['serve', '--all'],
       volumes: [
+        { name: 'files', target: '/files', sharing: 'shared', multiWriter: true },
         { name: 'data', target: '/data' },
         { name: 'conf', target: '/etc/conf', readOnly: true },
       ],

@@ -1,0 +1,67 @@
+import { useState } from 'preact/hooks';
+import { isAppName, isName } from '../../../protocol/names.ts';
+import { parseNfsShare } from '../../../protocol/volume-mounts.ts';
+import { call } from '../../api/client.ts';
+import { linkTo } from '../../store/link.ts';
+import { goTo } from '../../store/router.ts';
+import { t } from '../../text/text.ts';
+import { ActionDialog } from '../../ui/dialog.tsx';
+import { ChoiceField, TextField } from '../../ui/text-field.tsx';
+import { HostField, SettingFields, type VolumeSettings } from './volume-fields.tsx';
+
+const sources = ['empty', 'adopt', 'nfs'] as const;
+const blank = { group: '', name: '', source: 'empty', host: '', adopt: '', share: '', options: '' };
+type Form = typeof blank & VolumeSettings;
+
+/** Returns the request's fields for the chosen source, or undefined while they are incomplete. */
+function sourceOf({ source, host, adopt, share, options, failover }: Form) {
+  if (source === 'empty') return host === '' ? {} : { host };
+  if (source === 'adopt') return host === '' || adopt.trim() === '' ? undefined : { host, adopt: adopt.trim() };
+  const nfs = parseNfsShare(share.trim());
+  const list = options.match(/[^\s,]+/g);
+  return nfs && { nfs: list === null ? nfs : { ...nfs, options: [...list] }, failover };
+}
+
+/** Creates an empty volume, adopts a Docker volume, or adds an NFS share. */
+export function CreateDialog() {
+  const [form, setForm] = useState<Form>(blank);
+  const change = (fields: Partial<Form>) => setForm((before) => ({ ...before, ...fields }));
+  const text = (field: keyof typeof blank, isValid = true) => ({
+    value: form[field],
+    error: isValid || form[field] === '' ? undefined : t('form.invalid'),
+    onText: (value: string) => change({ [field]: value }),
+  });
+  const { group, name, multiWriter } = form;
+  const source = sourceOf(form);
+  const onSubmit = async (): Promise<void> => {
+    const { operationId } = await call('createVolume', { params: { group }, body: { name, multiWriter, ...source } });
+    goTo(linkTo(operationId === undefined ? ['volumes', group, name] : ['operations', operationId]));
+  };
+  return (
+    <ActionDialog
+      title={t('volume.create')}
+      action={t('action.save')}
+      canSubmit={isName(group) && isAppName(name) && source !== undefined}
+      onSubmit={onSubmit}
+    >
+      <TextField label={t('deploy.group')} {...text('group', isName(group))} />
+      <TextField label={t('form.name')} {...text('name', isAppName(name))} />
+      <ChoiceField
+        label={t('volume.source')}
+        value={form.source}
+        choices={sources.map((value) => ({ value, label: t(`volume.source.${value}`) }))}
+        onChoice={(value) => change({ source: value })}
+      />
+      {form.source === 'nfs' ? (
+        <>
+          <TextField label={t('volume.source.nfs')} hint="SERVER:/PATH" {...text('share', source !== undefined)} />
+          <TextField label={t('volume.nfsOptions')} placeholder="nfsvers=4" {...text('options')} />
+        </>
+      ) : (
+        <HostField value={form.host} isRequired={form.source === 'adopt'} onChoice={(host) => change({ host })} />
+      )}
+      {form.source === 'adopt' && <TextField label={t('volume.dockerName')} {...text('adopt')} />}
+      <SettingFields isNfs={form.source === 'nfs'} value={form} onChange={change} />
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,38 @@
+import { t } from '../../text/text.ts';
+import { openDialog } from '../../ui/dialog.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
+import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
+import { CreateDialog } from './create-dialog.tsx';
+import { useVolumes } from './use-volumes.ts';
+import { VolumeTable } from './volume-table.tsx';
+
+/** Lists the volumes of all groups. */
+export function VolumesScreen() {
+  const result = useVolumes();
+  return (
+    <>
+      <PageHead
+        title={t('nav.volumes')}
+        actions={
+          <IfAllowed permission="volume.create">
+            <button type="button" class="primary" onClick={() => openDialog(CreateDialog)}>
+              {t('volume.create')}
+            </button>
+          </IfAllowed>
+        }
+      />
+      <ResourceView of={result}>
+        {(volumes) => (
+          <Panel title={t('volume.all')} isFlush>
+            {volumes.length === 0 ? (
+              <Empty title={t('volume.none')}>{t('volume.noneDescription')}</Empty>
+            ) : (
+              <VolumeTable volumes={volumes} />
+            )}
+          </Panel>
+        )}
+      </ResourceView>
+    </>
+  );
+}

@@ -1,0 +1,126 @@
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { createApi } from '../../agent/daemon/api.ts';
+import { readConsoleFiles } from '../../agent/daemon/console-files.ts';
+import type { Api } from '../../agent/http/typed.ts';
+import { silentLog } from '../../agent/lib/log.ts';
+import type { OperationId } from '../../protocol/ids.ts';
+import type { VolumeOperationRecord } from '../../protocol/schemas/operation.ts';
+import { brokenRules, openBrowser, openPage, signIn } from '../framework/browser.ts';
+import { ADMIN_TOKEN } from '../framework/platform-fake.ts';
+import { SyntheticMesh } from '../framework/synthetic-mesh.ts';
+import { addSampleVolumes } from '../framework/synthetic-volumes.ts';
+
+const operationId = `op_${'1'.repeat(26)}` as OperationId;
+
+/** Accepts every command and returns the same operation, because no agent is there to work on volumes. */
+class VolumeMesh extends SyntheticMesh {
+  override async run(...[command, context]: Parameters<SyntheticMesh['run']>) {
+    this.commands.push({ command, context });
+    return { body: {}, isNew: true, replayed: false, operationId };
+  }
+}
+
+const mesh = new VolumeMesh({ hosts: 3, containersPerHost: 2, apps: 4 });
+const idOf = (name: string) => mesh.host(name)?.id ?? expect.unreachable();
+let api: Api;
+let browser: Browser;
+let url: string;
+let page: Page;
+let errors: string[];
+
+function reportProgress(bytes: number): void {
+  const value: VolumeOperationRecord = {
+    id: operationId,
+    kind: 'volume-move',
+    state: 'running',
+    createdAt: new Date().toISOString(),
+    actor: 'admin',
+    acceptedBy: mesh.hostId,
+    group: 'shop',
+    volumes: ['uploads'],
+    hostId: idOf('h001'),
+    toHostId: idOf('h003'),
+    phase: 'copying',
+    bytes,
+    totalBytes: 2 ** 32,
+  };
+  mesh.world.apply([{ key: `operations/${operationId}`, value }]);
+  mesh.change('operations');
+}
+
+beforeAll(async () => {
+  addSampleVolumes(mesh);
+  reportProgress(0);
+  api = await createApi({ platform: mesh, log: silentLog, console: await readConsoleFiles() });
+  url = await api.listen({ host: '127.0.0.1', port: 0 });
+  browser = await openBrowser();
+  ({ page, errors } = await openPage(browser));
+  await signIn(page, url, ADMIN_TOKEN);
+});
+afterEach(() => expect(errors).toEqual([]));
+afterAll(async () => {
+  await browser?.close();
+  await api?.close();
+});
+
+const visit = (place: string) => page.goto(`${url}/#/${place}`);
+const dialog = () => page.getByRole('dialog');
+const button = (name: string, within = page.getByRole('main')) => within.getByRole('button', { name, exact: true });
+const field = (name: string) => dialog().getByLabel(name);
+
+/** Checks the open dialog's accessibility, submits it, and returns the command that the mesh received. */
+async function submit(action: string) {
+  expect(await brokenRules(page, action)).toEqual([]);
+  await button(action, dialog()).click();
+  await dialog().waitFor({ state: 'hidden' });
+  return mesh.commands.at(-1)?.command;
+}
+
+it('lists a volume, moves it with progress in bytes, and offers to move it in a drain', async () => {
+  await visit('volumes');
+  const row = page.getByRole('row').filter({ hasText: 'shop/uploads' });
+  expect(await row.innerText()).toMatch(/ready\s+h001\s+4.* GiB\s+web\s+\/srv\/uploads\s+2/);
+  await row.getByRole('link').first().click();
+  await page.getByRole('region', { name: 'Old copies' }).getByText('h002').waitFor();
+  await button('Move').click();
+  await field('Host').selectOption('h003');
+  expect(await submit('Move')).toMatchObject({ kind: 'volume.move', volume: 'uploads', toHostId: idOf('h003') });
+  await row.getByText('h001 → h003').waitFor();
+  reportProgress(2 ** 30);
+  await row.getByText(/1.* GiB \/ 4.* GiB/).waitFor();
+  await visit('hosts/h001');
+  await button('Drain').click();
+  await field('Move the volumes too: shop/uploads').check();
+  expect(await submit('Drain')).toMatchObject({ kind: 'host.drain', moveVolumes: true });
+});
+
+it("names an image's volume after a deploy, and leads from the waiting app to a reset", async () => {
+  await visit(`operations/${mesh.app('data', 'web')?.item.deployments[0]?.operationId}`);
+  await page.getByText('The image declares /var/lib/db as VOLUME').waitFor();
+  await visit('apps/data/web');
+  await page.getByRole('alert').filter({ hasText: 'Restore a snapshot' }).getByRole('link').click();
+  await button('Reset').click();
+  expect(await button('Reset', dialog()).isDisabled()).toBe(true);
+  await field('to confirm').fill('web_var-lib-db');
+  expect(await submit('Reset')).toMatchObject({ kind: 'volume.reset', group: 'data', volume: 'web_var-lib-db' });
+});
+
+it('adds, changes and deletes an NFS share', async () => {
+  const volume = { group: 'media', volume: 'archive' };
+  await visit('volumes');
+  await button('New volume').click();
+  await field('Group').fill('media');
+  await field('Name').fill('archive');
+  await field('Source').selectOption('nfs');
+  await field('NFS share').fill('nas:/archive');
+  await field('Mount options').fill('soft, nfsvers=3');
+  const nfs = { server: 'nas', path: '/archive', options: ['soft', 'nfsvers=3'] };
+  expect(await submit('Save')).toEqual({ kind: 'volume.create', ...volume, nfs });
+  await button('Settings').click();
+  await field('Replace a writer').check();
+  expect(await submit('Save')).toEqual({ kind: 'volume.update', ...volume, failover: true });
+  await button('Delete volume').click();
+  await field('to confirm').fill('archive');
+  expect(await submit('Delete volume')).toEqual({ kind: 'volume.delete', ...volume });
+});
