@@ -15,15 +15,9 @@ import type { Auctioneer } from '../placement/auctioneer.ts';
 import { plannedAuction } from '../placement/core/planned-auction.ts';
 import type { PlanContext } from './api.ts';
 import { observeRoster, type RosterView } from './controller/observe-roster.ts';
-import {
-  canStopOldFirst,
-  hasVolume,
-  isAllOrNothing,
-  planStep,
-  STOPS_FOR_VOLUMES,
-  stoppedBy,
-} from './controller/plan-step.ts';
+import { canStopOldFirst, isAllOrNothing, planStep, STOPS_FOR_VOLUMES, stoppedBy } from './controller/plan-step.ts';
 import type { Pins, PlaceAction, Plan, RemoveAction } from './core/deploy/plan.ts';
+import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
 import { type Roster, withSkipped } from './core/global/roster.ts';
 import { rolloutPolicyOf } from './core/modes.ts';
 import { runningOperation } from './core/operations.ts';
@@ -33,7 +27,7 @@ import { isRolling, mayStopFirst, stopFirst, whyStopFirst } from './core/rollout
 import { decideLocally, type LocalDecisionDeps } from './local-decisions.ts';
 import { appRecords, versionRecords } from './records.ts';
 
-export interface DeploymentPlannerDeps extends LocalDecisionDeps {
+export interface DeploymentPlannerDeps extends LocalDecisionDeps, WithVolumePlacement {
   readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'host'> & RosterView;
   readonly auctioneer: Pick<Auctioneer, 'dryRun'>;
 }
@@ -46,6 +40,7 @@ interface DeploymentState {
   readonly operation: AppOperationRecord | undefined;
   readonly containers: readonly PlacedContainer[];
   readonly policy: ReturnType<typeof resolvePolicy>;
+  readonly hasExclusiveVolumes: boolean;
   readonly roster?: Roster & Pins;
 }
 
@@ -152,9 +147,10 @@ export class DeploymentPlanner {
     const deployment = app?.deployments.find((one) => one.cluster === cluster);
     if (app === undefined || deployment === undefined) throw new Error('an accepted deploy must write a deployment');
     const isRunning = operation !== undefined && isAppOperation(operation) && operation.state === 'running';
+    const version = after.get(versionRecords.key(group, name, deployment.version));
     return {
-      ...{ app, deployment },
-      version: after.get(versionRecords.key(group, name, deployment.version)),
+      ...{ app, deployment, version },
+      hasExclusiveVolumes: this.#deps.volumePlacement().ofVersion(app, cluster, version).isExclusive,
       operation: isRunning ? operation : undefined,
       containers: view.containersOf(group, name).filter((c) => c.appUid === app.uid && c.cluster === cluster),
       policy: deployment.rollout ?? resolvePolicy(rolloutPolicyOf(app), deployment.replicas),
@@ -166,7 +162,7 @@ export class DeploymentPlanner {
     const { rollout } = deployment;
     const versionOf = (number: number) => after.get(versionRecords.key(app.group, app.name, number));
     return planStep(state, {
-      hasVolumes: (number) => hasVolume(versionOf(number)),
+      volumesOf: (number) => this.#deps.volumePlacement().ofVersion(app, deployment.cluster, versionOf(number)),
       // Only the steward knows how long a container has been ready, so every ready container counts as proven.
       isProven: isSettled,
       origin: rollout === undefined ? undefined : versionOf(rollout.from.version)?.number,
@@ -224,7 +220,7 @@ function readInputs({ app, deployment: { cluster } }: DeploymentState, number: n
  * it.
  */
 function rolloutOf(
-  { deployment, version, containers }: DeploymentState,
+  { deployment, hasExclusiveVolumes, containers }: DeploymentState,
   plan: Plan,
   auctions: readonly PlannedAuction[],
 ): { readonly planned: PlannedRollout; readonly canProceed: boolean } | undefined {
@@ -232,7 +228,7 @@ function rolloutOf(
   const unplaced = auctions.filter(({ wanted, placed }) => placed.length < wanted.length);
   const ownHosts = new Set(containers.map(({ hostId }) => hostId));
   const refusals = unplaced.flatMap((auction) => auction.refusals);
-  const always = stopFirstReason(deployment.rollout) ?? (hasVolume(version) ? STOPS_FOR_VOLUMES : undefined);
+  const always = stopFirstReason(deployment.rollout) ?? (hasExclusiveVolumes ? STOPS_FOR_VOLUMES : undefined);
   const blocking = whyStopFirst(refusals, ownHosts);
   const reason = always ?? blocking;
   const rollout = reason === undefined ? deployment.rollout : stopFirst(deployment, reason).rollout;

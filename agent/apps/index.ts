@@ -16,6 +16,7 @@ import { appCommands } from './commands.ts';
 import { AppController } from './controller/app-controller.ts';
 import { FleetController } from './controller/fleet-controller.ts';
 import { OperationWriter } from './controller/operation-writer.ts';
+import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
 import { readGroupDefaults } from './core/groups.ts';
 import { diffVersions } from './core/version-diff.ts';
 import { CronScheduler } from './cron/cron-scheduler.ts';
@@ -76,6 +77,7 @@ export type AppsModuleDeps = MeshModuleDeps &
   EventsServices &
   HostsServices &
   OperationsServices &
+  WithVolumePlacement &
   RuntimeServices & {
     readonly hostId: HostId;
     readonly commandTable: CommandTable;
@@ -107,7 +109,16 @@ export function createAppsModule(deps: AppsModuleDeps) {
   runner.handle('app.deploy', (command, context) => submitWithGroup(deps, command, context));
 
   return {
-    services: { tickClaims, files },
+    services: {
+      tickClaims,
+      files,
+      auctioneer,
+      /** Runs the controllers of a group's apps and of drains, because something that another module owns has changed. */
+      wakeGroup(group: string): void {
+        controller.wake(...deps.catalog.list(appRecords.prefix(group)).map(({ value }) => `${group}/${value.name}`));
+        moves.wake();
+      },
+    },
     api: createAppsApi(deps, files, new DeploymentPlanner({ ...deps, auctioneer })),
     start() {
       controller.start();
@@ -121,6 +132,8 @@ export function createAppsModule(deps: AppsModuleDeps) {
     },
   };
 }
+
+export type AppsServices = ReturnType<typeof createAppsModule>['services'];
 
 function createAppsApi(deps: AppsModuleDeps, files: FileContents, planner: DeploymentPlanner): AppsApi {
   const { catalog, runner } = deps;

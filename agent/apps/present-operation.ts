@@ -5,17 +5,20 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import { hostIntentRecords, rebalanceRecord } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { OperationPresenter } from '../operations/index.ts';
+import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
 import { composeMoves } from './core/moves/compose-moves.ts';
 import { composeOperation } from './core/operation-view.ts';
 import { observeMoves } from './moves/observe-moves.ts';
 import { appRecords } from './records.ts';
 
 /** Adds live progress from the host records to deploys, rollouts, drains and rebalances. */
-export function appOperationPresenter(deps: {
-  readonly catalog: Catalog;
-  readonly view: MeshView;
-  readonly clock: Clock;
-}): OperationPresenter {
+export function appOperationPresenter(
+  deps: WithVolumePlacement & {
+    readonly catalog: Catalog;
+    readonly view: MeshView;
+    readonly clock: Clock;
+  },
+): OperationPresenter {
   const { catalog, view, clock } = deps;
   const nameOf = (hostId: HostId) => view.nameOf(hostId);
   return (record, hasSteps) => {
@@ -23,7 +26,9 @@ export function appOperationPresenter(deps: {
       const stewardKey = record.hostId === undefined ? rebalanceRecord.key() : hostIntentRecords.key(record.hostId);
       const observed = { ...observeMoves(record, deps, clock.nowMs()), nameOf };
       const operation = composeMoves(record, observed, view.stewardOf(stewardKey), hasSteps);
-      return hasSteps ? operation : { ...operation, steps: [] };
+      if (!hasSteps) return { ...operation, steps: [] };
+      const volumeMoves = deps.volumePlacement().movesOf(record);
+      return volumeMoves.length === 0 ? operation : { ...operation, volumeMoves };
     }
     if (!isAppOperation(record)) return undefined;
     const key = appRecords.key(record.group, record.app);

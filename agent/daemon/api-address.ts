@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import { API_ADDRESS_PATTERN } from '../../protocol/schemas/host.ts';
 import type { ListenAt } from '../images/thread/image-thread-contract.ts';
+import { hostInAddress } from '../mesh/core/host-in-address.ts';
 
 const pattern = new RegExp(API_ADDRESS_PATTERN);
 
@@ -12,10 +13,8 @@ const pattern = new RegExp(API_ADDRESS_PATTERN);
  */
 export function apiAddress({ address, port }: ListenAt, meshAddresses: readonly string[]): string | undefined {
   const isAny = address === '0.0.0.0' || address === '::';
-  const host = isAny ? meshAddresses.map(hostIn).find((found) => found !== undefined) : address;
+  const host = isAny ? meshAddresses.map(hostInAddress).find((found) => found !== undefined) : address;
   if (host === undefined) return undefined;
   const text = `${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
   return pattern.test(text) ? text : undefined;
 }
-
-const hostIn = (multiaddr: string): string | undefined => /^\/(?:ip[46]|dns[46]?)\/([^/]+)\//.exec(multiaddr)?.[1];

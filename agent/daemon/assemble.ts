@@ -1,5 +1,6 @@
 import { authorize } from '../access/authorize.ts';
 import { createAccessModule } from '../access/index.ts';
+import type { VolumePlacement } from '../apps/core/deploy/version-volumes.ts';
 import { createAppsModule } from '../apps/index.ts';
 import { createAutoscalingModule } from '../autoscaling/index.ts';
 import { type CatalogModuleDeps, createCatalogModule } from '../catalog/index.ts';
@@ -16,9 +17,11 @@ import { createMetricsModule, type MetricsAdapters } from '../metrics/index.ts';
 import { createNetworkModule, type NetworkAdapters } from '../network/index.ts';
 import { createOperationsModule } from '../operations/index.ts';
 import type { PortKey } from '../placement/core/ports.ts';
+import type { ContainerVolumes } from '../runtime/container-volumes.ts';
 import { createRuntimeModule, type RuntimeAdapters, type RuntimeModuleDeps } from '../runtime/index.ts';
 import { createSecretsModule, type SecretsAdapters } from '../secrets/index.ts';
 import { createTerminalModule } from '../terminal/index.ts';
+import { createVolumesModule, type VolumesAdapters } from '../volumes/index.ts';
 import { ModuleChain } from './module-chain.ts';
 import { commandTable, recordKinds } from './modules.ts';
 import type { Platform } from './platform.ts';
@@ -29,6 +32,7 @@ export type Adapters = MeshModuleDeps &
   RuntimeAdapters &
   SecretsAdapters &
   ImagesAdapters &
+  VolumesAdapters &
   NetworkAdapters &
   CertificatesAdapters &
   IngressAdapters &
@@ -49,7 +53,10 @@ export interface Services {
 export function assemble(adapters: Adapters): Services {
   // What earlier modules need from later ones. These functions are called only after all modules exist.
   const upcalls: Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'recordEvent'> &
-    Pick<RuntimeModuleDeps, 'contentOf' | 'images' | 'containerNetwork' | 'containerSecrets' | 'routePorts'> = {
+    Pick<
+      RuntimeModuleDeps,
+      'contentOf' | 'images' | 'containerNetwork' | 'containerSecrets' | 'containerVolumes' | 'routePorts'
+    > = {
     authorize,
     membership: () => services.view,
     recordEvent: (event) => services.events.record(event),
@@ -57,13 +64,16 @@ export function assemble(adapters: Adapters): Services {
     images: () => services.images,
     containerNetwork: () => services.containerNetwork,
     containerSecrets: () => services.containerSecrets,
+    containerVolumes: (): ContainerVolumes => services.containerVolumes,
     routePorts: (): readonly PortKey[] => services.routePorts(),
   };
+  const volumePlacement = (): VolumePlacement => services.volumeLocations;
   const { services, api, instances } = ModuleChain.from({
     ...adapters,
     hostId: adapters.identity.hostId,
     recordKinds,
     commandTable,
+    volumePlacement,
   })
     .add(createMeshModule)
     .add((deps) => createCatalogModule({ ...deps, ...upcalls }))
@@ -75,6 +85,7 @@ export function assemble(adapters: Adapters): Services {
     .add(createAppsModule)
     .add(createSecretsModule)
     .add(createImagesModule)
+    .add(createVolumesModule)
     .add(createNetworkModule)
     .add(createCertificatesModule)
     .add(createIngressModule)

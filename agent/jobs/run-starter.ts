@@ -1,15 +1,12 @@
-import type { HostId } from '../../protocol/ids.ts';
 import { type Message, msg, toDetail } from '../../protocol/messages/message.ts';
 import type { App } from '../../protocol/schemas/app.ts';
 import { RUN_DETAIL_MAX, type Run } from '../../protocol/schemas/run.ts';
-import type { Version } from '../../protocol/schemas/version.ts';
 import type { OperationWriter } from '../apps/controller/operation-writer.ts';
-import { hasVolume } from '../apps/controller/plan-step.ts';
+import type { WithVolumePlacement } from '../apps/core/deploy/version-volumes.ts';
 import { refusalMessage } from '../apps/core/messages.ts';
 import { endRun, runsOf } from '../apps/core/runs.ts';
-import { appRecords, versionRecords } from '../apps/records.ts';
+import { versionRecords } from '../apps/records.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
-import type { MeshView } from '../hosts/mesh-view.ts';
 import { clusterRecords } from '../hosts/records.ts';
 import { nextAttemptAtMs } from './core/run-progress.ts';
 import { type PlaceAttemptDeps, placeAttempt } from './place-attempt.ts';
@@ -20,9 +17,8 @@ const PLACEMENT_MS = 5 * 60_000;
 const AUCTION_EVERY_MS = 2_000;
 const HOSTS_NAMED_MAX = 8;
 
-export interface RunStarterDeps extends PlaceAttemptDeps {
+export interface RunStarterDeps extends PlaceAttemptDeps, WithVolumePlacement {
   readonly catalog: Catalog;
-  readonly view: PlaceAttemptDeps['view'] & Pick<MeshView, 'isMember'>;
   readonly ownership: Pick<RunOwnership, 'canStart'>;
   readonly operations: Pick<OperationWriter, 'running' | 'addDecisions'>;
   /** Schedules another step for this job after a delay. */
@@ -82,8 +78,15 @@ export class RunStarter {
       return;
     }
     const deployment = { cluster, version: version.number, replicas: 1, operationId };
-    const volumeHost = this.#volumeHost(app, version);
-    const request = { app, deployment, version, selector, replicas: [0], volumeHost, allOrNothing: true };
+    const volumes = this.#deps.volumePlacement().ofVersion(app, cluster, version);
+    const location = volumes.of(0);
+    const mustRunAlone = volumes.isSoleWriter || (volumes.isColocated && location.volumeHost === undefined);
+    const isRunning = ({ attempts }: Run) => attempts.some(({ outcome }) => outcome === undefined);
+    if (mustRunAlone && runsOf(catalogViewOf(catalog), app).some(isRunning)) {
+      await unplaced(msg('jobs.volume-in-use'), false);
+      return;
+    }
+    const request = { app, deployment, version, selector, replicas: [0], ...location, allOrNothing: true };
     const outcome = await placeAttempt(this.#deps, run, request);
     const operation = operations.running(operationId);
     if (operation !== undefined) await operations.addDecisions(operation, outcome.decisions);
@@ -94,15 +97,5 @@ export class RunStarter {
     const isAttended = run.attempts.length === 0 && run.scheduledAt === undefined;
     const lines = [msg('jobs.unplaceable'), ...outcome.refusals.slice(0, HOSTS_NAMED_MAX).map(refusalMessage)];
     await unplaced(msg('common.lines', { lines }), isLate || (isAttended && !outcome.isTransient));
-  }
-
-  /** Returns the host that has the job's volumes, or on which another run is about to create them. */
-  #volumeHost(app: App, version: Version): HostId | undefined {
-    const { catalog, view } = this.#deps;
-    if (!hasVolume(version)) return undefined;
-    const known = catalog.get(appRecords.key(app.group, app.name))?.value.deployments[0]?.homes?.[0];
-    if (known !== undefined && view.isMember(known)) return known;
-    const attempts = runsOf(catalogViewOf(catalog), app).flatMap((run) => run.attempts);
-    return attempts.find(({ outcome }) => outcome === undefined)?.hostId;
   }
 }

@@ -4,6 +4,7 @@ import { replicaReservationOf } from '../../protocol/replica-resources.ts';
 import type { App, Deployment } from '../../protocol/schemas/app.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Host } from '../../protocol/schemas/host.ts';
+import type { Refusal } from '../../protocol/schemas/operation.ts';
 import type { Affinity, Version } from '../../protocol/schemas/version.ts';
 import { hostItem } from '../hosts/host-item.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
@@ -38,6 +39,8 @@ export interface PlacementRequest {
   readonly failedOn?: ReadonlyMap<HostId, Message>;
   /** The host that holds the replicas' volumes. If undefined, any host may be used. */
   readonly volumeHost?: HostId | undefined;
+  /** Why the replicas cannot use their volumes. No host is asked then. */
+  readonly volumeRefusal?: Refusal;
   /** The hosts that the replicas are moving away from. */
   readonly avoid?: readonly HostId[];
   /** Containers of the app that are about to be removed. They are not counted when spreading replicas. */
@@ -95,6 +98,11 @@ export class Auctioneer {
   }
 
   async #runAll(request: PlacementRequest, bidders: Bidders, signal?: AbortSignal): Promise<AuctionOutcome> {
+    const { volumeRefusal, replicas: missing } = request;
+    if (volumeRefusal !== undefined) {
+      const nothing = { placed: [], unknown: [], decisions: [] };
+      return { kind: 'unplaceable', ...nothing, missing, refusals: [volumeRefusal], isTransient: false };
+    }
     const head = headOf(request);
     if (request.hosts === undefined) return this.#run(this.#open(request), head, bidders, signal);
     const limiter = new Limiter(PINNED_AT_ONCE);
@@ -108,7 +116,10 @@ export class Auctioneer {
   #open(request: PlacementRequest): Auction {
     const { view, hostId, clock } = this.#deps;
     const { app, deployment, version, selector } = request;
-    const requirement = requirementOf(app, deployment, version, selector);
+    const requirement = {
+      ...requirementOf(app, deployment, version, selector),
+      ...(request.volumeHost && { hasVolumesHere: true }),
+    };
     const allowed = view.hosts().filter((host) => request.hosts?.includes(host.hostId) ?? true);
     const hosts = allowed.map((host) => hostItem(host, hostId));
     const limits = { volumeHost: request.volumeHost, avoid: request.avoid ?? [], failedOn: request.failedOn };

@@ -12,6 +12,7 @@ import { isLost, unlessLost } from './call-errors.ts';
 import type { ContainerFiles } from './container-files.ts';
 import type { ContainerNetwork } from './container-network.ts';
 import type { ContainerSecrets } from './container-secrets.ts';
+import type { ContainerVolumes } from './container-volumes.ts';
 import { type Call, type ContainerIdentity, NO_CALL } from './core/container.ts';
 import { extraIdentities } from './core/extra-identity.ts';
 import { healthDefaults } from './core/health-check.ts';
@@ -48,6 +49,7 @@ export interface ExecutorDeps {
   readonly images: ImageFetcher;
   readonly files: Pick<ContainerFiles, 'prepare'>;
   readonly secrets: () => ContainerSecrets | undefined;
+  readonly volumes: () => ContainerVolumes | undefined;
   readonly extras: Pick<ExtraSupervisor, 'beforeMainStart' | 'whenIdle' | 'culpritOf'>;
   readonly extraCreator: Pick<ExtraCreator, 'create'>;
   readonly extraRemover: Pick<ExtraRemover, 'removeAround'>;
@@ -149,7 +151,10 @@ export class Executor {
       ...((await secrets?.writeFiles(identity, signal)) ?? []),
     ];
     const env = { ...identity.spec.env, ...(await secrets?.variables(identity, signal)) };
-    return { ...createRequest(identity, images.engineName(identity.spec), mounts), env };
+    const { volumes: declared = [] } = await images.ensure(identity.spec, () => {}, signal);
+    const imagePaths = declared.filter((path) => mounts.every(({ target }) => target !== path));
+    const volumes = (await this.#deps.volumes()?.mounts(identity, imagePaths, signal)) ?? [];
+    return { ...createRequest(identity, images.engineName(identity.spec), mounts), env, volumes };
   }
 
   async #startMain(identity: ContainerIdentity, engineId: string): Promise<void> {
@@ -181,7 +186,8 @@ export class Executor {
     }
     await this.#deps.secrets()?.writeFiles(identity, signal);
     await network?.beforeStart(identity, engineId, signal);
-    await this.#withStartSlot(() => this.#createsAndStarts.run(() => engine.start(engineId, signal)));
+    const start = () => this.#withStartSlot(() => this.#createsAndStarts.run(() => engine.start(engineId, signal)));
+    await (this.#deps.volumes()?.guardStart(identity, engineId, start, signal) ?? start());
     await network?.afterStart(identity, engineId, signal);
   }
 
@@ -242,6 +248,7 @@ export class Executor {
       await beforeRemove(identity, engineId);
       await engine.remove(engineId, signal);
     });
+    await this.#deps.volumes()?.afterRemove(identity);
     return {};
   }
 
@@ -291,12 +298,12 @@ interface Result {
 
 const nothing = (): Result => ({});
 
-/** Builds the create request. Volume names are prefixed with the group, so that volumes are shared only within a group. */
+/** Builds the create request. */
 function createRequest(
   identity: ContainerIdentity,
   image: string,
   files: CreateContainer['files'],
-): Omit<CreateContainer, 'env'> {
+): Omit<CreateContainer, 'env' | 'volumes'> {
   const { spec } = identity;
   return {
     name: identity.name,
@@ -309,11 +316,6 @@ function createRequest(
     ...(spec.memoryReservationBytes === undefined ? {} : { memoryReservationBytes: spec.memoryReservationBytes }),
     cpuMilli: spec.cpuMilli ?? 0,
     ports: identity.ports,
-    volumes: (spec.volumes ?? []).map(({ name, target, readOnly }) => ({
-      name: `${identity.group}.${name}`,
-      target,
-      readOnly: readOnly ?? false,
-    })),
     files,
     ...engineHealth(spec.health),
     ...(spec.init === undefined ? {} : { init: spec.init }),

@@ -41,7 +41,10 @@ export class ExtraCreator {
     requestOf: RequestOf,
     signal: AbortSignal,
   ): Promise<CreateContainer> {
-    if (extrasOf(replica.spec).length === 0) return main;
+    if (extrasOf(replica.spec).length === 0) {
+      const anonymous = (replica.spec.scratch ?? []).map(({ target }) => ({ name: '', target, readOnly: false }));
+      return { ...main, volumes: [...main.volumes, ...anonymous] };
+    }
     const { meshId } = this.#deps;
     const scratchNames = [
       ...new Set(fromAllContainers(replica.spec, ({ scratch }) => scratch).map(({ name }) => name)),

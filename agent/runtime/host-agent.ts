@@ -21,6 +21,7 @@ import { ExtraRemover } from './extra-remover.ts';
 import { ExtraSupervisor } from './extra-supervisor.ts';
 import { HealthChecker } from './health-checker.ts';
 import type { HostService, PowerOptions } from './host-calls.ts';
+import type { WantedImage } from './image-fetcher.ts';
 import { ImageFetcher } from './image-fetcher.ts';
 import { InventoryPoller } from './inventory-poller.ts';
 import { extraOf, identityOf, labelKeys } from './labels.ts';
@@ -41,6 +42,7 @@ export class HostAgent implements HostService {
   readonly #bidder: Bidder;
   readonly #disk: EngineDisk;
   readonly #files: ContainerFiles;
+  readonly #imageFetcher: ImageFetcher;
   readonly #executor: Executor;
   readonly #extras: ExtraSupervisor;
   readonly #extraRemover: ExtraRemover;
@@ -70,6 +72,7 @@ export class HostAgent implements HostService {
     const changed = (isProgress?: boolean) => this.#feed.changed(isProgress);
     this.#inventoryPoller = new InventoryPoller({ machine, clock, log, onChange: () => this.changed() });
     const images = new ImageFetcher(engine, clock, options.images);
+    this.#imageFetcher = images;
     this.#disk = new EngineDisk(engine, machine);
     this.#bidder = new Bidder({
       clock,
@@ -116,6 +119,7 @@ export class HostAgent implements HostService {
       engine,
       images,
       files: this.#files,
+      volumes: () => options.containerVolumes?.(),
       secrets: () => options.containerSecrets?.(),
       network: () => options.containerNetwork?.(),
       meshId: identity.meshId,
@@ -252,6 +256,17 @@ export class HostAgent implements HostService {
       action,
       ...(killSignal === undefined ? {} : { signal: killSignal }),
     });
+  }
+
+  /** Stops or starts a container without storing a desired state, so a new agent process starts it again. A user's stop wins. */
+  setSuspended(containerId: ContainerId, isSuspended: boolean): void {
+    if (this.#wanted.get(containerId) === 'stopped') return;
+    this.#supervisor.apply(containerId, { type: 'power', action: isSuspended ? 'stop' : 'start' });
+  }
+
+  /** Pulls an image unless it is present. */
+  async fetchImage(image: WantedImage, signal: AbortSignal): Promise<void> {
+    await this.#imageFetcher.ensure(image, () => {}, signal);
   }
 
   /** Builds the current host record. */

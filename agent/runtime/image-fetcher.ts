@@ -13,7 +13,7 @@ const LOOKUP_TIMEOUT_MS = 500;
 /** How long a successful lookup is cached. An award follows its bid closely and can reuse the lookup. */
 const LOOKUP_CACHE_MS = 2_000;
 
-type WantedImage = Pick<ResolvedSpec, 'image' | 'resolvedImage'>;
+export type WantedImage = Pick<ResolvedSpec, 'image' | 'resolvedImage'>;
 
 interface Waiter {
   readonly onProgress: (progress: PullProgress) => void;

@@ -30,6 +30,7 @@ export interface RuntimeAdapters
     | 'contentOf'
     | 'containerNetwork'
     | 'containerSecrets'
+    | 'containerVolumes'
     | 'routePorts'
     | 'beforeRemove'
   > {
@@ -41,9 +42,9 @@ export interface RuntimeAdapters
   readonly transport: Transport;
 }
 
-/** Functions of the `apps`, `secrets`, `images`, `network` and `ingress` modules. They are created later, so none of these is called before the agent starts. */
+/** Functions of the `apps`, `secrets`, `images`, `volumes`, `network` and `ingress` modules. They are created later, so none of these is called before the agent starts. */
 type FromLaterModules = Required<
-  Pick<HostAgentOptions, 'contentOf' | 'containerNetwork' | 'containerSecrets' | 'routePorts'>
+  Pick<HostAgentOptions, 'contentOf' | 'containerNetwork' | 'containerSecrets' | 'containerVolumes' | 'routePorts'>
 > & {
   readonly images: () => HostImages;
 };
@@ -99,6 +100,8 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
       /** Publishes the host record again, because something that another module adds to it has changed. */
       hostRecordChanged: () => host.changed(),
       setMemoryUse: (usedBytes: ReadonlyMap<ContainerId, number>) => host.setMemoryUse(usedBytes),
+      setSuspended: host.setSuspended.bind(host),
+      fetchImage: host.fetchImage.bind(host),
       removeLocalContainer: (id: ContainerId, why: string): void => void host.remove(id, why),
       beforeContainerRemoval: (hook: PreRemoveHook): void => void preRemoveHooks.push(hook),
     },

@@ -10,6 +10,7 @@ import type { PortKey, PortRange } from '../placement/core/ports.ts';
 import type { ContainerFilesDeps } from './container-files.ts';
 import type { ContainerNetwork } from './container-network.ts';
 import type { ContainerSecrets } from './container-secrets.ts';
+import type { ContainerVolumes } from './container-volumes.ts';
 import type { ContainerIdentity } from './core/container.ts';
 import type { TimelineKind } from './core/messages.ts';
 import type { Machine, MachineFacts } from './machine.ts';
@@ -68,6 +69,8 @@ export interface HostAgentOptions {
   readonly containerNetwork?: () => ContainerNetwork | undefined;
   /** Connects to the secrets module. Not called before `start`. */
   readonly containerSecrets?: () => ContainerSecrets;
+  /** Connects to the volumes module. Not called before `start`. */
+  readonly containerVolumes?: () => ContainerVolumes;
   /** Returns the host ports that routes occupy. Not called before `start`. */
   readonly routePorts?: () => readonly PortKey[];
   /** Stores configuration files for Docker to mount. `contentOf` fetches their contents. */

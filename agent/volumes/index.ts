@@ -1,4 +1,178 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import {
+  isVolumeOperation,
+  type VolumeOperation,
+  type VolumeOperationRecord,
+} from '../../protocol/schemas/operation.ts';
+import type { VolumePlacement } from '../apps/core/deploy/version-volumes.ts';
+import { submitWithGroup } from '../apps/submit-with-group.ts';
+import { operationRecords } from '../catalog/records.ts';
+import { hostIntentRecords } from '../hosts/records.ts';
+import { ReconcileLoop } from '../lib/reconcile-loop.ts';
+import type { ContainerVolumes } from '../runtime/container-volumes.ts';
+import type { VolumesApi } from './api.ts';
+import { chooseHost } from './choose-host.ts';
+import { volumeCommands } from './commands.ts';
+import { createContext, type VolumesContext, type VolumesModuleDeps } from './context.ts';
+import { CopyReconciler } from './copy-reconciler.ts';
+import { currentCopy } from './core/copies.ts';
+import { movesOfDrain, planDrain } from './core/drains.ts';
+import { listVolumes } from './core/list-volumes.ts';
+import { problemOfCopy, versionVolumes } from './core/locations.ts';
+import { checkSharing, writerCommands } from './core/sharing.ts';
+import { createTask } from './create-task.ts';
+import { drainVolumes } from './drain-volumes.ts';
+import { LocalCopies } from './local-copies.ts';
+import { MoveSource } from './move-source.ts';
+import { MoveTarget } from './move-target.ts';
 import { copyRecords, volumeRecords } from './records.ts';
 import { volumeRoutes } from './routes.ts';
+import { StartGuard } from './start-guard.ts';
+import { TaskRunner } from './task-runner.ts';
+import { VolumeMounter } from './volume-mounter.ts';
 
-export const volumesModule = { records: [volumeRecords, copyRecords], routes: [volumeRoutes] };
+export type { VolumesAdapters } from './context.ts';
+
+export const volumesModule = {
+  records: [volumeRecords, copyRecords],
+  commands: volumeCommands,
+  routes: [volumeRoutes],
+};
+
+type LastSnapshotLookup = (group: string, name: string) => string | undefined;
+
+/** Creates the services that track where volumes are, give them to this host's containers, and move them. */
+export function createVolumesModule(deps: VolumesModuleDeps) {
+  const stopped = new AbortController();
+  const context = createContext(deps, stopped.signal);
+  const { records, stateOf } = context;
+  const copies = new LocalCopies(context);
+  const reconciler = new CopyReconciler(context, copies);
+  const mounter = new VolumeMounter(context, copies, reconciler);
+  const source: MoveSource = new MoveSource(context, copies, () => target);
+  const target = new MoveTarget(context, copies, (id) => source.switchOver(id));
+  const guard = new StartGuard(context, copies, target);
+  const tasks = new TaskRunner(context, copies);
+  tasks.register('volume-create', createTask(context, copies));
+  tasks.register('volume-reset', createTask(context, copies));
+  tasks.register('volume-move', (task) => source.run(task));
+  const loops = [
+    loopOf(context, 'checking volumes', 200, () => reconciler.round()),
+    loopOf(context, 'running volume operations', 10, async () => {
+      target.prune();
+      await tasks.round();
+      await drainVolumes(context);
+    }),
+  ];
+  onChange(context, () => {
+    for (const loop of loops) loop.wake();
+  });
+  addChecks(context);
+  deps.presentOperations((record) => (isVolumeOperation(record) ? present(context, record) : undefined));
+
+  let lastSnapshotOf: LastSnapshotLookup = () => undefined;
+  const containerVolumes: ContainerVolumes = {
+    mounts: (...args) => mounter.mounts(...args),
+    guardStart: (...args) => guard.start(...args),
+    afterRemove: ({ group, containerId }) => reconciler.afterRemove(group, containerId),
+  };
+  const api: VolumesApi = {
+    volumes: {
+      list: (group) =>
+        listVolumes(records, stateOf, group).map((volume) => {
+          const lastSnapshotAt = lastSnapshotOf(volume.group, volume.name);
+          return { ...volume, ...(lastSnapshotAt && { lastSnapshotAt }) };
+        }),
+      chooseHost: (...args) => chooseHost(context, ...args),
+    },
+  };
+  return {
+    services: {
+      containerVolumes,
+      volumeLocations: placementOf(context),
+      volumeTasks: tasks,
+      volumesApi: api.volumes,
+      setLastSnapshotLookup(lookup: LastSnapshotLookup): void {
+        lastSnapshotOf = lookup;
+      },
+    },
+    api,
+    start() {
+      for (const loop of loops) loop.start();
+    },
+    stop() {
+      stopped.abort(new ShoalError('cancelled', msg('apps.cancelled')));
+      for (const loop of loops) loop.stop();
+    },
+  };
+}
+
+export type VolumesServices = ReturnType<typeof createVolumesModule>['services'];
+
+const loopOf = ({ clock, log, isReady }: VolumesContext, what: string, soonMs: number, round: () => Promise<void>) =>
+  new ReconcileLoop({
+    clock,
+    log,
+    what,
+    soonMs,
+    everyMs: 3_000,
+    retryMs: 1_000,
+    round: async () => (isReady() ? round() : undefined),
+  });
+
+/** Calls `wake`, and wakes the controllers of the apps concerned, when something changes that volumes depend on. */
+function onChange({ catalog, records, hostChanges, hostId, wakeGroup }: VolumesContext, wake: () => void): void {
+  catalog.onChange((keys) => {
+    const groups = keys.flatMap((key) => {
+      const operation = operationRecords.owns(key) ? records.get(key) : undefined;
+      if (operation !== undefined && isVolumeOperation(operation)) return operation.group;
+      return volumeRecords.owns(key) || copyRecords.owns(key) ? key.split('/').slice(1, 2) : [];
+    });
+    for (const group of new Set(groups)) wakeGroup(group);
+    if (groups.length > 0 || keys.includes(hostIntentRecords.key(hostId))) wake();
+  });
+  hostChanges.record.on((record) => {
+    if (record.hostId === hostId) wake();
+  });
+  hostChanges.liveness.on(wake);
+}
+
+function addChecks(context: VolumesContext): void {
+  const { runner, records, stateOf } = context;
+  runner.handle('volume.create', (command, sender) => submitWithGroup(context, command, sender));
+  for (const kind of writerCommands) runner.check(kind, (command) => checkSharing(records, command));
+  runner.check('volume.move', ({ group, volume }) => {
+    const copy = currentCopy(records, group, volume);
+    const problem = copy && problemOfCopy(copy, stateOf);
+    if (problem !== undefined) throw new ShoalError('conflict', problem.reason);
+  });
+  runner.check('group.delete', ({ group }) => {
+    const names = records.list(volumeRecords.prefix(group)).map(({ value }) => value.name);
+    if (names.length > 0)
+      throw new ShoalError(
+        'conflict',
+        msg('volumes.group-not-empty', { group, count: names.length, volumes: names.slice(0, 5) }),
+      );
+  });
+}
+
+function placementOf(context: VolumesContext): VolumePlacement {
+  const { records, stateOf } = context;
+  return {
+    ofVersion: (app, cluster, version) => versionVolumes(records, app, cluster, version, stateOf),
+    ofDrain: (drain) => planDrain(records, drain),
+    movesOf(drain) {
+      const latest = new Map(movesOfDrain(records, drain).map((move) => [`${move.group}/${move.volumes[0]}`, move]));
+      return [...latest.values()].map((move) => present(context, move));
+    },
+  };
+}
+
+const present = ({ view }: VolumesContext, record: VolumeOperationRecord): VolumeOperation => ({
+  ...record,
+  hostName: view.nameOf(record.hostId),
+  ...(record.toHostId && { toHostName: view.nameOf(record.toHostId) }),
+  done: record.state === 'succeeded' ? 1 : 0,
+  total: 1,
+});

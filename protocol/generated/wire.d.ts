@@ -209,6 +209,9 @@ export namespace shoal {
             /** Requirement spread. */
             spread: shoal.auction.Spread.$Properties[];
 
+            /** Requirement hasVolumesHere. */
+            hasVolumesHere?: (boolean|null);
+
             /**
              * Encodes the specified Requirement message. Does not implicitly {@link shoal.auction.Requirement.verify|verify} messages.
              * @param message Requirement message or plain object to encode
@@ -271,6 +274,9 @@ export namespace shoal {
 
                 /** Requirement spread */
                 spread?: (shoal.auction.Spread.$Properties[]|null);
+
+                /** Requirement hasVolumesHere */
+                hasVolumesHere?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -282,6 +282,7 @@ export const shoal = $root.shoal = (() => {
             Requirement.prototype.resolvedImage = null;
             Requirement.prototype.affinity = $util.emptyArray;
             Requirement.prototype.spread = $util.emptyArray;
+            Requirement.prototype.hasVolumesHere = null;
 
             let $oneOfFields;
 
@@ -294,6 +295,12 @@ export const shoal = $root.shoal = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Requirement.prototype, "_resolvedImage", {
                 get: $util.oneOfGetter($oneOfFields = ["resolvedImage"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Requirement.prototype, "_hasVolumesHere", {
+                get: $util.oneOfGetter($oneOfFields = ["hasVolumesHere"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -334,6 +341,8 @@ export const shoal = $root.shoal = (() => {
                 if (message.spread != null && message.spread.length)
                     for (let i = 0; i < message.spread.length; ++i)
                         $root.shoal.auction.Spread.encode(message.spread[i], writer.uint32(106).fork(), _depth + 1).ldelim();
+                if (message.hasVolumesHere != null && $Object.hasOwnProperty.call(message, "hasVolumesHere"))
+                    writer.uint32(112).bool(message.hasVolumesHere);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -474,6 +483,13 @@ export const shoal = $root.shoal = (() => {
                             if (!(message.spread && message.spread.length))
                                 message.spread = [];
                             message.spread.push($root.shoal.auction.Spread.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 0)
+                                break;
+                            message.hasVolumesHere = reader.bool();
+                            message._hasVolumesHere = "hasVolumesHere";
                             continue;
                         }
                     }

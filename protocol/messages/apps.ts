@@ -150,7 +150,6 @@ export const apps = {
   'apps.move-no-replacement': 'no replacement became ready in time',
   'apps.move-cancelled': 'cancelled',
   'apps.move-timed-out': 'the rebalance timed out',
-  'apps.stuck-volumes': 'its volumes are on this host and cannot be moved',
   'apps.stuck-no-other-host': 'no other host is available',
   'apps.reasons': '{reasons*; }',
   'apps.containers-moved': '{count} of {total} {total|container|containers} moved',
@@ -190,8 +189,6 @@ export const apps = {
   'apps.event-unplaced':
     '{count} of {total} {total|replica|replicas} of {app} cannot be placed on any host. {reasons*; }',
   'apps.event-stuck': '{name} cannot leave its host: {reason}',
-  'apps.event-volumes-lost':
-    'the volumes of {replicas|replica|replicas} {replicas} of {app} were lost when their host left the mesh; new volumes will be created',
   'apps.operation-of': '{kind} of {subject}',
   'apps.operation-running': '{operation} is running',
   'apps.operation-succeeded': '{operation} succeeded',
@@ -252,7 +249,6 @@ export const apps = {
   'apps.field-reservation-above-group-limit':
     "must not exceed the group's default memory limit of {limit}, unless you also set a higher limit",
   'apps.field-reserved-container-name': '"{name}" is reserved; choose another name',
-  'apps.field-scratch-alone': 'needs a sidecar or an init container to share it with; use tmpfs or a volume instead',
   'apps.field-scratch-count': 'a replica can have at most {max} scratch volumes',
   'apps.field-replica-files': "a replica's containers together can have at most {count} files and {max} bytes",
   'apps.field-duplicate': '{value} is listed twice',
@@ -289,4 +285,8 @@ export const apps = {
   'apps.field-file-too-large': '{size} bytes exceeds the limit of {max} bytes per file',
   'apps.field-files-too-large': '{size} bytes in total exceeds the limit of {max} bytes per version',
   'apps.field-app-files-too-large': 'too large together with the files of earlier versions',
+  'apps.stuck-volumes': 'its volumes are on this host; drain with --move-volumes, or run shoal volume move',
+  'apps.stuck-no-failover':
+    'its host is unreachable, and it may still be writing to an NFS volume; if the host is off, remove the host or run shoal volume update --failover',
+  'apps.move-volume-failed': 'the drain ended because a volume could not be moved',
 } as const;

@@ -21,4 +21,5 @@ export const jobs = {
   'jobs.event-stop': 'Stop run {id} of {app}',
   'jobs.event-succeeded': 'Run {id} of {app} succeeded',
   'jobs.event-ended': 'Run {id} of {app} did not succeed: {reason}',
+  'jobs.volume-in-use': 'Waiting for another run, which is writing to the same volume.',
 } as const;

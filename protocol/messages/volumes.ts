@@ -3,4 +3,80 @@ export const volumes = {
   'volumes.not-found': 'Volume "{volume}" does not exist.',
   'volumes.busy': 'Operation {id} on volume "{volume}" is still running. Wait for it or cancel it.',
   'volumes.is-nfs': 'Volume "{volume}" is on an NFS server. Copy and back up its data there.',
+  'volumes.exists': 'Volume "{volume}" already exists.',
+  'volumes.no-group': 'Group "{group}" does not exist.',
+  'volumes.no-host': 'Host "{host}" does not exist. List the hosts with: shoal host ls',
+  'volumes.too-many': 'A group can have at most {max} volumes. Delete those that are no longer used.',
+  'volumes.too-many-linked': 'At most {max} volumes can move together. Scale down the apps that mount them.',
+  'volumes.too-many-in-image': 'The image declares more than {max} volumes, or one with an overlong path.',
+  'volumes.in-use':
+    'Volume "{volume}" is used by {apps}. Deploy {apps|that app|those apps} without it, or delete {apps|the app|the apps} first.',
+  'volumes.group-not-empty':
+    'Group "{group}" still has {count} {count|volume|volumes}: {volumes}. Delete {count|it|them} first.',
+  'volumes.unplaced': 'Volume "{volume}" is not on a host yet, because no app has used it.',
+  'volumes.already-there': 'Volume "{volume}" is already on {host}.',
+  'volumes.global-stays': 'Volume "{volume}" belongs to a global app, so it stays on its host.',
+  'volumes.adopt-needs-host': 'Name the host that has the Docker volume.',
+  'volumes.adopt-not-found': 'Docker volume "{name}" does not exist on {host}.',
+  'volumes.adopt-not-local':
+    'Docker volume "{name}" has a driver or driver options. Only plain local volumes can be adopted.',
+  'volumes.adopt-taken': 'Docker volume "{name}" already belongs to volume "{volume}".',
+  'volumes.failover-needs-nfs': 'Only an NFS volume can fail over to another host.',
+  'volumes.nfs-has-no-host': 'An NFS volume is available on every host. Omit the host.',
+  'volumes.nfs-option':
+    'The NFS option "{option}" is not allowed. Use options such as nfsvers=4.1, soft, timeo=600 or port=2049; the volumes guide lists them all.',
+  'volumes.nfs-per-replica': '"{name}" is an NFS volume, which cannot be per-replica. Mount it as shared.',
+  'volumes.nfs-unreachable':
+    '{host} cannot reach the NFS server {server} on port {port}: {reason}. Check the server and the firewall.',
+  'volumes.nfs-name-taken': 'Docker volume "{name}" exists on this host, but is not an NFS volume. Remove it.',
+  'volumes.declare-sharing':
+    'Several replicas would write to volume "{name}". Mount it as {name}:{target}:per-replica to give each its own, or as {name}:{target}:shared to run them on one host with the same data.',
+  'volumes.declare-nfs-sharing':
+    'Several replicas would write to the NFS volume "{name}". If that is safe, mount it as {name}:{target}:multi-writer.',
+  'volumes.global-sharing':
+    'A global app runs on every host, so it cannot share a local volume. Mount it as {name}:{target}:per-replica, or use NFS.',
+  'volumes.other-writer':
+    'App "{app}" already writes to volume "{name}". Choose another name, or mount it as {name}:{target}:shared or {name}:{target}:ro.',
+  'volumes.hides-data':
+    'The data at {target} is in volume "{old}", and this mount would replace it with an empty volume. Mount "{old}" to keep the data. To start empty, first run: shoal volume create {volume}',
+  'volumes.ways-out':
+    'Restore a snapshot (shoal volume restore {volume}), or accept an empty volume (shoal volume reset {volume}).',
+  'volumes.host-down':
+    'Volume "{volume}" is on {host}, which is unreachable. Its replicas wait until the host is back. {waysOut}',
+  'volumes.host-gone':
+    'Volume "{volume}" was on {host}, which was removed from the mesh. Its replicas wait until that machine joins again. {waysOut}',
+  'volumes.missing': 'The data of volume "{volume}" is missing from Docker on {host}. {waysOut}',
+  'volumes.host-drained':
+    'Volume "{volume}" is on {host}, which is drained. Uncordon the host, or run: shoal volume move {volume} --to HOST',
+  'volumes.split':
+    'Volume "{volume}" is on {host}, but another volume of the same replica is not. Bring them together with shoal volume move.',
+  'volumes.not-here': 'This host does not have the current data of volume "{volume}".',
+  'volumes.second-writer': 'Container {container} is still writing to volume "{volume}". Stop it first.',
+  'volumes.unmanaged-writer':
+    'Container {container} writes to the volume, and Shoal does not manage it. Stop it first.',
+  'volumes.still-running': 'A job or container that uses the volume did not end in time. Stop it and try again.',
+  'volumes.host-unavailable': '{host} is unreachable or drained.',
+  'volumes.host-cordoned': '{host} is cordoned. Uncordon it, or choose another host.',
+  'volumes.unfit': '{app} cannot run on {host}: {reason}',
+  'volumes.timed-out': 'it timed out',
+  'volumes.start-refused': 'Docker refused to start the container; see the events of the app',
+  'volumes.not-started': 'The volume stays where it was, because its app did not start on {host}: {reason}',
+  'volumes.not-healthy':
+    'The volume is now on {host}, and its old copy is kept, but its app did not become healthy there: {reason}',
+  'volumes.interrupted': 'The agent on {host} restarted during the operation. The volume is unchanged. Try again.',
+  'volumes.drain-failed': 'the move of volume {volume} failed: {reason}',
+  'volumes.removal-replaced': 'its volume was moved, restored or deleted',
+  'volumes.operation-create': 'creation of volume {volume}',
+  'volumes.operation-move': 'move of volume {volume}',
+  'volumes.operation-reset': 'reset of volume {volume}',
+  'volumes.operation-snapshot': 'snapshot of volume {volume}',
+  'volumes.operation-restore': 'restore of volume {volume}',
+  'volumes.event-created': 'volume {volume} was created',
+  'volumes.event-updated': 'volume {volume} was changed',
+  'volumes.event-deleted': 'volume {volume} was deleted',
+  'volumes.event-reset': 'an empty volume was requested in place of {volume}',
+  'volumes.event-move': 'a move of volume {volume} to {host} was requested',
+  'volumes.event-cancel': 'cancellation of operation {id} was requested',
+  'volumes.event-found': 'a copy of volume {volume} was found on {host}, which has joined again',
+  'volumes.event-from-image': 'the image declares {path} as a VOLUME, so its data is kept in volume {volume}',
 } as const;

@@ -20,9 +20,6 @@ import { extraImages, extraPlatforms, VersionSpec } from './version.ts';
 
 const replicas = Type.Integer({ minimum: 0, maximum: limits.replicas });
 
-/** The host that holds the volumes of each replica, by replica number. A replica with volumes runs only on that host. */
-const VolumeLocations = Type.Record(Type.String({ pattern: '^[0-9]{1,7}$' }), HostIdSchema);
-
 /** The desired state of an app in one cluster. */
 export const Deployment = Type.Object(
   {
@@ -40,8 +37,8 @@ export const Deployment = Type.Object(
     healthyDeadlinesMs: Type.Optional(
       Type.Record(Type.String({ pattern: '^[0-9]{1,7}$' }), Type.Integer({ minimum: 0 })),
     ),
-    /** A global app has an entry for every host that was ever eligible, even if it has no volumes. */
-    homes: Type.Optional(VolumeLocations),
+    /** Global apps only: every host that was ever eligible, by replica number. */
+    homes: Type.Optional(Type.Record(Type.String({ pattern: '^[0-9]{1,7}$' }), HostIdSchema)),
     /** While it is present, the app's steward adjusts `replicas`. */
     autoscale: Type.Optional(AutoscalePolicy),
     /** Global apps only: the eligible hosts that cannot take their replica. `replicas` counts the other eligible hosts. */
@@ -92,10 +89,6 @@ export const App = Type.Object(
     deletedBy: Type.Optional(Type.String({ maxLength: 64 })),
     latestVersion: Type.Integer({ minimum: 0 }),
     deployments: Type.Array(Deployment, { maxItems: limits.deploymentsPerApp }),
-    /** Volume locations in clusters from which the app was undeployed, newest last. A new deployment there reuses those volumes. */
-    undeployed: Type.Optional(
-      Type.Array(Type.Object({ cluster: Name, homes: VolumeLocations }), { maxItems: limits.deploymentsPerApp }),
-    ),
     onHostLoss: Type.Optional(HostLossPolicy),
     rollout: Type.Optional(RolloutPolicy),
     history: Type.Optional(RunHistory),

@@ -124,7 +124,7 @@ const creation = {
 };
 
 export const VolumeRequest = requestBody('VolumeRequest', {
-  name: AppName,
+  name: VolumeName,
   host: Type.Optional(hostChoice('The name or id of a host. Default: the host of the first replica that mounts it.')),
   ...creation,
 });

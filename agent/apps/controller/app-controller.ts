@@ -8,6 +8,7 @@ import type { Log } from '../../lib/log.ts';
 import type { Auctioneer } from '../../placement/auctioneer.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import { planRemoval } from '../core/deploy/plan.ts';
+import type { WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import type { CronScheduler } from '../cron/cron-scheduler.ts';
 import { appRecords } from '../records.ts';
 import { DeploymentDriver } from './deployment-driver.ts';
@@ -17,7 +18,7 @@ import { ReadyTimes } from './ready-times.ts';
 import { Removals } from './removals.ts';
 import { type Stuck, StuckReporter } from './stuck-reporter.ts';
 
-export interface AppControllerDeps {
+export interface AppControllerDeps extends WithVolumePlacement {
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'aliveIds' | 'memberIds' | 'nameOf'> & RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;

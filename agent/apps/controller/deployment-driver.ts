@@ -14,7 +14,7 @@ import { healthyDeadlineOf } from '../../placement/core/resolved-spec.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import { evaluateFailures, type Plan } from '../core/deploy/plan.ts';
 import { replacementsToStop } from '../core/deploy/replacements-to-stop.ts';
-import { updateVolumeLocations } from '../core/deploy/volume-locations.ts';
+import type { VersionVolumes, WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import { rolloutPolicyOf } from '../core/modes.ts';
 import { type ResolvedPolicy, resolvePolicy, stopFirstFields } from '../core/rollout/policy.ts';
 import { probationFailure } from '../core/rollout/probation.ts';
@@ -23,7 +23,7 @@ import { versionRecords } from '../records.ts';
 import { type DeploymentState, isUnattended } from './deployment-state.ts';
 import { observeRoster, type RosterView } from './observe-roster.ts';
 import type { OperationWriter } from './operation-writer.ts';
-import { hasVolume, planStep, STOPS_FOR_VOLUMES } from './plan-step.ts';
+import { planStep, STOPS_FOR_VOLUMES } from './plan-step.ts';
 import type { ReadyTimes } from './ready-times.ts';
 import type { Removals } from './removals.ts';
 import { ReplicaPlacer } from './replica-placer.ts';
@@ -38,7 +38,7 @@ const OPERATION_MS = 15 * 60_000;
 /** A container that restarted during a rollout must stay ready this long to be proven, because its version may keep crashing. */
 const RESTARTED_MS = 30_000;
 
-export interface DeploymentDriverDeps {
+export interface DeploymentDriverDeps extends WithVolumePlacement {
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'conditions' | 'aliveIds' | 'memberIds' | 'nameOf'> & RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
@@ -128,7 +128,7 @@ export class DeploymentDriver {
     if (operation !== undefined && (await this.#endIfCancelledOrLate(state, operation))) return;
     if (operation === undefined && isRolling(deployment) && (await operations.endOrphan(app, deployment))) return;
     if (await this.#rollBackIfCrashed(state)) return;
-    if (await this.#syncVolumes(state)) return;
+    if (await this.#stopFirstForVolumes(state)) return;
     if (state.roster !== undefined && (await this.#roster.sync(state, state.roster))) return;
     const failed = containers.filter((c) => c.phase === 'failed' && c.hostStatus === 'alive');
     if (failed.length > 0 && (await this.#recordFailures(state, failed))) return;
@@ -140,8 +140,7 @@ export class DeploymentDriver {
     const canStopFirst = await this.#placer.canStopFirst(state, plan);
     const removes = plan.actions.filter((action) => action.type === 'remove');
     await removals.execute(removes.filter(({ why }) => canStopFirst || why !== 'stop-first'));
-    for (const container of plan.heldByVolumes)
-      this.#placer.stuck.push({ container, rule: 'volume', reason: msg('apps.stuck-volumes') });
+    for (const container of plan.heldByVolumes) this.#placer.stuck.push(this.#heldByVolumes(state, container));
     if (await this.#placer.placeAll(state, plan)) return;
     requeueAfter(readyTimes.nextMs(policy.minHealthyMs) ?? Number.POSITIVE_INFINITY);
     if (activeRollout !== undefined) await this.#rollout.step(activeRollout, plan, containers);
@@ -155,7 +154,7 @@ export class DeploymentDriver {
     const { app, deployment, operation, policy } = state;
     const { rollout } = deployment;
     return planStep(state, {
-      hasVolumes: (number) => hasVolume(this.#version(app, number)),
+      volumesOf: (number) => this.#volumesOf(state, number),
       isProven: (c) => {
         // Only containers of this rollout count. Restarts of older containers may be long past, or requested by a user.
         const hasRestarted = c.restarts > 0 && c.operationId === state.activeRollout?.operation.id;
@@ -170,24 +169,26 @@ export class DeploymentDriver {
     });
   }
 
-  /** Records new volume locations, or switches a rollout with volumes to stop-first. Returns true if it changed the deployment. */
-  async #syncVolumes({ app, deployment, version, containers, activeRollout }: DeploymentState): Promise<boolean> {
-    const withVolumes = containers.filter((c) => hasVolume(this.#version(app, c.version)));
-    if (!hasVolume(version) && withVolumes.length === 0) return false;
-    const { view, operations } = this.#deps;
-    const members = new Set(view.memberIds());
-    const changed = updateVolumeLocations(deployment, withVolumes, (hostId) => members.has(hostId));
-    if (changed !== undefined) {
-      await operations.changeDeployment(app, deployment, (current) => ({
-        ...current,
-        homes: { ...changed.locations },
-      }));
-      if (changed.lost.length > 0) operations.reportLostVolumes(app, changed.lost);
-      return true;
-    }
+  #volumesOf({ app, deployment }: DeploymentState, version = deployment.version): VersionVolumes {
+    return this.#deps.volumePlacement().ofVersion(app, deployment.cluster, this.#version(app, version));
+  }
+
+  /** Switches a rollout with writable volumes to stop-first. Returns true if it changed the deployment. */
+  async #stopFirstForVolumes(state: DeploymentState): Promise<boolean> {
+    const { activeRollout } = state;
     return (
-      activeRollout !== undefined && hasVolume(version) && this.#rollout.stopsFirst(activeRollout, STOPS_FOR_VOLUMES)
+      activeRollout !== undefined &&
+      this.#volumesOf(state).isExclusive &&
+      this.#rollout.stopsFirst(activeRollout, STOPS_FOR_VOLUMES)
     );
+  }
+
+  #heldByVolumes(state: DeploymentState, container: PlacedContainer): Stuck {
+    const { volumeHost, volumeRefusal } = this.#volumesOf(state, container.version).of(container.replica);
+    const fallback = volumeHost === undefined ? msg('apps.stuck-no-failover') : msg('apps.stuck-volumes');
+    const reason =
+      volumeRefusal === undefined || container.hostStatus === 'alive' ? fallback : fromDetail(volumeRefusal);
+    return { container, rule: 'volume', reason };
   }
 
   async #endIfCancelledOrLate(

@@ -17,7 +17,6 @@ import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import { restoreDeployments } from '../core/deploy/plan.ts';
-import { withoutDeployment } from '../core/deploy/volume-locations.ts';
 import { withDeployment } from '../core/deployments.ts';
 import { fileKeysOnlyUsedBy } from '../core/files.ts';
 import { appOperationName, operationEnded } from '../core/messages.ts';
@@ -64,7 +63,7 @@ export class OperationWriter {
       if (reached === undefined) return [];
       const changed =
         operation.kind === 'undeploy'
-          ? withoutDeployment(current, reached)
+          ? { ...current, deployments: current.deployments.filter(({ cluster }) => cluster !== reached.cluster) }
           : {
               ...current,
               deployments: current.deployments.map((d) =>
@@ -190,11 +189,6 @@ export class OperationWriter {
   /** Records an event about the rollout of an operation. */
   reportRollout({ id, group, app }: AppOperationRecord, kind: string, message: Message): void {
     this.#deps.events.record({ kind, message, group, app, operation: id });
-  }
-
-  reportLostVolumes({ group, name }: App, replicas: readonly number[]): void {
-    const message = msg('apps.event-volumes-lost', { replicas, app: `${group}/${name}` });
-    this.#deps.events.record({ kind: 'app.volumes-lost', message, group, app: name });
   }
 
   /** Fails the operation, restores the previous deployment, and deletes the app or version if the operation created it. */

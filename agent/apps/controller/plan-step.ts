@@ -1,4 +1,3 @@
-import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { AppOperationRecord, Refusal } from '../../../protocol/schemas/operation.ts';
@@ -25,14 +24,15 @@ interface PlannedState {
 }
 
 /** The planning inputs that do not come from the deployment itself. */
-type Observed = Pick<PlanInput, 'hasVolumes' | 'isProven' | 'origin' | 'operationAgeMs' | 'pending' | 'conditions'> &
+type Observed = Pick<PlanInput, 'volumesOf' | 'isProven' | 'origin' | 'operationAgeMs' | 'pending' | 'conditions'> &
   Partial<Pick<Pace, 'areMovesStuck'>> & { readonly nowMs: number };
 
 /** Plans the next step of a deployment. The controller and the dry run both use it, so their results match. */
 export function planStep(state: PlannedState, { areMovesStuck = false, nowMs, ...observed }: Observed): Plan {
   const { app, deployment, version, policy, containers } = state;
   const { rollout, replicas } = deployment;
-  const stopFirst = hasVolume(version) || policy.stopFirst !== undefined;
+  const volumesOf = memoize(observed.volumesOf);
+  const stopFirst = volumesOf(deployment.version).isExclusive || policy.stopFirst !== undefined;
   const pace = {
     batch: policy.batch,
     isPaused: rollout?.paused !== undefined,
@@ -41,14 +41,13 @@ export function planStep(state: PlannedState, { areMovesStuck = false, nowMs, ..
     isReverting: rollout?.reverting !== undefined,
     areMovesStuck,
   };
-  const hasVolumes = memoize(observed.hasVolumes);
   const input = {
     app,
     deployment,
     specHash: version?.specHash,
     containers,
     ...observed,
-    hasVolumes,
+    volumesOf,
     pins: state.roster,
   };
   const removingOld = { ...input, pace: { ...pace, mustKeepOld: false } };
@@ -60,8 +59,8 @@ export function planStep(state: PlannedState, { areMovesStuck = false, nowMs, ..
 }
 
 /** Caches the lookup: a plan calls it many times per container, and there are few versions. */
-function memoize(lookup: (version: number) => boolean): (version: number) => boolean {
-  const cache = new Map<number, boolean>();
+function memoize<T>(lookup: (version: number) => T): (version: number) => T {
+  const cache = new Map<number, T>();
   return (version) => {
     const result = cache.get(version) ?? lookup(version);
     cache.set(version, result);
@@ -90,6 +89,3 @@ export const stoppedBy = ({ containers }: PlannedState, { actions }: Plan) => [
   ...actions.filter((action) => action.type === 'remove'),
   ...containers.filter(({ phase }) => phase === 'removing').map(({ hostId, id }) => ({ hostId, containerId: id })),
 ];
-
-export const hasVolume = (version: Version | undefined): boolean =>
-  version !== undefined && fromAllContainers(version.spec, ({ volumes }) => volumes).length > 0;

@@ -54,6 +54,8 @@ export class ReplicaPlacer {
   #stopFirstOperationId: string | undefined;
   /** The hosts that were alive at the start of the last step. The view returns the same array until that set changes. */
   #alive: readonly HostId[] = [];
+  /** The hosts with usable volumes in the last plan that placed replicas. */
+  #volumeHosts: readonly HostId[] = [];
   /** The containers that must leave their hosts, but found no other host in this step. */
   stuck: Stuck[] = [];
 
@@ -124,6 +126,7 @@ export class ReplicaPlacer {
 
   /** Runs the plan's placements. Returns true if the step must end, for example because the outcome changed the desired state. */
   async placeAll(state: DeploymentState, plan: Plan): Promise<boolean> {
+    this.#retryIfVolumesChanged(plan);
     // Read the backoffs once, so that an action that never finds a host cannot delay the other actions of this plan.
     const waits = { missing: this.#missingBackoff.waitMs(), replacement: this.#replacementBackoff.waitMs() };
     for (const action of plan.actions.filter((one) => one.type === 'place')) {
@@ -137,6 +140,14 @@ export class ReplicaPlacer {
     if (plan.isSettled) this.#missingBackoff.reset();
     if (plan.starts + plan.afterStops.length === 0) this.#replacementBackoff.reset();
     return false;
+  }
+
+  /** Ends the backoff when a volume that replicas are waiting for has been restored or has moved. */
+  #retryIfVolumesChanged({ actions }: Plan): void {
+    const places = actions.filter((action) => action.type === 'place');
+    const hosts = places.flatMap(({ volumeHost, volumeRefusal }) => (volumeRefusal ? [] : (volumeHost ?? [])));
+    if (hosts.some((hostId) => !this.#volumeHosts.includes(hostId))) this.#missingBackoff.retryNow();
+    if (places.length > 0) this.#volumeHosts = hosts;
   }
 
   /** Runs one placement. Returns true if the step must end. */

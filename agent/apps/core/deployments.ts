@@ -23,7 +23,6 @@ import { activeApp, createApp, readApp, refusePolicy } from './apps.ts';
 import { alsoSetAutoscale, refuseAutoscale, refuseOutsideRange, replicasUnder } from './autoscale-policy.ts';
 import { refuseHostAccess } from './container-options.ts';
 import { withCronChange } from './cron/policy.ts';
-import { savedVolumeLocations } from './deploy/volume-locations.ts';
 import { deployJob, hasNoReplicas, refuseJobSettings } from './job-deployments.ts';
 import { operationKindName } from './messages.ts';
 import { refuseCount, rolloutPolicyOf, withImpliedMode, withMode } from './modes.ts';
@@ -219,7 +218,7 @@ export function applyChange(change: DesiredChange, view: CatalogView, context: D
   const rollout = start && { ...startRollout(start), ...abandoned };
   // A request that only changes the replica count of a running rollback is still a rollback.
   const isRollback = kind === 'rollback' || (running?.kind === 'rollback' && current?.version === target.version);
-  const { rollout: _ended, ...kept }: Partial<Deployment> = current ?? savedVolumeLocations(app, target.cluster);
+  const { rollout: _ended, ...kept }: Partial<Deployment> = current ?? {};
   const wanted: Deployment = {
     ...kept,
     ...targetOf(target),

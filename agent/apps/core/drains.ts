@@ -21,7 +21,7 @@ export function readMoveOperation(view: Pick<CatalogView, 'get'>, id: string): M
 
 /**
  * Starts draining a host. The host is cordoned, and the steward of each app replaces its containers on other hosts. If the host
- * is already being drained, that operation is returned, with the new deadline if the command has one.
+ * is already being drained, that operation is returned, with the options that the command sets.
  */
 export function drainHost(command: CommandOf<'host.drain'>, view: CatalogView, context: DecideContext): Verdict {
   const found = activeMember(view, command.hostId);
@@ -39,6 +39,7 @@ export function drainHost(command: CommandOf<'host.drain'>, view: CatalogView, c
     hostId: command.hostId,
     hostName: found.member.name,
     deadlineAt: deadlineAt(command, context),
+    ...(command.moveVolumes && { moveVolumes: true }),
     moves: command.moves,
     unmoved: [],
     createdAt: timestamp(context),
@@ -56,10 +57,14 @@ export function drainHost(command: CommandOf<'host.drain'>, view: CatalogView, c
 
 function joined(running: MoveOperationRecord, command: CommandOf<'host.drain'>, context: DecideContext): Verdict {
   const primaryKey = hostIntentRecords.key(command.hostId);
-  if (command.deadlineMs === undefined) {
+  if (command.deadlineMs === undefined && command.moveVolumes !== true) {
     return { ok: true, writes: [], body: running, primaryKey, operation: running };
   }
-  const operation = { ...running, deadlineAt: deadlineAt(command, context) };
+  const operation = {
+    ...running,
+    ...(command.deadlineMs !== undefined && { deadlineAt: deadlineAt(command, context) }),
+    ...(command.moveVolumes && { moveVolumes: true }),
+  };
   const writes = [{ key: operationRecords.key(running.id), value: operation }];
   return { ok: true, writes, body: operation, primaryKey, operation };
 }

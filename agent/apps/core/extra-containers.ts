@@ -28,8 +28,6 @@ export function validateExtras(spec: VersionSpec): FieldError[] {
     return [{ pointer: `${pointer}/name`, detail: msg('apps.field-duplicate', { value: name }) }];
   });
   const scratch = new Set(fromAllContainers(spec, (container) => container.scratch).map(({ name }) => name));
-  if (scratch.size > 0 && names.length === 0)
-    errors.push({ pointer: '/spec/scratch', detail: msg('apps.field-scratch-alone') });
   if (scratch.size > limits.scratchVolumes)
     errors.push({ pointer: '/spec/scratch', detail: msg('apps.field-scratch-count', { max: limits.scratchVolumes }) });
   return errors;

@@ -82,16 +82,14 @@ export function deployJob(
 }
 
 /**
- * Returns the write that sets the cluster and version of a job's next runs. A job has one deployment, without replicas. It also
- * holds the location of the job's volumes, as that of replica 0.
+ * Returns the write that sets the cluster and version of a job's next runs. A job has one deployment, without replicas.
  */
 function withJobDeployment(
   app: App,
   { cluster, version, operationId }: Pick<Run, 'cluster' | 'version'> & { readonly operationId: string },
   context: DecideContext,
 ): Write {
-  const homes = app.deployments[0]?.homes;
-  const deployment = { cluster, version, replicas: 0, operationId, ...(homes === undefined ? {} : { homes }) };
+  const deployment = { cluster, version, replicas: 0, operationId };
   const value: App = { ...app, deployments: [deployment], updatedAt: timestamp(context) };
   return { key: appRecords.key(app.group, app.name), value };
 }

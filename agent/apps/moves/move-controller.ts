@@ -18,6 +18,7 @@ import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { ReconcileLoop } from '../../lib/reconcile-loop.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
+import type { WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import { readMoveOperation } from '../core/drains.ts';
 import { operationEnded, operationKindName } from '../core/messages.ts';
 import { evaluateMoves, type MoveDecision, type ObservedContainer } from '../core/moves/evaluate-moves.ts';
@@ -28,7 +29,7 @@ const SWEEP_MS = 5_000;
 const SOON_MS = 50;
 const RETRY_MS = 1_000;
 
-export interface MoveControllerDeps {
+export interface MoveControllerDeps extends WithVolumePlacement {
   readonly selfId: HostId;
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'stewardOf' | 'containers' | 'host' | 'hosts' | 'effectiveStatusOf'>;
@@ -109,7 +110,8 @@ export class MoveController {
       const record = readMoveOperation(view, operationId);
       // The operation record is gone, or the operation ended on the other side of a partition.
       if (record?.state !== 'running') return this.#cleanupWrites(stewardKey, undefined);
-      decision = evaluateMoves(record, observeMoves(record, this.#deps, clock.nowMs()));
+      const volumes = this.#deps.volumePlacement().ofDrain(record);
+      decision = evaluateMoves(record, { ...observeMoves(record, this.#deps, clock.nowMs()), volumes });
       return this.#writesOf(stewardKey, record, decision);
     });
     await this.#execute(decision);

@@ -1,4 +1,3 @@
-import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { formatMessage } from '../../../protocol/messages/message.ts';
 import { isJob } from '../../../protocol/run-state.ts';
 import type { Move } from '../../../protocol/schemas/operation.ts';
@@ -12,17 +11,21 @@ import { affinityLimits } from '../../placement/core/affinity.ts';
 import { platformMismatch } from '../../placement/core/platforms.ts';
 import { planRebalance, type RebalanceContainer, type RebalanceHost } from '../../placement/core/rebalance.ts';
 import type { Requirement } from '../../placement/core/types.ts';
+import type { WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import { appRecords, versionRecords } from '../records.ts';
 
 const ALL_HOSTS = 'default';
 
-export interface RebalancePlanDeps {
+export interface RebalancePlanDeps extends WithVolumePlacement {
   readonly catalog: Pick<Catalog, 'get'>;
   readonly view: Pick<MeshView, 'hosts' | 'containers'>;
 }
 
 /** Proposes the moves that would balance the hosts, from this member's view. Stopped containers, global apps and those with volumes never move. */
-export function rebalancePlan({ catalog, view }: RebalancePlanDeps, maxMoves: number): readonly Move[] {
+export function rebalancePlan(
+  { catalog, view, volumePlacement }: RebalancePlanDeps,
+  maxMoves: number,
+): readonly Move[] {
   const taking = view
     .hosts()
     .filter(({ status, cordoned, record }) => status === 'alive' && !cordoned && record !== undefined);
@@ -46,10 +49,11 @@ export function rebalancePlan({ catalog, view }: RebalancePlanDeps, maxMoves: nu
       isJob(app) ||
       app.mode === 'global' ||
       version === undefined ||
-      selector === undefined ||
-      fromAllContainers(version.spec, ({ volumes }) => volumes).length > 0
+      selector === undefined
     )
       return [];
+    const volumes = volumePlacement().ofVersion(app, container.cluster, version);
+    if (volumes.isExclusive || volumes.of(container.replica).volumeHost !== undefined) return [];
     const rules = requirementOf(app, container, version, selector);
     const from = labels.get(container.hostId) ?? {};
     return [

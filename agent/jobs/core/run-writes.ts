@@ -3,11 +3,10 @@ import { problemOf } from '../../../protocol/problem.ts';
 import { isActive } from '../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Run } from '../../../protocol/schemas/run.ts';
-import { activeApp, readApp } from '../../apps/core/apps.ts';
+import { activeApp } from '../../apps/core/apps.ts';
 import { runningOperation } from '../../apps/core/operations.ts';
 import { cancelRun, runWrite } from '../../apps/core/runs.ts';
-import { readVersion } from '../../apps/core/versions.ts';
-import { appRecords, runRecords } from '../../apps/records.ts';
+import { runRecords } from '../../apps/records.ts';
 import { type CatalogView, refuse, timestamp, type Verdict, type Write } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import type { Context } from '../../lib/core/context.ts';
@@ -24,11 +23,10 @@ export function stopRun({ group, app, run: id }: CommandOf<'job.stop'>, view: Ca
   return { ok: true, writes: isChanged ? [runWrite(run)] : [], body: run, primaryKey };
 }
 
-/** Returns the writes for a changed run: the run itself, the end of its operation, and the location of the job's volumes. */
+/** Returns the writes for a changed run: the run itself and the end of its operation. */
 export const writesOf = (run: Run, view: CatalogView, context: Context): Write[] => [
   runWrite(run),
   ...operationEnd(run, view, context),
-  ...volumeLocation(run, view),
 ];
 
 /** The operation of a deploy succeeds when its run has started, and fails if the run ends before that. */
@@ -43,15 +41,4 @@ function operationEnd(run: Run, view: CatalogView, context: Context): Write[] {
   const code = isCancelled ? 'cancelled' : run.attempts.length === 0 ? 'unplaceable' : 'create-failed';
   const problem = problemOf(code, fromDetail({ detail: '', ...run }), operation.id);
   return [{ key, value: { ...ended, state: isCancelled ? 'cancelled' : 'failed', problem } }];
-}
-
-/** A job's volumes are on the host where its latest attempt with volumes started. Later runs are placed there. */
-function volumeLocation(run: Run, view: CatalogView): Write[] {
-  const app = readApp(view, run.group, run.app);
-  const [deployment, attempt] = [app?.deployments[0], run.attempts.at(-1)];
-  if (app === undefined || deployment === undefined || attempt?.startedAt === undefined) return [];
-  const hasVolumes = (readVersion(view, app, run.version)?.spec.volumes ?? []).length > 0;
-  if (!hasVolumes || deployment.homes?.[0] === attempt.hostId) return [];
-  const deployments = [{ ...deployment, homes: { 0: attempt.hostId } }];
-  return [{ key: appRecords.key(app.group, app.name), value: { ...app, deployments } }];
 }

@@ -170,7 +170,7 @@ function hostWideLimit(requirement: Requirement, facts: HostFacts): Limit | unde
   });
   if (!facts.isEngineReady) return never('engine-unreachable', msg('placement.engine-unreachable'));
   if (facts.networkProblem !== undefined) return never('network-unavailable', facts.networkProblem);
-  if (facts.isCordoned) return never('cordoned', msg('placement.cordoned'));
+  if (facts.isCordoned && requirement.hasVolumesHere !== true) return never('cordoned', msg('placement.cordoned'));
   const address = missingAddress(requirement.ports, facts.addresses);
   if (address !== undefined) return never('constraint', msg('placement.address-missing', { address }));
   const matched = match(facts.labels, requirement.constraints);

@@ -79,9 +79,11 @@ export function refuseHost(host: HostView, requirement: Requirement, limited: Ho
   if (unsuitable?.rule === 'not-in-cluster') return unsuitable;
   if (volumeHost !== undefined && volumeHost !== host.id)
     return refusal(host, 'volume', msg('placement.volumes-elsewhere'));
-  if (host.drainedBy !== undefined) return refusal(host, 'draining', msg('placement.draining'));
-  if (host.cordoned) return refusal(host, 'cordoned', msg('placement.cordoned'));
-  if (avoid.includes(host.id)) return refusal(host, 'draining', msg('placement.moving-away'));
+  if (volumeHost === undefined) {
+    if (host.drainedBy !== undefined) return refusal(host, 'draining', msg('placement.draining'));
+    if (host.cordoned) return refusal(host, 'cordoned', msg('placement.cordoned'));
+    if (avoid.includes(host.id)) return refusal(host, 'draining', msg('placement.moving-away'));
+  }
   if (host.engine.state === 'unreachable') {
     return refusal(host, 'engine-unreachable', msg('placement.engine-unreachable'));
   }

@@ -23,6 +23,8 @@ export interface Requirement {
   /** The cluster's selector and the version's constraints. A host must match all of them. */
   readonly constraints: readonly Constraint[];
   readonly maxPerHost?: number;
+  /** The asked host holds the replica's volumes. It bids even if it is cordoned, because the replica can run nowhere else. */
+  readonly hasVolumesHere?: boolean;
   /** Affinity rules, with apps named as `group/name`. */
   readonly affinity?: readonly Affinity[];
   /** The labels to spread replicas over, with weights. If absent, replicas are spread over zones. */

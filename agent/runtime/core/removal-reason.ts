@@ -11,6 +11,7 @@ const reasons: ReadonlyMap<string, Message> = new Map([
   ['stop-first', msg('runtime.removal-stop-first')],
   ['job finished', msg('runtime.removal-job-finished')],
   ['run expired', msg('runtime.removal-run-expired')],
+  ['volume replaced', msg('volumes.removal-replaced')],
   ['drained', msg('runtime.removal-drained')],
   ['drain deadline', msg('runtime.removal-drain-deadline')],
   ['address conflict', msg('runtime.removal-address-conflict')],

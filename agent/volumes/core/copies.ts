@@ -48,3 +48,32 @@ export function runningOperationOf(
   const operation = readVolumeOperation(view, volume?.operationId);
   return operation?.state === 'running' ? operation : undefined;
 }
+
+export const isCurrent = (view: CatalogView, { group, volume, id }: VolumeCopy): boolean =>
+  currentCopy(view, group, volume)?.id === id;
+
+/** Checks whether containers may use a copy. Among copies without data, any will do. */
+export const isUsable = (view: CatalogView, copy: VolumeCopy): boolean =>
+  isCurrent(view, copy) ||
+  (copy.generation > 0 &&
+    readVolume(view, copy.group, copy.volume)?.image !== undefined &&
+    currentCopy(view, copy.group, copy.volume)?.isDisposable === true);
+
+/** Lists the copies that an operation has created. */
+export const copiesMadeBy = (view: CatalogView, { id, group, volumes }: VolumeOperationRecord): VolumeCopy[] =>
+  volumes.flatMap((name) => copiesOf(view, group, name)).filter(({ operationId }) => operationId === id);
+
+/** Checks whether an operation has made its copies current. */
+export const hasTakenEffect = (view: CatalogView, operation: VolumeOperationRecord): boolean =>
+  copiesMadeBy(view, operation).some(({ generation }) => generation > 0);
+
+/** Returns the write that makes a copy current. */
+export const activation = (view: CatalogView, copy: VolumeCopy): Write =>
+  copyWrite({ ...copy, generation: nextGeneration(view, copy.group, copy.volume) });
+
+/** How long a copy is kept after a move or restore has replaced it. */
+export const KEEP_REPLACED_MS = 24 * 3_600_000;
+
+/** Returns the write that lets a copy's host delete it from the given time on. */
+export const expiry = (copy: VolumeCopy, atMs: number): Write =>
+  copyWrite({ ...copy, expiresAt: new Date(atMs).toISOString() });

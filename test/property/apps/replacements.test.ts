@@ -79,6 +79,7 @@ describe('planReplacements', () => {
       fc.property(world, pace, (given, how) => {
         const { slots } = arrange(given);
         const moves = planReplacements({
+          isExclusive: () => false,
           slots,
           pace: how,
           replicas: given.replicas,
@@ -97,6 +98,7 @@ describe('planReplacements', () => {
       fc.property(world, pace, (given, how) => {
         const { slots } = arrange(given);
         const { removals } = planReplacements({
+          isExclusive: () => false,
           slots,
           pace: how,
           replicas: given.replicas,
@@ -114,6 +116,7 @@ describe('planReplacements', () => {
       fc.property(world, pace, (given, how) => {
         const { slots } = arrange(given);
         const { starts } = planReplacements({
+          isExclusive: () => false,
           slots,
           pace: how,
           replicas: given.replicas,

@@ -42,6 +42,7 @@ function world(apps: readonly string[]) {
     isReady: () => state.isReady,
     operations: operations as OperationWriter,
     events: { record: () => {} },
+    volumePlacement: () => expect.unreachable(),
     cron: { step: async () => undefined },
     catalog: {
       get: <T>(key: RecordKey<T>) => ({ key, value: { state: 'deleting' } as T, revision: '' }),

@@ -6,6 +6,7 @@ import {
   planRemoval,
   restoreDeployments,
 } from '../../../agent/apps/core/deploy/plan.ts';
+import { NO_VOLUMES } from '../../../agent/apps/core/deploy/version-volumes.ts';
 import type { MeshConditions, PlacedContainer } from '../../../agent/hosts/core/placed-container.ts';
 import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
@@ -32,7 +33,7 @@ const fine: MeshConditions = {
 /** The default policy for three replicas. Every ready container counts as proven. */
 const calm = {
   origin: undefined,
-  hasVolumes: () => false,
+  volumesOf: () => NO_VOLUMES,
   isProven: (c: PlacedContainer) => c.ready,
   pace: {
     ...{ batch: 1, maxUnavailable: 0, stopFirst: false, isPaused: false, mustKeepOld: false },

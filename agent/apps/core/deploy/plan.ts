@@ -13,18 +13,17 @@ import {
 } from '../../../hosts/core/placed-container.ts';
 import { type Pace, planReplacements } from './replacements.ts';
 import { arrangeSlots, type ExcessReason, type Slot } from './slots.ts';
+import type { ReplicaVolumes, VersionVolumes } from './version-volumes.ts';
 
 /** A next step for one deployment of an app. */
 type Action = PlaceAction | RemoveAction;
 
-export interface PlaceAction {
+export interface PlaceAction extends ReplicaVolumes {
   readonly type: 'place';
   readonly version: number;
   readonly replicas: readonly number[];
   /** Global apps only: the host of each of `replicas`, in the same order. */
   readonly hosts?: readonly HostId[];
-  /** The host that holds the volumes of these replicas. If absent, any host will do. */
-  readonly volumeHost?: HostId;
   /** The hosts that these replicas are moving away from. */
   readonly avoid: readonly HostId[];
   /** Containers that are being replaced or removed. Placement spreads the replicas as if these were already gone. */
@@ -59,8 +58,7 @@ export interface PlanInput {
   readonly specHash: string | undefined;
   /** The version that recreates the closed replicas of a rollout. If its record is unreadable, the deployed version is used. */
   readonly origin: number | undefined;
-  /** Checks whether a version has volumes. Its replicas must then run on the hosts that hold them. */
-  readonly hasVolumes: (version: number) => boolean;
+  readonly volumesOf: (version: number) => VersionVolumes;
   /** The age of the running operation, or undefined if there is none. */
   readonly operationAgeMs: number | undefined;
   /** All known containers of this app in this cluster, including those on lost hosts. */
@@ -90,7 +88,7 @@ export interface Plan {
   readonly starts: number;
   /** The number of desired replicas that are waiting for a lost host. */
   readonly onLostHosts: number;
-  /** Containers that should leave their host, but cannot because their volumes are there. */
+  /** Containers that should leave their host or be replaced, but cannot because of their volumes. */
   readonly heldByVolumes: readonly PlacedContainer[];
 }
 
@@ -100,23 +98,30 @@ export const isOfDeployed = ({ deployment, specHash }: PlanInput, container: Pla
 
 /** Compares the desired state of a deployment with what its hosts report, and returns the next actions. */
 export function planDeployment(input: PlanInput): Plan {
-  const { deployment, conditions, hasVolumes, containers } = input;
+  const { deployment, conditions, volumesOf, containers } = input;
   const { rollout } = deployment;
-  const policy = input.app.onHostLoss ?? DEFAULT_HOST_LOSS;
-  const volumeHostOf = (c: PlacedContainer): HostId | undefined =>
-    hasVolumes(c.version) ? deployment.homes?.[c.replica] : undefined;
+  const { isFailoverForbidden } = volumesOf(deployment.version);
+  const policy = isFailoverForbidden
+    ? ({ replace: 'never', afterMs: 0 } as const)
+    : (input.app.onHostLoss ?? DEFAULT_HOST_LOSS);
+  const volumeHostOf = (c: PlacedContainer): HostId | undefined => volumesOf(c.version).of(c.replica).volumeHost;
   const isOnVolumeHost = (c: PlacedContainer): boolean => volumeHostOf(c) === c.hostId;
-  // After a partition, a replica may also run on a host that does not hold its volumes. That container must be replaced.
-  const isNew = (c: PlacedContainer): boolean => isOfDeployed(input, c) && (volumeHostOf(c) ?? c.hostId) === c.hostId;
-  const mustMove = (c: PlacedContainer): boolean => conditions.mustLeave(c) && !hasVolumes(c.version);
-  const live = containers.filter((c) => !isGone(c) && (isOnVolumeHost(c) || !canReplace(c, policy, conditions)));
+  // After a move, a restore or a partition, a container may be on a host that no longer holds its volumes.
+  const isMisplaced = (c: PlacedContainer): boolean => (volumeHostOf(c) ?? c.hostId) !== c.hostId;
+  const isNew = (c: PlacedContainer): boolean => isOfDeployed(input, c);
+  const mustMove = (c: PlacedContainer): boolean => conditions.mustLeave(c) && !isOnVolumeHost(c);
+  const live = containers.filter(
+    (c) => !isGone(c) && !isMisplaced(c) && (isOnVolumeHost(c) || !canReplace(c, policy, conditions)),
+  );
   const reached = new Set(live.filter(isReachable).map(({ replica }) => replica));
   // If a replica has containers on both a lost and a reachable host, continue with the reachable one.
   const counted = live.filter((c) => isOnVolumeHost(c) || !isOnLostHost(c, conditions) || !reached.has(c.replica));
-  const removing = containers.filter((c) => c.phase === 'removing');
+  const misplaced = containers.filter((c) => !isGone(c) && isMisplaced(c));
+  const removing = [...containers.filter((c) => c.phase === 'removing'), ...misplaced];
   const { slots, excess } = arrangeSlots({
     replicas: deployment.replicas,
     numbers: input.pins && new Set(input.pins.hosts.keys()),
+    isSequential: volumesOf(deployment.version).isPerReplica,
     open: rollout?.open,
     first: rollout?.first ?? [],
     counted,
@@ -143,9 +148,11 @@ export function planDeployment(input: PlanInput): Plan {
   // Replicas that the rollout adds do not count as unavailable. During a revert, neither do those on lost hosts.
   const before = Math.min(deployment.replicas, rollout?.from.replicas ?? deployment.replicas);
   const replicas = before - (pace.isReverting ? onLostHosts : 0);
-  const moves = planReplacements({ slots, pace, replicas, isProven: input.isProven, takesContainers });
+  const isExclusive = (c: PlacedContainer): boolean => volumesOf(c.version).isExclusive;
+  const moves = planReplacements({ slots, pace, replicas, isProven: input.isProven, takesContainers, isExclusive });
   const actions: Action[] = [
     ...excess.filter(({ container }) => isReachable(container)).map(({ container, why }) => removal(container, why)),
+    ...misplaced.filter(isReachable).map((container) => removal(container, 'moved')),
     ...moves.removals.map(({ container, why }) => removal(container, why)),
   ];
   const missing = slots.filter((slot) => isMissing(slot, input.pace));
@@ -179,7 +186,9 @@ export function planDeployment(input: PlanInput): Plan {
     replacing: moves.replacing,
     starts: moves.starts.length,
     onLostHosts,
-    heldByVolumes: counted.filter((c) => hasVolumes(c.version) && (conditions.mustLeave(c) || !isReachable(c))),
+    heldByVolumes: counted.filter((c) =>
+      isReachable(c) ? isOnVolumeHost(c) && conditions.mustLeave(c) : isOnVolumeHost(c) || isFailoverForbidden,
+    ),
   };
 }
 
@@ -211,26 +220,34 @@ function limitClosed(missing: readonly Slot[], slots: readonly Slot[], { rollout
 /** Returns one action per version and volume location. */
 function placements(
   slots: readonly Slot[],
-  { deployment, hasVolumes, conditions, origin, pins }: PlanInput,
+  { deployment, volumesOf, conditions, origin, pins, containers, pending }: PlanInput,
   leaving: readonly ContainerId[],
   isReplacement: boolean,
 ): PlaceAction[] {
-  const { version, homes } = deployment;
+  const { version } = deployment;
   const groups = Map.groupBy(slots, ({ isOpen, replica }) => {
     const pinned = pins?.hosts.get(replica);
     const placed = isOpen || (pinned && pins?.withoutOrigin.has(pinned)) ? version : (origin ?? version);
-    return `${placed} ${(pinned === undefined && hasVolumes(placed) && homes?.[replica]) || ''}`;
+    const { volumeHost, volumeRefusal } = volumesOf(placed).of(replica);
+    return `${placed} ${volumeHost} ${volumeRefusal?.detail}`;
   });
   const isAvoided = (c: PlacedContainer): boolean => conditions.mustLeave(c) || !conditions.takesContainers(c.hostId);
-  return [...groups].map(([key, group]) => {
-    const [number = '', volumeHost = ''] = key.split(' ');
-    const replicas = group.map(({ replica }) => replica).sort((a, b) => a - b);
+  return [...groups].flatMap(([key, group]) => {
+    const number = Number.parseInt(key, 10);
+    const wanted = group.map(({ replica }) => replica).sort((a, b) => a - b);
+    const location = volumesOf(number).of(wanted[0] ?? 0);
+    // The first replica decides where a new shared volume is. The others wait for that.
+    const isUndecided = volumesOf(number).isColocated && location.volumeHost === undefined;
+    const isDeciding = (c: PlacedContainer) =>
+      c.version === number && !isGone(c) && isReachable(c) && !leaving.includes(c.id);
+    if (isUndecided && (pending.length > 0 || containers.some(isDeciding))) return [];
+    const replicas = isUndecided ? wanted.slice(0, 1) : wanted;
     return {
       type: 'place',
-      version: Number(number),
+      version: number,
       replicas,
       ...(pins === undefined ? {} : { hosts: replicas.flatMap((replica) => pins.hosts.get(replica) ?? []) }),
-      ...(volumeHost === '' ? {} : { volumeHost: volumeHost as HostId }),
+      ...location,
       // Never place a replacement on the host that the replica is leaving, even if that host would accept it by now.
       avoid: [...new Set(group.flatMap(({ outgoing }) => (outgoing && isAvoided(outgoing) ? outgoing.hostId : [])))],
       leaving,

@@ -12,7 +12,7 @@ export interface Pace {
   readonly batch: number;
   /** The number of replicas that replacements may make unavailable. */
   readonly maxUnavailable: number;
-  /** Stop old containers before their replacements start. Moves are exempt, because they may not find another host. */
+  /** Stop old containers before their replacements start. Moves without volumes are exempt, because they may not find another host. */
   readonly stopFirst: boolean;
   /** The rollout is paused, so no more replicas change version. Moves to other hosts continue. */
   readonly isPaused: boolean;
@@ -30,6 +30,8 @@ export interface ReplacementsInput {
   readonly replicas: number;
   readonly isProven: (container: PlacedContainer) => boolean;
   readonly takesContainers: MeshConditions['takesContainers'];
+  /** Checks whether a container writes to a volume that its replacement must not use at the same time. */
+  readonly isExclusive: (container: PlacedContainer) => boolean;
 }
 
 export interface Replacements {
@@ -54,6 +56,7 @@ export function planReplacements({
   replicas,
   isProven,
   takesContainers,
+  isExclusive,
 }: ReplacementsInput): Replacements {
   const starts: Slot[] = [];
   const removals: Replacements['removals'][number][] = [];
@@ -82,7 +85,8 @@ export function planReplacements({
     }
     if (replacing >= pace.batch || (pace.isPaused && !isMoving)) continue;
     // A cordoned host would not accept the replacement, so stopping first would only lose the replica.
-    if (!pace.stopFirst || isMoving || !takesContainers(outgoing.hostId)) {
+    const isLeavingHost = isMoving || !takesContainers(outgoing.hostId);
+    if (!pace.stopFirst || (isLeavingHost && !isExclusive(outgoing))) {
       starts.push(slot);
       replacing += 1;
       continue;

@@ -29,6 +29,8 @@ export interface SlotsInput {
   readonly replicas: number;
   /** The numbers of the desired replicas, if they are fixed as in a global app. */
   readonly numbers?: ReadonlySet<number> | undefined;
+  /** True if the replicas must be numbered from 0 without gaps. */
+  readonly isSequential?: boolean;
   /** The number of open slots. Undefined means all. */
   readonly open: number | undefined;
   /** The replicas to open first (canaries). */
@@ -76,6 +78,7 @@ function chooseReplicas(
   input: SlotsInput,
   byReplica: ReadonlyMap<number, readonly PlacedContainer[]>,
 ): ReadonlySet<number> {
+  if (input.isSequential) return new Set(Array(input.replicas).keys());
   const onlyPending = [...input.pending].filter((replica) => !byReplica.has(replica)).sort((a, b) => a - b);
   const best = [...byReplica.values()].flatMap((all) => all.find((c) => !input.mustMove(c)) ?? all[0] ?? []);
   const dropped = new Set(chooseSurplus(best, input.replicas, input).map((c) => c.replica));

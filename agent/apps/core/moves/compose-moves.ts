@@ -24,10 +24,13 @@ interface HostLookup {
  */
 export function composeMoves(
   record: MoveOperationRecord,
-  observed: ObservedMoves & Pick<HostLookup, 'nameOf'>,
+  given: ObservedMoves & Pick<HostLookup, 'nameOf'>,
   steward?: HostId,
   hasTargets = true,
 ): MoveOperation {
+  // A container that waits for its volumes to move is not blocked.
+  const stuck = new Map([...given.stuck].filter(([, { rule }]) => rule !== 'volume' || record.moveVolumes !== true));
+  const observed = { ...given, stuck };
   const places = { nameOf: observed.nameOf, containers: hasTargets ? observed.containers : [] };
   const left = new Map(
     (record.state !== 'running'

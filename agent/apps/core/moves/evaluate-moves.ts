@@ -6,6 +6,7 @@ import type { ContainerState, Liveness } from '../../../../protocol/schemas/host
 import type { StuckRecord } from '../../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../../protocol/schemas/operation.ts';
 import { formatBytesRoundedDown } from '../../../../protocol/units.ts';
+import type { DrainVolumes } from '../deploy/version-volumes.ts';
 
 /** A rebalance ends after this time. Containers that have not moved by then stay where they are. */
 const REBALANCE_MS = 30 * 60_000;
@@ -36,6 +37,7 @@ export interface ObservedMoves {
         readonly blobsLeftBytes: number | undefined;
       }
     | undefined;
+  readonly volumes?: DrainVolumes;
   /** True if another host is alive and not cordoned. */
   readonly hasOtherHosts: boolean;
   readonly nowMs: number;
@@ -80,6 +82,18 @@ function evaluateDrain(record: MoveOperationRecord, observed: ObservedMoves): Mo
   const isEmpty = left.length === 0;
   if (record.cancelRequested === true) return ended(record, 'cancelled', false, nowMs);
   const isLate = !(nowMs < Date.parse(record.deadlineAt ?? ''));
+  const { volumes } = observed;
+  // A volume that cannot move keeps its replica running: stopping it would only cause an outage.
+  const giveUp = (why: Message) =>
+    failed(
+      { ...record, unmoved: left.map((c) => unmoved(c, 'stayed', msg('apps.move-volume-failed'))) },
+      [why],
+      false,
+      nowMs,
+    );
+  if (volumes?.state === 'failed') return giveUp(volumes.reason);
+  if (volumes?.state === 'moving') return isLate && unreachableReason ? giveUp(unreachableReason) : { kind: 'wait' };
+  if (volumes?.state === 'settling' && !isLate && unreachableReason === undefined) return { kind: 'wait' };
   // Global containers never hold up a drain. Any that remain are removed after it has ended.
   if (isEmpty && globals.length > 0 && unreachableReason === undefined && !isLate)
     return { kind: 'expire', stop: globals.filter((c) => c.phase !== 'removing'), unmoved: record.unmoved };

@@ -131,7 +131,6 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.move-no-replacement': '替代容器未能及时就绪',
   'apps.move-cancelled': '已取消',
   'apps.move-timed-out': '重新均衡超时',
-  'apps.stuck-volumes': '它的卷在此主机上，无法迁移',
   'apps.stuck-no-other-host': '没有其他可用的主机',
   'apps.reasons': '{reasons*；}',
   'apps.containers-moved': '{total} 个容器中已迁移 {count} 个',
@@ -170,7 +169,6 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.event-cancel-rebalance': '正在取消重新均衡 {id}',
   'apps.event-unplaced': '{app} 的 {total} 个副本中有 {count} 个无法放置到任何主机。{reasons*；}',
   'apps.event-stuck': '{name} 无法迁出其主机：{reason}',
-  'apps.event-volumes-lost': '{app} 的副本 {replicas} 的卷因主机离开网络而丢失，将创建新卷',
   'apps.operation-of': '{subject} 的{kind}',
   'apps.operation-running': '{operation}正在进行',
   'apps.operation-succeeded': '{operation}已成功',
@@ -229,7 +227,6 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.field-reservation-above-limit': '不能超过内存限制 {limit}',
   'apps.field-reservation-above-group-limit': '不能超过该组的默认内存限制 {limit}，除非同时设置更高的限制',
   'apps.field-reserved-container-name': '“{name}”是保留名称，请换一个名称',
-  'apps.field-scratch-alone': '需要有边车容器或初始化容器与之共享，请改用 tmpfs 或卷',
   'apps.field-scratch-count': '一个副本最多只能有 {max} 个临时卷',
   'apps.field-replica-files': '一个副本的所有容器合计最多只能有 {count} 个文件、{max} 字节',
   'apps.field-duplicate': '{value} 重复出现',
@@ -263,4 +260,8 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.field-file-too-large': '{size} 字节，超过每个文件 {max} 字节的上限',
   'apps.field-files-too-large': '共 {size} 字节，超过每个版本 {max} 字节的上限',
   'apps.field-app-files-too-large': '与早期版本的文件合计过大',
+  'apps.stuck-volumes': '其卷位于此主机上；请使用 --move-volumes 排空，或运行 shoal volume move',
+  'apps.stuck-no-failover':
+    '其主机不可达，且它可能仍在写入 NFS 卷；如果主机已关机，请移除该主机或运行 shoal volume update --failover',
+  'apps.move-volume-failed': '有卷无法迁移，排空已结束',
 };

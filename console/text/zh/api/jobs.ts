@@ -18,4 +18,5 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.event-stop': '停止 {app} 的运行 {id}',
   'jobs.event-succeeded': '{app} 的运行 {id} 已成功',
   'jobs.event-ended': '{app} 的运行 {id} 未成功：{reason}',
+  'jobs.volume-in-use': '正在等待另一次运行，它正在写入同一个卷。',
 };

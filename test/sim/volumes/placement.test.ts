@@ -15,7 +15,7 @@ import {
 } from '../framework/agent-scenario.ts';
 
 const five = { hosts: 5, latencyMs: 2, registry: ['slow:1'] };
-const volumes = [{ name: 'data', target: '/data' }];
+const volumes = [{ name: 'data', target: '/data', sharing: 'per-replica' as const }];
 const db = { group: 'team', app: 'db', cluster: 'default' };
 
 const hostsOf = (mesh: MemoryMesh): string[] =>
@@ -87,7 +87,7 @@ describe('a replica with volumes', () => {
         mesh.heal();
         await settledAt(mesh, 'db', 1);
         await mesh.advance(10_000);
-        const volumeHost = mesh.host(1).platform.app('team', 'db')?.item.deployments[0]?.homes?.[0];
+        const volumeHost = mesh.host(1).platform.volumes.list('team')[0]?.hostId;
         expect(hostsOf(mesh), `seed ${seed}`).toEqual([`0@${mesh.hosts.find(({ id }) => id === volumeHost)?.name}`]);
       });
     }

@@ -1,0 +1,26 @@
+import type { CreateContainer } from '../docker/engine.ts';
+import type { ContainerIdentity } from './core/container.ts';
+
+/** What the runtime needs from the volumes module. */
+export interface ContainerVolumes {
+  /**
+   * Finds or creates the volumes of a container that is about to be created, and returns their mounts.
+   *
+   * @param imagePaths the paths that its image declares as `VOLUME`
+   * @throws ShoalError create-failed
+   */
+  mounts(
+    identity: ContainerIdentity,
+    imagePaths: readonly string[],
+    signal: AbortSignal,
+  ): Promise<CreateContainer['volumes']>;
+  /** Calls `start` once the container may use its volumes. @throws ShoalError create-failed if it must not use them */
+  guardStart(
+    identity: ContainerIdentity,
+    engineId: string,
+    start: () => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<void>;
+  /** Records what a removed replica left in its volumes, before its replacement is placed. */
+  afterRemove(identity: ContainerIdentity): Promise<void>;
+}

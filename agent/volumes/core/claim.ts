@@ -1,0 +1,33 @@
+import type { VolumeCopy, VolumeRecord } from '../../../protocol/schemas/volume.ts';
+import type { CatalogView, Write } from '../../catalog/core/verdict.ts';
+import { copyWrite, currentCopy, nextGeneration, readVolume, runningOperationOf, volumeWrite } from './copies.ts';
+import type { HostStates } from './locations.ts';
+
+/** A host's offer of an empty Docker volume as the first copy of a volume. */
+export interface Claim {
+  /** The record to write if the volume does not exist yet. */
+  readonly volume: VolumeRecord;
+  readonly copy: VolumeCopy;
+  /** The containers of finished runs keep their volumes mounted, so a job cannot wait until an empty copy is deleted. */
+  readonly isJob: boolean;
+}
+
+/**
+ * Grants a claim if the volume has no data anywhere, and otherwise returns no writes. An empty copy for an image's `VOLUME` is
+ * given up only if its host is lost: a live host deletes it after its container has stopped, unless that left data in it.
+ */
+export function decideClaim(view: CatalogView, { volume, copy, isJob }: Claim, stateOf: HostStates): Write[] {
+  const { group, name } = volume;
+  const record = readVolume(view, group, name) ?? volume;
+  if (record.nfs !== undefined || runningOperationOf(view, record) !== undefined) return [];
+  const current = currentCopy(view, group, name);
+  if (current !== undefined) {
+    const isEmpty = current.isDisposable === true && record.image !== undefined;
+    const isAbandoned = isJob || ['down', 'gone'].includes(stateOf(current.hostId));
+    if (!isEmpty || !isAbandoned || current.hostId === copy.hostId) return [];
+  }
+  return [
+    volumeWrite(record),
+    copyWrite({ ...copy, generation: nextGeneration(view, group, name), isDisposable: true }),
+  ];
+}

@@ -1,0 +1,61 @@
+import { fromDetail, msg } from '../../../protocol/messages/message.ts';
+import {
+  isVolumeOperation,
+  type MoveOperationRecord,
+  type VolumeOperationRecord,
+} from '../../../protocol/schemas/operation.ts';
+import type { VolumeCopy } from '../../../protocol/schemas/volume.ts';
+import type { DrainVolumes } from '../../apps/core/deploy/version-volumes.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { operationRecords } from '../../catalog/records.ts';
+import { copyRecords } from '../records.ts';
+import { isCurrent, readVolume } from './copies.ts';
+import { usesOfAll } from './mounts.ts';
+
+const ATTEMPTS_MAX = 3;
+
+/** Lists the moves that a drain has started, oldest first. */
+export const movesOfDrain = (view: CatalogView, { id }: MoveOperationRecord): VolumeOperationRecord[] =>
+  view
+    .list(operationRecords.prefix())
+    .flatMap(({ value }) => (isVolumeOperation(value) && value.drainId === id ? value : []));
+
+/** The next volume to move, with its earlier attempts. */
+interface NextMove {
+  readonly copy: VolumeCopy;
+  readonly attempts: readonly VolumeOperationRecord[];
+}
+
+/**
+ * Decides what a drain does with the volumes of its host. They move one at a time. Even without `moveVolumes`, a volume for an
+ * image's `VOLUME` moves if it was empty when the drain began: Redis, for example, first writes its data when it is stopped.
+ */
+export function planDrain(view: CatalogView, drain: MoveOperationRecord): DrainVolumes & { readonly next?: NextMove } {
+  const moves = movesOfDrain(view, drain);
+  if (moves.some(({ state }) => state === 'running')) return { state: 'moving' };
+  const isFromImage = ({ group, volume }: VolumeCopy) => readVolume(view, group, volume)?.image !== undefined;
+  const copies = view
+    .list(copyRecords.prefix())
+    .map(({ value }) => value)
+    .filter((copy) => copy.hostId === drain.hostId && copy.isMissing !== true && isCurrent(view, copy))
+    .filter(({ group, volume }) => usesOfAll(view, group, [volume]).every(({ app }) => app.mode !== 'global'));
+  const { empty = [], kept = [] } = Object.groupBy(copies, (copy) =>
+    copy.isDisposable && isFromImage(copy) ? 'empty' : 'kept',
+  );
+  const left = kept
+    .filter((copy) => drain.moveVolumes === true || (isFromImage(copy) && (copy.keptSince ?? '') >= drain.createdAt))
+    .map((copy) => ({
+      copy,
+      attempts: moves.filter(({ group, volumes }) => group === copy.group && volumes.includes(copy.volume)),
+    }));
+  const next = left.find(({ attempts }) => attempts.length < ATTEMPTS_MAX && attempts.at(-1)?.state !== 'cancelled');
+  if (next !== undefined) return { state: 'moving', next };
+  const failed =
+    left[0]?.attempts.at(-1) ?? moves.find(({ state, phase }) => state === 'failed' && phase === 'switched');
+  if (failed === undefined) return { state: empty.length > 0 ? 'settling' : 'done' };
+  const reason = fromDetail(failed.problem ?? { detail: '' });
+  return {
+    state: 'failed',
+    reason: msg('volumes.drain-failed', { volume: `${failed.group}/${failed.volumes[0]}`, reason }),
+  };
+}

@@ -1,0 +1,47 @@
+import { toDetail } from '../../../protocol/messages/message.ts';
+import type { Volume, VolumeCopy } from '../../../protocol/schemas/volume.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { volumeRecords } from '../records.ts';
+import { copiesOf, currentCopy, runningOperationOf } from './copies.ts';
+import { type HostStates, problemOfCopy } from './locations.ts';
+import { usesOf, workloadsOf } from './mounts.ts';
+
+const placeOf = ({ hostId, hostName, dockerName, sizeBytes }: VolumeCopy) => ({
+  hostId,
+  hostName,
+  dockerName,
+  ...(sizeBytes !== undefined && { sizeBytes }),
+});
+
+/** Builds the API view of the volumes of one group, or of all groups. */
+export function listVolumes(view: CatalogView, stateOf: HostStates, only?: string): Volume[] {
+  const records = view.list(only === undefined ? volumeRecords.prefix() : volumeRecords.prefix(only));
+  return [...Map.groupBy(records, ({ value }) => value.group)].flatMap(([group, inGroup]) => {
+    const workloads = workloadsOf(view, group);
+    return inGroup.map(({ value }): Volume => {
+      const { isAutomatic: _automatic, operationId: _last, ...volume } = value;
+      const copy = currentCopy(view, group, volume.name);
+      const problem = copy && problemOfCopy(copy, stateOf);
+      const operation = runningOperationOf(view, value);
+      const uses = usesOf(workloads, volume.name);
+      const users = uses.map(({ app, mount }) => ({
+        app: app.name,
+        target: mount.target,
+        readOnly: mount.readOnly ?? false,
+      }));
+      const idle = (copy ?? volume.nfs) ? 'ready' : 'unplaced';
+      return {
+        ...volume,
+        ...(copy && placeOf(copy)),
+        sharing: uses[0]?.mount.sharing ?? volume.sharing,
+        status: operation ? 'busy' : (problem?.status ?? idle),
+        ...(problem && toDetail(problem.reason, 1_024)),
+        ...(operation && { operationId: operation.id }),
+        users: [...new Map(users.map((user) => [`${user.app} ${user.target}`, user])).values()],
+        oldCopies: copiesOf(view, group, volume.name)
+          .filter((old) => old.id !== copy?.id && old.generation > 0 && !old.isDisposable && !old.isMissing)
+          .map((old) => ({ ...placeOf(old), ...(old.expiresAt && { expiresAt: old.expiresAt }) })),
+      };
+    });
+  });
+}

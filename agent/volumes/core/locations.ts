@@ -1,0 +1,109 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
+import { REFUSAL_DETAIL_MAX } from '../../../protocol/schemas/operation.ts';
+import type { Version } from '../../../protocol/schemas/version.ts';
+import type { VolumeCopy } from '../../../protocol/schemas/volume.ts';
+import { NO_VOLUMES, type ReplicaVolumes, type VersionVolumes } from '../../apps/core/deploy/version-volumes.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { currentCopy, readVolume, runningOperationOf } from './copies.ts';
+import { isExclusive, isSoleWriter, replicaMounts, volumeNameOf } from './mounts.ts';
+
+/** `drained`: the host is up, but must run no containers. `gone`: it is no longer a member. */
+export type HostState = 'up' | 'drained' | 'down' | 'gone';
+export type HostStates = (hostId: HostId) => HostState;
+
+/** Returns why the data of a copy is not available, with the ways out. */
+export function problemOfCopy(
+  copy: VolumeCopy,
+  stateOf: HostStates,
+): { readonly status: 'missing' | 'unreachable'; readonly reason: Message } | undefined {
+  const names = { volume: `${copy.group}/${copy.volume}`, host: copy.hostName };
+  const params = { ...names, waysOut: msg('volumes.ways-out', { volume: names.volume }) };
+  const state = stateOf(copy.hostId);
+  if (state === 'gone') return { status: 'missing', reason: msg('volumes.host-gone', params) };
+  if (state === 'down') return { status: 'unreachable', reason: msg('volumes.host-down', params) };
+  return copy.isMissing === true ? { status: 'missing', reason: msg('volumes.missing', params) } : undefined;
+}
+
+/** Returns the host on which a volume's replicas must run, or undefined if it does not tie them to one. */
+function locate(
+  view: CatalogView,
+  group: string,
+  name: string,
+): { readonly hostId: HostId; readonly copy?: VolumeCopy } | undefined {
+  const volume = readVolume(view, group, name);
+  const operation = runningOperationOf(view, volume);
+  const isArriving = operation?.phase === 'starting' || operation?.phase === 'switched';
+  const copy = currentCopy(view, group, name);
+  if (isArriving && operation.toHostId !== undefined) return { hostId: operation.toHostId };
+  if (copy === undefined) return operation && { hostId: operation.hostId };
+  return copy.isDisposable === true && volume?.image !== undefined ? undefined : { hostId: copy.hostId, copy };
+}
+
+function locateReplica(
+  view: CatalogView,
+  group: string,
+  names: readonly string[],
+  stateOf: HostStates,
+): ReplicaVolumes {
+  const places = names.flatMap((name) => locate(view, group, name) ?? []);
+  const [first] = places;
+  if (first === undefined) return {};
+  const waitFor = ({ hostId, hostName }: VolumeCopy, reason: Message): ReplicaVolumes => ({
+    volumeHost: hostId,
+    volumeRefusal: {
+      hostId,
+      hostName,
+      rule: 'volume',
+      ...toDetail(reason, REFUSAL_DETAIL_MAX),
+      numbers: {},
+      transient: false,
+    },
+  });
+  const copies = places.flatMap(({ copy }) => copy ?? []);
+  for (const copy of copies) {
+    const problem = problemOfCopy(copy, stateOf);
+    if (problem !== undefined) return waitFor(copy, problem.reason);
+  }
+  for (const copy of copies) {
+    const params = { volume: `${group}/${copy.volume}`, host: copy.hostName };
+    if (stateOf(copy.hostId) === 'drained') return waitFor(copy, msg('volumes.host-drained', params));
+    if (places.some(({ hostId }) => hostId !== copy.hostId)) return waitFor(copy, msg('volumes.split', params));
+  }
+  return { volumeHost: first.hostId };
+}
+
+/** Computes how volumes restrict the replicas of a version. */
+export function versionVolumes(
+  view: CatalogView,
+  app: App,
+  cluster: string,
+  version: Version | undefined,
+  stateOf: HostStates,
+): VersionVolumes {
+  const mounts = version === undefined ? [] : replicaMounts(view, app, version.spec);
+  if (mounts.length === 0) return NO_VOLUMES;
+  const { group } = app;
+  const { nfs = [], local = [] } = Object.groupBy(mounts, ({ name }) =>
+    readVolume(view, group, name)?.nfs ? 'nfs' : 'local',
+  );
+  // The replicas of a global app are tied to their hosts anyway.
+  const pinning = app.mode === 'global' ? [] : local;
+  return {
+    isExclusive: mounts.some((mount) => isExclusive(view, group, mount)),
+    isSoleWriter: mounts.some((mount) => isSoleWriter(view, group, mount)),
+    isPerReplica: pinning.some(({ sharing }) => sharing === 'per-replica'),
+    isColocated: pinning.some(({ sharing }) => sharing !== 'per-replica'),
+    isFailoverForbidden: nfs.some(
+      (mount) => isExclusive(view, group, mount) && readVolume(view, group, mount.name)?.failover !== true,
+    ),
+    of: (replica) =>
+      locateReplica(
+        view,
+        group,
+        pinning.map((mount) => volumeNameOf(mount, cluster, replica)),
+        stateOf,
+      ),
+  };
+}

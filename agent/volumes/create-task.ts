@@ -1,0 +1,37 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import type { VolumesContext } from './context.ts';
+import { activation, copyKey, isCurrent } from './core/copies.ts';
+import type { LocalCopies } from './local-copies.ts';
+import { copyRecords } from './records.ts';
+import type { VolumeTask } from './volume-task.ts';
+
+/** Returns the task that gives a volume an empty copy on this host, or adopts a Docker volume as its copy. */
+export const createTask =
+  ({ engine, records, hostId, name: host, write }: VolumesContext, copies: LocalCopies): VolumeTask =>
+  async ({
+    operation: {
+      id,
+      group,
+      volumes: [volume = ''],
+      adopt: name,
+    },
+    replaceCopy,
+    signal,
+  }) => {
+    if (name === undefined) return replaceCopy(async () => {});
+    const found = await engine.findVolume(name, signal);
+    if (found === undefined) throw new ShoalError('not-found', msg('volumes.adopt-not-found', { name, host }));
+    if (!found.isPlain) throw new ShoalError('conflict', msg('volumes.adopt-not-local', { name }));
+    const known = records
+      .list(copyRecords.prefix())
+      .flatMap(({ value }) => (value.hostId === hostId && value.dockerName === name ? value : []));
+    // An old copy of the same group can be adopted, to get its data back. It then no longer expires.
+    const owner = known.find((copy) => copy.group !== group || copy.generation === 0 || isCurrent(records, copy));
+    if (owner !== undefined)
+      throw new ShoalError('conflict', msg('volumes.adopt-taken', { name, volume: `${owner.group}/${owner.volume}` }));
+    await write([
+      ...known.map((copy) => ({ key: copyKey(copy), value: undefined })),
+      activation(records, { ...copies.describe(group, volume, name), operationId: id, isAdopted: true }),
+    ]);
+  };

@@ -1,0 +1,189 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId, OperationId } from '../../protocol/ids.ts';
+import { fromDetail, type Message, msg } from '../../protocol/messages/message.ts';
+import type { VolumeOperationRecord } from '../../protocol/schemas/operation.ts';
+import type { VolumeCopy } from '../../protocol/schemas/volume.ts';
+import { isSettled } from '../hosts/core/placed-container.ts';
+import { hostInAddress } from '../mesh/core/host-in-address.ts';
+import { checkTarget } from './choose-host.ts';
+import type { VolumesContext } from './context.ts';
+import {
+  activation,
+  copiesMadeBy,
+  copiesOf,
+  currentCopy,
+  expiry,
+  hasTakenEffect,
+  isCurrent,
+  KEEP_REPLACED_MS,
+  readVolumeOperation,
+} from './core/copies.ts';
+import { operationWrite } from './core/end-operation.ts';
+import { isContainerOf, usesOfAll } from './core/mounts.ts';
+import type { LocalCopies } from './local-copies.ts';
+import type { MoveTarget } from './move-target.ts';
+import type { TaskContext } from './volume-task.ts';
+
+/** Copying is repeated while the app runs, until a pass is this short or the limit is reached. That keeps the final pass short. */
+const SHORT_PASS_MS = 10_000;
+const LIVE_PASSES_MAX = 4;
+const PULL_MS = 30 * 60_000;
+/** How long the app stays down for its first container to be created on the target. It covers the loss of the app's steward. */
+const START_MS = 90_000;
+const HEALTHY_MS = 15 * 60_000;
+
+type Move = VolumeOperationRecord & { readonly toHostId: HostId };
+
+/**
+ * Performs moves from this host. The source alone decides between the switch to the target and a restart here, so no partition
+ * can cause both.
+ */
+export class MoveSource {
+  readonly #context: VolumesContext;
+  readonly #copies: LocalCopies;
+  readonly #target: () => MoveTarget;
+  /** The source copies of the moves whose data is verified on the target, and whose containers have not run since. */
+  readonly #switchable = new Map<OperationId, readonly VolumeCopy[]>();
+  /** The last switch. Nothing may act on it before it is on disk. */
+  #switching = Promise.resolve();
+
+  constructor(context: VolumesContext, copies: LocalCopies, target: () => MoveTarget) {
+    this.#context = context;
+    this.#copies = copies;
+    this.#target = target;
+  }
+
+  async run(task: TaskContext): Promise<void> {
+    const { toHostId } = task.operation;
+    if (toHostId === undefined) throw new Error('a move must have a target');
+    const move = { ...task.operation, toHostId };
+    if (!hasTakenEffect(this.#context.records, move)) await this.#transfer(move, task);
+    await this.#awaitHealthy(move, task);
+  }
+
+  /** Makes the target's copies current, unless the move has been given up. */
+  switchOver(id: OperationId): Promise<void> {
+    const { records, write } = this.#context;
+    const move = readVolumeOperation(records, id);
+    const isSwitchable = this.#switchable.get(id)?.every((copy) => isCurrent(records, copy)) === true;
+    if (!isSwitchable || move?.state !== 'running') return this.#switching;
+    this.#switchable.delete(id);
+    const activations = copiesMadeBy(records, move).map((copy) => {
+      const sizeBytes = currentCopy(records, copy.group, copy.volume)?.sizeBytes ?? 0;
+      return activation(records, { ...copy, sizeBytes });
+    });
+    this.#switching = write([...activations, operationWrite({ ...move, phase: 'switched' })]);
+    return this.#switching;
+  }
+
+  async #transfer(move: Move, task: TaskContext): Promise<void> {
+    const { volumeFiles, view, clock, waitUntil } = this.#context;
+    const { signal, report } = task;
+    const { id, group, toHostId } = move;
+    await checkTarget(this.#context, group, move.volumes, toHostId, signal);
+    const transfers: { copy: VolumeCopy; ticket: string }[] = [];
+    let [bytes, totalBytes] = [0, 0];
+    for (const volume of move.volumes) {
+      const copy = await this.#copies.current(group, volume, signal);
+      const { sizeBytes } = await volumeFiles.measure(copy.dockerName, signal);
+      totalBytes += sizeBytes;
+      transfers.push({
+        copy,
+        ticket: await this.#target().requestTicket(toHostId, move, { id, volume, sizeBytes }, signal),
+      });
+    }
+    report({ totalBytes });
+    const addresses = view.addressesOf(toHostId).flatMap((address) => hostInAddress(address) ?? []);
+    const pass = async (isFinal: boolean) => {
+      for (const { copy, ticket } of transfers) {
+        const before = bytes;
+        const onProgress = (sent: number) => {
+          bytes = before + sent;
+          report({ bytes, totalBytes: Math.max(bytes, totalBytes) });
+        };
+        await volumeFiles.send(copy.dockerName, { addresses, ticket, isFinal, onProgress }, signal);
+      }
+    };
+    for (let passes = 0; passes < LIVE_PASSES_MAX; passes++) {
+      const startMs = clock.monotonicMs();
+      await pass(false);
+      if (!(await waitUntil(() => this.#target().hasImages(toHostId, move, id, signal), PULL_MS, signal)))
+        throw this.#notStarted(move, msg('volumes.timed-out'));
+      if (clock.monotonicMs() - startMs < SHORT_PASS_MS) break;
+    }
+    report({ phase: 'stopping' });
+    const sources = transfers.map(({ copy }) => copy);
+    await this.#copies.whileStopped(sources, signal, async () => {
+      report({ phase: 'finalizing' });
+      await pass(true);
+      report({ totalBytes: bytes });
+      await this.#awaitSwitch(move, sources, task);
+    });
+  }
+
+  /** In the phase `starting`, the stewards of the apps replace the containers. The target asks for the switch at the first start. */
+  async #awaitSwitch(move: Move, sources: readonly VolumeCopy[], { signal, report }: TaskContext): Promise<void> {
+    const { waitUntil } = this.#context;
+    this.#switchable.set(move.id, sources);
+    try {
+      report({ phase: 'starting' });
+      const isSwitched = async () => {
+        if (this.#servicesOf(move).length === 0) await this.switchOver(move.id);
+        if (!this.#switchable.has(move.id)) return true;
+        const failure = this.#failureOnTarget(move);
+        if (failure !== undefined) throw this.#notStarted(move, failure);
+        return false;
+      };
+      if (!(await waitUntil(isSwitched, START_MS, signal))) throw this.#notStarted(move, msg('volumes.timed-out'));
+    } finally {
+      if (!this.#switchable.delete(move.id)) await this.#switching;
+    }
+  }
+
+  async #awaitHealthy(move: Move, { signal, report }: TaskContext): Promise<void> {
+    const { records, view, clock, waitUntil, write, hostId } = this.#context;
+    const notHealthy = (reason: Message) =>
+      new ShoalError('container-unhealthy', msg('volumes.not-healthy', { host: view.nameOf(move.toHostId), reason }));
+    const isHealthy = () => {
+      const failure = this.#failureOnTarget(move);
+      if (!hasTakenEffect(records, move)) {
+        report({ phase: 'starting' });
+        throw this.#notStarted(move, failure ?? msg('volumes.start-refused'));
+      }
+      if (failure !== undefined) throw notHealthy(failure);
+      const settled = view.recordOf(move.toHostId)?.containers.filter(isSettled) ?? [];
+      return this.#servicesOf(move).every(
+        (use) => settled.filter((container) => isContainerOf(use, container)).length >= use.numbers.length,
+      );
+    };
+    if (!(await waitUntil(isHealthy, HEALTHY_MS, signal))) throw notHealthy(msg('volumes.timed-out'));
+    const sources = copiesMadeBy(records, move).flatMap(({ group, volume, generation }) =>
+      copiesOf(records, group, volume).filter((copy) => copy.hostId === hostId && copy.generation === generation - 1),
+    );
+    await write(sources.map((copy) => expiry(copy, clock.nowMs() + KEEP_REPLACED_MS)));
+  }
+
+  /** Lists the uses by apps that keep replicas running. */
+  #servicesOf({ group, volumes }: Move) {
+    return usesOfAll(this.#context.records, group, volumes).filter(
+      ({ app, replicas }) => replicas > 0 && app.state === 'active',
+    );
+  }
+
+  #failureOnTarget(move: Move): Message | undefined {
+    const { view, stateOf } = this.#context;
+    if (stateOf(move.toHostId) !== 'up') return msg('volumes.host-unavailable', { host: view.nameOf(move.toHostId) });
+    const services = this.#servicesOf(move);
+    const failed = view
+      .recordOf(move.toHostId)
+      ?.containers.find((c) => c.phase === 'failed' && services.some((use) => isContainerOf(use, c)));
+    return failed?.reason && fromDetail(failed.reason);
+  }
+
+  #notStarted({ toHostId }: Move, reason: Message): ShoalError {
+    return new ShoalError(
+      'create-failed',
+      msg('volumes.not-started', { host: this.#context.view.nameOf(toHostId), reason }),
+    );
+  }
+}

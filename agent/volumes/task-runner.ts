@@ -1,0 +1,189 @@
+import { messageOfError, ShoalError } from '../../protocol/errors.ts';
+import type { OperationId } from '../../protocol/ids.ts';
+import { fromDetail, msg } from '../../protocol/messages/message.ts';
+import type { VolumeOperationRecord } from '../../protocol/schemas/operation.ts';
+import { readMoveOperation } from '../apps/core/drains.ts';
+import { operationEnded } from '../apps/core/messages.ts';
+import type { VolumesContext } from './context.ts';
+import {
+  activation,
+  currentCopy,
+  expiry,
+  hasTakenEffect,
+  KEEP_REPLACED_MS,
+  readVolumeOperation,
+  runningOperationOf,
+} from './core/copies.ts';
+import { cleanupWrites, ended, operationWrite } from './core/end-operation.ts';
+import type { LocalCopies } from './local-copies.ts';
+import { stewardKeyOf, volumeRecords } from './records.ts';
+import type { TaskContext, TaskProgress, VolumeTask } from './volume-task.ts';
+
+const AT_ONCE_MAX = 4;
+const PROGRESS_MS = 1_000;
+/** The steward ends an operation whose host has been unreachable for this long. */
+const HOST_LOST_MS = 15_000;
+
+type Kind = VolumeOperationRecord['kind'];
+
+const nameCodes = {
+  'volume-create': 'volumes.operation-create',
+  'volume-move': 'volumes.operation-move',
+  'volume-reset': 'volumes.operation-reset',
+  'volume-snapshot': 'volumes.operation-snapshot',
+  'volume-restore': 'volumes.operation-restore',
+} as const;
+
+/** Performs the volume operations of this host, and ends those of lost hosts. */
+export class TaskRunner {
+  readonly #context: VolumesContext;
+  readonly #copies: LocalCopies;
+  readonly #tasks = new Map<Kind, VolumeTask>();
+  readonly #running = new Map<OperationId, AbortController>();
+
+  constructor(context: VolumesContext, copies: LocalCopies) {
+    this.#context = context;
+    this.#copies = copies;
+  }
+
+  register(kind: Kind, task: VolumeTask): void {
+    this.#tasks.set(kind, task);
+  }
+
+  async round(): Promise<void> {
+    const { records, hostId } = this.#context;
+    const found = records.list(volumeRecords.prefix()).flatMap(({ value }) => runningOperationOf(records, value) ?? []);
+    const operations = new Map(found.map((operation) => [operation.id, operation]));
+    for (const [id, running] of this.#running) {
+      const reason = this.#whyAbort(operations.get(id));
+      if (reason !== undefined) running.abort(reason);
+    }
+    for (const operation of operations.values()) {
+      const canStart = !this.#running.has(operation.id) && this.#running.size < AT_ONCE_MAX;
+      if (operation.hostId === hostId && canStart) void this.#perform(operation);
+    }
+    for (const operation of operations.values()) if (operation.hostId !== hostId) await this.#endIfHostLost(operation);
+  }
+
+  #whyAbort(operation: VolumeOperationRecord | undefined): ShoalError | undefined {
+    const { records, stateOf, view } = this.#context;
+    const cancelled = new ShoalError('cancelled', msg('apps.cancelled'));
+    if (operation === undefined || operation.cancelRequested === true) return cancelled;
+    const { toHostId, drainId = '' } = operation;
+    if (toHostId === undefined || hasTakenEffect(records, operation)) return undefined;
+    if (readMoveOperation(records, drainId)?.cancelRequested === true) return cancelled;
+    if (stateOf(toHostId) === 'up') return undefined;
+    return new ShoalError('host-unreachable', msg('volumes.host-unavailable', { host: view.nameOf(toHostId) }));
+  }
+
+  /** Never rejects. */
+  async #perform(operation: VolumeOperationRecord): Promise<void> {
+    const { records, stopped, clock, write, log } = this.#context;
+    const abort = new AbortController();
+    this.#running.set(operation.id, abort);
+    const progress: TaskProgress = {};
+    const error = await this.#attempt(operation, progress, AbortSignal.any([abort.signal, stopped])).then(
+      () => undefined,
+      (thrown: unknown) => {
+        const cause: unknown = abort.signal.reason ?? thrown;
+        return cause instanceof ShoalError ? cause : new ShoalError('internal', messageOfError(cause), { cause });
+      },
+    );
+    try {
+      if (stopped.aborted) return;
+      const latest = readVolumeOperation(records, operation.id) ?? operation;
+      const result = latest.state === 'running' ? ended({ ...latest, ...progress }, error, clock.nowMs()) : latest;
+      await write([operationWrite(result), ...cleanupWrites(records, operation, clock.nowMs())]);
+      if (result !== latest) this.#recordEnd(result);
+    } catch (cause) {
+      log.warn({ operation: operation.id, error: cause }, 'failed to store the result of a volume operation');
+    } finally {
+      this.#running.delete(operation.id);
+    }
+  }
+
+  /** An operation that an earlier agent process began is not resumed, because its containers may have run since. */
+  async #attempt(operation: VolumeOperationRecord, progress: TaskProgress, signal: AbortSignal): Promise<void> {
+    const { records, name: host } = this.#context;
+    const hasEffect = hasTakenEffect(records, operation);
+    if (hasEffect && operation.kind !== 'volume-move') return;
+    const reason = this.#whyAbort(operation);
+    if (reason !== undefined) throw reason;
+    if (!hasEffect && operation.phase !== 'pending')
+      throw new ShoalError('not-ready', msg('volumes.interrupted', { host }));
+    const task = this.#tasks.get(operation.kind);
+    if (task === undefined) throw new Error(`no module performs operations of kind ${operation.kind}`);
+    const report = this.#reporter(operation.id, progress);
+    if (!hasEffect) report({ phase: 'copying' });
+    await task(this.#contextOf(operation, report, signal));
+  }
+
+  #reporter(id: OperationId, progress: TaskProgress): TaskContext['report'] {
+    const { records, clock, write, log } = this.#context;
+    let nextMs = 0;
+    return ({ phase, ...bytes }) => {
+      Object.assign(progress, bytes);
+      const latest = readVolumeOperation(records, id);
+      if (latest?.state !== 'running') return;
+      if ((phase ?? latest.phase) === latest.phase && clock.monotonicMs() < nextMs) return;
+      if (progress.bytes !== undefined) nextMs = clock.monotonicMs() + PROGRESS_MS;
+      // As a follow-up, it cannot override a user's request to cancel.
+      write([{ ...operationWrite({ ...latest, ...progress, ...(phase && { phase }) }), isFollowUp: true }]).catch(
+        (error: unknown) => log.debug({ operation: id, error }, 'failed to store the progress of a volume operation'),
+      );
+    };
+  }
+
+  #contextOf(operation: VolumeOperationRecord, report: TaskContext['report'], signal: AbortSignal): TaskContext {
+    const { records, clock, write } = this.#context;
+    const {
+      id,
+      kind,
+      group,
+      volumes: [name = ''],
+    } = operation;
+    const current = () => this.#copies.current(group, name, signal);
+    return {
+      operation,
+      signal,
+      report,
+      currentCopy: async () => (await current()).dockerName,
+      runningUsers: async () => {
+        const users = await this.#copies.users([await current()], signal);
+        return [...new Set(users.flatMap(({ isRunning, replica }) => (isRunning && replica) || []))];
+      },
+      whileStopped: async (work) => this.#copies.whileStopped([await current()], signal, work),
+      replaceCopy: async (fill) => {
+        const copy = await this.#copies.stage(group, name, id, signal);
+        await fill(copy.dockerName);
+        signal.throwIfAborted();
+        const replaced = kind === 'volume-restore' ? currentCopy(records, group, name) : undefined;
+        await write([
+          activation(records, copy),
+          ...(replaced ? [expiry(replaced, clock.nowMs() + KEEP_REPLACED_MS)] : []),
+        ]);
+      },
+    };
+  }
+
+  /** It touches no copy: the host may only be cut off, and then its own decision counts. */
+  async #endIfHostLost(operation: VolumeOperationRecord): Promise<void> {
+    const { view, hostId, records, clock, write } = this.#context;
+    const isLost =
+      view.isEvicted(operation.hostId) || view.effectiveStatusOf(operation.hostId).hostLostMs >= HOST_LOST_MS;
+    if (!isLost || view.stewardOf(stewardKeyOf(operation.group)) !== hostId || view.conditions().isolated) return;
+    const error = new ShoalError(
+      'host-unreachable',
+      msg('volumes.host-unavailable', { host: view.nameOf(operation.hostId) }),
+    );
+    const result = ended(operation, hasTakenEffect(records, operation) ? undefined : error, clock.nowMs());
+    await write([{ ...operationWrite(result), isFollowUp: true }]);
+    this.#recordEnd(result);
+  }
+
+  #recordEnd({ id, kind, state, group, volumes, problem }: VolumeOperationRecord): void {
+    const name = msg(nameCodes[kind], { volume: `${group}/${volumes[0]}` });
+    const message = operationEnded(name, state, problem && fromDetail(problem));
+    this.#context.events.record({ kind: `operation.${state}`, message, group, operation: id });
+  }
+}
