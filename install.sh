@@ -10,7 +10,7 @@ readonly UNITS=/etc/systemd/system ENGINE_SOCKET=/var/run/docker.sock
 readonly READY_SECONDS=90
 # Settings that the agent reads from /etc/shoal/env. Values from the environment or from flags are saved there.
 readonly SETTINGS='SHOAL_NAME SHOAL_ADVERTISE SHOAL_API_LISTEN SHOAL_MESH_LISTEN SHOAL_REGISTRY_LISTEN SHOAL_MIRROR_LISTEN
-  SHOAL_PIECES_LISTEN SHOAL_IMAGES_QUOTA SHOAL_REGISTRY_TLS_LISTEN SHOAL_REGISTRY_TLS_CERT SHOAL_REGISTRY_TLS_KEY
+  SHOAL_PIECES_LISTEN SHOAL_VOLUMES_LISTEN SHOAL_IMAGES_QUOTA SHOAL_REGISTRY_TLS_LISTEN SHOAL_REGISTRY_TLS_CERT SHOAL_REGISTRY_TLS_KEY
   SHOAL_DOCKER_SOCKET SHOAL_MEMORY SHOAL_CPU SHOAL_RESERVE_MEMORY SHOAL_LABELS SHOAL_ZONE SHOAL_HOST_PORTS SHOAL_LOG_LEVEL
   SHOAL_NETWORK SHOAL_NETWORK_PORT SHOAL_INGRESS_WORKERS HTTPS_PROXY HTTP_PROXY NO_PROXY'
 
@@ -55,6 +55,7 @@ If you edit that file, run: systemctl restart shoal. For SHOAL_NETWORK and SHOAL
   SHOAL_REGISTRY_LISTEN       Address of the built-in registry, or "off". Default: 127.0.0.1:5000
   SHOAL_MIRROR_LISTEN         Address of the Docker Hub mirror, or "off". Default: 127.0.0.1:5001
   SHOAL_PIECES_LISTEN         Address for layer transfers between hosts. Default: 0.0.0.0:7422
+  SHOAL_VOLUMES_LISTEN        Address for volume transfers between hosts. Default: 0.0.0.0:7424
   SHOAL_IMAGES_QUOTA          Disk space for image layers, such as 50g. Default: a quarter of the disk
   SHOAL_REGISTRY_TLS_LISTEN   Address of the registry for other machines, such as 0.0.0.0:5443. Default: disabled
   SHOAL_REGISTRY_TLS_CERT     Certificate file (PEM) for that address

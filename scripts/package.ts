@@ -7,7 +7,15 @@ import { dirname, join } from 'node:path';
 const ROOT = dirname(import.meta.dirname);
 /** Packages that the bundle loads at run time (EXTERNAL in build.ts). Their dependencies are copied too. */
 const ADDONS = ['level'];
-const FILES = ['bin', 'agent/ingress/nginx', 'install.sh', 'scripts/install.d', 'LICENSE', 'package.json'];
+const FILES = [
+  'bin',
+  'agent/ingress/nginx',
+  'agent/volumes/rsync/helper.sh',
+  'install.sh',
+  'scripts/install.d',
+  'LICENSE',
+  'package.json',
+];
 
 /** Returns the packages and their transitive dependencies. Each must be at the top level of node_modules, or this throws. */
 function closure(names: readonly string[]): Set<string> {

@@ -37,6 +37,8 @@ export interface AgentConfig {
     /** The proxies for connections to upstream registries. */
     readonly proxies: Proxies;
   };
+  /** Where other agents send volumes that move to this host. */
+  readonly volumes: ListenAddress;
   readonly network: {
     /** The state directory of the `shoal-network` service, which holds its socket. */
     readonly directory: string;
@@ -95,6 +97,7 @@ export function readConfig(
       quotaBytes: readSize(env, 'SHOAL_IMAGES_QUOTA'),
       proxies: readProxies(env),
     },
+    volumes: readListen(env, 'SHOAL_VOLUMES_LISTEN', '0.0.0.0:7424'),
     network: { directory: env.SHOAL_NETWORK_DIR ?? DEFAULT_NETWORK_DIR, tunnelPort: readTunnelPort(env) },
     ingressDir: env.SHOAL_INGRESS_DIR ?? '/run/shoal-ingress',
     secretsDir: resolve(env.SHOAL_SECRETS_DIR ?? '/run/shoal-secrets'),

@@ -14,6 +14,7 @@ export const dataFiles = {
   images: (dataDir: string) => join(dataDir, 'images'),
   /** This path is absolute because Docker bind-mounts files from it. */
   files: (dataDir: string) => resolve(dataDir, 'files'),
+  helpers: (dataDir: string) => resolve(dataDir, 'helpers'),
   store: (dataDir: string) => join(dataDir, 'store'),
 } as const;
 

@@ -29,6 +29,7 @@ import { DiskMountFiles } from '../runtime/disk-mount-files.ts';
 import { NetProber } from '../runtime/net-prober.ts';
 import { createMachine } from '../runtime/system-machine.ts';
 import { TmpfsSecretFiles } from '../secrets/tmpfs-secret-files.ts';
+import { RsyncVolumeFiles } from '../volumes/rsync/rsync-volume-files.ts';
 import { createApi } from './api.ts';
 import { apiAddress } from './api-address.ts';
 import { assemble } from './assemble.ts';
@@ -70,6 +71,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     const disk = await loadMesh(store, clock, log, retentionRules);
     if (disk.catalog.records.get(memberRecords.key(identity.hostId)) === undefined) throw dataLost(config.dataDir);
     const thread = started.adopt(await startImages(config, identity, log), (images) => images.stop());
+    const engine = new DockerEngine(config.dockerSocket);
     const services = assemble({
       meshId,
       name,
@@ -77,11 +79,12 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       identity,
       store,
       transport,
-      engine: new DockerEngine(config.dockerSocket),
+      engine,
       machine: createMachine(),
       prober: new NetProber(),
       mountFiles: new DiskMountFiles(dataFiles.files(config.dataDir)),
       secretFiles: new TmpfsSecretFiles(config.secretsDir),
+      volumeFiles: new RsyncVolumeFiles(engine, dataFiles.helpers(config.dataDir), config.volumes),
       meter: createUsageMeter(),
       zone: config.zone,
       labels: config.labels,

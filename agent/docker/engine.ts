@@ -173,6 +173,9 @@ export interface EngineEvent {
 /** Signals that the event stream is open: a list requested from now on, plus later events, misses nothing. It has no engine id. */
 export const SUBSCRIBED = 'subscribed';
 
+/** Starts the name of a short-lived container that works for the agent, which `list` omits. A label would not do: images can set labels. */
+export const HELPER_PREFIX = 'shoal__helper-';
+
 export interface PullProgress {
   readonly bytes: number;
   /** 0 while unknown. */

@@ -38,7 +38,8 @@ async function facts(): Promise<MachineFacts> {
 }
 
 /** Converts Node's architecture name to Docker's. */
-const dockerArch = (arch: NodeJS.Architecture): string => (arch === 'x64' ? 'amd64' : arch === 'ia32' ? '386' : arch);
+export const dockerArch = (arch: NodeJS.Architecture): string =>
+  arch === 'x64' ? 'amd64' : arch === 'ia32' ? '386' : arch;
 
 /** Reads the kernel's socket tables. That is cheaper than binding each candidate port, and never occupies one. */
 async function takenPorts(): Promise<ReadonlySet<PortKey>> {

@@ -51,7 +51,7 @@ export class FakeVolumeFiles implements VolumeFiles {
       await new Promise<void>((resolve) => this.#clock.after(this.passMs / 2, resolve));
       if (signal.aborted || kills !== this.#kills) throw failure('cancelled', 'cancelled');
       const receiver = this.#reachable().find((host) => host.#tickets.has(ticket));
-      const target = receiver && receiver.#tickets.get(ticket);
+      const target = receiver === undefined ? undefined : receiver.#tickets.get(ticket);
       if (receiver === undefined || target === undefined || target.signal.aborted)
         throw failure('host-unreachable', 'connection reset by peer');
       const old = receiver.#files(target.volume, signal);

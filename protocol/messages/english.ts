@@ -26,6 +26,7 @@ import { registry } from './registry.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
 import { terminal } from './terminal.ts';
+import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
 
 /** The English template of every message, by code. */
@@ -45,6 +46,7 @@ export const english = {
   ...runtime,
   ...apps,
   ...secrets,
+  ...volumeFiles,
   ...volumes,
   ...images,
   ...registry,

@@ -16,6 +16,7 @@ iptables iptables
 curl curl
 jq jq
 socat socat
+rsync rsync
 docker-registry docker-registry
 skopeo skopeo
 nft nftables

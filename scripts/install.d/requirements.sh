@@ -8,6 +8,8 @@ install_requirements() {
   missing=
   has curl || missing="$missing curl"
   has ip || missing="$missing iproute2"
+  has rsync || missing="$missing rsync"
+  has socat || missing="$missing socat"
   has setsid || missing="$missing util-linux"
   [ -e /etc/ssl/certs/ca-certificates.crt ] || missing="$missing ca-certificates"
   if needs_build && [ -z "${INSTALL_SHOAL_NODE_MODULES:-}" ]; then

@@ -51,7 +51,7 @@ choose_address() {
 check_ports() {
   if service_is_running shoal || ! has ss; then return 0; fi
   for default in SHOAL_API_LISTEN=127.0.0.1:7420 SHOAL_MESH_LISTEN=0.0.0.0:7421 SHOAL_PIECES_LISTEN=0.0.0.0:7422 \
-    SHOAL_REGISTRY_LISTEN=127.0.0.1:5000 SHOAL_MIRROR_LISTEN=127.0.0.1:5001; do
+    SHOAL_VOLUMES_LISTEN=0.0.0.0:7424 SHOAL_REGISTRY_LISTEN=127.0.0.1:5000 SHOAL_MIRROR_LISTEN=127.0.0.1:5001; do
     name=${default%%=*}
     listen=$(setting "$name" "${default#*=}")
     port=${listen##*:}
@@ -81,8 +81,8 @@ tunnel_port() { setting SHOAL_NETWORK_PORT 7423; }
 
 # Prints the ports that other hosts connect to.
 peer_ports() {
-  mesh=$(setting SHOAL_MESH_LISTEN :7421) pieces=$(setting SHOAL_PIECES_LISTEN :7422)
-  printf 'TCP %s and %s' "${mesh##*:}" "${pieces##*:}"
+  mesh=$(setting SHOAL_MESH_LISTEN :7421) pieces=$(setting SHOAL_PIECES_LISTEN :7422) volumes=$(setting SHOAL_VOLUMES_LISTEN :7424)
+  printf 'TCP %s, %s and %s' "${mesh##*:}" "${pieces##*:}" "${volumes##*:}"
   ! has_network || printf ', UDP %s' "$(tunnel_port)"
 }
 

@@ -19,6 +19,7 @@ import {
   type EngineNetwork,
   type Exec,
   type ExecRequest,
+  HELPER_PREFIX,
   type LogMessage,
   type LogRange,
   type PullProgress,
@@ -78,7 +79,7 @@ export class DockerEngine implements Engine {
   async list(signal: AbortSignal): Promise<readonly EngineContainer[]> {
     const listed = await this.#read(signal, (abortSignal) => this.#docker.listContainers({ all: true, abortSignal }));
     const found: EngineContainer[] = [];
-    const queue = [...listed];
+    const queue = listed.filter(({ Names }) => !Names?.[0]?.startsWith(`/${HELPER_PREFIX}`));
     const inspectNext = async () => {
       for (let line = queue.shift(); line !== undefined; line = queue.shift()) {
         // The result is undefined if the container was removed after it was listed.
@@ -287,11 +288,18 @@ export class DockerEngine implements Engine {
 
   async findVolume(name: string, signal: AbortSignal): Promise<DockerVolume | undefined> {
     if (!isVolumeName(name)) return undefined;
-    return this.#inspectVolume(name, signal).catch((error: unknown) => undefinedIf('not-found', error));
+    return this.#inspectVolume(name, signal).then(volumeOf, (error: unknown) => undefinedIf('not-found', error));
   }
 
-  async #inspectVolume(name: string, signal: AbortSignal): Promise<DockerVolume> {
-    return volumeOf(await this.#read(signal, (abortSignal) => this.#docker.getVolume(name).inspect({ abortSignal })));
+  /** Returns the host directory of a plain volume, or undefined if there is no such volume. */
+  async volumePath(name: string, signal: AbortSignal): Promise<string | undefined> {
+    if (!isVolumeName(name)) return undefined;
+    const found = await this.#inspectVolume(name, signal).catch((error: unknown) => undefinedIf('not-found', error));
+    return found !== undefined && volumeOf(found).isPlain ? found.Mountpoint : undefined;
+  }
+
+  #inspectVolume(name: string, signal: AbortSignal): Promise<Docker.VolumeInspectInfo> {
+    return this.#read(signal, (abortSignal) => this.#docker.getVolume(name).inspect({ abortSignal }));
   }
 
   async createVolume({ name, labels, options = {} }: CreateVolume, signal: AbortSignal): Promise<DockerVolume> {
@@ -300,7 +308,7 @@ export class DockerEngine implements Engine {
     await this.#call('create', WRITE_MS, signal, (abortSignal) =>
       this.#docker.createVolume({ Name: name, Driver: 'local', Labels: labels, DriverOpts: options, abortSignal }),
     );
-    return this.#inspectVolume(name, signal);
+    return volumeOf(await this.#inspectVolume(name, signal));
   }
 
   async removeVolume(name: string, signal: AbortSignal): Promise<void> {
@@ -346,6 +354,18 @@ export class DockerEngine implements Engine {
     await this.#call('start', WRITE_MS, signal, (abortSignal) =>
       container.start({ abortSignal }).catch(ignoreNotModified),
     );
+  }
+
+  /** Waits until a container has exited, and returns its exit code. */
+  async wait(engineId: string, signal: AbortSignal): Promise<number> {
+    const container = this.#docker.getContainer(engineId);
+    // dockerode never reports a response that ends early, so the request is renewed to notice a dead engine.
+    for (;;) {
+      const exit = await this.#read<{ StatusCode: number }>(signal, (abortSignal) =>
+        container.wait({ abortSignal }),
+      ).catch((error: unknown) => undefinedIf('timeout', error));
+      if (exit !== undefined) return exit.StatusCode;
+    }
   }
 
   async stop(engineId: string, graceMs: number, signal: AbortSignal): Promise<void> {

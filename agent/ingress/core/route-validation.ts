@@ -6,7 +6,7 @@ const LABEL = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 /** Segments of unreserved characters (RFC 3986). They are equal before and after the proxy has normalized a request's path. */
 const PATH = /^(\/(?!\.\.?(\/|$))[A-Za-z0-9._~@-]+)*$/;
 /** The default ports of the registry, the mirror, the API, the mesh, image transfers and the tunnel. */
-const SHOAL_PORTS = [5000, 5001, 7420, 7421, 7422, 7423];
+const SHOAL_PORTS = [5000, 5001, 7420, 7421, 7422, 7423, 7424];
 
 /** Refuses a request because of one field. */
 export const refuseField = (code: Refused['code'], pointer: string, message: Message): Refused =>

@@ -6,6 +6,7 @@ import { afterAll, beforeAll } from 'vitest';
 import { DockerEngine } from '../../../agent/docker/dockerode/docker-engine.ts';
 import { engineSuite } from '../../conformance/engine/engine.suite.ts';
 import { RealHost } from './real-host.ts';
+import { volumeFilesSuite } from './volume-files.suite.ts';
 
 const host = new RealHost('engconf');
 beforeAll(() => host.up());
@@ -15,6 +16,8 @@ afterAll(async () => {
 });
 /** Hosts of scripts/cluster share the disk of this machine. */
 const folder = mkdtempSync(join(tmpdir(), 'shoal-engine-'));
+
+volumeFilesSuite(host);
 
 engineSuite('Docker by dockerode', async () => ({
   engine: new DockerEngine(host.socketPath),

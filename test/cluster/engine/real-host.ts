@@ -43,7 +43,10 @@ export class RealHost {
     const file = join(folder, 'output');
     const output = openSync(file, 'w');
     try {
-      const child = spawn(RealHost.script, [...args, '--name', this.name], { stdio: ['ignore', output, output] });
+      const child = spawn(RealHost.script, args, {
+        env: { ...process.env, SHOAL_CLUSTER: this.name },
+        stdio: ['ignore', output, output],
+      });
       const [code] = await once(child, 'exit');
       const printed = readFileSync(file, 'utf8');
       if (code !== 0) throw new Error(`scripts/cluster ${args.join(' ')} failed with ${code}: ${printed}`);

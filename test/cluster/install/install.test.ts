@@ -83,7 +83,7 @@ describe('install.sh', () => {
 
   it('creates a new mesh on a fresh machine and prints the next steps', async () => {
     output = await first.run('./install.sh', '--network-range', '10.32.0.0/12');
-    expect(printed(output, 'firewall')).toContain('TCP 7421 and 7422, UDP 7423');
+    expect(printed(output, 'firewall')).toContain('TCP 7421, 7422 and 7424, UDP 7423');
     expect(printed(output, 'API')).toBe('http://127.0.0.1:7420');
     expect(printed(output, 'admin token')).toBe(ADMIN_TOKEN);
     expect(await membersSeenBy(first)).toEqual(['h1 alive']);

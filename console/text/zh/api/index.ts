@@ -27,6 +27,7 @@ import { registry } from './registry.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
 import { terminal } from './terminal.ts';
+import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
 
 /** The Chinese template of every message that the API sends, by code. */
@@ -46,6 +47,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...runtime,
   ...apps,
   ...secrets,
+  ...volumeFiles,
   ...volumes,
   ...images,
   ...registry,

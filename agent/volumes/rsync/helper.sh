@@ -1,0 +1,110 @@
+#!/bin/sh
+# The program of a volume helper container. The volume is at /volume, and the agent listens on /work/socket.
+#
+# The agents join each connection of a sender to one of the receiver. It starts with a line that names a request of `serve`.
+set -euf
+
+readonly AGENT=UNIX-CONNECT:/work/socket
+readonly RSYNC_PARTIAL=23 RSYNC_VANISHED=24
+
+# Runs a command of this script with a new connection as its stdin and stdout.
+connected() { socat "$AGENT" "EXEC:$0 $1,nofork"; }
+
+request() { REQUEST="$*" connected relay 3<&0 4>&1; }
+
+fail() {
+  echo "$1" >&2
+  exit 1
+}
+
+# SELinux labels belong to the host.
+run_rsync() {
+  rsync --archive --hard-links --acls --xattrs --sparse --numeric-ids --modify-window=-1 --force \
+    --filter='-x security.selinux' --filter='-x system.*' --blocking-io --rsh="$0 rsh" "$@" /volume/ receiver:/volume/ || {
+    status=$?
+    request errors </dev/null >&2
+    return "$status"
+  }
+}
+
+run_tar() {
+  tar --directory=/volume --file=- --blocking-factor=128 --numeric-owner --acls --xattrs --xattrs-include='*' \
+    --xattrs-exclude=security.selinux "$@"
+}
+
+# While containers run, files vanish and shrink. The final pass makes up for that.
+tolerate() { # STATUS
+  case $pass:$1 in live:"$RSYNC_PARTIAL" | live:"$RSYNC_VANISHED") ;; *) exit "$1" ;; esac
+}
+
+# A file can change and keep its size and mtime, but not its inode and ctime. The manifest lists those as they were before a pass.
+send() { # live|final
+  pass=$1
+  find /volume -ignore_readdir_race -type f -printf '%i:%C@ ./%P\0' >manifest || [ "$pass" = live ]
+  sort -z -S 32M -T . -o manifest manifest
+  # A write through mmap updates the ctime only if the page was clean.
+  [ "$pass" = final ] || sync -f /volume
+  request manifest </dev/null >previous
+  comm -z -13 previous manifest >entries
+  cut -z -d ' ' -f 2- entries >changed
+  if [ -s changed ]; then
+    # Updating in place writes only the changed blocks, but would also change a file that is no longer a hard link at the source.
+    mode=--no-inplace
+    [ "$(request links </dev/null)" != none ] || mode=--inplace
+    run_rsync --existing --ignore-times "$mode" --from0 --files-from=changed --ignore-missing-args || {
+      status=$?
+      tolerate "$status"
+      [ "$status" = "$RSYNC_VANISHED" ] || cat previous >manifest
+    }
+  fi
+  run_rsync --delete || tolerate $?
+  if [ "$pass" = final ]; then
+    # rsync has compared a checksum of each file that it wrote. This compares the names and attributes.
+    run_rsync --delete --dry-run --itemize-changes >differences
+    [ ! -s differences ] || fail "the copy differs: $(tail -n 3 differences)"
+    cat previous >manifest
+  fi
+  response=$(request commit <manifest)
+  [ "$response" = synced ] || fail "the copy was not synced to disk: $response"
+}
+
+serve() {
+  read -r verb arguments
+  case $verb in
+    manifest) [ ! -e manifest ] || cat manifest ;;
+    links) linked=$(find /volume -type f -links +1 -print -quit) && [ -z "$linked" ] && echo none ;;
+    commit) { cat >next && sync -f /volume && mv next manifest && echo synced; } 2>&1 ;;
+    rsync)
+      # /dev/shm has space for the errors even if the disk is full.
+      # shellcheck disable=SC2086
+      rsync $arguments 2>/dev/shm/errors
+      ;;
+    errors) tail -n 10 /dev/shm/errors ;;
+  esac
+}
+
+cd /work
+case $1 in
+  send) send "$2" ;;
+  # The loop ends when the agent no longer accepts connections.
+  receive) while connected serve; do :; done ;;
+  archive) connected write-tar ;;
+  extract) connected read-tar ;;
+
+  rsh) shift 2 && request "$@" ;;
+  relay)
+    printf '%s\n' "$REQUEST"
+    # One process for both directions would deadlock with rsync.
+    socat -u -b 262144 FD:3 FD:1,shut-down 2>/dev/null &
+    cat >&4 2>/dev/null || :
+    kill -KILL $! 2>/dev/null || :
+    ;;
+  serve) serve || : ;;
+  # Status 1 means that files changed while tar read them.
+  write-tar) run_tar --create --format=posix --sparse . || [ $? = 1 ] ;;
+  read-tar)
+    run_tar --extract --read-full-records --same-owner --same-permissions --warning=no-timestamp
+    cat >/dev/null
+    sync -f /volume
+    ;;
+esac

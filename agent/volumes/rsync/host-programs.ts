@@ -1,0 +1,39 @@
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { CreateContainer } from '../../docker/engine.ts';
+
+/** The programs that `helper.sh` runs. */
+const PROGRAMS = ['cat', 'comm', 'cut', 'find', 'mv', 'rsync', 'sh', 'socat', 'sort', 'sync', 'tail', 'tar'];
+const PROGRAM_FOLDERS = ['/usr/bin', '/bin', '/usr/local/bin'];
+/** Where the installation's root may be, seen from the bundle, its chunks and this source file. */
+const ROOTS = ['..', '../..', '../../..'].map((up) => join(import.meta.dirname, up));
+const LDD_TIMEOUT_MS = 30_000;
+
+export type HostPrograms = Required<Pick<CreateContainer, 'entrypoint' | 'files' | 'env'>>;
+
+/** Finds the host files that let an empty container run `helper.sh`: the script, its programs and their libraries. */
+export async function findHostPrograms(): Promise<HostPrograms> {
+  const script = { source: locate('agent/volumes/rsync/helper.sh', ROOTS), target: '/bin/helper' };
+  const programs = PROGRAMS.map((name) => ({ source: locate(name, PROGRAM_FOLDERS), target: `/bin/${name}` }));
+  const { stdout } = await promisify(execFile)(
+    'ldd',
+    programs.map(({ source }) => source),
+    { timeout: LDD_TIMEOUT_MS },
+  );
+  const libraries = [...new Set(stdout.match(/\/\S+(?= \(0x)/g))];
+  return {
+    entrypoint: [script.target],
+    files: [script, ...programs, ...libraries.map((path) => ({ source: path, target: path }))],
+    env: { PATH: '/bin', LD_LIBRARY_PATH: [...new Set(libraries.map(dirname))].join(':') },
+  };
+}
+
+function locate(program: string, folders: readonly string[]): string {
+  const path = folders.map((folder) => join(folder, program)).find(existsSync);
+  if (path === undefined) throw new ShoalError('not-ready', msg('volume-files.program-missing', { program }));
+  return path;
+}

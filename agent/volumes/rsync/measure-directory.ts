@@ -1,0 +1,33 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { opendir } from 'node:fs/promises';
+import { createInterface } from 'node:readline';
+import type { VolumeUsage } from '../volume-files.ts';
+
+const BLOCK_BYTES = 512;
+
+/** Measures a directory tree. Unlike a walk by path, `find` does not follow a symlink that replaces a directory meanwhile. */
+export async function measureDirectory(path: string, signal: AbortSignal): Promise<VolumeUsage> {
+  if (!(await hasEntries(path))) return { sizeBytes: 0, isEmpty: true };
+  const find = spawn('find', [path, '-xdev', '-ignore_readdir_race', '-printf', '%y %b %n\\n'], {
+    stdio: ['ignore', 'pipe', 'ignore'],
+    signal,
+  });
+  let blocks = 0;
+  let isEmpty = true;
+  createInterface(find.stdout).on('line', (line) => {
+    const [type, size, links] = line.split(' ');
+    isEmpty &&= type === 'd';
+    // Hard links share their blocks.
+    blocks += Number(size) / (type === 'd' ? 1 : Math.max(1, Number(links)));
+  });
+  const [status] = await once(find, 'close');
+  // An incomplete walk gives a usable size, but does not prove that there are no files.
+  if (status !== 0 && isEmpty) throw new Error(`find exited with status ${status}`);
+  return { sizeBytes: Math.round(blocks) * BLOCK_BYTES, isEmpty };
+}
+
+async function hasEntries(path: string): Promise<boolean> {
+  for await (const _ of await opendir(path)) return true;
+  return false;
+}

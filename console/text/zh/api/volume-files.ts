@@ -1,0 +1,13 @@
+export const volumeFiles = {
+  'volume-files.not-found': 'Docker 卷“{volume}”在此主机上不存在，或不是本地目录。',
+  'volume-files.program-missing': '复制卷需要 {program}，但它尚未安装。请在该主机上重新运行 install.sh。',
+  'volume-files.too-large': '该卷需要 {size}，但目标磁盘仅剩 {free}。请释放空间或选择其他主机。',
+  'volume-files.disk-full': '复制卷时磁盘已满。请释放空间或选择其他主机。',
+  'volume-files.bad-archive': '归档已损坏或不安全：{reason}',
+  'volume-files.failed': '无法读写卷中的文件：{reason}',
+  'volume-files.cancelled': '卷的复制已取消。',
+  'volume-files.bad-ticket': '目标主机返回了无效的响应。请检查两台主机的版本是否相同。',
+  'volume-files.listen-failed': '无法监听卷传输（{reason}）。请将 SHOAL_VOLUMES_LISTEN 设为空闲端口。',
+  'volume-files.unreachable': '无法连接目标主机 {address}（{reason}）。请在主机之间放行 TCP 端口 {port}。',
+  'volume-files.connection-lost': '与目标主机的连接已断开。请检查该主机后重试。',
+} as const;
