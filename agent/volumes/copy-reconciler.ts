@@ -34,6 +34,8 @@ export class CopyReconciler {
   readonly #dueMs = new Map<string, number>();
   /** For each disposable copy, the last container that was about to be created on it. Docker does not know of that yet. */
   readonly #reserved = new Map<string, { readonly containerId: ContainerId; readonly atMs: number }>();
+  /** The disposable copies on which a container has been ready, even if only between two rounds. */
+  readonly #started = new Set<string>();
   #isMeasuring = false;
 
   constructor(context: VolumesContext, copies: LocalCopies) {
@@ -45,11 +47,16 @@ export class CopyReconciler {
     this.#reserved.set(id, { containerId, atMs: this.#context.clock.monotonicMs() });
   }
 
+  /** Call this whenever this host's record changes. */
+  containersChanged(): void {
+    for (const [id, { containerId }] of this.#reserved) if (this.#context.findLocalContainer(containerId)?.ready === true) this.#started.add(id);
+  }
+
   async round(): Promise<void> {
     const { records, hostId, view } = this.#context;
     const all = records.list(copyRecords.prefix()).map(({ value }) => value);
     const ids = new Set(all.map(({ id }) => id));
-    for (const map of [this.#dueMs, this.#reserved]) for (const id of map.keys()) if (!ids.has(id)) map.delete(id);
+    for (const map of [this.#dueMs, this.#reserved, this.#started]) for (const id of map.keys()) if (!ids.has(id)) map.delete(id);
     const own = all.filter((copy) => copy.hostId === hostId);
     await this.#each(
       all.filter((copy) => view.isEvicted(copy.hostId) && !this.#dueMs.has(copy.id)),
@@ -134,7 +141,7 @@ export class CopyReconciler {
     if (!(await this.#copies.exists(copy, stopped))) return this.#delete(copy);
     // Users first: a container that is removed after the measurement could still write.
     const users = await this.#copies.users([copy], stopped);
-    const hasStarted = users.some(({ replica }) => replica?.ready === true || replica?.phase === 'completed');
+    const hasStarted = this.#started.has(copy.id) || users.some(({ replica }) => replica?.ready === true || replica?.phase === 'completed');
     const kept = { isDisposable: false, keptSince: timestamp({ nowMs: clock.nowMs() }) };
     if (hasStarted && volume?.image === undefined) return this.#copies.observe(copy, kept);
     const { isEmpty, sizeBytes } = await volumeFiles.measure(copy.dockerName, stopped);

@@ -66,6 +66,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     }),
   ];
   onChange(context, () => {
+    reconciler.containersChanged();
     for (const loop of loops) loop.wake();
   });
   addChecks(context);

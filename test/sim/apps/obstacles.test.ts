@@ -21,7 +21,7 @@ import { watching } from '../framework/watch-app.ts';
 
 const hosts = (count: number) => ({ hosts: count, latencyMs: 2, registry: ['slow:1'] });
 const ports = [{ container: 80, host: 8_080 }];
-const volumes = [{ name: 'data', target: '/data' }];
+const volumes = [{ name: 'data', target: '/data', sharing: 'per-replica' as const }];
 const inDefault = { group: 'team', app: 'web', cluster: 'default' } as const;
 
 const upgradeOf = (replicas: number, change: Partial<VersionSpec> = {}) =>

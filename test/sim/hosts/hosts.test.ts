@@ -34,7 +34,7 @@ describe('an agent that restarts', () => {
 describe('a replica that is pinned to one host', () => {
   it('does not block other replicas while that host is cordoned', async () => {
     await onMesh({ ...three, hosts: 2 }, async (mesh) => {
-      await deployed(mesh, 1, deployOf('db', 2, { volumes: [{ name: 'data', target: '/data' }] }));
+      await deployed(mesh, 1, deployOf('db', 2, { volumes: [{ name: 'data', target: '/data', sharing: 'per-replica' as const }] }));
       await mesh.advance(5_000);
       const [first, second] = mesh
         .host(1)
