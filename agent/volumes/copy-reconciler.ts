@@ -49,14 +49,16 @@ export class CopyReconciler {
 
   /** Call this whenever this host's record changes. */
   containersChanged(): void {
-    for (const [id, { containerId }] of this.#reserved) if (this.#context.findLocalContainer(containerId)?.ready === true) this.#started.add(id);
+    for (const [id, { containerId }] of this.#reserved)
+      if (this.#context.findLocalContainer(containerId)?.ready === true) this.#started.add(id);
   }
 
   async round(): Promise<void> {
     const { records, hostId, view } = this.#context;
     const all = records.list(copyRecords.prefix()).map(({ value }) => value);
     const ids = new Set(all.map(({ id }) => id));
-    for (const map of [this.#dueMs, this.#reserved, this.#started]) for (const id of map.keys()) if (!ids.has(id)) map.delete(id);
+    for (const map of [this.#dueMs, this.#reserved, this.#started])
+      for (const id of map.keys()) if (!ids.has(id)) map.delete(id);
     const own = all.filter((copy) => copy.hostId === hostId);
     await this.#each(
       all.filter((copy) => view.isEvicted(copy.hostId) && !this.#dueMs.has(copy.id)),
@@ -141,7 +143,9 @@ export class CopyReconciler {
     if (!(await this.#copies.exists(copy, stopped))) return this.#delete(copy);
     // Users first: a container that is removed after the measurement could still write.
     const users = await this.#copies.users([copy], stopped);
-    const hasStarted = this.#started.has(copy.id) || users.some(({ replica }) => replica?.ready === true || replica?.phase === 'completed');
+    const hasStarted =
+      this.#started.has(copy.id) ||
+      users.some(({ replica }) => replica?.ready === true || replica?.phase === 'completed');
     const kept = { isDisposable: false, keptSince: timestamp({ nowMs: clock.nowMs() }) };
     if (hasStarted && volume?.image === undefined) return this.#copies.observe(copy, kept);
     const { isEmpty, sizeBytes } = await volumeFiles.measure(copy.dockerName, stopped);

@@ -130,7 +130,11 @@ describe('a drain', () => {
 
   it('keeps containers with their volumes, reports why, and stops them at the deadline', async () => {
     await onMesh({ ...five, hosts: 3 }, async (mesh) => {
-      await deployed(mesh, 1, deployOf('db', 3, { volumes: [{ name: 'data', target: '/data', sharing: 'per-replica' as const }] }));
+      await deployed(
+        mesh,
+        1,
+        deployOf('db', 3, { volumes: [{ name: 'data', target: '/data', sharing: 'per-replica' as const }] }),
+      );
       const before = onEngines(mesh, 'db');
       const id = await drain(mesh, 1, 2, 60_000);
       await mesh.until('blocked', () => operation(mesh, 3, id)?.steps[0]?.step === 'blocked');
@@ -232,7 +236,11 @@ describe('a drain', () => {
   it('ends at the deadline if the engine or agent is down, and stops the remaining containers when it is back', async () => {
     for (const seed of seeds(4)) {
       await onMesh({ ...five, hosts: 3, seed }, async (mesh) => {
-        await deployed(mesh, 1, deployOf('db', 3, { volumes: [{ name: 'data', target: '/data', sharing: 'per-replica' as const }] }));
+        await deployed(
+          mesh,
+          1,
+          deployOf('db', 3, { volumes: [{ name: 'data', target: '/data', sharing: 'per-replica' as const }] }),
+        );
         const [source, other] = [mesh.host(2), mesh.host(3)];
         const isAgentAway = seed % 2 === 0;
         if (isAgentAway) mesh.kill(2);
@@ -326,7 +334,11 @@ describe('a host that leaves', () => {
 describe('a lost host', () => {
   it('is waited for if it holds volumes', async () => {
     await onMesh({ ...five, hosts: 3 }, async (mesh) => {
-      await deployed(mesh, 1, deployOf('db', 3, { volumes: [{ name: 'data', target: '/data', sharing: 'per-replica' as const }] }));
+      await deployed(
+        mesh,
+        1,
+        deployOf('db', 3, { volumes: [{ name: 'data', target: '/data', sharing: 'per-replica' as const }] }),
+      );
       const before = onEngines(mesh, 'db');
       mesh.kill(2);
       mesh.host(2).engine.crash();

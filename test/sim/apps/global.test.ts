@@ -44,7 +44,10 @@ async function setHost(mesh: MemoryMesh, number: number, change: Omit<CommandOf<
 describe('a global app', () => {
   it('follows labels, keeps replica numbers, and cannot be scaled or change its mode', async () => {
     await onMesh(three, async (mesh) => {
-      const command = globalOf({ ...only('role', 'edge'), volumes: [{ name: 'data', target: '/data', sharing: 'per-replica' as const }] });
+      const command = globalOf({
+        ...only('role', 'edge'),
+        volumes: [{ name: 'data', target: '/data', sharing: 'per-replica' as const }],
+      });
       const { problem } = await mesh.finished(1, await begin(mesh, 1, command));
       expect(problem?.detail).toMatch(/No host can run this global app.*h1: .*role/s);
 

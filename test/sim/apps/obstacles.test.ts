@@ -57,10 +57,18 @@ function lose(mesh: MemoryMesh, number: number): void {
 }
 
 describe('a cordoned host', () => {
-  it.each([
-    ['a fixed port', { ports }],
-    ['volumes', { volumes }],
-  ])('keeps its replica if a new version with %s cannot start there', async (_, change) => {
+  it('upgrades a replica whose volume it holds', async () => {
+    await onMesh(hosts(3), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 3, { volumes }));
+      const before = onEngines(mesh, 'web');
+      await cordon(mesh, 2);
+      await deployed(mesh, 1, upgradeOf(3, { volumes }));
+      expect(onEngines(mesh, 'web')).toEqual(before.map((line) => line.replace('v1', 'v2')));
+    });
+  });
+
+  it('keeps its replica if a new version with a fixed port cannot start there', async () => {
+    const change = { ports };
     await onMesh(hosts(3), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3, change));
       const before = onEngines(mesh, 'web');

@@ -32,9 +32,13 @@ describe('an agent that restarts', () => {
 });
 
 describe('a replica that is pinned to one host', () => {
-  it('does not block other replicas while that host is cordoned', async () => {
+  it('does not block other replicas while that host is drained', async () => {
     await onMesh({ ...three, hosts: 2 }, async (mesh) => {
-      await deployed(mesh, 1, deployOf('db', 2, { volumes: [{ name: 'data', target: '/data', sharing: 'per-replica' as const }] }));
+      await deployed(
+        mesh,
+        1,
+        deployOf('db', 2, { volumes: [{ name: 'data', target: '/data', sharing: 'per-replica' as const }] }),
+      );
       await mesh.advance(5_000);
       const [first, second] = mesh
         .host(1)
@@ -43,8 +47,7 @@ describe('a replica that is pinned to one host', () => {
       if (first === undefined || second === undefined) throw new Error('two replicas were deployed');
       const remove = ({ id: containerId }: typeof first) =>
         mesh.run(1, { kind: 'container.power', group: 'team', app: 'db', containerId, action: 'remove' });
-      await mesh.run(1, { kind: 'host.set', hostId: first.hostId, cordoned: true });
-      await remove(first);
+      await mesh.run(1, { kind: 'host.drain', hostId: first.hostId, moves: [], deadlineMs: 0 });
       await mesh.advance(10_000);
       await remove(second);
       await mesh.advance(90_000);

@@ -29,7 +29,6 @@ describe('a spec with extra containers', () => {
       { sidecars: [{ ...a, memoryBytes: MiB, memoryReservationBytes: 2 * MiB }] },
       '/spec/sidecars/0/memoryReservationBytes',
     ],
-    [{ scratch }, '/spec/scratch'],
     [{ scratch, sidecars: [{ ...a, scratch: many }] }, '/spec/scratch'],
   ])('is refused with %j', (change, pointer) => {
     expect(validateSpec({ image: 'app', ...change }, undefined).map((error) => error.pointer)).toEqual([pointer]);
@@ -80,7 +79,7 @@ describe('the CLI', () => {
     expect(
       apply({ initContainer: ['c new', 'a new'] }, base).initContainers?.map(({ name, image }) => name + image),
     ).toEqual(['anew', 'bbusybox', 'cnew']);
-    expect(apply({ removeContainer: ['a', 'b'] }, base)).toEqual({ initContainers: [], sidecars: [] });
+    expect(apply({ removeContainer: ['a', 'b'] }, base)).toEqual({ scratch, initContainers: [], sidecars: [] });
   });
 
   it.each<[ExtraFlags, RegExp]>([
