@@ -7,6 +7,7 @@ import type { DockerEngine } from '../../docker/dockerode/docker-engine.ts';
 import type { SendOptions, VolumeFiles, VolumeUsage } from '../volume-files.ts';
 import { type Helper, HelperContainers } from './helper-containers.ts';
 import { measureDirectory } from './measure-directory.ts';
+import { splice } from './splice.ts';
 import { formatTicket, parseTicket } from './ticket.ts';
 import { TransferClient } from './transfer-client.ts';
 import { type TransferAddress, TransferServer } from './transfer-server.ts';
@@ -103,21 +104,10 @@ async function forward(helper: Helper, client: TransferClient, onProgress: SendO
   let bytes = 0;
   for (;;) {
     const local = await helper.accept();
-    splice(local, await client.open());
-    local.on('data', ({ length }) => {
+    splice(local, await client.open(), (length) => {
       bytes += length;
       onProgress(bytes);
     });
-  }
-}
-
-function splice(left: Socket, right: Socket): void {
-  for (const [from, to] of [
-    [left, right],
-    [right, left],
-  ] as const) {
-    if (from.destroyed) to.destroy();
-    else from.on('close', () => to.destroySoon()).pipe(to);
   }
 }
 
