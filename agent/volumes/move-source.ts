@@ -86,6 +86,7 @@ export class MoveSource {
     for (const volume of move.volumes) {
       const copy = await this.#copies.current(group, volume, signal);
       const { sizeBytes } = await volumeFiles.measure(copy.dockerName, signal);
+      await this.#copies.observe(copy, { sizeBytes });
       totalBytes += sizeBytes;
       transfers.push({
         copy,

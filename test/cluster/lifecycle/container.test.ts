@@ -122,7 +122,7 @@ describe('a container', () => {
   });
 
   it("can be given its host's files, devices and processes", async () => {
-    const flags = '-v /etc:/host/etc:ro -v data:/data --device /dev/zero:/dev/nothing:r --pid host --cap-add NET_RAW';
+    const flags = '-v /etc:/host/etc:ro -v seen:/data --device /dev/zero:/dev/nothing:r --pid host --cap-add NET_RAW';
     const run = await deployWith('team/monitor', flags, 'sleep', '1000');
     expect(run, run.err).toMatchObject({ exitCode: 0 });
     const container = await now('team/monitor');
