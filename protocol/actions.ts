@@ -9,6 +9,7 @@ const plainActions = [
   'shell.open',
   'recording.read',
   'recording.delete',
+  'snapshot.export',
 ] as const;
 
 /** Something that an actor can be allowed to do. Every command kind is an action. */

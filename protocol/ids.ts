@@ -38,6 +38,7 @@ export const idPrefix = {
   event: 'ev_',
   app: 'ap_',
   run: 'rn_',
+  snapshot: 'sn_',
 } as const;
 
 /** Creates a prefixed id that sorts by time. */

@@ -87,6 +87,11 @@ export const limits = {
   secretVersions: 10,
   /** How long a deleted secret can be restored, in case an app on the other side of a partition uses it. */
   deletedSecretMs: 7 * 24 * 3_600_000,
+  snapshotsPerGroup: 5_000,
+  /** Snapshots that a schedule keeps of one volume. */
+  scheduledSnapshots: 365,
+  /** The archive of one snapshot, before compression. */
+  snapshotBytes: 1 * TiB,
   versionsPerApp: 1_000,
   deploymentsPerApp: 16,
   /** Replicas in one deployment. */

@@ -20,6 +20,7 @@ import type { PortKey } from '../placement/core/ports.ts';
 import type { ContainerVolumes } from '../runtime/container-volumes.ts';
 import { createRuntimeModule, type RuntimeAdapters, type RuntimeModuleDeps } from '../runtime/index.ts';
 import { createSecretsModule, type SecretsAdapters } from '../secrets/index.ts';
+import { createSnapshotsModule } from '../snapshots/index.ts';
 import { createTerminalModule } from '../terminal/index.ts';
 import { createVolumesModule, type VolumesAdapters } from '../volumes/index.ts';
 import { ModuleChain } from './module-chain.ts';
@@ -86,6 +87,7 @@ export function assemble(adapters: Adapters): Services {
     .add(createSecretsModule)
     .add(createImagesModule)
     .add(createVolumesModule)
+    .add(createSnapshotsModule)
     .add(createNetworkModule)
     .add(createCertificatesModule)
     .add(createIngressModule)

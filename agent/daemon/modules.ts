@@ -17,6 +17,7 @@ import { networkModule } from '../network/index.ts';
 import { operationsModule } from '../operations/index.ts';
 import { runtimeModule } from '../runtime/index.ts';
 import { secretsModule } from '../secrets/index.ts';
+import { snapshotsModule } from '../snapshots/index.ts';
 import { terminalModule } from '../terminal/index.ts';
 import { volumesModule } from '../volumes/index.ts';
 import type { Platform } from './platform.ts';
@@ -39,6 +40,7 @@ const modules: readonly ModuleDeclaration[] = [
   secretsModule,
   imagesModule,
   volumesModule,
+  snapshotsModule,
   networkModule,
   certificatesModule,
   ingressModule,

@@ -13,6 +13,7 @@ import type { MetricsApi } from '../metrics/api.ts';
 import type { NetworkApi } from '../network/api.ts';
 import type { OperationsApi } from '../operations/api.ts';
 import type { SecretsApi } from '../secrets/api.ts';
+import type { SnapshotsApi } from '../snapshots/api.ts';
 import type { TerminalApi } from '../terminal/api.ts';
 import type { VolumesApi } from '../volumes/api.ts';
 
@@ -27,6 +28,7 @@ export interface Platform
     SecretsApi,
     ImagesApi,
     VolumesApi,
+    SnapshotsApi,
     NetworkApi,
     CertificatesApi,
     IngressApi,

@@ -8,7 +8,8 @@ const FLOOD_BYTES = 16 * 1024;
 
 /**
  * A process in the fake engine. `cat` echoes its input, `yes` writes forever, and `sh` echoes its input until it reads
- * `exit CODE`. Any other command prints its own command line and exits. Only `root` and numeric users exist.
+ * `exit CODE`. Any other command prints its own command line and exits, with code 1 for `false`.
+ * Only `root` and numeric users exist.
  */
 export class FakeExec implements Exec {
   readonly id: string;
@@ -32,7 +33,7 @@ export class FakeExec implements Exec {
     const [verb] = request.command;
     if (verb === 'cat' || verb === 'sh' || verb === 'yes') return;
     this.#print(`${request.command.join(' ')}\n`);
-    this.#end(0);
+    this.#end(verb === 'false' ? 1 : 0);
   }
 
   get output(): AsyncIterable<Output> {

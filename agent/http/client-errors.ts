@@ -3,9 +3,11 @@ import type { Socket } from 'node:net';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { problemOfError } from '../../protocol/problem.ts';
+import { isUploading } from './upload.ts';
 
 /** Responds to invalid HTTP with a problem document, and closes the connection because the rest of it cannot be parsed. */
 export function onClientError(error: Error & { readonly code?: string }, socket: Socket): void {
+  if (error.code === 'ERR_HTTP_REQUEST_TIMEOUT' && isUploading(socket)) return;
   if (socket.writable && error.code !== 'ECONNRESET') {
     const problem = problemOfError(asShoalError(error.code));
     const body = JSON.stringify(problem);

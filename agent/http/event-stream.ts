@@ -106,11 +106,15 @@ export class EventStreams {
   }
 
   /**
-   * Responds with streamed text, which is produced only as fast as the client reads it.
+   * Responds with streamed text or bytes, which are produced only as fast as the client reads them.
    *
    * @param make produces the text. Its signal aborts when the stream closes.
    */
-  sendText(reply: FastifyReply, type: string, make: (signal: AbortSignal) => AsyncIterable<string>): FastifyReply {
+  sendText(
+    reply: FastifyReply,
+    type: string,
+    make: (signal: AbortSignal) => AsyncIterable<string | Uint8Array>,
+  ): FastifyReply {
     this.#checkCanOpen(reply.request.actor);
     const gone = new AbortController();
     const stream = Readable.from(make(gone.signal), { objectMode: false, highWaterMark: TEXT_BUFFER_BYTES });

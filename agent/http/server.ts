@@ -18,6 +18,7 @@ import { errorHandler, sendProblem } from './problems.ts';
 import type { Routes, ServingMember } from './route-context.ts';
 import { namedSchemas } from './schemas.ts';
 import type { Api, SchemaTypes } from './typed.ts';
+import { acceptUploads } from './upload.ts';
 import { lazyValidation } from './validation.ts';
 
 /** A client that takes longer than this to send its request is disconnected. */
@@ -86,6 +87,7 @@ function newServer(log: Log): Api {
   // Response schemas are only documentation. Fields that a newer member added are passed on, not dropped.
   app.setSerializerCompiler(() => (body) => JSON.stringify(body));
   acceptOnlyJson(app);
+  acceptUploads(app);
   app.addHook('onResponse', async (request, reply) => {
     const { operationId } = request.routeOptions.schema ?? {};
     const tookMs = Math.round(reply.elapsedTime);

@@ -3,6 +3,7 @@ import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { appendBytes } from './blob-store/append-bytes.ts';
 import type { BlobPieces, BlobStore, BlobStoreEvent, StoredBlob, StoreUsage } from './blob-store/blob-store.ts';
 import { readWhole } from './blob-store/read-whole.ts';
 import type { Blobs, FetchedPiece, FetchOrigin, FetchPiece, TransferCaps, TransferStats } from './blobs.ts';
@@ -100,6 +101,26 @@ export class FakeBlobs implements Blobs {
 
   write(bytes: Uint8Array): Promise<Digest> {
     return this.#store.write(bytes);
+  }
+
+  readPiece(digest: Digest, piece: number) {
+    return this.#store.readPiece(digest, piece);
+  }
+
+  beginUpload() {
+    return this.#store.beginUpload();
+  }
+
+  append(id: string, bytes: Uint8Array) {
+    return appendBytes(this.#store, id, bytes);
+  }
+
+  finishUpload(id: string, digest: Digest) {
+    return this.#store.finishUpload(id, digest);
+  }
+
+  cancelUpload(id: string) {
+    return this.#store.cancelUpload(id);
   }
 
   pin(digests: readonly Digest[], isPinned: boolean): Promise<void> {

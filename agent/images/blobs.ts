@@ -1,6 +1,6 @@
 import type { Digest } from '../../protocol/digest.ts';
 import type { HostId } from '../../protocol/ids.ts';
-import type { BlobPieces, BlobStoreEvent, StoredBlob, StoreUsage } from './blob-store/blob-store.ts';
+import type { BlobPieces, BlobStoreEvent, StoredBlob, StoreUsage, Upload } from './blob-store/blob-store.ts';
 import type { Upstream, UpstreamAccess } from './upstream/upstream.ts';
 
 /** The address of another member's piece server. */
@@ -81,6 +81,11 @@ export interface Blobs {
   /** Reads a small, complete blob into memory. @throws ShoalError not-found, too-large */
   readAll(digest: Digest, maxBytes: number): Promise<Uint8Array>;
   write(bytes: Uint8Array): Promise<Digest>;
+  readPiece(digest: Digest, piece: number): Promise<Uint8Array | undefined>;
+  beginUpload(): Promise<Upload>;
+  append(id: string, bytes: Uint8Array): Promise<Upload>;
+  finishUpload(id: string, digest: Digest): Promise<StoredBlob>;
+  cancelUpload(id: string): Promise<void>;
   pin(digests: readonly Digest[], isPinned: boolean): Promise<void>;
   touch(digests: readonly Digest[]): Promise<void>;
   remove(digests: readonly Digest[]): Promise<void>;

@@ -6,13 +6,15 @@ import { historyOf } from '../catalog/core/record-kind.ts';
 import { compareText } from '../lib/core/order.ts';
 import { manifestsOf, tagsOf } from './core/repository-contents.ts';
 import { blobsOf } from './core/sizes.ts';
-import { manifestRecords, repositoryRecords, tagRecords } from './records.ts';
+import { hiddenBlobRecords, manifestRecords, repositoryRecords, tagRecords } from './records.ts';
 
 /** The maximum number of repositories whose blob sizes are cached. */
 const SIZES_MAX = 256;
 
 /** Reads tags, manifests and repository settings from the catalog. */
 export class ImageCatalog {
+  /** Returns the private blobs to keep, with their sizes. `PrivateBlobs.keep` sets it. */
+  privateBlobs: () => ReadonlyMap<Digest, number> = () => new Map();
   readonly #catalog: Pick<Catalog, 'get' | 'list' | 'onChange'>;
   /** Blob sizes by repository. The cache is cleared when any tag or manifest changes. */
   readonly #sizes = new Map<string, ReadonlyMap<Digest, number>>();
@@ -86,14 +88,21 @@ export class ImageCatalog {
     return sizes.get(digest);
   }
 
-  /** Returns the blobs that any manifest references, including manifests cached from upstream registries. */
-  referencedBlobs(): ReadonlySet<Digest> {
-    return new Set(this.allManifests().flatMap((manifest) => blobsOf(manifest).map(({ digest }) => digest)));
+  /** Whether the registry must treat a blob as absent. */
+  isPrivate(digest: Digest): boolean {
+    return this.privateBlobs().has(digest) || this.#catalog.get(hiddenBlobRecords.key(digest)) !== undefined;
   }
 
-  /** Returns the blobs of all pushed images, with their sizes. The mesh must replicate these, because no upstream has them. */
+  /** Returns the private blobs and those that any manifest references, including manifests cached from upstream registries. */
+  referencedBlobs(): ReadonlySet<Digest> {
+    const ofImages = this.allManifests().flatMap((manifest) => blobsOf(manifest).map(({ digest }) => digest));
+    return new Set([...ofImages, ...this.privateBlobs().keys()]);
+  }
+
+  /** Returns the private blobs and those of pushed images, with their sizes. The mesh must replicate these, because no upstream has them. */
   pushedBlobs(): ReadonlyMap<Digest, number> {
     const own = this.allManifests().filter(({ repository }) => upstreamOf(repository) === undefined);
-    return new Map(own.flatMap(blobsOf).map(({ digest, sizeBytes }) => [digest, sizeBytes]));
+    const ofImages = own.flatMap(blobsOf).map(({ digest, sizeBytes }) => [digest, sizeBytes] as const);
+    return new Map([...ofImages, ...this.privateBlobs()]);
   }
 }

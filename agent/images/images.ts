@@ -34,6 +34,7 @@ import { ImageTasks } from './image-tasks.ts';
 import { ImageViews } from './image-views.ts';
 import { LayerProgress } from './layer-progress.ts';
 import { MeshRegistry } from './mesh-registry.ts';
+import { PrivateBlobs } from './private-blobs.ts';
 import { imageSettingsRecord, manifestRecords } from './records.ts';
 import { GarbageCollector } from './replication/garbage-collector.ts';
 import { LocalBlobIndex } from './replication/local-blob-index.ts';
@@ -82,6 +83,7 @@ export interface ImagesDeps {
 export class Images implements HostImages {
   readonly registry: MeshRegistry;
   readonly platform: ImagePlatform;
+  readonly privateBlobs: PrivateBlobs;
   readonly #deps: ImagesDeps;
   readonly #localIndex: LocalBlobIndex;
   readonly #swarm: Swarm;
@@ -159,6 +161,7 @@ export class Images implements HostImages {
       replication,
       collector,
     });
+    this.privateBlobs = new PrivateBlobs({ ...common, replication, swarm });
     this.platform = new ImageViews({ ...common, replication, resolver });
     calls.handle('images.transfers', async () => ({
       transfers: swarm
@@ -272,6 +275,7 @@ export class Images implements HostImages {
   }
 
   catalogChanged(keys: readonly string[]): void {
+    this.privateBlobs.catalogChanged(keys);
     if (keys.some(operationRecords.owns)) {
       this.#tasks.wake();
       this.#operations.wake();

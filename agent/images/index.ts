@@ -15,6 +15,7 @@ import { imageCommands } from './commands.ts';
 import { composeImageOperation } from './core/image-operation-view.ts';
 import { Images, type ImagesDeps } from './images.ts';
 import {
+  hiddenBlobRecords,
   imageSettingsRecord,
   manifestRecords,
   namespaceRecords,
@@ -31,7 +32,15 @@ import { transferRoutes } from './routes/transfers.ts';
 import { upstreamRoutes } from './routes/upstreams.ts';
 
 export const imagesModule = {
-  records: [repositoryRecords, namespaceRecords, tagRecords, manifestRecords, upstreamRecords, imageSettingsRecord],
+  records: [
+    repositoryRecords,
+    namespaceRecords,
+    tagRecords,
+    manifestRecords,
+    upstreamRecords,
+    imageSettingsRecord,
+    hiddenBlobRecords,
+  ],
   commands: imageCommands,
   routes: [
     repositoryRoutes,
@@ -89,7 +98,7 @@ export function createImagesModule(deps: ImagesModuleDeps) {
   const api: ImagesApi = { images: images.platform };
 
   return {
-    services: { images },
+    services: { images, privateBlobs: images.privateBlobs },
     api,
     metrics: transferCounters.map(([name, help, field]) =>
       counter(name, help, async () => (await blobs.stats())[field]),

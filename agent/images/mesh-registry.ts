@@ -197,6 +197,7 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   async blobSize(repository: string, digest: Digest): Promise<number | undefined> {
+    if (this.#deps.images.isPrivate(digest)) return undefined;
     const { localIndex, replication, blobs } = this.#deps;
     const isUpstream = upstreamOf(repository) !== undefined;
     const own = localIndex.sizeOf(digest);
@@ -212,6 +213,7 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   async wantBlob(repository: string, digest: Digest, signal: AbortSignal): Promise<number | undefined> {
+    if (this.#deps.images.isPrivate(digest)) return undefined;
     const { localIndex, swarm, blobs, replication, prefetch } = this.#deps;
     const own = localIndex.sizeOf(digest);
     if (own !== undefined) {
@@ -270,7 +272,7 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   async deleteBlob(_repository: string, digest: Digest): Promise<void> {
-    if (!(await this.#deps.collector.dropEverywhere(digest))) {
+    if (this.#deps.images.isPrivate(digest) || !(await this.#deps.collector.dropEverywhere(digest))) {
       throw new ShoalError('not-found', msg('images.blob-not-found', { digest }));
     }
   }
@@ -339,7 +341,9 @@ export class MeshRegistry implements RegistryBackend {
     const { images, replication } = this.#deps;
     const blobs = [...(facts.config === undefined ? [] : [facts.config]), ...facts.layers];
     const missingManifests = facts.manifests.filter(({ digest }) => images.manifest(repository, digest) === undefined);
-    const missing = [...missingManifests.map(({ digest }) => digest), ...(await replication.ensureReplicated(blobs))];
+    const hidden = blobs.filter(({ digest }) => images.isPrivate(digest));
+    const absent = await replication.ensureReplicated(blobs.filter((blob) => !hidden.includes(blob)));
+    const missing = [...[...missingManifests, ...hidden].map(({ digest }) => digest), ...absent];
     if (missing.length === 0) return;
     const fieldErrors = missing.map((digest) => ({ pointer: digest, detail: msg('images.field-blob-missing') }));
     throw new ShoalError('blob-unknown', msg('images.manifest-references-missing', { digests: missing }), {

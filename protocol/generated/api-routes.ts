@@ -64,6 +64,7 @@ interface Schemas {
   Repository: Static<typeof import('../schemas/image.ts').Repository>;
   RepositoryChange: Static<typeof import('../schemas/image-requests.ts').RepositoryChange>;
   RestartRequest: Static<typeof import('../schemas/app.ts').RestartRequest>;
+  RestoreRequest: Static<typeof import('../schemas/snapshot.ts').RestoreRequest>;
   RollbackRequest: Static<typeof import('../schemas/app.ts').RollbackRequest>;
   RolloutRequest: Static<typeof import('../schemas/app.ts').RolloutRequest>;
   Route: Static<typeof import('../schemas/route.ts').Route>;
@@ -82,6 +83,10 @@ interface Schemas {
   ShellSettings: Static<typeof import('../schemas/recording.ts').ShellSettings>;
   ShellSettingsChange: Static<typeof import('../schemas/recording.ts').ShellSettingsChange>;
   ShellTicket: Static<typeof import('../schemas/shell.ts').ShellTicket>;
+  Snapshot: Static<typeof import('../schemas/snapshot.ts').Snapshot>;
+  SnapshotRequest: Static<typeof import('../schemas/snapshot.ts').SnapshotRequest>;
+  SnapshotSchedule: Static<typeof import('../schemas/snapshot.ts').SnapshotSchedule>;
+  SnapshotScheduleRequest: Static<typeof import('../schemas/snapshot.ts').SnapshotScheduleRequest>;
   Token: Static<typeof import('../schemas/join-token.ts').Token>;
   TokenRequest: Static<typeof import('../schemas/join-token.ts').TokenRequest>;
   TrafficRequest: Static<typeof import('../schemas/app.ts').TrafficRequest>;
@@ -165,6 +170,10 @@ export interface RouteTypes {
     request: { params: { container: string | number; session: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['ShellTicket'];
   };
+  createSnapshot: {
+    request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['SnapshotRequest'] };
+    response: Schemas['Operation'];
+  };
   createToken: {
     request: { params?: never; query?: never; body: Schemas['TokenRequest'] };
     response: Schemas['CreatedToken'];
@@ -225,6 +234,14 @@ export interface RouteTypes {
     request: { params: { group: string | number; secret: string | number }; query?: never; body?: never };
     response: undefined;
   };
+  deleteSnapshot: {
+    request: { params: { group: string | number; snapshot: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteSnapshotSchedule: {
+    request: { params: { group: string | number; volume: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
   deleteUpstream: {
     request: { params: { host: string | number }; query?: never; body?: never };
     response: undefined;
@@ -248,6 +265,9 @@ export interface RouteTypes {
   evictMember: {
     request: { params: { member: string | number }; query?: never; body?: Schemas['EvictRequest'] };
     response: undefined;
+  };
+  exportSnapshot: {
+    request: { params: { group: string | number; snapshot: string | number }; query?: never; body?: never };
   };
   getAcme: {
     request: { params?: never; query?: never; body?: never };
@@ -378,6 +398,10 @@ export interface RouteTypes {
   getVolume: {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: never };
     response: Schemas['Volume'];
+  };
+  importSnapshot: {
+    request: { params: { group: string | number; volume: string | number }; query?: never; body?: never };
+    response: Schemas['Snapshot'];
   };
   isLive: {
     request: { params?: never; query?: never; body?: never };
@@ -521,6 +545,16 @@ export interface RouteTypes {
     response: { items: Array<Schemas['ShellSession']>; nextCursor?: string };
     item: Schemas['ShellSession'];
   };
+  listSnapshotSchedules: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; volume?: string }; body?: never };
+    response: { items: Array<Schemas['SnapshotSchedule']>; nextCursor?: string };
+    item: Schemas['SnapshotSchedule'];
+  };
+  listSnapshots: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; volume?: string }; body?: never };
+    response: { items: Array<Schemas['Snapshot']>; nextCursor?: string };
+    item: Schemas['Snapshot'];
+  };
   listTokens: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Token']>; nextCursor?: string };
@@ -644,6 +678,10 @@ export interface RouteTypes {
     request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Container'];
   };
+  restoreSnapshot: {
+    request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['RestoreRequest'] };
+    response: Schemas['Operation'];
+  };
   revokeCredential: {
     request: { params: { credential: string | number }; query?: never; body?: never };
     response: undefined;
@@ -675,6 +713,10 @@ export interface RouteTypes {
   setSecret: {
     request: { params: { group: string | number; secret: string | number }; query?: never; body?: Schemas['SecretChange'] };
     response: Schemas['SecretUpdate'];
+  };
+  setSnapshotSchedule: {
+    request: { params: { group: string | number; volume: string | number }; query?: never; body: Schemas['SnapshotScheduleRequest'] };
+    response: Schemas['SnapshotSchedule'];
   };
   startContainer: {
     request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
@@ -739,6 +781,7 @@ export const routes = {
   createCredential: { method: 'POST', path: '/v1/credentials', hasBody: true, hasIdempotencyKey: true },
   createNetwork: { method: 'POST', path: '/v1/networks', hasBody: true, hasIdempotencyKey: true },
   createShellTicket: { method: 'POST', path: '/v1/containers/{container}/shells/{session}/tickets', hasBody: true },
+  createSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/snapshots', hasBody: true, hasIdempotencyKey: true },
   createToken: { method: 'POST', path: '/v1/tokens', hasBody: true, hasIdempotencyKey: true },
   createVersion: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/versions', hasBody: true, hasIdempotencyKey: true },
   createVolume: { method: 'POST', path: '/v1/groups/{group}/volumes', hasBody: true, hasIdempotencyKey: true },
@@ -754,12 +797,15 @@ export const routes = {
   deleteRepository: { method: 'DELETE', path: '/v1/repositories/{repository}' },
   deleteRoute: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
   deleteSecret: { method: 'DELETE', path: '/v1/groups/{group}/secrets/{secret}' },
+  deleteSnapshot: { method: 'DELETE', path: '/v1/groups/{group}/snapshots/{snapshot}' },
+  deleteSnapshotSchedule: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}/schedule' },
   deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{host}' },
   deleteVolume: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}' },
   deploy: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
   diffVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{from}/diff/{to}' },
   drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
   evictMember: { method: 'DELETE', path: '/v1/members/{member}', hasBody: true },
+  exportSnapshot: { method: 'GET', path: '/v1/groups/{group}/snapshots/{snapshot}/archive' },
   getAcme: { method: 'GET', path: '/v1/acme' },
   getApp: { method: 'GET', path: '/v1/groups/{group}/apps/{app}' },
   getAutoscaler: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
@@ -793,6 +839,7 @@ export const routes = {
   getUsage: { method: 'GET', path: '/v1/usage' },
   getVersion: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
   getVolume: { method: 'GET', path: '/v1/groups/{group}/volumes/{volume}' },
+  importSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/import' },
   isLive: { method: 'GET', path: '/livez' },
   isReady: { method: 'GET', path: '/readyz' },
   killContainer: { method: 'POST', path: '/v1/containers/{container}/kill', hasBody: true, hasIdempotencyKey: true },
@@ -822,6 +869,8 @@ export const routes = {
   listSecrets: { method: 'GET', path: '/v1/secrets' },
   listServices: { method: 'GET', path: '/v1/services' },
   listShells: { method: 'GET', path: '/v1/containers/{container}/shells' },
+  listSnapshotSchedules: { method: 'GET', path: '/v1/snapshot-schedules' },
+  listSnapshots: { method: 'GET', path: '/v1/snapshots' },
   listTokens: { method: 'GET', path: '/v1/tokens' },
   listTransfers: { method: 'GET', path: '/v1/transfers' },
   listUpstreams: { method: 'GET', path: '/v1/upstreams' },
@@ -851,6 +900,7 @@ export const routes = {
   resetVolume: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/reset', hasBody: true, hasIdempotencyKey: true },
   restartApp: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/restarts', hasBody: true, hasIdempotencyKey: true },
   restartContainer: { method: 'POST', path: '/v1/containers/{container}/restart', hasBody: true, hasIdempotencyKey: true },
+  restoreSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/restore', hasBody: true, hasIdempotencyKey: true },
   revokeCredential: { method: 'DELETE', path: '/v1/credentials/{credential}' },
   revokeToken: { method: 'DELETE', path: '/v1/tokens/{token}' },
   rollBack: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollbacks', hasBody: true, hasIdempotencyKey: true },
@@ -859,6 +909,7 @@ export const routes = {
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
   setRolloutTraffic: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/rollout/traffic', hasBody: true },
   setSecret: { method: 'PUT', path: '/v1/groups/{group}/secrets/{secret}', hasBody: true },
+  setSnapshotSchedule: { method: 'PUT', path: '/v1/groups/{group}/volumes/{volume}/schedule', hasBody: true },
   startContainer: { method: 'POST', path: '/v1/containers/{container}/start', hasBody: true, hasIdempotencyKey: true },
   startRun: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/runs', hasBody: true, hasIdempotencyKey: true },
   stopContainer: { method: 'POST', path: '/v1/containers/{container}/stop', hasBody: true, hasIdempotencyKey: true },

@@ -25,6 +25,7 @@ import { proxy } from './proxy.ts';
 import { registry } from './registry.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
+import { snapshots } from './snapshots.ts';
 import { terminal } from './terminal.ts';
 import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
@@ -47,6 +48,7 @@ export const english = {
   ...apps,
   ...secrets,
   ...volumeFiles,
+  ...snapshots,
   ...volumes,
   ...images,
   ...registry,

@@ -16,6 +16,7 @@ import { shellCommands } from './recording.ts';
 import { routeCommands } from './route.ts';
 import { runCommands } from './run-request.ts';
 import { secretCommands } from './secret.ts';
+import { snapshotCommands } from './snapshot.ts';
 import { volumeCommands } from './volume.ts';
 
 /** A change to the desired state. The API turns each write request into one command, and the record's steward accepts or refuses it. */
@@ -24,6 +25,7 @@ export const Command = Type.Union([
   ...appCommands,
   ...secretCommands,
   ...volumeCommands,
+  ...snapshotCommands,
   ...runCommands,
   ...clusterCommands,
   ...hostCommands,

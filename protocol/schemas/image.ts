@@ -314,3 +314,6 @@ const { sealedPassword: _hidden, ...upstreamProperties } = UpstreamRecord.proper
 /** An upstream registry as returned by the API, without its password. */
 export const Upstream = Type.Object({ ...upstreamProperties, hasLogin: Type.Boolean() }, { $id: 'Upstream' });
 export type Upstream = Type.Static<typeof Upstream>;
+
+/** A private blob that is about to be referenced, or that was deleted. */
+export const HiddenBlob = Type.Object({ digest: DigestSchema, isDeleted: Type.Boolean() });

@@ -16,6 +16,7 @@ import { DigestSchema, RepositoryName } from './image.ts';
 import { CodedMessage, codedDetail } from './message.ts';
 import { RolloutView } from './rollout.ts';
 import { RunId } from './run.ts';
+import { SnapshotTask } from './snapshot.ts';
 
 /** The rule that made a host refuse replicas, or made the auctioneer exclude the host. */
 export const RefusalRule = Type.Union([
@@ -290,6 +291,7 @@ export const VolumeOperationRecord = Type.Object({
   toHostId: Type.Optional(HostIdSchema),
   /** The drain that started this move. */
   drainId: Type.Optional(OperationIdSchema),
+  snapshot: Type.Optional(SnapshotTask),
   /** The Docker volume to adopt. */
   adopt: Type.Optional(Type.String({ maxLength: 255 })),
   /** A move is `copying` while the app runs and `finalizing` while it is stopped. Once it is `switched`, only the target is current. */

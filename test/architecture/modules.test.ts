@@ -20,6 +20,7 @@ const moduleOrder = [
   'secrets',
   'images',
   'volumes',
+  'snapshots',
   'network',
   'certificates',
   'ingress',

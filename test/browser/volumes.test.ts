@@ -106,6 +106,20 @@ it("names an image's volume after a deploy, and leads from the waiting app to a 
   expect(await submit('Reset')).toMatchObject({ kind: 'volume.reset', group: 'data', volume: 'web_var-lib-db' });
 });
 
+it('schedules, takes and restores a snapshot', async () => {
+  await visit('volumes/shop/uploads');
+  await button('Schedule').click();
+  await field('Command to run first').fill('redis-cli save');
+  expect(await submit('Save')).toMatchObject({ kind: 'snapshot.schedule', keep: 7, exec: ['redis-cli', 'save'] });
+  await button('Take snapshot').click();
+  await field('Stop the app').check();
+  expect(await submit('Take snapshot')).toMatchObject({ kind: 'snapshot.create', volume: 'uploads', stop: true });
+  await visit('volumes/shop/uploads');
+  await button('Restore').click();
+  await field('to confirm').fill('uploads');
+  expect(await submit('Restore')).toMatchObject({ kind: 'snapshot.restore', snapshot: mesh.allSnapshots[0]?.id });
+});
+
 it('adds, changes and deletes an NFS share', async () => {
   const volume = { group: 'media', volume: 'archive' };
   await visit('volumes');

@@ -21,7 +21,7 @@ import { listSecrets } from '../../agent/secrets/core/secrets.ts';
 import type { ShellPlatform } from '../../agent/terminal/api.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
-import { verbatim } from '../../protocol/messages/message.ts';
+import { msg, verbatim } from '../../protocol/messages/message.ts';
 import type { App, Deployment } from '../../protocol/schemas/app.ts';
 import type { CapacityResponse } from '../../protocol/schemas/capacity.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
@@ -47,6 +47,7 @@ import {
 } from '../../protocol/schemas/operation.ts';
 import type { DeploymentPlan } from '../../protocol/schemas/plan.ts';
 import type { Run } from '../../protocol/schemas/run.ts';
+import type { Snapshot } from '../../protocol/schemas/snapshot.ts';
 import type { Version } from '../../protocol/schemas/version.ts';
 import type { Volume } from '../../protocol/schemas/volume.ts';
 import { FakeImages } from './images-fake.ts';
@@ -66,6 +67,7 @@ export class FakePlatform implements Platform {
   readonly allHosts: Host[] = [];
   readonly allContainers: Container[] = [];
   readonly allEvents: Event[] = [];
+  readonly allSnapshots: Snapshot[] = [];
   readonly allVolumes: Volume[] = [];
   readonly moves: Move[] = [];
   /** Every command that was run, with its context. */
@@ -88,6 +90,15 @@ export class FakePlatform implements Platform {
   recordings = {} as Platform['recordings'];
   certificates = {} as Platform['certificates'];
   secrets: Platform['secrets'] = { list: (group) => listSecrets(this.world, group), encrypt: () => 'encrypted' };
+  snapshots: Platform['snapshots'] = {
+    list: (group, volume) =>
+      this.allSnapshots.filter(
+        (each) => (group ?? each.group) === each.group && (volume ?? each.volume) === each.volume,
+      ),
+    schedules: () => [],
+    export: (group, id) => Promise.reject(new ShoalError('not-found', msg('snapshots.not-found', { group, id }))),
+    import: () => Promise.reject(new ShoalError('invalid-request', msg('snapshots.invalid-file'))),
+  };
   volumes: Platform['volumes'] = {
     list: (group) => this.allVolumes.filter((volume) => (group ?? volume.group) === volume.group),
     chooseHost: async (_group, _name, wanted) => this.host(wanted ?? '')?.id ?? this.hostId,

@@ -15,6 +15,16 @@ export function addSampleVolumes(mesh: SyntheticMesh): void {
     users: [],
     oldCopies: [],
   };
+  mesh.allSnapshots.push({
+    id: `sn_${'1'.repeat(26)}`,
+    group: 'shop',
+    volume: 'uploads',
+    origin: 'manual',
+    createdAt: inHours(-2),
+    createdBy: 'admin',
+    sizeBytes: 4 * GiB,
+    storedBytes: GiB,
+  });
   mesh.allVolumes.push(
     {
       ...base,

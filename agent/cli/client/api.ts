@@ -18,7 +18,7 @@ import {
 } from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { CliError, hasCode } from '../cli-error.ts';
-import { readBody, readBytes } from './send-request.ts';
+import { readBody, readBytes, type Upload } from './send-request.ts';
 import { parseSse } from './sse.ts';
 import { BODY_MAX_BYTES, type Transport } from './transport.ts';
 
@@ -128,6 +128,21 @@ export class Api {
   /** Returns the raw response body. */
   async bytes<N extends RouteName>(name: N, ...[request]: Args<N>): Promise<Buffer> {
     return readBytes(await this.#open(name, request, '*/*'), BODY_MAX_BYTES);
+  }
+
+  /** Returns a response body of any size, as a stream. */
+  download<N extends RouteName>(name: N, ...[request]: Args<N>): Promise<IncomingMessage> {
+    return this.transport.send({ ...buildRequest(name, request), headers: { accept: '*/*' }, isTransfer: true }, true);
+  }
+
+  /** Sends a gzip file of any size as the request body, and returns the response body. */
+  async upload<N extends CallRoute>(name: N, body: Upload, ...[request]: Args<N>): Promise<ApiResponse<N>> {
+    const headers = { accept: 'application/json', 'content-type': 'application/gzip' };
+    const response = await this.transport.send(
+      { ...buildRequest(name, request), body, headers, isTransfer: true },
+      false,
+    );
+    return parseBody(await readBody(response, BODY_MAX_BYTES)) as ApiResponse<N>;
   }
 
   async #json<Body>(name: RouteName, request: Request | undefined): Promise<ApiResult<Body>> {

@@ -1,9 +1,13 @@
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
+import type { Readable } from 'node:stream';
+
+/** Opens a streamed request body. It is called again for each attempt. */
+export type Upload = () => Readable;
 
 export interface SendOptions {
   readonly method: string;
   readonly headers: Readonly<Record<string, string>>;
-  readonly body: string | undefined;
+  readonly body: string | Upload | undefined;
   readonly signal: AbortSignal;
   readonly connectTimeoutMs: number;
 }
@@ -25,7 +29,7 @@ export async function sendRequest(url: URL, options: SendOptions): Promise<Incom
   // A static import would load https and TLS on every run.
   const { request } = process.getBuiltinModule(url.protocol === 'https:' ? 'node:https' : 'node:http');
   // Node.js frames the body only for POST and PUT. Without a length, a DELETE body would be read as the next request.
-  const length = options.body === undefined ? {} : { 'content-length': Buffer.byteLength(options.body) };
+  const length = typeof options.body === 'string' ? { 'content-length': Buffer.byteLength(options.body) } : {};
   const headers = { ...options.headers, ...length };
   const settings: RequestOptions = { method: options.method, headers, signal: options.signal };
   return new Promise((resolve, reject) => {
@@ -43,7 +47,9 @@ export async function sendRequest(url: URL, options: SendOptions): Promise<Incom
       reject(isConnected ? error : new NotConnectedError(error));
     });
     outgoing.on('response', resolve);
-    outgoing.end(options.body);
+    if (typeof options.body !== 'function') return void outgoing.end(options.body);
+    const upload = options.body().on('error', (error) => outgoing.destroy(error));
+    upload.pipe(outgoing).on('close', () => upload.destroy());
   });
 }
 

@@ -8,7 +8,7 @@ import { ApiError, CliError } from '../cli-error.ts';
 import type { Listing } from '../listing.ts';
 import { listHint } from './list-hint.ts';
 import { readProblem } from './read-problem.ts';
-import { NotConnectedError, readBody, sendRequest } from './send-request.ts';
+import { NotConnectedError, readBody, sendRequest, type Upload } from './send-request.ts';
 import type { Target } from './target.ts';
 
 export const BODY_MAX_BYTES = 64 * 1024 * 1024;
@@ -31,7 +31,9 @@ export interface TransportOptions {
 interface Request {
   readonly method: string;
   readonly path: string;
-  readonly body?: string | undefined;
+  readonly body?: string | Upload | undefined;
+  /** True for a file transfer, whose duration depends on its size. Only --timeout limits it. */
+  readonly isTransfer?: boolean;
   readonly headers: Readonly<Record<string, string>>;
 }
 
@@ -101,12 +103,12 @@ export class Transport {
     return { status: response.statusCode ?? 0, text: await readBody(response, BODY_MAX_BYTES) };
   }
 
-  async #attempt(member: URL, { method, path, body, headers }: Request): Promise<IncomingMessage> {
+  async #attempt(member: URL, { method, path, body, headers, isTransfer }: Request): Promise<IncomingMessage> {
     const isStream = headers.accept !== 'application/json' && headers.accept !== '*/*';
     const { requestTimeoutMs, signal, trace } = this.#options;
     const deadline = new AbortController();
     const expire = () => deadline.abort(new Error(`no response within ${requestTimeoutMs} ms`));
-    const timer = setTimeout(expire, requestTimeoutMs).unref();
+    const timer = isTransfer ? undefined : setTimeout(expire, requestTimeoutMs).unref();
     const url = resolve(member, path);
     const { token } = this.target;
     const auth: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token}` };

@@ -11,6 +11,7 @@ import type { Session } from '../session.ts';
 import { formatAge, formatBytes } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
 import { volumeLocation, volumeName, volumeProblems } from '../view/volumes.ts';
+import { addSnapshotCommands } from './volume-snapshots.ts';
 
 interface SettingFlags {
   readonly multiWriter?: boolean;
@@ -57,6 +58,7 @@ function addVolume(program: Command, handle: Handle): void {
   reset.option('--to <host>', 'Host for the empty volume (default: the current host, if it is alive)');
   handle(withConfirmFlags(withDetachFlag(reset)), resetVolume);
   handle(withConfirmFlags(subcommand('rm', 'Delete a volume that no app uses, with its data')), removeVolume);
+  addSnapshotCommands(volume, handle);
 }
 
 const sizeOf = ({ sizeBytes }: Pick<Volume, 'sizeBytes'>): string | undefined =>

@@ -199,14 +199,14 @@ export class GarbageCollector {
   }
 
   async #dropBlobs(graceMs: number): Promise<Collected> {
-    const { blobs, clock } = this.#deps;
+    const { blobs, images, clock } = this.#deps;
     const stored = await blobs.list();
     // Compute this after listing the store, so that a blob that became referenced in the meantime is kept.
     const { blobs: needed } = this.#reachable(graceMs);
     const nowMs = clock.nowMs();
     const unneeded = stored.filter((blob) => {
       const idleMs = nowMs - Math.max(blob.usedAtMs, blob.addedAtMs);
-      return idleMs >= keptMs(blob, needed.has(blob.digest), graceMs);
+      return idleMs >= keptMs(blob, needed.has(blob.digest) || images.privateBlobs().has(blob.digest), graceMs);
     });
     const removed = new Set(await this.#remove(unneeded.map(({ digest }) => digest)));
     const gone = unneeded.filter(({ digest }) => removed.has(digest));

@@ -1,6 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { TokenBucket } from '../../lib/token-bucket.ts';
+import { appendBytes } from '../blob-store/append-bytes.ts';
 import type { BlobStore, BlobStoreEvent } from '../blob-store/blob-store.ts';
 import { readWhole } from '../blob-store/read-whole.ts';
 import type { FetchOrigin, FetchPiece, TransferCaps, TransferStats } from '../blobs.ts';
@@ -32,6 +33,11 @@ export class LocalBlobs implements BlobCalls {
   fail = async (digest: Digest, error: Error) => this.#deps.store.fail(digest, error);
   readAll = (digest: Digest, maxBytes: number) => readWhole(this.#deps.store, digest, maxBytes);
   write = (bytes: Uint8Array) => this.#deps.store.write(bytes);
+  readPiece = (digest: Digest, piece: number) => this.#deps.store.readPiece(digest, piece);
+  beginUpload = () => this.#deps.store.beginUpload();
+  append = (id: string, bytes: Uint8Array) => appendBytes(this.#deps.store, id, bytes);
+  finishUpload = (id: string, digest: Digest) => this.#deps.store.finishUpload(id, digest);
+  cancelUpload = (id: string) => this.#deps.store.cancelUpload(id);
   pin = (digests: readonly Digest[], isPinned: boolean) => this.#deps.store.pin(digests, isPinned);
   touch = async (digests: readonly Digest[]) => this.#deps.store.touch(digests);
   remove = (digests: readonly Digest[]) => this.#deps.store.remove(digests);

@@ -9,6 +9,7 @@ import { Badge } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { Steps } from '../operations/steps.tsx';
 import { VolumeProblem } from './related-volumes.tsx';
+import { SnapshotsPanel } from './snapshots-panel.tsx';
 import { useVolume, volumeName } from './use-volumes.ts';
 import { VolumeActions } from './volume-actions.tsx';
 import { lastSnapshotOf, locationOf, sizeOf, usersOf, volumeTones } from './volume-table.tsx';
@@ -35,6 +36,7 @@ function VolumeView({ volume }: { readonly volume: Volume }) {
         <VolumeProblem volume={volume} />
         {operationId !== undefined && <OperationPanel id={operationId} />}
         <DetailsPanel volume={volume} />
+        {volume.nfs === undefined && <SnapshotsPanel volume={volume} />}
         {oldCopies.length > 0 && <OldCopiesPanel copies={oldCopies} />}
       </div>
     </>

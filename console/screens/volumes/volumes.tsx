@@ -4,6 +4,7 @@ import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { CreateDialog } from './create-dialog.tsx';
+import { OrphanSnapshotsPanel } from './snapshots-panel.tsx';
 import { useVolumes } from './use-volumes.ts';
 import { VolumeTable } from './volume-table.tsx';
 
@@ -24,13 +25,16 @@ export function VolumesScreen() {
       />
       <ResourceView of={result}>
         {(volumes) => (
-          <Panel title={t('volume.all')} isFlush>
-            {volumes.length === 0 ? (
-              <Empty title={t('volume.none')}>{t('volume.noneDescription')}</Empty>
-            ) : (
-              <VolumeTable volumes={volumes} />
-            )}
-          </Panel>
+          <div class="stack">
+            <Panel title={t('volume.all')} isFlush>
+              {volumes.length === 0 ? (
+                <Empty title={t('volume.none')}>{t('volume.noneDescription')}</Empty>
+              ) : (
+                <VolumeTable volumes={volumes} />
+              )}
+            </Panel>
+            <OrphanSnapshotsPanel volumes={volumes} />
+          </div>
         )}
       </ResourceView>
     </>

@@ -1,0 +1,143 @@
+import { newId } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import type { Snapshot, SnapshotRecord } from '../../../protocol/schemas/snapshot.ts';
+import type { VolumeRecord } from '../../../protocol/schemas/volume.ts';
+import { putGroup, readGroup } from '../../apps/core/groups.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  type Refused,
+  refuse,
+  timestamp,
+  type Verdict,
+  type Write,
+} from '../../catalog/core/verdict.ts';
+import { hideBlob } from '../../images/records.ts';
+import { currentCopy, readVolume, runningOperationOf } from '../../volumes/core/copies.ts';
+import { refuseUnknown, startOperation } from '../../volumes/core/start-operation.ts';
+import { volumeRecords } from '../../volumes/records.ts';
+import { snapshotRecords, tickRecords } from '../records.ts';
+import { hasStarted, scheduleOf } from './schedules.ts';
+
+/** Lists snapshots by group, oldest first. */
+export const snapshotsOf = (view: CatalogView, group?: string, volume?: string): readonly SnapshotRecord[] =>
+  view
+    .list(group === undefined ? snapshotRecords.prefix() : snapshotRecords.prefix(group))
+    .map(({ value }) => value)
+    .filter((snapshot) => volume === undefined || snapshot.volume === volume);
+
+/** Returns a snapshot without its key and digest. */
+export function describeSnapshot(record: SnapshotRecord): Snapshot {
+  const { id, group, volume, origin, createdAt, createdBy, sizeBytes, storedBytes } = record;
+  return { id, group, volume, origin, createdAt, createdBy, sizeBytes, storedBytes };
+}
+
+const notFound = (group: string, id: string): Refused => refuse('not-found', msg('snapshots.not-found', { group, id }));
+
+const refuseFull = (view: CatalogView, group: string): Refused | undefined =>
+  snapshotsOf(view, group).length < limits.snapshotsPerGroup
+    ? undefined
+    : refuse('conflict', msg('snapshots.too-many', { max: limits.snapshotsPerGroup }));
+
+/** Starts the operation that takes a snapshot. */
+export function createSnapshot(
+  { kind: _kind, group, volume: name, tickAt, ...preparation }: CommandOf<'snapshot.create'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const volume = readVolume(view, group, name);
+  if (volume === undefined) return refuseUnknown(group, name);
+  const names = { volume: `${group}/${name}` };
+  if (volume.nfs !== undefined) return refuse('conflict', msg('volumes.is-nfs', names));
+  const copy = currentCopy(view, group, name);
+  if (copy === undefined || copy.isMissing) return refuse('conflict', msg('snapshots.no-data', names));
+  const isScheduled = tickAt !== undefined;
+  const snapshot = { id: newId('snapshot', context.nowMs, context.rng), isScheduled, ...preparation };
+  const started = startOperation([volume], { kind: 'volume-snapshot', hostId: copy.hostId, snapshot }, view, context);
+  if (!started.ok) return started;
+  if (!isScheduled) return refuseFull(view, group) ?? started;
+  if (hasStarted(view, group, name, tickAt)) return { ok: true, writes: [], body: {}, primaryKey: started.primaryKey };
+  const tick = { key: tickRecords.key(group, name), value: { group, volume: name, tickAt } };
+  return { ...started, writes: [...started.writes, tick] };
+}
+
+/** Records a snapshot whose blob is replicated, and applies retention. Creates its group if needed. */
+export function addSnapshot(
+  { group, record }: CommandOf<'snapshot.add'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const expired = expiredBy(record, view);
+  const full = expired.length > 0 ? undefined : refuseFull(view, group);
+  if (full !== undefined) return full;
+  const newGroup =
+    readGroup(view, group) === undefined ? putGroup({ kind: 'group.put', group }, view, context) : undefined;
+  if (newGroup?.ok === false) return newGroup;
+  const volume = readVolume(view, group, record.volume);
+  const key = snapshotRecords.key(group, record.id);
+  const value: SnapshotRecord = { ...record, ...(volume && { settings: settingsOf(volume) }) };
+  const writes = [...(newGroup?.writes ?? []), { key, value }, ...expired.flatMap(dropSnapshot)];
+  return { ok: true, writes, body: {}, primaryKey: key };
+}
+
+const settingsOf = ({ sharing, multiWriter, image }: VolumeRecord) => ({
+  sharing,
+  ...(multiWriter && { multiWriter }),
+  ...(image && { image }),
+});
+
+/** Only a new scheduled snapshot expires older ones, so a schedule that keeps failing deletes nothing. */
+function expiredBy({ id, group, volume, origin }: SnapshotRecord, view: CatalogView): readonly SnapshotRecord[] {
+  const schedule = scheduleOf(view, group, volume);
+  if (origin !== 'scheduled' || schedule === undefined) return [];
+  return snapshotsOf(view, group, volume)
+    .filter((earlier) => earlier.origin === 'scheduled' && earlier.id !== id)
+    .reverse()
+    .slice(schedule.keep - 1)
+    .filter((earlier) => !isBeingRestored(view, earlier));
+}
+
+const isBeingRestored = (view: CatalogView, { group, id }: SnapshotRecord): boolean =>
+  view.list(volumeRecords.prefix(group)).some(({ value }) => {
+    const operation = runningOperationOf(view, value);
+    return operation?.kind === 'volume-restore' && operation.snapshot?.id === id;
+  });
+
+const dropSnapshot = ({ group, id, digest }: SnapshotRecord): readonly Write[] => [
+  { key: snapshotRecords.key(group, id), value: undefined },
+  hideBlob(digest, true),
+];
+
+export function deleteSnapshot({ group, snapshot: id }: CommandOf<'snapshot.delete'>, view: CatalogView): Verdict {
+  const key = snapshotRecords.key(group, id);
+  const snapshot = view.get(key);
+  if (snapshot === undefined) return notFound(group, id);
+  if (isBeingRestored(view, snapshot)) return refuse('in-progress', msg('snapshots.being-restored', { id }));
+  return { ok: true, writes: dropSnapshot(snapshot), body: {}, primaryKey: key };
+}
+
+/** Starts the operation that restores a snapshot. Creates the volume if needed. */
+export function restoreSnapshot(
+  command: CommandOf<'snapshot.restore'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const { group, volume: name, toHostId: hostId } = command;
+  const id = command.snapshot ?? snapshotsOf(view, group, name).at(-1)?.id;
+  if (id === undefined) return refuse('not-found', msg('snapshots.none', { volume: `${group}/${name}` }));
+  const snapshot = view.get(snapshotRecords.key(group, id));
+  if (snapshot === undefined) return notFound(group, id);
+  const existing = readVolume(view, group, name);
+  if (existing === undefined && view.list(volumeRecords.prefix(group)).length >= limits.volumesPerGroup)
+    return refuse('conflict', msg('snapshots.too-many-volumes', { max: limits.volumesPerGroup }));
+  const volume: VolumeRecord = existing ?? {
+    sharing: name.includes('@') ? 'per-replica' : 'shared',
+    ...(snapshot.volume === name && snapshot.settings),
+    group,
+    name,
+    createdAt: timestamp(context),
+  };
+  return startOperation([volume], { kind: 'volume-restore', hostId, snapshot: { id } }, view, context);
+}

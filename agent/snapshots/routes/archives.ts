@@ -1,0 +1,66 @@
+import type { FastifyReply } from 'fastify';
+import Type from 'typebox';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { Snapshot, SnapshotParams, VolumeParams } from '../../../protocol/schemas/snapshot.ts';
+import { actorOf } from '../../http/command.ts';
+import { requires } from '../../http/permission.ts';
+import type { Routes } from '../../http/route-context.ts';
+import { ref, responses } from '../../http/schemas.ts';
+import { UPLOAD_TYPE, uploadOf } from '../../http/upload.ts';
+import type { SnapshotsPlatform } from '../api.ts';
+import { fromArchiveFile, toArchiveFile } from '../archive-file.ts';
+
+const tags = ['snapshots'];
+
+/** Unlike `request.signal`, this signal does not abort when the request's body has been read. */
+function untilClosed(reply: FastifyReply): AbortSignal {
+  const closed = new AbortController();
+  reply.raw.once('close', () => closed.abort(new ShoalError('cancelled', msg('snapshots.disconnected'))));
+  return closed.signal;
+}
+
+export const archiveRoutes: Routes<SnapshotsPlatform> = (app, { platform, streams }) => {
+  app.get(
+    '/v1/groups/:group/snapshots/:snapshot/archive',
+    {
+      config: requires('snapshot.export', 'group'),
+      schema: {
+        operationId: 'exportSnapshot',
+        description: 'Returns a snapshot as an unencrypted .tar.gz file.',
+        tags,
+        params: SnapshotParams,
+        response: responses({
+          200: { description: 'The file', content: { [UPLOAD_TYPE]: { schema: Type.String() } } },
+        }),
+      },
+    },
+    async (request, reply) => {
+      const { group, snapshot } = request.params;
+      const archive = await platform.snapshots.export(group, snapshot, actorOf(request), untilClosed(reply));
+      return streams.sendText(reply, UPLOAD_TYPE, () => toArchiveFile(archive));
+    },
+  );
+
+  app.post(
+    '/v1/groups/:group/volumes/:volume/import',
+    {
+      config: { ...requires('snapshot.add', 'group'), isNoCommand: true, isUpload: true },
+      schema: {
+        operationId: 'importSnapshot',
+        description:
+          'Stores the request body, a .tar.gz file sent as `application/gzip`, as a snapshot. The volume need not exist, and is not changed.',
+        tags,
+        params: VolumeParams,
+        response: responses({ 201: ref(Snapshot) }),
+      },
+    },
+    async (request, reply) => {
+      const { group, volume } = request.params;
+      const archive = fromArchiveFile(uploadOf(request, reply));
+      return reply
+        .code(201)
+        .send(await platform.snapshots.import(group, volume, archive, actorOf(request), untilClosed(reply)));
+    },
+  );
+};

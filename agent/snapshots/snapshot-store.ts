@@ -1,0 +1,101 @@
+import { randomBytes } from 'node:crypto';
+import { ShoalError } from '../../protocol/errors.ts';
+import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import type { Snapshot, SnapshotRecord } from '../../protocol/schemas/snapshot.ts';
+import { formatBytesRoundedDown } from '../../protocol/units.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { PrivateBlobs } from '../images/private-blobs.ts';
+import { describeSnapshot } from './core/snapshots.ts';
+import { decrypt, encrypt, KEY_BYTES } from './encryption.ts';
+import { snapshotRecords } from './records.ts';
+
+export type Archive = AsyncIterable<Uint8Array>;
+type NewSnapshot = Omit<Snapshot, 'sizeBytes' | 'storedBytes'>;
+
+export interface SnapshotStoreDeps extends Pick<CatalogServices, 'catalog' | 'cipher' | 'runner'> {
+  readonly privateBlobs: PrivateBlobs;
+}
+
+/** Binds a data key to its snapshot, so that it is useless in another record. */
+const purposeOf = ({ group, id }: NewSnapshot): string => snapshotRecords.key(group, id);
+
+/** Passes an archive on, and reports how many bytes have been read so far. */
+export async function* counted(archive: Archive, onProgress: (bytes: number) => void): Archive {
+  let bytes = 0;
+  for await (const chunk of archive) {
+    bytes += chunk.length;
+    onProgress(bytes);
+    yield chunk;
+  }
+}
+
+/** Stores tar archives as encrypted, replicated blobs, and reads them back. */
+export class SnapshotStore {
+  readonly #deps: SnapshotStoreDeps;
+
+  constructor(deps: SnapshotStoreDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Stores, replicates and records a snapshot. The caller has checked the permission.
+   *
+   * @param produce calls `write` once. Replication starts afterwards, so a stopped app does not wait for it.
+   */
+  async add(
+    snapshot: NewSnapshot,
+    produce: (write: (archive: Archive) => Promise<void>) => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<Snapshot> {
+    const { privateBlobs, cipher, runner } = this.#deps;
+    const key = randomBytes(KEY_BYTES);
+    const encryptedKey = cipher.encrypt(key.toString('base64'), purposeOf(snapshot));
+    using leases = new DisposableStack();
+    let record: SnapshotRecord | undefined;
+    await produce(async (archive) => {
+      let sizeBytes = 0;
+      const limited = counted(archive, (bytes) => {
+        sizeBytes = bytes;
+        signal.throwIfAborted();
+        if (bytes <= limits.snapshotBytes) return;
+        throw new ShoalError(
+          'too-large',
+          msg('snapshots.too-large', { max: formatBytesRoundedDown(limits.snapshotBytes) }),
+        );
+      });
+      const blob = leases.use(await privateBlobs.write(encrypt(limited, key)));
+      record = { ...snapshot, encryptedKey, sizeBytes, digest: blob.digest, storedBytes: blob.sizeBytes };
+    });
+    if (record === undefined) throw new Error('no archive was written');
+    await privateBlobs
+      .replicate({ digest: record.digest, sizeBytes: record.storedBytes }, signal)
+      .catch(rethrowForSnapshot);
+    const actor = { id: snapshot.createdBy, role: 'admin' } as const;
+    await runner.run({ kind: 'snapshot.add', group: snapshot.group, record }, { actor, signal });
+    return describeSnapshot(record);
+  }
+
+  /** Fetches a snapshot to this host and verifies its digest. @throws ShoalError not-found, or conflict if no copy is intact */
+  async open(group: string, id: string, signal: AbortSignal): Promise<{ archive: Archive; sizeBytes: number }> {
+    const { catalog, cipher, privateBlobs } = this.#deps;
+    const record = catalog.get(snapshotRecords.key(group, id))?.value;
+    if (record === undefined) throw new ShoalError('not-found', msg('snapshots.not-found', { group, id }));
+    const key = Buffer.from(cipher.decrypt(record.encryptedKey, purposeOf(record)), 'base64');
+    try {
+      const stored = await privateBlobs.open({ digest: record.digest, sizeBytes: record.storedBytes }, signal);
+      return { archive: decrypt(stored, key), sizeBytes: record.sizeBytes };
+    } catch (cause) {
+      if (!(cause instanceof ShoalError && cause.code === 'not-found')) throw cause;
+      throw new ShoalError('conflict', msg('snapshots.unavailable', { id }), { cause });
+    }
+  }
+}
+
+/** Replaces the errors of replication, whose text is about pushing images. */
+function rethrowForSnapshot(cause: unknown): never {
+  const code = cause instanceof ShoalError ? cause.code : undefined;
+  if (code === 'not-stored') throw new ShoalError(code, msg('snapshots.no-space'), { cause });
+  if (code === 'not-replicated') throw new ShoalError(code, msg('snapshots.not-replicated'), { cause });
+  throw cause;
+}

@@ -1,0 +1,34 @@
+/** Messages of the snapshots module. */
+export const snapshots = {
+  'snapshots.not-found': 'Snapshot {id} does not exist in group "{group}".',
+  'snapshots.none': 'Volume "{volume}" has no snapshots. Name a snapshot of another volume, or import one.',
+  'snapshots.no-data': 'Volume "{volume}" has no data on any host, so there is nothing to snapshot.',
+  'snapshots.no-schedule': 'Volume "{volume}" has no snapshot schedule of its own.',
+  'snapshots.host-down': 'The volume is on {host}, which is unreachable. Try again when the host is back.',
+  'snapshots.too-many': 'A group can have at most {max} snapshots. Delete some first.',
+  'snapshots.too-many-schedules': 'A group can have at most {max} snapshot schedules. Delete some first.',
+  'snapshots.too-many-volumes': 'A group can have at most {max} volumes. Restore into an existing volume.',
+  'snapshots.too-large': 'A snapshot can hold at most {max}.',
+  'snapshots.being-restored': 'Snapshot {id} is being restored. Wait for the restore or cancel it.',
+  'snapshots.no-space':
+    'Not enough hosts have space for the snapshot. Raise SHOAL_IMAGES_QUOTA, or delete snapshots or images.',
+  'snapshots.not-replicated': 'Could not copy the snapshot to a second host. Check the hosts and try again.',
+  'snapshots.corrupt': 'The snapshot is corrupt. Nothing was changed. Use another snapshot.',
+  'snapshots.unavailable':
+    'No reachable host has an intact copy of snapshot {id}. Nothing was changed. Start the hosts that are down, or use another snapshot.',
+  'snapshots.invalid-file': 'The file is damaged, incomplete or not a .tar.gz archive. Nothing was imported.',
+  'snapshots.disconnected': 'The client disconnected.',
+  'snapshots.exec-no-container':
+    'No running container mounts the volume, so the command cannot run. Start the app, or take the snapshot without a command.',
+  'snapshots.exec-timeout': 'The command did not finish within {minutes} minutes, so no snapshot was taken.',
+  'snapshots.exec-failed': 'The command exited with code {exitCode} in {container}, so no snapshot was taken. {output}',
+  'snapshots.group-not-empty':
+    'Group "{group}" still has {count} {count|snapshot|snapshots}. Delete its snapshots first.',
+  'snapshots.event-requested': 'Snapshot of volume {volume} requested',
+  'snapshots.event-added': 'Snapshot {id} of volume {volume} stored',
+  'snapshots.event-restore': 'Restore of volume {volume} on {host} requested',
+  'snapshots.event-deleted': 'Snapshot {id} deleted',
+  'snapshots.event-exported': 'Snapshot {id} exported',
+  'snapshots.event-scheduled': 'Snapshot schedule of volume {volume} set',
+  'snapshots.event-unscheduled': 'Snapshot schedule of volume {volume} deleted',
+} as const;

@@ -1,0 +1,103 @@
+import Type from 'typebox';
+import { limits } from '../limits.ts';
+import { Bytes, HostIdSchema, Name, Timestamp, VolumeName } from './common.ts';
+import { DigestSchema } from './image.ts';
+import { command, requestBody } from './request.ts';
+import { Schedule } from './schedule.ts';
+import { VolumeRecord } from './volume.ts';
+
+const SnapshotId = Type.String({ pattern: '^sn_[0-9A-Z]{26}$' });
+const volume = { group: Name, volume: VolumeName };
+export const VolumeParams = Type.Object(volume);
+export const SnapshotParams = Type.Object({ group: Name, snapshot: SnapshotId });
+
+/** How the data is made consistent before it is read. */
+const preparation = {
+  stop: Type.Optional(Type.Boolean({ description: 'Stop the containers that mount the volume while it is read.' })),
+  exec: Type.Optional(
+    Type.Array(Type.String({ maxLength: 4_096 }), {
+      minItems: 1,
+      maxItems: limits.commandArgs,
+      description:
+        'A command to run first in a container that mounts the volume. It needs the permission `shell.open`.',
+    }),
+  ),
+};
+
+/** The snapshot that an operation takes or restores. */
+export const SnapshotTask = Type.Object({ id: SnapshotId, isScheduled: Type.Optional(Type.Boolean()), ...preparation });
+
+/** A snapshot, as returned by the API. */
+export const Snapshot = Type.Object(
+  {
+    id: SnapshotId,
+    ...volume,
+    origin: Type.Union([Type.Literal('manual'), Type.Literal('scheduled'), Type.Literal('imported')]),
+    createdAt: Timestamp,
+    createdBy: Type.String({ maxLength: 128 }),
+    /** The size of its tar archive. */
+    sizeBytes: Bytes,
+    /** The size of each replica, after compression. */
+    storedBytes: Bytes,
+  },
+  { $id: 'Snapshot' },
+);
+export type Snapshot = Type.Static<typeof Snapshot>;
+
+export const SnapshotRecord = Type.Object({
+  ...Snapshot.properties,
+  digest: DigestSchema,
+  /** The snapshot's data key, encrypted with the mesh key. */
+  encryptedKey: Type.String({ maxLength: 256 }),
+  /** What a restore needs to recreate a deleted volume. */
+  settings: Type.Optional(Type.Pick(VolumeRecord, ['sharing', 'multiWriter', 'image'])),
+});
+export type SnapshotRecord = Type.Static<typeof SnapshotRecord>;
+
+const policy = {
+  schedule: Schedule,
+  keep: Type.Integer({
+    minimum: 1,
+    maximum: limits.scheduledSnapshots,
+    description: 'How many scheduled snapshots to keep of each volume.',
+  }),
+  ...preparation,
+};
+
+/** The schedule of `data` also applies to each `data@N` that has none of its own. */
+export const SnapshotSchedule = Type.Object(
+  { ...volume, ...policy, updatedAt: Timestamp },
+  { $id: 'SnapshotSchedule' },
+);
+export type SnapshotSchedule = Type.Static<typeof SnapshotSchedule>;
+
+/** The last tick for which a snapshot of a volume was started. */
+export const SnapshotTick = Type.Object({ ...volume, tickAt: Timestamp });
+
+const source = {
+  snapshot: Type.Optional(
+    Type.String({ ...SnapshotId, description: "Any snapshot in the group. Default: the volume's latest." }),
+  ),
+};
+
+export const SnapshotRequest = requestBody('SnapshotRequest', preparation);
+export const SnapshotScheduleRequest = requestBody('SnapshotScheduleRequest', policy);
+export const RestoreRequest = requestBody('RestoreRequest', {
+  ...source,
+  to: Type.Optional(
+    Type.String({
+      minLength: 1,
+      maxLength: 128,
+      description: "Default: the volume's host if it is alive, otherwise a host that can run its apps.",
+    }),
+  ),
+});
+
+export const snapshotCommands = [
+  command('snapshot.create', { ...volume, ...preparation, tickAt: Type.Optional(Timestamp) }),
+  command('snapshot.add', { group: Name, record: SnapshotRecord }),
+  command('snapshot.restore', { ...volume, ...source, toHostId: HostIdSchema }),
+  command('snapshot.delete', SnapshotParams.properties),
+  command('snapshot.schedule', { ...volume, ...policy }),
+  command('snapshot.unschedule', volume),
+] as const;
