@@ -34,6 +34,36 @@ async function inside(app: string, ...command: string[]): Promise<string> {
   return out.trim();
 }
 
+it("keeps the data of an image's VOLUME across an upgrade, unless the path is scratch", async () => {
+  const image = '127.0.0.1:5000/test/notes:1';
+  const dockerfile = 'FROM shoal-test:1\nVOLUME /notes /cache';
+  expect(await runInCluster(cluster, 'h1', ['docker', 'build', '-t', image, '-'], dockerfile)).toMatchObject({
+    exitCode: 0,
+  });
+  await cluster.host(1).exec('docker', 'push', image);
+  const { err } = await shoal('deploy shop/notes --image test/notes:1 --scratch /cache');
+  expect(err).toMatch(/VOLUME \/notes: .* shop\/notes_notes/);
+  expect(err).not.toContain('/cache');
+  await inside('notes', 'touch', '/notes/kept', '/cache/dropped');
+  await shoal('upgrade shop/notes -e VERSION=2 --min-healthy 0s');
+  expect(await inside('notes', 'find', '/notes', '/cache', '-type', 'f')).toBe('/notes/kept');
+});
+
+it('adopts a Docker volume, keeps it when its app is removed, and deletes it on request', async () => {
+  const h2 = cluster.host(2);
+  await h2.exec(...'docker run --rm --network none -v legacy:/data shoal-test:1 touch /data/old'.split(' '));
+  expect((await tryShoal('volume create shop/files --host h2 --adopt typo')).err).toMatch(/failed.*typo/);
+  await shoal('volume create shop/files --host h2 --adopt legacy');
+  await shoal('deploy shop/files --image shoal-test:1 -v files:/data');
+  expect(await inside('files', 'ls', '/data')).toBe('old');
+  expect((await tryShoal('volume rm shop/files --yes')).exitCode).not.toBe(0);
+  expect((await shoal('app rm shop/files --yes')).err).toContain('volumes kept: shop/files');
+  await shoal('volume rm shop/files --yes');
+  await expect
+    .poll(async () => (await h2.docker.listVolumes()).Volumes.map(({ Name }) => Name))
+    .not.toContain('legacy');
+});
+
 /** Inserts one row after another, and prints the id of each one that the server has committed. */
 const WRITER = `while sleep 0.05; do
   id=$((id + 1)); timeout 3 psql -h db -qc "insert into rows values ($id)" 2>/dev/null && echo $id
@@ -63,7 +93,6 @@ describe('PostgreSQL under a stream of inserts', () => {
     writer = await containerOf('writer');
     await expectAllRowsOn('h2');
   });
-  afterAll(() => tryShoal('app rm shop/writer --yes --detach'));
 
   it('loses no committed row when its host is drained', async () => {
     const { out } = await shoal('host drain h2 --move-volumes --wait');
@@ -87,34 +116,16 @@ describe('PostgreSQL under a stream of inserts', () => {
     expect((await tryShoal(`op watch ${id}`)).err).toContain('from h3 to h2 failed');
     await expectAllRowsOn('h3');
   });
-});
 
-it("keeps the data of an image's VOLUME across an upgrade, unless the path is scratch", async () => {
-  const image = '127.0.0.1:5000/test/notes:1';
-  const dockerfile = 'FROM shoal-test:1\nVOLUME /notes /cache';
-  expect(await runInCluster(cluster, 'h1', ['docker', 'build', '-t', image, '-'], dockerfile)).toMatchObject({
-    exitCode: 0,
+  it('waits while its host is lost, and is restored from a snapshot on another host', async () => {
+    const ids = await committed();
+    await shoal('volume snapshot shop/pg --stop');
+    await cluster.script('off', 'h3');
+    const isExplained = async () => /shop\/pg.*unreachable.*volume restore/.test((await shoal('ps')).err);
+    await waitFor('the reason why the database waits', isExplained, 60_000);
+    await shoal('volume restore shop/pg --to h2 --yes');
+    const stored = await waitFor('the restored database', () => sql('select id from rows'), 90_000);
+    expect(stored.split('\n')).toEqual(expect.arrayContaining(ids));
+    expect(await volumeOf('pg')).toMatchObject({ hostName: 'h2', lastSnapshotAt: expect.any(String) });
   });
-  await cluster.host(1).exec('docker', 'push', image);
-  const { err } = await shoal('deploy shop/notes --image test/notes:1 --scratch /cache');
-  expect(err).toMatch(/VOLUME \/notes: .* shop\/notes_notes/);
-  expect(err).not.toContain('/cache');
-  await inside('notes', 'touch', '/notes/kept', '/cache/dropped');
-  await shoal('upgrade shop/notes -e VERSION=2 --min-healthy 0s');
-  expect(await inside('notes', 'find', '/notes', '/cache', '-type', 'f')).toBe('/notes/kept');
-});
-
-it('adopts a Docker volume, keeps it when its app is removed, and deletes it on request', async () => {
-  const h2 = cluster.host(2);
-  await h2.exec(...'docker run --rm --network none -v legacy:/data shoal-test:1 touch /data/old'.split(' '));
-  expect((await tryShoal('volume create shop/files --host h2 --adopt typo')).err).toMatch(/failed.*typo/);
-  await shoal('volume create shop/files --host h2 --adopt legacy');
-  await shoal('deploy shop/files --image shoal-test:1 -v files:/data');
-  expect(await inside('files', 'ls', '/data')).toBe('old');
-  expect((await tryShoal('volume rm shop/files --yes')).exitCode).not.toBe(0);
-  expect((await shoal('app rm shop/files --yes')).err).toContain('volumes kept: shop/files');
-  await shoal('volume rm shop/files --yes');
-  await expect
-    .poll(async () => (await h2.docker.listVolumes()).Volumes.map(({ Name }) => Name))
-    .not.toContain('legacy');
 });
