@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { DockerEngine } from '../../../agent/docker/dockerode/docker-engine.ts';
 
 const { signal } = new AbortController();
@@ -26,10 +26,14 @@ const inspected = {
   Config: { Image: 'app:1', Labels: {} },
 };
 
+let isHanging: boolean;
+
 /** A stub engine with a container that it lists but cannot inspect. */
 const engineServer = createServer(({ url }, response) => {
   const json = (status: number, body: unknown) => response.writeHead(status).end(JSON.stringify(body));
-  if (url?.startsWith('/containers/json')) json(200, [line('whole'), line('damaged')]);
+  if (url?.startsWith('/containers/json')) json(200, isHanging ? [line('hanging')] : [line('whole'), line('damaged')]);
+  else if (url?.startsWith('/_ping')) json(200, 'OK');
+  else if (isHanging) vi.runOnlyPendingTimers();
   else if (url?.startsWith('/containers/whole/')) json(200, inspected);
   else json(500, { message: 'readlink /var/lib/docker/overlay2/l: invalid argument' });
 });
@@ -37,18 +41,26 @@ let directory: string;
 let engine: DockerEngine;
 
 beforeEach(async () => {
+  isHanging = false;
   directory = await mkdtemp(join(tmpdir(), 'shoal-engine-'));
   engineServer.listen(join(directory, 'engine.sock'));
   await once(engineServer, 'listening');
   engine = new DockerEngine(join(directory, 'engine.sock'));
 });
 afterEach(async () => {
+  vi.useRealTimers();
   engineServer.closeAllConnections();
   engineServer.close();
   await rm(directory, { recursive: true });
 });
 
 describe('the container list', () => {
+  it('includes a container whose inspection times out, as it does while an NFS mount hangs', async () => {
+    isHanging = true;
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    expect(await engine.list(signal)).toMatchObject([{ engineId: 'hanging', isListedOnly: true }]);
+  });
+
   it('includes a container that the engine cannot inspect', async () => {
     const [damaged, whole] = await engine.list(signal);
     expect(whole).toMatchObject({ engineId: 'whole', memoryBytes: 1_024 });
