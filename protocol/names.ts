@@ -19,6 +19,9 @@ export const isName = (text: string): boolean => name.test(text);
 /** Checks the name of an app or a volume. */
 export const isAppName = (text: string): boolean => appName.test(text);
 
+const volumeName = new RegExp(VOLUME_NAME_PATTERN);
+export const isVolumeName = (text: string): boolean => volumeName.test(text);
+
 /** Converts an app's name to the characters of a DNS label. Different names can give the same result. */
 export const toDnsLabel = (app: string): string => app.toLowerCase().replaceAll(/[_.]/g, '-');
 

@@ -5,7 +5,7 @@ import { type CommandModule, type Handle, positionals } from '../command-module.
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detach.ts';
 import { option, repeatable } from '../flags/option.ts';
-import { parseApp, parseAppName, parseName } from '../parse/values.ts';
+import { parseApp, parseName } from '../parse/values.ts';
 import { parseNfs, parseVolumeName } from '../parse/volume.ts';
 import type { Session } from '../session.ts';
 import { formatAge, formatBytes } from '../view/format.ts';
@@ -135,7 +135,7 @@ async function createVolume(session: Session, flags: CreateFlags, args: readonly
     throw usageError(`${nfsOption === undefined ? '--failover' : '--nfs-option'} requires --nfs`);
   const options = nfsOption === undefined ? {} : { options: nfsOption.flatMap((list) => list.split(',')) };
   const nfs = flags.nfs && { ...flags.nfs, ...options };
-  const body = { name: parseAppName(volume, 'volume'), host, adopt, nfs, multiWriter, failover };
+  const body = { name: volume, host, adopt, nfs, multiWriter, failover };
   const response = await (await session.api()).send('createVolume', { params: { group }, body });
   const { operationId } = response.body;
   await followOperation(session, flags, { ...response, operationId }, `volume ${text} created`);

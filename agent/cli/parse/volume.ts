@@ -1,15 +1,13 @@
-import { VOLUME_NAME_PATTERN } from '../../../protocol/names.ts';
+import { isVolumeName } from '../../../protocol/names.ts';
 import type { NfsShare } from '../../../protocol/schemas/volume.ts';
 import { parseNfsShare } from '../../../protocol/volume-mounts.ts';
 import { usageError } from '../cli-error.ts';
 import { parseName } from './values.ts';
 
-const VOLUME_NAME = new RegExp(VOLUME_NAME_PATTERN);
-
 /** Parses `GROUP/VOLUME`. */
 export function parseVolumeName(text: string): { readonly group: string; readonly volume: string } {
   const [group = '', volume = '', ...rest] = text.split('/');
-  if (!VOLUME_NAME.test(volume) || rest.length > 0)
+  if (!isVolumeName(volume) || rest.length > 0)
     throw usageError(`invalid volume '${text}': expected GROUP/VOLUME, such as shop/data`);
   return { group: parseName(group, 'group'), volume };
 }

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { isAppName, isName } from '../../../protocol/names.ts';
+import { isName, isVolumeName } from '../../../protocol/names.ts';
 import { parseNfsShare } from '../../../protocol/volume-mounts.ts';
 import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
@@ -41,11 +41,11 @@ export function CreateDialog() {
     <ActionDialog
       title={t('volume.create')}
       action={t('action.save')}
-      canSubmit={isName(group) && isAppName(name) && source !== undefined}
+      canSubmit={isName(group) && isVolumeName(name) && source !== undefined}
       onSubmit={onSubmit}
     >
       <TextField label={t('deploy.group')} {...text('group', isName(group))} />
-      <TextField label={t('form.name')} {...text('name', isAppName(name))} />
+      <TextField label={t('form.name')} {...text('name', isVolumeName(name))} />
       <ChoiceField
         label={t('volume.source')}
         value={form.source}

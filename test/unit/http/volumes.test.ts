@@ -28,7 +28,7 @@ test('volumes are found by name, group, app and host', async () => {
 });
 
 test.each([
-  { name: 'data@1' },
+  { name: '../data' },
   { name: 'data', host: 'h1', adopt: '../etc' },
   { name: 'data', nfs: { server: 'nas,suid', path: '/srv' } },
   { name: 'data', nfs: { server: 'nas', path: '/srv,suid' } },
