@@ -177,6 +177,10 @@ export const limits = {
   /** Volumes that move together because replicas mount them together. */
   volumesPerMove: 64,
   volumesPerGroup: 2_000,
+  stackServices: 100,
+  /** Networks, volumes, secrets and other lists of one stack. */
+  stackItems: 256,
+  stackRevisions: 10,
   sidecars: 8,
   initContainers: 8,
   /** Distinct scratch volumes of one replica. The pause image has a directory for each. */

@@ -18,6 +18,7 @@ import { operationsModule } from '../operations/index.ts';
 import { runtimeModule } from '../runtime/index.ts';
 import { secretsModule } from '../secrets/index.ts';
 import { snapshotsModule } from '../snapshots/index.ts';
+import { stacksModule } from '../stacks/index.ts';
 import { terminalModule } from '../terminal/index.ts';
 import { volumesModule } from '../volumes/index.ts';
 import type { Platform } from './platform.ts';
@@ -49,6 +50,7 @@ const modules: readonly ModuleDeclaration[] = [
   terminalModule,
   metricsModule,
   autoscalingModule,
+  stacksModule,
 ];
 
 export const recordKinds = modules.flatMap(({ records = [] }) => records);

@@ -14,6 +14,7 @@ import type { NetworkApi } from '../network/api.ts';
 import type { OperationsApi } from '../operations/api.ts';
 import type { SecretsApi } from '../secrets/api.ts';
 import type { SnapshotsApi } from '../snapshots/api.ts';
+import type { StacksApi } from '../stacks/api.ts';
 import type { TerminalApi } from '../terminal/api.ts';
 import type { VolumesApi } from '../volumes/api.ts';
 
@@ -27,6 +28,7 @@ export interface Platform
     AppsApi,
     SecretsApi,
     ImagesApi,
+    StacksApi,
     VolumesApi,
     SnapshotsApi,
     NetworkApi,

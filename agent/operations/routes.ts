@@ -10,6 +10,7 @@ import {
   isAppOperation,
   isImageOperation,
   isMoveOperation,
+  isStackOperation,
   isVolumeOperation,
   MoveOperation,
   Operation,
@@ -136,6 +137,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
 function cancellationOf(operation: Operation): Command {
   const { id: operationId } = operation;
   if (isImageOperation(operation)) return { kind: 'image-operation.cancel', operationId };
+  if (isStackOperation(operation)) return { kind: 'stack-operation.cancel', group: operation.group, operationId };
   if (isVolumeOperation(operation)) return { kind: 'volume-operation.cancel', group: operation.group, operationId };
   if (isMoveOperation(operation)) {
     const { hostId } = operation;

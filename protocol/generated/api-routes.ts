@@ -87,6 +87,10 @@ interface Schemas {
   SnapshotRequest: Static<typeof import('../schemas/snapshot.ts').SnapshotRequest>;
   SnapshotSchedule: Static<typeof import('../schemas/snapshot.ts').SnapshotSchedule>;
   SnapshotScheduleRequest: Static<typeof import('../schemas/snapshot.ts').SnapshotScheduleRequest>;
+  Stack: Static<typeof import('../schemas/stack.ts').Stack>;
+  StackPlan: Static<typeof import('../schemas/stack.ts').StackPlan>;
+  StackRequest: Static<typeof import('../schemas/stack.ts').StackRequest>;
+  StackRollbackRequest: Static<typeof import('../schemas/stack.ts').StackRollbackRequest>;
   Token: Static<typeof import('../schemas/join-token.ts').Token>;
   TokenRequest: Static<typeof import('../schemas/join-token.ts').TokenRequest>;
   TrafficRequest: Static<typeof import('../schemas/app.ts').TrafficRequest>;
@@ -242,6 +246,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: never };
     response: undefined;
   };
+  deleteStack: {
+    request: { params: { group: string | number }; query?: { volumes?: boolean }; body?: never };
+    response: Schemas['Operation'];
+  };
   deleteUpstream: {
     request: { params: { host: string | number }; query?: never; body?: never };
     response: undefined;
@@ -252,6 +260,10 @@ export interface RouteTypes {
   };
   deploy: {
     request: { params: { group: string | number; app: string | number }; query?: { keepImageOf?: string }; body?: Schemas['DeployRequest'] };
+    response: Schemas['Operation'];
+  };
+  deployStack: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['StackRequest'] };
     response: Schemas['Operation'];
   };
   diffVersions: {
@@ -386,6 +398,10 @@ export interface RouteTypes {
   getShellSettings: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['ShellSettings'];
+  };
+  getStack: {
+    request: { params: { group: string | number }; query?: never; body?: never };
+    response: Schemas['Stack'];
   };
   getUsage: {
     request: { params?: never; query?: never; body?: never };
@@ -555,6 +571,11 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Snapshot']>; nextCursor?: string };
     item: Schemas['Snapshot'];
   };
+  listStacks: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Stack']>; nextCursor?: string };
+    item: Schemas['Stack'];
+  };
   listTokens: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Token']>; nextCursor?: string };
@@ -599,6 +620,10 @@ export interface RouteTypes {
   planRoutes: {
     request: { params: { group: string | number; app: string | number }; query?: never; body: Schemas['RoutePlanRequest'] };
     response: Schemas['RoutePlan'];
+  };
+  planStack: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['StackRequest'] };
+    response: Schemas['StackPlan'];
   };
   preheatImage: {
     request: { params?: never; query?: never; body: Schemas['PreheatRequest'] };
@@ -692,6 +717,10 @@ export interface RouteTypes {
   };
   rollBack: {
     request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['RollbackRequest'] };
+    response: Schemas['Operation'];
+  };
+  rollbackStack: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['StackRollbackRequest'] };
     response: Schemas['Operation'];
   };
   scale: {
@@ -799,9 +828,11 @@ export const routes = {
   deleteSecret: { method: 'DELETE', path: '/v1/groups/{group}/secrets/{secret}' },
   deleteSnapshot: { method: 'DELETE', path: '/v1/groups/{group}/snapshots/{snapshot}' },
   deleteSnapshotSchedule: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}/schedule' },
+  deleteStack: { method: 'DELETE', path: '/v1/stacks/{group}' },
   deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{host}' },
   deleteVolume: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}' },
   deploy: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
+  deployStack: { method: 'PUT', path: '/v1/stacks/{group}', hasBody: true },
   diffVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{from}/diff/{to}' },
   drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
   evictMember: { method: 'DELETE', path: '/v1/members/{member}', hasBody: true },
@@ -836,6 +867,7 @@ export const routes = {
   getSecret: { method: 'GET', path: '/v1/groups/{group}/secrets/{secret}' },
   getService: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/service' },
   getShellSettings: { method: 'GET', path: '/v1/shell-settings' },
+  getStack: { method: 'GET', path: '/v1/stacks/{group}' },
   getUsage: { method: 'GET', path: '/v1/usage' },
   getVersion: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
   getVolume: { method: 'GET', path: '/v1/groups/{group}/volumes/{volume}' },
@@ -871,6 +903,7 @@ export const routes = {
   listShells: { method: 'GET', path: '/v1/containers/{container}/shells' },
   listSnapshotSchedules: { method: 'GET', path: '/v1/snapshot-schedules' },
   listSnapshots: { method: 'GET', path: '/v1/snapshots' },
+  listStacks: { method: 'GET', path: '/v1/stacks' },
   listTokens: { method: 'GET', path: '/v1/tokens' },
   listTransfers: { method: 'GET', path: '/v1/transfers' },
   listUpstreams: { method: 'GET', path: '/v1/upstreams' },
@@ -881,6 +914,7 @@ export const routes = {
   planDeployment: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments/plan', hasBody: true },
   planRebalance: { method: 'GET', path: '/v1/rebalance' },
   planRoutes: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes/plan', hasBody: true, hasIdempotencyKey: true },
+  planStack: { method: 'POST', path: '/v1/stacks/{group}/plan', hasBody: true },
   preheatImage: { method: 'POST', path: '/v1/images/preheat', hasBody: true, hasIdempotencyKey: true },
   putApp: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}', hasBody: true },
   putAutoscaler: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler', hasBody: true },
@@ -904,6 +938,7 @@ export const routes = {
   revokeCredential: { method: 'DELETE', path: '/v1/credentials/{credential}' },
   revokeToken: { method: 'DELETE', path: '/v1/tokens/{token}' },
   rollBack: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollbacks', hasBody: true, hasIdempotencyKey: true },
+  rollbackStack: { method: 'POST', path: '/v1/stacks/{group}/rollback', hasBody: true, hasIdempotencyKey: true },
   scale: { method: 'PATCH', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}', hasBody: true },
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },

@@ -26,6 +26,7 @@ import { registry } from './registry.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
 import { snapshots } from './snapshots.ts';
+import { stacks } from './stacks.ts';
 import { terminal } from './terminal.ts';
 import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
@@ -47,6 +48,7 @@ export const english = {
   ...runtime,
   ...apps,
   ...secrets,
+  ...stacks,
   ...volumeFiles,
   ...snapshots,
   ...volumes,

@@ -17,6 +17,7 @@ import { routeCommands } from './route.ts';
 import { runCommands } from './run-request.ts';
 import { secretCommands } from './secret.ts';
 import { snapshotCommands } from './snapshot.ts';
+import { stackCommands } from './stack.ts';
 import { volumeCommands } from './volume.ts';
 
 /** A change to the desired state. The API turns each write request into one command, and the record's steward accepts or refuses it. */
@@ -26,6 +27,7 @@ export const Command = Type.Union([
   ...secretCommands,
   ...volumeCommands,
   ...snapshotCommands,
+  ...stackCommands,
   ...runCommands,
   ...clusterCommands,
   ...hostCommands,

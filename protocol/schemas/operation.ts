@@ -11,6 +11,7 @@ import {
   Timestamp,
   VolumeName,
 } from './common.ts';
+import { Role } from './credential.ts';
 import { ContainerPhase, PullProgress } from './host.ts';
 import { DigestSchema, RepositoryName } from './image.ts';
 import { CodedMessage, codedDetail } from './message.ts';
@@ -309,11 +310,70 @@ export const VolumeOperationRecord = Type.Object({
 });
 export type VolumeOperationRecord = Type.Static<typeof VolumeOperationRecord>;
 
+const StackOperationKind = Type.Union([
+  Type.Literal('stack-deploy'),
+  Type.Literal('stack-rollback'),
+  Type.Literal('stack-remove'),
+]);
+
+/** `recreate`: the app is deleted first, because its mode or cluster changes. */
+export const ServiceChange = Type.Union([
+  Type.Literal('create'),
+  Type.Literal('update'),
+  Type.Literal('recreate'),
+  Type.Literal('unchanged'),
+  Type.Literal('remove'),
+]);
+
+/** The progress of one service in a stack operation. */
+export const ServiceStep = Type.Object({
+  name: AppName,
+  change: ServiceChange,
+  /** `waiting` for its dependencies or a retry. Once the operation has ended, it means that the service was not touched. */
+  state: Type.Union([
+    Type.Literal('waiting'),
+    Type.Literal('running'),
+    Type.Literal('done'),
+    Type.Literal('failed'),
+    Type.Literal('reverting'),
+    Type.Literal('reverted'),
+  ]),
+  /** The app's own operation. */
+  operationId: Type.Optional(OperationIdSchema),
+  attempts: Type.Integer({ minimum: 0 }),
+  /** What it is waiting for, or why it failed. */
+  detail: Type.Optional(Type.String({ maxLength: 1_024 })),
+  codedDetail,
+});
+export type ServiceStep = Type.Static<typeof ServiceStep>;
+
+/** An operation on a stack, which starts one operation per service. Its `problem` is set as soon as it begins to revert. */
+export const StackOperationRecord = Type.Object({
+  ...common,
+  kind: StackOperationKind,
+  group: Name,
+  /** The role of `actor`, on whose behalf the services are deployed. */
+  actorRole: Role,
+  phase: Type.Union([
+    Type.Literal('preparing'),
+    Type.Literal('deploying'),
+    Type.Literal('removing'),
+    Type.Literal('reverting'),
+  ]),
+  services: Type.Array(ServiceStep),
+  /** A keyed hash of the request. */
+  digest: Type.Optional(Type.String({ maxLength: 64 })),
+  /** `stack-remove` only: the volumes that were created since this time are deleted too. */
+  volumesSince: Type.Optional(Timestamp),
+});
+export type StackOperationRecord = Type.Static<typeof StackOperationRecord>;
+
 export const OperationRecord = Type.Union([
   AppOperationRecord,
   ImageOperationRecord,
   MoveOperationRecord,
   VolumeOperationRecord,
+  StackOperationRecord,
 ]);
 export type OperationRecord = Type.Static<typeof OperationRecord>;
 
@@ -340,11 +400,21 @@ export const isVolumeOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
 ): operation is Extract<T, { kind: VolumeKind }> => operation.kind.startsWith('volume-');
 
+type StackKind = Type.Static<typeof StackOperationKind>;
+
+/** Checks whether an operation deploys or removes a stack. */
+export const isStackOperation = <T extends Pick<OperationRecord, 'kind'>>(
+  operation: T,
+): operation is Extract<T, { kind: StackKind }> => operation.kind.startsWith('stack-');
+
 /** Checks whether an operation changes one app. */
 export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
-): operation is Exclude<T, { kind: ImageKind | MoveKind | VolumeKind }> =>
-  !isImageOperation(operation) && !isMoveOperation(operation) && !isVolumeOperation(operation);
+): operation is Exclude<T, { kind: ImageKind | MoveKind | VolumeKind | StackKind }> =>
+  !isImageOperation(operation) &&
+  !isMoveOperation(operation) &&
+  !isVolumeOperation(operation) &&
+  !isStackOperation(operation);
 
 /** The progress of one replica in a running operation. */
 export const OperationStep = Type.Object({
@@ -479,7 +549,24 @@ export const MoveOperation = Type.Object(
 );
 export type MoveOperation = Type.Static<typeof MoveOperation>;
 
-export const Operation = Type.Union([AppOperation, ImageOperation, MoveOperation, VolumeOperation], {
+export const StackOperation = Type.Object(
+  {
+    ...StackOperationRecord.properties,
+    ...apiFields,
+    /** `done` and `total` count the steps of the app's own operation while it runs. */
+    services: Type.Array(
+      Type.Object({
+        ...ServiceStep.properties,
+        done: Type.Optional(Type.Integer()),
+        total: Type.Optional(Type.Integer()),
+      }),
+    ),
+  },
+  { $id: 'StackOperation' },
+);
+export type StackOperation = Type.Static<typeof StackOperation>;
+
+export const Operation = Type.Union([AppOperation, ImageOperation, MoveOperation, VolumeOperation, StackOperation], {
   $id: 'Operation',
 });
 export type Operation = Type.Static<typeof Operation>;

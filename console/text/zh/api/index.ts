@@ -27,6 +27,7 @@ import { registry } from './registry.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
 import { snapshots } from './snapshots.ts';
+import { stacks } from './stacks.ts';
 import { terminal } from './terminal.ts';
 import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
@@ -48,6 +49,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...runtime,
   ...apps,
   ...secrets,
+  ...stacks,
   ...volumeFiles,
   ...snapshots,
   ...volumes,

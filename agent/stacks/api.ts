@@ -1,0 +1,19 @@
+import type { CommandOf } from '../../protocol/schemas/commands.ts';
+import type { Stack, StackPlan, StackRequest } from '../../protocol/schemas/stack.ts';
+import type { PlanContext } from '../apps/api.ts';
+import type { OperationsPlatform } from '../operations/api.ts';
+
+/** What routes use of the stacks module. */
+export interface StacksApi {
+  readonly stacks: {
+    list(): readonly Stack[];
+    /** Computes what a deploy would do, and changes nothing. Problems of the stack are returned as notices. */
+    plan(name: string, request: StackRequest, context: PlanContext): Promise<StackPlan>;
+    /** Plans a deploy and returns its command. @throws ShoalError invalid-request with all errors of the plan */
+    deployCommand(name: string, request: StackRequest, context: PlanContext): Promise<CommandOf<'stack.deploy'>>;
+    /** Returns the command that deploys an earlier revision. @throws ShoalError not-found, invalid-request */
+    rollbackCommand(name: string, to: number | undefined, context: PlanContext): Promise<CommandOf<'stack.deploy'>>;
+  };
+}
+
+export type StacksPlatform = StacksApi & OperationsPlatform;

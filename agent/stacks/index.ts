@@ -1,0 +1,3 @@
+import { stackRoutes } from './routes.ts';
+
+export const stacksModule = { routes: [stackRoutes] };

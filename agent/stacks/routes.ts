@@ -1,0 +1,139 @@
+import type { FastifyRequest } from 'fastify';
+import Type from 'typebox';
+import { ShoalError } from '../../protocol/errors.ts';
+import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import { Name } from '../../protocol/schemas/common.ts';
+import { Operation } from '../../protocol/schemas/operation.ts';
+import { Stack, StackPlan, StackRequest, StackRollbackRequest } from '../../protocol/schemas/stack.ts';
+import { actorOf } from '../http/command.ts';
+import { pageOfItems } from '../http/pages.ts';
+import { requires } from '../http/permission.ts';
+import type { Routes } from '../http/route-context.ts';
+import { flag, pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
+import { runOperation } from '../operations/run-operation.ts';
+import type { StacksPlatform } from './api.ts';
+
+const tags = ['stacks'];
+const path = '/v1/stacks/:group';
+const params = Type.Object({
+  group: Type.String({ ...Name, description: 'The name of the stack, and of its group.' }),
+});
+const accepted = responses({ 202: ref(Operation) });
+const contextOf = (request: FastifyRequest) => ({ actor: actorOf(request), signal: request.signal });
+
+export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
+  app.get(
+    '/v1/stacks',
+    {
+      config: requires('read', 'group'),
+      schema: {
+        operationId: 'listStacks',
+        tags,
+        querystring: query(pageQuery),
+        response: responses({ 200: pageOf(Stack) }),
+      },
+    },
+    (request) => pageOfItems(platform.stacks.list(), ({ name }) => name, request.query),
+  );
+
+  app.get(
+    path,
+    {
+      config: requires('read', 'group'),
+      schema: { operationId: 'getStack', tags, params, response: responses({ 200: ref(Stack) }) },
+    },
+    ({ params: { group: stack } }) => {
+      const found = platform.stacks.list().find(({ name }) => name === stack);
+      if (found === undefined) throw new ShoalError('not-found', msg('stacks.not-found', { stack }));
+      return found;
+    },
+  );
+
+  // A PUT, because the catalog stores a hash of every POST that has an idempotency key, and this body can contain secrets.
+  app.put(
+    path,
+    {
+      config: requires('stack.deploy', 'group'),
+      bodyLimit: limits.apiSpecBodyBytes,
+      schema: {
+        operationId: 'deployStack',
+        description:
+          'Deploys the services of a stack in dependency order. While it runs, the same request joins it and any other fails with 409.',
+        tags,
+        params,
+        body: ref(StackRequest),
+        response: accepted,
+      },
+    },
+    async (request, reply) =>
+      runOperation(
+        platform,
+        request,
+        reply,
+        await platform.stacks.deployCommand(request.params.group, request.body, contextOf(request)),
+      ),
+  );
+
+  app.post(
+    `${path}/plan`,
+    {
+      config: { ...requires('stack.deploy', 'group'), isNoCommand: true },
+      bodyLimit: limits.apiSpecBodyBytes,
+      schema: {
+        operationId: 'planStack',
+        description:
+          'A dry run of `deployStack`. What would make the deploy fail is returned as notices with the level `error`.',
+        tags,
+        params,
+        body: ref(StackRequest),
+        response: responses({ 200: ref(StackPlan) }),
+      },
+    },
+    (request) => platform.stacks.plan(request.params.group, request.body, contextOf(request)),
+  );
+
+  app.post(
+    `${path}/rollback`,
+    {
+      config: requires('stack.deploy', 'group'),
+      schema: {
+        operationId: 'rollbackStack',
+        description:
+          'Deploys an earlier revision again, with its images and secrets, and removes the services that were added since.',
+        tags,
+        params,
+        body: ref(StackRollbackRequest),
+        response: accepted,
+      },
+    },
+    async (request, reply) =>
+      runOperation(
+        platform,
+        request,
+        reply,
+        await platform.stacks.rollbackCommand(request.params.group, request.body.to, contextOf(request)),
+      ),
+  );
+
+  app.delete(
+    path,
+    {
+      config: requires('stack.delete', 'group'),
+      schema: {
+        operationId: 'deleteStack',
+        description: "Removes a stack's services, networks and secrets.",
+        tags,
+        params,
+        querystring: query({ volumes: flag('Also delete its volumes. This works even after the stack was removed.') }),
+        response: accepted,
+      },
+    },
+    (request, reply) =>
+      runOperation(platform, request, reply, {
+        kind: 'stack.delete',
+        ...request.params,
+        volumes: request.query.volumes === 'true',
+      }),
+  );
+};

@@ -1,0 +1,144 @@
+import Type from 'typebox';
+import { limits } from '../limits.ts';
+import { DeployRequest } from './app.ts';
+import { AppName, Name } from './common.ts';
+import { codedDetail } from './message.ts';
+import { NetworkRequest, Port } from './network.ts';
+import { RouteRequest, routeLimits } from './route.ts';
+import { SecretChange } from './secret.ts';
+import { SecretName } from './secret-ref.ts';
+import { VersionSpec } from './version.ts';
+import { NfsShare } from './volume.ts';
+
+const closed = { additionalProperties: false } as const;
+const list = <Item extends Type.TSchema>(item: Item, maxItems: number = limits.stackItems) =>
+  Type.Optional(Type.Array(item, { maxItems }));
+
+/** A place in a Compose file, such as `services.web.ports` on line 12. It is used only in messages. */
+export const SourceLocation = Type.Object(
+  {
+    file: Type.String({ maxLength: 1_024 }),
+    line: Type.Integer({ minimum: 0 }),
+    key: Type.String({ maxLength: 1_024 }),
+  },
+  closed,
+);
+export type SourceLocation = Type.Static<typeof SourceLocation>;
+const at = Type.Optional(SourceLocation);
+
+/** `error`: the stack cannot be deployed. `warning`: something is ignored or differs from Compose. `note`: a choice that Shoal made. */
+export const StackNotice = Type.Object({
+  level: Type.Union([Type.Literal('error'), Type.Literal('warning'), Type.Literal('note')]),
+  at,
+  detail: Type.String(),
+  codedDetail,
+});
+export type StackNotice = Type.Static<typeof StackNotice>;
+
+const Dependency = Type.Object(
+  {
+    service: AppName,
+    condition: Type.Union([Type.Literal('started'), Type.Literal('healthy'), Type.Literal('completed')]),
+    at,
+  },
+  closed,
+);
+
+/** A port that every host serves. Without `published`, Shoal picks a free one. */
+const StackPort = Type.Object(
+  {
+    target: Port,
+    published: Type.Optional(Port),
+    protocol: Type.Union([Type.Literal('tcp'), Type.Literal('udp')]),
+    at,
+  },
+  closed,
+);
+
+/** One app of a stack. */
+export const StackService = Type.Object(
+  {
+    name: AppName,
+    spec: VersionSpec,
+    ...Type.Pick(DeployRequest, [
+      'cluster',
+      'mode',
+      'replicas',
+      'rollout',
+      'canary',
+      'traffic',
+      'autoscale',
+      'schedule',
+      'timeZone',
+    ]).properties,
+    dependsOn: list(Dependency),
+    ports: list(StackPort, routeLimits.routesPerApp),
+    routes: list(Type.Object({ ...RouteRequest.properties, at }, closed), routeLimits.routesPerApp),
+    /** The host paths among `spec.binds` that hold data. The service is pinned to one host, with all others that use these paths. */
+    dataPaths: list(Type.String({ pattern: '^/', maxLength: 1_024 })),
+    at,
+    /** The origin of fields, by JSON pointer such as `/spec/image`. An error uses the longest matching pointer, or else `at`. */
+    origins: Type.Optional(Type.Record(Type.String({ maxLength: 256 }), SourceLocation, { maxProperties: 256 })),
+  },
+  closed,
+);
+export type StackService = Type.Static<typeof StackService>;
+
+/** An external object must exist already, and is never changed or deleted. */
+const external = Type.Optional(Type.Boolean());
+
+const StackVolume = Type.Object(
+  {
+    name: AppName,
+    external,
+    nfs: Type.Optional(NfsShare),
+    /** The first content of the volume. `directory` is on the client, which imports it as `snapshot` if the plan asks for that. */
+    seed: Type.Optional(
+      Type.Object(
+        { directory: Type.String({ maxLength: 4_096 }), snapshot: Type.Optional(Type.String({ maxLength: 64 })) },
+        closed,
+      ),
+    ),
+    at,
+  },
+  closed,
+);
+
+/** A stack in Shoal's own terms, with all variables and local files resolved. An agent reads no path that is named in it. */
+export const StackDocument = Type.Object(
+  {
+    services: Type.Array(StackService, { minItems: 1, maxItems: limits.stackServices }),
+    /** The services of inactive profiles. They are neither deployed nor pruned. */
+    inactive: list(AppName),
+    /** Named networks, by their mesh-wide names. */
+    networks: list(Type.Object({ ...NetworkRequest.properties, name: Name, external, at }, closed)),
+    volumes: list(StackVolume),
+    /** A secret without a value is external. */
+    secrets: list(Type.Object({ name: SecretName, valueBase64: SecretChange.properties.valueBase64, at }, closed)),
+  },
+  { ...closed, $id: 'StackDocument' },
+);
+export type StackDocument = Type.Static<typeof StackDocument>;
+
+/** Compose files with everything that they refer to. Paths are looked up in `files`, never on an agent's disk. */
+export const ComposeSource = Type.Object(
+  {
+    files: Type.Record(Type.String({ maxLength: 1_024 }), Type.String({ maxLength: limits.fileBytes }), {
+      maxProperties: limits.stackItems,
+      description: 'Text by relative path.',
+    }),
+    composeFiles: Type.Optional(
+      Type.Array(Type.String({ maxLength: 1_024 }), {
+        maxItems: 16,
+        description: 'Default: compose.yaml and its usual alternatives.',
+      }),
+    ),
+    variables: Type.Optional(
+      Type.Record(Type.String({ maxLength: 256 }), Type.String({ maxLength: 65_536 }), { maxProperties: 1_024 }),
+    ),
+    profiles: list(Type.String({ maxLength: 128 })),
+    routes: list(Type.String({ maxLength: 1_024, description: 'SERVICE=NAME:PORT' })),
+  },
+  closed,
+);
+export type ComposeSource = Type.Static<typeof ComposeSource>;

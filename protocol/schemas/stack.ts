@@ -1,0 +1,155 @@
+import Type from 'typebox';
+import { limits } from '../limits.ts';
+import { AppMode } from './app.ts';
+import { AppName, Name, OperationIdSchema, Timestamp } from './common.ts';
+import { ServiceChange } from './operation.ts';
+import { command, requestBody } from './request.ts';
+import { ComposeSource, StackDocument, StackNotice } from './stack-document.ts';
+
+const ttlMs = Type.Optional(
+  Type.Integer({
+    minimum: 0,
+    maximum: 365 * 86_400_000,
+    description:
+      'Remove the stack after this time, with the volumes created from now on. 0 cancels that. Default: unchanged.',
+  }),
+);
+
+export const StackRequest = requestBody(
+  'StackRequest',
+  {
+    document: Type.Optional(StackDocument),
+    compose: Type.Optional(ComposeSource),
+    prune: Type.Optional(Type.Boolean({ description: 'Remove the services that are no longer in the stack.' })),
+    rollback: Type.Optional(Type.Boolean({ description: 'Undo all changes if a service fails. Default: true.' })),
+    autoPorts: Type.Optional(
+      Type.Boolean({ description: 'Use a free port in place of a port or route name that is taken.' }),
+    ),
+    ttlMs,
+  },
+  'Give either `compose`, or the `document` that `shoal stack config --json` prints.',
+);
+export type StackRequest = Type.Static<typeof StackRequest>;
+
+export const StackRollbackRequest = requestBody('StackRollbackRequest', {
+  to: Type.Optional(
+    Type.Integer({ minimum: 1, description: 'A revision number. Default: the one before the current state.' }),
+  ),
+});
+
+/** What a deploy would do. It can go ahead if no notice is an error. */
+export const StackPlan = Type.Object(
+  {
+    services: Type.Array(
+      Type.Object({
+        name: AppName,
+        change: ServiceChange,
+        mode: AppMode,
+        image: Type.String(),
+        replicas: Type.Integer(),
+        urls: Type.Array(Type.String()),
+      }),
+    ),
+    /** The volumes whose `seed` needs a snapshot, because they do not exist yet. */
+    seeds: Type.Array(AppName),
+    notices: Type.Array(StackNotice),
+  },
+  { $id: 'StackPlan' },
+);
+export type StackPlan = Type.Static<typeof StackPlan>;
+
+/** A successful deploy. Its content is stored under the id of its operation. */
+const StackRevision = Type.Object({
+  number: Type.Integer({ minimum: 1 }),
+  operationId: OperationIdSchema,
+  createdAt: Timestamp,
+  createdBy: Type.String({ maxLength: 128 }),
+});
+
+const stackFields = {
+  /** Also the name of its group. */
+  name: Name,
+  /** The latest revisions, oldest first. */
+  revisions: Type.Array(StackRevision, { maxItems: limits.stackRevisions }),
+  /** The latest operation. Only one runs at a time. */
+  operationId: OperationIdSchema,
+  expiresAt: Type.Optional(Timestamp),
+  createdAt: Timestamp,
+};
+
+export const Stack = Type.Object(
+  {
+    ...stackFields,
+    /** `failed`: the latest operation failed and was not undone. `degraded`: a service lacks ready replicas. */
+    status: Type.Union([
+      Type.Literal('deploying'),
+      Type.Literal('removing'),
+      Type.Literal('running'),
+      Type.Literal('degraded'),
+      Type.Literal('failed'),
+    ]),
+    services: Type.Array(
+      Type.Object({
+        name: AppName,
+        mode: AppMode,
+        image: Type.String(),
+        replicas: Type.Integer(),
+        ready: Type.Integer(),
+        /** Jobs only: the state of the latest run. */
+        runState: Type.Optional(Type.String()),
+        urls: Type.Array(Type.String()),
+      }),
+    ),
+  },
+  { $id: 'Stack' },
+);
+export type Stack = Type.Static<typeof Stack>;
+
+const names = Type.Array(Type.String({ maxLength: 256 }), { maxItems: 4_096 });
+
+/** What a stack has created, and may therefore delete. */
+export const StackInventory = Type.Object({
+  services: names,
+  /** As `APP/ID`. */
+  routes: names,
+  networks: names,
+  volumes: names,
+  secrets: names,
+  /** The name of the host that holds each data path. */
+  pins: Type.Record(Type.String({ maxLength: 1_024 }), Name),
+});
+export type StackInventory = Type.Static<typeof StackInventory>;
+
+export const StackRecord = Type.Object({
+  ...stackFields,
+  inventory: StackInventory,
+  /** When the stack was given a time to live. Older volumes survive its expiry. */
+  temporarySince: Type.Optional(Timestamp),
+  /** True if the latest operation failed and left changes behind. */
+  isIncomplete: Type.Optional(Type.Boolean()),
+  /** A removed stack is remembered while it has volumes or data paths. */
+  isRemoved: Type.Optional(Type.Boolean()),
+});
+export type StackRecord = Type.Static<typeof StackRecord>;
+
+export const stackCommands = [
+  command('stack.deploy', {
+    group: Name,
+    /** The encrypted changes, as planned by the member that received the request. */
+    content: Type.String(),
+    /** Identifies the request, so that a repeated one joins the running operation. */
+    digest: Type.String({ maxLength: 64 }),
+    /** The stack's latest operation when the changes were planned. */
+    basedOn: Type.Optional(OperationIdSchema),
+    services: Type.Array(Type.Object({ name: AppName, change: ServiceChange })),
+    inventory: StackInventory,
+    isRollback: Type.Boolean(),
+    ttlMs,
+  }),
+  command('stack.delete', {
+    group: Name,
+    volumes: Type.Optional(Type.Boolean()),
+    isExpiry: Type.Optional(Type.Boolean()),
+  }),
+  command('stack-operation.cancel', { group: Name, operationId: OperationIdSchema }),
+] as const;
