@@ -29,6 +29,10 @@ export const useVersions = (params: AppName) =>
 export const useRoutes = (app?: AppName) =>
   useList('listRoutes', { query: { ...app }, topics: ['apps', 'members'], keyOf: idOf });
 
+export const stackTopics: readonly Topic[] = ['apps', 'operations', ...containerTopics];
+
+export const useStacks = () => useList('listStacks', { topics: stackTopics, keyOf: nameOf });
+
 export const useGroups = () => useList('listGroups', { topics: ['apps'], keyOf: nameOf });
 
 export const useGroupDefaults = () => useItem('getGroupDefaults', { topics: ['apps'] });

@@ -39,6 +39,7 @@ import {
   type AppOperationRecord,
   isAppOperation,
   isImageOperation,
+  isStackOperation,
   isVolumeOperation,
   type Move,
   type OperationRecord,
@@ -48,6 +49,7 @@ import {
 import type { DeploymentPlan } from '../../protocol/schemas/plan.ts';
 import type { Run } from '../../protocol/schemas/run.ts';
 import type { Snapshot } from '../../protocol/schemas/snapshot.ts';
+import type { Stack } from '../../protocol/schemas/stack.ts';
 import type { Version } from '../../protocol/schemas/version.ts';
 import type { Volume } from '../../protocol/schemas/volume.ts';
 import { FakeImages } from './images-fake.ts';
@@ -55,6 +57,16 @@ import { hostA, newWorld, type World } from './model-world.ts';
 
 export const ADMIN_TOKEN = 'shoal_secret-of-the-admin';
 export const GUEST_TOKEN = 'shoal_secret-of-a-guest';
+
+const emptyStackDeploy = (group: string, isRollback: boolean): CommandOf<'stack.deploy'> => ({
+  kind: 'stack.deploy',
+  group,
+  content: 'encrypted',
+  digest: '',
+  services: [],
+  inventory: { services: [], routes: [], networks: [], volumes: [], secrets: [], pins: {} },
+  isRollback,
+});
 
 /** An in-memory platform. The real decision functions run on an in-memory catalog, and tests supply the hosts and containers. */
 export class FakePlatform implements Platform {
@@ -68,6 +80,7 @@ export class FakePlatform implements Platform {
   readonly allContainers: Container[] = [];
   readonly allEvents: Event[] = [];
   readonly allSnapshots: Snapshot[] = [];
+  readonly allStacks: Stack[] = [];
   readonly allVolumes: Volume[] = [];
   readonly moves: Move[] = [];
   /** Every command that was run, with its context. */
@@ -98,6 +111,12 @@ export class FakePlatform implements Platform {
     schedules: () => [],
     export: (group, id) => Promise.reject(new ShoalError('not-found', msg('snapshots.not-found', { group, id }))),
     import: () => Promise.reject(new ShoalError('invalid-request', msg('snapshots.invalid-file'))),
+  };
+  stacks: Platform['stacks'] = {
+    list: () => this.allStacks,
+    plan: async () => ({ services: [], seeds: [], notices: [] }),
+    deployCommand: async (group) => emptyStackDeploy(group, false),
+    rollbackCommand: async (group) => emptyStackDeploy(group, true),
   };
   volumes: Platform['volumes'] = {
     list: (group) => this.allVolumes.filter((volume) => (group ?? volume.group) === volume.group),
@@ -198,22 +217,24 @@ export class FakePlatform implements Platform {
   operations = ({ app }: { readonly app?: string } = {}) =>
     this.#list<OperationRecord>('operations/')
       .filter(({ item }) => app === undefined || ('app' in item && item.app === app))
-      .map(({ item }) =>
-        isImageOperation(item)
-          ? composeImageOperation(item, (hostId) => this.#seen(hostId))
-          : isAppOperation(item)
-            ? composeOperation(item, this.allContainers, { deployment: this.#deploymentOf(item) })
-            : isVolumeOperation(item)
-              ? this.#volumeOperation(item)
-              : composeMoves(item, {
-                  containers: [],
-                  stuck: new Map(),
-                  host: undefined,
-                  hasOtherHosts: true,
-                  nowMs: 0,
-                  nameOf: (hostId) => hostId,
-                }),
-      );
+      .map(({ item }) => {
+        if (isImageOperation(item)) return composeImageOperation(item, (hostId) => this.#seen(hostId));
+        if (isAppOperation(item))
+          return composeOperation(item, this.allContainers, { deployment: this.#deploymentOf(item) });
+        if (isVolumeOperation(item)) return this.#volumeOperation(item);
+        if (isStackOperation(item)) {
+          const done = item.services.filter(({ state }) => state === 'done').length;
+          return { ...item, done, total: item.services.length };
+        }
+        return composeMoves(item, {
+          containers: [],
+          stuck: new Map(),
+          host: undefined,
+          hasOtherHosts: true,
+          nowMs: 0,
+          nameOf: (hostId) => hostId,
+        });
+      });
   /** The services with their endpoints, by `group/app`. */
   readonly liveServices = new Map<string, NetworkService>();
   readonly networkChecks: NetworkCheck[] = [];

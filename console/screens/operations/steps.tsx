@@ -3,6 +3,7 @@ import type {
   MoveStep,
   Operation,
   OperationStep,
+  StackOperation,
   VolumeOperation,
 } from '../../../protocol/schemas/operation.ts';
 import { formatBytes } from '../../../protocol/units.ts';
@@ -14,7 +15,8 @@ import { Progress } from '../../ui/meter.tsx';
 import { Empty } from '../../ui/panel.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
-import { isImageOperation, isMoveOperation, isVolumeOperation, Subject } from './subject.tsx';
+import { ServiceSteps } from '../stacks/service-steps.tsx';
+import { isImageOperation, isMoveOperation, isStackOperation, isVolumeOperation, Subject } from './subject.tsx';
 
 const tones: Readonly<Record<OperationStep['step'] | ImageOperationStep['step'] | MoveStep['step'], Tone>> = {
   waiting: 'idle',
@@ -37,8 +39,9 @@ const tones: Readonly<Record<OperationStep['step'] | ImageOperationStep['step'] 
   stayed: 'idle',
 };
 
-/** Lists an operation's steps per replica, container or host. For a drain, it also shows the image data left to hand off. */
+/** Lists an operation's steps per service, replica, container or host. For a drain, it also shows the image data left to hand off. */
 export function Steps({ operation }: { readonly operation: Operation }) {
+  if (isStackOperation(operation)) return <ServiceSteps operation={operation} />;
   if (isVolumeOperation(operation)) return <VolumeSteps operations={[operation]} />;
   const moves = (isMoveOperation(operation) && operation.volumeMoves) || [];
   const leftBytes = (isMoveOperation(operation) && operation.blobsLeftBytes) || 0;
@@ -84,7 +87,7 @@ function VolumeSteps({ operations }: { readonly operations: readonly VolumeOpera
   return <Table caption={t('nav.volumes')} columns={columns} items={operations} keyOf={({ id }) => id} />;
 }
 
-function StepTable({ operation }: { readonly operation: Exclude<Operation, VolumeOperation> }) {
+function StepTable({ operation }: { readonly operation: Exclude<Operation, VolumeOperation | StackOperation> }) {
   if (isImageOperation(operation))
     return (
       <Table

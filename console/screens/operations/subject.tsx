@@ -3,10 +3,11 @@ import type {
   ImageOperation,
   MoveOperation,
   Operation,
+  StackOperation,
   VolumeOperation,
 } from '../../../protocol/schemas/operation.ts';
 import { linkTo } from '../../store/link.ts';
-import { useApps } from '../../store/lists.ts';
+import { useApps, useStacks } from '../../store/lists.ts';
 import { t } from '../../text/text.ts';
 
 const imageKinds: ReadonlySet<string> = new Set<ImageOperation['kind']>(['preheat', 'verify', 'collect']);
@@ -16,14 +17,20 @@ export const isImageOperation = (operation: Operation): operation is ImageOperat
 export const isMoveOperation = (operation: Operation): operation is MoveOperation => moveKinds.has(operation.kind);
 export const isVolumeOperation = (operation: Operation): operation is VolumeOperation =>
   operation.kind.startsWith('volume-');
+export const isStackOperation = (operation: Operation): operation is StackOperation =>
+  operation.kind.startsWith('stack-');
 export const isAppOperation = (operation: Operation): operation is AppOperation =>
-  !isImageOperation(operation) && !isMoveOperation(operation) && !isVolumeOperation(operation);
+  !isImageOperation(operation) &&
+  !isMoveOperation(operation) &&
+  !isVolumeOperation(operation) &&
+  !isStackOperation(operation);
 
-/** Shows the app, image, volumes or host that an operation targets. */
+/** Shows the app, stack, image, volumes or host that an operation targets. */
 export function Subject({ operation }: { readonly operation: Operation }) {
   if (isAppOperation(operation)) {
     return <AppSubject operation={operation} />;
   }
+  if (isStackOperation(operation)) return <StackSubject name={operation.group} />;
   if (isImageOperation(operation))
     return <span class="wrap">{operation.image?.reference ?? t('operation.allImages')}</span>;
   if (isVolumeOperation(operation)) {
@@ -42,6 +49,12 @@ export function Subject({ operation }: { readonly operation: Operation }) {
   ) : (
     <a href={linkTo(['hosts', hostId])}>{hostName ?? hostId}</a>
   );
+}
+
+/** Links to the stack, unless it was removed. */
+function StackSubject({ name }: { readonly name: string }) {
+  const isThere = useStacks().value?.some((one) => one.name === name) !== false;
+  return isThere ? <a href={linkTo(['stacks', name])}>{name}</a> : <span>{name}</span>;
 }
 
 /** Links to the app, unless it was deleted or its first deployment failed. */
