@@ -15,6 +15,7 @@ import {
   MoveOperation,
   Operation,
   OperationState,
+  StackOperation,
   VolumeOperation,
 } from '../../protocol/schemas/operation.ts';
 import { NoRequest } from '../../protocol/schemas/request.ts';
@@ -51,6 +52,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
               ImageOperation.properties.kind,
               MoveOperation.properties.kind,
               VolumeOperation.properties.kind,
+              StackOperation.properties.kind,
             ]),
           ),
         }),

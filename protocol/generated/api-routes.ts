@@ -522,7 +522,7 @@ export interface RouteTypes {
     item: Schemas['Network'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
