@@ -65,7 +65,7 @@ async function runCommand(
   command: readonly string[],
 ): Promise<void> {
   const [container] = await context.runningUsers();
-  if (container?.engineId === undefined) throw new ShoalError('conflict', msg('snapshots.exec-no-container'));
+  if (container === undefined) throw new ShoalError('conflict', msg('snapshots.exec-no-container'));
   const exec = await engine.exec(container.engineId, { command, tty: false, cols: 80, rows: 24 }, context.signal);
   exec.endInput();
   const ended = new AbortController();

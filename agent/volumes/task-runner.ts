@@ -15,6 +15,7 @@ import {
   runningOperationOf,
 } from './core/copies.ts';
 import { cleanupWrites, ended, operationWrite } from './core/end-operation.ts';
+import { whyStranded } from './core/locations.ts';
 import type { LocalCopies } from './local-copies.ts';
 import { stewardKeyOf, volumeRecords } from './records.ts';
 import type { TaskContext, TaskProgress, VolumeTask } from './volume-task.ts';
@@ -23,6 +24,8 @@ const AT_ONCE_MAX = 4;
 const PROGRESS_MS = 1_000;
 /** The steward ends an operation whose host has been unreachable for this long. */
 const HOST_LOST_MS = 15_000;
+/** How long an operation waits for the replicas that it stopped, so that a schedule does not stop the next replica too early. */
+const RESTART_MS = 2 * 60_000;
 
 type Kind = VolumeOperationRecord['kind'];
 
@@ -113,9 +116,17 @@ export class TaskRunner {
       throw new ShoalError('not-ready', msg('volumes.interrupted', { host }));
     const task = this.#tasks.get(operation.kind);
     if (task === undefined) throw new Error(`no module performs operations of kind ${operation.kind}`);
+    this.#checkHost(operation);
     const report = this.#reporter(operation.id, progress);
     if (!hasEffect) report({ phase: 'copying' });
     await task(this.#contextOf(operation, report, signal));
+  }
+
+  #checkHost({ kind, group, volumes: [name = ''], hostId }: VolumeOperationRecord): void {
+    if (kind !== 'volume-restore' && kind !== 'volume-reset') return;
+    const { records, stateOf, name: hostName } = this.#context;
+    const reason = whyStranded(records, { group, name }, { hostId, hostName }, stateOf);
+    if (reason !== undefined) throw new ShoalError('conflict', reason);
   }
 
   #reporter(id: OperationId, progress: TaskProgress): TaskContext['report'] {
@@ -135,7 +146,7 @@ export class TaskRunner {
   }
 
   #contextOf(operation: VolumeOperationRecord, report: TaskContext['report'], signal: AbortSignal): TaskContext {
-    const { records, clock, write } = this.#context;
+    const { records, clock, write, waitUntil, findLocalContainer } = this.#context;
     const {
       id,
       kind,
@@ -150,9 +161,24 @@ export class TaskRunner {
       currentCopy: async () => (await current()).dockerName,
       runningUsers: async () => {
         const users = await this.#copies.users([await current()], signal);
-        return [...new Set(users.flatMap(({ isRunning, replica }) => (isRunning && replica) || []))];
+        const isMain = ({ engineId, replica }: (typeof users)[number]) => Number(engineId === replica?.engineId);
+        return users
+          .filter(({ isRunning, replica }) => isRunning && replica !== undefined)
+          .sort((a, b) => Number(b.isWriter) - Number(a.isWriter) || isMain(b) - isMain(a));
       },
-      whileStopped: async (work) => this.#copies.whileStopped([await current()], signal, work),
+      whileStopped: async (work) => {
+        const copies = [await current()];
+        const ready = (await this.#copies.users(copies, signal)).flatMap(({ replica }) =>
+          replica?.ready ? replica.id : [],
+        );
+        const result = await this.#copies.whileStopped(copies, signal, work);
+        const areBack = () =>
+          ready
+            .flatMap((each) => findLocalContainer(each) ?? [])
+            .every(({ ready, phase }) => ready || phase === 'completed');
+        await waitUntil(areBack, RESTART_MS, signal);
+        return result;
+      },
       replaceCopy: async (fill) => {
         const copy = await this.#copies.stage(group, name, id, signal);
         await fill(copy.dockerName);

@@ -1,5 +1,5 @@
-import type { ContainerState } from '../../protocol/schemas/host.ts';
 import type { VolumeOperationRecord } from '../../protocol/schemas/operation.ts';
+import type { VolumeUser } from '../docker/engine.ts';
 
 export type TaskProgress = Partial<Pick<VolumeOperationRecord, 'phase' | 'bytes' | 'totalBytes'>>;
 
@@ -12,9 +12,9 @@ export interface TaskContext {
   report(progress: TaskProgress): void;
   /** Returns the Docker name of the current copy. @throws ShoalError conflict if it is not on this host or is missing */
   currentCopy(): Promise<string>;
-  /** Lists the running containers that mount the current copy. */
-  runningUsers(): Promise<readonly ContainerState[]>;
-  /** Stops the containers that mount the volume, runs `work`, and starts them again whatever happens. */
+  /** Lists Shoal's running containers that mount the current copy: writers first, and then main containers before sidecars. */
+  runningUsers(): Promise<readonly VolumeUser[]>;
+  /** Stops the containers that mount the volume, runs `work`, and starts them again whatever happens. On success, waits until they are ready. */
   whileStopped<T>(work: () => Promise<T>): Promise<T>;
   /**
    * Creates an empty copy on this host and lets `fill` write to it. If that succeeds, the copy becomes current, and the volume's

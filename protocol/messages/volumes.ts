@@ -50,6 +50,8 @@ export const volumes = {
     'Volume "{volume}" is on {host}, which is drained. Uncordon the host, or run: shoal volume move {volume} --to HOST',
   'volumes.split':
     'Volume "{volume}" is on {host}, but another volume of the same replica is not. Bring them together with shoal volume move.',
+  'volumes.would-split':
+    'Volume "{volume}" is mounted together with "{other}", which is on {host}. Choose that host, and move the volumes afterwards.',
   'volumes.not-here': 'This host does not have the current data of volume "{volume}".',
   'volumes.second-writer': 'Container {container} is still writing to volume "{volume}". Stop it first.',
   'volumes.unmanaged-writer':

@@ -7,7 +7,7 @@ import type { VolumeCopy } from '../../../protocol/schemas/volume.ts';
 import { NO_VOLUMES, type ReplicaVolumes, type VersionVolumes } from '../../apps/core/deploy/version-volumes.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { currentCopy, readVolume, runningOperationOf } from './copies.ts';
-import { isExclusive, isSoleWriter, replicaMounts, volumeNameOf } from './mounts.ts';
+import { isExclusive, isSoleWriter, linkedVolumes, replicaMounts, usesOfAll, volumeNameOf } from './mounts.ts';
 
 /** `drained`: the host is up, but must run no containers. `gone`: it is no longer a member. */
 export type HostState = 'up' | 'drained' | 'down' | 'gone';
@@ -39,6 +39,27 @@ function locate(
   if (isArriving && operation.toHostId !== undefined) return { hostId: operation.toHostId };
   if (copy === undefined) return operation && { hostId: operation.hostId };
   return copy.isDisposable === true && volume?.image !== undefined ? undefined : { hostId: copy.hostId, copy };
+}
+
+/** Returns why a volume's replicas could not mount it if it alone got a new copy on this host, as in a restore or reset. */
+export function whyStranded(
+  view: CatalogView,
+  { group, name }: { readonly group: string; readonly name: string },
+  target: Pick<VolumeCopy, 'hostId' | 'hostName'>,
+  stateOf: HostStates,
+): Message | undefined {
+  const volume = `${group}/${name}`;
+  if (currentCopy(view, group, name)?.hostId === target.hostId) return undefined;
+  const global = usesOfAll(view, group, [name]).filter(({ app }) => app.mode === 'global');
+  if (global.length > 0 && !global.some(({ mount, cluster }) => volumeNameOf(mount, cluster, target.hostName) === name))
+    return msg('volumes.global-stays', { volume });
+  const others = linkedVolumes(view, group, name)
+    .slice(1)
+    .flatMap((other) => locate(view, group, other)?.copy ?? [])
+    .filter(({ hostId, isMissing }) => stateOf(hostId) === 'up' && isMissing !== true);
+  const [other] = others;
+  if (other === undefined || others.some(({ hostId }) => hostId === target.hostId)) return undefined;
+  return msg('volumes.would-split', { volume, other: `${group}/${other.volume}`, host: other.hostName });
 }
 
 function locateReplica(

@@ -77,11 +77,44 @@ it('a failing command or full disks fail the operation, and the app keeps its da
     expect(await problemOf(mesh, { ...take, exec: ['false'] })).toContain('exited with code 1');
     host.volumeFiles.freeBytes = 0;
     expect(await problemOf(mesh, restoreOn(host))).toContain('No space');
+    const snapshot = listed(mesh)[0]?.id ?? '';
+    expect(await problemOf(mesh, { ...restoreOn(host), volume: 'copy', snapshot })).toContain('No space');
+    await mesh.until('no volume is left behind', () => volumesOf(mesh).length === 1);
     for (const other of mesh.hosts) if (other !== host) other.layers.setQuota(1);
     expect(await problemOf(mesh, { ...take, stop: true })).toContain('Not enough hosts have space');
     await settledAt(mesh, 'db', 1);
     expect(onlyReplica(mesh).files.get('row')).toBe('changed');
     expect([listed(mesh).length, host.layers.list().length]).toEqual([1, 1]);
+  }));
+
+it('a restore does not separate a volume from the others of its replica, unless their host is lost', () =>
+  onMesh(three, async (mesh) => {
+    await deployed(mesh, 1, deployOf('db', 1, { volumes: [data, { name: 'log', target: '/log' }] }));
+    const { host } = onlyReplica(mesh);
+    const target = otherThan(mesh, host);
+    await deployed(mesh, 1, take);
+    expect(await problemOf(mesh, restoreOn(target))).toContain('mounted together with "team/log"');
+    powerOff(mesh, host);
+    await mesh.until('the loss', () => target.platform.volumes.list()[0]?.status === 'unreachable');
+    await deployed(mesh, target.number, restoreOn(target));
+  }));
+
+it("a global app's volume is restored only on its own host", () =>
+  onMesh(three, async (mesh) => {
+    const { replicas: _replicas, ...deploy } = deployOf('db', 1, { volumes: [{ ...data, sharing: 'per-replica' }] });
+    await deployed(mesh, 1, { ...deploy, mode: 'global' });
+    const volume = `data@${mesh.host(1).name}`;
+    await deployed(mesh, 1, { ...take, volume });
+    expect(await problemOf(mesh, { ...restoreOn(mesh.host(2)), volume })).toContain('stays on its host');
+    await deployed(mesh, 1, { ...restoreOn(mesh.host(1)), volume });
+  }));
+
+it('the command runs in the sidecar that mounts the volume, which is back when a snapshot with a stop ends', () =>
+  onMesh(three, async (mesh) => {
+    const image = deployOf('db', 1).spec?.image ?? '';
+    await deployed(mesh, 1, deployOf('db', 1, { sidecars: [{ name: 'store', image, volumes: [data] }] }));
+    await deployed(mesh, 1, { ...take, stop: true });
+    expect(await problemOf(mesh, { ...take, exec: ['false'] })).toMatch(/code 1 in \S+\.store/);
   }));
 
 it('the registry neither serves nor collects a snapshot', () =>

@@ -41,6 +41,7 @@ export const volumes = {
   'volumes.host-drained':
     '卷“{volume}”位于已排空的主机 {host} 上。请解除封锁，或运行：shoal volume move {volume} --to HOST',
   'volumes.split': '卷“{volume}”位于 {host}，但同一副本的另一个卷不在该主机上。请用 shoal volume move 将它们移到一起。',
+  'volumes.would-split': '卷“{volume}”与位于 {host} 的“{other}”一起挂载。请选择该主机，之后再移动这些卷。',
   'volumes.not-here': '此主机没有卷“{volume}”的当前数据。',
   'volumes.second-writer': '容器 {container} 仍在写入卷“{volume}”。请先停止它。',
   'volumes.unmanaged-writer': '容器 {container} 正在写入该卷，且不由 Shoal 管理。请先停止它。',
