@@ -32,7 +32,10 @@ export type Json = string | number | boolean | null | readonly Json[] | { readon
 export interface Project {
   readonly name: string;
   readonly directory: string;
-  /** What `docker compose config --format json` prints, except that `$` is not escaped. Unknown and `x-` keys are kept. */
+  /**
+   * What `docker compose config --format json` prints, except that `$` is not escaped and that placeholders such as
+   * `command: null` are not added. Unknown and `x-` keys are kept.
+   */
   readonly model: { readonly [key: string]: Json };
   /** The variables, including those of env files. */
   readonly variables: Readonly<Record<string, string>>;

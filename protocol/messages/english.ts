@@ -4,6 +4,7 @@ import { autoscaling } from './autoscaling.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
 import { common } from './common.ts';
+import { composeLoader } from './compose-loader.ts';
 import { cron } from './cron.ts';
 import { daemon } from './daemon.ts';
 import { dataplane } from './dataplane.ts';
@@ -44,6 +45,7 @@ export const english = {
   ...hosts,
   ...operations,
   ...cron,
+  ...composeLoader,
   ...placement,
   ...runtime,
   ...apps,

@@ -5,6 +5,7 @@ import { autoscaling } from './autoscaling.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
 import { common } from './common.ts';
+import { composeLoader } from './compose-loader.ts';
 import { cron } from './cron.ts';
 import { daemon } from './daemon.ts';
 import { dataplane } from './dataplane.ts';
@@ -45,6 +46,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...hosts,
   ...operations,
   ...cron,
+  ...composeLoader,
   ...placement,
   ...runtime,
   ...apps,

@@ -1,0 +1,87 @@
+import { posix } from 'node:path';
+import { limits } from '../../limits.ts';
+import { type Message, msg, toDetail } from '../../messages/message.ts';
+import type { SourceLocation, StackNotice } from '../../schemas/stack-document.ts';
+import type { ProjectFiles } from '../project.ts';
+
+/** The work that one project may cause, over all its files and passes. Loading blocks the agent's event loop. */
+const BUDGET = { files: 512, bytes: 2 * limits.fileBytes, tokens: 100_000, values: 300_000, characters: 16_000_000 };
+const DEPTH_MAX = 64;
+const NOTICES_MAX = 100;
+/** The limit for keys and file names, as in `SourceLocation`. */
+export const NAME_LENGTH_MAX = 1_024;
+
+/** Ends the loading of an invalid project. `loadProject` turns it into a notice. */
+export class LoadError extends Error {
+  readonly at: SourceLocation | undefined;
+  readonly reason: Message;
+
+  constructor(at: SourceLocation | undefined, reason: Message) {
+    super(reason.code);
+    this.at = at;
+    this.reason = reason;
+  }
+}
+
+/** Limits a recursion that the input controls. */
+export function checkDepth(depth: number, at: SourceLocation): void {
+  if (depth > DEPTH_MAX) throw new LoadError(at, msg('compose-loader.too-deep', { max: DEPTH_MAX }));
+}
+
+/** What the variables and relative paths of a file refer to. */
+export interface Scope {
+  readonly context: LoadContext;
+  readonly directory: string;
+  readonly variables: { get(name: string): string | undefined };
+}
+
+/** The file access, notices and remaining budget of one load. */
+export class LoadContext {
+  readonly notices: StackNotice[] = [];
+  readonly unsetVariables = new Set<string>();
+  hasErrors = false;
+  readonly #remaining = { ...BUDGET };
+  readonly #files: ProjectFiles;
+  readonly #workingDirectory: string;
+
+  constructor(files: ProjectFiles, workingDirectory: string) {
+    this.#files = files;
+    this.#workingDirectory = workingDirectory;
+  }
+
+  report(level: 'error' | 'warning', at: SourceLocation | undefined, message: Message): void {
+    const isFirstError = level === 'error' && !this.hasErrors;
+    this.hasErrors ||= isFirstError;
+    if (isFirstError || this.notices.length < NOTICES_MAX) {
+      this.notices.push({ level, ...(at && { at }), ...toDetail(message, 1_024) });
+    }
+  }
+
+  /** Charges work to the budget, and ends the load if it is used up. */
+  spend(kind: keyof typeof BUDGET, amount: number, at: SourceLocation | undefined): void {
+    this.#remaining[kind] -= amount;
+    if (this.#remaining[kind] < 0) throw new LoadError(at, msg('compose-loader.too-large'));
+  }
+
+  /** Returns the name of a file in messages. */
+  nameOf(path: string): string {
+    const relative = posix.relative(this.#workingDirectory, path);
+    return (relative === '' || relative.startsWith('../../') ? path : relative).slice(0, NAME_LENGTH_MAX);
+  }
+
+  isFile(path: string, at?: SourceLocation): boolean {
+    this.spend('files', 1, at);
+    return this.#files.stat(path)?.kind === 'file';
+  }
+
+  /** Returns the text of a file. `at` is the place that refers to it. */
+  read(path: string, at: SourceLocation | undefined): string {
+    const file = this.nameOf(path);
+    this.spend('files', 1, at);
+    if (path === '/dev/null') return '';
+    this.spend('bytes', this.#files.stat(path)?.sizeBytes ?? 0, at ?? { file, line: 0, key: '' });
+    const content = this.#files.read(path);
+    if (content === undefined) throw new LoadError(at, msg('compose-loader.unreadable', { file }));
+    return new TextDecoder().decode(content).replaceAll('\r\n', '\n');
+  }
+}
