@@ -9,6 +9,7 @@ const screens = [
   'overview',
   'topology',
   'apps',
+  'stacks',
   'hosts',
   'network',
   'volumes',
@@ -21,7 +22,7 @@ const screens = [
 /** The main navigation, with a count of the running operations. */
 export function Nav() {
   const [noun = 'overview'] = route.value.parts;
-  const current = noun === 'deploy' || noun === 'containers' ? 'apps' : noun;
+  const current = noun === 'deploy' || noun === 'containers' ? 'apps' : noun === 'deploy-stack' ? 'stacks' : noun;
   const row = useScrollToCurrent(current);
   const { value: running } = useList('listOperations', {
     query: { state: 'running' },

@@ -21,6 +21,9 @@ const OperationScreen = lazy(async () => (await import('../screens/operations/op
 const OperationsScreen = lazy(async () => (await import('../screens/operations/operations.tsx')).OperationsScreen);
 const RepositoryScreen = lazy(async () => (await import('../screens/images/repository.tsx')).RepositoryScreen);
 const RouteScreen = lazy(async () => (await import('../screens/network/route.tsx')).RouteScreen);
+const StackForm = lazy(async () => (await import('../screens/stacks/stack-form.tsx')).StackForm);
+const StackScreen = lazy(async () => (await import('../screens/stacks/stack.tsx')).StackScreen);
+const StacksScreen = lazy(async () => (await import('../screens/stacks/stacks.tsx')).StacksScreen);
 const TopologyScreen = lazy(async () => (await import('../screens/topology/topology.tsx')).TopologyScreen);
 const VolumeScreen = lazy(async () => (await import('../screens/volumes/volume.tsx')).VolumeScreen);
 const VolumesScreen = lazy(async () => (await import('../screens/volumes/volumes.tsx')).VolumesScreen);
@@ -45,6 +48,14 @@ export function Screen() {
       return (
         <IfAllowed permission="app.deploy" fallback={<NotFound />}>
           <DeployScreen />
+        </IfAllowed>
+      );
+    case 'stacks':
+      return first === undefined ? <StacksScreen /> : <StackScreen key={first} name={first} />;
+    case 'deploy-stack':
+      return (
+        <IfAllowed permission="stack.deploy" fallback={<NotFound />}>
+          <StackForm key={first} name={first ?? ''} />
         </IfAllowed>
       );
     case 'network':

@@ -19,6 +19,7 @@ const shortcuts: readonly Shortcut[] = [
   { key: 'o', screen: 'overview', label: 'nav.overview' },
   { key: 't', screen: 'topology', label: 'nav.topology' },
   { key: 'a', screen: 'apps', label: 'nav.apps' },
+  { key: 's', screen: 'stacks', label: 'nav.stacks' },
   { key: 'h', screen: 'hosts', label: 'nav.hosts' },
   { key: 'n', screen: 'network', label: 'nav.network' },
   { key: 'v', screen: 'volumes', label: 'nav.volumes' },

@@ -29,9 +29,11 @@ export const useVersions = (params: AppName) =>
 export const useRoutes = (app?: AppName) =>
   useList('listRoutes', { query: { ...app }, topics: ['apps', 'members'], keyOf: idOf });
 
-export const stackTopics: readonly Topic[] = ['apps', 'operations', ...containerTopics];
+const stackTopics: readonly Topic[] = ['apps', 'operations', ...containerTopics];
 
 export const useStacks = () => useList('listStacks', { topics: stackTopics, keyOf: nameOf });
+
+export const useStack = (group: string) => useItem('getStack', { params: { group }, topics: stackTopics });
 
 export const useGroups = () => useList('listGroups', { topics: ['apps'], keyOf: nameOf });
 

@@ -67,6 +67,8 @@ it.each([
     keeps: ['Download the CA'],
   },
   { place: 'network?tab=ingress', hides: ['Edit'], keeps: [] },
+  { place: 'stacks', hides: ['Deploy a stack'], keeps: [] },
+  { place: 'stacks/shop', hides: ['Redeploy', 'Roll back', 'Remove stack'], keeps: [] },
   { place: 'volumes', hides: ['New volume'], keeps: [] },
   { place: 'volumes/shop/uploads', hides: ['Settings', 'Move', 'Reset', 'Delete volume'], keeps: [] },
   { place: 'hosts/h001', hides: ['Cordon', 'Drain', 'Edit'], keeps: [] },

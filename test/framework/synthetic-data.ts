@@ -4,6 +4,7 @@ import type { LogForward } from '../../protocol/schemas/log-forward.ts';
 import { digestOf, factsOf } from '../unit/images/fixtures.ts';
 import type { SyntheticMesh } from './synthetic-mesh.ts';
 import { addSampleNetwork } from './synthetic-network.ts';
+import { addSampleStack } from './synthetic-stacks.ts';
 import { addSampleVolumes } from './synthetic-volumes.ts';
 
 const MiB = 1024 ** 2;
@@ -59,6 +60,7 @@ function forwardsOf(mesh: SyntheticMesh): readonly LogForward[] {
 export function addSampleData(mesh: SyntheticMesh): void {
   addSampleNetwork(mesh);
   addSampleVolumes(mesh);
+  addSampleStack(mesh);
   for (const [at, { repository, tags }] of images.entries()) {
     for (const [index, tag] of tags.entries()) {
       const number = 100 * (at + 1) + index;

@@ -1,6 +1,7 @@
 import { isActive, runDurationMs } from '../../../protocol/run-state.ts';
 import type { Run } from '../../../protocol/schemas/run.ts';
 import { call } from '../../api/client.ts';
+import { runTones } from '../../format/run-tones.ts';
 import { formatElapsed } from '../../format/time.ts';
 import { linkTo } from '../../store/link.ts';
 import type { AppName } from '../../store/lists.ts';
@@ -15,18 +16,6 @@ import { ResourceView } from '../../ui/resource-view.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { LazyLogs } from '../logs/lazy-logs.tsx';
-
-const tones = {
-  pending: 'busy',
-  running: 'busy',
-  succeeded: 'ok',
-  failed: 'bad',
-  'timed-out': 'bad',
-  cancelled: 'idle',
-  unknown: 'warn',
-  missed: 'warn',
-  skipped: 'idle',
-} as const satisfies Record<Run['state'], string>;
 
 const linkToRun = ({ group, app, id }: Run): string => linkTo(['apps', group, app], { run: id });
 
@@ -69,7 +58,7 @@ const hasAttempts = ({ attempts }: Run): boolean => attempts.length > 0;
 
 const columns = (): readonly Column<Run>[] => [
   { label: t('run.one'), cell: (run) => <a href={linkToRun(run)}>{run.id}</a> },
-  { label: t('column.state'), cell: ({ state }) => <Status tone={tones[state]}>{t(`run.state.${state}`)}</Status> },
+  { label: t('column.state'), cell: ({ state }) => <Status tone={runTones[state]}>{t(`run.state.${state}`)}</Status> },
   { label: t('run.exitCode'), isNumber: true, cell: ({ exitCode }) => exitCode ?? '–' },
   { label: t('column.version'), cell: ({ version }) => `v${version}` },
   { label: t('run.attempts'), cell: ({ attempts }) => attempts.map(({ hostName }) => hostName).join(', ') || '–' },

@@ -12,7 +12,7 @@ import { Field } from '../../ui/field.tsx';
 import { PageHead, Panel } from '../../ui/panel.tsx';
 import { ProblemBox } from '../../ui/problem-box.tsx';
 import type { Request } from './draft.ts';
-import { discardDraft, operationDraftKey, saveDraft } from './drafts.ts';
+import { drafts, operationDraftKey } from './drafts.ts';
 import { PlanPanel } from './plan-panel.tsx';
 import { routeRequestsOf } from './route-entries.ts';
 import { SpecFields } from './spec-fields.tsx';
@@ -85,10 +85,10 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
       const params = { group, app };
       await planRoutes(params, routeBody);
       const { id } = await call('deploy', { params, query: { keepImageOf }, body });
-      saveDraft(operationDraftKey(id), typed);
+      drafts.save(operationDraftKey(id), typed);
       setAccepted(id);
       for (const route of routeBody.routes) await call('addRoute', { params, body: route });
-      discardDraft(draftKey);
+      drafts.discard(draftKey);
       return linkTo(['operations', id]);
     });
   };
@@ -99,7 +99,7 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
         query: { keepImageOf },
         body: { spec },
       });
-      discardDraft(draftKey);
+      drafts.discard(draftKey);
       return linkTo(['apps', group, app], { tab: 'versions', version: String(number) });
     });
   const nameError = (pointer: string, value: string): string | undefined =>
@@ -135,7 +135,7 @@ export function DeployForm({ title, draftKey, onReset, request: given, version, 
             type="button"
             class="link"
             onClick={() => {
-              discardDraft(draftKey);
+              drafts.discard(draftKey);
               onReset();
             }}
           >

@@ -7,7 +7,7 @@ import { t } from '../../text/text.ts';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { DeployForm } from './deploy-form.tsx';
 import type { Request } from './draft.ts';
-import { discardDraft, isOperationDraftKey, operationDraftKey } from './drafts.ts';
+import { drafts, isOperationDraftKey, operationDraftKey } from './drafts.ts';
 
 /**
  * Deploys a new app, or a new version of an app with `#/deploy?group=…&app=…&version=…`. With `after=OPERATION`, the form starts
@@ -71,7 +71,7 @@ function Redeploy({ cluster, version, ...props }: RedeployProps) {
                   type="button"
                   class="link"
                   onClick={() => {
-                    discardDraft(draftKey);
+                    drafts.discard(draftKey);
                     props.onReset();
                   }}
                 >

@@ -2,7 +2,7 @@ import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { detailText, language, t } from '../../text/text.ts';
 import { describeSchemaError } from './describe-schema-error.ts';
 import { formOf, type Request, requestOf, type UnparsedFields } from './draft.ts';
-import { type Draft, findDraft, saveDraft } from './drafts.ts';
+import { type Draft, drafts } from './drafts.ts';
 import { isRequest, validate } from './validate.ts';
 import { parseYaml, writeYaml } from './yaml.ts';
 
@@ -20,7 +20,7 @@ const noUnparsedFields: UnparsedFields = new Set();
 
 /** Holds the state of the deploy form. It keeps the form and YAML views in sync, validates them and saves the draft. */
 export function useDraft({ draftKey, group, app, request: given }: DraftOptions) {
-  const [saved] = useState(() => findDraft(draftKey));
+  const [saved] = useState(() => drafts.find(draftKey));
   const [initial] = useState<Draft>(
     () => saved ?? { group, app, form: formOf(given), base: given, hasOwnReplicas: false },
   );
@@ -51,7 +51,7 @@ export function useDraft({ draftKey, group, app, request: given }: DraftOptions)
   );
   // A normal effect runs after the next paint, which would lose the last keystroke if the user navigates away immediately.
   useLayoutEffect(() => {
-    if (typed !== initial) saveDraft(draftKey, typed);
+    if (typed !== initial) drafts.save(draftKey, typed);
   }, [typed]);
 
   return {

@@ -5,6 +5,7 @@ import { formatElapsed } from '../../format/time.ts';
 import { nowMs } from '../../store/clock.ts';
 import { linkTo } from '../../store/link.ts';
 import { useOperation } from '../../store/lists.ts';
+import { stackText } from '../../text/stack-text.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
@@ -15,11 +16,12 @@ import { ProblemBox } from '../../ui/problem-box.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { Badge } from '../../ui/status.tsx';
 import { SkippedHosts } from '../apps/skipped-hosts.tsx';
+import { ServicesPanel } from '../stacks/services-panel.tsx';
 import { ImageVolumesPanel } from '../volumes/related-volumes.tsx';
 import { Decisions } from './decisions.tsx';
 import { RolloutPanel } from './rollout-panel.tsx';
 import { Steps } from './steps.tsx';
-import { isAppOperation, Subject } from './subject.tsx';
+import { isAppOperation, isStackOperation, Subject } from './subject.tsx';
 
 /** Shows one operation live: its steps, placement decisions and result. */
 export function OperationScreen({ id }: { readonly id: string }) {
@@ -52,7 +54,7 @@ function OperationView({ operation }: { readonly operation: Operation }) {
                 type="button"
                 class="danger"
                 disabled={cancelRequested}
-                onClick={() => openDialog(() => <Cancel id={id} />)}
+                onClick={() => openDialog(() => <Cancel operation={operation} />)}
               >
                 {cancelRequested ? t('operation.cancelling') : t('operation.cancel')}
               </button>
@@ -98,6 +100,9 @@ function OperationView({ operation }: { readonly operation: Operation }) {
             />
           </Panel>
         </div>
+        {isStackOperation(operation) && state === 'succeeded' && kind !== 'stack-remove' && (
+          <ServicesPanel stack={operation.group} />
+        )}
         {isAppOperation(operation) && (kind === 'deploy' || kind === 'upgrade') && (
           <ImageVolumesPanel group={operation.group} app={operation.app} />
         )}
@@ -111,6 +116,14 @@ function OperationView({ operation }: { readonly operation: Operation }) {
 /** Links to the deploy form with the input of a failed or cancelled deployment. */
 function TryAgain({ operation }: { readonly operation: Operation }) {
   const { state, kind } = operation;
+  if (kind === 'stack-deploy' && state !== 'succeeded')
+    return (
+      <IfAllowed permission="stack.deploy">
+        <a class="button" href={linkTo(['deploy-stack', operation.group])}>
+          {t('operation.again')}
+        </a>
+      </IfAllowed>
+    );
   if (!isAppOperation(operation) || state === 'succeeded' || (kind !== 'deploy' && kind !== 'upgrade')) return null;
   const { group, app, cluster, version, id } = operation;
   // A failed upgrade keeps its version, but a failed first deployment deletes it.
@@ -124,15 +137,15 @@ function TryAgain({ operation }: { readonly operation: Operation }) {
   );
 }
 
-function Cancel({ id }: { readonly id: string }) {
+function Cancel({ operation }: { readonly operation: Operation }) {
   return (
     <ActionDialog
       title={t('operation.cancelTitle')}
       action={t('operation.cancel')}
       isDanger
-      onSubmit={() => call('cancelOperation', { params: { operation: id } })}
+      onSubmit={() => call('cancelOperation', { params: { operation: operation.id } })}
     >
-      <p>{t('operation.cancelDescription')}</p>
+      <p>{isStackOperation(operation) ? stackText('cancelDescription') : t('operation.cancelDescription')}</p>
     </ActionDialog>
   );
 }

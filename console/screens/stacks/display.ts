@@ -1,0 +1,17 @@
+import type { Stack } from '../../../protocol/schemas/stack.ts';
+import { formatDateTime } from '../../format/time.ts';
+import type { Tone } from '../../format/tone.ts';
+import { stackText } from '../../text/stack-text.ts';
+import { language } from '../../text/text.ts';
+
+export const stackTones: Readonly<Record<Stack['status'], Tone>> = {
+  deploying: 'busy',
+  removing: 'busy',
+  running: 'ok',
+  degraded: 'warn',
+  failed: 'bad',
+};
+
+/** Formats the time at which a stack is removed automatically. */
+export const formatExpiry = ({ expiresAt }: Stack): string =>
+  expiresAt === undefined ? stackText('never') : formatDateTime(expiresAt, language.value);

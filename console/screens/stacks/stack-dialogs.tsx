@@ -1,0 +1,44 @@
+import { useState } from 'preact/hooks';
+import { call } from '../../api/client.ts';
+import { linkTo } from '../../store/link.ts';
+import { goTo } from '../../store/router.ts';
+import { stackText } from '../../text/stack-text.ts';
+import { t } from '../../text/text.ts';
+import { CheckField } from '../../ui/check-field.tsx';
+import { ConfirmDialog } from '../../ui/confirm-dialog.tsx';
+import { ActionDialog } from '../../ui/dialog.tsx';
+
+/** Deploys an earlier revision of a stack, and opens the operation. */
+export function RollbackDialog({ name, number }: { readonly name: string; readonly number: number }) {
+  return (
+    <ActionDialog
+      title={stackText('rollbackTitle', { name, number })}
+      action={t('kind.rollback')}
+      onSubmit={async () => {
+        const { id } = await call('rollbackStack', { params: { group: name }, body: { to: number } });
+        goTo(linkTo(['operations', id]));
+      }}
+    >
+      <p>{stackText('rollbackDescription')}</p>
+    </ActionDialog>
+  );
+}
+
+/** Removes a stack, optionally with its volumes, and opens the operation. */
+export function RemoveDialog({ name }: { readonly name: string }) {
+  const [hasVolumes, setVolumes] = useState(false);
+  return (
+    <ConfirmDialog
+      title={stackText('removeTitle', { name })}
+      action={t('kind.stack-remove')}
+      description={stackText('removeDescription')}
+      name={name}
+      onSubmit={async () => {
+        const { id } = await call('deleteStack', { params: { group: name }, query: { volumes: hasVolumes } });
+        goTo(linkTo(['operations', id]));
+      }}
+    >
+      <CheckField label={stackText('removeVolumes')} isChecked={hasVolumes} onCheck={setVolumes} />
+    </ConfirmDialog>
+  );
+}

@@ -1,0 +1,61 @@
+import type { Stack } from '../../../protocol/schemas/stack.ts';
+import { linkTo } from '../../store/link.ts';
+import { useStacks } from '../../store/lists.ts';
+import { stackText } from '../../text/stack-text.ts';
+import { t } from '../../text/text.ts';
+import { Age } from '../../ui/age.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
+import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
+import { Status } from '../../ui/status.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+import { mainUrl } from '../network/display.ts';
+import { formatExpiry, stackTones } from './display.ts';
+import { StackUrls } from './stack-urls.tsx';
+
+/** Lists all stacks. */
+export function StacksScreen() {
+  const result = useStacks();
+  const columns: readonly Column<Stack>[] = [
+    { label: t('form.name'), cell: ({ name }) => <a href={linkTo(['stacks', name])}>{name}</a> },
+    {
+      label: t('column.state'),
+      cell: ({ status }) => <Status tone={stackTones[status]}>{stackText(`status.${status}`)}</Status>,
+    },
+    { label: stackText('services'), cell: ({ services }) => services.length, isNumber: true },
+    {
+      label: t('route.urls'),
+      cell: ({ services }) => <StackUrls urls={services.flatMap((one) => mainUrl(one) ?? [])} />,
+    },
+    {
+      label: t('column.changed'),
+      cell: ({ revisions, createdAt }) => <Age at={revisions.at(-1)?.createdAt ?? createdAt} />,
+    },
+    { label: stackText('expires'), cell: formatExpiry },
+  ];
+  return (
+    <>
+      <PageHead
+        title={t('nav.stacks')}
+        actions={
+          <IfAllowed permission="stack.deploy">
+            <a class="button primary" href={linkTo(['deploy-stack'])}>
+              {stackText('deploy')}
+            </a>
+          </IfAllowed>
+        }
+      />
+      <ResourceView of={result}>
+        {(stacks) => (
+          <Panel title={stackText('all')} isFlush>
+            {stacks.length === 0 ? (
+              <Empty title={stackText('none')}>{stackText('noneDescription')}</Empty>
+            ) : (
+              <Table caption={t('nav.stacks')} columns={columns} items={stacks} keyOf={({ name }) => name} />
+            )}
+          </Panel>
+        )}
+      </ResourceView>
+    </>
+  );
+}

@@ -1,0 +1,168 @@
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
+import { createApi } from '../../agent/daemon/api.ts';
+import { readConsoleFiles } from '../../agent/daemon/console-files.ts';
+import type { Api } from '../../agent/http/typed.ts';
+import { silentLog } from '../../agent/lib/log.ts';
+import type { ServiceStep, StackOperationRecord } from '../../protocol/schemas/operation.ts';
+import { brokenRules, openBrowser, openPage, signIn } from '../framework/browser.ts';
+import { ADMIN_TOKEN } from '../framework/platform-fake.ts';
+import { SyntheticMesh } from '../framework/synthetic-mesh.ts';
+import { addSampleStack, stackOperationId } from '../framework/synthetic-stacks.ts';
+
+/** Accepts every command and returns the same operation, because no agent is there to deploy stacks. */
+class StackMesh extends SyntheticMesh {
+  override async run(...[command, context]: Parameters<SyntheticMesh['run']>) {
+    this.commands.push({ command, context });
+    return { body: {}, isNew: true, replayed: false, operationId: stackOperationId };
+  }
+}
+
+const mesh = new StackMesh({ hosts: 1, containersPerHost: 2, apps: 1 });
+let api: Api;
+let browser: Browser;
+let url: string;
+let page: Page;
+let errors: string[];
+
+function report(web: ServiceStep['state'], change: Partial<StackOperationRecord> = {}): void {
+  const value: StackOperationRecord = {
+    id: stackOperationId,
+    kind: 'stack-deploy',
+    state: 'running',
+    createdAt: new Date().toISOString(),
+    actor: 'admin',
+    actorRole: 'admin',
+    acceptedBy: mesh.hostId,
+    group: 'shop',
+    phase: 'deploying',
+    services: [
+      { name: 'db', change: 'unchanged', state: 'done', attempts: 0 },
+      { name: 'web', change: 'update', state: web, attempts: 1 },
+    ],
+    ...change,
+  };
+  mesh.world.apply([{ key: `operations/${stackOperationId}`, value }]);
+  mesh.change('operations');
+}
+
+beforeAll(async () => {
+  addSampleStack(mesh);
+  report('running');
+  api = await createApi({ platform: mesh, log: silentLog, console: await readConsoleFiles() });
+  url = await api.listen({ host: '127.0.0.1', port: 0 });
+  browser = await openBrowser();
+  ({ page, errors } = await openPage(browser));
+  await signIn(page, url, ADMIN_TOKEN);
+});
+
+afterEach(() => expect(errors).toEqual([]));
+
+afterAll(async () => {
+  await browser?.close();
+  await api?.close();
+});
+
+const button = (name: string) => page.getByRole('button', { name, exact: true });
+const link = (name: string) => page.getByRole('link', { name, exact: true });
+const field = (name: string) => page.getByLabel(name, { exact: true });
+const file = (name: string, content: string | Uint8Array) => ({
+  name,
+  mimeType: 'text/plain',
+  buffer: Buffer.from(content),
+});
+const expectAccessible = async (where: string) => expect(await brokenRules(page, where)).toEqual([]);
+
+it('deploys a Compose file only after a current plan without errors, and shows the progress and result', async () => {
+  const compose = 'services:\n  web:\n    image: shop/web:$TAG\n';
+  const at = { file: 'shop.yml', line: 3, key: 'services.web.image' };
+  mesh.stacks.plan = async (_, request) => ({
+    seeds: [],
+    services: [{ name: 'web', change: 'update', mode: 'replicated', image: 'shop/web:1', replicas: 3, urls: [] }],
+    notices: request.compose?.files['.env'] ? [] : [{ level: 'error', at, detail: 'TAG is <b>not</b> set' }],
+  });
+  const deploy = vi.spyOn(mesh.stacks, 'deployCommand');
+  await link('Stacks').click();
+  await link('Deploy a stack').click();
+  await field('Name').fill('shop');
+  await field('Upload a Compose file').setInputFiles(file('shop.yml', compose));
+  await field('Add files').setInputFiles(file('logo.png', Uint8Array.of(0x89, 0xff)));
+  await page.getByText('Cannot read logo.png').waitFor();
+  await field('Add files').setInputFiles([file('web.conf', 'listen 80;'), file('compose.override.yaml', '{}')]);
+  await field('Path of web.conf').fill('./shop.yml');
+  await page.getByText('Enter a relative path that no other file has').waitFor();
+  await field('Path of web.conf').fill('./conf/web.conf');
+  await button('Show plan').click();
+  await page.getByText('shop.yml:3 services.web.image').waitFor();
+  await page.getByText('TAG is <b>not</b> set').waitFor();
+  expect(await button('Deploy').isDisabled()).toBe(true);
+  await expectAccessible('form');
+
+  await field('Variables').fill('TAG=1');
+  await button('Show plan').click();
+  await button('Deploy').click({ trial: true });
+  await field('Profiles').fill('debug, tools');
+  await field('Routes').fill('web=shop.example.com:80\n');
+  await field('Remove after').fill('8h');
+  await page.getByLabel('Use a free port').check();
+  expect(await button('Deploy').isDisabled()).toBe(true);
+  await button('Show plan').click();
+  await button('Deploy').click();
+  await page.getByRole('row', { name: 'web update in progress' }).waitFor();
+  expect(deploy.mock.lastCall?.[1]).toEqual({
+    compose: {
+      files: { 'shop.yml': compose, '.env': 'TAG=1', 'conf/web.conf': 'listen 80;', 'compose.override.yaml': '{}' },
+      composeFiles: ['shop.yml', 'compose.override.yaml'],
+      profiles: ['debug', 'tools'],
+      routes: ['web=shop.example.com:80'],
+    },
+    prune: false,
+    rollback: true,
+    autoPorts: true,
+    ttlMs: 8 * 3_600_000,
+  });
+
+  const detail = 'web exited. Last output:\nno such table: carts';
+  const problem = {
+    type: 'about:blank',
+    code: 'container-exited',
+    title: 'Exited',
+    status: 422,
+    retryable: false,
+    detail,
+  };
+  report('failed', { state: 'failed', problem });
+  await page.getByRole('alert').getByText('no such table: carts').waitFor();
+  await link('Edit and retry').click();
+  expect(await field('Compose file').inputValue()).toBe(compose);
+  await button('Show plan').click();
+  await button('Deploy').click();
+  report('done', { state: 'succeeded' });
+  await link('https://shop.example.com').waitFor();
+  await expectAccessible('operation');
+});
+
+it('shows the services of a stack, rolls it back, and deletes volumes only on request', async () => {
+  const rollback = vi.spyOn(mesh.stacks, 'rollbackCommand');
+  const confirm = async (name: string) => {
+    await page.getByRole('dialog').getByRole('button', { name }).click();
+    await page.getByRole('region', { name: 'Steps' }).waitFor();
+  };
+  await page.goto(`${url}/#/stacks`);
+  await page.getByRole('region', { name: 'All stacks' }).getByText('shop', { exact: true }).click();
+  const web = page.getByRole('row', { name: 'web 2 of 3 ready' });
+  expect(await web.getByRole('link', { name: 'Logs' }).getAttribute('href')).toBe('#/apps/shop/web/logs');
+  await expectAccessible('stack');
+  await button('Roll back').click();
+  await confirm('Roll back');
+  expect(rollback.mock.lastCall?.slice(0, 2)).toEqual(['shop', 1]);
+
+  for (const volumes of [false, true]) {
+    await link('shop').click();
+    await button('Remove stack').click();
+    if (volumes) await page.getByLabel('Also delete its volumes').check();
+    await field('Type shop to confirm').fill('shop');
+    await confirm('Remove stack');
+    expect(mesh.commands.at(-1)?.command).toEqual({ kind: 'stack.delete', group: 'shop', volumes });
+  }
+});
