@@ -41,3 +41,14 @@ export function formatRoute({ protocol = 'http', host, path = '', port, targetPo
   if (host !== undefined) return `${host}${path}:${targetPort}`;
   return port === undefined || port === targetPort ? `${targetPort}` : `${port}:${targetPort}`;
 }
+
+const LABEL = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
+/** Segments of unreserved characters (RFC 3986). They are equal before and after the proxy has normalized a request's path. */
+const PATH = /^(\/(?!\.\.?(\/|$))[A-Za-z0-9._~@-]+)*$/;
+
+/** Checks a normalized DNS name. An IP address is not a name. */
+export const isDnsName = (name: string): boolean =>
+  name.split('.').every((label) => LABEL.test(label)) && !/(^|\.)\d+$/.test(name);
+
+/** Checks the path prefix of a route, without its trailing slash. */
+export const isPathPrefix = (path: string): boolean => PATH.test(path);

@@ -4,6 +4,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cliReference } from './generate/cli-reference.ts';
+import { composeReference } from './generate/compose-reference.ts';
 import { openApi } from './generate/openapi.ts';
 import { protobuf } from './generate/protobuf.ts';
 
@@ -13,7 +14,12 @@ export interface Generated {
   readonly text: string;
 }
 
-const generators: readonly ((root: string) => Promise<readonly Generated[]>)[] = [protobuf, openApi, cliReference];
+const generators: readonly ((root: string) => Promise<readonly Generated[]>)[] = [
+  protobuf,
+  openApi,
+  cliReference,
+  composeReference,
+];
 
 const root = join(import.meta.dirname, '..');
 const isCheck = process.argv.includes('--check');

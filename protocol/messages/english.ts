@@ -17,6 +17,7 @@ import { ingress } from './ingress.ts';
 import { jobs } from './jobs.ts';
 import { lib } from './lib.ts';
 import { logs } from './logs.ts';
+import { mapping } from './mapping.ts';
 import { mesh } from './mesh.ts';
 import { metrics } from './metrics.ts';
 import { network } from './network.ts';
@@ -66,6 +67,7 @@ export const english = {
   ...terminal,
   ...metrics,
   ...autoscaling,
+  ...mapping,
   ...daemon,
 };
 

@@ -38,6 +38,7 @@ function hostAccessFields(spec: HostAccessSpec): string[] {
     networkMode: spec.networkMode === 'host',
     pid: spec.pid !== undefined,
     privileged: spec.privileged === true,
+    runtime: spec.runtime !== undefined,
     securityOpt: securityOpt.some((option) => !option.startsWith('no-new-privileges')),
   };
   return Object.entries(used).flatMap(([field, isUsed]) => (isUsed ? field : []));

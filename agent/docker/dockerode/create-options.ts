@@ -1,4 +1,5 @@
 import type Docker from 'dockerode';
+import { parseBytes } from '../../../protocol/units.ts';
 import type { CreateContainer, EngineLan, EngineNetwork } from '../engine.ts';
 import { configOf, hostConfigOf } from './run-options.ts';
 
@@ -45,8 +46,7 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
       // `Dns` serves images that use Docker's resolver address, 127.0.0.11, directly.
       ...(resolver && !shared && { Dns: [resolver.address] }),
       Memory: memoryBytes,
-      // Setting this to the memory limit disables swap.
-      MemorySwap: memoryBytes,
+      MemorySwap: memorySwapOf(memoryBytes, options.memorySwap),
       MemoryReservation: container.memoryReservationBytes ?? 0,
       OomScoreAdj: memoryBytes === 0 ? OOM_SCORE_UNLIMITED : 0,
       NanoCpus: cpuMilli * NANOS_PER_MS,
@@ -73,6 +73,12 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
       },
     },
   };
+}
+
+/** A value equal to the memory limit disables swap. Docker refuses a lower one, and any value without a memory limit. */
+function memorySwapOf(memoryBytes: number, memorySwap = '0'): number {
+  if (memoryBytes === 0) return 0;
+  return memorySwap === '-1' ? -1 : Math.max(memoryBytes, parseBytes(memorySwap) ?? 0);
 }
 
 /** Checks whether a program is an init system. s6 and systemd refuse to run unless they are PID 1. */

@@ -1,5 +1,5 @@
 import { msg } from '../../../protocol/messages/message.ts';
-import { formatRoute } from '../../../protocol/route-syntax.ts';
+import { formatRoute, isDnsName } from '../../../protocol/route-syntax.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import {
@@ -26,7 +26,7 @@ import {
   serviceOf,
   settle,
 } from './route-table.ts';
-import { isDnsName, normalizeAddress, normalizeName, refuseField, validateRoute } from './route-validation.ts';
+import { normalizeAddress, normalizeName, refuseField, validateRoute } from './route-validation.ts';
 
 /** Maps a port such as `tcp/5432` to the name of a host on which it is in use. */
 export type UsedPorts = Readonly<Record<string, string>>;

@@ -1,10 +1,8 @@
 import { type Message, msg } from '../../../protocol/messages/message.ts';
+import { isDnsName, isPathPrefix } from '../../../protocol/route-syntax.ts';
 import type { RouteRequest } from '../../../protocol/schemas/route.ts';
 import { type Refused, refuse } from '../../catalog/core/verdict.ts';
 
-const LABEL = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
-/** Segments of unreserved characters (RFC 3986). They are equal before and after the proxy has normalized a request's path. */
-const PATH = /^(\/(?!\.\.?(\/|$))[A-Za-z0-9._~@-]+)*$/;
 /** The default ports of the registry, the mirror, the API, the mesh, image transfers and the tunnel. */
 const SHOAL_PORTS = [5000, 5001, 7420, 7421, 7422, 7423, 7424];
 
@@ -14,10 +12,6 @@ export const refuseField = (code: Refused['code'], pointer: string, message: Mes
 
 /** Returns a DNS name in lowercase and without a trailing dot. */
 export const normalizeName = (name: string): string => name.toLowerCase().replace(/\.$/, '');
-
-/** Checks a normalized DNS name. An IP address is not a name. */
-export const isDnsName = (name: string): boolean =>
-  name.split('.').every((label) => LABEL.test(label)) && !/(^|\.)\d+$/.test(name);
 
 /** Returns the fields that say where a route is served, with defaults filled in and only one spelling for each address. */
 export function normalizeAddress({ protocol = 'http', host, path = '', port, targetPort, internal }: RouteRequest) {
@@ -60,7 +54,7 @@ export function validateRoute(request: RouteRequest): Refused | undefined {
   if (path === undefined) return undefined;
   if (host === undefined) return invalid('path', msg('ingress.path-needs-name'));
   if (given.default) return invalid('default', msg('ingress.default-with-path'));
-  return PATH.test(path) ? undefined : invalid('path', msg('ingress.path-invalid', { path }));
+  return isPathPrefix(path) ? undefined : invalid('path', msg('ingress.path-invalid', { path }));
 }
 
 function whyReserved(port: number): Message | undefined {

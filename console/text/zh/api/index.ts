@@ -18,6 +18,7 @@ import { ingress } from './ingress.ts';
 import { jobs } from './jobs.ts';
 import { lib } from './lib.ts';
 import { logs } from './logs.ts';
+import { mapping } from './mapping.ts';
 import { mesh } from './mesh.ts';
 import { metrics } from './metrics.ts';
 import { network } from './network.ts';
@@ -67,5 +68,6 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...terminal,
   ...metrics,
   ...autoscaling,
+  ...mapping,
   ...daemon,
 };

@@ -1,0 +1,138 @@
+import { limits } from '../limits.ts';
+import { msg } from '../messages/message.ts';
+import type { StackDocument, StackNotice, StackService } from '../schemas/stack-document.ts';
+import { groupApps, mapDependencies, mapRetries } from './mapping/apps.ts';
+import { checkKeys } from './mapping/check-keys.ts';
+import { compact, uniqueBy } from './mapping/compact.ts';
+import { mapContainer, mapHealth } from './mapping/container.ts';
+import { type App, type Context, containersOf, isJob } from './mapping/context.ts';
+import { mapDeployment, mapPlacement } from './mapping/deployment.ts';
+import { Field, Notices } from './mapping/field.ts';
+import { type Build, mapBuild, mapImage } from './mapping/image.ts';
+import { type Mount, resolveMounts } from './mapping/mount-sources.ts';
+import { mapMounts } from './mapping/mounts.ts';
+import { appNameOf, sidecarNameOf } from './mapping/names.ts';
+import { mapNetworks } from './mapping/networks.ts';
+import { checkDocument, originsOf } from './mapping/origins.ts';
+import { mapPorts } from './mapping/ports.ts';
+import { mapRoutes } from './mapping/routes.ts';
+import { labelsOf, type Route } from './mapping/traefik.ts';
+import type { Project, ProjectFiles } from './project.ts';
+
+export type { Build };
+
+interface MapOptions {
+  readonly stack: string;
+  readonly files: ProjectFiles;
+  /** Additional routes, as `SERVICE=NAME:PORT`. */
+  readonly routes?: readonly string[] | undefined;
+}
+
+/**
+ * Converts a Compose project to a stack, by the rules in docs/reference/compose.md. `document` is absent if a notice is an error.
+ * The directory of a seed is relative to the project's directory.
+ */
+export function mapProject(
+  project: Project,
+  { stack, files, routes = [] }: MapOptions,
+): { document?: StackDocument; builds: Build[]; notices: StackNotice[] } {
+  const notices = new Notices();
+  const root = new Field(project, notices, project.model);
+  const services = root.get('services').entries();
+  const context: Context = { project, stack, files, root, services, budget: { bytes: limits.appFileBytes } };
+  checkKeys(root);
+  if (!checkSize(context)) return { builds: [], notices: notices.list() };
+  const document = mapDocument(context, mapRoutes(context, routes, notices));
+  const builds = services.flatMap((service) => mapBuild(context, service) ?? []);
+  if (!notices.hasError) checkDocument(document, notices);
+  return { ...(!notices.hasError && { document }), builds, notices: notices.list() };
+}
+
+/** Limits the lists whose items are compared with each other, before that work starts. */
+function checkSize({ root, services }: Context): boolean {
+  if (services.length === 0) return root.get('services').error(msg('mapping.no-services')) ?? false;
+  const fits = (field: Field, max: number, count = Object.keys(field.value ?? {}).length) =>
+    count <= max || (field.error(msg('mapping.too-many', { max })) ?? false);
+  return (
+    fits(root.get('services'), limits.stackServices) &&
+    services.every(
+      (service) =>
+        fits(service.get('labels').or(service.get('deploy', 'labels')), limits.labels, labelsOf(service).length) &&
+        ['volumes', 'links', 'networks', 'depends_on'].every((key) => fits(service.get(key), limits.stackServices)),
+    )
+  );
+}
+
+function mapDocument(context: Context, routes: ReadonlyMap<Field, Route[]>): StackDocument {
+  const apps = groupApps(context);
+  const mounts = resolveMounts(context, apps);
+  const mapped = apps.map((app) => mapApp(context, app, { apps, mounts, routes }));
+  const byName = <T extends { name: string }>(items: readonly T[]) =>
+    uniqueBy(items, ({ name }) => name).sort((a, b) => (a.name < b.name ? -1 : 1));
+  return {
+    services: byName(mapped.map(({ service }) => service)),
+    ...compact({
+      inactive: context.project.inactive.map(appNameOf).sort(),
+      networks: byName(mapped.flatMap(({ networks }) => networks)),
+      volumes: byName(mounts.flatMap(({ source }) => (source.kind === 'volume' ? source.volume : []))),
+      secrets: byName(mapped.flatMap(({ secrets }) => secrets)),
+    }),
+  };
+}
+
+/** What was decided for the stack as a whole. */
+interface Layout {
+  readonly apps: readonly App[];
+  readonly mounts: readonly Mount[];
+  readonly routes: ReadonlyMap<Field, Route[]>;
+}
+
+function mapApp(context: Context, app: App, layout: Layout) {
+  const containerOf = (service: Field) => {
+    const { spec, ...needs } = mapMounts(context, service, layout.mounts);
+    return {
+      ...needs,
+      key: service.key,
+      spec: { image: mapImage(context, service), ...mapContainer(service), ...spec },
+    };
+  };
+  const main = containerOf(app.main);
+  const sidecars = app.sidecars.map(containerOf);
+  const { spec: network, networks } = mapNetworks(context, app);
+  const ports = mapPorts(app, network.networkMode);
+  const health = mapHealth(app.main.get('healthcheck'));
+  const routes = containersOf(app).flatMap((service) => layout.routes.get(service) ?? []);
+  if (isJob(app) && routes.length > 0) app.main.refuse(msg('mapping.why-job-routes'));
+  const service: StackService = {
+    name: appNameOf(main.key),
+    spec: {
+      ...main.spec,
+      ...network,
+      // Otherwise a replacement would compete with the old container for the host's ports.
+      ...(network.networkMode === 'host' && !isJob(app) && { maxPerHost: 1 }),
+      ...mapPlacement(app),
+      ...compact({
+        ports: ports.onHost,
+        health,
+        retries: mapRetries(app),
+        labels: Object.fromEntries(
+          [...app.sidecars, app.main].flatMap(labelsOf).map((label) => [label.key, label.text() ?? '']),
+        ),
+        sidecars: sidecars.map(({ key, spec }) => ({ name: sidecarNameOf(key), ...spec })),
+      }),
+    },
+    ...mapDeployment(app, health),
+    ...compact({
+      dependsOn: mapDependencies(layout.apps, app),
+      ports: ports.onMesh,
+      routes,
+      dataPaths: [...new Set([main, ...sidecars].flatMap(({ dataPaths }) => dataPaths))],
+    }),
+    at: app.main.at,
+  };
+  return {
+    service: { ...service, origins: originsOf(app, service) },
+    networks,
+    secrets: [main, ...sidecars].flatMap(({ secrets }) => secrets),
+  };
+}

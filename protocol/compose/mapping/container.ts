@@ -1,0 +1,189 @@
+import { type OptionName, optionFormats } from '../../container-options.ts';
+import { limits } from '../../limits.ts';
+import { msg } from '../../messages/message.ts';
+import type { HealthSpec } from '../../schemas/version.ts';
+import { compact } from './compact.ts';
+import type { Field } from './field.ts';
+
+const SWARM_TEMPLATE = /\{\{ ?(index )?\.(Node|Service|Task)\./;
+
+/** The Compose key of each container option. */
+export const optionKeys: Readonly<Record<OptionName, string>> = {
+  user: 'user',
+  groupAdd: 'group_add',
+  workdir: 'working_dir',
+  hostname: 'hostname',
+  extraHosts: 'extra_hosts',
+  dns: 'dns',
+  dnsSearch: 'dns_search',
+  dnsOptions: 'dns_opt',
+  binds: 'volumes',
+  tmpfs: 'tmpfs',
+  shmSizeBytes: 'shm_size',
+  readOnly: 'read_only',
+  ulimits: 'ulimits',
+  pidsLimit: 'pids_limit',
+  memorySwap: 'memswap_limit',
+  cpuShares: 'cpu_shares',
+  cpusetCpus: 'cpuset',
+  sysctls: 'sysctls',
+  capAdd: 'cap_add',
+  capDrop: 'cap_drop',
+  securityOpt: 'security_opt',
+  devices: 'devices',
+  gpus: 'gpus',
+  runtime: 'runtime',
+  privileged: 'privileged',
+  pid: 'pid',
+  ipc: 'ipc',
+  tty: 'tty',
+  interactive: 'stdin_open',
+};
+
+/** Reports a value that is not in the notation of a container option. Returns the value. */
+export function checkOption(field: Field, name: OptionName, value: string): string {
+  const format = optionFormats[name];
+  if ('pattern' in format && !format.pattern.test(value))
+    field.error(
+      SWARM_TEMPLATE.test(value) ? msg('mapping.template') : msg('mapping.expected', { example: format.syntax }),
+    );
+  return value;
+}
+
+/** Docker reads 0 and -1 as no limit. */
+const positive = (value: number | undefined) => (value !== undefined && value > 0 ? value : undefined);
+
+/** Maps what a main container and a sidecar have in common, except for the image and the mounts. */
+export function mapContainer(service: Field) {
+  const entrypoint = service.get('entrypoint');
+  for (const variable of service.get('environment').entries())
+    if (SWARM_TEMPLATE.test(variable.text() ?? '')) variable.warn(msg('mapping.template'));
+  checkPolicies(service);
+  return {
+    ...(entrypoint.isSet && { entrypoint: entrypoint.texts() }),
+    ...compact({
+      command: service.get('command').texts(),
+      env: service.get('environment').record(),
+      init: service.get('init').flag() ?? false,
+      stopSignal: service.get('stop_signal').text()?.toUpperCase() || undefined,
+      stopGraceMs: atMost(service.get('stop_grace_period'), 600_000),
+      ...resourcesOf(service),
+      ...optionsOf(service),
+    }),
+  };
+}
+
+function atMost(field: Field, maxMs: number): number | undefined {
+  const ms = field.durationMs();
+  if (ms === undefined || ms <= maxMs) return ms;
+  field.warn(msg('mapping.reduced', { max: `${maxMs / 60_000}m` }));
+  return maxMs;
+}
+
+function checkPolicies(service: Field): void {
+  const pull = service.get('pull_policy');
+  if (!['always', 'missing', 'if_not_present', 'build'].includes(pull.text() || 'always'))
+    pull.ignore(msg('mapping.why-pull'));
+  const driver = service.get('logging', 'driver');
+  const name = driver.text() || 'local';
+  if (name === 'none' || name === 'journald') driver.ignore(msg('mapping.why-logs'));
+  else if (name !== 'local' && name !== 'json-file') driver.refuse(msg('mapping.why-logs'));
+}
+
+function resourcesOf(service: Field) {
+  const resources = service.get('deploy', 'resources');
+  const limit = (key: string, alternative: string) => resources.get('limits', key).or(service.get(alternative));
+  const reserved = positive(resources.get('reservations', 'memory').or(service.get('mem_reservation')).bytes());
+  return {
+    memoryBytes: positive(limit('memory', 'mem_limit').bytes()),
+    memoryReservationBytes: reserved && Math.max(reserved, limits.memoryBytesMin),
+    memorySwap: (service.get('memswap_limit').bytes() || undefined)?.toString(),
+    cpuMilli: positive(Math.round((limit('cpus', 'cpus').number() ?? 0) * 1_000)),
+    cpuShares: positive(service.get('cpu_shares').number()),
+    pidsLimit: positive(limit('pids', 'pids_limit').number()),
+    shmSizeBytes: positive(service.get('shm_size').bytes()),
+    gpus: gpusOf([...service.get('gpus').items(), ...resources.get('reservations', 'devices').items()]),
+  };
+}
+
+function gpusOf([request, second]: readonly Field[]): string | undefined {
+  second?.refuse(msg('mapping.why-gpus'));
+  if (!request?.isMapping) return request?.choice('all');
+  const isGpu = request
+    .get('capabilities')
+    .texts()
+    .every((name) => ['gpu', 'compute', 'utility'].includes(name));
+  if (!isGpu || (request.get('driver').text() || 'nvidia') !== 'nvidia') return request.refuse(msg('mapping.why-gpus'));
+  const ids = request.get('device_ids').texts();
+  const count = request.get('count').text()?.replace(/^-1$/, 'all') ?? 'all';
+  return checkOption(request, 'gpus', ids.length > 0 ? `device=${ids.join(',')}` : count);
+}
+
+function optionsOf(service: Field) {
+  const field = (name: OptionName) => service.get(optionKeys[name]);
+  const text = (name: OptionName) => field(name).parse('', (value) => checkOption(field(name), name, value));
+  const flag = (name: OptionName) => field(name).flag() || undefined;
+  const list = (name: OptionName, write = (item: Field) => item.text()) =>
+    field(name)
+      .items()
+      .map((item) => checkOption(item, name, write(item) ?? ''));
+  const pairs = (name: OptionName, write = (item: Field) => item.text()) =>
+    field(name)
+      .entries()
+      .map((entry) => checkOption(entry, name, `${entry.key}=${write(entry) ?? ''}`));
+  const joined =
+    (...keys: string[]) =>
+    (item: Field) =>
+      item.isMapping ? keys.flatMap((key) => item.get(key).text() || []).join(':') : item.text();
+  return {
+    user: text('user'),
+    groupAdd: list('groupAdd'),
+    workdir: text('workdir'),
+    hostname: text('hostname'),
+    extraHosts: list('extraHosts', (item) => item.text()?.replaceAll(/[[\]]/g, '')).sort(),
+    dns: list('dns'),
+    dnsSearch: list('dnsSearch'),
+    dnsOptions: list('dnsOptions'),
+    readOnly: flag('readOnly'),
+    // Docker Compose omits a limit of 0.
+    ulimits: pairs('ulimits', (item) =>
+      item.isMapping ? `${item.get('soft').number() ?? 0}:${item.get('hard').number() ?? 0}` : item.text(),
+    ),
+    cpusetCpus: text('cpusetCpus'),
+    sysctls: pairs('sysctls'),
+    capAdd: list('capAdd'),
+    capDrop: list('capDrop'),
+    securityOpt: list('securityOpt'),
+    devices: list('devices', joined('source', 'target', 'permissions')),
+    runtime: text('runtime'),
+    privileged: flag('privileged'),
+    pid: text('pid'),
+    ipc: text('ipc'),
+    tty: flag('tty'),
+    interactive: flag('interactive'),
+  };
+}
+
+const HEALTH_RETRIES_MAX = 100;
+const HOUR_MS = 3_600_000;
+
+/** Maps a `healthcheck`, with the defaults of a Dockerfile's `HEALTHCHECK`. */
+export function mapHealth(check: Field): HealthSpec | undefined {
+  const [first, ...rest] = check.get('test').items();
+  const kind = first?.choice('CMD', 'CMD-SHELL', 'NONE');
+  if (check.get('disable').flag() || kind === 'NONE') return { none: true };
+  if (first === undefined) {
+    const timing = ['interval', 'timeout', 'retries', 'start_period'].map((key) => check.get(key));
+    return timing.find(({ isSet }) => isSet)?.refuse(msg('mapping.why-health-test'));
+  }
+  const words = rest.map((word) => word.text() ?? '');
+  const retries = check.get('retries').number() || 3;
+  if (retries > HEALTH_RETRIES_MAX) check.get('retries').warn(msg('mapping.reduced', { max: HEALTH_RETRIES_MAX }));
+  return {
+    command: kind === 'CMD' ? words : ['/bin/sh', '-c', ...words],
+    intervalMs: atMost(check.get('interval'), HOUR_MS) || 30_000,
+    timeoutMs: atMost(check.get('timeout'), HOUR_MS) || 30_000,
+    retries: Math.min(retries, HEALTH_RETRIES_MAX),
+    startPeriodMs: atMost(check.get('start_period'), HOUR_MS) ?? 0,
+  };
+}

@@ -1,0 +1,33 @@
+import type { AppMode } from '../../schemas/app.ts';
+import type { Project, ProjectFiles } from '../project.ts';
+import type { Field } from './field.ts';
+
+/** What all steps of the mapping read. */
+export interface Context {
+  readonly project: Project;
+  readonly stack: string;
+  readonly files: ProjectFiles;
+  readonly root: Field;
+  readonly services: readonly Field[];
+  /** How much more file content the stack may ship. */
+  readonly budget: { bytes: number };
+}
+
+/** A service, with the services that share its network and so become its sidecars. */
+export interface App {
+  readonly main: Field;
+  readonly sidecars: readonly Field[];
+  readonly mode: AppMode;
+  readonly replicas: number;
+}
+
+export const containersOf = ({ main, sidecars }: App): Field[] => [main, ...sidecars];
+
+export const isJob = ({ mode }: Pick<App, 'mode'>): boolean => mode === 'job' || mode === 'cron';
+
+/** Returns the name that a file gives to a network, volume or secret, unless that is Compose's default name. */
+export function customNameOf({ project }: Context, definition: Field): string | undefined {
+  const name = definition.get('name').text() || undefined;
+  if (definition.get('external').flag()) return name ?? definition.key;
+  return name === `${project.name}_${definition.key}` ? undefined : name;
+}

@@ -1,0 +1,119 @@
+import { autoscaleExamples, readAutoscale } from '../../autoscale-settings.ts';
+import { limits } from '../../limits.ts';
+import { msg } from '../../messages/message.ts';
+import type { Constraint } from '../../schemas/common.ts';
+import type { Canary, CanaryTraffic, RolloutPolicy } from '../../schemas/rollout.ts';
+import type { HealthSpec } from '../../schemas/version.ts';
+import { compact } from './compact.ts';
+import { type App, containersOf, isJob } from './context.ts';
+import type { Field } from './field.ts';
+
+const HOST_LABELS = new Map([
+  ['node.hostname', 'host'],
+  ['node.platform.os', 'os'],
+  ['node.platform.arch', 'arch'],
+]);
+const DEFAULT_HEALTHY_DEADLINE_MS = 300_000;
+const DAY_MS = 86_400_000;
+
+const archOf = (name: string): string => name.replace('x86_64', 'amd64').replace('aarch64', 'arm64');
+
+function hostLabelOf(field: Field, attribute: string): string | undefined {
+  if (attribute === 'node.role') return field.ignore(msg('mapping.why-roles'));
+  const label = HOST_LABELS.get(attribute.toLowerCase()) ?? /^(?:node|engine)\.labels\.(.+)$/.exec(attribute)?.[1];
+  return label ?? field.error(msg('mapping.expected', { example: [...HOST_LABELS.keys(), 'node.labels.NAME'] }));
+}
+
+function constraintOf(field: Field): Constraint | undefined {
+  const [, attribute, op, value = ''] =
+    field.parse('node.labels.disk == ssd', (text) => /^([^\s=!]+)\s*([=!]=)\s*(.*)$/.exec(text.trim()) ?? undefined) ??
+    [];
+  const label = attribute && hostLabelOf(field, attribute);
+  return label
+    ? { label, op: op === '==' ? '==' : '!=', values: [label === 'arch' ? archOf(value) : value] }
+    : undefined;
+}
+
+/** Maps `deploy.placement` and `platform` to fields of a spec. */
+export function mapPlacement(app: App) {
+  const placement = app.main.get('deploy', 'placement');
+  const platforms = containersOf(app).flatMap((service): Constraint[] => {
+    const arch = service.get('platform').parse('linux/amd64', (text) => /^(?:linux\/?|(?=\w+$))(\w*)/.exec(text)?.[1]);
+    return arch ? [{ label: 'arch', op: '==', values: [archOf(arch)] }] : [];
+  });
+  const spread = placement
+    .get('preferences')
+    .items()
+    .flatMap((item) => hostLabelOf(item, item.get('spread').text() ?? '') ?? []);
+  return compact({
+    constraints: [
+      ...placement
+        .get('constraints')
+        .items()
+        .flatMap((item) => constraintOf(item) ?? []),
+      ...platforms,
+    ],
+    spread: [...new Set(spread)].map((label) => ({ label })),
+    maxPerHost: placement.get('max_replicas_per_node').number() || undefined,
+  });
+}
+
+/** Maps `deploy.update_config`. A slow health check gets as long to pass as Docker would give it. */
+function mapRollout(app: App, health: HealthSpec = {}): RolloutPolicy | undefined {
+  const update = app.main.get('deploy', 'update_config');
+  if (isJob(app)) return update.isSet ? update.ignore(msg('mapping.job')) : undefined;
+  const parallelism = update.get('parallelism').number();
+  const batch = parallelism === 0 ? limits.replicas : (parallelism ?? (update.isSet ? 1 : undefined));
+  const action = update.get('failure_action').choice('rollback', 'pause', 'continue');
+  const { startPeriodMs = 0, intervalMs = 0, timeoutMs = 0, retries = 0 } = health;
+  const deadlineMs = Math.min(startPeriodMs + retries * (intervalMs + timeoutMs), DAY_MS);
+  const isStopFirst = update.get('order').choice('start-first', 'stop-first') === 'stop-first';
+  return compact({
+    batch,
+    ...(isStopFirst && { maxSurge: 0, maxUnavailable: batch }),
+    minHealthyMs: Math.max(update.get('delay').durationMs() ?? 0, update.get('monitor').durationMs() ?? 0) || undefined,
+    healthyDeadlineMs: deadlineMs > DEFAULT_HEALTHY_DEADLINE_MS ? deadlineMs : undefined,
+    onFailure: action === 'continue' ? update.get('failure_action').refuse(msg('mapping.why-failure')) : action,
+  });
+}
+
+/** Reads a mapping whose values must be scalars, as the parsers of spec files expect. */
+export const settingsOf = (field: Field) =>
+  Object.fromEntries(
+    field.entries().map((entry) => [entry.key, typeof entry.value === 'object' ? entry.text() : entry.value]),
+  );
+
+function mapAutoscale(field: Field) {
+  if (!field.isSet) return undefined;
+  const valueOfSetting = (entry: Field) => {
+    if (entry.key === 'schedules')
+      return entry.items().map((item) => (item.isMapping ? settingsOf(item) : item.text()));
+    return typeof entry.value === 'object' ? entry.text() : entry.value;
+  };
+  const { policy, invalid } = readAutoscale(
+    Object.fromEntries(field.entries().map((entry) => [entry.key, valueOfSetting(entry)])),
+  );
+  for (const setting of field.get('max').isSet ? invalid : (['max'] as const))
+    field.get(setting).error(msg('mapping.expected', { example: autoscaleExamples[setting] }));
+  return policy;
+}
+
+/** Maps the settings that are not part of a version. The document's schema checks `canary` and `traffic`. */
+export function mapDeployment(app: App, health: HealthSpec | undefined) {
+  const extension = app.main.get('x-shoal');
+  const canary = extension.get('canary');
+  const endpointMode = app.main.get('deploy', 'endpoint_mode');
+  if (endpointMode.choice('vip', 'dnsrr') === 'dnsrr')
+    endpointMode.warn(msg('mapping.dnsrr', { service: app.main.key }));
+  return compact({
+    mode: app.mode,
+    replicas: app.mode === 'replicated' ? app.replicas : undefined,
+    rollout: mapRollout(app, health),
+    cluster: extension.get('cluster').text(),
+    canary: canary.isMapping ? (canary.mapping() as Canary) : compact({ count: canary.number() }),
+    traffic: extension.get('traffic').mapping() as CanaryTraffic | undefined,
+    autoscale: mapAutoscale(extension.get('autoscale')),
+    schedule: extension.get('schedule').text(),
+    timeZone: extension.get('timeZone').text(),
+  });
+}

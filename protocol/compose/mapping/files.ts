@@ -1,0 +1,114 @@
+import { posix } from 'node:path';
+import { limits } from '../../limits.ts';
+import { msg } from '../../messages/message.ts';
+import type { FileSpec } from '../../schemas/file.ts';
+import type { SecretRef } from '../../schemas/secret-ref.ts';
+import type { StackDocument } from '../../schemas/stack-document.ts';
+import { formatBytes } from '../../units.ts';
+import { compact } from './compact.ts';
+import { type Context, customNameOf } from './context.ts';
+import type { Field } from './field.ts';
+import { secretNameOf } from './names.ts';
+
+/** Returns a path from the project's directory, such as `./data`, so that it is the same in every checkout. */
+export function projectPathOf({ project }: Context, path: string): string {
+  const relative = posix.relative(project.directory, posix.resolve(project.directory, path));
+  return /^\.\.(\/|$)/.test(relative) ? relative : `./${relative}`;
+}
+
+/** Lists the files below a directory. Returns undefined if a version cannot hold them. */
+export function listDirectory({ files }: Context, directory: string): string[] | undefined {
+  const found: string[] = [];
+  const queue = [directory];
+  let totalBytes = 0;
+  for (const path of queue) {
+    const stat = files.stat(path);
+    if (stat?.kind === 'directory') {
+      const names = files.list(path);
+      // This also ends a loop of symbolic links.
+      if (queue.length + names.length > 2 * limits.files) return undefined;
+      queue.push(...names.map((name) => posix.join(path, name)));
+    } else if (stat?.kind === 'file' && stat.sizeBytes <= limits.fileBytes) {
+      totalBytes += stat.sizeBytes;
+      found.push(path);
+    } else return undefined;
+  }
+  return found.length <= limits.files && totalBytes <= limits.versionFileBytes ? found : undefined;
+}
+
+function encode({ budget }: Context, field: Field, content: Uint8Array): string | undefined {
+  budget.bytes -= content.length;
+  if (budget.bytes >= 0) return Buffer.from(content).toString('base64');
+  return field.error(msg('mapping.files-too-large', { max: formatBytes(limits.appFileBytes) }));
+}
+
+function readBase64(context: Context, field: Field, source: string, maxBytes: number): string | undefined {
+  if (context.budget.bytes < 0) return undefined;
+  const stat = context.files.stat(source);
+  const path = projectPathOf(context, source);
+  if (stat?.kind === 'file' && stat.sizeBytes > maxBytes)
+    return field.error(msg('mapping.file-too-large', { path, max: formatBytes(maxBytes) }));
+  const content = stat?.kind === 'file' ? context.files.read(source) : undefined;
+  return content === undefined
+    ? field.error(msg('mapping.file-unreadable', { path }))
+    : encode(context, field, content);
+}
+
+/** Only the executable bit is kept, because the others depend on the umask of the checkout. */
+const modeOf = ({ files }: Context, source: string | undefined) =>
+  source !== undefined && (files.stat(source)?.mode ?? 0) & 0o100 ? { mode: '0555' } : {};
+
+/** Reads a local file that is mounted at `path`. */
+export const shipFile = (context: Context, field: Field, source: string, path: string): FileSpec => ({
+  path,
+  ...modeOf(context, source),
+  contentBase64: readBase64(context, field, source, limits.fileBytes) ?? '',
+});
+
+function contentOf(context: Context, definition: Field, maxBytes: number): string | undefined {
+  const file = definition.get('file').text();
+  if (file) return readBase64(context, definition.get('file'), file, maxBytes);
+  const name = definition.get('environment').text();
+  const { variables } = context.project;
+  const text = name && Object.hasOwn(variables, name) ? variables[name] : definition.get('content').text();
+  if (text !== undefined) return encode(context, definition, Buffer.from(text));
+  return definition.error(name ? msg('mapping.variable-unset', { name }) : msg('mapping.no-content'));
+}
+
+/** Maps the `secrets` and `configs` of a service. `definitions` are the secrets that the stack needs for it. */
+export function mapSecretsAndConfigs(context: Context, service: Field) {
+  const files: FileSpec[] = [];
+  const secrets: SecretRef[] = [];
+  const definitions: NonNullable<StackDocument['secrets']> = [];
+  for (const [section, directory] of [
+    ['secrets', '/run/secrets'],
+    ['configs', '/'],
+  ] as const) {
+    for (const item of service.get(section).items()) {
+      const source = item.get('source').text() ?? '';
+      const definition = context.root.get(section, source);
+      if (!definition.isSet) {
+        item.error(msg('mapping.undefined', { name: source, section }));
+        continue;
+      }
+      const target = posix.resolve(directory, item.get('target').text() || source);
+      const access = compact({
+        mode: item.get('mode').mode()?.padStart(4, '0'),
+        uid: item.get('uid').number(),
+        gid: item.get('gid').number(),
+      });
+      const isExternal = definition.get('external').flag();
+      if (section === 'configs' && !isExternal) {
+        const contentBase64 = contentOf(context, definition, limits.fileBytes) ?? '';
+        files.push({ path: target, ...modeOf(context, definition.get('file').text()), ...access, contentBase64 });
+        continue;
+      }
+      const name = secretNameOf(customNameOf(context, definition) ?? source);
+      if (section === 'configs') definition.note(msg('mapping.external-config', { name }));
+      const valueBase64 = isExternal ? undefined : contentOf(context, definition, limits.secretBytes);
+      secrets.push({ name, target, ...access });
+      definitions.push({ name, ...compact({ valueBase64 }), at: definition.at });
+    }
+  }
+  return { files, secrets, definitions };
+}

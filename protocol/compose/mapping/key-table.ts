@@ -1,0 +1,190 @@
+import { type Message, msg } from '../../messages/message.ts';
+
+/** How Shoal treats some keys. The keys below them are checked only if the table has a section for them. */
+export type KeyRule = { readonly keys: readonly string[] } & (
+  | { readonly support: 'supported'; readonly remark: string }
+  | { readonly support: 'ignored' | 'refused'; readonly reason: Message }
+);
+
+const supported = (keys: string, remark = ''): KeyRule => ({ keys: keys.split(' '), support: 'supported', remark });
+const ignored = (keys: string, reason: Message): KeyRule => ({ keys: keys.split(' '), support: 'ignored', reason });
+const refused = (keys: string, reason: Message): KeyRule => ({ keys: keys.split(' '), support: 'refused', reason });
+
+const noOption = msg('mapping.why-no-option');
+const noPlugins = msg('mapping.why-plugins');
+const addresses = msg('mapping.why-addresses');
+const ownNetwork = msg('mapping.why-own-network');
+const metadata = msg('mapping.why-metadata');
+
+const fileReference = [supported('source target uid gid mode')];
+const gpuRequest = [
+  supported('capabilities count device_ids driver', 'One request, for NVIDIA GPUs'),
+  refused('options', noOption),
+];
+
+/** Every key of the Compose Specification, by the path of its parent. `*` is any name, and list indexes are left out. */
+export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
+  Object.entries({
+    '': [
+      supported('services networks volumes secrets configs include'),
+      supported('name', 'The default name of the stack'),
+      supported('version', 'Has no effect, as in Docker Compose'),
+      refused('models', noPlugins),
+    ],
+    'services.*': [
+      supported('image build command entrypoint environment env_file labels label_file extends profiles'),
+      supported('depends_on deploy scale healthcheck init stop_signal stop_grace_period'),
+      supported('restart', 'See [Services and jobs](#services-and-jobs)'),
+      supported('volumes tmpfs secrets configs', 'See [Storage](#storage)'),
+      supported(
+        'networks ports expose links extra_hosts dns dns_opt dns_search',
+        'See [Networks and ports](#networks-and-ports)',
+      ),
+      supported('container_name', 'A DNS name. Shoal names the containers itself'),
+      supported('hostname', 'Swarm templates are refused'),
+      supported('network_mode', '`host`, `none`, `bridge` or `service:NAME`'),
+      supported('user group_add working_dir read_only tty stdin_open sysctls ulimits'),
+      supported('cpus cpu_shares cpuset mem_limit mem_reservation memswap_limit pids_limit shm_size'),
+      supported(
+        'cap_add cap_drop devices gpus ipc pid privileged runtime security_opt',
+        'With the values of the [container options](spec-file.md#container-options)',
+      ),
+      supported('platform', 'Selects hosts with that architecture'),
+      supported('pull_policy', 'Every deploy resolves the tag. `never` and periodic policies give a warning'),
+      supported('logging', 'Local drivers only'),
+      supported('x-shoal', 'See [x-shoal](#x-shoal)'),
+      ignored('attach develop', msg('mapping.why-development')),
+      ignored('pull_refresh_after', msg('mapping.why-pull')),
+      refused('external_links', msg('mapping.why-external-links')),
+      refused('volumes_from', msg('mapping.why-volumes-from')),
+      refused('mac_address', addresses),
+      refused('pre_start post_start pre_stop', msg('mapping.why-hooks')),
+      refused('models provider', noPlugins),
+      refused('cpu_count cpu_percent credential_spec isolation', msg('mapping.why-windows')),
+      refused(
+        'blkio_config cgroup_parent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime mem_swappiness oom_kill_disable oom_score_adj',
+        msg('mapping.why-resources'),
+      ),
+      refused('annotations cgroup device_cgroup_rules domainname storage_opt use_api_socket userns_mode uts', noOption),
+    ],
+    'services.*.build': [
+      supported(
+        'context dockerfile dockerfile_inline args target labels network no_cache pull extra_hosts shm_size cache_from',
+      ),
+      supported('platforms', 'One platform'),
+      ignored('cache_to tags provenance sbom', msg('mapping.why-build-output')),
+      refused(
+        'additional_contexts entitlements isolation no_cache_filter privileged secrets ssh ulimits',
+        msg('mapping.why-build'),
+      ),
+    ],
+    'services.*.configs': fileReference,
+    'services.*.depends_on.*': [
+      supported('condition required'),
+      ignored('restart', msg('mapping.why-dependency-restart')),
+    ],
+    'services.*.deploy': [
+      supported('replicas resources placement update_config restart_policy'),
+      supported('mode', '`replicated`, `global` or `replicated-job`'),
+      supported('labels', 'Added to the container labels'),
+      supported('endpoint_mode', '`dnsrr` gives a warning: use `tasks.SERVICE` for the addresses of the replicas'),
+      ignored('rollback_config', msg('mapping.why-rollback')),
+    ],
+    'services.*.deploy.placement': [
+      supported(
+        'constraints',
+        '`node.hostname`, `node.platform.*`, `node.labels.*` and `engine.labels.*`. `node.role` gives a warning',
+      ),
+      supported('preferences max_replicas_per_node'),
+    ],
+    'services.*.deploy.placement.preferences': [supported('spread')],
+    'services.*.deploy.resources': [supported('limits reservations')],
+    'services.*.deploy.resources.limits': [supported('cpus memory pids')],
+    'services.*.deploy.resources.reservations': [
+      supported('memory devices'),
+      ignored('cpus', msg('mapping.why-cpu-reservation')),
+      refused('generic_resources', noOption),
+    ],
+    'services.*.deploy.resources.reservations.devices': gpuRequest,
+    'services.*.deploy.restart_policy': [
+      supported('condition max_attempts', 'See [Services and jobs](#services-and-jobs)'),
+      ignored('delay window', msg('mapping.why-backoff')),
+    ],
+    'services.*.deploy.update_config': [
+      supported('parallelism order'),
+      supported('delay monitor', 'A new replica must stay healthy for the longer of the two'),
+      supported('failure_action', '`rollback` or `pause`'),
+      refused('max_failure_ratio', msg('mapping.why-failure')),
+    ],
+    'services.*.devices': [supported('source target permissions')],
+    'services.*.gpus': gpuRequest,
+    'services.*.healthcheck': [
+      supported('test disable'),
+      supported('interval timeout retries start_period', "They need `test`, and have Docker's defaults"),
+      ignored('start_interval', msg('mapping.why-start-interval')),
+    ],
+    'services.*.logging': [
+      supported('driver', '`json-file` or `local`. `journald` and `none` give a warning'),
+      ignored('options', msg('mapping.why-logs')),
+    ],
+    'services.*.networks.*': [
+      supported('aliases'),
+      ignored('priority gw_priority', msg('mapping.why-one-interface')),
+      refused('driver_opts interface_name', msg('mapping.why-one-interface')),
+      refused('ipv4_address ipv6_address link_local_ips mac_address', addresses),
+    ],
+    'services.*.ports': [supported('target published protocol host_ip mode'), ignored('name app_protocol', metadata)],
+    'services.*.secrets': fileReference,
+    'services.*.ulimits.*': [supported('soft hard')],
+    'services.*.volumes': [
+      supported('type', '`volume`, `bind` or `tmpfs`'),
+      supported('source target read_only bind volume tmpfs'),
+      ignored('consistency', msg('mapping.why-development')),
+      refused('image', noOption),
+    ],
+    'services.*.volumes.bind': [
+      supported('propagation selinux', 'For absolute paths'),
+      supported('create_host_path', 'A missing absolute path is always created, so `false` gives a warning there'),
+      refused('recursive', noOption),
+    ],
+    'services.*.volumes.tmpfs': [supported('size mode')],
+    'services.*.volumes.volume': [
+      supported('nocopy', 'Refused for local volumes'),
+      ignored('labels', metadata),
+      refused('subpath', noOption),
+    ],
+    'services.*.x-shoal': [supported('routes canary traffic autoscale schedule timeZone cluster')],
+    'networks.*': [
+      supported('name external internal ipam'),
+      supported('attachable', 'Every network is attachable'),
+      supported('driver', '`bridge` and `overlay` both span all hosts. Also `macvlan`'),
+      supported('driver_opts', '`encrypted`, and `parent` for macvlan. Others give a warning'),
+      supported('enable_ipv4', 'Only `true`'),
+      ignored('labels', metadata),
+      refused('enable_ipv6', msg('mapping.why-ipv6')),
+    ],
+    'networks.*.ipam': [
+      supported('config', 'For macvlan. On other networks it gives a warning'),
+      supported('driver', 'Only `default`'),
+      ignored('options', ownNetwork),
+    ],
+    'networks.*.ipam.config': [supported('subnet gateway ip_range'), refused('aux_addresses', addresses)],
+    'volumes.*': [
+      supported('name external', "The name is looked up in the stack's group"),
+      supported('driver', 'Only `local`'),
+      supported('driver_opts', '`type`, `o` and `device`, for NFS or a bind'),
+      ignored('labels', metadata),
+    ],
+    'secrets.*': [
+      supported('file environment name external'),
+      ignored('labels', metadata),
+      refused('driver driver_opts template_driver', noPlugins),
+    ],
+    'configs.*': [
+      supported('file environment content'),
+      supported('name external', "An external config is a secret of the stack's group"),
+      ignored('labels', metadata),
+      refused('template_driver', noPlugins),
+    ],
+  }),
+);

@@ -1,0 +1,145 @@
+import { posix } from 'node:path';
+import { msg } from '../../messages/message.ts';
+import type { StackDocument } from '../../schemas/stack-document.ts';
+import { parseNfsShare } from '../../volume-mounts.ts';
+import { compact } from './compact.ts';
+import { type App, type Context, containersOf, customNameOf } from './context.ts';
+import type { Field } from './field.ts';
+import { listDirectory, projectPathOf } from './files.ts';
+import { appNameOf, hashedName } from './names.ts';
+
+export type Volume = NonNullable<StackDocument['volumes']>[number];
+
+type Source =
+  | { readonly kind: 'tmpfs' }
+  | { readonly kind: 'volume'; readonly volume: Volume; readonly isAnonymous?: boolean }
+  | { readonly kind: 'host' | 'file'; readonly path: string }
+  | { readonly kind: 'directory'; readonly path: string; readonly files: readonly string[] };
+
+/** A path in the project. What it becomes depends on all the services that mount it. */
+interface LocalPath {
+  readonly kind: 'local';
+  readonly path: string;
+}
+
+/** One item of a service's `volumes`. */
+export interface Mount<From = Source> {
+  readonly app: App;
+  readonly service: Field;
+  readonly field: Field;
+  readonly target: string;
+  readonly isReadOnly: boolean;
+  readonly source: From;
+}
+
+export const isBelow = (path: string, directory: string): boolean => path.startsWith(`${directory}/`);
+
+/** Decides where the content of each mount in the stack comes from. */
+export function resolveMounts(context: Context, apps: readonly App[]): Mount[] {
+  const mounts = apps.flatMap((app) =>
+    containersOf(app).flatMap((service) =>
+      service
+        .get('volumes')
+        .items()
+        .flatMap((field) => {
+          const target = posix.resolve('/', field.get('target').text() ?? '');
+          const source = sourceOf(context, service, field, target);
+          return source
+            ? { app, service, field, target, source, isReadOnly: field.get('read_only').flag() ?? false }
+            : [];
+        }),
+    ),
+  );
+  const locals = mounts.flatMap(({ source, ...mount }) => (source.kind === 'local' ? { ...mount, source } : []));
+  return mounts.map(({ source, ...mount }) => ({
+    ...mount,
+    source: source.kind === 'local' ? localSourceOf(context, { ...mount, source }, locals) : source,
+  }));
+}
+
+function sourceOf(context: Context, service: Field, field: Field, target: string): Source | LocalPath | undefined {
+  const type = field.get('type').choice('volume', 'bind', 'tmpfs');
+  const source = field.get('source').text() ?? '';
+  if (type === 'tmpfs') return { kind: 'tmpfs' };
+  if (type === 'bind') {
+    if (!source.startsWith('/'))
+      return field.error(msg('mapping.expected', { example: './data:/data, /srv/data:/data' }));
+    const isRelative = context.project.isRelativeBind(service.key, field.get('target').text() ?? '');
+    return { kind: isRelative ? 'local' : 'host', path: posix.resolve(source) };
+  }
+  const found: ReturnType<typeof namedSourceOf> =
+    source === ''
+      ? { kind: 'volume', isAnonymous: true, volume: { name: hashedName(`${service.key}:${target}`), at: field.at } }
+      : namedSourceOf(context, context.root.get('volumes', source));
+  const noCopy = field.get('volume', 'nocopy');
+  if (noCopy.flag() && found?.kind === 'volume' && !found.volume.nfs) noCopy.refuse(msg('mapping.why-no-option'));
+  return found;
+}
+
+function namedSourceOf(context: Context, definition: Field): Source | LocalPath | undefined {
+  const customName = customNameOf(context, definition);
+  const volume = { name: appNameOf(customName ?? definition.key), at: definition.at };
+  if (customName?.includes('{{')) return definition.get('name').error(msg('mapping.template'));
+  if (definition.get('external').flag()) return { kind: 'volume', volume: { ...volume, external: true } };
+  if ((definition.get('driver').text() || 'local') !== 'local')
+    return definition.get('driver').refuse(msg('mapping.why-volume-driver'));
+  const field = definition.get('driver_opts');
+  if (field.entries().length === 0) {
+    if (customName !== undefined) definition.get('name').note(msg('mapping.volume-name', { volume: volume.name }));
+    return { kind: 'volume', volume };
+  }
+  const { type, o = '', device = '', ...others } = field.record();
+  const options = o
+    .split(',')
+    .map((option) => option.trim())
+    .filter(Boolean);
+  if (Object.keys(others).length > 0) return field.refuse(msg('mapping.why-volume-driver'));
+  if (device !== '' && /^r?bind$/.test(options.filter((option) => option !== 'rw').join()))
+    return { kind: device.startsWith('/') ? 'host' : 'local', path: posix.resolve(context.project.directory, device) };
+  const address = options.find((option) => option.startsWith('addr='));
+  const share = parseNfsShare(
+    address ? `${address.slice('addr='.length)}:${device.slice(device.indexOf('/'))}` : device,
+  );
+  if ((type !== 'nfs' && type !== 'nfs4') || share === undefined) return field.refuse(msg('mapping.why-volume-driver'));
+  return {
+    kind: 'volume',
+    volume: { ...volume, nfs: { ...share, ...compact({ options: options.filter((option) => option !== address) }) } },
+  };
+}
+
+function localSourceOf(context: Context, mount: Mount<LocalPath>, all: readonly Mount<LocalPath>[]): Source {
+  const {
+    field,
+    source: { path: source },
+  } = mount;
+  const path = projectPathOf(context, source);
+  const kind = context.files.stat(source)?.kind;
+  const isWritten = all.some((other) => other.source.path === source && !other.isReadOnly);
+  const parent = all.find((other) => isBelow(source, other.source.path) && (isWritten || !other.isReadOnly));
+  if (parent) field.warn(msg('mapping.nested-path', { path, parent: projectPathOf(context, parent.source.path) }));
+  if (kind === 'file' || kind === 'other') {
+    field.note(msg('mapping.shipped-file', { path }));
+    return { kind: 'file', path: source };
+  }
+  const volume = { name: hashedName(path), at: field.at };
+  const names = { path, volume: volume.name };
+  if (kind === undefined) {
+    if (field.get('bind', 'create_host_path').flag() === false) field.error(msg('mapping.file-unreadable', { path }));
+    else if (isWritten && posix.extname(source) === '') field.note(msg('mapping.missing-path', names));
+    else field.warn(msg('mapping.missing-path', names));
+    return { kind: 'volume', volume };
+  }
+  if (context.files.list(source).length === 0) {
+    field.note(msg('mapping.seeded', names));
+    return { kind: 'volume', volume };
+  }
+  const files = isWritten ? undefined : listDirectory(context, source);
+  if (files !== undefined && files.length > 0) {
+    field.note(msg('mapping.shipped-directory', { path, count: files.length }));
+    return { kind: 'directory', path: source, files };
+  }
+  if (mount.app.mode === 'global') field.refuse(msg('mapping.why-global-seed'));
+  else if (isWritten) field.note(msg('mapping.seeded', names));
+  else field.warn(msg('mapping.seeded-read-only', names));
+  return { kind: 'volume', volume: { ...volume, seed: { directory: path } } };
+}

@@ -1,0 +1,100 @@
+import { posix } from 'node:path';
+import { msg } from '../../messages/message.ts';
+import type { FileSpec } from '../../schemas/file.ts';
+import type { VolumeSpec } from '../../schemas/version.ts';
+import { compact } from './compact.ts';
+import { checkOption } from './container.ts';
+import type { Context } from './context.ts';
+import type { Field } from './field.ts';
+import { mapSecretsAndConfigs, shipFile } from './files.ts';
+import { isBelow, type Mount, type Volume } from './mount-sources.ts';
+
+/** Paths that describe or control the host itself, and that every host has. */
+const SYSTEM_PATHS = [
+  /^\/(proc|sys|dev|run|boot|lib|lib64|s?bin|var\/run|var\/log\/journal|usr\/(s?bin|lib|src|share\/zoneinfo)|etc\/ssl\/certs)(\/|$)/,
+  /^\/(etc|usr|tmp|var\/log|var\/lib\/docker(\/(containers|volumes))?)?$/,
+  /^\/etc\/(localtime|timezone|hostname|hosts|machine-id|os-release|passwd|group|resolv\.conf)$/,
+];
+
+/** Maps everything that is mounted into the container of one service. `all` has the mounts of the whole stack. */
+export function mapMounts(context: Context, service: Field, all: readonly Mount[]) {
+  const own = all.filter((mount) => mount.service === service);
+  const { files, secrets, definitions } = mapSecretsAndConfigs(context, service);
+  const tmpfs = service
+    .get('tmpfs')
+    .items()
+    .map((item) => checkOption(item, 'tmpfs', item.text() ?? ''));
+  const targets = [
+    ...[...own, ...secrets].flatMap(({ target }) => target ?? []),
+    ...files.map(({ path }) => path),
+    ...tmpfs.map((entry) => posix.resolve('/', entry.split(':')[0] ?? '')),
+  ];
+  const volumes: VolumeSpec[] = [];
+  const binds: string[] = [];
+  const dataPaths: string[] = [];
+  for (const mount of own) {
+    const { field, source, target } = mount;
+    if (source.kind === 'tmpfs') tmpfs.push(tmpfsOf(mount));
+    else if (source.kind === 'file') files.push(shipFile(context, field, source.path, target));
+    else if (source.kind === 'directory') files.push(...shipDirectory(context, { ...mount, source }, targets));
+    else if (source.kind === 'volume') {
+      const sharing = source.isAnonymous ? ({ sharing: 'per-replica' } as const) : sharingOf(mount, source.volume, all);
+      volumes.push({ name: source.volume.name, target, ...(mount.isReadOnly && { readOnly: true }), ...sharing });
+    } else {
+      binds.push(bindOf(mount, source.path));
+      if (mount.app.mode === 'global' || SYSTEM_PATHS.some((pattern) => pattern.test(source.path))) continue;
+      dataPaths.push(source.path);
+      field.note(msg('mapping.data-path', { path: source.path }));
+    }
+  }
+  return { spec: compact({ volumes, binds, tmpfs, files, secrets }), dataPaths, secrets: definitions };
+}
+
+function sharingOf(
+  { app, field }: Mount,
+  volume: Volume,
+  all: readonly Mount[],
+): Pick<VolumeSpec, 'sharing' | 'multiWriter'> {
+  const users = all.filter(({ source }) => source.kind === 'volume' && source.volume.name === volume.name);
+  if (app.mode === 'global' && !volume.nfs) {
+    if (users.some((user) => user.app.mode !== 'global')) field.refuse(msg('mapping.why-global-volume'));
+    return { sharing: 'per-replica' };
+  }
+  const hasReplicas = app.replicas > 1 || app.mode === 'global' || app.main.get('x-shoal', 'autoscale').isSet;
+  if (!hasReplicas && users.every((user) => user.app === app)) return {};
+  return volume.nfs ? { sharing: 'shared', multiWriter: true } : { sharing: 'shared' };
+}
+
+const withOptions = (text: string, options: readonly (string | number | false | undefined)[]): string =>
+  options.some(Boolean) ? `${text}:${options.filter(Boolean).join(',')}` : text;
+
+function tmpfsOf({ field, target, isReadOnly }: Mount): string {
+  const [size, mode] = [field.get('tmpfs', 'size').bytes(), field.get('tmpfs', 'mode').mode()];
+  return checkOption(
+    field,
+    'tmpfs',
+    withOptions(target, [isReadOnly && 'ro', size && `size=${size}`, mode && `mode=${mode}`]),
+  );
+}
+
+function bindOf({ field, target, isReadOnly }: Mount, path: string): string {
+  const bind = field.get('bind');
+  if (bind.get('create_host_path').flag() === false) field.warn(msg('mapping.host-path-created', { path }));
+  const options = [isReadOnly && 'ro', bind.get('selinux').text(), bind.get('propagation').text()];
+  return checkOption(field, 'binds', withOptions(`${path}:${target}`, options));
+}
+
+/** Docker cannot create a mount point in a read-only directory, so one that contains other mounts is mounted file by file. */
+function shipDirectory(
+  context: Context,
+  { field, source, target }: Mount<{ readonly path: string; readonly files: readonly string[] }>,
+  targets: readonly string[],
+): FileSpec[] {
+  const inner = targets.filter((other) => isBelow(other, target));
+  if (inner.length > 0) field.warn(msg('mapping.merged-directory', { path: target }));
+  return source.files.flatMap((file) => {
+    const path = posix.join(target, posix.relative(source.path, file));
+    if (inner.some((other) => other === path || isBelow(path, other))) return [];
+    return { ...shipFile(context, field, file, path), ...(inner.length === 0 && { directory: target }) };
+  });
+}

@@ -1,0 +1,71 @@
+import { limits } from '../../limits.ts';
+import { msg } from '../../messages/message.ts';
+import { routeLimits } from '../../schemas/route.ts';
+import type { PortSpec, VersionSpec } from '../../schemas/version.ts';
+import { compact, uniqueBy } from './compact.ts';
+import { type App, isJob } from './context.ts';
+import type { Field } from './field.ts';
+
+/** Each port on all hosts takes a route. The other half is left for routes by name. */
+const MESH_PORTS_MAX = routeLimits.routesPerApp / 2;
+
+function readPort(field: Field) {
+  const published = field.get('published');
+  const [, first, last] = published.parse('8080', (text) => /^(\d+)(?:-(\d+))?$/.exec(text) ?? undefined) ?? [];
+  if (last !== undefined) published.note(msg('mapping.port-range', { port: Number(first) }));
+  const address =
+    field
+      .get('host_ip')
+      .text()
+      ?.replace(/^(0\.0\.0\.0|::)$/, '') || undefined;
+  if (address?.includes(':')) field.refuse(msg('mapping.why-ipv6'));
+  return {
+    field,
+    target: field.get('target').number() ?? 0,
+    published: Number(first) || undefined,
+    protocol: field.get('protocol').choice('tcp', 'udp') ?? 'tcp',
+    address,
+    isOnHost: field.get('mode').choice('ingress', 'host') === 'host' || address !== undefined,
+  };
+}
+type Port = ReturnType<typeof readPort>;
+
+/** Splits a service's ports into those that every host serves, and those that only the host of a replica publishes. */
+export function mapPorts(app: App, mode: VersionSpec['networkMode']) {
+  const field = app.main.get('ports');
+  const items = field.items();
+  if (items.length === 0) return {};
+  if (mode !== undefined || items.length > limits.ports) {
+    if (mode === undefined) field.error(msg('mapping.too-many', { max: limits.ports }));
+    else field.ignore(msg('mapping.why-network-mode', { mode }));
+    return {};
+  }
+  const ports = uniqueBy(items.map(readPort), (port) =>
+    [port.address, port.published, port.target, port.protocol].join(),
+  );
+  const wanted = ports.filter(({ isOnHost }) => !isOnHost);
+  const isInRange = (port: Port) =>
+    wanted.some(({ target, protocol }) => protocol === port.protocol && Math.abs(target - port.target) === 1);
+  const fitting =
+    wanted.length > MESH_PORTS_MAX ? wanted.filter((port) => !isInRange(port)).slice(0, MESH_PORTS_MAX) : wanted;
+  const onMesh = isJob(app) ? [] : fitting;
+  if (onMesh.length < wanted.length)
+    field.warn(isJob(app) ? msg('mapping.job-ports') : msg('mapping.many-ports', { max: MESH_PORTS_MAX }));
+  return {
+    onMesh: onMesh.map(({ target, published, protocol, field: { at } }) => ({
+      target,
+      ...compact({ published }),
+      protocol,
+      at,
+    })),
+    onHost: ports
+      .filter((port) => !onMesh.includes(port))
+      .map(
+        ({ target, published, protocol, address }): PortSpec => ({
+          container: target,
+          ...compact({ host: published, address }),
+          protocol,
+        }),
+      ),
+  };
+}

@@ -1,0 +1,106 @@
+/** Messages about how a Compose project maps to a stack. A `why-` message is the reason for ignoring or refusing a key. */
+export const mapping = {
+  'mapping.refused': 'Not supported. {reason}',
+  'mapping.ignored': 'Ignored. {reason}',
+  'mapping.unknown-key': 'Unknown key. Remove it, or start its name with "x-".',
+  'mapping.misspelled-key': 'Unknown key. Did you mean "{key}"?',
+  'mapping.extension-misplaced': 'Put x-shoal directly under a service.',
+  'mapping.expected-mapping': 'Expected a mapping of keys to values.',
+  'mapping.expected-text': 'Expected a single value, not a list or a mapping.',
+  'mapping.expected': 'This value is invalid or not supported. Use a value such as: {example}',
+  'mapping.out-of-range': 'Shoal cannot use this value: {field} {problem}.',
+  'mapping.too-many': 'There are too many entries. The maximum is {max}.',
+  'mapping.reduced': 'Reduced to the maximum of {max}.',
+  'mapping.no-services': 'There is no service to deploy. Add one, or activate a profile.',
+  'mapping.undefined': '"{name}" is not among the active {section}.',
+  'mapping.invalid-image': '"{image}" is not a valid image name. Check that its variables are set.',
+  'mapping.template': 'Shoal does not expand Swarm templates. Use a fixed value.',
+  'mapping.job': 'This service is a job: it runs to completion.',
+  'mapping.job-ports': 'The ports of a job are published only on the host where it runs.',
+  'mapping.always-restarted':
+    'Shoal restarts this service after every exit, without a limit. To run it once, set restart: "no".',
+  'mapping.sidecar-order':
+    'These services share a network, so they start together, without waiting for a health check.',
+  'mapping.dnsrr':
+    '"{service}" resolves to one load-balanced address. For the addresses of its replicas, use tasks.{service}.',
+  'mapping.bridge': "The service joins the stack's default network instead of Docker's bridge.",
+  'mapping.macvlan': 'A macvlan network needs driver_opts.parent, and subnet and ip_range under ipam.config.',
+  'mapping.port-range': 'Shoal publishes {port}, the first port of the range.',
+  'mapping.many-ports':
+    'The service has more than {max} ports, so its port ranges are published only on the hosts where it runs.',
+  'mapping.file-unreadable': 'Cannot read {path}. Check that it exists and is a regular file.',
+  'mapping.file-too-large': '{path} is larger than {max}. Put it in the image, or mount its directory.',
+  'mapping.files-too-large': "The stack's files are larger than {max} in total. Put some of them in images.",
+  'mapping.variable-unset': 'The variable {name} is not set.',
+  'mapping.no-content': 'There is no content. Set file, environment or external.',
+  'mapping.external-config': 'This config is read from the secret "{name}" in the stack\'s group.',
+  'mapping.volume-name':
+    'Volume "{volume}" belongs to this stack. Another stack that uses the name gets its own volume.',
+  'mapping.shipped-file': '{path} is shipped as a read-only file.',
+  'mapping.shipped-directory': '{path} is shipped as a read-only directory with {count} {count|file|files}.',
+  'mapping.merged-directory':
+    "{path} contains other mounts, so its files are mounted one by one. The image's other files there stay visible.",
+  'mapping.missing-path':
+    '{path} does not exist, so it becomes the volume "{volume}". If it should be a file, create it first.',
+  'mapping.seeded':
+    '{path} becomes the volume "{volume}", seeded once from the directory. Later local changes are not copied.',
+  'mapping.seeded-read-only':
+    '{path} is too large to ship, or does not consist of regular files. It becomes the volume "{volume}", seeded once. Later local changes are not copied.',
+  'mapping.nested-path':
+    '{path} and {parent} become separate copies, so a write to one is not visible in the other. To share data, mount the same path.',
+  'mapping.data-path': '{path} is a path on the host, so the service stays on one host. Nothing is copied there.',
+  'mapping.host-path-created': 'If {path} is missing on the host, it is created as a directory.',
+  'mapping.route-flag': 'Invalid route "{text}". Use SERVICE=NAME:PORT with one of these services: {services}.',
+  'mapping.traefik-route': 'This Traefik rule becomes the route {route}, on ports 80 and 443 of the ingress.',
+  'mapping.traefik-rule':
+    'No route is created: a Traefik rule must have a valid Host, and at most a PathPrefix. Add a route with --route or x-shoal.',
+  'mapping.traefik-port':
+    'No route is created: the labels name no plain HTTP port of this service. Add a route with --route or x-shoal.',
+  'mapping.traefik-guarded':
+    'No route is created: Shoal cannot apply {names}, which may restrict access to this name. To serve it without that, use --route or x-shoal.',
+  'mapping.traefik-extras': 'The route does not apply this Traefik middleware: {names}.',
+  'mapping.why-no-option': 'Shoal has no equivalent option. Remove the key if the service works without it.',
+  'mapping.why-plugins': "Shoal does not run Docker's plugins, providers or template drivers.",
+  'mapping.why-addresses': "Shoal assigns addresses from each host's subnet. Connect to services by name.",
+  'mapping.why-own-network': 'Shoal configures the network between hosts itself.',
+  'mapping.why-one-interface': 'A container has one interface for all its networks.',
+  'mapping.why-ipv6': 'The container network uses only IPv4.',
+  'mapping.why-metadata': 'It is only descriptive, and Shoal does not store it.',
+  'mapping.why-development': 'It applies only to local development with Docker Compose.',
+  'mapping.why-pull': 'Shoal resolves the tag when you deploy, and each host pulls that image if it needs it.',
+  'mapping.why-external-links': "Join the other stack's network as an external network instead.",
+  'mapping.why-volumes-from': 'Mount a named volume in both services instead.',
+  'mapping.why-hooks': 'Shoal has no lifecycle hooks. Use the entrypoint, or a job with depends_on.',
+  'mapping.why-windows': 'It applies only to Windows containers.',
+  'mapping.why-resources':
+    'Shoal manages cgroups and out-of-memory priorities itself. Use cpus, mem_limit and mem_reservation.',
+  'mapping.why-build-output': 'Shoal pushes only the image, and only to the mesh.',
+  'mapping.why-build': 'Build and push this image yourself, and name it in image.',
+  'mapping.why-dependency-restart':
+    'A deploy restarts only the services that changed. A dependency keeps its address when it is updated.',
+  'mapping.why-rollback': 'A rollback has no settings of its own.',
+  'mapping.why-cpu-reservation': 'Shoal has no CPU reservation apart from the CPU limit.',
+  'mapping.why-backoff': 'Shoal restarts containers with its own increasing delay.',
+  'mapping.why-failure': 'A rollout pauses or rolls back when a replica fails.',
+  'mapping.why-start-interval': 'Shoal decides how often to check a starting container.',
+  'mapping.why-health-test': "Shoal cannot change only the timing of an image's health check. Add its command as test.",
+  'mapping.why-logs': 'Shoal stores and rotates container logs itself. To send them elsewhere, use log forwarding.',
+  'mapping.why-gpus':
+    'A service can have one device request, for NVIDIA GPUs with the capabilities gpu, compute or utility.',
+  'mapping.why-roles': 'Shoal has no managers or workers, so every host matches. Select hosts with node.labels.',
+  'mapping.why-job-replicas': 'This service is a job, which runs exactly one container.',
+  'mapping.why-job-routes': 'This service is a job, so it cannot have routes. Remove them, or set restart: always.',
+  'mapping.why-job-condition':
+    '"{service}" is a job. A deploy cannot wait for a job\'s health check, or for a scheduled run.',
+  'mapping.why-global': 'A global service has one replica on every host.',
+  'mapping.why-global-seed':
+    'A global service has a volume on every host, and those cannot be seeded. Mount a small directory with :ro, or use a named volume.',
+  'mapping.why-global-volume':
+    'A global service cannot share a local volume with a service that is not global. Use NFS or an absolute path.',
+  'mapping.why-volume-driver':
+    'A volume must be local, an NFS share with an address, or a plain bind. Mount other storage on the host, and use its path.',
+  'mapping.why-network-owner': 'A service can share only the network of another active service in its stack.',
+  'mapping.why-network-mode': 'It does not apply in network mode {mode}.',
+  'mapping.why-sidecar':
+    'The service runs as a sidecar of "{service}", whose network, replicas, restart policy and health check apply.',
+} as const;
