@@ -9,8 +9,8 @@ import { countByHost } from '../hosts/count-by-host.ts';
 import { hostItem } from '../hosts/host-item.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { clusterRecords } from '../hosts/records.ts';
-import { requirementOf } from '../placement/auctioneer.ts';
 import { freeCapacity } from '../placement/core/free-capacity.ts';
+import { requirementOf } from '../placement/core/requirement.ts';
 import type { Requirement } from '../placement/core/types.ts';
 import { appRecords, versionRecords } from './records.ts';
 

@@ -16,6 +16,15 @@ export interface LocalDecisionDeps {
   readonly clock: Clock;
 }
 
+/** Returns the context for deciding a command on this member. */
+export const localContext = ({ hostId, clock }: LocalDecisionDeps, actor: Actor): DecideContext => ({
+  nowMs: clock.nowMs(),
+  rng: () => clock.random(),
+  actor,
+  acceptedBy: hostId,
+  hash: (content) => createHash('sha256').update(content).digest('hex'),
+});
+
 /**
  * Decides a command on this member's catalog, as if its group existed. Nothing is written.
  *
@@ -23,17 +32,12 @@ export interface LocalDecisionDeps {
  * @throws ShoalError as the command itself would
  */
 export function decideLocally(
-  { hostId, catalog, commandTable, clock }: LocalDecisionDeps,
+  deps: LocalDecisionDeps,
   command: AnyCommand & { readonly group: string },
   actor: Actor,
 ): { readonly before: CatalogView; readonly verdict: Accepted } {
-  const context: DecideContext = {
-    nowMs: clock.nowMs(),
-    rng: () => clock.random(),
-    actor,
-    acceptedBy: hostId,
-    hash: (content) => createHash('sha256').update(content).digest('hex'),
-  };
+  const { catalog, commandTable } = deps;
+  const context = localContext(deps, actor);
   const decide = (one: AnyCommand, view: CatalogView): Accepted => {
     const verdict = commandTable.decide(one, view, context);
     if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });

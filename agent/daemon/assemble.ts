@@ -21,6 +21,7 @@ import type { ContainerVolumes } from '../runtime/container-volumes.ts';
 import { createRuntimeModule, type RuntimeAdapters, type RuntimeModuleDeps } from '../runtime/index.ts';
 import { createSecretsModule, type SecretsAdapters } from '../secrets/index.ts';
 import { createSnapshotsModule } from '../snapshots/index.ts';
+import { createStacksModule } from '../stacks/index.ts';
 import { createTerminalModule } from '../terminal/index.ts';
 import { createVolumesModule, type VolumesAdapters } from '../volumes/index.ts';
 import { ModuleChain } from './module-chain.ts';
@@ -97,7 +98,8 @@ export function assemble(adapters: Adapters): Services {
     .add((deps, earlier) =>
       createMetricsModule({ ...deps, moduleMetrics: earlier.flatMap(({ metrics = [] }) => metrics) }),
     )
-    .add(createAutoscalingModule);
+    .add(createAutoscalingModule)
+    .add((deps, _earlier, platform) => createStacksModule({ ...deps, platform }));
 
   return {
     platform: api,

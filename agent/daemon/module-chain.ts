@@ -24,9 +24,10 @@ export class ModuleChain<Services extends object, Api extends object> {
     create: (
       deps: Services,
       earlier: readonly ModuleInstance[],
+      api: Api,
     ) => ModuleInstance & { readonly services?: S; readonly api?: A },
   ): ModuleChain<Services & S, Api & A> {
-    const instance = create(this.services, this.instances);
+    const instance = create(this.services, this.instances, this.api);
     return new ModuleChain(merge(this.services, instance.services), merge(this.api, instance.api), [
       ...this.instances,
       instance,

@@ -87,6 +87,7 @@ export function createIngressModule(base: IngressModuleDeps) {
     services: {
       /** Returns the host ports that routes occupy. No container may publish them. */
       routePorts: (): readonly PortKey[] => table().served.flatMap((route) => hostPortOf(route) ?? []),
+      usedPorts: queries.usedPorts,
       localRequestRates: () => monitor.requestRates(),
     },
     api,
@@ -100,3 +101,5 @@ export function createIngressModule(base: IngressModuleDeps) {
     },
   };
 }
+
+export type IngressServices = ReturnType<typeof createIngressModule>['services'];

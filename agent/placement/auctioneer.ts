@@ -1,11 +1,10 @@
 import { type ContainerId, type HostId, newId, type OperationId, type ReservationId } from '../../protocol/ids.ts';
 import type { Message } from '../../protocol/messages/message.ts';
-import { replicaReservationOf } from '../../protocol/replica-resources.ts';
 import type { App, Deployment } from '../../protocol/schemas/app.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Host } from '../../protocol/schemas/host.ts';
 import type { Refusal } from '../../protocol/schemas/operation.ts';
-import type { Affinity, Version } from '../../protocol/schemas/version.ts';
+import type { Version } from '../../protocol/schemas/version.ts';
 import { hostItem } from '../hosts/host-item.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -17,8 +16,9 @@ import { Auction } from './core/auction.ts';
 import type { AuctionEffect, AuctionOutcome, AwardReply, Placement } from './core/auction-types.ts';
 import { chooseCandidates } from './core/filter.ts';
 import { mergeOutcomes } from './core/merge-outcomes.ts';
+import { requirementOf } from './core/requirement.ts';
 import { healthyDeadlineOf, resolvedSpec } from './core/resolved-spec.ts';
-import type { Ask, Award, Bid, Requirement } from './core/types.ts';
+import type { Ask, Award, Bid } from './core/types.ts';
 
 const TICK_MS = 50;
 /** How many auctions of one request with `hosts` run at a time. */
@@ -247,33 +247,3 @@ const headOf = ({ app, deployment, version }: PlacementRequest): AwardHead => ({
   specHash: version.specHash,
   spec: { ...resolvedSpec(version), ...healthyDeadlineOf(app, deployment, version.number) },
 });
-
-/** Qualifies the app of an affinity rule. A name without a group refers to the same group. */
-const withGroup = (rule: Affinity, group: string): Affinity =>
-  rule.app.includes('/') ? rule : { ...rule, app: `${group}/${rule.app}` };
-
-/** Returns the resources and placement rules of one replica of a version. */
-export function requirementOf(
-  app: App,
-  deployment: Pick<Deployment, 'cluster'>,
-  version: Version,
-  selector: Cluster['selector'],
-): Requirement {
-  const { spec } = version;
-  return {
-    group: app.group,
-    app: app.name,
-    appUid: app.uid,
-    cluster: deployment.cluster,
-    image: spec.image,
-    ...(version.resolvedImage === undefined ? {} : { resolvedImage: version.resolvedImage }),
-    ...(version.platforms === undefined ? {} : { platforms: version.platforms }),
-    ...(version.extraPlatforms === undefined ? {} : { extraPlatforms: version.extraPlatforms }),
-    ...replicaReservationOf(resolvedSpec(version)),
-    ports: spec.ports ?? [],
-    constraints: [...selector, ...(spec.constraints ?? [])],
-    ...(spec.maxPerHost === undefined ? {} : { maxPerHost: spec.maxPerHost }),
-    ...(spec.affinity === undefined ? {} : { affinity: spec.affinity.map((rule) => withGroup(rule, app.group)) }),
-    ...(spec.spread === undefined ? {} : { spread: spec.spread }),
-  };
-}

@@ -73,8 +73,15 @@ export function createSecretsModule(deps: SecretsModuleDeps) {
       encrypt: (group, name, value) => values.encrypt(group, name, value),
     },
   };
-  return { services: { containerSecrets }, api, start: () => loop.start(), stop: () => loop.stop() };
+  return {
+    services: { containerSecrets, secretValues: values },
+    api,
+    start: () => loop.start(),
+    stop: () => loop.stop(),
+  };
 }
+
+export type SecretsServices = ReturnType<typeof createSecretsModule>['services'];
 
 /** Restores or purges the deleted secrets that this member is the steward of. */
 async function settleDeletedSecrets(deps: SecretsModuleDeps): Promise<void> {

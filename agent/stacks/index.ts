@@ -1,3 +1,32 @@
+import { isStackOperation } from '../../protocol/schemas/operation.ts';
+import { catalogViewOf } from '../catalog/catalog.ts';
+import type { StacksApi } from './api.ts';
+import { stackCommands } from './commands.ts';
+import type { StacksModuleDeps } from './deps.ts';
+import { presentOperation, presentStack } from './present.ts';
+import { chunkRecords, stackRecords } from './records.ts';
 import { stackRoutes } from './routes.ts';
+import { StackController } from './stack-controller.ts';
+import { StackPlanner } from './stack-planner.ts';
 
-export const stacksModule = { routes: [stackRoutes] };
+export const stacksModule = { records: [stackRecords, chunkRecords], commands: stackCommands, routes: [stackRoutes] };
+
+/** Creates the services that plan stacks and deploy them in dependency order. */
+export function createStacksModule(base: StacksModuleDeps) {
+  const deps = { ...base, records: catalogViewOf(base.catalog) };
+  const planner = new StackPlanner(deps);
+  const controller = new StackController(deps);
+  deps.presentOperations((record) => (isStackOperation(record) ? presentOperation(deps, record) : undefined));
+  const api: StacksApi = {
+    stacks: {
+      list: () =>
+        deps.records
+          .list(stackRecords.prefix())
+          .flatMap(({ value }) => (value.isRemoved ? [] : presentStack(deps, value))),
+      plan: (...args) => planner.plan(...args),
+      deployCommand: (...args) => planner.deployCommand(...args),
+      rollbackCommand: (...args) => planner.rollbackCommand(...args),
+    },
+  };
+  return { api, start: () => controller.start(), stop: () => controller.stop() };
+}

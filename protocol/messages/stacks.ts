@@ -1,4 +1,50 @@
 /** Messages of the stacks module. */
 export const stacks = {
   'stacks.not-found': 'Stack "{stack}" does not exist. List the stacks with: shoal stack ls',
+  'stacks.one-source': 'Give exactly one of compose and document.',
+  'stacks.in-progress': 'Operation {id} on stack "{stack}" is still running. Wait for it or cancel it.',
+  'stacks.changed': 'Stack "{stack}" was changed while this request was being planned. Try again.',
+  'stacks.superseded': 'Another operation on the stack replaced this one.',
+  'stacks.cannot-cancel': 'Operation {id} has ended or is already removing services, so it cannot be cancelled.',
+  'stacks.no-revision':
+    'Stack "{stack}" has no such earlier revision. List its revisions with: shoal stack show {stack}',
+  'stacks.too-large': 'The files of this stack exceed 2 MB after compression. Put large files in an image or a volume.',
+  'stacks.duplicate': 'Two services are named "{name}".',
+  'stacks.unknown-dependency': '"{name}" depends on "{service}", which is not in the stack.',
+  'stacks.cycle': 'The dependencies form a cycle: {services* -> }. Remove one of them.',
+  'stacks.never-completes': '"{name}" waits for "{service}" to complete, but that is not a job.',
+  'stacks.build-needs-cli':
+    'Images are built on the client. Deploy this file with shoal stack deploy, or name a pushed image in place of build.',
+  'stacks.seed-needs-cli':
+    'Volume "{name}" must be filled from a directory. Deploy with shoal stack deploy, or mount the directory read-only.',
+  'stacks.seed-not-shared':
+    'Volume "{name}" cannot be filled from a directory, because it is not a single local volume. Mount the directory read-only.',
+  'stacks.seeded-before': 'Volume "{volume}" exists, so its directory is not copied again.',
+  'stacks.no-network':
+    'The external network does not exist. Deploy the stack that defines it, or run: shoal network create {name}',
+  'stacks.no-volume': 'The external volume does not exist. Create or adopt it with: shoal volume create {volume}',
+  'stacks.differs':
+    '"{name}" exists with other settings, which cannot be changed. Use another name, or mark it as external.',
+  'stacks.no-fit': 'No host can take {names}{names|| together}. {reasons*; }',
+  'stacks.no-memory': '{app} needs {needed} of memory, and {left} would be left',
+  'stacks.no-cpu': '{app} needs {needed} CPUs, and {left} would be left',
+  'stacks.no-port': 'port {port} is taken',
+  'stacks.max-per-host': '{app} allows {max} per host',
+  'stacks.clash': '{reason} To use a free port instead, add --auto-ports.',
+  'stacks.free-port': '{app} is published on port {port} in place of {address}.',
+  'stacks.default-route': '{app} is the default route of the ingress, over HTTP and HTTPS.',
+  'stacks.together': '{names} run together on {host}, because they share volume "{volume}".',
+  'stacks.pinned':
+    '{name} is pinned to {host}, because it uses {paths} there. If the data is on another host, add the constraint node.hostname == HOST.',
+  'stacks.orphans': 'No longer in the stack, but left running: {names}. Add --prune to remove {names|it|them}.',
+  'stacks.waiting-for': 'needs {names}',
+  'stacks.retrying': 'exited; will try again, because other services may still be starting',
+  'stacks.holding': 'the canary is running; go on with: shoal rollout continue {app}',
+  'stacks.paused': 'paused; go on with: shoal rollout resume {app}',
+  'stacks.service-failed': 'Service "{name}" failed: {reason}',
+  'stacks.revert-failed': 'Not all changes could be undone: {reason}',
+  'stacks.operation-deploy': 'deploy of stack {stack}',
+  'stacks.operation-rollback': 'rollback of stack {stack}',
+  'stacks.operation-remove': 'removal of stack {stack}',
+  'stacks.event-expired': 'stack {stack} has reached its time to live, and is being removed',
 } as const;

@@ -71,6 +71,8 @@ export const StackService = Type.Object(
       'schedule',
       'timeZone',
     ]).properties,
+    /** Look up the tag of an upstream image on every deploy. */
+    pull: Type.Optional(Type.Boolean()),
     dependsOn: list(Dependency),
     ports: list(StackPort, routeLimits.routesPerApp),
     routes: list(Type.Object({ ...RouteRequest.properties, at }, closed), routeLimits.routesPerApp),

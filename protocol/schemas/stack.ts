@@ -25,6 +25,9 @@ export const StackRequest = requestBody(
     autoPorts: Type.Optional(
       Type.Boolean({ description: 'Use a free port in place of a port or route name that is taken.' }),
     ),
+    pull: Type.Optional(
+      Type.Boolean({ description: 'Look up the tags of upstream images again. Default: keep the deployed digests.' }),
+    ),
     ttlMs,
   },
   'Give either `compose`, or the `document` that `shoal stack config --json` prints.',

@@ -50,6 +50,8 @@ export const VolumeRecord = Type.Object({
   image: Type.Optional(Type.Object({ app: AppName, path: Type.String({ maxLength: 1_024 }) })),
   /** True if a deploy created the volume. It is then deleted again if it stays empty and its app never starts. */
   isAutomatic: Type.Optional(Type.Boolean()),
+  /** Where the first copy should be created, so that apps that share several volumes end up on one host. */
+  plannedHostId: Type.Optional(HostIdSchema),
   /** The latest operation on the volume. Only one runs at a time. */
   operationId: Type.Optional(OperationIdSchema),
   createdAt: Timestamp,
@@ -87,7 +89,7 @@ const place = Type.Pick(VolumeCopy, ['hostId', 'hostName', 'dockerName', 'sizeBy
 /** A volume, as returned by the API. The host is absent for NFS, and until the volume is first used. */
 export const Volume = Type.Object(
   {
-    ...Type.Omit(VolumeRecord, ['isAutomatic', 'operationId']).properties,
+    ...Type.Omit(VolumeRecord, ['isAutomatic', 'plannedHostId', 'operationId']).properties,
     ...Type.Partial(place).properties,
     status: Type.Union(
       [
@@ -137,7 +139,12 @@ export const VolumeResetRequest = requestBody('VolumeResetRequest', {
 const volume = { group: Name, volume: VolumeName };
 
 export const volumeCommands = [
-  command('volume.create', { ...volume, hostId: Type.Optional(HostIdSchema), ...creation }),
+  command('volume.create', {
+    ...volume,
+    hostId: Type.Optional(HostIdSchema),
+    plannedHostId: Type.Optional(HostIdSchema),
+    ...creation,
+  }),
   command('volume.update', { ...volume, ...settings }),
   command('volume.delete', volume),
   command('volume.move', { ...volume, toHostId: HostIdSchema, drainId: Type.Optional(OperationIdSchema) }),

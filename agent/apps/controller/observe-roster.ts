@@ -4,8 +4,8 @@ import type { Version } from '../../../protocol/schemas/version.ts';
 import { isReachable, type PlacedContainer } from '../../hosts/core/placed-container.ts';
 import { hostItem } from '../../hosts/host-item.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
-import { requirementOf } from '../../placement/auctioneer.ts';
 import { refuseAsUnsuitable, refuseHost } from '../../placement/core/filter.ts';
+import { requirementOf } from '../../placement/core/requirement.ts';
 import type { Pins } from '../core/deploy/plan.ts';
 import { type Roster, rosterOf } from '../core/global/roster.ts';
 

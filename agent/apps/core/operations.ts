@@ -18,7 +18,7 @@ import { alreadyEnded } from './messages.ts';
 export const readOperation = (view: Pick<CatalogView, 'get'>, id: string): OperationRecord | undefined =>
   view.get(operationRecords.key(id as OperationId));
 
-function readAppOperation(view: CatalogView, id: string): AppOperationRecord | undefined {
+export function readAppOperation(view: CatalogView, id: string): AppOperationRecord | undefined {
   const operation = readOperation(view, id);
   return operation === undefined || !isAppOperation(operation) ? undefined : operation;
 }

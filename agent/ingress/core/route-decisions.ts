@@ -38,7 +38,7 @@ interface Target extends Pick<RouteRecord, 'group' | 'app' | 'appUid'> {
 }
 
 /** Derives the id from the app and the address, so that adding a route again finds the existing one. */
-function routeIdOf(target: Pick<RouteRecord, 'group' | 'app'>, request: RouteRequest): string {
+export function routeIdOf(target: Pick<RouteRecord, 'group' | 'app'>, request: RouteRequest): string {
   const { protocol, host, path, port, targetPort } = normalizeAddress(request);
   const address = host === undefined ? (port === undefined ? { targetPort } : { port }) : { host, path };
   return hashHex(JSON.stringify([serviceOf(target), protocol, address])).slice(0, 12);

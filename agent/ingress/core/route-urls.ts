@@ -12,16 +12,20 @@ export function urlsOf(
 ): string[] {
   const { protocol, group, app, path = '', assignedPort, port = route.targetPort } = route;
   if (route.internal === true) return [`http://${app}.${group}.internal:${port}`];
-  const onHosts = (number: number): string[] =>
+  const onHosts = (number: number | undefined, scheme: string = protocol): string[] =>
     hosts
       .filter(({ isSelected }) => isSelected || protocol !== 'http')
       .slice(0, HOSTS_MAX)
-      .map(({ address }) => `${protocol}://${address.includes(':') ? `[${address}]` : address}:${number}`);
+      .map(
+        ({ address }) =>
+          `${scheme}://${address.includes(':') ? `[${address}]` : address}${number === undefined ? '' : `:${number}`}`,
+      );
   if (protocol !== 'http') return onHosts(port);
   const name = nameOf(route, domain);
   const schemes = route.options?.redirectHttps === true ? ['https'] : ['http', 'https'];
   return [
     ...(name === undefined ? [] : schemes.map((scheme) => `${scheme}://${name}${path}`)),
+    ...(route.default === true ? schemes.flatMap((scheme) => onHosts(undefined, scheme).slice(0, 1)) : []),
     ...(assignedPort === undefined ? [] : onHosts(assignedPort)),
   ];
 }

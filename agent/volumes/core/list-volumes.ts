@@ -19,7 +19,7 @@ export function listVolumes(view: CatalogView, stateOf: HostStates, only?: strin
   return [...Map.groupBy(records, ({ value }) => value.group)].flatMap(([group, inGroup]) => {
     const workloads = workloadsOf(view, group);
     return inGroup.map(({ value }): Volume => {
-      const { isAutomatic: _automatic, operationId: _last, ...volume } = value;
+      const { isAutomatic: _automatic, plannedHostId: _planned, operationId: _last, ...volume } = value;
       const copy = currentCopy(view, group, volume.name);
       const problem = copy && problemOfCopy(copy, stateOf);
       const operation = runningOperationOf(view, value);

@@ -70,7 +70,12 @@ function locateReplica(
 ): ReplicaVolumes {
   const places = names.flatMap((name) => locate(view, group, name) ?? []);
   const [first] = places;
-  if (first === undefined) return {};
+  if (first === undefined) {
+    const planned = names
+      .flatMap((name) => readVolume(view, group, name)?.plannedHostId ?? [])
+      .find((hostId) => stateOf(hostId) === 'up');
+    return planned === undefined ? {} : { volumeHost: planned };
+  }
   const waitFor = ({ hostId, hostName }: VolumeCopy, reason: Message): ReplicaVolumes => ({
     volumeHost: hostId,
     volumeRefusal: {

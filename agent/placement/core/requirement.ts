@@ -1,0 +1,36 @@
+import { replicaReservationOf } from '../../../protocol/replica-resources.ts';
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
+import type { Cluster } from '../../../protocol/schemas/cluster.ts';
+import type { Affinity, Version } from '../../../protocol/schemas/version.ts';
+import { resolvedSpec } from './resolved-spec.ts';
+import type { Requirement } from './types.ts';
+
+/** Returns the resources and placement rules of one replica of a version. */
+export function requirementOf(
+  app: App,
+  deployment: Pick<Deployment, 'cluster'>,
+  version: Version,
+  selector: Cluster['selector'],
+): Requirement {
+  const { spec } = version;
+  return {
+    group: app.group,
+    app: app.name,
+    appUid: app.uid,
+    cluster: deployment.cluster,
+    image: spec.image,
+    ...(version.resolvedImage === undefined ? {} : { resolvedImage: version.resolvedImage }),
+    ...(version.platforms === undefined ? {} : { platforms: version.platforms }),
+    ...(version.extraPlatforms === undefined ? {} : { extraPlatforms: version.extraPlatforms }),
+    ...replicaReservationOf(resolvedSpec(version)),
+    ports: spec.ports ?? [],
+    constraints: [...selector, ...(spec.constraints ?? [])],
+    ...(spec.maxPerHost === undefined ? {} : { maxPerHost: spec.maxPerHost }),
+    ...(spec.affinity === undefined ? {} : { affinity: spec.affinity.map((rule) => withGroup(rule, app.group)) }),
+    ...(spec.spread === undefined ? {} : { spread: spec.spread }),
+  };
+}
+
+/** Qualifies the app of an affinity rule. A name without a group refers to the same group. */
+const withGroup = (rule: Affinity, group: string): Affinity =>
+  rule.app.includes('/') ? rule : { ...rule, app: `${group}/${rule.app}` };

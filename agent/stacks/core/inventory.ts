@@ -1,0 +1,49 @@
+import type { StackInventory } from '../../../protocol/schemas/stack.ts';
+import type { VolumeRecord } from '../../../protocol/schemas/volume.ts';
+import { readApp } from '../../apps/core/apps.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { routeRecords } from '../../ingress/records.ts';
+import { networkRecords } from '../../network/records.ts';
+import { liveSecret } from '../../secrets/core/usage.ts';
+import { baseName } from '../../volumes/core/mounts.ts';
+import { volumeRecords } from '../../volumes/records.ts';
+import { stackRecords } from '../records.ts';
+
+export const union = (...lists: readonly (readonly string[])[]): string[] => [...new Set(lists.flat())];
+
+export const inventoryOf = (view: CatalogView, group: string): StackInventory =>
+  view.get(stackRecords.key(group))?.inventory ?? {
+    services: [],
+    routes: [],
+    networks: [],
+    volumes: [],
+    secrets: [],
+    pins: {},
+  };
+
+/** Lists the volumes that a stack's files declare, and those that the images of its services declare. */
+export const volumesOf = (view: CatalogView, group: string, { volumes, services }: StackInventory): VolumeRecord[] =>
+  view
+    .list(volumeRecords.prefix(group))
+    .map(({ value }) => value)
+    .filter(
+      ({ name, image }) => volumes.includes(baseName(name)) || (image !== undefined && services.includes(image.app)),
+    );
+
+/** Drops what no longer exists, so that the stack never deletes something that a user creates later under the same name. */
+export function remainingOf(view: CatalogView, group: string, inventory: StackInventory): StackInventory {
+  const routes = new Set(view.list(routeRecords.prefix(group)).map(({ value }) => `${value.app}/${value.id}`));
+  const services = inventory.services.filter((name) => readApp(view, group, name)?.state === 'active');
+  return {
+    services,
+    routes: inventory.routes.filter((id) => routes.has(id)),
+    networks: inventory.networks.filter((name) => view.get(networkRecords.key(name)) !== undefined),
+    // A cron job creates its volumes only when it first runs.
+    volumes: union(
+      services.length > 0 ? inventory.volumes : [],
+      volumesOf(view, group, inventory).map(({ name }) => baseName(name)),
+    ),
+    secrets: inventory.secrets.filter((name) => liveSecret(view, group, name) !== undefined),
+    pins: inventory.pins,
+  };
+}

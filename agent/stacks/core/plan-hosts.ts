@@ -1,0 +1,181 @@
+import { fromAllContainers } from '../../../protocol/extra-containers.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { fromDetail, type Message, msg } from '../../../protocol/messages/message.ts';
+import { isJob } from '../../../protocol/run-state.ts';
+import type { Container, Host } from '../../../protocol/schemas/host.ts';
+import { formatBytesRoundedDown } from '../../../protocol/units.ts';
+import type { ReplicaVolumes, VolumePlacement } from '../../apps/core/deploy/version-volumes.ts';
+import { readCluster } from '../../hosts/core/clusters.ts';
+import { type HostLimits, refuseHost } from '../../placement/core/filter.ts';
+import { portKey } from '../../placement/core/ports.ts';
+import { requirementOf } from '../../placement/core/requirement.ts';
+import type { Requirement } from '../../placement/core/types.ts';
+import { readVolume } from '../../volumes/core/copies.ts';
+import type { Draft } from './draft.ts';
+import type { DraftedService } from './plan-services.ts';
+
+const HOSTS_NAMED_MAX = 8;
+
+/** The hosts as this member sees them. */
+export interface Fleet {
+  readonly hosts: readonly Host[];
+  readonly containers: readonly Container[];
+  readonly volumesOf: VolumePlacement['ofVersion'];
+}
+
+interface Replica extends ReplicaVolumes {
+  readonly of: DraftedService;
+  readonly requirement: Requirement;
+  readonly selector: HostLimits['selector'];
+}
+
+/** What is left on a host. */
+interface Free {
+  readonly host: Host;
+  readonly memoryBytes: number;
+  readonly cpuMilli: number;
+  readonly usedPorts: readonly string[];
+  readonly apps: readonly string[];
+}
+
+/** Checks whether one path is, or contains, the other. */
+export const overlaps = (a: string, b: string): boolean => `${a}/`.startsWith(`${b}/`) || `${b}/`.startsWith(`${a}/`);
+
+/** Lists the local volumes that all replicas of a service share. */
+export const sharedVolumesOf = ({ view }: Draft, { app, service }: DraftedService): string[] =>
+  fromAllContainers(service.spec, ({ volumes }) => volumes)
+    .filter(({ name, sharing }) => sharing !== 'per-replica' && readVolume(view, app.group, name)?.nfs === undefined)
+    .map(({ name }) => name);
+
+/** Groups the replicas that must run on one host, because they share a volume or a path, directly or through other services. */
+function unitsOf(draft: Draft, services: readonly DraftedService[], { volumesOf }: Fleet): Replica[][] {
+  const single: Replica[][] = [];
+  let linked: { links: string[]; replicas: Replica[] }[] = [];
+  for (const of of services) {
+    const { app, deployment, version, service } = of;
+    const selector = readCluster(draft.view, deployment.cluster)?.selector ?? [];
+    const requirement = requirementOf(app, deployment, version, selector);
+    const volumes = volumesOf(app, deployment.cluster, version);
+    const links = app.mode === 'global' ? [] : [...sharedVolumesOf(draft, of), ...(service.dataPaths ?? [])];
+    const length = app.mode === undefined ? Math.max(deployment.replicas, Math.min(1, links.length)) : 1;
+    const replicas = Array.from({ length }, (_, replica) => ({ of, requirement, selector, ...volumes.of(replica) }));
+    if (links.length === 0) {
+      single.push(...replicas.map((replica) => [replica]));
+      continue;
+    }
+    const joined = [
+      ...linked.filter((unit) => unit.links.some((a) => links.some((b) => overlaps(a, b)))),
+      { links, replicas },
+    ];
+    linked = [
+      ...linked.filter((unit) => !joined.includes(unit)),
+      { links: joined.flatMap((unit) => unit.links), replicas: joined.flatMap((unit) => unit.replicas) },
+    ];
+  }
+  return [...linked.map(({ replicas }) => replicas), ...single];
+}
+
+/** Returns what is left on a host after it has taken some replicas, or why it cannot. A job needs its share only for a while. */
+function take(free: Free, unit: readonly Replica[]): Free | { readonly reason: Message } {
+  let left = free;
+  for (const { of, requirement, selector, volumeHost, volumeRefusal } of unit) {
+    const refusal =
+      volumeRefusal?.hostId === free.host.id
+        ? volumeRefusal
+        : refuseHost(free.host, requirement, { selector, volumeHost });
+    if (refusal !== undefined) return { reason: fromDetail(refusal) };
+    if (of.change === 'unchanged' || of.deploy.replicas === 0) continue;
+    const { app, memoryBytes, cpuMilli, maxPerHost = Number.POSITIVE_INFINITY } = requirement;
+    const ports = requirement.ports.flatMap(({ host, protocol = 'tcp' }) =>
+      host === undefined ? [] : `${protocol}/${host}`,
+    );
+    const port = ports.find((each) => left.usedPorts.includes(each));
+    if (port !== undefined) return { reason: msg('stacks.no-port', { port }) };
+    if (memoryBytes > left.memoryBytes)
+      return {
+        reason: msg('stacks.no-memory', {
+          app,
+          needed: formatBytesRoundedDown(memoryBytes),
+          left: formatBytesRoundedDown(Math.max(0, left.memoryBytes)),
+        }),
+      };
+    if (cpuMilli > Math.max(0, left.cpuMilli))
+      return { reason: msg('stacks.no-cpu', { app, needed: cpuMilli / 1_000, left: left.cpuMilli / 1_000 }) };
+    if (left.apps.filter((other) => other === app).length >= maxPerHost)
+      return { reason: msg('stacks.max-per-host', { app, max: maxPerHost }) };
+    if (isJob(of.app)) continue;
+    left = {
+      host: free.host,
+      memoryBytes: left.memoryBytes - memoryBytes,
+      cpuMilli: left.cpuMilli - cpuMilli,
+      usedPorts: [...left.usedPorts, ...ports],
+      apps: [...left.apps, app],
+    };
+  }
+  return left;
+}
+
+function freeOn(host: Host, containers: readonly Container[], isLeaving: (container: Container) => boolean): Free {
+  const { allocatableBytes, promisedBytes, cpuMilli, promisedCpuMilli } = host.capacity;
+  const { leaving = [], staying = [] } = Object.groupBy(containers, (container) =>
+    isLeaving(container) ? 'leaving' : 'staying',
+  );
+  return {
+    host,
+    memoryBytes: leaving.reduce((sum, container) => sum + container.memoryBytes, allocatableBytes - promisedBytes),
+    cpuMilli: leaving.reduce((sum, container) => sum + container.cpuMilli, cpuMilli - promisedCpuMilli),
+    usedPorts: staying.flatMap(({ ports }) => ports.map(portKey)),
+    apps: [],
+  };
+}
+
+/**
+ * Checks that all services fit at once, and reports those that do not. The most restricted and the largest go first, each to the
+ * host with the most free memory. Auctions make the real choice, except for services with shared data.
+ *
+ * @param isLeaving whether a container is replaced or removed, so that its resources count as free
+ * @returns a host for each service
+ */
+export function planHosts(
+  draft: Draft,
+  services: readonly DraftedService[],
+  fleet: Fleet,
+  isLeaving: (container: Container) => boolean,
+): ReadonlyMap<string, Host> {
+  const byHost = Map.groupBy(fleet.containers, ({ hostId }) => hostId);
+  const free = new Map<HostId, Free>(
+    fleet.hosts.map((host) => [host.id, freeOn(host, byHost.get(host.id) ?? [], isLeaving)]),
+  );
+  const sizeOf = (unit: Replica[]) => unit.reduce((sum, { requirement }) => sum + requirement.memoryBytes, 0);
+  const isRestricted = (unit: Replica[]) =>
+    Number(unit.some(({ volumeHost, requirement }) => volumeHost !== undefined || requirement.constraints.length > 0));
+  const chosen = new Map<string, Host>();
+  const reported = new Set<DraftedService>();
+  for (const unit of unitsOf(draft, services, fleet).sort(
+    (a, b) => isRestricted(b) - isRestricted(a) || sizeOf(b) - sizeOf(a),
+  )) {
+    const changed = unit.find(({ of }) => of.change !== 'unchanged')?.of;
+    if (changed !== undefined && reported.has(changed)) continue;
+    const results = [...free.values()].map((each) => ({ name: each.host.name, ...take(each, unit) }));
+    const fits = results
+      .flatMap((result) => ('reason' in result ? [] : result))
+      .sort((a, b) => b.memoryBytes - a.memoryBytes);
+    for (const fit of changed?.app.mode === 'global' ? fits : fits.slice(0, 1)) {
+      free.set(fit.host.id, fit);
+      for (const { of } of unit) chosen.set(of.app.name, fit.host);
+    }
+    if (fits.length > 0 || changed === undefined) continue;
+    reported.add(changed);
+    const names = [...new Set(unit.map(({ of }) => of.app.name))];
+    const reasons = results.flatMap((result) =>
+      'reason' in result ? msg('common.labelled', { label: result.name, text: result.reason }) : [],
+    );
+    const lost = unit.flatMap(({ volumeRefusal }) => (volumeRefusal ? fromDetail(volumeRefusal) : []));
+    draft.report(
+      'error',
+      lost[0] ?? msg('stacks.no-fit', { names, reasons: reasons.slice(0, HOSTS_NAMED_MAX) }),
+      changed.service.at,
+    );
+  }
+  return chosen;
+}

@@ -1,0 +1,103 @@
+import { msg } from '../../../protocol/messages/message.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import type { Host } from '../../../protocol/schemas/host.ts';
+import { readGroup } from '../../apps/core/groups.ts';
+import { canonicalJson } from '../../lib/core/canonical-json.ts';
+import { networkRecords } from '../../network/records.ts';
+import { liveSecret } from '../../secrets/core/usage.ts';
+import { secretVersionRecords } from '../../secrets/records.ts';
+import { currentCopy, readVolume } from '../../volumes/core/copies.ts';
+import type { PinnedDocument } from './change-set.ts';
+import type { Draft, Origin } from './draft.ts';
+import { sharedVolumesOf } from './plan-hosts.ts';
+import type { DraftedService } from './plan-services.ts';
+
+/** Encrypts and decrypts the base64 values of the stack's secrets. */
+export interface SecretCodec {
+  encrypt(name: string, valueBase64: string): string;
+  decrypt(name: string, encrypted: string): string;
+}
+
+const applied = (draft: Draft, command: Command, origin?: Origin): Command[] =>
+  draft.apply(command, origin) ? [command] : [];
+
+/** Creates the group, the networks and the NFS volumes that are missing, and checks that the others are as the file says. */
+export function draftObjects(draft: Draft, group: string, { networks = [], volumes = [] }: PinnedDocument): Command[] {
+  const commands = readGroup(draft.view, group) === undefined ? applied(draft, { kind: 'group.put', group }) : [];
+  for (const { name, external, at, ...options } of networks) {
+    const old = draft.view.get(networkRecords.key(name));
+    const settingsOf = ({ internal = false, macvlan }: typeof options) => canonicalJson([internal, macvlan ?? null]);
+    if (old === undefined && external) draft.report('error', msg('stacks.no-network', { name }), at);
+    if (old === undefined)
+      commands.push(...applied(draft, { kind: 'network.create', network: name, ...options }, { at }));
+    else if (!external && settingsOf(old) !== settingsOf(options))
+      draft.report('error', msg('stacks.differs', { name }), at);
+  }
+  for (const { name, external, nfs, at } of volumes) {
+    const old = readVolume(draft.view, group, name);
+    if (old === undefined && external)
+      draft.report('error', msg('stacks.no-volume', { volume: `${group}/${name}` }), at);
+    else if (old === undefined && nfs)
+      commands.push(...applied(draft, { kind: 'volume.create', group, volume: name, nfs }, { at }));
+    else if (old && !external && canonicalJson(old.nfs ?? null) !== canonicalJson(nfs ?? null))
+      draft.report('error', msg('stacks.differs', { name }), at);
+  }
+  return commands;
+}
+
+/** Sets the secrets whose values are new. Returns those commands, and the ones that set the old values again. */
+export function draftSecrets(draft: Draft, group: string, { secrets = [] }: PinnedDocument, codec: SecretCodec) {
+  const [commands, undo]: [Command[], Command[]] = [[], []];
+  for (const { name: secret, valueBase64, at } of secrets) {
+    const old =
+      liveSecret(draft.view, group, secret) &&
+      draft.view.list(secretVersionRecords.prefix(group, secret)).at(-1)?.value.encrypted;
+    if (valueBase64 === undefined || (old !== undefined && codec.decrypt(secret, old) === valueBase64)) continue;
+    commands.push(
+      ...applied(draft, { kind: 'secret.set', group, secret, encrypted: codec.encrypt(secret, valueBase64) }, { at }),
+    );
+    if (old !== undefined) undo.push({ kind: 'secret.set', group, secret, encrypted: old });
+  }
+  return { commands, undo };
+}
+
+/** Puts new volumes on the hosts of their services, if they are seeded or shared. Also lists the seeds that are still needed. */
+export function draftVolumes(
+  draft: Draft,
+  group: string,
+  { volumes = [] }: PinnedDocument,
+  services: readonly DraftedService[],
+  hosts: ReadonlyMap<string, Host>,
+) {
+  const [commands, seeds]: [Command[], string[]] = [[], []];
+  const mounts = services.flatMap((service) =>
+    [...new Set(sharedVolumesOf(draft, service))].map((name) => ({ name, service })),
+  );
+  const byVolume = Map.groupBy(mounts, ({ name }) => name);
+  for (const { name, seed, at } of volumes)
+    if (seed && !byVolume.has(name)) draft.report('error', msg('stacks.seed-not-shared', { name }), at);
+  for (const [volume, users] of byVolume) {
+    const { seed, at } = volumes.find(({ name }) => name === volume) ?? {};
+    const names = users.map(({ service }) => service.app.name);
+    const host = hosts.get(names[0] ?? '');
+    if (host === undefined) continue;
+    if (names.length > 1) draft.report('note', msg('stacks.together', { names, host: host.name, volume }), at);
+    if (currentCopy(draft.view, group, volume) !== undefined) {
+      if (seed) draft.report('note', msg('stacks.seeded-before', { volume }), at);
+    } else if (seed?.snapshot !== undefined) {
+      commands.push(
+        ...applied(
+          draft,
+          { kind: 'snapshot.restore', group, volume, snapshot: seed.snapshot, toHostId: host.id },
+          { at },
+        ),
+      );
+    } else if (seed) seeds.push(volume);
+    else if (
+      readVolume(draft.view, group, volume) === undefined &&
+      (names.length > 1 || users.some(({ service }) => service.deployment.replicas > 1))
+    )
+      commands.push(...applied(draft, { kind: 'volume.create', group, volume, plannedHostId: host.id }, { at }));
+  }
+  return { commands, seeds };
+}

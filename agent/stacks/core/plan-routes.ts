@@ -1,0 +1,126 @@
+import { msg } from '../../../protocol/messages/message.ts';
+import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
+import {
+  defaultRouteOptions,
+  type RouteRecord,
+  type RouteRequest,
+  routeLimits,
+} from '../../../protocol/schemas/route.ts';
+import type { SourceLocation, StackService } from '../../../protocol/schemas/stack-document.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { routeIdOf, type UsedPorts } from '../../ingress/core/route-decisions.ts';
+import { routeRecords } from '../../ingress/records.ts';
+import { canonicalJson } from '../../lib/core/canonical-json.ts';
+import { hashHex } from '../../lib/core/hash.ts';
+import type { RouteChoices } from './change-set.ts';
+import type { Draft } from './draft.ts';
+
+type Put = CommandOf<'route.put'>;
+const FREE_PORTS_TRIED = 6;
+
+/** A route or port of a service. */
+interface WantedRoute {
+  /** What the file asks for. Absent if it leaves the port to Shoal. */
+  readonly first: Put | undefined;
+  /** Routes on free ports. They derive from the names, so a later deploy finds the same one. */
+  readonly others: readonly Put[];
+  /** Whether the user must allow the use of `others`. */
+  readonly isFixed: boolean;
+  /** The name or port in the file. */
+  readonly address: string;
+  readonly at: SourceLocation | undefined;
+}
+
+/** Sets every option, because `route.put` would otherwise keep those that the file no longer has. */
+function putOf(group: string, app: string, route: RouteRequest): Put {
+  const isHttp = (route.protocol ?? 'http') === 'http';
+  const settings = isHttp && {
+    default: route.default ?? false,
+    options: { ...defaultRouteOptions, fallback: null, ...route.options },
+  };
+  return { kind: 'route.put', group, app, ...route, ...settings };
+}
+
+export function wantedRoutes(group: string, { name, routes = [], ports = [] }: StackService): WantedRoute[] {
+  const put = (route: RouteRequest) => putOf(group, name, route);
+  const onFreePorts = (protocol: 'tcp' | 'udp', targetPort: number, published = 0) =>
+    Array.from({ length: FREE_PORTS_TRIED }, (_, attempt) => {
+      const hash = Number.parseInt(hashHex(`${group}/${name} ${targetPort} ${published} ${attempt}`).slice(0, 8), 16);
+      return put({
+        protocol,
+        targetPort,
+        port: routeLimits.firstPort + (hash % (routeLimits.lastPort - routeLimits.firstPort + 1)),
+      });
+    });
+  return [
+    ...routes.map(({ at, ...route }): WantedRoute => {
+      const { protocol, targetPort, port, host, path, internal } = route;
+      // A port would expose the paths that the route leaves out.
+      const isPartial = internal === true || (path ?? '/') !== '/';
+      const others = isPartial ? [] : onFreePorts(protocol === 'udp' ? 'udp' : 'tcp', targetPort, port);
+      return { first: put(route), others, isFixed: true, address: host ?? String(port ?? targetPort), at };
+    }),
+    ...ports.map(({ target: targetPort, published: port, protocol, at }): WantedRoute => {
+      const isFixed = port !== undefined && port !== 80 && port !== 443;
+      const asDefault = port === 80 && protocol === 'tcp' ? put({ targetPort, default: true }) : undefined;
+      return {
+        first: isFixed ? put({ protocol, port, targetPort }) : asDefault,
+        others: onFreePorts(protocol, targetPort, port),
+        isFixed,
+        address: String(port ?? targetPort),
+        at,
+      };
+    }),
+  ];
+}
+
+export const choicesOf = ({ first, others }: WantedRoute): RouteChoices => (first ? [first, ...others] : others);
+/** Identifies a route in a stack's inventory. */
+export const inventoryIdOf = (put: Put): string => `${put.app}/${routeIdOf(put, put)}`;
+const read = (view: CatalogView, put: Put) => view.get(routeRecords.key(put.group, put.app, routeIdOf(put, put)));
+
+export const deletionOf = (put: Put): Command => ({
+  kind: 'route.delete',
+  group: put.group,
+  app: put.app,
+  route: routeIdOf(put, put),
+});
+
+/** Returns the command that puts a route back as it is. */
+export function restorationOf(record: RouteRecord): Put {
+  const { id: _id, appUid: _uid, subdomain: _name, assignedPort: _port, createdAt: _at, group, app, ...route } = record;
+  return putOf(group, app, route);
+}
+
+export const hasChanged = ({ before, view }: Draft, put: Put): boolean =>
+  canonicalJson(read(before, put) ?? null) !== canonicalJson(read(view, put) ?? null);
+
+/** Adds a route to the draft, on a free port if its address is taken and that is allowed. Returns the choice and its alternatives. */
+export function draftRoute(draft: Draft, wanted: WantedRoute, usedPorts: UsedPorts, autoPorts: boolean): RouteChoices {
+  const { first, others, isFixed, address, at } = wanted;
+  const decide = (put: Put) => draft.decide({ ...put, usedPorts });
+  const verdict = first && decide(first);
+  const isClash =
+    verdict?.ok === false &&
+    (verdict.code === 'conflict' || verdict.fieldErrors[0]?.pointer === '/port') &&
+    others.length > 0;
+  // A port that was once assigned stays, because clients know it.
+  const isKept =
+    verdict?.ok === true &&
+    first !== undefined &&
+    (first.host !== undefined || read(draft.before, first) !== undefined);
+  const assigned = isKept ? [] : others.filter((put) => read(draft.before, put) !== undefined);
+  const mayChange = !isFixed || autoPorts || assigned.length > 0;
+  if (verdict?.ok === false && !(isClash && mayChange)) {
+    draft.report('error', isClash ? msg('stacks.clash', { reason: verdict.codedDetail }) : verdict.codedDetail, at);
+    return [];
+  }
+  const all = [...new Set([...assigned, ...choicesOf(wanted)])].filter((put) => mayChange || put === first);
+  const choices = all.slice(all.findIndex((put) => decide(put).ok));
+  const [chosen] = choices;
+  if (chosen === undefined || draft.apply({ ...chosen, usedPorts }, { at }) === undefined) return [];
+  if (chosen !== first)
+    draft.report('note', msg('stacks.free-port', { app: chosen.app, address, port: String(chosen.port) }), at);
+  else if (!isFixed) draft.report('note', msg('stacks.default-route', { app: chosen.app }), at);
+  return choices;
+}

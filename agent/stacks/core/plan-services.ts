@@ -1,0 +1,161 @@
+import { mapExtras } from '../../../protocol/extra-containers.ts';
+import type { App, Deployment } from '../../../protocol/schemas/app.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import type { StoredFile } from '../../../protocol/schemas/file.ts';
+import { isAppOperation, type ServiceStep } from '../../../protocol/schemas/operation.ts';
+import type { Version } from '../../../protocol/schemas/version.ts';
+import { readApp } from '../../apps/core/apps.ts';
+import { modeOf } from '../../apps/core/modes.ts';
+import { readVersion } from '../../apps/core/versions.ts';
+import { appRecords, fileRecords, versionRecords } from '../../apps/records.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { canonicalJson } from '../../lib/core/canonical-json.ts';
+import { checkAttachments } from '../../network/core/check-attachments.ts';
+import { checkSecretsExist } from '../../secrets/core/usage.ts';
+import { checkSharing } from '../../volumes/core/sharing.ts';
+import type { Deploy, PinnedService } from './change-set.ts';
+import type { Draft } from './draft.ts';
+
+/** A service whose deploy the draft has accepted. */
+export interface DraftedService {
+  readonly service: PinnedService;
+  readonly deploy: Omit<Deploy, 'spec'>;
+  readonly change: ServiceStep['change'];
+  readonly app: App;
+  readonly deployment: Deployment;
+  readonly version: Version;
+}
+
+/** Returns the base64 content of one of an app's files. */
+export type FileReader = (app: string, sha256: string) => string;
+
+/** Removes an app from the draft, as its controller does once its containers are gone. */
+export function dropApp(draft: Draft, group: string, name: string): void {
+  const parts = [
+    ...draft.view.list(versionRecords.prefix(group, name)),
+    ...draft.view.list(fileRecords.prefix(group, name)),
+  ];
+  draft.write([appRecords.key(group, name), ...parts.map(({ key }) => key)].map((key) => ({ key, value: undefined })));
+}
+
+/** The stack decides the replica count and the autoscaling policy, so that removing them from the file takes effect. */
+function commandOf(group: string, service: PinnedService): Omit<Deploy, 'spec'> {
+  const {
+    name: app,
+    cluster = 'default',
+    schedule,
+    timeZone = 'UTC',
+    rollout,
+    replicas = 1,
+    autoscale = null,
+    images,
+  } = service;
+  const { mode = schedule === undefined ? 'replicated' : 'cron' } = service;
+  const scaling = (mode === 'replicated' || replicas !== 1 || autoscale !== null) && { replicas, autoscale };
+  return {
+    kind: 'app.deploy',
+    group,
+    app,
+    cluster,
+    mode,
+    ...images,
+    ...scaling,
+    ...(rollout && { rollout }),
+    ...(schedule && { schedule, timeZone }),
+  };
+}
+
+/** Returns the command that sets a deployment to what it is now, apart from the version. */
+function settingsOf(app: App, { cluster, replicas, autoscale }: Deployment): Deploy {
+  const mode = modeOf(app);
+  const cron = app.cron && { schedule: app.cron.schedule, timeZone: app.cron.timeZone };
+  return {
+    kind: 'app.deploy',
+    group: app.group,
+    app: app.name,
+    cluster,
+    mode,
+    ...(mode === 'replicated' && { replicas, autoscale: autoscale ?? null }),
+    ...cron,
+  };
+}
+
+/** Deploys a service in the draft. Returns undefined if that is refused. */
+export function draftService(draft: Draft, group: string, service: PinnedService): DraftedService | undefined {
+  const { name, spec, canary, traffic } = service;
+  const plain = commandOf(group, service);
+  const deploymentOf = (app: App | undefined) => app?.deployments.find(({ cluster }) => cluster === plain.cluster);
+  const old = readApp(draft.view, group, name);
+  const oldDeployment = deploymentOf(old);
+  const isRecreated =
+    old !== undefined &&
+    (old.state === 'deleting' || modeOf(old) !== plain.mode || (old.deployments.length > 0 && !oldDeployment));
+  if (isRecreated) dropApp(draft, group, name);
+  const withCanary = { ...plain, ...(canary && { canary }), ...(traffic && { traffic }) };
+  const tried = canary && draft.decide({ ...withCanary, spec });
+  // A canary applies only when there is an older version to compare it with.
+  const deploy = tried?.ok === false && tried.codedDetail.code === 'apps.nothing-to-roll-out' ? plain : withCanary;
+  const command = { ...deploy, spec };
+  const verdict = draft.apply(command, service, (view) => {
+    checkSecretsExist(view, group, spec);
+    checkAttachments(command, view);
+    checkSharing(view, command);
+  });
+  const app = readApp(draft.view, group, name);
+  const deployment = deploymentOf(app);
+  const version = app && deployment && readVersion(draft.view, app, deployment.version);
+  if (verdict === undefined || app === undefined || deployment === undefined || version === undefined) return undefined;
+  const startsRun =
+    app.mode === 'job' &&
+    verdict.operation !== undefined &&
+    isAppOperation(verdict.operation) &&
+    verdict.operation.replicas === 1;
+  const isSame =
+    old &&
+    oldDeployment?.version === version.number &&
+    canonicalJson(settingsOf(old, oldDeployment)) === canonicalJson(settingsOf(app, deployment));
+  const change =
+    old === undefined ? 'create' : isRecreated ? 'recreate' : isSame && !startsRun ? 'unchanged' : 'update';
+  return { service, deploy, change, app, deployment, version };
+}
+
+/** Returns the commands that bring back an app after it was deleted. A job is not brought back, because that would run it again. */
+export function recreation(view: CatalogView, group: string, name: string, readFile: FileReader): Command[] {
+  const app = readApp(view, group, name);
+  if (app?.state !== 'active' || app.mode === 'job') return [];
+  const withContents = <T extends { readonly files?: StoredFile[] }>({ files, ...rest }: T) => ({
+    ...rest,
+    ...(files && { files: files.map(({ sha256, ...file }) => ({ ...file, contentBase64: readFile(name, sha256) })) }),
+  });
+  return app.deployments.flatMap((deployment) => {
+    const version = readVersion(view, app, deployment.version);
+    if (version === undefined) return [];
+    const { resolvedImage, extraImages, platforms } = version;
+    const spec = { ...withContents(version.spec), ...mapExtras(version.spec, withContents) };
+    return {
+      ...settingsOf(app, deployment),
+      spec,
+      ...(resolvedImage && { resolvedImage }),
+      ...(extraImages && { extraImages }),
+      ...(platforms && { platforms }),
+    };
+  });
+}
+
+/** Returns the commands that put a service back as it is in `before`. */
+export function undoOf(
+  before: CatalogView,
+  { change, deploy: { group, app, cluster } }: DraftedService,
+  readFile: FileReader,
+): Command[] {
+  const old = readApp(before, group, app);
+  if (old === undefined || change === 'recreate')
+    return [{ kind: 'app.delete', group, app }, ...recreation(before, group, app, readFile)];
+  if (change === 'unchanged' || old.mode === 'job') return [];
+  const deployment = old.deployments.find((each) => each.cluster === cluster);
+  return [
+    deployment
+      ? { ...settingsOf(old, deployment), version: deployment.version }
+      : { kind: 'app.undeploy', group, app, cluster },
+  ];
+}

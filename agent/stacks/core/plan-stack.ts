@@ -1,0 +1,236 @@
+import { fromAllContainers } from '../../../protocol/extra-containers.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import type { ServiceStep } from '../../../protocol/schemas/operation.ts';
+import type { StackInventory, StackRequest } from '../../../protocol/schemas/stack.ts';
+import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import { readApp } from '../../apps/core/apps.ts';
+import { readVersion } from '../../apps/core/versions.ts';
+import type { UsedPorts } from '../../ingress/core/route-decisions.ts';
+import { routeRecords } from '../../ingress/records.ts';
+import type { ChangeSet, PinnedDocument, PinnedService, RouteChoices } from './change-set.ts';
+import { checkDependencies } from './dependencies.ts';
+import type { Draft } from './draft.ts';
+import { inventoryOf, union } from './inventory.ts';
+import { type Fleet, overlaps, planHosts } from './plan-hosts.ts';
+import { draftObjects, draftSecrets, draftVolumes, type SecretCodec } from './plan-objects.ts';
+import {
+  choicesOf,
+  deletionOf,
+  draftRoute,
+  hasChanged,
+  inventoryIdOf,
+  restorationOf,
+  wantedRoutes,
+} from './plan-routes.ts';
+import { type DraftedService, draftService, dropApp, type FileReader, recreation, undoOf } from './plan-services.ts';
+
+export interface PlanInput extends Pick<StackRequest, 'prune' | 'rollback' | 'autoPorts'> {
+  readonly group: string;
+  readonly document: PinnedDocument;
+  readonly fleet: Fleet;
+  readonly usedPorts: UsedPorts;
+  readonly secrets: SecretCodec;
+  readonly readFile: FileReader;
+}
+
+export interface PlannedStack {
+  readonly changes: ChangeSet;
+  readonly steps: Pick<ServiceStep, 'name' | 'change'>[];
+  /** Everything that the stack has, or may have once the deploy has begun. */
+  readonly inventory: StackInventory;
+  readonly seeds: string[];
+}
+
+/** Plans the deploy of a stack. Errors and notes are reported to the draft. The result must not be used if there are errors. */
+export function planStack(draft: Draft, input: PlanInput): PlannedStack {
+  const { group, document, readFile } = input;
+  const before = inventoryOf(draft.before, group);
+  draft.notices.push(...checkDependencies(document.services));
+  const objects = draftObjects(draft, group, document);
+  const secrets = draftSecrets(draft, group, document, input.secrets);
+  const { pruned, blocking } = draftOrphans(draft, input, before);
+  const { services, hosts, pins } = draftServices(draft, input, before.pins, blocking);
+  const volumes = draftVolumes(draft, group, document, services, hosts);
+  const routes = draftRoutes(draft, input, services, before, pruned);
+  const routesOf = (name: string) => routes.changed.filter(([put]) => put?.app === name);
+  const hasRouteChange = (name: string) =>
+    routesOf(name).length > 0 || routes.deletions.some(({ app }) => app === name);
+  const changes: ChangeSet = {
+    document: { ...document, services: services.map(({ service }) => service) },
+    setup: [
+      ...objects,
+      ...volumes.commands,
+      ...secrets.commands,
+      ...routes.deletions,
+      ...blocking.map((app): Command => ({ kind: 'app.delete', group, app })),
+    ],
+    services: services.map((each) => ({
+      name: each.app.name,
+      deploy: each.deploy,
+      routes: routesOf(each.app.name),
+      undo: undoOf(draft.before, each, readFile),
+    })),
+    rollsBack: input.rollback ?? true,
+    undoFirst: secrets.undo,
+    undoLast: [...blocking.flatMap((name) => recreation(draft.before, group, name, readFile)), ...routes.undo],
+    before,
+  };
+  const steps = [
+    ...services.map(({ app: { name }, change }) => ({
+      name,
+      change: change === 'unchanged' && hasRouteChange(name) ? ('update' as const) : change,
+    })),
+    ...pruned.map((name) => ({ name, change: 'remove' as const })),
+  ];
+  return {
+    changes,
+    steps,
+    inventory: { ...withDocument(before, document, objects), routes: union(before.routes, routes.ids), pins },
+    seeds: volumes.seeds,
+  };
+}
+
+const volumeNamesOf = (spec: VersionSpec): string[] =>
+  fromAllContainers(spec, ({ volumes }) => volumes).map(({ name }) => name);
+
+/** Adds what a document declares to an inventory. A network that existed before belongs to its creator. */
+function withDocument(
+  before: StackInventory,
+  { services, networks = [], volumes = [], secrets = [] }: PinnedDocument,
+  objects: readonly Command[],
+) {
+  const without = (names: string[], external: readonly { name: string }[]) =>
+    names.filter((name) => external.every((each) => each.name !== name));
+  const created = objects.flatMap((command) => (command.kind === 'network.create' ? command.network : []));
+  return {
+    services: union(
+      before.services,
+      services.map(({ name }) => name),
+    ),
+    networks: without(
+      union(before.networks, created),
+      networks.filter(({ external }) => external),
+    ),
+    volumes: without(
+      union(
+        before.volumes,
+        services.flatMap(({ spec }) => volumeNamesOf(spec)),
+      ),
+      volumes.filter(({ external }) => external),
+    ),
+    secrets: without(
+      union(
+        before.secrets,
+        secrets.map(({ name }) => name),
+      ),
+      secrets.filter(({ valueBase64 }) => valueBase64 === undefined),
+    ),
+  };
+}
+
+/** Finds the services to prune. They go last, unless they hold a volume or host port that the stack needs, as after a rename. */
+function draftOrphans(draft: Draft, { group, document, prune }: PlanInput, before: StackInventory) {
+  const kept = [...document.services.map(({ name }) => name), ...(document.inactive ?? [])];
+  const orphans = before.services.flatMap((name) =>
+    kept.includes(name) ? [] : (readApp(draft.view, group, name) ?? []),
+  );
+  const names = orphans.map(({ name }) => name);
+  if (prune !== true && names.length > 0) draft.report('warning', msg('stacks.orphans', { names }));
+  if (prune !== true) return { pruned: [], blocking: [] };
+  const claimsOf = (spec: VersionSpec) => [
+    ...volumeNamesOf(spec),
+    ...(spec.ports ?? []).flatMap(({ host }) => host ?? []),
+    ...(spec.binds ?? []).map((bind) => bind.split(':')[0] ?? '').filter((path) => Object.hasOwn(before.pins, path)),
+  ];
+  const needed = new Set(document.services.flatMap(({ spec }) => claimsOf(spec)));
+  const blocking = orphans
+    .filter((app) =>
+      app.deployments
+        .flatMap(({ version }) => readVersion(draft.view, app, version)?.spec ?? [])
+        .flatMap(claimsOf)
+        .some((claim) => needed.has(claim)),
+    )
+    .map(({ name }) => name);
+  for (const name of blocking) dropApp(draft, group, name);
+  return { pruned: names, blocking };
+}
+
+/** Restricts a service to the hosts that hold its data paths. If those are several, it fits nowhere. */
+function withPins(service: PinnedService, pins: StackInventory['pins']): PinnedService {
+  const { spec, dataPaths = [] } = service;
+  const { constraints = [] } = spec;
+  // A user who has copied the data to another host says so with a constraint.
+  if (constraints.some(({ label, op }) => label === 'host' && op === '==')) return service;
+  const hosts = union(
+    Object.entries(pins).flatMap(([path, host]) => (dataPaths.some((own) => overlaps(own, path)) ? host : [])),
+  );
+  const added = hosts.map((host) => ({ label: 'host', op: '==' as const, values: [host] }));
+  return added.length === 0 ? service : { ...service, spec: { ...spec, constraints: [...constraints, ...added] } };
+}
+
+/** Drafts the services twice: choosing their hosts needs their versions, and a pin to a host becomes part of a version. */
+function draftServices(
+  draft: Draft,
+  { group, document, fleet }: PlanInput,
+  known: StackInventory['pins'],
+  removed: readonly string[],
+) {
+  const pins = { ...known };
+  const draftAll = (into: Draft) =>
+    document.services.flatMap((service) => draftService(into, group, withPins(service, pins)) ?? []);
+  const trial = draftAll(draft.fork());
+  const leaving = [...removed, ...trial.flatMap(({ app, change }) => (change === 'unchanged' ? [] : app.name))];
+  const hosts = planHosts(
+    draft,
+    trial,
+    fleet,
+    (container) => container.group === group && leaving.includes(container.app),
+  );
+  for (const { name, dataPaths: paths = [], mode, at } of document.services) {
+    const host = hosts.get(name)?.name;
+    if (host === undefined || paths.length === 0 || mode === 'global') continue;
+    for (const path of paths) pins[path] = host;
+    draft.report('note', msg('stacks.pinned', { name, host, paths }), at);
+  }
+  return { services: draftAll(draft), hosts, pins };
+}
+
+/** Deletes the routes that the stack no longer wants, which frees their addresses, and then adds the others. */
+function draftRoutes(
+  draft: Draft,
+  input: PlanInput,
+  services: readonly DraftedService[],
+  before: StackInventory,
+  pruned: readonly string[],
+) {
+  const { group, usedPorts, autoPorts = false } = input;
+  const wanted = services.flatMap(({ service }) => wantedRoutes(group, service));
+  const possible = new Set(wanted.flatMap(choicesOf).map(inventoryIdOf));
+  const managed = [...pruned, ...services.map(({ app }) => app.name)];
+  const old = draft.before
+    .list(routeRecords.prefix(group))
+    .map(({ value }) => value)
+    .filter(({ app }) => managed.includes(app));
+  const oldIds = old.map(({ app, id }) => `${app}/${id}`);
+  const deleteAllBut = (ids: ReadonlySet<string>) =>
+    old
+      .filter(
+        ({ app, id }) =>
+          before.routes.includes(`${app}/${id}`) &&
+          !ids.has(`${app}/${id}`) &&
+          draft.view.get(routeRecords.key(group, app, id)),
+      )
+      .map(({ app, id: route }) => ({ kind: 'route.delete', group, app, route }) as const)
+      .filter((command) => draft.apply(command));
+  const unwanted = deleteAllBut(possible);
+  const all: RouteChoices[] = wanted.map((route) => draftRoute(draft, route, usedPorts, autoPorts));
+  const deletions = [
+    ...unwanted,
+    ...deleteAllBut(new Set(all.flatMap((choices) => choices.slice(0, 1)).map(inventoryIdOf))),
+  ];
+  const changed = all.filter(([put]) => put !== undefined && hasChanged(draft, put));
+  const added = changed.flat().filter((put) => !oldIds.includes(inventoryIdOf(put)));
+  const undo = [...added.map(deletionOf), ...old.map(restorationOf).filter((put) => hasChanged(draft, put))];
+  return { changed, deletions, undo, ids: all.flat().map(inventoryIdOf) };
+}

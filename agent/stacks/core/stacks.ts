@@ -1,0 +1,184 @@
+import { newId, type OperationId } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { problemOf } from '../../../protocol/problem.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import { isStackOperation, type StackOperationRecord } from '../../../protocol/schemas/operation.ts';
+import type { StackRecord } from '../../../protocol/schemas/stack.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  timestamp,
+  type Verdict,
+  type Write,
+} from '../../catalog/core/verdict.ts';
+import { operationRecords } from '../../catalog/records.ts';
+import { chunkRecords, stackRecords } from '../records.ts';
+import { remainingOf } from './inventory.ts';
+
+const CHUNK_LENGTH = limits.recordBytes / 2;
+const EPOCH = timestamp({ nowMs: 0 });
+
+export const operationWrite = (operation: StackOperationRecord): Write => ({
+  key: operationRecords.key(operation.id),
+  value: operation,
+});
+
+export function runningOperationOf(
+  view: CatalogView,
+  stack: StackRecord | undefined,
+): StackOperationRecord | undefined {
+  const operation = stack && view.get(operationRecords.key(stack.operationId));
+  return operation?.state === 'running' && isStackOperation(operation) ? operation : undefined;
+}
+
+function newOperation(
+  fields: Pick<StackOperationRecord, 'kind' | 'group' | 'phase' | 'digest' | 'volumesSince'>,
+  steps: CommandOf<'stack.deploy'>['services'],
+  context: DecideContext,
+): StackOperationRecord {
+  return {
+    ...fields,
+    id: newId<OperationId>('operation', context.nowMs, context.rng),
+    state: 'running',
+    createdAt: timestamp(context),
+    actor: context.actor.id,
+    actorRole: context.actor.role,
+    acceptedBy: context.acceptedBy,
+    services: steps.map((step) => ({ ...step, state: 'waiting', attempts: 0 })),
+  };
+}
+
+const accepted = (operation: StackOperationRecord, writes: readonly Write[]): Verdict => ({
+  ok: true,
+  writes,
+  body: operation,
+  primaryKey: stackRecords.key(operation.group),
+  operation,
+});
+
+/** Stores a planned deploy and starts its operation. A plan is valid only if no other operation has started since. */
+export function deployStack(command: CommandOf<'stack.deploy'>, view: CatalogView, context: DecideContext): Verdict {
+  const { group, digest, content, inventory, ttlMs } = command;
+  const key = stackRecords.key(group);
+  const before = view.get(key);
+  const running = runningOperationOf(view, before);
+  if (running?.digest === digest) return accepted(running, []);
+  if (running !== undefined) return refuse('in-progress', msg('stacks.in-progress', { stack: group, id: running.id }));
+  if (before?.operationId !== command.basedOn || content === '')
+    return refuse('conflict', msg('stacks.changed', { stack: group }));
+  const operation = newOperation(
+    { kind: command.isRollback ? 'stack-rollback' : 'stack-deploy', group, phase: 'preparing', digest },
+    command.services,
+    context,
+  );
+  const expiresAt =
+    ttlMs === undefined
+      ? !before?.isRemoved && before?.expiresAt
+      : ttlMs > 0 && timestamp({ nowMs: context.nowMs + ttlMs });
+  const stack: StackRecord = {
+    name: group,
+    revisions: before?.revisions ?? [],
+    createdAt: before && !before.isRemoved ? before.createdAt : operation.createdAt,
+    operationId: operation.id,
+    inventory,
+    ...(before?.isIncomplete && { isIncomplete: true }),
+    ...(expiresAt && { expiresAt, temporarySince: before?.temporarySince ?? operation.createdAt }),
+  };
+  const count = Math.ceil(content.length / CHUNK_LENGTH);
+  const chunks = Array.from({ length: count }, (_, index) => ({
+    key: chunkRecords.key(group, operation.id, index),
+    value: { text: content.slice(index * CHUNK_LENGTH, (index + 1) * CHUNK_LENGTH), count },
+  }));
+  return accepted(operation, [...chunks, { key, value: stack }, operationWrite(operation)]);
+}
+
+/** Starts removing a stack. That supersedes any running operation. */
+export function deleteStack(
+  { group, volumes, isExpiry }: CommandOf<'stack.delete'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const key = stackRecords.key(group);
+  const stack = view.get(key);
+  if (stack === undefined || (stack.isRemoved && !volumes && !isExpiry))
+    return refuse('not-found', msg('stacks.not-found', { stack: group }));
+  if (isExpiry && !isExpired(stack, context.nowMs)) return refuse('conflict', msg('stacks.changed', { stack: group }));
+  const { expiresAt: _expiry, temporarySince, ...kept } = stack;
+  const volumesSince = isExpiry ? temporarySince : volumes ? EPOCH : undefined;
+  const running = runningOperationOf(view, stack);
+  if (running?.kind === 'stack-remove' && running.volumesSince === volumesSince) return accepted(running, []);
+  const steps = stack.inventory.services.map((name) => ({ name, change: 'remove' as const }));
+  const operation = newOperation(
+    { kind: 'stack-remove', group, phase: 'removing', ...(volumesSince && { volumesSince }) },
+    steps,
+    context,
+  );
+  const superseded = running ? [superseding(running, context.nowMs)] : [];
+  return accepted(operation, [
+    { key, value: { ...kept, operationId: operation.id } },
+    operationWrite(operation),
+    ...superseded,
+  ]);
+}
+
+/** Returns the write that ends an operation because another one on its stack has replaced it. */
+export const superseding = (running: StackOperationRecord, nowMs: number): Write =>
+  operationWrite({
+    ...running,
+    state: 'failed',
+    finishedAt: timestamp({ nowMs }),
+    problem: problemOf('superseded', msg('stacks.superseded'), running.id),
+  });
+
+export const isExpired = ({ expiresAt = '' }: StackRecord, nowMs: number): boolean => Date.parse(expiresAt) <= nowMs;
+
+export function cancelOperation(
+  { group, operationId: id }: CommandOf<'stack-operation.cancel'>,
+  view: CatalogView,
+): Verdict {
+  const running = runningOperationOf(view, view.get(stackRecords.key(group)));
+  if (running?.id !== id || running.phase === 'removing')
+    return refuse('conflict', msg('stacks.cannot-cancel', { id }));
+  const operation = { ...running, cancelRequested: true };
+  return accepted(operation, [operationWrite(operation)]);
+}
+
+/**
+ * Returns the writes that end an operation: its result, the stack's new revision, and the deletion of unneeded change sets.
+ *
+ * @param revertedTo the stack's earlier services, if a failure was fully undone
+ */
+export function finishWrites(
+  view: CatalogView,
+  stack: StackRecord,
+  operation: StackOperationRecord,
+  revertedTo: string[] | undefined,
+  nowMs: number,
+): Write[] {
+  const { id: operationId, kind, problem, group, createdAt, actor: createdBy } = operation;
+  const inventory = { ...remainingOf(view, group, stack.inventory), ...(revertedTo && { services: revertedTo }) };
+  const isRemoved = inventory.services.length === 0 && (kind === 'stack-remove' || revertedTo !== undefined);
+  const last = stack.revisions.at(-1);
+  const isNew =
+    last === undefined ||
+    stack.isIncomplete === true ||
+    operation.services.some(({ change }) => change !== 'unchanged');
+  const added =
+    problem === undefined && isNew ? [{ number: (last?.number ?? 0) + 1, operationId, createdAt, createdBy }] : [];
+  const revisions = isRemoved ? [] : [...stack.revisions, ...added].slice(-limits.stackRevisions);
+  const isIncomplete = !isRemoved && (revertedTo === undefined ? problem !== undefined : stack.isIncomplete === true);
+  const hasData =
+    inventory.volumes.length > 0 || (Object.keys(inventory.pins).length > 0 && operation.volumesSince !== EPOCH);
+  const next: StackRecord = { ...stack, inventory, revisions, isIncomplete, isRemoved };
+  const unneeded = view
+    .list(chunkRecords.prefix(group))
+    .filter(({ key }) => revisions.every((revision) => !key.includes(revision.operationId)));
+  const state = problem === undefined ? 'succeeded' : problem.code === 'cancelled' ? 'cancelled' : 'failed';
+  return [
+    { key: stackRecords.key(group), value: isRemoved && !hasData ? undefined : next },
+    operationWrite({ ...operation, state, finishedAt: timestamp({ nowMs }) }),
+    ...unneeded.map(({ key }) => ({ key, value: undefined })),
+  ];
+}

@@ -1,0 +1,125 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import { fromDetail, type Message, msg, verbatim } from '../../protocol/messages/message.ts';
+import { isActive } from '../../protocol/run-state.ts';
+import type { Run } from '../../protocol/schemas/run.ts';
+import { readAppOperation } from '../apps/core/operations.ts';
+import { appRecords, runRecords } from '../apps/records.ts';
+import type { ChangeSet, PinnedService, RouteChoices, ServiceChanges } from './core/change-set.ts';
+import { isAwaited, isMet, retryDelayMs } from './core/dependencies.ts';
+import { type Execution, failureOf } from './execution.ts';
+
+const OUTPUT_LINES = 20;
+const OUTPUT_LENGTH = 2_000;
+
+/** Deploys one service once its dependencies are met. It stays waiting if one of them fails. @throws ShoalError its failure */
+export async function deployService(
+  run: Execution,
+  changes: ChangeSet,
+  service: PinnedService,
+  planned: ServiceChanges,
+): Promise<void> {
+  const { name, spec } = service;
+  const { group } = run;
+  const { clock } = run.deps;
+  if (run.step(name).state === 'waiting' && !(await awaitDependencies(run, changes, service))) return;
+  for (;;) {
+    const { state, attempts, change } = run.step(name);
+    // Recorded first, so that a revert also covers a deploy whose response was lost.
+    if (state === 'waiting') await run.updateStep(name, { state: 'running', attempts: attempts + 1 });
+    if (change === 'recreate') await run.perform(`recreate ${name}`, [{ kind: 'app.delete', group, app: name }]);
+    const operationId = await run.send(`deploy ${name} ${run.step(name).attempts}`, { ...planned.deploy, spec });
+    if (operationId !== undefined) await run.updateStep(name, { operationId });
+    const failure = await failureOf(run.succeeded(operationId));
+    if (failure === undefined) break;
+    const delayMs =
+      failure.code === 'container-exited' ? retryDelayMs(run.step(name), run.operation.services) : undefined;
+    if (delayMs === undefined) throw failure;
+    await run.updateStep(name, { state: 'waiting' }, msg('stacks.retrying'));
+    // The delay counts from when the other services have started, however long their images take to pull.
+    await run.until(() =>
+      run.operation.services.every((step) => step.state !== 'running' || step.change !== 'create' || step.attempts > 1),
+    );
+    const dueMs = clock.monotonicMs() + delayMs;
+    await run.until(() => clock.monotonicMs() >= dueMs);
+  }
+  await addRoutes(
+    run,
+    name,
+    planned.routes.filter((choices) => !hasFallbackApp(choices)),
+  );
+  if (service.mode === 'job') await awaitJob(run, changes, name);
+  await run.updateStep(name, { state: 'done' });
+}
+
+async function awaitDependencies(
+  run: Execution,
+  { document }: ChangeSet,
+  { name, dependsOn = [] }: PinnedService,
+): Promise<boolean> {
+  const unmet = () =>
+    dependsOn.filter(
+      (each) => !isMet(each, run.step(each.service), run.deps.view.containersOf(run.group, each.service)),
+    );
+  const isBlocked = () => {
+    const needed = new Set(unmet().map(({ service }) => service));
+    for (const next of needed) {
+      if (run.step(next).state !== 'waiting') continue;
+      for (const { service } of document.services.find((each) => each.name === next)?.dependsOn ?? [])
+        needed.add(service);
+    }
+    return [...needed].some((service) => run.step(service).state === 'failed');
+  };
+  if (unmet().length > 0)
+    await run.updateStep(name, {}, msg('stacks.waiting-for', { names: unmet().map(({ service }) => service) }));
+  await run.until(() => unmet().length === 0 || isBlocked());
+  return !isBlocked();
+}
+
+/** Such a route can be added only after the other app exists. */
+export const hasFallbackApp = ([put]: RouteChoices): boolean => 'app' in (put?.options?.fallback ?? {});
+
+export async function addRoutes(run: Execution, key: string, routes: readonly RouteChoices[]): Promise<void> {
+  for (const [index, choices] of routes.entries()) {
+    for (const [choice, put] of choices.entries()) {
+      const refusal = await failureOf(run.send(`route ${key} ${index} ${choice}`, put));
+      if (refusal === undefined) break;
+      if (refusal.code !== 'conflict' || put === choices.at(-1)) throw refusal;
+    }
+  }
+}
+
+/**
+ * Waits for a job to complete if another service needs that. Otherwise it is enough that it is ready, because `restart: "no"` is
+ * also used for servers.
+ */
+async function awaitJob(run: Execution, { document }: ChangeSet, name: string): Promise<void> {
+  const { records, view } = run.deps;
+  const { runId = '' } = readAppOperation(records, run.step(name).operationId ?? '') ?? {};
+  const current = () => records.get(runRecords.key(run.group, name, runId));
+  const mustComplete = isAwaited(document.services, name, 'completed');
+  await run.until(() => {
+    const job = current();
+    const isReady = view
+      .containersOf(run.group, name)
+      .some(({ ready, operationId }) => ready && operationId === job?.operationId);
+    if (job === undefined && records.get(appRecords.key(run.group, name)) === undefined)
+      throw new ShoalError('not-found', msg('apps.app-not-found', { group: run.group, app: name }));
+    return job !== undefined && (!isActive(job) || (isReady && !mustComplete));
+  });
+  const job = current();
+  if (job !== undefined && !isActive(job) && job.state !== 'succeeded')
+    throw new ShoalError('container-exited', await withOutput(run, job));
+}
+
+async function withOutput({ deps, signal }: Execution, job: Run): Promise<Message> {
+  const reason = job.detail === undefined ? verbatim(job.state) : fromDetail({ ...job, detail: job.detail });
+  const lines: string[] = [];
+  const read = async () => {
+    for await (const entries of deps.platform.runLogs(job, { follow: false, tail: OUTPUT_LINES }, signal))
+      lines.push(...entries.flatMap((entry) => ('text' in entry ? entry.text : [])));
+  };
+  await failureOf(read());
+  return lines.length === 0
+    ? reason
+    : msg('runtime.with-last-output', { reason, output: lines.join('\n').slice(-OUTPUT_LENGTH) });
+}

@@ -1,0 +1,171 @@
+import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
+import type { OperationId } from '../../protocol/ids.ts';
+import { fromDetail, type Message, msg, toDetail } from '../../protocol/messages/message.ts';
+import type { Command } from '../../protocol/schemas/commands.ts';
+import { isAppOperation, type ServiceStep, type StackOperationRecord } from '../../protocol/schemas/operation.ts';
+import { readApp } from '../apps/core/apps.ts';
+import { decideLocally } from '../apps/local-decisions.ts';
+import type { Actor } from '../catalog/core/permission.ts';
+import { operationRecords } from '../catalog/records.ts';
+import { pause } from '../lib/pause.ts';
+import { operationWrite, runningOperationOf } from './core/stacks.ts';
+import type { StacksDeps } from './deps.ts';
+import { stackRecords } from './records.ts';
+
+/** Errors that say nothing about the command, only about the mesh at this moment. */
+const transient: ReadonlySet<ErrorCode> = new Set([
+  'timeout',
+  'host-unreachable',
+  'not-ready',
+  'not-replicated',
+  'not-stored',
+  'rate-limited',
+]);
+const POLL_MS = 50;
+/** Another steward may not have learned yet that the last user of an object is gone. */
+const CLEANUP_ATTEMPTS = 5;
+const STEP_DETAIL_MAX = 512;
+
+/** Ends this execution without a result. The controller, here or on a new steward, then starts another one. */
+export class Interrupted extends Error {}
+
+/** Returns the error of failed work, or undefined if it succeeded. Interruptions and bugs are passed on. */
+export const failureOf = (work: Promise<unknown>): Promise<ShoalError | undefined> =>
+  work.then(
+    () => undefined,
+    (error: unknown) => (error instanceof ShoalError ? error : Promise.reject(error)),
+  );
+
+/**
+ * Performs one phase of an operation. Every command has an idempotency key, so an execution can start from the beginning of its
+ * phase at any time: the commands that were already sent return their first response.
+ */
+export class Execution {
+  readonly deps: StacksDeps;
+  readonly signal: AbortSignal;
+  readonly group: string;
+  readonly #started: StackOperationRecord;
+  readonly #actor: Actor;
+  readonly #abort = new AbortController();
+
+  constructor(deps: StacksDeps, operation: StackOperationRecord) {
+    this.deps = deps;
+    this.signal = this.#abort.signal;
+    this.group = operation.group;
+    this.#started = operation;
+    this.#actor = { id: operation.actor, role: operation.actorRole };
+  }
+
+  interrupt(): void {
+    this.#abort.abort();
+  }
+
+  /** The current record. @throws Interrupted if the operation has ended or is in another phase */
+  get operation(): StackOperationRecord {
+    const { records } = this.deps;
+    const running = runningOperationOf(records, records.get(stackRecords.key(this.group)));
+    if (this.signal.aborted || running?.id !== this.#started.id || running.phase !== this.#started.phase)
+      throw new Interrupted();
+    return running;
+  }
+
+  step(name: string): ServiceStep {
+    const step = this.operation.services.find((each) => each.name === name);
+    if (step === undefined) throw new Error(`the operation has no service ${name}`);
+    return step;
+  }
+
+  async update(change: (operation: StackOperationRecord) => Partial<StackOperationRecord>): Promise<void> {
+    const writes = () => [operationWrite({ ...this.operation, ...change(this.operation) })];
+    const cause = await failureOf(this.deps.steward.change(stackRecords.key(this.group), writes));
+    if (cause !== undefined) throw new Interrupted(cause.message, { cause });
+  }
+
+  updateStep(name: string, change: Partial<ServiceStep>, detail?: Message): Promise<void> {
+    const changed = ({ detail: _text, codedDetail: _coded, ...step }: ServiceStep) => ({
+      ...step,
+      ...change,
+      ...(detail && toDetail(detail, STEP_DETAIL_MAX)),
+    });
+    return this.update(({ services }) => ({
+      services: services.map((step) => (step.name === name ? changed(step) : step)),
+    }));
+  }
+
+  /** Runs tasks in parallel, and returns only when all have ended, so that none sends a command during the next phase. */
+  async all(tasks: readonly Promise<void>[]): Promise<void> {
+    const errors: unknown[] = [];
+    await Promise.all(
+      tasks.map((task) =>
+        task.catch((error: unknown) => {
+          errors.push(error);
+          this.interrupt();
+        }),
+      ),
+    );
+    if (errors.length > 0) throw errors[0];
+  }
+
+  /** Waits for a condition. @throws ShoalError cancelled if a user cancels the operation meanwhile */
+  async until(condition: () => boolean): Promise<void> {
+    const { clock } = this.deps;
+    const startMs = clock.monotonicMs();
+    for (;;) {
+      if (this.operation.cancelRequested === true) throw new ShoalError('cancelled', msg('apps.cancelled'));
+      if (condition()) return;
+      await pause(clock, Math.min(1_000, POLL_MS + (clock.monotonicMs() - startMs) / 100), this.signal);
+    }
+  }
+
+  /** Sends a command once, and returns the operation that it started. @throws ShoalError its refusal */
+  async send(key: string, command: Command): Promise<OperationId | undefined> {
+    const idempotencyKey = `${this.operation.id} ${key}`;
+    try {
+      const context = { actor: this.#actor, idempotencyKey, originalRequest: key, signal: this.signal };
+      return (await this.deps.runner.run(command, context)).operationId;
+    } catch (cause) {
+      if (!(cause instanceof ShoalError)) throw cause;
+      if (transient.has(cause.code) || this.signal.aborted) throw new Interrupted(cause.message, { cause });
+      if (cause.code === (command.kind.endsWith('.delete') ? 'not-found' : 'already-exists')) return undefined;
+      throw cause;
+    }
+  }
+
+  /** Waits until an operation has succeeded. @throws ShoalError its problem, also if its rollout has paused on a failure */
+  async succeeded(id: OperationId | undefined): Promise<void> {
+    const { records } = this.deps;
+    if (id === undefined) return;
+    await this.until(() => {
+      const child = records.get(operationRecords.key(id));
+      if (child === undefined) return false;
+      if (child.state !== 'running' && child.problem !== undefined)
+        throw new ShoalError(child.problem.code as ErrorCode, fromDetail(child.problem));
+      const deployments = isAppOperation(child) ? readApp(records, child.group, child.app)?.deployments : undefined;
+      const paused = deployments?.find(({ operationId }) => operationId === id)?.rollout?.paused;
+      if (paused?.by === 'failure') throw new ShoalError('container-unhealthy', fromDetail(paused));
+      return child.state !== 'running';
+    });
+  }
+
+  /** Runs commands in order, each to the end of its operation. */
+  async perform(key: string, commands: readonly Command[]): Promise<void> {
+    for (const [index, command] of commands.entries())
+      await this.succeeded(await this.send(`${key} ${index}`, command));
+  }
+
+  /** Deletes an object unless it is still in use, and returns the reason in that case. */
+  async deleteIfUnused(name: string, command: Command): Promise<ShoalError | undefined> {
+    const { runner, clock } = this.deps;
+    const check = async () => {
+      runner.validate(command);
+      decideLocally(this.deps, { group: this.group, ...command }, this.#actor);
+    };
+    let refusal = await failureOf(check());
+    if (refusal !== undefined) return refusal.code === 'not-found' ? undefined : refusal;
+    for (let attempt = 1; ; attempt++) {
+      refusal = await failureOf(this.send(`${command.kind} ${name}`, command));
+      if (refusal === undefined || attempt === CLEANUP_ATTEMPTS) return refusal;
+      await pause(clock, 200 * attempt, this.signal);
+    }
+  }
+}

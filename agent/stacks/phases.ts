@@ -1,0 +1,218 @@
+import type { ShoalError } from '../../protocol/errors.ts';
+import { fromAllContainers } from '../../protocol/extra-containers.ts';
+import { fromDetail, type Message, msg } from '../../protocol/messages/message.ts';
+import { problemOf } from '../../protocol/problem.ts';
+import type { Command } from '../../protocol/schemas/commands.ts';
+import type { StackOperationRecord } from '../../protocol/schemas/operation.ts';
+import { readGroup } from '../apps/core/groups.ts';
+import { operationEnded } from '../apps/core/messages.ts';
+import { operationRecords } from '../catalog/records.ts';
+import { copiesOf } from '../volumes/core/copies.ts';
+import type { ChangeSet, ServiceChanges } from './core/change-set.ts';
+import { inventoryOf, volumesOf } from './core/inventory.ts';
+import { finishWrites } from './core/stacks.ts';
+import { addRoutes, deployService, hasFallbackApp } from './deploy-service.ts';
+import { type Execution, failureOf } from './execution.ts';
+import { stackRecords } from './records.ts';
+import { readChanges } from './stored-changes.ts';
+
+const nameCodes = {
+  'stack-deploy': 'stacks.operation-deploy',
+  'stack-rollback': 'stacks.operation-rollback',
+  'stack-remove': 'stacks.operation-remove',
+} as const;
+
+/** Performs the current phase of an operation. It ends by moving the operation to its next phase, or by finishing it. */
+export async function performPhase(run: Execution): Promise<void> {
+  const { id, kind, phase } = run.operation;
+  if (kind === 'stack-remove') return removeStack(run);
+  const changes = readChanges(run.deps, run.group, id);
+  return { preparing: prepare, deploying: deploy, removing: prune, reverting: revert }[phase](run, changes);
+}
+
+/** Records the first failure. If the deploy rolls back, this also changes the phase, which interrupts the other services. */
+function fail(run: Execution, rollsBack: boolean, { code, codedMessage }: ShoalError, service?: string): Promise<void> {
+  const message =
+    service === undefined ? codedMessage : msg('stacks.service-failed', { name: service, reason: codedMessage });
+  return run.update(({ id, problem = problemOf(code, message, id), services }) => ({
+    problem,
+    services: services.map((step) => (step.name === service ? { ...step, state: 'failed' } : step)),
+    // A user can cancel again, to give up a revert that makes no progress.
+    ...(rollsBack && { phase: 'reverting', cancelRequested: false }),
+  }));
+}
+
+async function advance(
+  run: Execution,
+  changes: ChangeSet,
+  work: Promise<void>,
+  phase: StackOperationRecord['phase'],
+): Promise<void> {
+  const failure = await failureOf(work);
+  if (failure !== undefined) await fail(run, changes.rollsBack, failure);
+  if (run.operation.problem === undefined)
+    return run.update(({ cancelRequested = false }) => ({
+      phase,
+      cancelRequested: cancelRequested && phase !== 'removing',
+    }));
+  await deleteSeeds(run, changes);
+  await finish(run);
+}
+
+const prepare = (run: Execution, changes: ChangeSet) =>
+  advance(run, changes, run.perform('setup', changes.setup), 'deploying');
+
+async function deploy(run: Execution, changes: ChangeSet): Promise<void> {
+  await run.all(
+    changes.document.services.map(async (service, index) => {
+      const planned = changes.services[index];
+      if (planned === undefined || ['done', 'failed'].includes(run.step(service.name).state)) return;
+      const failure = await failureOf(deployService(run, changes, service, planned));
+      if (failure !== undefined)
+        await fail(run, changes.rollsBack, failure, run.operation.cancelRequested ? undefined : service.name);
+    }),
+  );
+  const routes = changes.services.flatMap((service) => service.routes).filter(hasFallbackApp);
+  await advance(run, changes, addRoutes(run, 'with fallback', routes), 'removing');
+}
+
+/** Deletes the apps of the services to remove. With a stack's dependencies known, those that depend on others go first. */
+function removeServices(run: Execution, order?: ChangeSet): Promise<void> {
+  const left = () =>
+    run.operation.services.filter(({ change, state }) => change === 'remove' && state !== 'done' && state !== 'failed');
+  return run.all(
+    left().map(async ({ name }) => {
+      const dependents =
+        order?.document.services.filter(({ dependsOn = [] }) => dependsOn.some(({ service }) => service === name)) ??
+        [];
+      await run.until(() => left().every((step) => dependents.every((dependent) => dependent.name !== step.name)));
+      await run.updateStep(name, { state: 'running' });
+      const failure = await failureOf(
+        run.perform(`remove ${name}`, [{ kind: 'app.delete', group: run.group, app: name }]),
+      );
+      await (failure ? fail(run, false, failure, name) : run.updateStep(name, { state: 'done' }));
+    }),
+  );
+}
+
+async function prune(run: Execution, changes: ChangeSet): Promise<void> {
+  const { networks = [], secrets = [] } = changes.document;
+  await removeServices(run);
+  await deleteObjects(run, { networks: networks.map(({ name }) => name), secrets: secrets.map(({ name }) => name) });
+  await deleteSeeds(run, changes);
+  await finish(run);
+}
+
+async function removeStack(run: Execution): Promise<void> {
+  const { deps, group } = run;
+  const { volumesSince } = run.operation;
+  const latest = deps.records.get(stackRecords.key(group))?.revisions.at(-1);
+  let order: ChangeSet | undefined;
+  await failureOf(
+    (async () => {
+      order = latest && readChanges(deps, group, latest.operationId);
+    })(),
+  );
+  await removeServices(run, order);
+  await deleteObjects(run, { networks: [], secrets: [] });
+  for (const { name: volume, createdAt } of volumesOf(deps.records, group, inventoryOf(deps.records, group))) {
+    if (volumesSince === undefined || createdAt < volumesSince) continue;
+    const refusal = await run.deleteIfUnused(volume, { kind: 'volume.delete', group, volume });
+    if (refusal !== undefined) await fail(run, false, refusal);
+  }
+  await deleteGroup(run);
+  await finish(run);
+}
+
+async function revert(run: Execution, changes: ChangeSet): Promise<void> {
+  const { deps, group } = run;
+  const failures: Message[] = [];
+  const attempt = async (key: string, commands: readonly Command[]) => {
+    const failure = await failureOf(run.perform(`undo ${key}`, commands));
+    if (failure !== undefined) failures.push(failure.codedMessage);
+    return failure;
+  };
+  await attempt('-first', changes.undoFirst);
+  await run.all(
+    changes.services.map(async (service) => {
+      const { name, attempts, state } = run.step(service.name);
+      if (attempts === 0 || service.undo.length === 0 || state === 'reverted') return;
+      if (state !== 'failed') await run.updateStep(name, { state: 'reverting' });
+      const failure = await attempt(name, [
+        ...service.undo,
+        ...(state === 'failed' ? restartForSecrets(changes, service) : []),
+      ]);
+      if (state !== 'failed')
+        await run.updateStep(name, { state: failure ? 'failed' : 'reverted' }, failure?.codedMessage);
+    }),
+  );
+  for (const [index, command] of changes.undoLast.entries()) await attempt(`-last ${index}`, [command]);
+  await deleteObjects(run, changes.before);
+  await deleteSeeds(run, changes);
+  for (const command of changes.setup) {
+    if (command.kind === 'volume.create' && copiesOf(deps.records, group, command.volume).length === 0)
+      await run.deleteIfUnused(command.volume, { kind: 'volume.delete', group, volume: command.volume });
+  }
+  await deleteGroup(run);
+  const [reason] = failures;
+  await finish(run, reason ? undefined : changes.before.services, reason && msg('stacks.revert-failed', { reason }));
+}
+
+/** A failed rollout goes back by itself, while the new secrets are still set. Its containers may therefore have the wrong values. */
+function restartForSecrets(
+  { document, undoFirst }: ChangeSet,
+  { name, deploy: { group, cluster, mode }, undo }: ServiceChanges,
+): Command[] {
+  const used = document.services
+    .filter((service) => service.name === name)
+    .flatMap(({ spec }) => fromAllContainers(spec, ({ secrets }) => secrets));
+  const isAffected = undoFirst.some(
+    (command) => 'secret' in command && used.some((secret) => secret.name === command.secret),
+  );
+  return isAffected && mode !== 'cron' && undo[0]?.kind === 'app.deploy'
+    ? [{ kind: 'app.restart', group, app: name, cluster }]
+    : [];
+}
+
+/** Deletes the stack's networks and secrets, except those to keep and those that are still in use. */
+async function deleteObjects(run: Execution, keep: Pick<ChangeSet['before'], 'networks' | 'secrets'>): Promise<void> {
+  const { group } = run;
+  const { networks, secrets } = inventoryOf(run.deps.records, group);
+  for (const network of networks)
+    if (!keep.networks.includes(network)) await run.deleteIfUnused(network, { kind: 'network.delete', network });
+  for (const secret of secrets)
+    if (!keep.secrets.includes(secret)) await run.deleteIfUnused(secret, { kind: 'secret.delete', group, secret });
+}
+
+async function deleteSeeds(run: Execution, { document: { volumes = [] } }: ChangeSet): Promise<void> {
+  for (const snapshot of volumes.flatMap(({ seed }) => seed?.snapshot ?? []))
+    await run.deleteIfUnused(snapshot, { kind: 'snapshot.delete', group: run.group, snapshot });
+}
+
+/** Deletes the stack's group if it is empty and has no settings. */
+async function deleteGroup(run: Execution): Promise<void> {
+  const { group } = run;
+  const hasSettings = Object.keys(readGroup(run.deps.records, group) ?? {}).some(
+    (key) => key !== 'name' && key !== 'createdAt',
+  );
+  if (!hasSettings) await run.deleteIfUnused(group, { kind: 'group.delete', group });
+}
+
+/** @param addition is appended to the operation's problem */
+async function finish(run: Execution, revertedTo?: string[], addition?: Message): Promise<void> {
+  const { steward, records, clock, events } = run.deps;
+  const { id, kind, group, problem: first } = run.operation;
+  const problem =
+    first && addition
+      ? problemOf('conflict', msg('common.lines', { lines: [fromDetail(first), addition] }), id)
+      : first;
+  await steward.change(stackRecords.key(group), () => {
+    const stack = records.get(stackRecords.key(group));
+    return stack
+      ? finishWrites(records, stack, { ...run.operation, ...(problem && { problem }) }, revertedTo, clock.nowMs())
+      : [];
+  });
+  const state = records.get(operationRecords.key(id))?.state ?? 'failed';
+  const message = operationEnded(msg(nameCodes[kind], { stack: group }), state, problem && fromDetail(problem));
+  events.record({ kind: `operation.${state}`, message, group, operation: id });
+}

@@ -1,0 +1,78 @@
+import { type Message, msg, toDetail } from '../../protocol/messages/message.ts';
+import {
+  isAppOperation,
+  type Operation,
+  type StackOperation,
+  type StackOperationRecord,
+} from '../../protocol/schemas/operation.ts';
+import type { Stack, StackRecord } from '../../protocol/schemas/stack.ts';
+import { readApp } from '../apps/core/apps.ts';
+import { modeOf } from '../apps/core/modes.ts';
+import { readVersion } from '../apps/core/versions.ts';
+import type { CatalogView } from '../catalog/core/verdict.ts';
+import { isReachable } from '../hosts/core/placed-container.ts';
+import { routeRecords } from '../ingress/records.ts';
+import { runningOperationOf } from './core/stacks.ts';
+import type { StacksDeps } from './deps.ts';
+import { stackRecords } from './records.ts';
+
+/** Describes a service as it is in the catalog or in a draft. */
+export function describeService({ platform }: StacksDeps, view: CatalogView, group: string, name: string) {
+  const app = readApp(view, group, name);
+  if (app === undefined) return undefined;
+  const { version = app.latestVersion, replicas = 0 } = app.deployments[0] ?? {};
+  const routes = view.list(routeRecords.prefix(group, name)).filter(({ value }) => value.appUid === app.uid);
+  const urls = routes.flatMap(({ value }) => platform.ingress.describe(value).urls);
+  return { name, mode: modeOf(app), image: readVersion(view, app, version)?.spec.image ?? '', replicas, urls };
+}
+
+export function presentStack(deps: StacksDeps, stack: StackRecord): Stack {
+  const { records, view, platform } = deps;
+  const { name: group, revisions, operationId, createdAt, expiresAt } = stack;
+  const services = stack.inventory.services.flatMap((app) => {
+    const service = describeService(deps, records, group, app);
+    const ready = new Set(
+      view
+        .containersOf(group, app)
+        .filter((c) => c.ready && isReachable(c))
+        .map(({ replica }) => replica),
+    ).size;
+    const runState = platform
+      .runs({ group, app })
+      .toSorted((a, b) => Date.parse(b.createdAt) - Date.parse(a.createdAt))[0]?.state;
+    return service === undefined ? [] : { ...service, ready, ...(runState && { runState }) };
+  });
+  const running = runningOperationOf(records, stack);
+  const isDegraded =
+    services.length < stack.inventory.services.length ||
+    services.some(({ ready, replicas, runState }) => ready < replicas || runState === 'failed');
+  const idle = stack.isIncomplete ? 'failed' : isDegraded ? 'degraded' : 'running';
+  const status = running === undefined ? idle : running.kind === 'stack-remove' ? 'removing' : 'deploying';
+  return { name: group, revisions, operationId, createdAt, ...(expiresAt && { expiresAt }), status, services };
+}
+
+/** Says what an app's operation is doing, if that can take long. */
+function activityOf(child: Operation): Message | undefined {
+  if (!isAppOperation(child)) return undefined;
+  const app = `${child.group}/${child.app}`;
+  if (child.rollout?.phase === 'holding') return msg('stacks.holding', { app });
+  if (child.rollout?.phase === 'paused') return msg('stacks.paused', { app });
+  return child.steps.some(({ step }) => step === 'pulling') ? msg('apps.phase-pulling') : undefined;
+}
+
+export function presentOperation({ platform, view }: StacksDeps, record: StackOperationRecord): StackOperation {
+  const services = record.services.map((step) => {
+    const child = record.state === 'running' && step.operationId ? platform.operation(step.operationId) : undefined;
+    if (child?.state !== 'running') return step;
+    const activity = activityOf(child);
+    return { ...step, done: child.done, total: child.total, ...(activity && toDetail(activity, 1_024)) };
+  });
+  const steward = view.stewardOf(stackRecords.key(record.group));
+  return {
+    ...record,
+    ...(steward && { steward }),
+    services,
+    done: services.filter(({ state }) => state === 'done').length,
+    total: services.length,
+  };
+}

@@ -1,0 +1,113 @@
+import { createHmac } from 'node:crypto';
+import { Errors } from 'typebox/value';
+import { ShoalError } from '../../protocol/errors.ts';
+import { fromAllContainers } from '../../protocol/extra-containers.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import type { StackRequest } from '../../protocol/schemas/stack.ts';
+import {
+  type ComposeSource,
+  StackDocument,
+  type StackNotice,
+  type StackService,
+} from '../../protocol/schemas/stack-document.ts';
+import { readApp } from '../apps/core/apps.ts';
+import { readVersion } from '../apps/core/versions.ts';
+import { resolveSpec } from '../apps/routes/resolve-image.ts';
+import { canonicalJson } from '../lib/core/canonical-json.ts';
+import { Limiter } from '../lib/limiter.ts';
+import type { PinnedDocument } from './core/change-set.ts';
+import { errorsOf, notice } from './core/draft.ts';
+import type { StacksDeps } from './deps.ts';
+
+/** Changes with the values of a service's secrets, so that a new value makes a new version. */
+const SECRETS_LABEL = 'stack.shoal.secrets';
+const RESOLVES_AT_ONCE = 8;
+
+/** Hashes a value with the mesh key, so that the result gives no way to guess a secret in it. */
+export const keyedHash = ({ cipher }: StacksDeps, value: unknown): string =>
+  createHmac('sha256', cipher.key ?? '')
+    .update(canonicalJson(value))
+    .digest('hex')
+    .slice(0, 32);
+
+/** Loads Compose files from the request alone. The loader is imported on demand, because most agents never need it. */
+async function loadCompose(
+  stack: string,
+  source: ComposeSource,
+): Promise<{ document?: StackDocument; notices: StackNotice[] }> {
+  const [{ loadProject }, { mapProject }, { memoryFiles }] = await Promise.all([
+    import('../../protocol/compose/load-project.ts'),
+    import('../../protocol/compose/map-project.ts'),
+    import('../../protocol/compose/memory-files.ts'),
+  ]);
+  const { composeFiles = [], variables = {}, profiles = [], routes = [] } = source;
+  const files = memoryFiles(source.files);
+  const loaded = loadProject({ files, workingDirectory: '/project', composeFiles, variables, profiles, name: stack });
+  const { project } = loaded;
+  if (project === undefined) return { notices: [...loaded.notices] };
+  const { document, builds, notices: mapped } = mapProject(project, { stack, files, routes });
+  const errors = [
+    ...builds.map(({ service }) =>
+      notice('error', msg('stacks.build-needs-cli'), project.locate(['services', service, 'build'])),
+    ),
+    ...(document ? Errors(StackDocument, document) : []).map(({ instancePath: label, message: text }) =>
+      notice('error', msg('common.labelled', { label, text })),
+    ),
+  ];
+  return { ...(document && errors.length === 0 && { document }), notices: [...loaded.notices, ...mapped, ...errors] };
+}
+
+/**
+ * Returns the deployed version if its digests should be kept. As in Docker Compose, an upstream tag is looked up again only on
+ * request, while an image that was pushed to the mesh counts as local.
+ */
+function versionToKeep({ records }: StacksDeps, group: string, { name }: StackService) {
+  const app = readApp(records, group, name);
+  const version = app?.deployments[0] && readVersion(records, app, app.deployments[0].version);
+  return /^[^/@]*[.:]/.test(version?.resolvedImage ?? '') ? version : undefined;
+}
+
+function withSecretsLabel(
+  deps: StacksDeps,
+  group: string,
+  service: StackService,
+  { secrets = [] }: StackDocument,
+): StackService {
+  const { spec } = service;
+  const values = fromAllContainers(spec, (container) => container.secrets).flatMap(
+    (used) => secrets.find(({ name }) => name === used.name)?.valueBase64 ?? [],
+  );
+  if (values.length === 0) return service;
+  return {
+    ...service,
+    spec: { ...spec, labels: { ...spec.labels, [SECRETS_LABEL]: keyedHash(deps, [group, values]) } },
+  };
+}
+
+/** Returns the document of a request with its images resolved. It is absent if the Compose files have errors. */
+export async function resolveDocument(
+  deps: StacksDeps,
+  group: string,
+  request: StackRequest,
+  signal: AbortSignal,
+): Promise<{ document?: PinnedDocument; notices: StackNotice[] }> {
+  if ((request.document === undefined) === (request.compose === undefined))
+    throw new ShoalError('invalid-request', msg('stacks.one-source'));
+  const { document = request.document, notices } = request.compose
+    ? await loadCompose(group, request.compose)
+    : { notices: Array.of<StackNotice>() };
+  if (document === undefined) return { notices };
+  const limiter = new Limiter(RESOLVES_AT_ONCE);
+  const resolve = async (service: StackService) => {
+    const kept = request.pull || service.pull ? undefined : versionToKeep(deps, group, service);
+    const images = await limiter
+      .run(() => resolveSpec(deps.platform, service, signal, kept))
+      .catch((error: unknown) => {
+        if (!(error instanceof ShoalError)) throw error;
+        notices.push(...errorsOf(error.codedMessage, error.fieldErrors, service));
+        return {};
+      });
+    return { ...withSecretsLabel(deps, group, service, document), images };
+  };
+  return { document: { ...document, services: await Promise.all(document.services.map(resolve)) }, notices };
+}

@@ -1,0 +1,152 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import { fromDetail, msg } from '../../protocol/messages/message.ts';
+import type { CommandOf } from '../../protocol/schemas/commands.ts';
+import type { StackPlan, StackRequest } from '../../protocol/schemas/stack.ts';
+import type { StackNotice } from '../../protocol/schemas/stack-document.ts';
+import type { PlanContext } from '../apps/api.ts';
+import { localContext } from '../apps/local-decisions.ts';
+import type { PinnedDocument } from './core/change-set.ts';
+import { Draft, notice } from './core/draft.ts';
+import { inventoryOf } from './core/inventory.ts';
+import { choicesOf, wantedRoutes } from './core/plan-routes.ts';
+import { planStack } from './core/plan-stack.ts';
+import { runningOperationOf } from './core/stacks.ts';
+import type { StacksDeps } from './deps.ts';
+import { describeService } from './present.ts';
+import { stackRecords } from './records.ts';
+import { keyedHash, resolveDocument } from './resolve-document.ts';
+import { encodeChanges, readChanges } from './stored-changes.ts';
+
+const ERRORS_LISTED_MAX = 20;
+
+/** Plans stacks on the member that received the request. It changes nothing. */
+export class StackPlanner {
+  readonly #deps: StacksDeps;
+
+  constructor(deps: StacksDeps) {
+    this.#deps = deps;
+  }
+
+  async plan(group: string, request: StackRequest, context: PlanContext): Promise<StackPlan> {
+    const { document, notices } = await resolveDocument(this.#deps, group, request, context.signal);
+    if (document === undefined) return { services: [], seeds: [], notices };
+    const { draft, steps, seeds } = await this.#draft(group, document, request, context);
+    const services = steps.flatMap(({ name, change }) => {
+      const service = describeService(this.#deps, change === 'remove' ? draft.before : draft.view, group, name);
+      return service === undefined ? [] : { ...service, change };
+    });
+    return {
+      services,
+      seeds,
+      notices: [...notices, ...draft.notices, ...(request.compose ? seedErrors(document, seeds) : [])],
+    };
+  }
+
+  async deployCommand(group: string, request: StackRequest, context: PlanContext): Promise<CommandOf<'stack.deploy'>> {
+    const { document, notices } = await resolveDocument(this.#deps, group, request, context.signal);
+    if (document === undefined || notices.some(isError)) throw invalid(notices);
+    return this.#command(group, document, request, context);
+  }
+
+  async rollbackCommand(
+    group: string,
+    to: number | undefined,
+    context: PlanContext,
+  ): Promise<CommandOf<'stack.deploy'>> {
+    const stack = this.#deps.records.get(stackRecords.key(group));
+    if (stack === undefined || stack.isRemoved)
+      throw new ShoalError('not-found', msg('stacks.not-found', { stack: group }));
+    const { revisions, isIncomplete } = stack;
+    const revision =
+      to === undefined ? revisions.at(isIncomplete ? -1 : -2) : revisions.find(({ number }) => number === to);
+    if (revision === undefined) throw new ShoalError('not-found', msg('stacks.no-revision', { stack: group }));
+    const { document } = readChanges(this.#deps, group, revision.operationId);
+    // That revision has run before, so it needs no canary, and its ports may have been assigned.
+    const services = document.services.map(({ canary: _canary, traffic: _traffic, ...service }) => service);
+    return {
+      ...(await this.#command(group, { ...document, services }, { prune: true, autoPorts: true }, context)),
+      isRollback: true,
+    };
+  }
+
+  async #command(
+    group: string,
+    document: PinnedDocument,
+    request: StackRequest,
+    context: PlanContext,
+  ): Promise<CommandOf<'stack.deploy'>> {
+    const { records } = this.#deps;
+    const { document: _document, compose: _compose, ...options } = request;
+    const stack = records.get(stackRecords.key(group));
+    const command = {
+      ...({ kind: 'stack.deploy', group, isRollback: false } as const),
+      digest: keyedHash(this.#deps, [document, options]),
+      ...(stack && { basedOn: stack.operationId }),
+      ...(options.ttlMs !== undefined && { ttlMs: options.ttlMs }),
+    };
+    // A plan of a half-deployed stack would be wrong. Without content, the steward can only join or refuse the command.
+    if (runningOperationOf(records, stack) !== undefined)
+      return { ...command, content: '', services: [], inventory: inventoryOf(records, group) };
+    const { draft, changes, steps, inventory, seeds } = await this.#draft(group, document, request, context);
+    const notices = [...draft.notices, ...seedErrors(document, seeds)];
+    if (notices.some(isError)) throw invalid(notices);
+    return { ...command, content: encodeChanges(this.#deps, group, changes), services: steps, inventory };
+  }
+
+  async #draft(group: string, document: PinnedDocument, request: StackRequest, { actor }: PlanContext) {
+    const {
+      records,
+      commandTable,
+      runner,
+      platform,
+      view,
+      secretValues,
+      usedPorts: findUsedPorts,
+      volumePlacement,
+    } = this.#deps;
+    const usedPorts = await findUsedPorts(
+      document.services.flatMap((service) => wantedRoutes(group, service)).flatMap(choicesOf),
+    );
+    const context = localContext(this.#deps, actor);
+    const draft = new Draft(records, (command, drafted) => {
+      runner.authorize(command, actor);
+      return commandTable.decide(command, drafted, context);
+    });
+    const planned = planStack(draft, {
+      ...request,
+      group,
+      document,
+      usedPorts,
+      fleet: { hosts: platform.hosts(), containers: view.containers(), volumesOf: volumePlacement().ofVersion },
+      secrets: {
+        encrypt: (name, value) => secretValues.encrypt(group, name, Buffer.from(value, 'base64')),
+        decrypt: (name, encrypted) => secretValues.decrypt({ group, name, encrypted }).toString('base64'),
+      },
+      readFile(app, sha256) {
+        const content = platform.file(group, app, sha256);
+        if (content === undefined) throw new ShoalError('not-ready', msg('catalog.not-synced'));
+        return Buffer.from(content).toString('base64');
+      },
+    });
+    return { ...planned, draft };
+  }
+}
+
+const isError = ({ level }: StackNotice): boolean => level === 'error';
+
+const seedErrors = ({ volumes = [] }: PinnedDocument, seeds: readonly string[]): StackNotice[] =>
+  volumes
+    .filter(({ name }) => seeds.includes(name))
+    .map(({ name, at }) => notice('error', msg('stacks.seed-needs-cli', { name }), at));
+
+function invalid(notices: readonly StackNotice[]): ShoalError {
+  const lines = notices
+    .filter(isError)
+    .slice(0, ERRORS_LISTED_MAX)
+    .map(({ at, ...error }) =>
+      at
+        ? msg('common.labelled', { label: `${at.file}:${at.line}: ${at.key}`, text: fromDetail(error) })
+        : fromDetail(error),
+    );
+  return new ShoalError('invalid-request', msg('common.lines', { lines }));
+}

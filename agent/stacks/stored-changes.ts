@@ -1,0 +1,22 @@
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { ShoalError } from '../../protocol/errors.ts';
+import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import type { ChangeSet } from './core/change-set.ts';
+import type { StacksDeps } from './deps.ts';
+import { chunkRecords } from './records.ts';
+
+/** Compresses and encrypts a change set, which contains secrets. @throws ShoalError too-large */
+export function encodeChanges({ cipher }: StacksDeps, stack: string, changes: ChangeSet): string {
+  const content = cipher.encrypt(gzipSync(JSON.stringify(changes)).toString('base64'), `stack ${stack}`);
+  if (content.length > limits.apiSpecBodyBytes) throw new ShoalError('too-large', msg('stacks.too-large'));
+  return content;
+}
+
+/** Reads the change set of an operation. Decryption proves that a member wrote it. @throws ShoalError not-ready */
+export function readChanges({ cipher, records }: StacksDeps, stack: string, operationId: string): ChangeSet {
+  const chunks = records.list(chunkRecords.prefix(stack, operationId)).map(({ value }) => value);
+  if (chunks.length !== chunks[0]?.count) throw new ShoalError('not-ready', msg('catalog.not-synced'));
+  const compressed = cipher.decrypt(chunks.map(({ text }) => text).join(''), `stack ${stack}`);
+  return JSON.parse(gunzipSync(Buffer.from(compressed, 'base64')).toString());
+}
