@@ -12,6 +12,7 @@ export const ENVIRONMENT_VARIABLES: HelpTable = [
   ['SHOAL_API', 'Comma-separated API addresses of members'],
   ['SHOAL_TOKEN_FILE', 'File that contains the API token'],
   ['SHOAL_CONTEXT', 'Context to use'],
+  ['SHOAL_REGISTRY', "Default for --registry of 'stack deploy' and 'up'"],
   ['NO_COLOR', 'Disable colored output'],
 ];
 

@@ -32,6 +32,7 @@ import { routeCommands } from './route.ts';
 import { runCommands } from './run.ts';
 import { secretCommands } from './secret.ts';
 import { shellCommands } from './shell.ts';
+import { stackCommands } from './stack.ts';
 import { statusCommands } from './status.ts';
 import { tokenCommands } from './token.ts';
 import { topCommands } from './top.ts';
@@ -42,6 +43,7 @@ import { volumeCommands } from './volume.ts';
 /** All commands, in the order in which help lists them. */
 export const commandModules: readonly CommandModule[] = [
   deployCommands,
+  stackCommands,
   runCommands,
   jobCommands,
   rolloutCommands,

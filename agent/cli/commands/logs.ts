@@ -16,7 +16,7 @@ import { untilInterrupt } from '../until-interrupt.ts';
 import { printableLine, printableLog } from '../view/format.ts';
 import { hues } from '../view/paint.ts';
 
-interface LogFlags {
+export interface LogFlags {
   readonly container?: string;
   readonly follow?: boolean;
   readonly since?: string;
@@ -39,39 +39,40 @@ const TAIL_LINES = 100;
 export const logsCommands: CommandModule = { add: addLogs };
 
 function addLogs(program: Command, handle: Handle): void {
-  const tailLines = wholeNumber('number of lines', 0, limits.logTailLines);
-  handle(
-    program
-      .command('logs')
-      .description("Show a container's logs, or the merged logs of an app's containers")
-      .argument('<app-or-container>', APP_OR_CONTAINER)
-      .option('-c, --container <name>', "Show only one sidecar or init container, or only 'main' (default: all)")
-      .option('-f, --follow', 'Follow log output')
-      .addOption(
-        option(
-          '--since <time>',
-          'Show logs since a timestamp (2026-01-31T12:00:00Z) or a duration ago (10m)',
-          parseTime,
-        ),
-      )
-      .addOption(option('--until <time>', 'Show logs until a timestamp or a duration ago', parseTime))
-      .addOption(
-        option(
-          '-n, --tail <lines>',
-          `Lines to show per container, or 'all' (default: ${TAIL_LINES}, or all with --since)`,
-          (text) => (text === 'all' ? text : tailLines(text)),
-        ),
-      )
-      .option('--grep <text>', 'Show only lines that contain this text')
-      .option('--stream <name>', 'Show only stdout or only stderr')
-      .option('--previous', 'Show the last output of containers removed within the past hour')
-      .option('-t, --timestamps', 'Show timestamps'),
-    showLogs,
+  const logs = program
+    .command('logs')
+    .description("Show a container's logs, or the merged logs of an app's containers")
+    .argument('<app-or-container>', APP_OR_CONTAINER);
+  handle<LogFlags>(withLogFlags(logs), (session, flags, args) =>
+    printLogs(session, flags, [parseSource(positionals(args)[0])]),
   );
 }
 
-async function showLogs(session: Session, flags: LogFlags, args: readonly string[]): Promise<void> {
-  const source = parseSource(positionals(args)[0]);
+/** Adds the flags that select and format log lines. */
+export function withLogFlags(command: Command): Command {
+  const tailLines = wholeNumber('number of lines', 0, limits.logTailLines);
+  return command
+    .option('-c, --container <name>', "Show only one sidecar or init container, or only 'main' (default: all)")
+    .option('-f, --follow', 'Follow log output')
+    .addOption(
+      option('--since <time>', 'Show logs since a timestamp (2026-01-31T12:00:00Z) or a duration ago (10m)', parseTime),
+    )
+    .addOption(option('--until <time>', 'Show logs until a timestamp or a duration ago', parseTime))
+    .addOption(
+      option(
+        '-n, --tail <lines>',
+        `Lines to show per container, or 'all' (default: ${TAIL_LINES}, or all with --since)`,
+        (text) => (text === 'all' ? text : tailLines(text)),
+      ),
+    )
+    .option('--grep <text>', 'Show only lines that contain this text')
+    .option('--stream <name>', 'Show only stdout or only stderr')
+    .option('--previous', 'Show the last output of containers removed within the past hour')
+    .option('-t, --timestamps', 'Show timestamps');
+}
+
+/** Prints the logs of one source after another, or follows all of them at once. */
+export async function printLogs(session: Session, flags: LogFlags, sources: readonly Source[]): Promise<void> {
   const { container, since, until, grep, stream, previous } = flags;
   const tail = flags.tail === 'all' ? undefined : (flags.tail ?? (since === undefined ? TAIL_LINES : undefined));
   const query: Query = { container, since, until, grep, stream, tail, previous };
@@ -80,14 +81,18 @@ async function showLogs(session: Session, flags: LogFlags, args: readonly string
   if (flags.follow === true) {
     if (flags.previous === true) throw usageError('--previous and --follow cannot be used together');
     if (until !== undefined) throw usageError('--until and --follow cannot be used together');
-    await untilInterrupt(session, () => follow(session, api, source, query, show));
+    await untilInterrupt(session, async () => {
+      await Promise.all(sources.map((source) => follow(session, api, source, query, show)));
+    });
     return;
   }
-  const entries =
-    'container' in source
-      ? api.jsonLines('readContainerLogs', { params: source, query })
-      : api.jsonLines('readAppLogs', { params: source.app, query: { ...query, replica: source.replica } });
-  for await (const entry of entries) await show(entry);
+  for (const source of sources) {
+    const entries =
+      'container' in source
+        ? api.jsonLines('readContainerLogs', { params: source, query })
+        : api.jsonLines('readAppLogs', { params: source.app, query: { ...query, replica: source.replica } });
+    for await (const entry of entries) await show(entry);
+  }
 }
 
 /** Parses `GROUP/APP`, `GROUP/APP/REPLICA` or a container name. */

@@ -32,6 +32,8 @@ export interface SpecFile extends CronSettings {
 export async function parseSpecFile(text: string, name: string, readFile: ReadFile): Promise<SpecFile> {
   const document = await parseYaml(text, name);
   if (!isMapping(document)) throw usageError(`${name}: expected a mapping with fields such as 'image: nginx'`);
+  if ('services' in document || 'include' in document)
+    throw usageError(`${name} is a Compose file, not the spec of one app`, `shoal stack deploy NAME -f ${name}`);
   const { cron, rest } = splitCronSettings(document, name);
   const { mode, replicas, cluster, routes, autoscale, ...fields } = rest;
   const written = 'spec' in fields ? specOfRequest(fields, name) : fields;

@@ -2,9 +2,11 @@ import {
   type AppOperation,
   isImageOperation,
   isMoveOperation,
+  isStackOperation,
   isVolumeOperation,
   type Operation,
   type OperationStep,
+  type StackOperation,
   type VolumeOperation,
 } from '../../../protocol/schemas/operation.ts';
 import { count, formatAge, formatBytes, printableLine } from './format.ts';
@@ -12,6 +14,7 @@ import { IMAGE_URGENCY, imageOperationTitle, imageStepLines } from './image-step
 import { blobsLine, MOVE_URGENCY, moveOperationTitle, moveStepLines } from './move-steps.ts';
 import { type Paint, toneOf } from './paint.ts';
 import { amount, bar, sources } from './progress.ts';
+import { SERVICE_URGENCY, serviceProgress, stackOperationTitle } from './stacks.ts';
 import { volumeOperationTitle, volumeStepText } from './volumes.ts';
 
 /** The inputs of a frame of the live view, other than the operation. */
@@ -24,7 +27,7 @@ export interface FrameContext {
 }
 
 type Step = OperationStep['step'];
-type OperationWithSteps = Exclude<Operation, VolumeOperation>;
+type OperationWithSteps = Exclude<Operation, VolumeOperation | StackOperation>;
 
 const MARKS: Readonly<Record<Step, readonly [unicode: string, ascii: string]>> = {
   waiting: ['·', '.'],
@@ -59,6 +62,7 @@ export function operationTitle(operation: Operation): string {
   if (isImageOperation(operation)) return imageOperationTitle(operation);
   if (isMoveOperation(operation)) return moveOperationTitle(operation);
   if (isVolumeOperation(operation)) return volumeOperationTitle(operation);
+  if (isStackOperation(operation)) return stackOperationTitle(operation);
   const version = operation.version === undefined ? '' : ` v${operation.version}`;
   const isJob = operation.runId !== undefined;
   const counted = operation.replicas === undefined || isJob ? '' : `, ${count(operation.replicas, 'replica')}`;
@@ -74,6 +78,7 @@ export function operationFrame(operation: Operation, context: FrameContext): str
   const age = formatAge(operation.createdAt, Date.parse(operation.finishedAt ?? '') || nowMs);
   const title = `${paint('strong', operationTitle(operation))}  ${paint('dim', `${operation.id}  ${age}`)}`;
   if (isVolumeOperation(operation)) return [title, `  ${volumeStepText(operation, context)}`];
+  if (isStackOperation(operation)) return [title, ...serviceLines(operation, context)];
   const moves = ((isMoveOperation(operation) && operation.volumeMoves) || []).map((move) => ({
     move,
     step: move.state,
@@ -90,6 +95,20 @@ export function operationFrame(operation: Operation, context: FrameContext): str
     ...noteLines(operation, paint),
     ...(hidden > 0 ? [paint('dim', `  and ${hidden} more`)] : []),
     `${operation.done}/${operation.total} done${summary(operation)}`,
+  ];
+}
+
+function serviceLines(
+  { services, done, total, state, phase }: StackOperation,
+  { height, paint }: FrameContext,
+): string[] {
+  const steps = services.map((service) => ({ ...service, step: service.state }));
+  const shown = mostUrgent(steps, SERVICE_URGENCY, Math.max(1, height - 3));
+  const width = Math.max(0, ...shown.map(({ name }) => name.length));
+  return [
+    ...shown.map((service) => `  ${service.name.padEnd(width)}  ${serviceProgress(service, paint)}`),
+    ...(shown.length < steps.length ? [paint('dim', `  and ${steps.length - shown.length} more`)] : []),
+    `${done}/${total} done${state === 'running' ? `, ${phase}` : ''}`,
   ];
 }
 

@@ -2,6 +2,7 @@ import {
   type AppOperation,
   isImageOperation,
   isMoveOperation,
+  isStackOperation,
   isVolumeOperation,
   type Operation,
   type OperationStep,
@@ -11,6 +12,7 @@ import { imageStepKey, imageStepText } from './image-steps.ts';
 import { moveStepKey, moveStepText } from './move-steps.ts';
 import { operationTitle, rolloutLines } from './operation-frame.ts';
 import { amount, quarter, sources } from './progress.ts';
+import { serviceProgress } from './stacks.ts';
 import { volumeStepKey, volumeStepText } from './volumes.ts';
 
 /** Converts an operation's updates to plain lines, one per change, for pipes and CI logs. */
@@ -35,6 +37,12 @@ export class OperationLines {
 function linesOf(operation: Operation): { readonly of: string; readonly state: string; readonly text: string }[] {
   if (isVolumeOperation(operation))
     return [{ of: operation.id, state: volumeStepKey(operation), text: volumeStepText(operation) }];
+  if (isStackOperation(operation)) {
+    return operation.services.map((service) => {
+      const text = `${operation.group}/${service.name} ${serviceProgress(service)}`;
+      return { of: service.name, state: text, text };
+    });
+  }
   if (isImageOperation(operation)) {
     return operation.steps.map((step) => ({
       of: step.hostId,

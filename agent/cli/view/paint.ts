@@ -55,6 +55,8 @@ const TONES: Readonly<Record<string, Tone>> = {
   replacing: 'busy',
   removing: 'busy',
   busy: 'busy',
+  deploying: 'busy',
+  degraded: 'busy',
   copying: 'busy',
   finalizing: 'busy',
   missing: 'bad',

@@ -1,5 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { buffer } from 'node:stream/consumers';
 
 /** A request that the fake received. */
 export interface Seen {
@@ -75,10 +76,10 @@ export class FakeApi {
 
   async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const url = new URL(request.url ?? '/', 'http://fake');
-    let text = '';
-    for await (const chunk of request) text += chunk;
+    const bytes = await buffer(request);
     const { method = 'GET', headers } = request;
-    const body: unknown = text === '' ? undefined : JSON.parse(text);
+    const isUpload = headers['content-type'] === 'application/gzip';
+    const body: unknown = isUpload ? bytes : bytes.length === 0 ? undefined : JSON.parse(bytes.toString());
     const seen = { method, path: url.pathname, query: url.searchParams, headers, body };
     this.seen.push(seen);
     const reply = this.#routes.get(`${method} ${url.pathname}`);

@@ -1,0 +1,149 @@
+import type { Command } from 'commander';
+import { exitCodes } from '../../../protocol/errors.ts';
+import { CliError } from '../cli-error.ts';
+import { type CommandModule, type Handle, type Handler, positionals } from '../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
+import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detach.ts';
+import { option } from '../flags/option.ts';
+import { type ConfigFlags, type StackDeployFlags, withComposeFlags, withStackDeployFlags } from '../flags/stack.ts';
+import { parseName, wholeNumber } from '../parse/values.ts';
+import type { Session } from '../session.ts';
+import { formatAge } from '../view/format.ts';
+import { stackServiceLines } from '../view/stacks.ts';
+import { fieldLines, tableLines } from '../view/table.ts';
+import { containerTable } from './container.ts';
+import { type LogFlags, printLogs, withLogFlags } from './logs.ts';
+
+export const stackCommands: CommandModule = {
+  add: addStack,
+  listings: [{ command: 'stack ls', collections: ['stacks'], completes: ['stack'] }],
+};
+
+const DEFAULT_NAME = "Stack name (default: the file's 'name', or the name of its directory)";
+
+// The Compose loader is large, so only these two handlers load it.
+const deploy: Handler<StackDeployFlags> = async (session, flags, [name]) =>
+  (await import('../stack/deploy-stack.ts')).deployStack(session, flags, name);
+const config: Handler<ConfigFlags> = async (session, flags, [name]) =>
+  (await import('../stack/show-config.ts')).showConfig(session, flags, name);
+
+function addStack(program: Command, handle: Handle): void {
+  const up = program.command('up').description("Deploy the current directory's Compose file as a stack");
+  handle(withStackDeployFlags(up.argument('[stack]', DEFAULT_NAME)), deploy);
+  const stack = program.command('stack').description('Manage stacks, which are deployed from Compose files');
+  const named = (name: string, description: string) => stack.command(name).description(description).argument('<stack>');
+  handle(withStackDeployFlags(named('deploy', 'Create or update a stack from Compose files')), deploy);
+  handle(
+    withComposeFlags(stack.command('config').description('Check Compose files and print the result; needs no mesh'))
+      .argument('[stack]', DEFAULT_NAME)
+      .option('--show-secrets', 'Include the values of secrets in the document that --json prints'),
+    config,
+  );
+  handle(stack.command('ls').description('List stacks'), listStacks);
+  handle(named('show', "Show a stack's services, URLs and revisions"), showStack);
+  handle(named('ps', "List a stack's containers"), listContainers);
+  handle(
+    withLogFlags(named('logs', "Show the logs of a stack's services").argument('[service...]', 'Default: all')),
+    showLogs,
+  );
+  const to = option('--to <revision>', 'Revision number (default: the previous one)', wholeNumber('revision', 1, 1e9));
+  handle(withDetachFlag(named('rollback', 'Deploy an earlier revision again').addOption(to)), rollBack);
+  const remove = named('rm', "Remove a stack's services, networks and secrets");
+  handle(
+    withConfirmFlags(withDetachFlag(remove.option('--volumes', 'Also delete its volumes and their data'))),
+    removeStack,
+  );
+}
+
+const paramsOf = (args: readonly string[]) => ({ group: parseName(positionals(args)[0], 'stack') });
+const getStack = async (session: Session, args: readonly string[]) =>
+  (await session.api()).call('getStack', { params: paramsOf(args) });
+const ageOf = ({ createdAt }: { readonly createdAt: string }): string => formatAge(createdAt, Date.now());
+
+async function listStacks(session: Session): Promise<void> {
+  session.table(
+    [
+      { title: 'STACK', cell: ({ name }) => name },
+      { title: 'STATUS', cell: ({ status }) => status, isState: true },
+      { title: 'SERVICES', cell: ({ services }) => services.length, isNumber: true },
+      { title: 'REVISION', cell: ({ revisions }) => revisions.at(-1)?.number, isNumber: true },
+      { title: 'AGE', cell: ageOf, isNumber: true },
+      { title: 'EXPIRES', cell: ({ expiresAt }) => expiresAt },
+    ],
+    await (await session.api()).list('listStacks'),
+    ({ name }) => name,
+    'no stacks; to create one: shoal stack deploy NAME -f compose.yaml',
+  );
+}
+
+async function showStack(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const stack = await getStack(session, args);
+  if (session.options.json === true) return session.json(stack);
+  const { paint } = session;
+  const fields = { stack: stack.name, status: stack.status, operation: stack.operationId, expires: stack.expiresAt };
+  const revisions = tableLines(
+    [
+      { title: 'REVISION', cell: ({ number }) => number },
+      { title: 'AGE', cell: ageOf, isNumber: true },
+      { title: 'CREATED BY', cell: ({ createdBy }) => createdBy },
+    ],
+    stack.revisions,
+    paint,
+  );
+  session.lines([
+    ...fieldLines(Object.entries(fields), paint),
+    '',
+    ...stackServiceLines(stack, paint),
+    '',
+    ...revisions,
+  ]);
+}
+
+async function listContainers(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const { name: group, services } = await getStack(session, args);
+  const containers = await (await session.api()).list('listContainers', { query: { group } });
+  const own = containers.filter(({ app }) => services.some(({ name }) => name === app));
+  containerTable(session, own, `stack ${group} has no containers`);
+}
+
+async function showLogs(session: Session, flags: LogFlags, args: readonly string[]): Promise<void> {
+  const { name: group, services } = await getStack(session, args);
+  const wanted = args.slice(1);
+  const unknown = wanted.find((each) => !services.some(({ name }) => name === each));
+  if (unknown !== undefined)
+    throw new CliError(exitCodes.notFound, `stack ${group} has no service ${unknown}`, {
+      next: `shoal stack show ${group}`,
+    });
+  const chosen = services.filter(({ name }) => wanted.length === 0 || wanted.includes(name));
+  for (const { name } of chosen.filter(({ runState }) => runState !== undefined))
+    session.info(`${name} is a job; for the output of its last run: shoal job logs ${group}/${name}`);
+  await printLogs(
+    session,
+    flags,
+    chosen.map(({ name }) => ({ app: { group, app: name } })),
+  );
+}
+
+async function rollBack(
+  session: Session,
+  flags: DetachFlag & { readonly to?: number },
+  args: readonly string[],
+): Promise<void> {
+  const params = paramsOf(args);
+  const response = await (await session.api()).send('rollbackStack', { params, body: { to: flags.to } });
+  await followOperation(session, flags, response, `stack ${params.group} rolled back`);
+}
+
+async function removeStack(
+  session: Session,
+  flags: ConfirmFlags & DetachFlag & { readonly volumes?: boolean },
+  args: readonly string[],
+): Promise<void> {
+  const { group } = paramsOf(args);
+  const { volumes } = flags;
+  if (volumes || flags.confirm !== undefined)
+    await confirm(session, flags, group, `This removes stack ${group} and deletes the data in its volumes.`);
+  const response = await (await session.api()).send('deleteStack', { params: { group }, query: { volumes } });
+  await followOperation(session, flags, response, `stack ${group} removed`);
+  if (!volumes) session.info(`any volumes are kept; to delete them: shoal stack rm ${group} --volumes`);
+}

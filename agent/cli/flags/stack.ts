@@ -1,0 +1,52 @@
+import type { Command } from 'commander';
+import { parseDuration } from '../parse/values.ts';
+import { type DetachFlag, withDetachFlag } from './detach.ts';
+import { option, repeatable } from './option.ts';
+
+export interface ComposeFlags {
+  readonly file?: readonly string[];
+  readonly envFile?: readonly string[];
+  readonly profile?: readonly string[];
+  readonly route?: readonly string[];
+}
+
+export interface ConfigFlags extends ComposeFlags {
+  readonly showSecrets?: boolean;
+}
+
+export interface StackDeployFlags extends ComposeFlags, DetachFlag {
+  readonly prune?: boolean;
+  readonly rollback: boolean;
+  readonly autoPorts?: boolean;
+  /** Milliseconds. */
+  readonly ttl?: number;
+  readonly registry?: string;
+  readonly dryRun?: boolean;
+}
+
+/** Adds the flags that select Compose files and their variables. */
+export const withComposeFlags = (command: Command): Command =>
+  command
+    .addOption(
+      repeatable('-f, --file <file>', 'Compose file to use instead of compose.yaml; later files override earlier ones'),
+    )
+    .addOption(repeatable('--env-file <file>', 'File of variables to use instead of .env'))
+    .addOption(repeatable('--profile <name>', 'Include the services of this profile'))
+    .addOption(repeatable('--route <service=name:port>', "Serve a service's port over HTTPS at this host name"));
+
+/** Adds the flags that `shoal stack deploy` and `shoal up` share. */
+export const withStackDeployFlags = (command: Command): Command =>
+  withDetachFlag(withComposeFlags(command))
+    .option('--prune', 'Remove the services that are no longer in the files')
+    .option('--no-rollback', 'Keep the other changes if a service fails')
+    .option('--auto-ports', 'Use a free port in place of a port or route name that is taken')
+    .addOption(
+      option('--ttl <duration>', "Remove the stack and its new volumes after this time; 'none' cancels that", (text) =>
+        text === 'none' ? 0 : parseDuration(text),
+      ),
+    )
+    .option(
+      '--registry <host:port>',
+      "The mesh's registry, for built images (default: the local one, or port 5443 of a remote API's host)",
+    )
+    .option('--dry-run', 'Show the plan without deploying; images are still built and pushed');

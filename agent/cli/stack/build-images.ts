@@ -1,0 +1,104 @@
+import { resolve } from 'node:path';
+import type { Build } from '../../../protocol/compose/map-project.ts';
+import { exitCodes } from '../../../protocol/errors.ts';
+import type { StackDocument } from '../../../protocol/schemas/stack-document.ts';
+import { CliError } from '../cli-error.ts';
+import { hostSettings } from '../client/host-settings.ts';
+import type { Session } from '../session.ts';
+import { runProgram } from './run-program.ts';
+
+/** Not `latest`, so that a build never replaces an image that a user pushed to the same repository. */
+const TAG = 'compose-build';
+/** The port that the docs suggest for `SHOAL_REGISTRY_TLS_LISTEN`. */
+const TLS_PORT = 5_443;
+/** Variables that would configure the Docker client, or a program that it starts. */
+const CLIENT_VARIABLE =
+  /^(DOCKER|BUILDX|BUILDKIT|LD|DYLD|GIT|XDG|OTEL|BASH|SSL_CERT)_|^(PATH|HOME|ENV|TMPDIR|GODEBUG|SSH_ASKPASS|SSH_AUTH_SOCK)$|_PROXY$/i;
+
+/** Builds images with this machine's Docker and pushes them to the mesh. Returns the document with their digests. */
+export async function buildImages(
+  session: Session,
+  document: StackDocument,
+  builds: readonly Build[],
+  givenRegistry: string | undefined,
+): Promise<StackDocument> {
+  if (builds.length === 0) return document;
+  const registry = givenRegistry ?? (await defaultRegistry(session));
+  const pushed = new Map<string, string>();
+  for (const build of builds) {
+    const tag = `${registry}/${build.image}:${TAG}`;
+    await buildImage(session, build, tag);
+    pushed.set(build.image, `${build.image}@${await pushImage(session, tag, registry)}`);
+  }
+  const pin = <T extends { readonly image: string }>(container: T): T => ({
+    ...container,
+    image: pushed.get(container.image) ?? container.image,
+  });
+  const services = document.services.map(({ spec, ...service }) => ({
+    ...service,
+    spec: {
+      ...pin(spec),
+      ...(spec.sidecars && { sidecars: spec.sidecars.map(pin) }),
+      ...(spec.initContainers && { initContainers: spec.initContainers.map(pin) }),
+    },
+  }));
+  return { ...document, services };
+}
+
+/** Returns the registry of the member that serves the API. */
+async function defaultRegistry(session: Session): Promise<string> {
+  const { env } = session.io;
+  if (env.SHOAL_REGISTRY) return env.SHOAL_REGISTRY;
+  const { hostname } = (await session.api()).transport.socketUrl('/');
+  if (!/^(127(\.\d+){3}|localhost|\[::1\])$/.test(hostname)) return `${hostname}:${TLS_PORT}`;
+  const { SHOAL_REGISTRY_LISTEN: listen = '127.0.0.1:5000' } = hostSettings(env);
+  return listen === 'off' ? `${hostname}:${TLS_PORT}` : listen;
+}
+
+async function buildImage(session: Session, build: Build, tag: string): Promise<void> {
+  // Attestations contain the time of the build, so even a fully cached build would get a new digest.
+  const env: Record<string, string> = { BUILDX_NO_DEFAULT_ATTESTATIONS: '1' };
+  const flags = [`--tag=${tag}`, ...buildFlags(build)];
+  for (const [name, value] of Object.entries(build.args)) {
+    // Values can be secret, so they go in the environment, which other users cannot read.
+    if (!CLIENT_VARIABLE.test(name)) env[name] = value;
+    flags.push(CLIENT_VARIABLE.test(name) ? `--build-arg=${name}=${value}` : `--build-arg=${name}`);
+  }
+  session.info(`building ${build.service}`);
+  await runProgram(session, 'docker', ['build', ...flags, '--', build.context], {
+    failure: `cannot build service ${build.service}`,
+    env,
+    input: build.dockerfileInline,
+    isVerbose: true,
+  });
+}
+
+function buildFlags({ context, dockerfile, ...build }: Build): string[] {
+  // Compose resolves the Dockerfile against the context, and Docker against the working directory.
+  const file = dockerfile !== undefined && context.startsWith('/') ? resolve(context, dockerfile) : dockerfile;
+  const values = {
+    file: build.dockerfileInline === undefined ? file : '-',
+    target: build.target,
+    label: Object.entries(build.labels ?? {}).map((pair) => pair.join('=')),
+    network: build.network,
+    platform: build.platform,
+    pull: build.pull,
+    'no-cache': build.noCache,
+    'add-host': build.extraHosts,
+    'cache-from': build.cacheFrom,
+    'shm-size': build.shmSizeBytes,
+  };
+  return Object.entries(values).flatMap(([flag, value = []]) => [value].flat().map((each) => `--${flag}=${each}`));
+}
+
+/** Returns the digest of the pushed image. */
+async function pushImage(session: Session, tag: string, registry: string): Promise<string> {
+  session.info(`pushing ${tag}`);
+  const output = await runProgram(session, 'docker', ['push', '--', tag], {
+    failure: `cannot push to the mesh's registry at ${registry}`,
+    next: 'if this machine is not a member: set SHOAL_REGISTRY_TLS_LISTEN on a member, run docker login HOST:PORT with an API token as the password, and pass --registry HOST:PORT',
+  });
+  const digest = /digest: (sha256:[0-9a-f]{64})/.exec(output)?.[1];
+  if (digest === undefined) throw new CliError(exitCodes.failed, `docker push did not report the digest of ${tag}`);
+  return digest;
+}

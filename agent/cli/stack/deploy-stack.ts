@@ -1,0 +1,54 @@
+import { exitCodes } from '../../../protocol/errors.ts';
+import type { StackPlan } from '../../../protocol/schemas/stack.ts';
+import { followOperation } from '../flags/detach.ts';
+import type { StackDeployFlags } from '../flags/stack.ts';
+import type { Session } from '../session.ts';
+import { stackPlanLines, stackUrlLines } from '../view/stacks.ts';
+import { buildImages } from './build-images.ts';
+import { printNotices } from './print-notices.ts';
+import { readStack } from './read-stack.ts';
+import { withSeeds } from './with-seeds.ts';
+
+/** Runs `shoal stack deploy` and `shoal up`. With --json, it prints the plan, each update of the operation, and the stack. */
+export async function deployStack(session: Session, flags: StackDeployFlags, given: string | undefined): Promise<void> {
+  const local = readStack(given, flags, session.io.env);
+  if (local.document === undefined) {
+    session.exitCode = exitCodes.usage;
+    return printPlan(session, { services: [], seeds: [], notices: [...local.notices] });
+  }
+  const api = await session.api();
+  const params = { group: local.name };
+  // Builds take long, so first check the address and the token.
+  if (local.builds.length > 0) await api.find('getStack', { params });
+  const document = await buildImages(session, local.document, local.builds, flags.registry);
+  const body = { document, prune: flags.prune, rollback: flags.rollback, autoPorts: flags.autoPorts, ttlMs: flags.ttl };
+  const planned = await api.call('planStack', { params, body, isSafeToRetry: true });
+  const plan = { ...planned, notices: [...local.notices, ...planned.notices] };
+  const isRefused = plan.notices.some(({ level }) => level === 'error');
+  if (isRefused) session.exitCode = exitCodes.failed;
+  if (isRefused || flags.dryRun) {
+    printPlan(session, plan);
+    return session.info('nothing was deployed');
+  }
+
+  // With --detach, stdout has only the operation.
+  if (flags.detach) printNotices(session, plan.notices);
+  else printPlan(session, plan);
+  const response = await withSeeds(session, { ...local, document }, plan.seeds, (seeded) =>
+    api.send('deployStack', { params, body: { ...body, document: seeded } }),
+  );
+  await followOperation(session, flags, response, `stack ${local.name} deployed`, {
+    extra: flags.detach ? { plan } : undefined,
+  });
+  if (flags.detach || session.options.quiet) return;
+  const stack = await api.call('getStack', { params });
+  if (session.options.json) return session.jsonLine(stack);
+  session.lines(stackUrlLines(stack, session.paint));
+  if (stack.expiresAt !== undefined) session.info(`the stack will be removed at ${stack.expiresAt}`);
+}
+
+function printPlan(session: Session, plan: StackPlan): void {
+  if (session.options.json) session.jsonLine(plan);
+  else if (!session.options.quiet && plan.services.length > 0) session.lines(stackPlanLines(plan, session.paint));
+  printNotices(session, plan.notices);
+}

@@ -1,0 +1,30 @@
+import { exitCodes } from '../../../protocol/errors.ts';
+import type { StackDocument } from '../../../protocol/schemas/stack-document.ts';
+import type { ConfigFlags } from '../flags/stack.ts';
+import type { Session } from '../session.ts';
+import { printable } from '../view/format.ts';
+import { stringify } from '../yaml.ts';
+import { printNotices } from './print-notices.ts';
+import { readStack } from './read-stack.ts';
+
+/** This is not valid base64, so the API refuses a document that contains it. */
+const MASK = '(hidden; use --show-secrets)';
+
+/** Runs `shoal stack config`, which needs no mesh. */
+export function showConfig(session: Session, flags: ConfigFlags, given: string | undefined): void {
+  const { name, model, document, notices } = readStack(given, flags, session.io.env);
+  if (document === undefined) session.exitCode = exitCodes.usage;
+  const { json, quiet } = session.options;
+  if (json)
+    session.json({ name, model, document: document && (flags.showSecrets ? document : masked(document)), notices });
+  else if (model !== undefined && !quiet)
+    session.io.out.write(printable(stringify(model, { aliasDuplicateObjects: false })));
+  printNotices(session, notices);
+}
+
+function masked(document: StackDocument): StackDocument {
+  const secrets = document.secrets?.map((secret) =>
+    secret.valueBase64 === undefined ? secret : { ...secret, valueBase64: MASK },
+  );
+  return { ...document, ...(secrets && { secrets }) };
+}

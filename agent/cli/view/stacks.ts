@@ -1,0 +1,75 @@
+import type { StackOperation } from '../../../protocol/schemas/operation.ts';
+import type { Stack, StackPlan } from '../../../protocol/schemas/stack.ts';
+import { printableLine } from './format.ts';
+import { type Paint, toneOf } from './paint.ts';
+import { fieldLines, tableLines } from './table.ts';
+
+type Service = StackOperation['services'][number];
+
+/** The order in which services are kept when not all of them fit on the screen. */
+export const SERVICE_URGENCY: readonly Service['state'][] = [
+  'failed',
+  'reverting',
+  'running',
+  'waiting',
+  'reverted',
+  'done',
+];
+
+const VERBS: Readonly<Record<Service['change'], readonly [running: string, done: string]>> = {
+  create: ['creating', 'created'],
+  update: ['updating', 'updated'],
+  recreate: ['recreating', 'recreated'],
+  unchanged: ['checking', 'unchanged'],
+  remove: ['removing', 'removed'],
+};
+
+/** Returns a title such as `deploy stack shop`. */
+export const stackOperationTitle = ({ kind, group }: StackOperation): string =>
+  `${kind.replace('stack-', '')} stack ${group}`;
+
+/** Returns a service's progress, such as `updating 1/3`. */
+export function serviceProgress(
+  { state, change, done = 0, total, detail }: Service,
+  paint: Paint = (_, text) => text,
+): string {
+  const word = state === 'running' || state === 'done' ? VERBS[change][state === 'done' ? 1 : 0] : state;
+  const isBusy = state === 'running' || state === 'reverting';
+  const steps = isBusy && total ? ` ${done}/${total}` : '';
+  return `${paint(isBusy ? 'busy' : toneOf(state), word)}${steps}${detail ? `  ${paint('dim', printableLine(detail))}` : ''}`;
+}
+
+const shortImage = ({ image }: { readonly image: string }): string => image.replace(/(@sha256:\w{12})\w+$/, '$1');
+
+export const stackPlanLines = ({ services }: StackPlan, paint: Paint): string[] =>
+  tableLines(
+    [
+      { title: 'SERVICE', cell: ({ name }) => name },
+      { title: 'CHANGE', cell: ({ change }) => change },
+      { title: 'REPLICAS', cell: ({ mode, replicas }) => (mode === 'replicated' ? replicas : mode) },
+      { title: 'IMAGE', cell: shortImage },
+      { title: 'URL', cell: ({ urls }) => urls.join(' ') },
+    ],
+    services,
+    paint,
+  );
+
+export const stackServiceLines = ({ services }: Stack, paint: Paint): string[] =>
+  tableLines(
+    [
+      { title: 'SERVICE', cell: ({ name }) => name },
+      { title: 'MODE', cell: ({ mode }) => mode },
+      { title: 'READY', cell: ({ runState, ready, replicas }) => runState ?? `${ready}/${replicas}`, isState: true },
+      { title: 'IMAGE', cell: shortImage },
+      { title: 'URL', cell: ({ urls }) => urls.join(' ') },
+    ],
+    services,
+    paint,
+  );
+
+/** Formats one `SERVICE  URL` line per URL. */
+export const stackUrlLines = ({ services }: Stack, paint: Paint): string[] =>
+  fieldLines(
+    services.flatMap(({ name, urls }) => urls.map((url) => [name, url] as const)),
+    paint,
+  );

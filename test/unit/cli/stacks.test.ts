@@ -1,0 +1,146 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import Value from 'typebox/value';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { StackDocument } from '../../../protocol/schemas/stack-document.ts';
+import { FakeApi } from './api-fake.ts';
+import { shoal } from './io-fake.ts';
+
+const PATH = '/v1/stacks/shop';
+const [PLAN, DEPLOY] = [`POST ${PATH}/plan`, `PUT ${PATH}`];
+const DIGEST = `sha256:${'a'.repeat(64)}`;
+const accepted = { location: '/v1/operations/op_1' };
+const web = { name: 'web', mode: 'replicated', image: 'nginx', replicas: 2, urls: ['http://10.0.0.1/'] };
+const plan = { services: [{ ...web, change: 'create' }], seeds: [], notices: [] };
+const stack = { name: 'shop', status: 'running', revisions: [{ number: 3 }], services: [{ ...web, ready: 1 }] };
+const operation = (state: string, step: object) => ({
+  ...{ id: 'op_1', kind: 'stack-deploy', group: 'shop', state, done: 0, total: 1 },
+  services: [{ name: 'web', change: 'create', ...step }],
+});
+
+let api: FakeApi;
+let directory: string;
+beforeEach(async () => {
+  directory = mkdtempSync(join(tmpdir(), 'shoal-stack-'));
+  api = await FakeApi.start();
+  api.json(PLAN, plan).json(DEPLOY, {}, 202, accepted).json(`GET ${PATH}`, stack);
+  api.operation('op_1', [
+    operation('running', { state: 'running', done: 1, total: 2 }),
+    operation('succeeded', { state: 'done' }),
+  ]);
+  write('compose.yaml', 'name: shop\nservices: { web: { image: nginx } }');
+});
+afterEach(async () => {
+  rmSync(directory, { recursive: true });
+  await api.stop();
+});
+
+function write(name: string, text: string): void {
+  mkdirSync(dirname(join(directory, name)), { recursive: true });
+  writeFileSync(join(directory, name), text, { mode: 0o755 });
+}
+const run = (line: string, isTty = false) =>
+  shoal(api.url, line.split(' '), { isTty, env: { NO_COLOR: '1', PATH: `${directory}:${process.env.PATH}` } });
+const compose = (line: string, isTty = false) => run(`${line} -f ${directory}/compose.yaml`, isTty);
+const bodies = (route: string) => api.asked(route).map(({ body }) => body);
+
+test.each([false, true])('up prints the plan, the progress and the URLs (terminal: %s)', async (isTty) => {
+  const { exitCode, stdout } = await compose('up --prune --no-rollback --auto-ports --ttl 8h', isTty);
+  expect(exitCode).toBe(0);
+  expect(stdout).toMatch(/web +create +2 +nginx.*web +creating 1\/2.*web +created.*web +http:\/\/10.0.0.1\//s);
+  expect(bodies(DEPLOY)).toMatchObject([{ prune: true, rollback: false, autoPorts: true, ttlMs: 28_800_000 }]);
+});
+
+test('--json prints the plan first and the stack last, and --detach prints only the operation ID', async () => {
+  const lines = (await compose('up --json')).stdout.trim().split('\n');
+  expect(lines.map((line) => JSON.parse(line))).toMatchObject([{ seeds: [] }, { id: 'op_1' }, { id: 'op_1' }, stack]);
+  expect((await compose('up --detach')).stdout).toBe('op_1\n');
+});
+
+test('nothing is deployed after a dry run, an error in the plan or an error in the file', async () => {
+  expect((await compose('up --dry-run')).exitCode).toBe(0);
+  const at = { file: 'compose.yaml', line: 2, key: 'services.web' };
+  api.json(PLAN, { ...plan, notices: [{ level: 'error', at, detail: 'does not fit' }] });
+  expect(await compose('up -q')).toMatchObject({
+    exitCode: 1,
+    stderr: 'error: compose.yaml:2: services.web: does not fit\n',
+  });
+  write('compose.yaml', 'services:\n  web:\n    image: nginx\n    prots: []');
+  for (const command of ['up', 'stack config'])
+    expect(await compose(command)).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining('compose.yaml:4: services.web.prots'),
+    });
+  expect(bodies(DEPLOY)).toEqual([]);
+});
+
+test('stack config needs no mesh, and a document with masked secrets is invalid', async () => {
+  write(
+    'compose.yaml',
+    'name: my_shop\nservices: { web: { image: nginx, secrets: [key] } }\nsecrets: { key: { environment: KEY } }',
+  );
+  write('.env', 'KEY=hunter2');
+  const { stdout } = await compose('stack config --json');
+  expect(stdout + (await compose('stack config')).stdout).not.toMatch(new RegExp(`hunter2|${btoa('hunter2')}`));
+  expect(JSON.parse(stdout)).toMatchObject({ name: 'my-shop', model: { services: { web: {} } }, document: {} });
+  expect(Value.Check(StackDocument, JSON.parse(stdout).document)).toBe(false);
+  const { document } = JSON.parse((await compose('stack config --json --show-secrets')).stdout);
+  expect(Value.Check(StackDocument, document)).toBe(true);
+  expect(api.seen).toEqual([]);
+});
+
+test('a directory is imported only if the plan asks for it, and its snapshot is deleted if the deploy is refused', async () => {
+  write('compose.yaml', 'name: shop\nservices: { web: { image: nginx, volumes: ["./data:/data"] } }');
+  write('data/a.txt', 'first');
+  const [{ name }] = JSON.parse((await compose('stack config --json')).stdout).document.volumes;
+  const IMPORT = `POST /v1/groups/shop/volumes/${name}/import`;
+  api.json(IMPORT, { id: 'snap_1' }, 201);
+  await compose('up');
+  expect(bodies(IMPORT)).toEqual([]);
+
+  api.json(PLAN, { ...plan, seeds: [name] }).problem(DEPLOY, 409, 'in-progress', 'busy');
+  expect((await compose('up')).stderr).toContain('busy');
+  expect(String(execFileSync('tar', ['-xzO', './a.txt'], { input: bodies(IMPORT)[0] as Buffer }))).toBe('first');
+  expect(bodies(DEPLOY)[1]).toMatchObject({ document: { volumes: [{ seed: { snapshot: 'snap_1' } }] } });
+  expect(api.asked('DELETE /v1/groups/shop/snapshots/snap_1')).toHaveLength(1);
+});
+
+test('a built image is deployed by digest, and build arguments stay off the command line', async () => {
+  write('compose.yaml', 'services: { web: { build: { context: ., args: { TOKEN: hunter2 } } } }');
+  write('Dockerfile', 'FROM scratch');
+  write('docker', `#!/bin/sh\necho "$@" >>"$0.log"; echo "got $TOKEN, digest: ${DIGEST}"`);
+  expect((await compose('stack deploy shop --registry h1:5443')).stderr).toContain('got hunter2');
+  expect(bodies(DEPLOY)).toMatchObject([{ document: { services: [{ spec: { image: `shop/web@${DIGEST}` } }] } }]);
+  const calls = readFileSync(join(directory, 'docker.log'), 'utf8');
+  expect(calls).toContain('push -- h1:5443/shop/web:');
+  expect(calls).not.toContain('hunter2');
+
+  write('docker', '#!/bin/sh\n[ "$1" = build ] || { echo connection refused; exit 1; }');
+  expect((await compose('stack deploy shop')).stderr).toMatch(/cannot push.*connection refused.*docker login/s);
+  expect(bodies(DEPLOY)).toHaveLength(1);
+});
+
+test('stack ls, show, logs and rollback work on a deployed stack', async () => {
+  api.list('GET /v1/stacks', [stack]).json(`POST ${PATH}/rollback`, {}, 202, accepted);
+  api.json('GET /v1/groups/shop/apps/web/logs', { type: 'line', container: 'shop-web-0', text: 'hello' });
+  expect((await run('stack ls')).stdout).toMatch(/shop +running +1 +3/);
+  expect((await run('stack show shop')).stdout).toMatch(/web +replicated +1\/2 +nginx +http/);
+  expect((await run('stack logs shop')).stdout).toBe('shop-web-0 hello\n');
+  expect((await run('stack logs shop db')).stderr).toContain('has no service db');
+  await run('stack rollback shop --to 2');
+  expect(bodies(`POST ${PATH}/rollback`)).toEqual([{ to: 2 }]);
+});
+
+test('stack rm deletes volumes only after a confirmation', async () => {
+  api.json(`DELETE ${PATH}`, {}, 202, accepted);
+  expect((await run('stack rm shop --volumes')).exitCode).toBe(2);
+  await run('stack rm shop');
+  await run('stack rm shop --volumes --confirm shop');
+  expect(api.asked(`DELETE ${PATH}`).map(({ query }) => query.get('volumes'))).toEqual([null, 'true']);
+});
+
+test('deploy -f points to stack deploy for a Compose file', async () => {
+  expect((await compose('deploy shop/web')).stderr).toContain('next: shoal stack deploy NAME -f');
+});
