@@ -2,6 +2,7 @@ import { type Message, msg } from '../../messages/message.ts';
 import { checkDepth, type LoadContext, LoadError } from './load-context.ts';
 import { child, entriesOf, itemsOf, type Node, textOf } from './tree.ts';
 
+const TEST_KINDS = ['CMD', 'CMD-SHELL', 'NONE'];
 export const RESOURCE_SECTIONS = ['networks', 'volumes', 'secrets', 'configs'] as const;
 
 /** Returns the names that a service uses from a top-level section, each with the value that names it. */
@@ -29,6 +30,13 @@ export function checkReferences(root: Node, inactive: ReadonlySet<string>, conte
     if (inline?.value && child(service, 'build', 'dockerfile')?.value) {
       refuse(inline, msg('compose-loader.exactly-one', { keys: ['dockerfile', 'dockerfile_inline'] }));
     }
+    const [scale, replicas] = [child(service, 'scale'), child(service, 'deploy', 'replicas')];
+    if (scale && replicas && scale.value !== replicas.value) {
+      refuse(scale, msg('compose-loader.exactly-one', { keys: ['scale', 'deploy.replicas'] }));
+    }
+    const [test] = itemsOf(child(service, 'healthcheck', 'test'));
+    if (test && !TEST_KINDS.includes(textOf(test)))
+      refuse(test, msg('compose-loader.expected-choice', { choices: TEST_KINDS }));
     for (const section of RESOURCE_SECTIONS) {
       for (const [name, node] of referencesOf(service, section)) {
         if (!child(root, section, name)) refuse(node, msg('compose-loader.undefined', { name, section }));

@@ -8,6 +8,8 @@ import { isList, isMapping, itemsOf, mapChildren, type Node, type Scalar, textOf
 export type Converter = (node: Node, scope: Scope) => Node;
 
 const PATH_LENGTH_MAX = 4_096;
+/** Here null restores the image's default. Any other field without a value counts as absent. */
+const NULLABLE_KEYS = new Set(['command', 'entrypoint']);
 const UNITS_NS = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, m: 60e9, h: 3_600e9, d: 86_400e9, w: 604_800e9 };
 
 const apply = (convert: Converter | undefined, node: Node, scope: Scope): Node =>
@@ -121,7 +123,12 @@ export function fields(table: Readonly<Record<string, Converter>>): Converter {
   const byKey = new Map(
     Object.entries(table).flatMap(([keys, convert]) => keys.split(' ').map((key) => [key, convert] as const)),
   );
-  return mapping((key) => byKey.get(key));
+  const isUnset = (field: Node, key: string) =>
+    field.value === null && !field.tag && byKey.has(key) && !NULLABLE_KEYS.has(key);
+  return pipe(
+    (node) => mapChildren(node, (field, key) => (isUnset(field, key) ? undefined : field)),
+    mapping((key) => byKey.get(key)),
+  );
 }
 
 /** Expands a string to a mapping with that string under `key`. */

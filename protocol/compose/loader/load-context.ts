@@ -5,7 +5,7 @@ import type { SourceLocation, StackNotice } from '../../schemas/stack-document.t
 import type { ProjectFiles } from '../project.ts';
 
 /** The work that one project may cause, over all its files and passes. Loading blocks the agent's event loop. */
-const BUDGET = { files: 512, bytes: 2 * limits.fileBytes, tokens: 100_000, values: 300_000, characters: 16_000_000 };
+const BUDGET = { files: 512, bytes: 2 * limits.fileBytes, tokens: 50_000, values: 150_000, characters: 8_000_000 };
 const DEPTH_MAX = 64;
 const NOTICES_MAX = 100;
 /** The limit for keys and file names, as in `SourceLocation`. */

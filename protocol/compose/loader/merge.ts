@@ -9,7 +9,11 @@ export function merge(base: Node | undefined, next: Node, path: string, context:
   if (base === undefined || base.tag === '!reset' || next.tag !== undefined || REPLACED.test(path)) return next;
   if (next.value === null) return base;
   context.spend('values', 1 + itemsOf(base).length + entriesOf(base).length, next.at);
-  if (isList(base) && isList(next)) return { ...next, value: [...itemsOf(base), ...itemsOf(next)] };
+  if (isList(base) && isList(next)) {
+    // A file that is included twice contributes its items once.
+    const isRepeated = base.at.file === next.at.file && base.at.line === next.at.line && base.at.key === next.at.key;
+    return isRepeated ? next : { ...next, value: [...itemsOf(base), ...itemsOf(next)] };
+  }
   if (!isMapping(base) || !isMapping(next)) return next;
   if (/^\/services\/[^/]*\/logging$/.test(path)) {
     const [before, after] = [base, next].map((logging) => textOf(child(logging, 'driver')));

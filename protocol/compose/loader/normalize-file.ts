@@ -63,6 +63,7 @@ const synonym =
 const string = omitEmpty(text);
 const strings = list(text);
 const flag = omitEmpty(boolean);
+const optionalSize = omitEmpty(pipe(size, synonym('0', '')));
 const labels = pairs((node) => (node.value === null ? { ...node, value: '' } : text(node)));
 const environment = pairs(nullable(text));
 const options = omitEmpty(dictionary(nullable(text)));
@@ -116,7 +117,7 @@ const deploy = fields({
   resources: fields({
     'limits reservations': fields({
       cpus: omitEmpty(number),
-      memory: size,
+      memory: optionalSize,
       pids: omitEmpty(integer),
       devices: deviceRequests,
     }),
@@ -181,7 +182,7 @@ const attachment = fields({
 
 const service = fields({
   'image container_name hostname domainname user working_dir restart stop_signal platform runtime': string,
-  'network_mode ipc uts cgroup cgroup_parent cpuset userns_mode isolation mac_address': string,
+  'network_mode pid ipc uts cgroup cgroup_parent cpuset userns_mode isolation mac_address': string,
   'cap_add cap_drop security_opt group_add expose dns_opt device_cgroup_rules': strings,
   'links external_links volumes_from profiles': strings,
   'dns dns_search tmpfs': oneOrMore(text),
@@ -189,7 +190,7 @@ const service = fields({
   'init attach': boolean,
   'cpu_count cpu_shares cpu_period cpu_quota pids_limit oom_score_adj': omitEmpty(integer),
   'cpus cpu_percent': omitEmpty(number),
-  'mem_limit mem_reservation memswap_limit mem_swappiness shm_size': size,
+  'mem_limit mem_reservation memswap_limit mem_swappiness shm_size': optionalSize,
   'command entrypoint': command,
   'labels annotations sysctls': labels,
   'post_start pre_stop': list(fields({ command, environment, privileged: flag, 'user working_dir': string })),
@@ -209,7 +210,6 @@ const service = fields({
   label_file: oneOrMore(path),
   logging: fields({ driver: string, options }),
   networks: pairs(nullable(attachment)),
-  pid: omitEmpty(nullable(text)),
   ports: pipe(expandPorts, list(port)),
   pull_policy: pipe(synonym('if_not_present', 'missing'), string),
   scale: integer,

@@ -37,11 +37,17 @@ function* tokenize(text: string, file: string, lines: LineCounter, context: Load
   lines.addNewLine(0);
   for (const lexeme of new Lexer().lex(text)) {
     const at = { file, line: lines.lineStarts.length, key: '' };
-    context.spend('tokens', 1, at);
+    context.spend('tokens', costOf(lexeme), at);
     checkDepth(parser.stack.length, at);
     yield* parser.next(lexeme);
   }
   yield* parser.end();
+}
+
+/** Each escape sequence can make the library create an error, and a directive is copied into each tag that uses it. */
+function costOf(lexeme: string): number {
+  if (lexeme.startsWith('%')) return lexeme.length;
+  return lexeme.startsWith('"') ? lexeme.split('\\').length : 1;
 }
 
 class TreeBuilder {

@@ -54,6 +54,7 @@ export const expandMount: Converter = (node, { context }) => {
   const options: Record<string, string | boolean> = {};
   let isReadOnly = false;
   for (const option of new Set(flags?.split(','))) {
+    context.spend('values', 1, node.at);
     if (option === 'ro' || option === 'rw') isReadOnly = option === 'ro';
     else if (type === 'volume' && option === 'nocopy') options.nocopy = true;
     else if (type === 'bind' && /^z$/i.test(option)) options.selinux = option;
