@@ -41,7 +41,7 @@ function load(options: LoadOptions, context: LoadContext): Project | undefined {
   const merged = loadFiles(documents, scope, paths);
   if (context.hasErrors) return undefined;
   const all = entriesOf(child(merged, 'services'));
-  if (all.length === 0) throw new LoadError(merged.at, msg('compose-loader.no-services'));
+  if (all.length === 0) throw new LoadError(merged.at, msg('loader.no-services'));
   const requested = options.profiles?.length ? options.profiles : variables.get('COMPOSE_PROFILES')?.split(',');
   const profiles = new Set(requested?.map((profile) => profile.trim()));
   const active = new Map(all.filter(([, service]) => isActive(service, profiles)));

@@ -4,7 +4,6 @@ import { autoscaling } from './autoscaling.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
 import { common } from './common.ts';
-import { composeLoader } from './compose-loader.ts';
 import { cron } from './cron.ts';
 import { daemon } from './daemon.ts';
 import { dataplane } from './dataplane.ts';
@@ -16,6 +15,7 @@ import { images } from './images.ts';
 import { ingress } from './ingress.ts';
 import { jobs } from './jobs.ts';
 import { lib } from './lib.ts';
+import { loader } from './loader.ts';
 import { logs } from './logs.ts';
 import { mapping } from './mapping.ts';
 import { mesh } from './mesh.ts';
@@ -46,7 +46,7 @@ export const english = {
   ...hosts,
   ...operations,
   ...cron,
-  ...composeLoader,
+  ...loader,
   ...placement,
   ...runtime,
   ...apps,

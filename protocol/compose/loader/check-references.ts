@@ -21,39 +21,38 @@ export function checkReferences(root: Node, inactive: ReadonlySet<string>, conte
   const services = new Map(entriesOf(child(root, 'services')));
   for (const service of services.values()) {
     if (!['image', 'build', 'provider'].some((key) => child(service, key)?.value))
-      refuse(service, msg('compose-loader.no-image'));
+      refuse(service, msg('loader.no-image'));
     const mode = child(service, 'network_mode');
     if (mode?.value && referencesOf(service, 'networks').length > 0) {
-      refuse(mode, msg('compose-loader.exactly-one', { keys: ['network_mode', 'networks'] }));
+      refuse(mode, msg('loader.exactly-one', { keys: ['network_mode', 'networks'] }));
     }
     const inline = child(service, 'build', 'dockerfile_inline');
     if (inline?.value && child(service, 'build', 'dockerfile')?.value) {
-      refuse(inline, msg('compose-loader.exactly-one', { keys: ['dockerfile', 'dockerfile_inline'] }));
+      refuse(inline, msg('loader.exactly-one', { keys: ['dockerfile', 'dockerfile_inline'] }));
     }
     const [scale, replicas] = [child(service, 'scale'), child(service, 'deploy', 'replicas')];
     if (scale && replicas && scale.value !== replicas.value) {
-      refuse(scale, msg('compose-loader.exactly-one', { keys: ['scale', 'deploy.replicas'] }));
+      refuse(scale, msg('loader.exactly-one', { keys: ['scale', 'deploy.replicas'] }));
     }
     const [test] = itemsOf(child(service, 'healthcheck', 'test'));
     if (test && !TEST_KINDS.includes(textOf(test)))
-      refuse(test, msg('compose-loader.expected-choice', { choices: TEST_KINDS }));
+      refuse(test, msg('loader.expected-choice', { choices: TEST_KINDS }));
     for (const section of RESOURCE_SECTIONS) {
       for (const [name, node] of referencesOf(service, section)) {
-        if (!child(root, section, name)) refuse(node, msg('compose-loader.undefined', { name, section }));
+        if (!child(root, section, name)) refuse(node, msg('loader.undefined', { name, section }));
       }
     }
     for (const [name, node] of entriesOf(child(service, 'depends_on'))) {
       if (services.has(name)) continue;
-      if (!inactive.has(name)) refuse(node, msg('compose-loader.undefined', { name, section: 'services' }));
-      else if (child(node, 'required')?.value) refuse(node, msg('compose-loader.inactive-dependency', { name }));
+      if (!inactive.has(name)) refuse(node, msg('loader.undefined', { name, section: 'services' }));
+      else if (child(node, 'required')?.value) refuse(node, msg('loader.inactive-dependency', { name }));
     }
   }
   for (const section of ['secrets', 'configs']) {
     const keys = ['file', 'environment', ...(section === 'configs' ? ['content'] : [])];
     for (const [, node] of entriesOf(child(root, section))) {
       if (child(node, 'external')?.value || child(node, 'driver')) continue;
-      if (keys.filter((key) => child(node, key)).length !== 1)
-        refuse(node, msg('compose-loader.exactly-one', { keys }));
+      if (keys.filter((key) => child(node, key)).length !== 1) refuse(node, msg('loader.exactly-one', { keys }));
     }
   }
   checkCycles(services);
@@ -66,10 +65,7 @@ function checkCycles(services: ReadonlyMap<string, Node>): void {
     const chain = [...before, name];
     for (const [next, { at }] of entriesOf(child(services.get(name), 'depends_on'))) {
       if (chain.includes(next)) {
-        throw new LoadError(
-          at,
-          msg('compose-loader.dependency-cycle', { names: [...chain.slice(chain.indexOf(next)), next] }),
-        );
+        throw new LoadError(at, msg('loader.dependency-cycle', { names: [...chain.slice(chain.indexOf(next)), next] }));
       }
       checkDepth(chain.length, at);
       visit(next, chain);

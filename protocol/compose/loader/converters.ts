@@ -29,15 +29,14 @@ export const omitEmpty =
   (node, scope) => ({ ...convert(node, scope), isOmittedIfEmpty: true });
 
 export function text(node: Node): Node {
-  if (typeof node.value === 'object') throw new LoadError(node.at, msg('compose-loader.expected-string'));
+  if (typeof node.value === 'object') throw new LoadError(node.at, msg('loader.expected-string'));
   return { at: node.at, tag: node.tag, value: textOf(node) };
 }
 
 /** Returns the text of a value that consists of names, numbers or paths. The limit keeps parsing it cheap. */
 export function shortText(node: Node): string {
   const value = textOf(text(node));
-  if (value.length > PATH_LENGTH_MAX)
-    throw new LoadError(node.at, msg('compose-loader.too-long', { max: PATH_LENGTH_MAX }));
+  if (value.length > PATH_LENGTH_MAX) throw new LoadError(node.at, msg('loader.too-long', { max: PATH_LENGTH_MAX }));
   return value;
 }
 
@@ -49,29 +48,29 @@ const scalar =
     return { at: node.at, tag: node.tag, value };
   };
 
-export const boolean = scalar(msg('compose-loader.expected-boolean'), (value) =>
+export const boolean = scalar(msg('loader.expected-boolean'), (value) =>
   /^(true|yes|y|on|false|no|n|off)$/i.test(value) ? /^(t|y|on)/i.test(value) : undefined,
 );
-export const integer = scalar(msg('compose-loader.expected-integer'), (value) =>
+export const integer = scalar(msg('loader.expected-integer'), (value) =>
   /^[-+]?\d+$/.test(value) ? Number(value) : undefined,
 );
-export const number = scalar(msg('compose-loader.expected-number'), (value) =>
+export const number = scalar(msg('loader.expected-number'), (value) =>
   value.trim() !== '' && Number.isFinite(Number(value)) ? Number(value) : undefined,
 );
 
 /** Converts a size to a string with the number of bytes. */
-export const size = scalar(msg('compose-loader.expected-size'), (value) =>
+export const size = scalar(msg('loader.expected-size'), (value) =>
   value === '-1' ? value : parseBytes(value.replace(/^\./, '0.'))?.toString(),
 );
 
 /** Converts a number, or a string of octal digits, to a string such as `0440`. */
-export const fileMode = scalar(msg('compose-loader.expected-mode'), (value, node) => {
+export const fileMode = scalar(msg('loader.expected-mode'), (value, node) => {
   const digits = typeof node.value === 'number' ? node.value.toString(8) : value;
   return /^(0o)?[0-7]+$/.test(digits) ? digits.replace(/^(0o)?0*/, '0') : undefined;
 });
 
 /** Converts a duration to a string such as `1h0m30s` or `500ms`. */
-export const duration = scalar(msg('compose-loader.expected-duration'), (value) => {
+export const duration = scalar(msg('loader.expected-duration'), (value) => {
   let ns = 0;
   const rest = value.replace(
     /(\d+(?:\.\d*)?|\.\d+)([nuµm]?s|[mhdw])/gy,
@@ -92,14 +91,14 @@ export const path: Converter = (node, { directory, variables, context }) => {
   if (written.startsWith('/')) return text(node);
   const isRelative = !written.startsWith('~');
   const base = isRelative ? directory : variables.get('HOME');
-  if (!base) throw new LoadError(node.at, msg('compose-loader.required-variable', { name: 'HOME' }));
+  if (!base) throw new LoadError(node.at, msg('loader.required-variable', { name: 'HOME' }));
   context.spend('characters', base.length, node.at);
   return { ...text(node), value: posix.resolve('/', base, `./${written.slice(isRelative ? 0 : 1)}`), isRelative };
 };
 
 export const list = (item: Converter): Converter =>
   omitEmpty((node, scope) => {
-    if (!isList(node)) throw new LoadError(node.at, msg('compose-loader.expected-list'));
+    if (!isList(node)) throw new LoadError(node.at, msg('loader.expected-list'));
     return mapChildren(node, (each) => (each.tag === '!reset' ? undefined : item(each, scope)));
   });
 
@@ -111,7 +110,7 @@ const mapping =
   (converterOf: (key: string) => Converter | undefined): Converter =>
   (node, scope) => {
     if (node.value === null) return withFields(node, {});
-    if (!isMapping(node)) throw new LoadError(node.at, msg('compose-loader.expected-mapping'));
+    if (!isMapping(node)) throw new LoadError(node.at, msg('loader.expected-mapping'));
     return mapChildren(node, (field, key) => apply(converterOf(key), field, scope));
   };
 
@@ -147,7 +146,7 @@ function listToMapping(node: Node): Node {
     if (item.tag === '!reset') continue;
     const pair = textOf(text(item));
     const [key = ''] = pair.split('=', 1);
-    if (key.length > NAME_LENGTH_MAX) throw new LoadError(item.at, msg('compose-loader.invalid-key'));
+    if (key.length > NAME_LENGTH_MAX) throw new LoadError(item.at, msg('loader.invalid-key'));
     value.set(key, { at: item.at, value: key === pair ? null : pair.slice(key.length + 1) });
   }
   return { ...node, value };

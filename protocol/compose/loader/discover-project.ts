@@ -50,5 +50,5 @@ function search(directory: string, context: LoadContext): string[] {
   const main = find(FILE_NAMES);
   if (main !== undefined) return [main, find(OVERRIDE_NAMES)].filter((path) => path !== undefined);
   if (posix.dirname(directory) !== directory) return search(posix.dirname(directory), context);
-  throw new LoadError(undefined, msg('compose-loader.no-file', { names: FILE_NAMES }));
+  throw new LoadError(undefined, msg('loader.no-file', { names: FILE_NAMES }));
 }

@@ -40,14 +40,14 @@ function closingBrace(text: string, start: number, at: SourceLocation): number {
     else if (text[index] === '}' && --open === 0) return index;
   }
   const last = text.lastIndexOf('}');
-  if (last < start) throw new LoadError(at, msg('compose-loader.invalid-interpolation'));
+  if (last < start) throw new LoadError(at, msg('loader.invalid-interpolation'));
   return last;
 }
 
 function evaluate(expression: string, at: SourceLocation, scope: Scope, depth: number): string {
   const { context, variables } = scope;
   const [head = '', name, colon, operator] = /^([A-Za-z_]\w{0,1023})(?:$|(:?)([-+?]))/.exec(expression) ?? [];
-  if (name === undefined) throw new LoadError(at, msg('compose-loader.invalid-interpolation'));
+  if (name === undefined) throw new LoadError(at, msg('loader.invalid-interpolation'));
   const value = variables.get(name);
   const isSet = value !== undefined && !(colon && value === '');
   const operand = () => interpolate(expression.slice(head.length), at, scope, depth + 1);
@@ -59,13 +59,11 @@ function evaluate(expression: string, at: SourceLocation, scope: Scope, depth: n
     context.report(
       'error',
       at,
-      reason
-        ? msg('compose-loader.required-variable-reason', { name, reason })
-        : msg('compose-loader.required-variable', { name }),
+      reason ? msg('loader.required-variable-reason', { name, reason }) : msg('loader.required-variable', { name }),
     );
   } else if (!context.unsetVariables.has(name)) {
     context.unsetVariables.add(name);
-    context.report('warning', at, msg('compose-loader.unset-variable', { name }));
+    context.report('warning', at, msg('loader.unset-variable', { name }));
   }
   return '';
 }

@@ -25,7 +25,7 @@ export class LoadError extends Error {
 
 /** Limits a recursion that the input controls. */
 export function checkDepth(depth: number, at: SourceLocation): void {
-  if (depth > DEPTH_MAX) throw new LoadError(at, msg('compose-loader.too-deep', { max: DEPTH_MAX }));
+  if (depth > DEPTH_MAX) throw new LoadError(at, msg('loader.too-deep', { max: DEPTH_MAX }));
 }
 
 /** What the variables and relative paths of a file refer to. */
@@ -60,7 +60,7 @@ export class LoadContext {
   /** Charges work to the budget, and ends the load if it is used up. */
   spend(kind: keyof typeof BUDGET, amount: number, at: SourceLocation | undefined): void {
     this.#remaining[kind] -= amount;
-    if (this.#remaining[kind] < 0) throw new LoadError(at, msg('compose-loader.too-large'));
+    if (this.#remaining[kind] < 0) throw new LoadError(at, msg('loader.too-large'));
   }
 
   /** Returns the name of a file in messages. */
@@ -81,7 +81,7 @@ export class LoadContext {
     if (path === '/dev/null') return '';
     this.spend('bytes', this.#files.stat(path)?.sizeBytes ?? 0, at ?? { file, line: 0, key: '' });
     const content = this.#files.read(path);
-    if (content === undefined) throw new LoadError(at, msg('compose-loader.unreadable', { file }));
+    if (content === undefined) throw new LoadError(at, msg('loader.unreadable', { file }));
     return new TextDecoder().decode(content).replaceAll('\r\n', '\n');
   }
 }

@@ -40,10 +40,9 @@ function include(entry: Node, outer: Scope, chain: readonly string[]): Node {
   const { context } = outer;
   const { at } = entry;
   const paths = itemsOf(child(entry, 'path')).map(textOf);
-  if (paths[0] === undefined) throw new LoadError(at, msg('compose-loader.missing-key', { key: 'path' }));
+  if (paths[0] === undefined) throw new LoadError(at, msg('loader.missing-key', { key: 'path' }));
   const repeated = paths.find((path) => chain.includes(path));
-  if (repeated !== undefined)
-    throw new LoadError(at, msg('compose-loader.include-cycle', { file: context.nameOf(repeated) }));
+  if (repeated !== undefined) throw new LoadError(at, msg('loader.include-cycle', { file: context.nameOf(repeated) }));
   checkDepth(chain.length, at);
   const directory = textOf(child(entry, 'project_directory')) || posix.dirname(paths[0]);
   const named = itemsOf(child(entry, 'env_file')).map((file) => ({ path: textOf(file), at: file.at }));
@@ -74,13 +73,12 @@ function resolveExtends(main: Node, scope: Scope): Node {
     const link = child(service, 'extends');
     if (link === undefined || link.tag === '!reset') return service;
     const name = textOf(child(link, 'service'));
-    if (chain.includes(service)) throw new LoadError(link.at, msg('compose-loader.extends-cycle', { name }));
+    if (chain.includes(service)) throw new LoadError(link.at, msg('loader.extends-cycle', { name }));
     checkDepth(chain.length, link.at);
     const reference = child(link, 'file');
     const source = reference?.value ? open(reference) : file;
     const base = child(source, 'services', name);
-    if (base === undefined)
-      throw new LoadError(link.at, msg('compose-loader.undefined', { name, section: 'services' }));
+    if (base === undefined) throw new LoadError(link.at, msg('loader.undefined', { name, section: 'services' }));
     const inherited = applyTags(resolve(base, source, [...chain, service]), context);
     const own = withFields({ ...service, tag: undefined }, { extends: undefined });
     return { ...service, value: merge(inherited, own, '/services/*', context).value };

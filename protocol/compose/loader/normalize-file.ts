@@ -34,15 +34,14 @@ const requires =
   (...keys: string[]): Converter =>
   (node) => {
     const key = keys.find((each) => (child(node, each)?.value ?? '') === '');
-    if (key !== undefined) throw new LoadError(node.at, msg('compose-loader.missing-key', { key }));
+    if (key !== undefined) throw new LoadError(node.at, msg('loader.missing-key', { key }));
     return node;
   };
 
 const oneOf =
   (...choices: string[]): Converter =>
   (node) => {
-    if (!choices.includes(textOf(node)))
-      throw new LoadError(node.at, msg('compose-loader.expected-choice', { choices }));
+    if (!choices.includes(textOf(node))) throw new LoadError(node.at, msg('loader.expected-choice', { choices }));
     return node;
   };
 
@@ -51,7 +50,7 @@ const onlyFields = (table: Record<string, Converter>): Converter =>
   pipe(fields(table), (node) => {
     const choices = Object.keys(table);
     const unknown = entriesOf(node).find(([key]) => !choices.includes(key) && !key.startsWith('x-'));
-    if (unknown !== undefined) throw new LoadError(unknown[1].at, msg('compose-loader.unknown-key', { choices }));
+    if (unknown !== undefined) throw new LoadError(unknown[1].at, msg('loader.unknown-key', { choices }));
     return node;
   });
 
@@ -238,7 +237,7 @@ const bindDevice: Converter = (node, scope) =>
 const named = (value: Converter): Converter =>
   pipe(dictionary(value), (node) => {
     const invalid = entriesOf(node).find(([name]) => !/^[\w.-]+$/.test(name));
-    if (invalid !== undefined) throw new LoadError(invalid[1].at, msg('compose-loader.invalid-name'));
+    if (invalid !== undefined) throw new LoadError(invalid[1].at, msg('loader.invalid-name'));
     return node;
   });
 

@@ -26,7 +26,7 @@ export function parseYaml(path: string, from: SourceLocation | undefined, contex
   const composer = new Composer({ schema: 'failsafe', uniqueKeys: false, resolveKnownTags: false });
   return Array.from(composer.compose(tokens, true), ({ contents, errors: [error] }) => {
     const at = { file, line: lines.linePos(error?.pos[0] ?? contents?.range[0] ?? 0).line, key: '' };
-    if (error !== undefined) throw new LoadError(at, msg('compose-loader.yaml', { reason: error.message }));
+    if (error !== undefined) throw new LoadError(at, msg('loader.yaml', { reason: error.message }));
     return new TreeBuilder(lines, context).build(contents, at, 0);
   });
 }
@@ -67,7 +67,7 @@ class TreeBuilder {
     checkDepth(depth, at);
     if (written === null) return { at, value: null };
     const source = this.#resolve(written, at);
-    if (isAlias(source)) throw new LoadError(at, msg('compose-loader.unknown-anchor', { name: source.source }));
+    if (isAlias(source)) throw new LoadError(at, msg('loader.unknown-anchor', { name: source.source }));
     const tag = source.tag === '!reset' || source.tag === '!override' ? source.tag : undefined;
     if (isScalar(source)) {
       this.#context.spend('characters', source.source.length, at);
@@ -84,7 +84,7 @@ class TreeBuilder {
     if (known !== undefined) return known;
     const name = isAlias(node) ? node.source : node.anchor;
     if (name === undefined) return node;
-    if (name.length > NAME_LENGTH_MAX) throw new LoadError(at, msg('compose-loader.invalid-key'));
+    if (name.length > NAME_LENGTH_MAX) throw new LoadError(at, msg('loader.invalid-key'));
     if (!isAlias(node)) this.#anchors.set(name, node);
     const target = this.#anchors.get(name) ?? node;
     this.#targets.set(node, target);
@@ -102,11 +102,11 @@ class TreeBuilder {
     for (const pair of source.items) {
       const key = this.#resolve(pair.key, parent);
       if (!isScalar(key) || key.source.length > NAME_LENGTH_MAX) {
-        throw new LoadError(this.#place(key, parent, ''), msg('compose-loader.invalid-key'));
+        throw new LoadError(this.#place(key, parent, ''), msg('loader.invalid-key'));
       }
       const name = key.source;
       const at = this.#place(pair.key, parent, parent.key === '' ? name : `.${name}`);
-      if (seen.has(name)) throw new LoadError(at, msg('compose-loader.duplicate-key'));
+      if (seen.has(name)) throw new LoadError(at, msg('loader.duplicate-key'));
       seen.add(name);
       if (name !== '<<' || key.type !== 'PLAIN') {
         fields.set(name, this.build(pair.value, at, depth));
@@ -115,7 +115,7 @@ class TreeBuilder {
       const merged = pair.value && this.#resolve(pair.value, at);
       for (const item of isSeq<ParsedNode>(merged) ? merged.items : [merged]) {
         const base = this.build(item, parent, depth);
-        if (!isMapping(base)) throw new LoadError(at, msg('compose-loader.expected-mapping'));
+        if (!isMapping(base)) throw new LoadError(at, msg('loader.expected-mapping'));
         this.#context.spend('values', entriesOf(base).length, at);
         for (const [inherited, field] of entriesOf(base)) if (!fields.has(inherited)) fields.set(inherited, field);
       }

@@ -53,7 +53,7 @@ function* parse({ path, at: from, isRaw }: EnvFile, scope: Scope): Generator<Nod
     if (statement === '' || statement.startsWith('#')) continue;
     const [head, key = '', separator] = ASSIGNMENT.exec(statement) ?? [];
     const at = { file, line: index + 1, key };
-    if (head === undefined) throw new LoadError(at, msg('compose-loader.invalid-env-line'));
+    if (head === undefined) throw new LoadError(at, msg('loader.invalid-env-line'));
     const rest = statement.slice(head.length);
     if (separator) yield { at, value: isRaw ? rest : parseValue(rest.trimStart(), remaining, at, scope) };
     else if (scope.variables.get(key) !== undefined) yield { at, value: scope.variables.get(key) ?? '' };
@@ -75,7 +75,7 @@ function parseValue(
     while (end < line.length && line[end] !== quote) end += line[end] === '\\' ? 2 : 1;
     body += `${line}\n`.slice(0, end < line.length ? end : undefined);
     if (end >= line.length) continue;
-    if (!/^\s*(#|$)/.test(line.slice(end + 1))) throw new LoadError(at, msg('compose-loader.invalid-env-line'));
+    if (!/^\s*(#|$)/.test(line.slice(end + 1))) throw new LoadError(at, msg('loader.invalid-env-line'));
     if (quote === "'") return body.replaceAll("\\'", "'");
     return interpolate(
       body.replace(/\\([abfnrtv$"\\])/g, (_, char: string) => ESCAPES[char] ?? char),
@@ -83,5 +83,5 @@ function parseValue(
       scope,
     );
   }
-  throw new LoadError(at, msg('compose-loader.unclosed-quote'));
+  throw new LoadError(at, msg('loader.unclosed-quote'));
 }

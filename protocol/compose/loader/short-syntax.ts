@@ -18,7 +18,7 @@ export const expandPorts: Converter = (node, scope) =>
     : node;
 
 function expandPort(node: Node, { context }: Scope): Node[] {
-  const invalid = () => new LoadError(node.at, msg('compose-loader.invalid-port', { value: textOf(node) }));
+  const invalid = () => new LoadError(node.at, msg('loader.invalid-port', { value: textOf(node) }));
   const range = (written: string) => {
     const [, first, last = first] = /^(\d+)(?:-(\d+))?$/.exec(written) ?? [];
     if (!(Number(first) <= Number(last) && Number(last) <= 65_535)) throw invalid();
@@ -48,7 +48,7 @@ export const expandMount: Converter = (node, { context }) => {
   if (isMapping(node)) return node;
   const parts = shortText(node).split(':');
   if (parts.length > 3 || parts.includes(''))
-    throw new LoadError(node.at, msg('compose-loader.invalid-mount', { value: textOf(node) }));
+    throw new LoadError(node.at, msg('loader.invalid-mount', { value: textOf(node) }));
   const [source, target, flags] = parts.length === 1 ? [undefined, ...parts] : parts;
   const type = /^[./~]/.test(source ?? '') ? 'bind' : 'volume';
   const options: Record<string, string | boolean> = {};
@@ -59,7 +59,7 @@ export const expandMount: Converter = (node, { context }) => {
     else if (type === 'volume' && option === 'nocopy') options.nocopy = true;
     else if (type === 'bind' && /^z$/i.test(option)) options.selinux = option;
     else if (type === 'bind' && /^r?(shared|slave|private)$/.test(option)) options.propagation = option;
-    else context.report('warning', node.at, msg('compose-loader.mount-option-ignored', { option }));
+    else context.report('warning', node.at, msg('loader.mount-option-ignored', { option }));
   }
   return withFields(node, { type, source, target, read_only: isReadOnly, [type]: withFields(node, options) });
 };
@@ -84,7 +84,7 @@ export const extraHosts: Converter = (node, scope) => {
       )
     : itemsOf(list(text)(node, scope)).flatMap((item) => {
         const [, name, addresses = ''] = /^([^=:]+)[=:](.*)$/.exec(shortText(item)) ?? [];
-        if (name === undefined) throw new LoadError(item.at, msg('compose-loader.invalid-host'));
+        if (name === undefined) throw new LoadError(item.at, msg('loader.invalid-host'));
         return entry(name, addresses, item);
       });
   return { ...node, value };
@@ -107,7 +107,7 @@ export const command: Converter = (node, scope) => {
     let char = line.charAt(index);
     if (char === '\\' && closer !== "'") {
       char = line.charAt(++index).replace('n', '\n').replace('t', '\t');
-      if (char === '') throw new LoadError(at, msg('compose-loader.unclosed-quote'));
+      if (char === '') throw new LoadError(at, msg('loader.unclosed-quote'));
     } else if (char === closer || (closer === '' && '"\'`'.includes(char))) {
       closer = closer === '' ? char : '';
       if ('"\''.includes(char)) char = '';
@@ -119,12 +119,12 @@ export const command: Converter = (node, scope) => {
     } else if (closer === '' && ';&|<>'.includes(char)) {
       // The number in `2>file` belongs to the operator.
       if (char === '>' && /^\d/.test(arg ?? '')) arg = undefined;
-      scope.context.report('warning', at, msg('compose-loader.command-cut', { operator: char }));
+      scope.context.report('warning', at, msg('loader.command-cut', { operator: char }));
       break;
     }
     arg = (arg ?? '') + char;
   }
-  if (closer !== '') throw new LoadError(at, msg('compose-loader.unclosed-quote'));
+  if (closer !== '') throw new LoadError(at, msg('loader.unclosed-quote'));
   if (arg !== undefined) args.push(arg);
   scope.context.spend('values', args.length, at);
   return { ...node, value: args.map((value) => ({ at, value })) };

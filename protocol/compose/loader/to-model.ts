@@ -7,7 +7,7 @@ import { entriesOf, type Node, textOf } from './tree.ts';
 export function toModel(node: Node, context: LoadContext): Record<string, Json> {
   const model: Record<string, Json> = {};
   for (const [key, field] of entriesOf(node)) {
-    if (key === '__proto__') throw new LoadError(field.at, msg('compose-loader.invalid-key'));
+    if (key === '__proto__') throw new LoadError(field.at, msg('loader.invalid-key'));
     context.spend('characters', key.length, field.at);
     if (!(field.isOmittedIfEmpty && isEmpty(field))) model[key] = toJson(field, context);
   }

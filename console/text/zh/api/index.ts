@@ -5,7 +5,6 @@ import { autoscaling } from './autoscaling.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
 import { common } from './common.ts';
-import { composeLoader } from './compose-loader.ts';
 import { cron } from './cron.ts';
 import { daemon } from './daemon.ts';
 import { dataplane } from './dataplane.ts';
@@ -17,6 +16,7 @@ import { images } from './images.ts';
 import { ingress } from './ingress.ts';
 import { jobs } from './jobs.ts';
 import { lib } from './lib.ts';
+import { loader } from './loader.ts';
 import { logs } from './logs.ts';
 import { mapping } from './mapping.ts';
 import { mesh } from './mesh.ts';
@@ -47,7 +47,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...hosts,
   ...operations,
   ...cron,
-  ...composeLoader,
+  ...loader,
   ...placement,
   ...runtime,
   ...apps,
