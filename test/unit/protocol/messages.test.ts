@@ -92,7 +92,8 @@ describe('every message code', () => {
     for (const module of new Set(Object.keys(english).map((code) => code.split('.')[0] ?? ''))) {
       const tables: Record<string, object> = await import(`../../../protocol/messages/${module}.ts`);
       const codes = Object.keys(english).filter((code) => code.startsWith(`${module}.`));
-      expect(Object.keys(tables[module] ?? {})).toEqual(codes);
+      const name = module.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+      expect(Object.keys(tables[name] ?? {})).toEqual(codes);
     }
   });
 
