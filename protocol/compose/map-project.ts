@@ -1,13 +1,14 @@
 import { limits } from '../limits.ts';
 import { msg } from '../messages/message.ts';
 import type { StackDocument, StackNotice, StackService } from '../schemas/stack-document.ts';
-import { groupApps, mapDependencies, mapRetries } from './mapping/apps.ts';
+import { groupApps, isDisabled, mapDependencies, mapRetries } from './mapping/apps.ts';
 import { checkKeys } from './mapping/check-keys.ts';
 import { compact, uniqueBy } from './mapping/compact.ts';
 import { mapContainer, mapHealth } from './mapping/container.ts';
 import { type App, type Context, containersOf, isJob } from './mapping/context.ts';
 import { mapDeployment, mapPlacement } from './mapping/deployment.ts';
 import { Field, Notices } from './mapping/field.ts';
+import { checkFileTotal } from './mapping/files.ts';
 import { type Build, mapBuild, mapImage } from './mapping/image.ts';
 import { type Mount, resolveMounts } from './mapping/mount-sources.ts';
 import { mapMounts } from './mapping/mounts.ts';
@@ -65,14 +66,17 @@ function checkSize({ root, services }: Context): boolean {
 
 function mapDocument(context: Context, routes: ReadonlyMap<Field, Route[]>): StackDocument {
   const apps = groupApps(context);
-  const mounts = resolveMounts(context, apps);
-  const mapped = apps.map((app) => mapApp(context, app, { apps, mounts, routes }));
+  const enabled = apps.filter((app) => !isDisabled(app));
+  const mounts = resolveMounts(context, enabled);
+  const mapped = enabled.map((app) => mapApp(context, app, { apps, mounts, routes }));
   const byName = <T extends { name: string }>(items: readonly T[]) =>
     uniqueBy(items, ({ name }) => name).sort((a, b) => (a.name < b.name ? -1 : 1));
   return {
     services: byName(mapped.map(({ service }) => service)),
     ...compact({
-      inactive: context.project.inactive.map(appNameOf).sort(),
+      inactive: [...context.project.inactive, ...apps.filter(isDisabled).map(({ main }) => main.key)]
+        .map(appNameOf)
+        .sort(),
       networks: byName(mapped.flatMap(({ networks }) => networks)),
       volumes: byName(mounts.flatMap(({ source }) => (source.kind === 'volume' ? source.volume : []))),
       secrets: byName(mapped.flatMap(({ secrets }) => secrets)),
@@ -98,6 +102,10 @@ function mapApp(context: Context, app: App, layout: Layout) {
   };
   const main = containerOf(app.main);
   const sidecars = app.sidecars.map(containerOf);
+  checkFileTotal(
+    app.main,
+    [main, ...sidecars].flatMap(({ spec }) => spec.files ?? []),
+  );
   const { spec: network, networks } = mapNetworks(context, app);
   const ports = mapPorts(app, network.networkMode);
   const health = mapHealth(app.main.get('healthcheck'));

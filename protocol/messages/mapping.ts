@@ -16,6 +16,7 @@ export const mapping = {
   'mapping.invalid-image': '"{image}" is not a valid image name. Check that its variables are set.',
   'mapping.template': 'Shoal does not expand Swarm templates. Use a fixed value.',
   'mapping.job': 'This service is a job: it runs to completion.',
+  'mapping.job-disabled': 'This job has 0 replicas, so it is not deployed, and no service waits for it.',
   'mapping.job-ports': 'The ports of a job are published only on the host where it runs.',
   'mapping.always-restarted':
     'Shoal restarts this service after every exit, without a limit. To run it once, set restart: "no".',
@@ -31,12 +32,15 @@ export const mapping = {
   'mapping.file-unreadable': 'Cannot read {path}. Check that it exists and is a regular file.',
   'mapping.file-too-large': '{path} is larger than {max}. Put it in the image, or mount its directory.',
   'mapping.files-too-large': "The stack's files are larger than {max} in total. Put some of them in images.",
+  'mapping.service-files': 'A service can have {count} files of {max} in total. Put some of them in the image.',
   'mapping.variable-unset': 'The variable {name} is not set.',
   'mapping.no-content': 'There is no content. Set file, environment or external.',
   'mapping.external-config': 'This config is read from the secret "{name}" in the stack\'s group.',
   'mapping.volume-name':
     'Volume "{volume}" belongs to this stack. Another stack that uses the name gets its own volume.',
   'mapping.shipped-file': '{path} is shipped as a read-only file.',
+  'mapping.shipped-writable':
+    '{path} is shipped as a read-only file. If the service writes to it, mount its directory instead. Otherwise add :ro.',
   'mapping.shipped-directory': '{path} is shipped as a read-only directory with {count} {count|file|files}.',
   'mapping.merged-directory':
     "{path} contains other mounts, so its files are mounted one by one. The image's other files there stay visible.",

@@ -35,10 +35,8 @@ export function validateFilePaths(spec: VersionSpec): FieldError[] {
   const targets = mountPointsOf(spec).map(({ path }) => `/${pathParts(path).join('/')}`);
   const paths = new Set(files.map(({ path }) => path));
   const seen = new Set<string>();
-  const pathErrors = files.flatMap(({ path, pointer, ...file }): FieldError[] => {
-    // A secret may be inside another mount: containers with a read-only root usually have a tmpfs at /run.
-    const blocked = 'isSecret' in file ? targets.filter((target) => isAtOrUnder(target, path)) : targets;
-    const detail = pathError(path, { paths, targets: blocked, isDuplicate: seen.has(path) });
+  const pathErrors = files.flatMap(({ path, pointer }): FieldError[] => {
+    const detail = pathError(path, { paths, targets, isDuplicate: seen.has(path) });
     seen.add(path);
     return detail === undefined ? [] : [{ pointer, detail }];
   });
@@ -60,7 +58,9 @@ function validateDirectories(
       fieldErrors.push({ pointer: `/spec/files/${index}/directory`, detail: msg('apps.field-directory-not-parent') });
   }
   for (const { pointer, path } of otherMounts) {
-    const above = foldersOf(pathParts(path)).find((folder) => directories.has(folder));
+    const above = [...foldersOf(pathParts(path)), `/${pathParts(path).join('/')}`].find((folder) =>
+      directories.has(folder),
+    );
     if (above !== undefined) fieldErrors.push({ pointer, detail: msg('apps.field-inside-directory', { path: above }) });
   }
   return fieldErrors;
@@ -85,7 +85,8 @@ function pathError(path: string, { paths, targets, isDuplicate }: PathContext): 
   if (kernelPath !== undefined) return msg('apps.field-path-kernel', { path: kernelPath });
   const above = foldersOf(parts).find((folder) => paths.has(folder));
   if (above !== undefined) return msg('apps.field-path-under-file', { path: above });
-  const target = targets.find((place) => isAtOrUnder(path, place) || isAtOrUnder(place, path));
+  // A file may be inside another mount, such as a volume or a tmpfs at /run.
+  const target = targets.find((place) => isAtOrUnder(place, path));
   return target === undefined ? undefined : msg('apps.field-path-overlaps-volume', { path: target });
 }
 

@@ -18,12 +18,16 @@ export function groupApps(context: Context): App[] {
   return [...byOwner].map(([main, members]) => {
     const sidecars = members.filter((member) => member !== main);
     const app = { main, sidecars, mode: modeOf(context, main), replicas: replicasOf(main).number() ?? 1 };
-    if (isJob(app) && app.replicas !== 1) replicasOf(main).refuse(msg('mapping.why-job-replicas'));
+    if (isDisabled(app)) replicasOf(main).warn(msg('mapping.job-disabled'));
+    else if (isJob(app) && app.replicas !== 1) replicasOf(main).refuse(msg('mapping.why-job-replicas'));
     if (app.mode === 'global' && replicasOf(main).isSet) replicasOf(main).ignore(msg('mapping.why-global'));
     for (const sidecar of sidecars) checkSidecar(context, sidecar, main.key);
     return app;
   });
 }
+
+/** A job has no replica count, so one that is scaled to 0 is left out like a service of an inactive profile. */
+export const isDisabled = (app: App): boolean => isJob(app) && app.replicas === 0;
 
 const replicasOf = (service: Field): Field => service.get('deploy', 'replicas').or(service.get('scale'));
 
@@ -33,7 +37,7 @@ function networkOwnerOf({ services }: Context, service: Field): Field {
     const mode: string = owner.get('network_mode').text() ?? '';
     if (!/^(service|container):/.test(mode)) return owner;
     owner = services.find(
-      (each) => mode === `service:${each.key}` || mode === `container:${each.get('container_name').text()}`,
+      (each) => mode === `service:${each.key}` || mode === `container:${each.get('container_name').text() ?? each.key}`,
     );
   }
   service.get('network_mode').refuse(msg('mapping.why-network-owner'));
@@ -99,6 +103,7 @@ export function mapDependencies(apps: readonly App[], app: App): StackService['d
       const message = msg('mapping.undefined', { name: entry.key, section: 'services' });
       return (entry.get('required').flag() === false ? entry.warn(message) : entry.error(message)) ?? [];
     }
+    if (isDisabled(target)) return [];
     const reason = msg('mapping.why-sidecar', { service: target.main.key });
     if (target === app && app.sidecars.length > 0) {
       if (condition !== 'started') entry.warn(msg('mapping.sidecar-order'));

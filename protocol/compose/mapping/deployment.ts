@@ -20,7 +20,7 @@ const archOf = (name: string): string => name.replace('x86_64', 'amd64').replace
 
 function hostLabelOf(field: Field, attribute: string): string | undefined {
   if (attribute === 'node.role') return field.ignore(msg('mapping.why-roles'));
-  const label = HOST_LABELS.get(attribute.toLowerCase()) ?? /^(?:node|engine)\.labels\.(.+)$/.exec(attribute)?.[1];
+  const label = HOST_LABELS.get(attribute.toLowerCase()) ?? /^(?:node|engine)\.labels\.(.+)$/i.exec(attribute)?.[1];
   return label ?? field.error(msg('mapping.expected', { example: [...HOST_LABELS.keys(), 'node.labels.NAME'] }));
 }
 

@@ -65,6 +65,13 @@ export const shipFile = (context: Context, field: Field, source: string, path: s
   contentBase64: readBase64(context, field, source, limits.fileBytes) ?? '',
 });
 
+/** Reports a service whose files fit in a version one by one, but not together. */
+export function checkFileTotal(service: Field, files: readonly FileSpec[]): void {
+  const sizeBytes = files.reduce((sum, { contentBase64 = '' }) => sum + Buffer.byteLength(contentBase64, 'base64'), 0);
+  if (sizeBytes > limits.versionFileBytes || files.length > limits.files)
+    service.error(msg('mapping.service-files', { count: limits.files, max: formatBytes(limits.versionFileBytes) }));
+}
+
 function contentOf(context: Context, definition: Field, maxBytes: number): string | undefined {
   const file = definition.get('file').text();
   if (file) return readBase64(context, definition.get('file'), file, maxBytes);

@@ -84,7 +84,7 @@ function namedSourceOf(context: Context, definition: Field): Source | LocalPath 
   if ((definition.get('driver').text() || 'local') !== 'local')
     return definition.get('driver').refuse(msg('mapping.why-volume-driver'));
   const field = definition.get('driver_opts');
-  if (field.entries().length === 0) {
+  if (field.entries().every((option) => !option.text())) {
     if (customName !== undefined) definition.get('name').note(msg('mapping.volume-name', { volume: volume.name }));
     return { kind: 'volume', volume };
   }
@@ -118,7 +118,8 @@ function localSourceOf(context: Context, mount: Mount<LocalPath>, all: readonly 
   const parent = all.find((other) => isBelow(source, other.source.path) && (isWritten || !other.isReadOnly));
   if (parent) field.warn(msg('mapping.nested-path', { path, parent: projectPathOf(context, parent.source.path) }));
   if (kind === 'file' || kind === 'other') {
-    field.note(msg('mapping.shipped-file', { path }));
+    if (mount.isReadOnly) field.note(msg('mapping.shipped-file', { path }));
+    else field.warn(msg('mapping.shipped-writable', { path }));
     return { kind: 'file', path: source };
   }
   const volume = { name: hashedName(path), at: field.at };

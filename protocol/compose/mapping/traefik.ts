@@ -57,7 +57,7 @@ function readRouter(rule: Field, router: Labels, labels: Labels, defined: Readon
   const backends = namesIn(below(labels, 'http.services.'));
   const named = router.get('service')?.text();
   const backend = below(labels, `http.services.${localName(named ?? backends[0] ?? '')}.`);
-  const used = listIn(router.get('middlewares')).map((name) => ({
+  const used = [...below(router, 'middlewares').values()].flatMap(listIn).map((name) => ({
     name,
     types: ['unknown'],
     prefixes: [],

@@ -84,7 +84,7 @@ describe('files that are refused', () => {
     ['a file name longer than 255 bytes', [file(`/etc/${'ü'.repeat(128)}`)], '/spec/files/0/path'],
     ['a duplicate path', [file('/a'), file('/b'), file('/a')], '/spec/files/2/path'],
     ['a path under a file', [file('/a/b'), file('/a')], '/spec/files/0/path'],
-    ['a path under a volume', [file('/data/x')], '/spec/files/0/path'],
+    ['a directory at the path of a volume', [{ ...file('/data/x'), directory: '/data' }], '/spec/volumes/0/target'],
     ['the path of a volume', [file('/data')], '/spec/files/0/path'],
     ['a path under /proc', [file('/proc/x')], '/spec/files/0/path'],
     ['a directory that is no parent', [{ ...file('/a/b'), directory: '/a/..' }], '/spec/files/0/directory'],
