@@ -22,6 +22,8 @@ import type { Project, ProjectFiles } from './project.ts';
 
 export type { Build };
 
+const MOUNTS_MAX = 1_024;
+
 interface MapOptions {
   readonly stack: string;
   readonly files: ProjectFiles;
@@ -56,6 +58,7 @@ function checkSize({ root, services }: Context): boolean {
     count <= max || (field.error(msg('mapping.too-many', { max })) ?? false);
   return (
     fits(root.get('services'), limits.stackServices) &&
+    fits(root.get('volumes'), MOUNTS_MAX, services.flatMap((service) => service.get('volumes').items()).length) &&
     services.every(
       (service) =>
         fits(service.get('labels').or(service.get('deploy', 'labels')), limits.labels, labelsOf(service).length) &&

@@ -152,6 +152,7 @@ describe('the create request', () => {
       volumes: [{ name: 'g.v', target: '/v', readOnly: true }],
       files: [{ source: '/var/lib/shoal/files/x', target: '/etc/app.conf' }],
       health: { command: ['true'], intervalMs: 100, timeoutMs: 200, retries: 3, startPeriodMs: 0 },
+      options: { memorySwap: '1k', cpuShares: 512, cpusetCpus: '0', runtime: 'runsc' },
       stopGraceMs: 1_500,
       logMaxBytes: 1_000,
     });
@@ -161,7 +162,10 @@ describe('the create request', () => {
       Healthcheck: { Test: ['CMD', 'true'], Interval: 1e8, Timeout: 2e8, Retries: 3 },
       HostConfig: {
         Memory: 64,
-        MemorySwap: 64,
+        MemorySwap: 1_024,
+        CpuShares: 512,
+        CpusetCpus: '0',
+        Runtime: 'runsc',
         NanoCpus: 250e6,
         PortBindings: { '80/tcp': [{ HostPort: '8080' }, { HostPort: '8081' }] },
         Mounts: [
