@@ -153,7 +153,7 @@ it('shows the services of a stack, rolls it back, and deletes volumes only on re
   const web = page.getByRole('row', { name: 'web 2 of 3 ready' });
   expect(await web.getByRole('link', { name: 'Logs' }).getAttribute('href')).toBe('#/apps/shop/web/logs');
   await expectAccessible('stack');
-  await button('Roll back').click();
+  await page.getByRole('row', { name: '#1' }).getByRole('button', { name: 'Roll back' }).click();
   await confirm('Roll back');
   expect(rollback.mock.lastCall?.slice(0, 2)).toEqual(['shop', 1]);
 

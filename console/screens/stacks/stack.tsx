@@ -79,8 +79,8 @@ function OperationLink({ id }: { readonly id: string }) {
 }
 
 function RevisionsPanel({ stack: { name, status, revisions } }: { readonly stack: Stack }) {
-  // A failed deploy has left changes behind, so even the latest revision can be restored.
-  const current = status === 'failed' ? undefined : revisions.at(-1)?.number;
+  // A failed deploy can leave changes or a failed job behind. Deploying the latest revision again repairs that.
+  const current = status === 'failed' || status === 'degraded' ? undefined : revisions.at(-1)?.number;
   const columns: readonly Column<Stack['revisions'][number]>[] = [
     { label: stackText('revision'), cell: ({ number }) => `#${number}` },
     { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
