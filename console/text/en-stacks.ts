@@ -3,6 +3,7 @@ export const enStacks = {
   addFiles: 'Add files',
   all: 'All stacks',
   attempt: 'Attempt {count}.',
+  pull: 'Look up the tags of upstream images again',
   autoPorts: 'Use a free port if a port or route name is taken',
   cancelDescription: 'No more services are changed. A deploy undoes its changes, unless that option was turned off.',
   change: 'Change',

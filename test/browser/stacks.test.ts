@@ -119,6 +119,7 @@ it('deploys a Compose file only after a current plan without errors, and shows t
     prune: false,
     rollback: true,
     autoPorts: true,
+    pull: false,
     ttlMs: 8 * 3_600_000,
   });
 

@@ -17,6 +17,7 @@ export interface ConfigFlags extends ComposeFlags {
 export interface StackDeployFlags extends ComposeFlags, DetachFlag {
   readonly prune?: boolean;
   readonly rollback: boolean;
+  readonly pull?: boolean;
   readonly autoPorts?: boolean;
   /** Milliseconds. */
   readonly ttl?: number;
@@ -39,6 +40,7 @@ export const withStackDeployFlags = (command: Command): Command =>
   withDetachFlag(withComposeFlags(command))
     .option('--prune', 'Remove the services that are no longer in the files')
     .option('--no-rollback', 'Keep the other changes if a service fails')
+    .option('--pull', 'Look up the tags of upstream images again')
     .option('--auto-ports', 'Use a free port in place of a port or route name that is taken')
     .addOption(
       option('--ttl <duration>', "Remove the stack and its new volumes after this time; 'none' cancels that", (text) =>

@@ -21,7 +21,14 @@ export async function deployStack(session: Session, flags: StackDeployFlags, giv
   // Builds take long, so first check the address and the token.
   if (local.builds.length > 0) await api.find('getStack', { params });
   const document = await buildImages(session, local.document, local.builds, flags.registry);
-  const body = { document, prune: flags.prune, rollback: flags.rollback, autoPorts: flags.autoPorts, ttlMs: flags.ttl };
+  const body = {
+    document,
+    prune: flags.prune,
+    rollback: flags.rollback,
+    pull: flags.pull,
+    autoPorts: flags.autoPorts,
+    ttlMs: flags.ttl,
+  };
   const planned = await api.call('planStack', { params, body, isSafeToRetry: true });
   const plan = { ...planned, notices: [...local.notices, ...planned.notices] };
   const isRefused = plan.notices.some(({ level }) => level === 'error');

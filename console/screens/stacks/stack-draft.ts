@@ -23,7 +23,7 @@ export interface StackDraft {
   readonly profiles: string;
   readonly routes: string;
   readonly ttl: string;
-  readonly options: Readonly<Required<Pick<StackRequest, 'prune' | 'rollback' | 'autoPorts'>>>;
+  readonly options: Readonly<Required<Pick<StackRequest, 'prune' | 'rollback' | 'autoPorts' | 'pull'>>>;
 }
 
 export interface DraftProps {
@@ -42,7 +42,7 @@ export const newDraft = (name: string): StackDraft => ({
   profiles: '',
   routes: '',
   ttl: '',
-  options: { prune: false, rollback: true, autoPorts: false },
+  options: { prune: false, rollback: true, autoPorts: false, pull: false },
 });
 
 const normalize = (path: string): string => path.trim().replace(/^\.\//, '');

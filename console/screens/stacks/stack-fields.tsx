@@ -117,7 +117,7 @@ export function OptionFields({ draft, onChange }: DraftProps) {
           onText={(routes) => onChange({ routes })}
         />
         <div class="whole stack-tight">
-          {(['rollback', 'prune', 'autoPorts'] as const).map((option) => (
+          {(['rollback', 'prune', 'autoPorts', 'pull'] as const).map((option) => (
             <CheckField
               key={option}
               label={stackText(option)}

@@ -4,6 +4,7 @@ export const zhStacks: Readonly<Record<keyof typeof enStacks, string>> = {
   addFiles: '添加文件',
   all: '所有堆栈',
   attempt: '第 {count} 次尝试。',
+  pull: '重新解析上游镜像的标签',
   autoPorts: '端口或路由名称被占用时改用空闲端口',
   cancelDescription: '不再变更其他服务。部署会撤销已做的变更，除非已关闭该选项。',
   change: '变更',

@@ -107,6 +107,7 @@ export function mapDeployment(app: App, health: HealthSpec | undefined) {
     endpointMode.warn(msg('mapping.dnsrr', { service: app.main.key }));
   return compact({
     mode: app.mode,
+    pull: containersOf(app).some((service) => service.get('pull_policy').value === 'always') || undefined,
     replicas: app.mode === 'replicated' ? app.replicas : undefined,
     rollout: mapRollout(app, health),
     cluster: extension.get('cluster').text(),

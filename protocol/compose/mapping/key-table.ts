@@ -50,7 +50,10 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
         'With the values of the [container options](spec-file.md#container-options)',
       ),
       supported('platform', 'Selects hosts with that architecture'),
-      supported('pull_policy', 'Every deploy resolves the tag. `never` and periodic policies give a warning'),
+      supported(
+        'pull_policy',
+        'With `always`, every deploy resolves the tag again. `never` and periodic policies give a warning',
+      ),
       supported('logging', 'Local drivers only'),
       supported('x-shoal', 'See [x-shoal](#x-shoal)'),
       ignored('attach develop', msg('mapping.why-development')),
