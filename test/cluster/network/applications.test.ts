@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { AppOperation } from '../../../protocol/schemas/operation.ts';
 import { accepted, containersOf, deleteApp, deployed, ended, pathOf, succeeded } from '../../framework/deploys.ts';
+import { inExample } from '../../framework/examples.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { addRoute, curl, echoServer, fetchFrom, firstContainer, onHost, python, runIn, startLoad } from './fixtures.ts';
+import { addRoute, curl, echoServer, fetchFrom, firstContainer, onHost, runIn, startLoad } from './fixtures.ts';
 
-const MiB = 1024 ** 2;
 let cluster: RealCluster;
 let h1: RealHost;
 let h2: RealHost;
@@ -22,79 +22,67 @@ beforeAll(async () => {
 }, 600_000);
 afterAll(() => cluster?.down());
 
-const WEB = `
-import http.server, psycopg2, redis
-class Handler(http.server.BaseHTTPRequestHandler):
-    def reply(self, text):
-        self.send_response(200); self.end_headers(); self.wfile.write(text.encode())
-    def do_POST(self):
-        redis.Redis('redis').rpush('votes', self.rfile.read(int(self.headers['Content-Length']))); self.reply('queued')
-    def do_GET(self):
-        cursor = psycopg2.connect(host='db.shop.internal', user='postgres').cursor()
-        cursor.execute('select vote from votes'); self.reply(','.join(row[0] for row in cursor))
-http.server.ThreadingHTTPServer(('', 8000), Handler).serve_forever()`;
+/** Deploys an example from h2, and returns the last HTTP or TCP URL with an IP address that it prints. */
+async function up(example: string, ...args: string[]): Promise<string> {
+  const { exitCode, out, err } = await runInCluster(cluster, 'h2', [...inExample(example), 'shoal', 'up', ...args]);
+  expect(exitCode, out + err).toBe(0);
+  return out.match(/(http|tcp):\/\/\d\S+/g)?.at(-1) ?? expect.fail(`no URL in: ${out}`);
+}
 
-const WORKER = `
-import psycopg2, redis
-db = psycopg2.connect(host='db', user='postgres'); db.autocommit = True
-db.cursor().execute('create table if not exists votes (vote text)')
-queue = redis.Redis('redis.shop')
-while True: db.cursor().execute('insert into votes values (%s)', [queue.blpop('votes')[1].decode()])`;
-
-describe('web, Redis, a worker and PostgreSQL on three hosts', () => {
-  it('count a vote that is sent to the URL that the deploy prints', async () => {
-    await Promise.all([
-      deployed(h1, 'shop/redis', {
-        spec: { image: 'test/redis:1', health: { tcp: { port: 6_379 } }, ...onHost('h2') },
-      }),
-      deployed(h1, 'shop/db', {
-        spec: {
-          image: 'test/postgres:1',
-          memoryBytes: 256 * MiB,
-          health: { tcp: { port: 5_432 }, startPeriodMs: 120_000 },
-          ...onHost('h1'),
-        },
-      }),
-    ]);
-    await deployed(h1, 'shop/worker', { spec: { ...python(WORKER), ...onHost('h3') } });
-    const flags = [
-      '--image',
-      'test/python:1',
-      '--memory',
-      '96m',
-      '--constraint',
-      'host==h1',
-      '--health-tcp',
-      '8000',
-      '--route',
-      '8000',
-    ];
-    const { exitCode, out, err } = await runInCluster(cluster, 'h2', [
-      'shoal',
-      'deploy',
-      'shop/web',
-      ...flags,
-      '--',
-      'python3',
-      '-c',
-      WEB,
-    ]);
-    expect(exitCode, err).toBe(0);
-    const [url = ''] = /http:\/\/\S+/.exec(out + err) ?? [];
-
-    expect(await waitFor('the URL', () => curl(h3, '--data', 'cats', url))).toBe('queued');
-    await waitFor('the vote to be counted', async () => (await curl(h3, url)) === 'cats');
+describe('examples/test-environment', () => {
+  it('compiles, starts Redis and then the services, and serves the seeded directory', async () => {
+    const url = (await up('test-environment')).replace('tcp:', 'http:');
+    const body = await waitFor('the URL', () => curl(h3, url));
+    expect(JSON.parse(body)).toEqual({ greeting: 'Hello from the test data', visits: expect.any(Number) });
   });
 
-  it('serve HTTPS on every host, with a certificate from the exported CA', async () => {
-    await addRoute(h1, 'shop/web', { host: 'shop.example.test', targetPort: 8_000 });
+  it('leaves nothing behind when it is removed with its volumes', async () => {
+    await h1.exec('shoal', 'stack', 'rm', 'test-environment', '--volumes', '--yes');
+    for (const kind of ['stacks', 'containers', 'volumes', 'snapshots'])
+      await waitFor(
+        `no ${kind}`,
+        async () => (await h1.api<{ items: unknown[] }>('GET', `/v1/${kind}`)).body.items.length === 0,
+      );
+  });
+});
+
+describe('the services of examples/voting', () => {
+  const deploy = (...args: string[]) => up('voting', 'shop', '--route', 'web=shop.example.test:8000', ...args);
+
+  it('are built, and count a vote that is sent to the URL that the deploy prints', async () => {
+    const url = await deploy();
+    expect(await waitFor('the URL', () => curl(h3, url))).toContain('cats: 0');
+    await curl(h3, '--data', '', new URL('/cats', url).href);
+    await waitFor('the vote to be counted', async () => (await curl(h3, url)).includes('cats: 1'));
+    expect(await h3.exec('shoal', 'stack', 'logs', 'shop')).toContain('counted a vote for cats');
+  });
+
+  it('serve the default route and a named one on every host, over HTTP and HTTPS', async () => {
     const ca = join(cluster.diskOf(h1), 'ca.pem');
     await writeFile(ca, await h2.exec('shoal', 'ca', 'export'));
     for (const { ip } of cluster.hosts) {
-      const request = () =>
-        curl(h3, '--cacert', ca, '--resolve', `shop.example.test:443:${ip}`, 'https://shop.example.test/');
-      expect(await waitFor(`HTTPS on ${ip}`, request)).toBe('cats');
+      const named = ['--cacert', ca, '--resolve', `shop.example.test:443:${ip}`, 'https://shop.example.test/'];
+      // A request without a known name gets a self-signed certificate.
+      for (const args of [[`http://${ip}/`], ['--insecure', `https://${ip}/`], named]) {
+        const request = () => curl(h3, ...args);
+        expect(await waitFor(`${args.at(-1)} on ${ip}`, request)).toContain('cats: 1');
+      }
     }
+  });
+
+  it('keep their containers when the same files are built and deployed again', async () => {
+    const containerIds = async () => (await h2.exec('shoal', 'stack', 'ps', 'shop', '-q')).trim().split('\n');
+    const before = await containerIds();
+    expect(before).toHaveLength(4);
+    await deploy();
+    expect(await containerIds()).toEqual(before);
+  });
+
+  it('are rolled back if an update keeps exiting, and the error has its last output', async () => {
+    const broken = join(cluster.diskOf(h2), 'broken.yaml');
+    await writeFile(broken, 'services: { worker: { command: [ls, /missing-file] } }');
+    await expect(deploy('-f', 'compose.yaml', '-f', broken)).rejects.toThrow(/last output: .*missing-file/);
+    expect(await h2.exec('shoal', 'stack', 'ps', 'shop')).toMatch(/shop-worker-\S+ .* v1 /);
   });
 
   it('reach Redis through a TCP route on another host', async () => {
@@ -130,9 +118,8 @@ describe('web, Redis, a worker and PostgreSQL on three hosts', () => {
     expect(short).toMatch(/^10\./);
     expect(others).toEqual([short, short, db.address, db.address]);
     expect(short).not.toBe(db.address);
-    await waitFor(
-      'the page through nginx',
-      async () => (await fetchFrom(cluster, musl, 'http://Front_end.v2/')) === 'cats',
+    await waitFor('the page through nginx', async () =>
+      (await fetchFrom(cluster, musl, 'http://Front_end.v2/'))?.includes('cats: 1'),
     );
   });
 });
@@ -178,9 +165,8 @@ describe('isolation', () => {
 
 describe('traffic during changes', () => {
   it('loses no POST in an upgrade, a rollback, a drain and a scale-down', async () => {
-    await Promise.all(
-      ['web', 'worker', 'redis', 'db', 'musl', 'Front_end.v2', 'api'].map((app) => deleteApp(h1, `shop/${app}`)),
-    );
+    await Promise.all(['musl', 'Front_end.v2', 'api'].map((app) => deleteApp(h1, `shop/${app}`)));
+    await h1.exec('shoal', 'stack', 'rm', 'shop', '--volumes', '--yes');
     await deleteApp(h1, 'other/locked');
     await h1.api('PUT', pathOf('shop/echo'), { body: { rollout: { minHealthyMs: 0, batch: 2 } } });
     await deployed(h1, 'shop/echo', { replicas: 3, spec: echoServer('1') });
