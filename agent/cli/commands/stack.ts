@@ -115,8 +115,6 @@ async function showLogs(session: Session, flags: LogFlags, args: readonly string
       next: `shoal stack show ${group}`,
     });
   const chosen = services.filter(({ name }) => wanted.length === 0 || wanted.includes(name));
-  for (const { name } of chosen.filter(({ runState }) => runState !== undefined))
-    session.info(`${name} is a job; for the output of its last run: shoal job logs ${group}/${name}`);
   await printLogs(
     session,
     flags,

@@ -38,7 +38,8 @@ function linesOf(operation: Operation): { readonly of: string; readonly state: s
   if (isVolumeOperation(operation))
     return [{ of: operation.id, state: volumeStepKey(operation), text: volumeStepText(operation) }];
   if (isStackOperation(operation)) {
-    return operation.services.map((service) => {
+    const active = operation.services.filter(({ state, detail }) => state !== 'waiting' || detail !== undefined);
+    return active.map((service) => {
       const text = `${operation.group}/${service.name} ${serviceProgress(service)}`;
       return { of: service.name, state: text, text };
     });

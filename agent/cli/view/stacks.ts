@@ -30,12 +30,12 @@ export const stackOperationTitle = ({ kind, group }: StackOperation): string =>
 
 /** Returns a service's progress, such as `updating 1/3`. */
 export function serviceProgress(
-  { state, change, done = 0, total, detail }: Service,
+  { state, change, done = 0, total = 0, detail }: Service,
   paint: Paint = (_, text) => text,
 ): string {
   const word = state === 'running' || state === 'done' ? VERBS[change][state === 'done' ? 1 : 0] : state;
   const isBusy = state === 'running' || state === 'reverting';
-  const steps = isBusy && total ? ` ${done}/${total}` : '';
+  const steps = isBusy && total > 1 ? ` ${done}/${total}` : '';
   return `${paint(isBusy ? 'busy' : toneOf(state), word)}${steps}${detail ? `  ${paint('dim', printableLine(detail))}` : ''}`;
 }
 
@@ -48,7 +48,7 @@ export const stackPlanLines = ({ services }: StackPlan, paint: Paint): string[] 
       { title: 'CHANGE', cell: ({ change }) => change },
       { title: 'REPLICAS', cell: ({ mode, replicas }) => (mode === 'replicated' ? replicas : mode) },
       { title: 'IMAGE', cell: shortImage },
-      { title: 'URL', cell: ({ urls }) => urls.join(' ') },
+      { title: 'URL', cell: ({ urls }) => urls[0] },
     ],
     services,
     paint,
