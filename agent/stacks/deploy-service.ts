@@ -1,15 +1,12 @@
 import { ShoalError } from '../../protocol/errors.ts';
-import { fromDetail, type Message, msg, verbatim } from '../../protocol/messages/message.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import { isActive } from '../../protocol/run-state.ts';
-import type { Run } from '../../protocol/schemas/run.ts';
 import { readAppOperation } from '../apps/core/operations.ts';
 import { appRecords, runRecords } from '../apps/records.ts';
 import type { ChangeSet, PinnedService, RouteChoices, ServiceChanges } from './core/change-set.ts';
 import { isAwaited, isMet, retryDelayMs } from './core/dependencies.ts';
 import { type Execution, failureOf } from './execution.ts';
-
-const OUTPUT_LINES = 20;
-const OUTPUT_LENGTH = 2_000;
+import { jobFailure, withLastOutput } from './last-output.ts';
 
 /** Deploys one service once its dependencies are met. It stays waiting if one of them fails. @throws ShoalError its failure */
 export async function deployService(
@@ -33,7 +30,7 @@ export async function deployService(
     if (failure === undefined) break;
     const delayMs =
       failure.code === 'container-exited' ? retryDelayMs(run.step(name), run.operation.services) : undefined;
-    if (delayMs === undefined) throw failure;
+    if (delayMs === undefined) throw await withLastOutput(run, name, failure);
     await run.updateStep(name, { state: 'waiting' }, msg('stacks.retrying'));
     // The delay counts from when the other services have started, however long their images take to pull.
     await run.until(() =>
@@ -107,19 +104,5 @@ async function awaitJob(run: Execution, { document }: ChangeSet, name: string): 
     return job !== undefined && (!isActive(job) || (isReady && !mustComplete));
   });
   const job = current();
-  if (job !== undefined && !isActive(job) && job.state !== 'succeeded')
-    throw new ShoalError('container-exited', await withOutput(run, job));
-}
-
-async function withOutput({ deps, signal }: Execution, job: Run): Promise<Message> {
-  const reason = job.detail === undefined ? verbatim(job.state) : fromDetail({ ...job, detail: job.detail });
-  const lines: string[] = [];
-  const read = async () => {
-    for await (const entries of deps.platform.runLogs(job, { follow: false, tail: OUTPUT_LINES }, signal))
-      lines.push(...entries.flatMap((entry) => ('text' in entry ? entry.text : [])));
-  };
-  await failureOf(read());
-  return lines.length === 0
-    ? reason
-    : msg('runtime.with-last-output', { reason, output: lines.join('\n').slice(-OUTPUT_LENGTH) });
+  if (job !== undefined && !isActive(job) && job.state !== 'succeeded') throw await jobFailure(run, job);
 }

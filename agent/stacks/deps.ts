@@ -4,11 +4,12 @@ import type { CatalogView } from '../catalog/core/verdict.ts';
 import type { IngressApi } from '../ingress/api.ts';
 import type { IngressServices } from '../ingress/index.ts';
 import type { JobsApi } from '../jobs/api.ts';
+import type { LogsApi } from '../logs/api.ts';
 import type { SecretsServices } from '../secrets/index.ts';
 
 /** A stack does nothing that a user could not do by hand, so it works mostly through the API of the other modules. */
 export type StacksModuleDeps = AppsModuleDeps &
   IngressServices &
-  SecretsServices & { readonly platform: AppsPlatform & IngressApi & JobsApi };
+  SecretsServices & { readonly platform: AppsPlatform & IngressApi & JobsApi & LogsApi };
 
 export type StacksDeps = StacksModuleDeps & { readonly records: CatalogView };
