@@ -200,7 +200,7 @@ describe('a stack', () => {
     scenario(async (mesh) => {
       const services = [service('web', {}, publishes(80, 8080))];
       await up(mesh, services);
-      await expect(commandOf(mesh, services, { name: 'copy' })).rejects.toThrow(/8080.*--auto-ports/);
+      await expect(commandOf(mesh, services, { name: 'copy' })).rejects.toThrow(/8080.*--auto-ports/s);
       await up(mesh, services, { name: 'copy', autoPorts: true });
       const assigned = ports(mesh, 'copy');
       expect([ports(mesh), assigned.map((port = 0) => port >= 30_000)]).toEqual([
