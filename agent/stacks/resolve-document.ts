@@ -15,12 +15,14 @@ import { readVersion } from '../apps/core/versions.ts';
 import { resolveSpec } from '../apps/routes/resolve-image.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
 import { Limiter } from '../lib/limiter.ts';
-import type { PinnedDocument } from './core/change-set.ts';
+import type { PinnedDocument, PinnedService } from './core/change-set.ts';
 import { errorsOf, notice } from './core/draft.ts';
 import type { StacksDeps } from './deps.ts';
 
 /** Changes with the values of a service's secrets, so that a new value makes a new version. */
 const SECRETS_LABEL = 'stack.shoal.secrets';
+/** Changes with the dependencies that a service must restart with. */
+const DEPENDENCIES_LABEL = 'stack.shoal.dependencies';
 const RESOLVES_AT_ONCE = 8;
 
 /** Hashes a value with the mesh key, so that the result gives no way to guess a secret in it. */
@@ -84,6 +86,24 @@ function withSecretsLabel(
   };
 }
 
+function withDependencyLabels(deps: StacksDeps, services: readonly PinnedService[]): PinnedService[] {
+  const hashes = new Map(
+    services.map(({ name, spec, images }) => [
+      name,
+      keyedHash(deps, [spec, images.resolvedImage ?? '', images.extraImages ?? {}]),
+    ]),
+  );
+  return services.map((service) => {
+    const { spec, dependsOn = [] } = service;
+    const followed = dependsOn.flatMap((each) => (each.restart && hashes.get(each.service)) || []);
+    if (followed.length === 0) return service;
+    return {
+      ...service,
+      spec: { ...spec, labels: { ...spec.labels, [DEPENDENCIES_LABEL]: keyedHash(deps, followed) } },
+    };
+  });
+}
+
 /** Returns the document of a request with its images resolved. It is absent if the Compose files have errors. */
 export async function resolveDocument(
   deps: StacksDeps,
@@ -109,5 +129,8 @@ export async function resolveDocument(
       });
     return { ...withSecretsLabel(deps, group, service, document), images };
   };
-  return { document: { ...document, services: await Promise.all(document.services.map(resolve)) }, notices };
+  return {
+    document: { ...document, services: withDependencyLabels(deps, await Promise.all(document.services.map(resolve))) },
+    notices,
+  };
 }

@@ -37,6 +37,9 @@ services:
       <<: *timing
       test: [CMD, python3, -c, "import socket; socket.create_connection(('127.0.0.1', 8000))"]
     depends_on:
+      compile:
+        condition: service_completed_successfully
+        restart: true
       redis:
         condition: service_healthy
 

@@ -80,8 +80,6 @@ export const mapping = {
     'Shoal manages cgroups and out-of-memory priorities itself. Use cpus, mem_limit and mem_reservation.',
   'mapping.why-build-output': 'Shoal pushes only the image, and only to the mesh.',
   'mapping.why-build': 'Build and push this image yourself, and name it in image.',
-  'mapping.why-dependency-restart':
-    'A deploy restarts only the services that changed. A dependency keeps its address when it is updated.',
   'mapping.why-rollback': 'A rollback has no settings of its own.',
   'mapping.why-cpu-reservation': 'Shoal has no CPU reservation apart from the CPU limit.',
   'mapping.why-backoff': 'Shoal restarts containers with its own increasing delay.',

@@ -39,6 +39,8 @@ const Dependency = Type.Object(
   {
     service: AppName,
     condition: Type.Union([Type.Literal('started'), Type.Literal('healthy'), Type.Literal('completed')]),
+    /** Replace this service whenever that one changes. */
+    restart: Type.Optional(Type.Boolean()),
     at,
   },
   closed,

@@ -3,7 +3,7 @@ import type { StackInventory } from '../../../protocol/schemas/stack.ts';
 import type { StackDocument, StackService } from '../../../protocol/schemas/stack-document.ts';
 
 export type Deploy = CommandOf<'app.deploy'>;
-export type PinnedImages = Pick<Deploy, 'resolvedImage' | 'platforms' | 'extraImages' | 'extraPlatforms'>;
+type PinnedImages = Pick<Deploy, 'resolvedImage' | 'platforms' | 'extraImages' | 'extraPlatforms'>;
 
 /** A document whose images are resolved to digests. */
 export type PinnedDocument = Omit<StackDocument, 'services'> & { readonly services: readonly PinnedService[] };

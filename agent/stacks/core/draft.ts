@@ -16,7 +16,7 @@ export const notice = (level: StackNotice['level'], message: Message, at?: Sourc
 });
 
 /** Finds the line of a field, by the longest pointer that is known. */
-export function locate({ at, origins = {} }: Origin, pointer: string): SourceLocation | undefined {
+function locate({ at, origins = {} }: Origin, pointer: string): SourceLocation | undefined {
   const known = Object.keys(origins).filter((each) => `${pointer}/`.startsWith(`${each}/`));
   return origins[known.sort((a, b) => b.length - a.length)[0] ?? ''] ?? at;
 }

@@ -112,7 +112,8 @@ export function mapDependencies(apps: readonly App[], app: App): StackService['d
     if (condition !== 'started' && target.main.key !== entry.key) entry.refuse(reason);
     if ((condition === 'healthy' && isJob(target)) || (condition === 'completed' && target.mode === 'cron'))
       entry.refuse(msg('mapping.why-job-condition', { service: entry.key }));
-    return { service: appNameOf(target.main.key), condition, at: entry.at };
+    const restart = entry.get('restart').flag() === true && { restart: true };
+    return { service: appNameOf(target.main.key), condition, ...restart, at: entry.at };
   });
   return uniqueBy(dependencies, ({ service, condition }) => `${service} ${condition}`);
 }

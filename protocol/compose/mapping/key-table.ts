@@ -84,7 +84,7 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
     'services.*.configs': fileReference,
     'services.*.depends_on.*': [
       supported('condition required'),
-      ignored('restart', msg('mapping.why-dependency-restart')),
+      supported('restart', 'The service is replaced whenever a deploy changes that dependency'),
     ],
     'services.*.deploy': [
       supported('replicas resources placement update_config restart_policy'),

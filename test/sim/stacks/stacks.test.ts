@@ -5,6 +5,7 @@ import type { StackRequest } from '../../../protocol/schemas/stack.ts';
 import type { StackDocument, StackService } from '../../../protocol/schemas/stack-document.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { begin, deployed, MiB, onEngines, onMesh } from '../framework/agent-scenario.ts';
+import { putUpstream, testImage } from '../images/image-scenario.ts';
 
 const context = { actor: { id: 'admin', role: 'admin' as const }, signal: new AbortController().signal };
 const scenario = (play: (mesh: MemoryMesh) => Promise<void>) => () => onMesh({ hosts: 3, latencyMs: 2 }, play);
@@ -60,6 +61,27 @@ const stages = [
 ];
 
 describe('a stack', () => {
+  it(
+    'follows an upstream tag only on request, and then restarts the dependents that ask for it',
+    scenario(async (mesh) => {
+      const services = [
+        service('db', { image: 'registry.test/library/db:1' }, { replicas: 0 }),
+        service('web', {}, needs('db')),
+        service('api', {}, { dependsOn: [{ service: 'db', condition: 'healthy', restart: true }] }),
+      ];
+      const changes = async (pull: boolean) =>
+        (await mesh.settle(stacksOf(mesh).plan('shop', { document: { services }, pull }, context))).services.map(
+          ({ change }) => change,
+        );
+      putUpstream(mesh, testImage('old', 100), 'library/db', '1');
+      await up(mesh, services);
+      putUpstream(mesh, testImage('new', 100), 'library/db', '1');
+      await mesh.advance(70_000);
+      expect(await changes(false)).toEqual(['unchanged', 'unchanged', 'unchanged']);
+      expect(await changes(true)).toEqual(['update', 'unchanged', 'update']);
+    }),
+  );
+
   it(
     'starts in dependency order, and restarts nothing when it is deployed again',
     scenario(async (mesh) => {

@@ -67,7 +67,6 @@ export const mapping = {
   'mapping.why-resources': 'Shoal 自行管理 cgroup 和内存不足时的优先级。请使用 cpus、mem_limit 和 mem_reservation。',
   'mapping.why-build-output': 'Shoal 只推送镜像，且只推送到网格。',
   'mapping.why-build': '请自行构建并推送该镜像，然后在 image 中指定。',
-  'mapping.why-dependency-restart': '部署只重启有变更的服务。依赖的服务更新后地址不变。',
   'mapping.why-rollback': '回滚没有单独的设置。',
   'mapping.why-cpu-reservation': '除 CPU 上限外，Shoal 没有单独的 CPU 预留。',
   'mapping.why-backoff': 'Shoal 按自身的递增延迟重启容器。',
