@@ -1,6 +1,7 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { isActive } from '../../protocol/run-state.ts';
+import type { Run } from '../../protocol/schemas/run.ts';
 import { readAppOperation } from '../apps/core/operations.ts';
 import { appRecords, runRecords } from '../apps/records.ts';
 import type { ChangeSet, PinnedService, RouteChoices, ServiceChanges } from './core/change-set.ts';
@@ -24,6 +25,7 @@ export async function deployService(
     // Recorded first, so that a revert also covers a deploy whose response was lost.
     if (state === 'waiting') await run.updateStep(name, { state: 'running', attempts: attempts + 1 });
     if (change === 'recreate') await run.perform(`recreate ${name}`, [{ kind: 'app.delete', group, app: name }]);
+    await stopRuns(run, name, ({ id }) => planned.replacedRuns.includes(id));
     const operationId = await run.send(`deploy ${name} ${run.step(name).attempts}`, { ...planned.deploy, spec });
     if (operationId !== undefined) await run.updateStep(name, { operationId });
     const failure = await failureOf(run.succeeded(operationId));
@@ -46,6 +48,16 @@ export async function deployService(
   );
   if (service.mode === 'job') await awaitJob(run, changes, name);
   await run.updateStep(name, { state: 'done' });
+}
+
+/** Stops the selected runs of a job, and waits until they have released their volumes and ports. */
+export async function stopRuns(run: Execution, app: string, isSelected: (job: Run) => boolean): Promise<void> {
+  const { group, deps } = run;
+  const active = () =>
+    deps.records.list(runRecords.prefix(group, app)).filter(({ value }) => isActive(value) && isSelected(value));
+  for (const { value } of active())
+    await run.send(`stop ${app} ${value.id}`, { kind: 'job.stop', group, app, run: value.id });
+  await run.until(() => active().length === 0);
 }
 
 async function awaitDependencies(

@@ -11,7 +11,7 @@ import { copiesOf } from '../volumes/core/copies.ts';
 import type { ChangeSet, ServiceChanges } from './core/change-set.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';
 import { finishWrites } from './core/stacks.ts';
-import { addRoutes, deployService, hasFallbackApp } from './deploy-service.ts';
+import { addRoutes, deployService, hasFallbackApp, stopRuns } from './deploy-service.ts';
 import { type Execution, failureOf } from './execution.ts';
 import { stackRecords } from './records.ts';
 import { readChanges } from './stored-changes.ts';
@@ -138,6 +138,11 @@ async function revert(run: Execution, changes: ChangeSet): Promise<void> {
       const { name, attempts, state } = run.step(service.name);
       if (attempts === 0 || service.undo.length === 0 || state === 'reverted') return;
       if (state !== 'failed') await run.updateStep(name, { state: 'reverting' });
+      const [undo] = service.undo;
+      if (service.replacedRuns.length > 0 && undo?.kind === 'app.deploy')
+        await failureOf(
+          stopRuns(run, name, ({ id, version }) => version !== undo.version || service.replacedRuns.includes(id)),
+        );
       const failure = await attempt(name, [
         ...service.undo,
         ...(state === 'failed' ? restartForSecrets(changes, service) : []),
@@ -169,7 +174,7 @@ function restartForSecrets(
   const isAffected = undoFirst.some(
     (command) => 'secret' in command && used.some((secret) => secret.name === command.secret),
   );
-  return isAffected && mode !== 'cron' && undo[0]?.kind === 'app.deploy'
+  return isAffected && mode !== 'cron' && mode !== 'job' && undo[0]?.kind === 'app.deploy'
     ? [{ kind: 'app.restart', group, app: name, cluster }]
     : [];
 }

@@ -111,9 +111,10 @@ function mapApp(context: Context, app: App, layout: Layout) {
   );
   const { spec: network, networks } = mapNetworks(context, app);
   const ports = mapPorts(app, network.networkMode);
-  const health = mapHealth(app.main.get('healthcheck'));
+  const check = app.main.get('healthcheck');
+  const health = mapHealth(check);
+  if (isJob(app) && check.get('test').isSet) check.ignore(msg('mapping.job'));
   const routes = containersOf(app).flatMap((service) => layout.routes.get(service) ?? []);
-  if (isJob(app) && routes.length > 0) app.main.refuse(msg('mapping.why-job-routes'));
   const service: StackService = {
     name: appNameOf(main.key),
     spec: {

@@ -17,7 +17,6 @@ export const mapping = {
   'mapping.template': 'Shoal does not expand Swarm templates. Use a fixed value.',
   'mapping.job': 'This service is a job: it runs to completion.',
   'mapping.job-disabled': 'This job has 0 replicas, so it is not deployed, and no service waits for it.',
-  'mapping.job-ports': 'The ports of a job are published only on the host where it runs.',
   'mapping.always-restarted':
     'Shoal restarts this service after every exit, without a limit. To run it once, set restart: "no".',
   'mapping.sidecar-order':
@@ -91,7 +90,6 @@ export const mapping = {
     'A service can have one device request, for NVIDIA GPUs with the capabilities gpu, compute or utility.',
   'mapping.why-roles': 'Shoal has no managers or workers, so every host matches. Select hosts with node.labels.',
   'mapping.why-job-replicas': 'This service is a job, which runs exactly one container.',
-  'mapping.why-job-routes': 'This service is a job, so it cannot have routes. Remove them, or set restart: always.',
   'mapping.why-job-condition':
     '"{service}" is a job. A deploy cannot wait for a job\'s health check, or for a scheduled run.',
   'mapping.why-global': 'A global service has one replica on every host.',

@@ -16,6 +16,8 @@ export interface ServiceChanges {
   readonly name: string;
   /** The deploy command without its spec, which is in the document. */
   readonly deploy: Omit<Deploy, 'spec'>;
+  /** The active runs of a job that changes. They are stopped first, because a server would never end. */
+  readonly replacedRuns: readonly string[];
   readonly routes: readonly RouteChoices[];
   readonly undo: readonly Command[];
 }

@@ -1,4 +1,5 @@
 import { mapExtras } from '../../../protocol/extra-containers.ts';
+import { isActive } from '../../../protocol/run-state.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { StoredFile } from '../../../protocol/schemas/file.ts';
@@ -6,6 +7,7 @@ import { isAppOperation, type ServiceStep } from '../../../protocol/schemas/oper
 import type { Version } from '../../../protocol/schemas/version.ts';
 import { readApp } from '../../apps/core/apps.ts';
 import { modeOf } from '../../apps/core/modes.ts';
+import { runsOf } from '../../apps/core/runs.ts';
 import { readVersion } from '../../apps/core/versions.ts';
 import { appRecords, fileRecords, versionRecords } from '../../apps/records.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
@@ -142,16 +144,20 @@ export function recreation(view: CatalogView, group: string, name: string, readF
   });
 }
 
-/** Returns the commands that put a service back as it is in `before`. */
-export function undoOf(
-  before: CatalogView,
-  { change, deploy: { group, app, cluster } }: DraftedService,
-  readFile: FileReader,
-): Command[] {
+/** Returns the IDs of the runs that the update of a job interrupts. */
+export function replacedRunsOf(before: CatalogView, { app, change }: DraftedService): string[] {
+  if (app.mode !== 'job' || change !== 'update') return [];
+  return runsOf(before, app).flatMap((run) => (isActive(run) ? run.id : []));
+}
+
+/** Returns the commands that put a service back as it is in `before`. A job runs again only if the deploy interrupts it. */
+export function undoOf(before: CatalogView, service: DraftedService, readFile: FileReader): Command[] {
+  const { change } = service;
+  const { group, app, cluster } = service.deploy;
   const old = readApp(before, group, app);
   if (old === undefined || change === 'recreate')
     return [{ kind: 'app.delete', group, app }, ...recreation(before, group, app, readFile)];
-  if (change === 'unchanged' || old.mode === 'job') return [];
+  if (change === 'unchanged' || (old.mode === 'job' && replacedRunsOf(before, service).length === 0)) return [];
   const deployment = old.deployments.find((each) => each.cluster === cluster);
   return [
     deployment

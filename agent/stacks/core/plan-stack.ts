@@ -23,7 +23,15 @@ import {
   restorationOf,
   wantedRoutes,
 } from './plan-routes.ts';
-import { type DraftedService, draftService, dropApp, type FileReader, recreation, undoOf } from './plan-services.ts';
+import {
+  type DraftedService,
+  draftService,
+  dropApp,
+  type FileReader,
+  recreation,
+  replacedRunsOf,
+  undoOf,
+} from './plan-services.ts';
 
 export interface PlanInput extends Pick<StackRequest, 'prune' | 'rollback' | 'autoPorts'> {
   readonly group: string;
@@ -68,6 +76,7 @@ export function planStack(draft: Draft, input: PlanInput): PlannedStack {
     services: services.map((each) => ({
       name: each.app.name,
       deploy: each.deploy,
+      replacedRuns: replacedRunsOf(draft.before, each),
       routes: routesOf(each.app.name),
       undo: undoOf(draft.before, each, readFile),
     })),

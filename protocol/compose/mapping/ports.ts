@@ -3,7 +3,7 @@ import { msg } from '../../messages/message.ts';
 import { routeLimits } from '../../schemas/route.ts';
 import type { PortSpec, VersionSpec } from '../../schemas/version.ts';
 import { compact, uniqueBy } from './compact.ts';
-import { type App, isJob } from './context.ts';
+import type { App } from './context.ts';
 import type { Field } from './field.ts';
 
 /** Each port on all hosts takes a route. The other half is left for routes by name. */
@@ -46,11 +46,9 @@ export function mapPorts(app: App, mode: VersionSpec['networkMode']) {
   const wanted = ports.filter(({ isOnHost }) => !isOnHost);
   const isInRange = (port: Port) =>
     wanted.some(({ target, protocol }) => protocol === port.protocol && Math.abs(target - port.target) === 1);
-  const fitting =
+  const onMesh =
     wanted.length > MESH_PORTS_MAX ? wanted.filter((port) => !isInRange(port)).slice(0, MESH_PORTS_MAX) : wanted;
-  const onMesh = isJob(app) ? [] : fitting;
-  if (onMesh.length < wanted.length)
-    field.warn(isJob(app) ? msg('mapping.job-ports') : msg('mapping.many-ports', { max: MESH_PORTS_MAX }));
+  if (onMesh.length < wanted.length) field.warn(msg('mapping.many-ports', { max: MESH_PORTS_MAX }));
   return {
     onMesh: onMesh.map(({ target, published, protocol, field: { at } }) => ({
       target,

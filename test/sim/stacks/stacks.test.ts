@@ -101,6 +101,21 @@ describe('a stack', () => {
     }),
   );
 
+  it(
+    'replaces a job that is still running, and brings it back if the deploy fails',
+    scenario(async (mesh) => {
+      const server = (image: string) =>
+        service('db', { image, ...shares('data') }, { mode: 'job', ...publishes(8080) });
+      const running = () => containers(mesh, 'db').flatMap(({ image, finishedAt }) => (finishedAt ? [] : image));
+      await up(mesh, [server('test:1')]);
+      await up(mesh, [server('test:2')]);
+      expect(running()).toEqual(['test:2']);
+      const { problem } = await tryUp(mesh, [server('test:1'), service('bad', sh('exit 1'), needs('db', 'started'))]);
+      expect(problem?.detail).toContain('"bad" failed');
+      expect(running()).toEqual(['test:2']);
+    }),
+  );
+
   it.each([0, 40, 2_000, 6_000])('is finished by another host if its steward dies after %i ms', (delayMs) =>
     scenario(async (mesh) => {
       const steward = mesh.stewardOf('stacks/shop');

@@ -35,6 +35,7 @@ describe('a service', () => {
   it.each([
     ['', { mode: 'replicated', replicas: 1, origins: { '/spec/image': { file: 'compose.yaml', line: 2 } } }],
     ['restart: "no"', { mode: 'job' }],
+    ['restart: "no", ports: ["8080:80"]', { mode: 'job', ports: [{ published: 8080 }] }],
     ['deploy: { mode: global }', { mode: 'global' }],
     [
       'deploy: { update_config: { parallelism: 2, delay: 5s, order: stop-first } }',

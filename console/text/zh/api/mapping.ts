@@ -16,7 +16,6 @@ export const mapping = {
   'mapping.template': 'Shoal 不会展开 Swarm 模板。请使用固定值。',
   'mapping.job': '该服务是任务：运行至结束。',
   'mapping.job-disabled': '该任务的副本数为 0，因此不会部署，其他服务也不会等待它。',
-  'mapping.job-ports': '任务的端口仅在其运行的主机上发布。',
   'mapping.always-restarted': 'Shoal 会在该服务每次退出后重启它，次数不限。如只需运行一次，请设置 restart: "no"。',
   'mapping.sidecar-order': '这些服务共用网络，因此会一起启动，不等待健康检查。',
   'mapping.dnsrr': '“{service}”解析为一个负载均衡地址。如需各副本的地址，请使用 tasks.{service}。',
@@ -77,7 +76,6 @@ export const mapping = {
   'mapping.why-gpus': '每个服务只能有一个设备请求，且限于能力为 gpu、compute 或 utility 的 NVIDIA GPU。',
   'mapping.why-roles': 'Shoal 不区分管理节点和工作节点，因此所有主机都匹配。请用 node.labels 选择主机。',
   'mapping.why-job-replicas': '该服务是任务，只运行一个容器。',
-  'mapping.why-job-routes': '该服务是任务，不能有路由。请删除路由，或设置 restart: always。',
   'mapping.why-job-condition': '“{service}”是任务。部署无法等待任务的健康检查或定时运行。',
   'mapping.why-global': '全局服务在每台主机上有一个副本。',
   'mapping.why-global-seed':
