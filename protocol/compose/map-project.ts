@@ -115,6 +115,7 @@ function mapApp(context: Context, app: App, layout: Layout) {
   const health = mapHealth(check);
   if (isJob(app) && check.get('test').isSet) check.ignore(msg('mapping.job'));
   const routes = containersOf(app).flatMap((service) => layout.routes.get(service) ?? []);
+  const isPathWriter = [main, ...sidecars].some((container) => container.isPathWriter);
   const service: StackService = {
     name: appNameOf(main.key),
     spec: {
@@ -133,7 +134,7 @@ function mapApp(context: Context, app: App, layout: Layout) {
         sidecars: sidecars.map(({ key, spec }) => ({ name: sidecarNameOf(key), ...spec })),
       }),
     },
-    ...mapDeployment(app, health),
+    ...mapDeployment(app, health, isPathWriter),
     ...compact({
       dependsOn: mapDependencies(layout.apps, app),
       ports: ports.onMesh,

@@ -153,7 +153,10 @@ export function replacedRunsOf(before: CatalogView, { app, change }: DraftedServ
 /** Returns the commands that put a service back as it is in `before`. A job runs again only if the deploy interrupts it. */
 export function undoOf(before: CatalogView, service: DraftedService, readFile: FileReader): Command[] {
   const { change } = service;
-  const { group, app, cluster } = service.deploy;
+  const { group, app, cluster, rollout } = service.deploy;
+  const stopFirst = rollout?.maxSurge === 0 && {
+    rollout: { maxSurge: 0, maxUnavailable: rollout.maxUnavailable ?? 1 },
+  };
   const old = readApp(before, group, app);
   if (old === undefined || change === 'recreate')
     return [{ kind: 'app.delete', group, app }, ...recreation(before, group, app, readFile)];
@@ -161,7 +164,7 @@ export function undoOf(before: CatalogView, service: DraftedService, readFile: F
   const deployment = old.deployments.find((each) => each.cluster === cluster);
   return [
     deployment
-      ? { ...settingsOf(old, deployment), version: deployment.version }
+      ? { ...settingsOf(old, deployment), version: deployment.version, ...stopFirst }
       : { kind: 'app.undeploy', group, app, cluster },
   ];
 }

@@ -59,7 +59,7 @@ export function mapPlacement(app: App) {
 }
 
 /** Maps `deploy.update_config`. A slow health check gets as long to pass as Docker would give it. */
-function mapRollout(app: App, health: HealthSpec = {}): RolloutPolicy | undefined {
+function mapRollout(app: App, isPathWriter: boolean, health: HealthSpec = {}): RolloutPolicy | undefined {
   const update = app.main.get('deploy', 'update_config');
   if (isJob(app)) return update.isSet ? update.ignore(msg('mapping.job')) : undefined;
   const parallelism = update.get('parallelism').number();
@@ -67,10 +67,12 @@ function mapRollout(app: App, health: HealthSpec = {}): RolloutPolicy | undefine
   const action = update.get('failure_action').choice('rollback', 'pause', 'continue');
   const { startPeriodMs = 0, intervalMs = 0, timeoutMs = 0, retries = 0 } = health;
   const deadlineMs = Math.min(startPeriodMs + retries * (intervalMs + timeoutMs), DAY_MS);
-  const isStopFirst = update.get('order').choice('start-first', 'stop-first') === 'stop-first';
+  const order = update.get('order').choice('start-first', 'stop-first');
+  // Two database containers on one host directory would corrupt it.
+  const isStopFirst = order === undefined ? isPathWriter : order === 'stop-first';
   return compact({
     batch,
-    ...(isStopFirst && { maxSurge: 0, maxUnavailable: batch }),
+    ...(isStopFirst && { maxSurge: 0, maxUnavailable: batch ?? 1 }),
     minHealthyMs: Math.max(update.get('delay').durationMs() ?? 0, update.get('monitor').durationMs() ?? 0) || undefined,
     healthyDeadlineMs: deadlineMs > DEFAULT_HEALTHY_DEADLINE_MS ? deadlineMs : undefined,
     onFailure: action === 'continue' ? update.get('failure_action').refuse(msg('mapping.why-failure')) : action,
@@ -99,7 +101,7 @@ function mapAutoscale(field: Field) {
 }
 
 /** Maps the settings that are not part of a version. The document's schema checks `canary` and `traffic`. */
-export function mapDeployment(app: App, health: HealthSpec | undefined) {
+export function mapDeployment(app: App, health: HealthSpec | undefined, isPathWriter: boolean) {
   const extension = app.main.get('x-shoal');
   const canary = extension.get('canary');
   const endpointMode = app.main.get('deploy', 'endpoint_mode');
@@ -109,7 +111,7 @@ export function mapDeployment(app: App, health: HealthSpec | undefined) {
     mode: app.mode,
     pull: containersOf(app).some((service) => service.get('pull_policy').value === 'always') || undefined,
     replicas: app.mode === 'replicated' ? app.replicas : undefined,
-    rollout: mapRollout(app, health),
+    rollout: mapRollout(app, isPathWriter, health),
     cluster: extension.get('cluster').text(),
     canary: canary.isMapping ? (canary.mapping() as Canary) : compact({ count: canary.number() }),
     traffic: extension.get('traffic').mapping() as CanaryTraffic | undefined,

@@ -32,6 +32,7 @@ export function mapMounts(context: Context, service: Field, all: readonly Mount[
   const volumes: VolumeSpec[] = [];
   const binds: string[] = [];
   const dataPaths: string[] = [];
+  let isPathWriter = false;
   for (const mount of own) {
     const { field, source, target } = mount;
     if (source.kind === 'tmpfs') tmpfs.push(tmpfsOf(mount));
@@ -44,10 +45,11 @@ export function mapMounts(context: Context, service: Field, all: readonly Mount[
       binds.push(bindOf(mount, source.path));
       if (mount.app.mode === 'global' || SYSTEM_PATHS.some((pattern) => pattern.test(source.path))) continue;
       dataPaths.push(source.path);
+      isPathWriter ||= !mount.isReadOnly;
       field.note(msg('mapping.data-path', { path: source.path }));
     }
   }
-  return { spec: compact({ volumes, binds, tmpfs, files, secrets }), dataPaths, secrets: definitions };
+  return { spec: compact({ volumes, binds, tmpfs, files, secrets }), dataPaths, isPathWriter, secrets: definitions };
 }
 
 function sharingOf(

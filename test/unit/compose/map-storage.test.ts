@@ -60,6 +60,11 @@ describe('bind mounts', () => {
     expect(map(mounts).text).toMatch(expected);
   });
 
+  it('stop the old writer of a data path before its replacement starts', () => {
+    expect(map('/srv/db:/db').services.a?.rollout).toEqual({ maxSurge: 0, maxUnavailable: 1 });
+    expect(map('/srv/db:/db:ro, /var/run/docker.sock:/s').services.a?.rollout?.maxSurge).toBeUndefined();
+  });
+
   it('pin a service only by its data paths', () => {
     expect(
       map('/srv/db/:/db, /var/run/docker.sock:/s, /etc/localtime:/t:ro, /:/host:ro').services.a?.dataPaths,
