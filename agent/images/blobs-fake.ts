@@ -99,8 +99,8 @@ export class FakeBlobs implements Blobs {
     return readWhole(this.#store, digest, maxBytes);
   }
 
-  write(bytes: Uint8Array): Promise<Digest> {
-    return this.#store.write(bytes);
+  write(bytes: Uint8Array, like?: Digest): Promise<Digest> {
+    return this.#store.write(bytes, like);
   }
 
   readPiece(digest: Digest, piece: number) {

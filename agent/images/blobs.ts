@@ -80,7 +80,7 @@ export interface Blobs {
   fail(digest: Digest, error: Error): Promise<void>;
   /** Reads a small, complete blob into memory. @throws ShoalError not-found, too-large */
   readAll(digest: Digest, maxBytes: number): Promise<Uint8Array>;
-  write(bytes: Uint8Array): Promise<Digest>;
+  write(bytes: Uint8Array, like?: Digest): Promise<Digest>;
   readPiece(digest: Digest, piece: number): Promise<Uint8Array | undefined>;
   beginUpload(): Promise<Upload>;
   append(id: string, bytes: Uint8Array): Promise<Upload>;

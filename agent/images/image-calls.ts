@@ -13,7 +13,7 @@ import type { Transport } from '../mesh/transport.ts';
 
 /** The maximum number of blobs in one announcement. Longer lists are split across several calls. */
 export const ANNOUNCED_MAX = 8_192;
-/** The maximum number of blobs in one locate, touch or drop call. */
+/** The maximum number of blobs in one locate or touch call. */
 export const LOCATED_MAX = 1_024;
 const HOLDERS_MAX = limits.members;
 /** How many trackers a download may skip because their disks are full. */
@@ -90,11 +90,6 @@ const bodies = {
       isPromise: Type.Boolean(),
     }),
     reply: Type.Object({ held: Type.Array(DigestSchema, { maxItems: LOCATED_MAX }) }),
-  },
-  /** Asks a host to delete blobs that no manifest references. Returns those that it deletes, now or in a later sweep. */
-  'images.drop': {
-    request: Type.Object({ digests: Type.Array(DigestSchema, { maxItems: LOCATED_MAX }) }),
-    reply: Type.Object({ dropped: Type.Array(DigestSchema, { maxItems: LOCATED_MAX }) }),
   },
   /** Asks a repository's steward to resolve a tag or digest to a manifest. */
   'images.resolve': {

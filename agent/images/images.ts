@@ -123,7 +123,6 @@ export class Images implements HostImages {
     const upstreams = new UpstreamImages({ ...common, upstreamConfigs });
     const collector = new GarbageCollector({
       ...common,
-      localIndex,
       replication,
       onRemoved: (digest) => this.#removed(digest),
     });
@@ -159,7 +158,6 @@ export class Images implements HostImages {
       localIndex,
       swarm,
       replication,
-      collector,
     });
     this.privateBlobs = new PrivateBlobs({ ...common, replication, swarm });
     this.platform = new ImageViews({ ...common, replication, resolver });

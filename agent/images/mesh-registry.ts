@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import { namespaceOf, upstreamOf } from '../../protocol/image-reference.ts';
@@ -17,6 +16,7 @@ import type { Clock } from '../lib/clock.ts';
 import { compareNames, compareText } from '../lib/core/order.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
 import type { Log } from '../lib/log.ts';
+import { hashLike } from './blob-store/hash-like.ts';
 import type { Blobs } from './blobs.ts';
 import { artifactTypeOf, platformText, revisionOfConfig } from './core/manifest-facts.ts';
 import { isImageConfig } from './core/media-types.ts';
@@ -26,7 +26,6 @@ import type { ImageCatalog } from './image-catalog.ts';
 import { readManifest } from './read-manifest.ts';
 import { namespaceRecords } from './records.ts';
 import type { PutManifest, Referrer, RegistryAccess, RegistryBackend, ResolvedManifest } from './registry-backend.ts';
-import type { GarbageCollector } from './replication/garbage-collector.ts';
 import type { LocalBlobIndex } from './replication/local-blob-index.ts';
 import { PENDING_KEPT_MS, PendingBlobs } from './replication/pending-blobs.ts';
 import type { Replication } from './replication/replication.ts';
@@ -55,7 +54,6 @@ export interface MeshRegistryDeps {
   readonly swarm: Pick<Swarm, 'download'>;
   readonly replication: Replication;
   readonly prefetch: Prefetch;
-  readonly collector: Pick<GarbageCollector, 'dropEverywhere'>;
   readonly commands: Pick<CommandService, 'run'>;
   readonly commandTable: CommandTable;
   readonly events: Pick<EventRecorder, 'record'>;
@@ -120,7 +118,7 @@ export class MeshRegistry implements RegistryBackend {
   async putManifest(put: PutManifest): Promise<{ digest: Digest; subject: Digest | undefined }> {
     const { repository, tag, mediaType, bytes } = put;
     this.#refuseUpstream(repository);
-    const digest = sha256Of(bytes);
+    const digest = hashLike(put.digest, bytes);
     if (put.digest !== undefined && put.digest !== digest) {
       throw new ShoalError('invalid-request', msg('images.manifest-digest-mismatch'), {
         fieldErrors: [{ pointer: '/digest', detail: msg('images.field-actual-digest', { digest }) }],
@@ -134,7 +132,7 @@ export class MeshRegistry implements RegistryBackend {
     const layers = [...read.optionalLayers.filter((layer) => pushed.has(layer.digest)), ...read.facts.layers];
     const facts = { ...read.facts, layers };
     await this.#ensureReferences(repository, facts);
-    await blobs.write(bytes);
+    await blobs.write(bytes, digest);
     await replication.replicate({ digest, sizeBytes: bytes.length });
     const config = await this.#readConfig(facts);
     const [revision, platform] = [facts.revision ?? revisionOfConfig(config), platformText(config)];
@@ -177,6 +175,7 @@ export class MeshRegistry implements RegistryBackend {
         sizeBytes: record.sizeBytes,
         artifactType: artifactTypeOf(record),
         annotations: record.annotations,
+        hasMoreAnnotations: record.hasMoreAnnotations === true,
       }));
   }
 
@@ -268,12 +267,6 @@ export class MeshRegistry implements RegistryBackend {
       await replication.replicate({ digest, sizeBytes });
     } finally {
       stop();
-    }
-  }
-
-  async deleteBlob(_repository: string, digest: Digest): Promise<void> {
-    if (this.#deps.images.isPrivate(digest) || !(await this.#deps.collector.dropEverywhere(digest))) {
-      throw new ShoalError('not-found', msg('images.blob-not-found', { digest }));
     }
   }
 
@@ -395,5 +388,3 @@ export class MeshRegistry implements RegistryBackend {
 }
 
 const isNotFound = (error: unknown): boolean => error instanceof ShoalError && error.code === 'not-found';
-
-const sha256Of = (bytes: Uint8Array): Digest => `sha256:${createHash('sha256').update(bytes).digest('hex')}` as Digest;

@@ -11,6 +11,8 @@ export interface ResolvedManifest {
 export interface Referrer extends ResolvedManifest {
   readonly artifactType: string | undefined;
   readonly annotations: Readonly<Record<string, string>> | undefined;
+  /** If true, `annotations` is incomplete, and the full set must be read from the manifest. */
+  readonly hasMoreAnnotations?: boolean;
 }
 
 export interface PutManifest {
@@ -88,6 +90,4 @@ export interface RegistryBackend {
   admitUpload(repository: string, sizeBytes: number): Promise<void>;
   /** Reports that an upload is complete in this host's store. Resolves once enough hosts hold the blob. */
   uploaded(repository: string, digest: Digest, sizeBytes: number): Promise<void>;
-  /** @throws not-found */
-  deleteBlob(repository: string, digest: Digest): Promise<void>;
 }

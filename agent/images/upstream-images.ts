@@ -243,7 +243,7 @@ export class UpstreamImages {
     const { access, name } = upstreamConfigs.of(repository);
     const manifest = await blobs.upstream.manifest(access, name.repository, digest, new AbortController().signal);
     const facts = factsOf(manifest, repository);
-    await blobs.write(manifest.bytes);
+    await blobs.write(manifest.bytes, manifest.digest);
     const record: ManifestRecord = {
       ...facts,
       repository,

@@ -41,8 +41,7 @@ export const images = {
   // Pushing and deleting
   'images.manifest-invalid': 'Invalid manifest: {problems*; }.',
   'images.manifest-field-error': '{pointer} {problem}',
-  'images.manifest-digest-mismatch':
-    'The manifest does not match the digest in the request. Manifest digests must use sha256.',
+  'images.manifest-digest-mismatch': 'The manifest does not match the digest in the request.',
   'images.manifest-references-missing':
     'The manifest references content that the registry does not have: {digests}. Push it first.',
   'images.manifest-size-mismatch':
@@ -61,10 +60,6 @@ export const images = {
     'Image "{repository}@{digest}" is used by {dependent}. Delete that first, or force the deletion.',
   'images.dependent-version': 'app "{group}/{app}", version {number}',
   'images.dependent-index': 'the index tagged "{tag}"',
-  'images.blob-in-use':
-    'Cannot delete the blob because a manifest references it. It is garbage-collected once it is unreferenced.',
-
-  // Quotas
   'images.quota-full':
     'Namespace "{namespace}" is full: it uses {used} of its {quota} quota. Delete images, or raise the quota.',
   'images.quota-upload-too-large':

@@ -60,6 +60,9 @@ export const ManifestRecord = Type.Object(
     annotations: Type.Optional(
       Type.Record(Type.String({ maxLength: 256 }), Type.String({ maxLength: 2_048 }), { maxProperties: 32 }),
     ),
+    hasMoreAnnotations: Type.Optional(
+      Type.Boolean({ description: 'True if the manifest has annotations that do not fit in `annotations`.' }),
+    ),
     /** The platform in the config of a pushed image. */
     platform: Type.Optional(Platform),
     /** The Git commit, from the annotation or label `org.opencontainers.image.revision`. */

@@ -10,6 +10,7 @@ import { PieceSet, pieceCountOf, pieceRange } from '../core/pieces.ts';
 import { BlobProgress } from './blob-progress.ts';
 import type { BlobPieces, BlobStore, BlobStoreEvent, PutPiece, StoredBlob, StoreUsage, Upload } from './blob-store.ts';
 import { hasDigest } from './has-digest.ts';
+import { hashLike } from './hash-like.ts';
 
 const CHUNK_BYTES = 512 * 1024;
 const UPLOADS_MAX = 64;
@@ -73,8 +74,8 @@ export class FakeBlobStore implements BlobStore {
     return () => this.#handlers.delete(handler);
   }
 
-  async write(bytes: Uint8Array): Promise<Digest> {
-    const digest = checkedDigest(`sha256:${hexOf('sha256', bytes)}`);
+  async write(bytes: Uint8Array, like?: Digest): Promise<Digest> {
+    const digest = hashLike(like, bytes);
     if (this.#blobs.get(digest)?.progress.isComplete) this.touch([digest]);
     else {
       this.#ensureSpace(bytes.length);

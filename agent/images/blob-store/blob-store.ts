@@ -67,8 +67,8 @@ export interface BlobStore {
   usage(): Promise<StoreUsage>;
   onEvent(handler: (event: BlobStoreEvent) => void): () => void;
 
-  /** Stores a small blob, such as a manifest. Resolves after it is synced to disk. */
-  write(bytes: Uint8Array): Promise<Digest>;
+  /** Stores a small blob, such as a manifest, hashed with the algorithm of `like` (default: SHA-256). Resolves after it is synced to disk. */
+  write(bytes: Uint8Array, like?: Digest): Promise<Digest>;
   /**
    * Reserves space for a blob that will arrive in pieces, or returns the pieces of an existing partial or complete blob.
    *

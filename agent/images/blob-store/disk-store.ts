@@ -14,6 +14,7 @@ import type { DiskBlob } from './disk-blob.ts';
 import { writing } from './disk-errors.ts';
 import { DiskSpace } from './disk-space.ts';
 import { sha256Of } from './file-bytes.ts';
+import { hashLike } from './hash-like.ts';
 import { Layout } from './layout.ts';
 import { loadBlobs } from './load-blobs.ts';
 import { Uploads } from './uploads.ts';
@@ -88,9 +89,9 @@ export class DiskStore implements BlobStore {
     return this.#manager.onEvent(handler);
   }
 
-  async write(bytes: Uint8Array): Promise<Digest> {
+  async write(bytes: Uint8Array, like?: Digest): Promise<Digest> {
     this.#assertOpen();
-    const digest = checkedDigest(`sha256:${sha256Of(bytes).toString('hex')}`);
+    const digest = hashLike(like, bytes);
     const known = this.#manager.index.get(digest);
     if (known?.isComplete) {
       this.#manager.used(known);

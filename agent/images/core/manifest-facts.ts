@@ -23,7 +23,7 @@ export type ReadFacts =
   | { readonly ok: false; readonly message: Message; readonly fieldErrors: readonly FieldError[] };
 
 const MEDIA_TYPE_LENGTH_MAX = 256;
-/** The record keeps annotations for display and for referrers lists. Those beyond these limits remain only in the manifest itself. */
+/** The record keeps annotations for display and for referrers lists. Beyond these limits, it sets `hasMoreAnnotations`. */
 const ANNOTATIONS_MAX = 32;
 const ANNOTATION_KEY_LENGTH_MAX = 256;
 const ANNOTATION_LENGTH_MAX = 2_048;
@@ -92,7 +92,9 @@ class Reader {
     const { manifests, blobs } = this.#listed(value.manifests, '/manifests');
     const subject = isSet(value.subject) ? this.#descriptor(value.subject, '/subject')?.digest : undefined;
     const artifactType = this.#artifactType(value.artifactType, config);
-    const annotations = limitAnnotations(value.annotations);
+    const all = annotationsOf(value);
+    const annotations = limitAnnotations(all);
+    const hasMoreAnnotations = Object.keys(all).length > Object.keys(annotations ?? {}).length;
     const revision = isObject(value.annotations) ? revisionOf(value.annotations[REVISION_KEY]) : undefined;
     return {
       mediaType,
@@ -102,6 +104,7 @@ class Reader {
       ...(subject === undefined ? {} : { subject }),
       ...(artifactType === undefined ? {} : { artifactType }),
       ...(annotations === undefined ? {} : { annotations }),
+      ...(hasMoreAnnotations ? { hasMoreAnnotations } : {}),
       ...(revision === undefined ? {} : { revision }),
     };
   }
@@ -225,15 +228,19 @@ export function platformText(value: unknown): string | undefined {
   return text.length <= PLATFORM_LENGTH_MAX ? text : undefined;
 }
 
+/** Returns all annotations of a parsed manifest. Values that are not strings are not annotations. */
+export function annotationsOf(manifest: unknown): Record<string, string> {
+  const entries = isObject(manifest) && isObject(manifest.annotations) ? Object.entries(manifest.annotations) : [];
+  return Object.fromEntries(entries.filter((entry): entry is [string, string] => typeof entry[1] === 'string'));
+}
+
 /** Returns the first annotations that fit within the limits. */
-function limitAnnotations(value: unknown): Record<string, string> | undefined {
-  if (!isObject(value)) return undefined;
+function limitAnnotations(value: Record<string, string>): Record<string, string> | undefined {
   const kept: [string, string][] = [];
   let remaining = ANNOTATIONS_LENGTH_MAX;
   for (const [key, text] of Object.entries(value)) {
     if (kept.length >= ANNOTATIONS_MAX) break;
-    if (typeof text !== 'string' || key.length > ANNOTATION_KEY_LENGTH_MAX || text.length > ANNOTATION_LENGTH_MAX)
-      continue;
+    if (key.length > ANNOTATION_KEY_LENGTH_MAX || text.length > ANNOTATION_LENGTH_MAX) continue;
     if (key.length + text.length > remaining) continue;
     remaining -= key.length + text.length;
     kept.push([key, text]);

@@ -12,18 +12,18 @@ interface BlobRoute {
   readonly digest: Digest;
 }
 
-/** Handles `/v2/<name>/blobs/<digest>`. */
+/**
+ * Handles `/v2/<name>/blobs/<digest>`. DELETE returns 405, as the distribution spec allows. All repositories share one copy of a
+ * blob and a push may be relying on it, so only garbage collection removes blobs.
+ */
 export async function serveBlob(context: RequestContext, route: BlobRoute, deps: HandlerDeps): Promise<void> {
   switch (context.request.method) {
     case 'GET':
       return await getBlob(context, route, deps);
     case 'HEAD':
       return await headBlob(context, route, deps);
-    case 'DELETE':
-      await deps.backend.deleteBlob(route.name.repository, route.digest);
-      return context.send(202, {});
     default:
-      throw notAllowed('GET, HEAD, DELETE');
+      throw notAllowed('GET, HEAD');
   }
 }
 

@@ -2,6 +2,7 @@ import type { Digest } from '../../../protocol/digest.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { compareText } from '../../lib/core/order.ts';
+import { annotationsOf } from '../core/manifest-facts.ts';
 import type { Referrer } from '../registry-backend.ts';
 import type { HandlerDeps } from './handler-deps.ts';
 import { linkTo } from './pages.ts';
@@ -28,7 +29,11 @@ export async function serveReferrers(
   const rest = [...(await deps.backend.referrers(name.repository, digest))]
     .filter((r) => (wanted === null || r.artifactType === wanted) && compareText(r.digest, after) > 0)
     .sort((a, b) => compareText(a.digest, b.digest));
-  const { descriptors, last } = onePage(rest);
+  const { descriptors, last } = await onePage(rest, async (referrer) => {
+    if (referrer.hasMoreAnnotations !== true) return referrer;
+    const bytes = await deps.backend.manifest(name.repository, referrer.digest, context.signal);
+    return { ...referrer, annotations: annotationsOf(JSON.parse(new TextDecoder().decode(bytes))) };
+  });
   const filter: Record<string, string> = wanted === null ? {} : { artifactType: wanted };
   const path = last === undefined ? undefined : pathIn(name, `referrers/${digest}`, { ...filter, last });
   context.send(
@@ -43,15 +48,18 @@ export async function serveReferrers(
 }
 
 /** Returns as many descriptors as fit the manifest size limit, and at least one. `last` is set if more remain. */
-function onePage(referrers: readonly Referrer[]): {
+async function onePage(
+  referrers: readonly Referrer[],
+  complete: (referrer: Referrer) => Promise<Referrer>,
+): Promise<{
   readonly descriptors: string[];
   readonly last: Digest | undefined;
-} {
+}> {
   const descriptors: string[] = [];
   let size = 0;
   let last: Digest | undefined;
   for (const referrer of referrers) {
-    const text = JSON.stringify(descriptorOf(referrer));
+    const text = JSON.stringify(descriptorOf(await complete(referrer)));
     size += Buffer.byteLength(text) + 1;
     if (descriptors.length > 0 && size > limits.manifestBytes - 256) return { descriptors, last };
     descriptors.push(text);

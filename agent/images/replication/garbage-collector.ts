@@ -16,11 +16,9 @@ import type { StoredBlob } from '../blob-store/blob-store.ts';
 import type { Blobs } from '../blobs.ts';
 import { isExpired, type Reachable, reachable } from '../core/reachable.ts';
 import { tagsToDelete } from '../core/retention.ts';
-import type { ImageCalls } from '../image-calls.ts';
 import type { ImageCatalog } from '../image-catalog.ts';
 import type { ImagePeers } from '../image-peers.ts';
 import { manifestRecords, repositoryRecords, tagRecords } from '../records.ts';
-import type { LocalBlobIndex } from './local-blob-index.ts';
 import { PENDING_KEPT_MS } from './pending-blobs.ts';
 import type { Replication } from './replication.ts';
 
@@ -32,7 +30,6 @@ const STALE_PARTIAL_MS = 24 * 3_600_000;
 /** How long to wait for one steward's writes to reach the other members. */
 const GOSSIP_MS = 2_000;
 const REMOVE_BATCH = 32;
-const DROP_CALL_MS = 5_000;
 /** The maximum number of records of one repository that one sweep changes. */
 const WRITES_MAX = 1_000;
 
@@ -41,9 +38,7 @@ export interface GarbageCollectorDeps {
   readonly catalog: Pick<Catalog, 'list'>;
   readonly images: ImageCatalog;
   readonly peers: ImagePeers;
-  readonly calls: ImageCalls;
-  readonly localIndex: Pick<LocalBlobIndex, 'sizeOf'>;
-  readonly replication: Pick<Replication, 'locate' | 'isLeased' | 'deleted'>;
+  readonly replication: Pick<Replication, 'isLeased'>;
   readonly steward: Pick<Steward, 'change'>;
   readonly view: Pick<MeshView, 'containers'>;
   readonly clock: Clock;
@@ -73,16 +68,6 @@ export class GarbageCollector {
 
   constructor(deps: GarbageCollectorDeps) {
     this.#deps = deps;
-    deps.calls.handle('images.drop', async (_from, { digests }) => {
-      const referenced = deps.images.referencedBlobs();
-      deps.replication.deleted(digests);
-      const unneeded = digests.filter((digest) => !referenced.has(digest));
-      // Leased blobs are not removed now. A later sweep removes them, unless a manifest references them by then.
-      const dropped = unneeded.filter((digest) => deps.localIndex.sizeOf(digest) !== undefined);
-      // This also removes blobs that are still downloading.
-      await this.#remove(unneeded);
-      return { dropped };
-    });
   }
 
   start(): void {
@@ -106,32 +91,6 @@ export class GarbageCollector {
     const mine = this.#sweeping.then(sweep, sweep);
     this.#sweeping = mine.catch(() => undefined);
     return mine;
-  }
-
-  /** Removes an unreferenced blob from all hosts. Returns false if no host has it. @throws ShoalError conflict */
-  async dropEverywhere(digest: Digest): Promise<boolean> {
-    if (this.#deps.images.referencedBlobs().has(digest)) {
-      throw new ShoalError('conflict', msg('images.blob-in-use'));
-    }
-    const { replication, calls, peers, log } = this.#deps;
-    const located = (await replication.locate([digest])).get(digest)?.holders ?? [];
-    // Also ask the assigned holders, because the tracker does not know about replicas that are new or still downloading.
-    const holders = new Set([...located.map(({ hostId }) => hostId), ...peers.holdersOf(digest)]);
-    const dropped = await Promise.all(
-      [...holders]
-        .filter((hostId) => peers.isAlive(hostId))
-        .map(async (hostId) => {
-          try {
-            const request = { digests: [digest] };
-            return (await calls.call(hostId, 'images.drop', request, { timeoutMs: DROP_CALL_MS })).dropped;
-          } catch (error) {
-            if (!(error instanceof ShoalError)) throw error;
-            log.debug({ hostId, digest, error }, 'could not delete a blob on a host; its next sweep will remove it');
-            return [];
-          }
-        }),
-    );
-    return dropped.some((digests) => digests.length > 0);
   }
 
   async #sweep(graceMs: number): Promise<Collected> {

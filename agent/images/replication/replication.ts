@@ -126,11 +126,6 @@ export class Replication {
     return this.#leases.has(digest);
   }
 
-  /** Ends the leases on new replicas of these blobs, because a user is deleting them. */
-  deleted(digests: readonly Digest[]): void {
-    for (const digest of digests) this.#leases.forgetCopy(digest);
-  }
-
   /** Asks the trackers which hosts hold these blobs. Blobs whose trackers do not respond are left out, unless this host has them. */
   async locate(digests: readonly Digest[]): Promise<ReadonlyMap<Digest, BlobLocations[number]>> {
     return (await this.#locate(digests)).found;

@@ -87,7 +87,6 @@ export const backendMethods = [
   'wantBlob',
   'admitUpload',
   'uploaded',
-  'deleteBlob',
 ] as const satisfies readonly MethodOf<RegistryBackend>[];
 
 /** The signal of `wantBlob` stays active after the call returns, because the download continues while the HTTP request is open. */

@@ -32,7 +32,7 @@ export class LocalBlobs implements BlobCalls {
   complete = (digest: Digest, mismatchError?: Error) => this.#deps.store.complete(digest, mismatchError);
   fail = async (digest: Digest, error: Error) => this.#deps.store.fail(digest, error);
   readAll = (digest: Digest, maxBytes: number) => readWhole(this.#deps.store, digest, maxBytes);
-  write = (bytes: Uint8Array) => this.#deps.store.write(bytes);
+  write = (bytes: Uint8Array, like?: Digest) => this.#deps.store.write(bytes, like);
   readPiece = (digest: Digest, piece: number) => this.#deps.store.readPiece(digest, piece);
   beginUpload = () => this.#deps.store.beginUpload();
   append = (id: string, bytes: Uint8Array) => appendBytes(this.#deps.store, id, bytes);

@@ -1,11 +1,11 @@
-import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import { type Digest, digestParts, isDigest } from '../../../protocol/digest.ts';
+import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { isRepository, isTag } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { hashLike } from '../blob-store/hash-like.ts';
 import { AuthCache } from './auth-cache.ts';
 import { invalidResponse, statusFailure } from './failures.ts';
 import { HttpClient, readBody } from './http-client.ts';
@@ -205,12 +205,6 @@ function nextIn({ headers }: IncomingMessage): string | undefined {
 }
 
 const isOther = (digest: Digest, reference: string): boolean => isDigest(reference) && digest !== reference;
-
-/** Computes the digest of `bytes` with the algorithm of `digest`, or with SHA-256 by default. */
-function hashLike(digest: Digest | undefined, bytes: Uint8Array): Digest {
-  const algorithm = digest === undefined ? 'sha256' : digestParts(digest).algorithm;
-  return `${algorithm}:${createHash(algorithm).update(bytes).digest('hex')}` as Digest;
-}
 
 /** Returns whether the response headers match the requested range and the blob's size. */
 function matchesRange({ statusCode, headers }: IncomingMessage, { sizeBytes, start, end }: BlobRange): boolean {

@@ -115,7 +115,7 @@ describe('an invalid path', () => {
       ['/v2/', 'GET, HEAD'],
       ['/v2/a/tags/list', 'GET, HEAD'],
       ['/v2/a/manifests/b', 'GET, HEAD, PUT, DELETE'],
-      [`/v2/a/blobs/${DIGEST}`, 'GET, HEAD, DELETE'],
+      [`/v2/a/blobs/${DIGEST}`, 'GET, HEAD'],
       ['/v2/a/blobs/uploads/', 'POST'],
     ] as const) {
       const reply = await world.client.ask('PATCH', path);

@@ -72,12 +72,12 @@ export function pullSuite(clientOf: () => RegistryClient): void {
       expect([head.status, head.body.length]).toEqual([404, 0]);
     });
 
-    it('is reported as unknown after a delete', async () => {
+    it('cannot be deleted by a client', async () => {
       const [client, repository, bytes] = [clientOf(), newRepository(), randomBlob()];
       const path = `/v2/${repository}/blobs/${await client.pushBlob(repository, bytes)}`;
-      expect((await client.ask('DELETE', path)).status).toBe(202);
-      expect((await client.ask('GET', path)).status).toBe(404);
-      expect((await client.ask('DELETE', path)).status).toBe(404);
+      const refused = await client.ask('DELETE', path);
+      expect([refused.status, errorCode(refused)]).toEqual([405, 'UNSUPPORTED']);
+      expect((await client.ask('GET', path)).status).toBe(200);
     });
   });
 }

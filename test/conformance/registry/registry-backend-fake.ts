@@ -172,12 +172,6 @@ export class FakeRegistryBackend implements RegistryBackend {
     this.#repository(repository);
   }
 
-  async deleteBlob(repository: string, digest: Digest): Promise<void> {
-    await this.#enter('deleteBlob', repository);
-    if (this.#store.stat(digest) === undefined) throw notFound();
-    await this.#store.remove([digest]);
-  }
-
   async #enter(method: Method, repository: string, signal?: AbortSignal): Promise<void> {
     this.calls.push({ method, repository });
     signal?.throwIfAborted();

@@ -78,7 +78,6 @@ function backendOf(known: Partial<RegistryBackend>): RegistryBackend {
     wantBlob: unknown,
     admitUpload: refuse,
     uploaded: refuse,
-    deleteBlob: refuse,
     ...known,
   };
 }

@@ -1,4 +1,6 @@
+import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import type { Digest } from '../../../protocol/digest.ts';
 import { MiB, onMesh, seeds } from '../framework/agent-scenario.ts';
 import {
   descriptorOf,
@@ -125,5 +127,15 @@ it('a namespace over its quota accepts another tag for an existing image, but no
     await expect(registry.admitUpload('team/app', 1)).rejects.toMatchObject({ code: 'quota-exceeded' });
     const refused = mesh.settle(pushing(mesh.host(1), testImage('other', 1_000), 'team/app', '3'));
     await expect(refused).rejects.toMatchObject({ code: 'quota-exceeded' });
+  });
+});
+
+it('a manifest that is pushed under its sha512 digest is replicated and served under it', async () => {
+  await onMesh({ hosts: 3 }, async (mesh) => {
+    const digest = `sha512:${createHash('sha512').update(image.manifest).digest('hex')}` as Digest;
+    await push(mesh, 1, { ...image, digest }, 'team/app', '1');
+    await mesh.advance(500);
+    mesh.kill(1);
+    for (const host of mesh.running) await mesh.settle(pulling(host, 'team/app', digest));
   });
 });

@@ -432,36 +432,6 @@ describe('a layer shared by a pushed image and an upstream image', () => {
   });
 });
 
-describe('an unreferenced blob', () => {
-  it.each(seeds(3))('is removed from all hosts when it is deleted right after its upload (seed %i)', async (seed) => {
-    await onMesh({ hosts: 5, seed, latencyMs: 1, linkBytesPerS: 8 * MiB }, async (mesh) => {
-      const { registry } = mesh.host(1).services;
-      const [layer = new Uint8Array()] = image.layers;
-      const digest = sha256(layer);
-      await mesh.settle(pushingBlob(mesh.host(1), 'team/app', layer));
-      await mesh.settle(registry.deleteBlob('team/app', digest));
-      for (const host of mesh.hosts) {
-        const wanted = host.services.registry.wantBlob('team/app', digest, new AbortController().signal);
-        expect(await mesh.settle(wanted)).toBeUndefined();
-      }
-      await expect(mesh.settle(registry.deleteBlob('team/app', digest))).rejects.toMatchObject({ code: 'not-found' });
-      await mesh.advance(20_000);
-      expect(mesh.hosts.filter(({ layers }) => layers.stat(digest) !== undefined)).toEqual([]);
-    });
-  });
-});
-
-it('a blob can be deleted right after its manifest, and is removed later because a push may rely on it', async () => {
-  await onMesh({ hosts: 3 }, async (mesh) => {
-    const { registry } = mesh.host(1).services;
-    const [layer = new Uint8Array()] = image.layers;
-    await push(mesh, 1, image, 'team/app', '1');
-    await mesh.settle(registry.deleteManifest('team/app', image.digest));
-    await mesh.advance(500);
-    await mesh.settle(registry.deleteBlob('team/app', sha256(layer)));
-  });
-});
-
 it.each([
   ['repairs it from the other hosts', 3, { state: 'succeeded' }],
   ['reports the loss if no other host has it', 1, { state: 'failed', problem: { code: 'blob-unknown' } }],

@@ -126,7 +126,6 @@ it('the registry neither serves nor collects a snapshot', () =>
       expect(await registry.blobSize(repository, digest)).toBeUndefined();
       expect(await registry.wantBlob(repository, digest, signal)).toBeUndefined();
     }
-    await expect(registry.deleteBlob('team/web', digest)).rejects.toMatchObject({ code: 'not-found' });
     const config = Buffer.from('{}');
     const image = namedBy(
       MANIFEST_TYPE,

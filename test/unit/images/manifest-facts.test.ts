@@ -99,6 +99,8 @@ describe('manifest validation accepts', () => {
     expect(facts.revision).toBe('abc123');
     expect(Object.keys(facts.annotations ?? {})).toHaveLength(32);
     expect(facts.annotations).not.toHaveProperty('long');
+    expect(facts.hasMoreAnnotations).toBe(true);
+    expect(factsOf(image({ annotations: { a: 'b' } }), OCI).hasMoreAnnotations).toBeUndefined();
   });
 });
 

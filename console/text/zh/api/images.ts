@@ -35,7 +35,7 @@ export const images: Record<keyof typeof english, string> = {
   'images.blob-not-found': '没有主机持有 blob {digest}。',
   'images.manifest-invalid': '清单无效：{problems*；}。',
   'images.manifest-field-error': '{pointer} {problem}',
-  'images.manifest-digest-mismatch': '清单与请求中的摘要不符。清单摘要必须使用 sha256。',
+  'images.manifest-digest-mismatch': '清单与请求中的摘要不符。',
   'images.manifest-references-missing': '清单引用了镜像仓库中不存在的内容：{digests*、}。请先推送这些内容。',
   'images.manifest-size-mismatch': '清单声明 {digest} 为 {sizeBytes} 字节，但该 blob 实际为 {actualBytes} 字节。',
   'images.push-to-upstream':
@@ -48,7 +48,6 @@ export const images: Record<keyof typeof english, string> = {
   'images.image-in-use': '镜像“{repository}@{digest}”正被{dependent}使用。请先删除后者，或强制删除。',
   'images.dependent-version': '应用“{group}/{app}”（版本 {number}）',
   'images.dependent-index': '标签为“{tag}”的索引',
-  'images.blob-in-use': '无法删除该 blob，因为仍有清单引用它。不再被引用后，它会被自动回收。',
   'images.quota-full': '命名空间“{namespace}”已满：{quota} 的配额已使用 {used}。请删除镜像，或调高配额。',
   'images.quota-upload-too-large':
     '命名空间“{namespace}”的 {quota} 配额已使用 {used}，无法再容纳 {size}。请删除镜像，或调高配额。',
