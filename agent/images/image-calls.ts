@@ -7,7 +7,7 @@ import { msg } from '../../protocol/messages/message.ts';
 import { Bytes, HostIdSchema } from '../../protocol/schemas/common.ts';
 import { DigestSchema, ManifestRecord, RepositoryName } from '../../protocol/schemas/image.ts';
 import { codedDetail } from '../../protocol/schemas/message.ts';
-import { decodeJson, encodeJson } from '../catalog/record-body.ts';
+import { CatalogRecordSchema, decodeJson, encodeJson } from '../catalog/record-body.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Transport } from '../mesh/transport.ts';
 
@@ -28,6 +28,8 @@ const Failure = Type.Object({
 const bits = Type.String({ pattern: '^[A-Za-z0-9+/=]*$', maxLength: limits.pieces });
 /** A tag or a digest. The handler validates the format. */
 const Reference = Type.String({ minLength: 1, maxLength: 160 });
+/** The sender's catalog records of a tag and its manifest, including tombstones. */
+const ReferenceRecords = Type.Optional(Type.Array(CatalogRecordSchema, { maxItems: 2 }));
 
 const bodies = {
   /** Asks a blob's tracker for peers. A downloading host repeats this every few seconds until it has all pieces. */
@@ -98,8 +100,9 @@ const bodies = {
       reference: Reference,
       /** Fetch the manifest from the upstream again, because no member can provide its content. */
       refetch: Type.Boolean(),
+      known: ReferenceRecords,
     }),
-    reply: Type.Object({ record: Type.Union([ManifestRecord, Type.Null()]) }),
+    reply: Type.Object({ record: Type.Union([ManifestRecord, Type.Null()]), known: ReferenceRecords }),
   },
   /** Asks a host for its blob downloads in progress. */
   'images.transfers': {

@@ -7,7 +7,6 @@ import { msg } from '../../protocol/messages/message.ts';
 import type { ManifestRecord } from '../../protocol/schemas/image.ts';
 import type { CommandService } from '../catalog/command-service.ts';
 import type { Clock } from '../lib/clock.ts';
-import type { Log } from '../lib/log.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
 import type { Blobs } from './blobs.ts';
 import { isRenewalDue } from './core/reachable.ts';
@@ -16,6 +15,7 @@ import type { ImageCatalog } from './image-catalog.ts';
 import type { ImagePeers } from './image-peers.ts';
 import { readManifest } from './read-manifest.ts';
 import { repositoryRecords } from './records.ts';
+import { mergeReferenceRecords, type ReferenceRecordsDeps, referenceRecords } from './reference-records.ts';
 import type { UpstreamConfigs } from './swarm/upstream-configs.ts';
 import type { ListPath, UpstreamList, UpstreamManifest } from './upstream/upstream.ts';
 
@@ -26,7 +26,9 @@ const NEGATIVE_CACHE_MS = 1_000;
 /** After an upstream fails, its tags resolve to their last known digests for this long without another request. */
 const DOWN_MS = 30_000;
 /** The timeout for a steward to resolve an upstream reference, which takes two upstream requests and a catalog write. */
-const RESOLVE_CALL_MS = 45_000;
+const RESOLVE_CALL_MS = 150_000;
+/** How long a known tag waits for the upstream before its last digest is used. containerd gives up after 30 s. */
+const KNOWN_TAG_MS = 20_000;
 /** The timeout for a call that the steward can serve from local state. */
 const QUICK_CALL_MS = 2_000;
 /** How many stewards are tried before this member asks the upstream itself. */
@@ -37,7 +39,7 @@ const RESOLVED_MAX = 1_024;
 /** Errors that mean the upstream is temporarily unavailable. The last known digest is used instead. */
 const TRANSIENT_ERRORS: readonly ErrorCode[] = ['upstream-unavailable', 'timeout'];
 
-export interface UpstreamImagesDeps {
+export interface UpstreamImagesDeps extends ReferenceRecordsDeps {
   readonly blobs: Blobs;
   readonly images: ImageCatalog;
   readonly upstreamConfigs: UpstreamConfigs;
@@ -45,7 +47,6 @@ export interface UpstreamImagesDeps {
   readonly calls: ImageCalls;
   readonly commands: Pick<CommandService, 'run'>;
   readonly clock: Clock;
-  readonly log: Log;
 }
 
 interface Resolved {
@@ -66,9 +67,13 @@ export class UpstreamImages {
 
   constructor(deps: UpstreamImagesDeps) {
     this.#deps = deps;
-    deps.calls.handle('images.resolve', async (_from, { repository, reference, refetch }, signal) => {
-      if (upstreamOf(repository) === undefined) return { record: this.#known(repository, reference) ?? null };
-      return { record: (await this.#resolveCached(repository, reference, refetch, signal)) ?? null };
+    deps.calls.handle('images.resolve', async (_from, { repository, reference, refetch, known }, signal) => {
+      await mergeReferenceRecords(deps, known);
+      const record =
+        upstreamOf(repository) === undefined
+          ? this.#known(repository, reference)
+          : await this.#resolveCached(repository, reference, refetch, signal);
+      return { record: record ?? null, known: referenceRecords(deps, repository, reference) };
     });
   }
 
@@ -87,6 +92,9 @@ export class UpstreamImages {
     const { peers, images, log } = this.#deps;
     const known = isDigest(reference) && !refetch ? images.manifest(repository, reference) : undefined;
     if (known !== undefined) return { record: known, holder: known.pushedTo };
+    // The catalog may have a newer digest than a cached lookup.
+    const found = (record: ManifestRecord | undefined, holder: HostId) =>
+      record && { record: this.#known(repository, reference) ?? record, holder };
     // If a steward is unreachable or cannot store the manifest, try the next live member in rank.
     const asked: HostId[] = [];
     while (asked.length < STEWARDS) {
@@ -95,21 +103,22 @@ export class UpstreamImages {
       if (steward === undefined) break;
       asked.push(steward);
       try {
-        const { record } = await this.#askSteward(steward, { repository, reference, refetch }, signal);
-        return record === null ? undefined : { record, holder: steward };
+        const request = { repository, reference, refetch, known: referenceRecords(this.#deps, repository, reference) };
+        const reply = await this.#askSteward(steward, request, signal);
+        await mergeReferenceRecords(this.#deps, reply.known);
+        return found(reply.record ?? undefined, steward);
       } catch (error) {
         const isHostSpecific = error instanceof ShoalError && HOST_SPECIFIC_ERRORS.includes(error.code);
         if (!isHostSpecific || signal.aborted) throw error;
         log.debug({ steward, repository, error }, 'the steward of the repository did not respond');
       }
     }
-    const record = await this.#resolveCached(repository, reference, refetch, signal);
-    return record === undefined ? undefined : { record, holder: peers.hostId };
+    return found(await this.#resolveCached(repository, reference, refetch, signal), peers.hostId);
   }
 
   /**
    * Resolves a tag or digest of a pushed image. It asks the repository's steward, which also knows about a push that has just
-   * gone through another host. If the steward is unreachable, it uses the local catalog.
+   * gone through another host. The result always comes from the local catalog, because a returning steward may be behind it.
    */
   async resolvePushed(repository: string, reference: string, signal: AbortSignal): Promise<ManifestRecord | undefined> {
     const { peers, calls, log } = this.#deps;
@@ -118,18 +127,13 @@ export class UpstreamImages {
     const steward = stewardOf(repositoryRecords.key(repository), peers.alive()) ?? peers.hostId;
     try {
       const options = { timeoutMs: QUICK_CALL_MS, signal };
-      const { record } = await calls.call(
-        steward,
-        'images.resolve',
-        { repository, reference, refetch: false },
-        options,
-      );
-      return record ?? own;
+      const { known } = await calls.call(steward, 'images.resolve', { repository, reference, refetch: false }, options);
+      await mergeReferenceRecords(this.#deps, known);
     } catch (error) {
       if (!(error instanceof ShoalError) || signal.aborted) throw error;
       log.debug({ steward, repository, error }, 'the steward of the repository did not respond');
-      return own;
     }
+    return this.#known(repository, reference);
   }
 
   /** Lists tags or referrers directly from the upstream, because the catalog has only what was pulled. This is rare, so it bypasses the steward. */
@@ -204,13 +208,31 @@ export class UpstreamImages {
   }
 
   async #resolveUpstream(repository: string, reference: string, refetch: boolean): Promise<ManifestRecord | undefined> {
-    const { images, clock } = this.#deps;
+    const { clock, log } = this.#deps;
     const host = upstreamOf(repository)?.host ?? '';
-    const isDown = (this.#downUntilMs.get(host) ?? 0) > clock.monotonicMs();
-    const last = isDown && !refetch ? this.#known(repository, reference) : undefined;
-    if (last !== undefined) return last;
+    const last = refetch ? undefined : this.#known(repository, reference);
+    if (last === undefined) return this.#lookUp(repository, reference, refetch);
+    if ((this.#downUntilMs.get(host) ?? 0) > clock.monotonicMs()) return last;
+    const late = Promise.withResolvers<ManifestRecord>();
+    const cancel = clock.after(KNOWN_TAG_MS, () => {
+      log.warn({ repository }, 'the upstream registry is slow; using the last known digest of the tag');
+      this.#downUntilMs.set(host, clock.monotonicMs() + DOWN_MS);
+      late.resolve(last);
+    });
+    // A late lookup continues, so that the tag is current for the next pull.
+    return Promise.race([this.#lookUp(repository, reference, refetch, cancel), late.promise]).finally(cancel);
+  }
+
+  async #lookUp(
+    repository: string,
+    reference: string,
+    refetch: boolean,
+    onDigest?: () => void,
+  ): Promise<ManifestRecord | undefined> {
+    const { images } = this.#deps;
     try {
       const digest = isDigest(reference) ? reference : await this.#digestOf(repository, reference);
+      onDigest?.();
       const known = images.manifest(repository, digest);
       const tag = isDigest(reference) ? undefined : reference;
       if (known !== undefined && !refetch) {

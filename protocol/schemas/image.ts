@@ -154,7 +154,7 @@ export const RegistryHost = Type.String({
   maxLength: 128,
 });
 
-export const UpstreamUrl = Type.String({ pattern: '^https?://[^/?#@]+$', maxLength: 256 });
+export const UpstreamUrl = Type.String({ pattern: '^https?://[^/?#@]+(/[A-Za-z0-9._~%/-]*)?$', maxLength: 256 });
 export const UpstreamUser = Type.String({ minLength: 1, maxLength: 256 });
 
 /** The address and login of an upstream registry. The password is encrypted with the mesh key, so only members can read it. */

@@ -7,8 +7,8 @@ import type { ExtraSpec, Version, VersionSpec } from '../../../protocol/schemas/
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import type { AppsPlatform, ResolvedImage } from '../api.ts';
 
-/** The timeout for resolving an image at an upstream registry. The command that follows has its own timeout. */
-const RESOLVE_MS = 15_000;
+/** The timeout for resolving an image at an upstream registry, below the CLI's 30 s. The command that follows has its own timeout. */
+const RESOLVE_MS = 25_000;
 
 /** The query parameter of requests that create a version from an earlier one. */
 export const keepImageQuery = {

@@ -8,14 +8,14 @@ import type { UpstreamAccess } from './upstream.ts';
 
 const CACHE_MAX = 1_000;
 const TOKEN_BODY_BYTES = 64 * 1_024;
-const TOKEN_MS = 10_000;
+const TOKEN_MS = 30_000;
 /** The lifetime of a token without `expires_in` (Docker registry token spec). */
 const EXPIRES_IN_S = 60;
 const EXPIRES_IN_S_MAX = 24 * 3_600;
 /** Subtracted from a token's lifetime, so that it does not expire during a request. */
 const MARGIN_MS = 5_000;
-/** The characters allowed in a bearer token (RFC 6750, 2.1). */
-const TOKEN = /^[A-Za-z0-9\-._~+/]{1,16384}=*$/;
+/** Docker treats a token as opaque, so accept all printable ASCII and not only the characters of RFC 6750. */
+const TOKEN = /^[\x20-\x7e]+$/;
 
 interface CachedHeader {
   readonly header: string;
@@ -80,17 +80,20 @@ export class AuthCache {
     signal: AbortSignal,
   ): Promise<CachedHeader> {
     const url = new URL(realm);
-    if (service !== undefined) url.searchParams.set('service', service);
-    url.searchParams.set('scope', wanted ?? scope);
+    if (service) url.searchParams.set('service', service);
+    // Docker sends one parameter per scope, always asks for the repository's own scope, and names the account.
+    for (const each of new Set(`${wanted ?? ''} ${scope}`.trim().split(/\s+/))) url.searchParams.append('scope', each);
+    if (access.login !== undefined) url.searchParams.set('account', access.login.username);
     if (access.login !== undefined && !canSendCredentials(access.url, url))
       throw invalidResponse(msg('registry.upstream-insecure-login', { resource }));
     const authorization = access.login && basicOf(access, resource);
     const spec = { method: 'GET', url, headers: {}, authorization, resource, timeoutMs: TOKEN_MS } as const;
     const askedAtMs = this.#clock.monotonicMs();
     const response = await this.#http.send(spec, signal);
-    if (response.statusCode !== 200) {
+    const status = response.statusCode ?? 0;
+    if (status < 200 || status > 299) {
       response.destroy();
-      throw tokenFailure(response.statusCode ?? 0, resource);
+      throw tokenFailure(status, resource);
     }
     const readLimits = { maxBytes: TOKEN_BODY_BYTES, timeoutMs: TOKEN_MS, resource };
     const token = tokenIn(await readBody(response, readLimits, this.#clock, signal));
@@ -120,10 +123,12 @@ function tokenIn(body: Buffer): { readonly text: string; readonly expiresInS: nu
   try {
     const json: unknown = JSON.parse(body.toString('utf8'));
     if (typeof json !== 'object' || json === null) return undefined;
-    const names = ['token' in json && json.token, 'access_token' in json && json.access_token];
-    const text = names.find((value) => typeof value === 'string');
-    if (text === undefined || !TOKEN.test(text)) return undefined;
-    const declared = 'expires_in' in json && typeof json.expires_in === 'number' ? json.expires_in : EXPIRES_IN_S;
+    // As in Docker, field names are case-insensitive, and `access_token` wins unless it is empty.
+    const fields = new Map<string, unknown>(Object.entries(json).map(([name, value]) => [name.toLowerCase(), value]));
+    const text = fields.get('access_token') || fields.get('token');
+    if (typeof text !== 'string' || !TOKEN.test(text)) return undefined;
+    const expiresIn = fields.get('expires_in');
+    const declared = typeof expiresIn === 'number' ? expiresIn : EXPIRES_IN_S;
     return { text, expiresInS: Math.min(EXPIRES_IN_S_MAX, Math.max(EXPIRES_IN_S, declared)) };
   } catch {
     return undefined;

@@ -10,7 +10,9 @@ const SOCKETS_PER_ORIGIN = 32;
 /** The total includes idle keep-alive connections. */
 const SOCKETS = 128;
 const IDLE_MS = 30_000;
-const REDIRECTS_MAX = 5;
+const REDIRECTS_MAX = 10;
+/** A registry may be slow to respond, but one that does not accept a connection in this time is down. */
+const CONNECT_MS = 10_000;
 const REDIRECT_STATUS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 const URL_LENGTH_MAX = 8_192;
 
@@ -100,13 +102,29 @@ export class HttpClient {
   ): Promise<IncomingMessage> {
     for (let tries = 1; ; tries++) {
       const request = this.#request(spec, isSameOrigin);
+      const cancel = this.#limitConnect(request, spec);
       try {
         return await responseOf(request, spec, signal, overdue);
       } catch (error) {
         const isStale = request.reusedSocket && !signal.aborted && !overdue.aborted && !this.#isClosed;
         if (!isStale || tries > SOCKETS_PER_ORIGIN) throw error;
+      } finally {
+        cancel();
       }
     }
+  }
+
+  #limitConnect(request: ClientRequest, { url, resource }: HttpRequest): () => void {
+    const cancel = this.#clock.after(CONNECT_MS, () => {
+      // `destroy` alone reports nothing while the request still waits for a socket, such as a proxy tunnel.
+      request.emit('error', timedOut(resource, CONNECT_MS));
+      request.destroy();
+    });
+    request.once('socket', (socket) => {
+      if (socket.connecting) socket.once(url.protocol === 'https:' ? 'secureConnect' : 'connect', cancel);
+      else cancel();
+    });
+    return cancel;
   }
 
   #request({ method, url, headers, authorization }: HttpRequest, isSameOrigin: boolean): ClientRequest {

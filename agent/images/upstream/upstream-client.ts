@@ -11,8 +11,9 @@ import { invalidResponse, statusFailure } from './failures.ts';
 import { HttpClient, readBody } from './http-client.ts';
 import type { ListPath, Upstream, UpstreamAccess, UpstreamList, UpstreamManifest } from './upstream.ts';
 
-const HEADERS_MS = 10_000;
-const MANIFEST_MS = 30_000;
+/** On a cache miss, a caching proxy responds only after its own download. */
+const HEADERS_MS = 60_000;
+const MANIFEST_MS = 60_000;
 const MEDIA_TYPE = /^[a-z0-9][a-z0-9.+-]{0,126}\/[a-z0-9][a-z0-9.+-]{0,126}$/;
 const MANIFEST_TYPES = [
   'application/vnd.oci.image.index.v1+json',
@@ -75,9 +76,8 @@ export class UpstreamClient implements Upstream {
     response.resume();
     const digest = digestIn(response);
     if (response.statusCode === 200 && digest !== undefined && !isOther(digest, reference)) return digest;
-    // If the registry does not support HEAD or returns no digest, fetch the manifest itself.
-    const needsGet = response.statusCode === 200 || response.statusCode === 405 || response.statusCode === 501;
-    if (!needsGet) throw statusFailure(response.statusCode ?? 0, resourceOf(access, repository, reference));
+    // Like Docker, trust only GET for errors: some registries return 403, 404 or 500 for every HEAD. A rate limit is the exception.
+    if (response.statusCode === 429) throw statusFailure(429, resourceOf(access, repository, reference));
     return (await this.manifest(access, repository, reference, signal)).digest;
   }
 
@@ -164,7 +164,7 @@ export class UpstreamClient implements Upstream {
     throw statusFailure(status, resourceOf(access, repository, wanted.reference));
   }
 
-  /** Sends a request. After a 401 it authenticates and retries once. */
+  /** Sends a request. If the registry requires it, authenticates and retries once. */
   async #request(
     access: UpstreamAccess,
     repository: string,
@@ -174,18 +174,40 @@ export class UpstreamClient implements Upstream {
     const resource = resourceOf(access, repository, reference);
     if (!isRepository(repository) || (!isTag(reference) && !isDigest(reference)))
       throw new ShoalError('invalid-request', msg('registry.upstream-invalid-name', { resource }));
-    const url = URL.parse(`/v2/${repository}/${kind}/${reference}`, access.url);
+    const root = `${access.url.replace(/\/+$/, '')}/v2/`;
+    const url = URL.parse(`${root}${repository}/${kind}/${reference}`);
     if (url === null || !/^https?:$/.test(url.protocol))
       throw new ShoalError('invalid-request', msg('registry.upstream-invalid-url', { resource }));
     url.search = query;
     const scope = `repository:${repository}:pull`;
     const send = (authorization: string | undefined) =>
       this.#http.send({ method, url, headers, authorization, resource, timeoutMs: HEADERS_MS }, signal);
-    const response = await send(this.#auth.cached(access, scope));
-    if (response.statusCode !== 401) return response;
+    const cached = this.#auth.cached(access, scope);
+    const response = await send(cached);
+    const status = response.statusCode;
+    // Some registries hide private repositories from anonymous clients instead of challenging them.
+    const canBeHidden = (status === 403 || status === 404) && cached === undefined && access.login !== undefined;
+    if (status !== 401 && !canBeHidden) return response;
     response.destroy();
-    const challenge = response.headers['www-authenticate'];
+    const own = status === 401 ? response.headers['www-authenticate'] : undefined;
+    const challenge = own ?? (await this.#challengeAt(new URL(root), resource, signal));
+    if (challenge === undefined) return response;
     return send(await this.#auth.obtain(access, scope, challenge, resource, signal));
+  }
+
+  /** Returns the challenge of `/v2/`. Docker reads it only there, so some registries send it nowhere else. */
+  async #challengeAt(url: URL, resource: string, signal: AbortSignal): Promise<string | undefined> {
+    const request = {
+      method: 'GET',
+      url,
+      headers: {},
+      authorization: undefined,
+      resource,
+      timeoutMs: HEADERS_MS,
+    } as const;
+    const response = await this.#http.send(request, signal);
+    response.destroy();
+    return response.statusCode === 401 ? response.headers['www-authenticate'] : undefined;
   }
 }
 

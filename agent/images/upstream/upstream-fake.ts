@@ -36,6 +36,8 @@ export class FakeUpstream implements Upstream {
   readonly requests: UpstreamRequest[] = [];
   /** Blob bytes sent, including those sent to clients that had already disconnected. */
   sentBytes = 0;
+  /** An extra delay before every response. */
+  delayMs = 0;
 
   constructor(options: FakeUpstreamOptions) {
     this.#options = options;
@@ -148,6 +150,7 @@ export class FakeUpstream implements Upstream {
     reference: string,
     signal: AbortSignal,
   ): Promise<void> {
+    if (this.delayMs > 0 && !(await pause(this.#options.clock, this.delayMs, signal))) throw cancelled();
     const { clock, roundTripMs = 0 } = this.#options;
     this.requests.push({ kind, name: nameOf(url, repository, reference) });
     if (!(await pause(clock, roundTripMs, signal))) throw cancelled();

@@ -2,7 +2,7 @@ import type { Digest } from '../../../protocol/digest.ts';
 
 /** The address of an upstream registry and the credentials for it. */
 export interface UpstreamAccess {
-  /** A URL without a path, such as `https://registry-1.docker.io`. */
+  /** The URL that `/v2/` is appended to, such as `https://registry-1.docker.io` or `https://mirror.corp/hub`. */
   readonly url: string;
   readonly login: { readonly username: string; readonly password: string } | undefined;
 }

@@ -14,7 +14,7 @@ import { type Column, Table } from '../../ui/table.tsx';
 import { TextField } from '../../ui/text-field.tsx';
 
 const HOST = /^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?(?::[0-9]{1,5})?$/;
-const URL = /^https?:\/\/[^/?#@]+$/;
+const URL = /^https?:\/\/[^/?#@]+(\/[A-Za-z0-9._~%/-]*)?$/;
 
 /** Lists the upstream registries that have a custom URL or credentials. Passwords are write-only. */
 export function RegistriesTab() {

@@ -103,6 +103,15 @@ function referrersSuite(clientOf: () => RegistryClient): void {
       expect(found).toMatchObject({ size: made[0]?.bytes.length, annotations: { 'org.example.by': 'a test' } });
     });
 
+    it('include all annotations, however many and long they are', async () => {
+      const other = newRepository();
+      const annotations = Object.fromEntries(Array.from({ length: 40 }, (_, at) => [`key${at}`, 'x'.repeat(at * 100)]));
+      const manifest = await artifact(clientOf(), other, sbom, { subject: descriptorOf(image), annotations });
+      await clientOf().pushManifest(other, manifest.digest, manifest);
+      const reply = await clientOf().ask('GET', `/v2/${other}/referrers/${image.digest}`);
+      expect(jsonOf(reply)).toMatchObject({ manifests: [{ annotations }] });
+    });
+
     it('can be filtered by artifact type', async () => {
       const reply = await ask(`?artifactType=${encodeURIComponent(signature)}`);
       expect(reply.headers['oci-filters-applied']).toBe('artifactType');

@@ -116,7 +116,13 @@ export class FakeRegistryBackend implements RegistryBackend {
   async referrers(repository: string, digest: Digest): Promise<readonly Referrer[]> {
     await this.#enter('referrers', repository);
     const manifests = this.#repositories.get(repository)?.manifests.values() ?? [];
-    return [...manifests].filter(({ subject }) => subject === digest);
+    return [...manifests]
+      .filter(({ subject }) => subject === digest)
+      .map((referrer) =>
+        Object.keys(referrer.annotations ?? {}).length > 32
+          ? { ...referrer, annotations: undefined, hasMoreAnnotations: true }
+          : referrer,
+      );
   }
 
   /** Simulates an upstream that has its own page tokens and no referrers API. */

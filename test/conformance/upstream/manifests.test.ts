@@ -374,3 +374,60 @@ describe('a registry that requires authentication', () => {
     await expect(asked).rejects.toMatchObject({ code: 'upstream-unavailable' });
   });
 });
+
+describe('like Docker, the client accepts', () => {
+  it.each([400, 401, 403, 404, 500])('a registry that returns %i for every HEAD', async (status) => {
+    const hub = await registry(({ method }, response) =>
+      method === 'HEAD' ? response.writeHead(status).end() : sendManifest(response),
+    );
+    expect(await client().resolve(at(hub), 'a', 'b', never)).toBe(digestOf(MANIFEST));
+  });
+
+  it.each(['/hub', '/hub/'])('a registry under the path %s', async (prefix) => {
+    const hub = await registry((_request, response) => sendManifest(response));
+    await client().manifest(at({ url: hub.url + prefix }), 'a', 'b', never);
+    expect(hub.asked.map(({ path }) => path)).toEqual(['/hub/v2/a/manifests/b']);
+  });
+
+  it('a slow response', async () => {
+    const clock = new FakeClock();
+    const hub = await registry((_request, response) => void clock.advance(50_000).then(() => sendManifest(response)));
+    expect(await client(clock).resolve(at(hub), 'a', 'b', never)).toBe(digestOf(MANIFEST));
+  });
+
+  it.each([401, 403, 404])('a registry that challenges only at /v2/, and returns %i elsewhere', async (status) => {
+    const hub = await registry(({ url, headers }, response) => {
+      if (url === '/v2/') refuse(response, 'Basic realm="x"');
+      else if (headers.authorization === undefined) response.writeHead(status).end();
+      else sendManifest(response);
+    });
+    expect(await client().resolve(at(hub, LOGIN), 'a', 'b', never)).toBe(digestOf(MANIFEST));
+  });
+
+  it.each([
+    { token: '', access_token: 'a:b|c' },
+    { token: 'other', access_token: 'a:b|c' },
+    { token: 'a:b|c', access_token: '' },
+    { Token: 'a:b|c' },
+  ])('several scopes, and the token response %j', async (body) => {
+    const hub = await registry(({ url, headers }, response) => {
+      if (url?.startsWith('/token')) response.writeHead(201).end(JSON.stringify(body));
+      else if (headers.authorization === 'Bearer a:b|c') sendManifest(response);
+      else refuse(response, `Bearer realm="http://${headers.host}/token",service="",scope="x y"`);
+    });
+    await client().manifest(at(hub, LOGIN), 'a', 'b', never);
+    expect(hub.asked[1]?.path).toBe('/token?scope=x&scope=y&scope=repository%3Aa%3Apull&account=mila');
+  });
+});
+
+it('a registry that never completes the TLS handshake times out early', async () => {
+  const clock = new FakeClock();
+  const mute = createServer((socket) => {
+    socket.on('error', () => {}).resume();
+    void clock.advance(10_000);
+  });
+  await new Promise<void>((resolve) => mute.listen(0, '127.0.0.1', resolve));
+  const url = `https://127.0.0.1:${(mute.address() as AddressInfo).port}`;
+  await expect(client(clock).resolve(at({ url }), 'a', 'b', never)).rejects.toMatchObject({ code: 'timeout' });
+  await new Promise((resolve) => mute.close(resolve));
+});

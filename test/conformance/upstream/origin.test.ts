@@ -225,7 +225,7 @@ describe('an upstream blob', () => {
       response.writeHead(302, { location: location(hub.url) }).end(),
     );
     expect(await inTime(clock, to.fetch(hub))).toMatchObject({ code: 'upstream-unavailable' });
-    expect(hub.asked.length).toBeLessThanOrEqual(36);
+    expect(hub.asked.length).toBeLessThanOrEqual(66);
   });
 
   it('resumes if the download stalls or is too slow', async () => {

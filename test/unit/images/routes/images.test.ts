@@ -227,7 +227,7 @@ describe('bad input', () => {
     ['a registry with a path', upstream({}, 'ghcr.io%2Fx'), 400, '/host'],
     ['a registry with a login in its name', upstream({}, 'a%40ghcr.io'), 400, '/host'],
     ['a registry host without a dot or port', upstream({}, 'team'), 400, '/host'],
-    ['an address with a path', upstream({ url: 'http://10.0.0.5/x' }), 400, '/url'],
+    ['an address with a query', upstream({ url: 'http://10.0.0.5/x?y' }), 400, '/url'],
     ['an address with a login', upstream({ url: 'http://a:b@10.0.0.5' }), 400, '/url'],
     ['an address that is not HTTP', upstream({ url: 'file:///etc' }), 400, '/url'],
     ['an empty password', upstream({ username: 'a', password: '' }), 400, '/password'],
