@@ -36,7 +36,7 @@ const purposeOf = (group: string, name: string): string => `secret ${group}/${na
 
 export interface SecretValuesDeps {
   readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
-  readonly catalog: Pick<Catalog, 'list'>;
+  readonly catalog: Pick<Catalog, 'list' | 'record'>;
   readonly cipher: SecretCipher;
   readonly view: { stewardOf(key: string): HostId | undefined };
   readonly clock: Clock;
@@ -72,7 +72,10 @@ export class SecretValues {
     for (let round = 1; ; round++) {
       const local = new Map(names.flatMap((name) => this.#local(group, name).map((one) => [name, one] as const)));
       const known = names.map((name) => ({ name, id: local.get(name)?.id ?? '' }));
-      const newer = await this.#askSteward({ group, known }, signal);
+      // A returning steward may still have a version that was deleted.
+      const newer = (await this.#askSteward({ group, known }, signal)).filter(
+        ({ name, id }) => this.#deps.catalog.record(secretVersionRecords.key(group, name, id))?.deleted !== true,
+      );
       const found = new Map([...local, ...newer.map((one) => [one.name, one] as const)]);
       const missing = names.find((name) => !found.has(name));
       if (missing === undefined) return found;

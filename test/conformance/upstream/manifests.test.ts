@@ -193,7 +193,7 @@ describe('upstream manifests', () => {
     const ended = got.catch((error: unknown) => error);
     await waitFor('the request', () => slow.asked.length === 1);
     const error = await waitFor('the end', async () => {
-      await clock.advance(1_000);
+      await clock.advance(10_000);
       return Promise.race([ended, undefined]);
     });
     expect(error).toMatchObject({ code: 'timeout' });

@@ -12,12 +12,18 @@ type Transport = SecretValuesDeps['transport'];
 const { signal } = new AbortController();
 
 /** Creates a member whose catalog has received the given values of `web/db`. */
-function member(hostId: string, received: readonly string[], transport: Partial<Transport> = {}) {
+function member(
+  hostId: string,
+  received: readonly string[],
+  transport: Partial<Transport> = {},
+  hasTombstones = false,
+) {
   const world = newWorld();
   const values = new SecretValues({
     transport: { hostId: hostId as HostId, handle() {}, call: async () => new Uint8Array(), ...transport },
     catalog: {
       list: (prefix) => world.list(prefix).map((record) => ({ ...record, revision: '' })),
+      record: (key) => (hasTombstones ? { key, deleted: true } : undefined),
     } as SecretValuesDeps['catalog'],
     cipher: new SecretCipher(new Uint8Array(32)),
     view: { stewardOf: () => 'steward' as HostId },
@@ -35,12 +41,13 @@ function member(hostId: string, received: readonly string[], transport: Partial<
   return { world, values, read };
 }
 
-it("uses the steward's version if this member has not received it yet", async () => {
+it("uses the steward's version if this member has not received or deleted it yet", async () => {
   const handlers: Parameters<Transport['handle']>[1][] = [];
   member('steward', ['old', 'new'], { handle: (_method, handler) => void handlers.push(handler) });
   const call: Transport['call'] = async (to, _method, body) => (await handlers[0]?.(to, body, signal)) ?? body;
   expect(await member('host', ['old'], { call }).read()).toEqual(['new']);
   expect(await member('host', [], { call }).read()).toEqual(['new']);
+  expect(await member('host', ['old'], { call }, true).read()).toEqual(['old']);
 });
 
 it('uses the local version if the steward is unreachable', async () => {
