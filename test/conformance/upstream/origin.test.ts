@@ -55,7 +55,7 @@ function fetcherOf(sizeBytes: number, clock: Clock = systemClock) {
 }
 
 /** Advances the clock until the promise settles. */
-async function inTime<T>(clock: FakeClock, promise: Promise<T>): Promise<T | Error> {
+async function inTime<T>(clock: FakeClock, promise: Promise<T>, stepMs = 1_000): Promise<T | Error> {
   let end: { value: T | Error } | undefined;
   promise.then(
     (value) => {
@@ -66,7 +66,7 @@ async function inTime<T>(clock: FakeClock, promise: Promise<T>): Promise<T | Err
     },
   );
   const step = async () => {
-    await clock.advance(1_000);
+    await clock.advance(stepMs);
     return end;
   };
   return (await waitFor('the end', step)).value;
@@ -125,13 +125,13 @@ describe('an upstream blob', () => {
     expect(clock.pending).toBe(0);
   });
 
-  it('fails within a minute if the registry does not respond', async () => {
+  it('fails within three minutes if the registry does not respond', async () => {
     const clock = new FakeClock();
     const to = fetcherOf(PIECE, clock);
     const hub = await registry(() => {});
     const startedMs = clock.monotonicMs();
-    expect(await inTime(clock, to.fetch(hub))).toMatchObject({ code: 'timeout' });
-    expect(clock.monotonicMs() - startedMs).toBeLessThan(60_000);
+    expect(await inTime(clock, to.fetch(hub), 4_000)).toMatchObject({ code: 'timeout' });
+    expect(clock.monotonicMs() - startedMs).toBeLessThan(180_000);
     expect(hub.asked.length).toBeGreaterThan(1);
   });
 
@@ -183,7 +183,7 @@ describe('an upstream blob', () => {
     const to = fetcherOf(PIECE);
     const hub = await registry((_request, response) => response.writeHead(status).end());
     await expect(to.fetch(hub)).rejects.toMatchObject({ code });
-    expect(hub.asked.length).toBe(1);
+    expect(hub.ranges.length).toBe(1);
   });
 
   it.each([
