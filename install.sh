@@ -9,7 +9,7 @@ readonly PREFIX=/opt/shoal ETC=/etc/shoal STATE=/var/lib/shoal LINK=/usr/local/b
 readonly UNITS=/etc/systemd/system ENGINE_SOCKET=/var/run/docker.sock
 readonly READY_SECONDS=90
 # Settings that the agent reads from /etc/shoal/env. Values from the environment or from flags are saved there.
-readonly SETTINGS='SHOAL_NAME SHOAL_ADVERTISE SHOAL_API_LISTEN SHOAL_MESH_LISTEN SHOAL_REGISTRY_LISTEN SHOAL_MIRROR_LISTEN
+readonly SETTINGS='SHOAL_NAME SHOAL_ADVERTISE SHOAL_PEERS SHOAL_API_LISTEN SHOAL_MESH_LISTEN SHOAL_REGISTRY_LISTEN SHOAL_MIRROR_LISTEN
   SHOAL_PIECES_LISTEN SHOAL_VOLUMES_LISTEN SHOAL_IMAGES_QUOTA SHOAL_REGISTRY_TLS_LISTEN SHOAL_REGISTRY_TLS_CERT SHOAL_REGISTRY_TLS_KEY
   SHOAL_DOCKER_SOCKET SHOAL_MEMORY SHOAL_CPU SHOAL_RESERVE_MEMORY SHOAL_LABELS SHOAL_ZONE SHOAL_HOST_PORTS SHOAL_LOG_LEVEL
   SHOAL_NETWORK SHOAL_NETWORK_PORT SHOAL_INGRESS_WORKERS HTTPS_PROXY HTTP_PROXY NO_PROXY'
@@ -47,7 +47,8 @@ If you edit that file, run: systemctl restart shoal. For SHOAL_NETWORK and SHOAL
   SHOAL_HOST_PORTS            Range for automatically assigned host ports: FIRST-LAST
   SHOAL_LOG_LEVEL             Log level, such as info or debug
   SHOAL_API_LISTEN            Address of the API. Default: 127.0.0.1:7420
-  SHOAL_MESH_LISTEN           Address for mesh traffic. Default: 0.0.0.0:7421
+  SHOAL_MESH_LISTEN           Address for mesh traffic. Default: 0.0.0.0:7421, or [::]:7421 on an IPv6 host
+  SHOAL_PEERS                 Addresses of other members, to reunite a mesh whose addresses have all changed
   SHOAL_NETWORK               Set to "off" to run this host without the container network and the ingress
   SHOAL_NETWORK_PORT          UDP port for WireGuard traffic between hosts. Default: 7423
   SHOAL_INGRESS_WORKERS       Number of nginx worker processes. Default: one for every two cores, at most 4

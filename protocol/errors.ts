@@ -31,7 +31,7 @@ export const errors = {
     status: 503,
     exit: 1,
     retryable: true,
-    title: 'The change was not replicated to a second member',
+    title: 'The change was not confirmed by a second member',
   },
   'not-stored': { status: 503, exit: 1, retryable: true, title: 'The change could not be written to disk' },
   unplaceable: { status: 409, exit: 1, retryable: true, title: 'Not all replicas can be placed' },

@@ -40,6 +40,8 @@ export interface CommandResult {
   readonly operationId?: OperationId;
   /** True when this is the stored response to an earlier request with the same idempotency key. */
   readonly replayed: boolean;
+  /** True when only this member stored the change, because all other members are unreachable. */
+  readonly isSingleCopy?: boolean;
 }
 
 /** What routes use of the catalog. */

@@ -32,6 +32,8 @@ export interface CommandServiceDeps {
   readonly commandTable: CommandTable;
   readonly view: { aliveIds(): readonly HostId[]; stewardOf(key: string): HostId | undefined };
   readonly steward: Pick<Steward, 'execute'>;
+  /** Whether the mesh has other members, but none that could store a second copy. */
+  readonly isCutOff: () => boolean;
   readonly clock: Clock;
 }
 
@@ -55,7 +57,7 @@ export class CommandService {
     });
   }
 
-  /** Runs a command on its steward. @throws ShoalError the steward's refusal, or the last error after 12 s of retries */
+  /** Runs a command on its steward. @throws ShoalError the steward's refusal, or not-replicated if the outcome is unknown after 12 s */
   async run(command: AnyCommand, context: CommandContext): Promise<CommandResult> {
     const outcome = await this.#runWithRetries(this.#requestOf(command, context), context.signal);
     const { operationId, revision, body, isNew = false, replayed } = outcome.result;
@@ -63,6 +65,7 @@ export class CommandService {
       body,
       isNew,
       replayed,
+      ...(this.#deps.isCutOff() ? { isSingleCopy: true } : {}),
       ...(revision === undefined ? {} : { revision }),
       ...(operationId === undefined ? {} : { operationId: operationId as OperationId }),
     };
@@ -104,14 +107,20 @@ export class CommandService {
   async #runWithRetries(request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome> {
     const { clock } = this.#deps;
     const deadlineMs = clock.monotonicMs() + STEWARD_BUDGET_MS;
+    let isInDoubt = false;
     for (let isFirst = true; ; isFirst = false) {
       try {
         const { outcome, isRelayed } = await this.#attempt(request, signal);
         if (isFirst && !isRelayed && request.slot !== undefined) this.#slots.free(request.slot);
         return outcome;
       } catch (error) {
-        const canRetry = error instanceof ShoalError && retryableCodes.includes(error.code);
-        if (!canRetry || signal.aborted || clock.monotonicMs() > deadlineMs) throw error;
+        if (!(error instanceof ShoalError)) throw error;
+        const canRetry = retryableCodes.includes(error.code);
+        if (!canRetry && error.code !== 'cancelled') throw error;
+        // Only `not-ready` proves that an attempt stored nothing. Otherwise, just the response may have been lost.
+        isInDoubt ||= error.code !== 'not-ready';
+        if (!canRetry || signal.aborted || clock.monotonicMs() > deadlineMs)
+          throw isInDoubt ? outcomeUnknown(error) : error;
       }
       await pause(clock, RETRY_PAUSE_MS * (0.5 + clock.random()), signal);
     }
@@ -176,6 +185,9 @@ export class CommandService {
     return view.stewardOf(commandTable.rulesOf(request.command).stewardKey(request.command)) ?? transport.hostId;
   }
 }
+
+const outcomeUnknown = (cause: ShoalError): ShoalError =>
+  new ShoalError('not-replicated', msg('catalog.outcome-unknown', { reason: cause.codedMessage }), { cause });
 
 function pause(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {

@@ -20,6 +20,7 @@ export const catalogModule = { records: [operationRecords, idempotencyRecords, r
 
 /** What the catalog needs to know about the members of the mesh. The `hosts` module provides it. */
 interface Membership {
+  memberIds(): readonly HostId[];
   aliveIds(): readonly HostId[];
   stewardOf(key: string): HostId | undefined;
   isEvicted(hostId: HostId): boolean;
@@ -59,6 +60,7 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
     ...deps,
     catalog,
     steward,
+    isCutOff: () => membership().memberIds().length > 1 && membership().aliveIds().length <= 1,
     view: { aliveIds: () => membership().aliveIds(), stewardOf: (key) => membership().stewardOf(key) },
   });
   const runner = new CommandRunner({

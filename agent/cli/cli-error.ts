@@ -89,7 +89,7 @@ const NEXT_STEPS: Partial<Record<ErrorCode, string>> = {
   'host-unreachable': 'shoal host ls',
   'engine-unavailable': 'check the Docker engine on that host: systemctl status docker',
   'not-ready': 'use another member with --api URL, or try again in a few seconds',
-  'not-replicated': 'shoal host ls   (a second member must be reachable), then try again',
+  'not-replicated': 'shoal host ls   (a second member must be reachable), then check the result before you try again',
   'not-stored': 'free disk space on that host, or use another member with --api URL',
   'quota-exceeded':
     'shoal namespace ls   (then remove images, or raise the quota: shoal namespace set NAMESPACE --quota SIZE)',

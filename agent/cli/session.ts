@@ -143,6 +143,7 @@ export class Session {
     const transport = new Transport(await resolveTarget(this.options, this.io.env), {
       requestTimeoutMs: REQUEST_TIMEOUT_MS,
       trace: (line) => debug === true && this.io.err.write(`debug: ${printable(line)}\n`),
+      warn: (line) => this.io.err.write(`warning: ${printable(line)}\n`),
       signal: this.signal,
       listings: this.listings,
     });

@@ -7,6 +7,7 @@ import { type CatalogModuleDeps, createCatalogModule } from '../catalog/index.ts
 import { type CertificatesAdapters, createCertificatesModule } from '../certificates/index.ts';
 import { createEventsModule } from '../events/index.ts';
 import { createHostsModule } from '../hosts/index.ts';
+import type { RecoveryService } from '../hosts/recovery-service.ts';
 import { createImagesModule, type ImagesAdapters } from '../images/index.ts';
 import type { RegistryBackend } from '../images/registry-backend.ts';
 import { createIngressModule, type IngressAdapters } from '../ingress/index.ts';
@@ -46,6 +47,7 @@ export interface Services {
   readonly platform: Platform;
   /** The backend of the OCI registry, whose HTTP server runs in the image thread. */
   readonly registry: RegistryBackend;
+  readonly recovery: RecoveryService;
   start(): Promise<void>;
   /** Stops the modules in reverse order. Containers keep running. */
   stop(): Promise<void>;
@@ -104,6 +106,7 @@ export function assemble(adapters: Adapters): Services {
   return {
     platform: api,
     registry: services.images.registry,
+    recovery: services.recovery,
     async start() {
       for (const instance of instances) await instance.init?.();
       for (const instance of instances) await instance.start?.();

@@ -1,3 +1,4 @@
+import { isIPv6 } from 'node:net';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { Check } from 'typebox/value';
@@ -7,6 +8,7 @@ import { type Message, msg } from '../../protocol/messages/message.ts';
 import { Labels } from '../../protocol/schemas/common.ts';
 import { DEFAULT_NETWORK_RANGE } from '../../protocol/schemas/network.ts';
 import { parseBytes } from '../../protocol/units.ts';
+import { type Interfaces, isIpv6Only } from '../mesh/libp2p/addresses.ts';
 import { isUsableRange } from '../network/core/address-range.ts';
 import { DEFAULT_NETWORK_DIR } from '../network/service/control-protocol.ts';
 
@@ -51,6 +53,8 @@ export interface AgentConfig {
   readonly secretsDir: string;
   /** The address that is advertised to other members. The default is the listen addresses. */
   readonly advertise: string | undefined;
+  /** Multiaddrs at which to look for members whose addresses have changed. */
+  readonly peers: readonly string[];
   /** The range of the container network. It is used only when a mesh is created. */
   readonly networkRange: string;
   /** Overrides of the detected capacity. `cpuMilli` is in thousandths of a core. */
@@ -69,6 +73,8 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 /** A host record holds at most `limits.labels` labels, including those that the host detects itself. */
 const STARTUP_LABELS_MAX = limits.labels / 2;
+const MESH_PORT = 7421;
+const PEERS_MAX = 8;
 const CORES_MAX = 4_096;
 const ZONE_LENGTH_MAX = 128;
 const logLevels = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'];
@@ -81,27 +87,31 @@ const logLevels = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent']
 export function readConfig(
   variables: Environment,
   flags: { dataDir?: string; name?: string; advertise?: string; networkRange?: string },
+  interfaces?: Interfaces,
 ): AgentConfig {
   const env: Environment = Object.fromEntries(Object.entries(variables).filter(([, value]) => value !== ''));
+  const advertise = flags.advertise ?? env.SHOAL_ADVERTISE;
+  const anyAddress = isIPv6(advertise ?? '') || isIpv6Only(interfaces) ? '[::]' : '0.0.0.0';
   return {
     dataDir: flags.dataDir ?? env.SHOAL_DATA_DIR ?? '/var/lib/shoal',
     name: readName(flags.name ?? env.SHOAL_NAME ?? hostname()),
     dockerSocket: env.SHOAL_DOCKER_SOCKET ?? '/var/run/docker.sock',
     api: readListen(env, 'SHOAL_API_LISTEN', '127.0.0.1:7420'),
-    mesh: readListen(env, 'SHOAL_MESH_LISTEN', '0.0.0.0:7421'),
+    mesh: readListen(env, 'SHOAL_MESH_LISTEN', `${anyAddress}:${MESH_PORT}`),
     images: {
       registry: readOptionalListen(env, 'SHOAL_REGISTRY_LISTEN', '127.0.0.1:5000'),
       mirror: readOptionalListen(env, 'SHOAL_MIRROR_LISTEN', '127.0.0.1:5001'),
       secure: readSecureListen(env),
-      pieces: readListen(env, 'SHOAL_PIECES_LISTEN', '0.0.0.0:7422'),
+      pieces: readListen(env, 'SHOAL_PIECES_LISTEN', `${anyAddress}:7422`),
       quotaBytes: readSize(env, 'SHOAL_IMAGES_QUOTA'),
       proxies: readProxies(env),
     },
-    volumes: readListen(env, 'SHOAL_VOLUMES_LISTEN', '0.0.0.0:7424'),
+    volumes: readListen(env, 'SHOAL_VOLUMES_LISTEN', `${anyAddress}:7424`),
     network: { directory: env.SHOAL_NETWORK_DIR ?? DEFAULT_NETWORK_DIR, tunnelPort: readTunnelPort(env) },
     ingressDir: env.SHOAL_INGRESS_DIR ?? '/run/shoal-ingress',
     secretsDir: resolve(env.SHOAL_SECRETS_DIR ?? '/run/shoal-secrets'),
-    advertise: flags.advertise ?? env.SHOAL_ADVERTISE,
+    advertise,
+    peers: readPeers(env.SHOAL_PEERS ?? ''),
     networkRange: readNetworkRange(env, flags.networkRange),
     capacity: {
       ...present('memoryBytes', readSize(env, 'SHOAL_MEMORY')),
@@ -179,6 +189,19 @@ function readListen(env: Environment, variable: string, fallback: string): Liste
   const address = match?.[1] ?? match?.[2];
   if (address === undefined || port > 65_535) throw invalidSetting(variable, value, msg('daemon.expected-address'));
   return { address, port };
+}
+
+function readPeers(value: string): string[] {
+  const entries = value.split(/[\s,]+/).filter((entry) => entry !== '');
+  return entries.map((entry) => {
+    if (entries.length <= PEERS_MAX) {
+      if (isIPv6(entry)) return multiaddrOf(entry, MESH_PORT);
+      const [, ipv6 = '', name, port = MESH_PORT] = /^(?:\[(.+)\]|([\w.-]+))(?::([1-9]\d*))?$/.exec(entry) ?? [];
+      const address = isIPv6(ipv6) ? ipv6 : name;
+      if (address !== undefined && Number(port) <= 65_535) return multiaddrOf(address, Number(port));
+    }
+    throw invalidSetting('SHOAL_PEERS', value, msg('recovery.expected-peers', { max: PEERS_MAX }));
+  });
 }
 
 function readTunnelPort(env: Environment): number | undefined {

@@ -9,6 +9,9 @@ import { readIfPresent, writePrivateFile } from '../lib/local-files.ts';
 export const dataFiles = {
   identity: (dataDir: string) => join(dataDir, 'identity.key'),
   mesh: (dataDir: string) => join(dataDir, 'mesh.json'),
+  peers: (dataDir: string) => join(dataDir, 'peers.json'),
+  /** Exists if another agent was running with this host's key. It has that agent's address. */
+  duplicate: (dataDir: string) => join(dataDir, 'duplicate'),
   adminToken: (dataDir: string) => join(dataDir, 'admin.token'),
   meshKey: (dataDir: string) => join(dataDir, 'mesh.key'),
   images: (dataDir: string) => join(dataDir, 'images'),

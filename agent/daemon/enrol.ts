@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import manifest from '../../package.json' with { type: 'json' };
 import { ShoalError } from '../../protocol/errors.ts';
-import type { MeshId } from '../../protocol/ids.ts';
+import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CredentialRecord } from '../../protocol/schemas/credential.ts';
 import type { MemberRecord } from '../../protocol/schemas/member.ts';
@@ -24,6 +24,7 @@ import { findOverlappingRoute } from '../network/core/address-range.ts';
 import { readHostRoutes } from '../network/host-routes.ts';
 import { type AgentConfig, multiaddrOf } from './config.ts';
 import { dataFiles, writeAdminToken, writeMeshFile, writeMeshKey } from './data-dir.ts';
+import { writeKnownPeers } from './known-peers.ts';
 
 const JOIN_TIMEOUT_MS = 15_000;
 const JOIN_RETRY_MS = 30_000;
@@ -96,10 +97,7 @@ export async function joinMesh(config: AgentConfig, tokenText: string): Promise<
     timeoutMs: JOIN_TIMEOUT_MS,
     retryForMs: JOIN_RETRY_MS,
   };
-  const response = await dialJoin(options).catch((cause: unknown) => {
-    if (!(cause instanceof ShoalError) || cause.code !== 'host-unreachable') throw cause;
-    throw new ShoalError('host-unreachable', msg('daemon.join-unreachable', { reason: cause.codedMessage }), { cause });
-  });
+  const response = await dialJoin(options);
   const reply = joinReplyCodec.decode(response);
   if (reply.meshId !== meshId) throw new ShoalError('conflict', msg('daemon.join-wrong-mesh'));
   if (reply.meshKey.length === MESH_KEY_BYTES) await writeMeshKey(config.dataDir, reply.meshKey);
@@ -126,6 +124,13 @@ async function enrol(config: AgentConfig, meshId: MeshId, records: readonly Cata
   } finally {
     await store.close();
   }
+  const members = records
+    .filter(({ key, deleted }) => memberRecords.owns(key) && !deleted)
+    .map(({ value }): MemberRecord => JSON.parse(value));
+  await writeKnownPeers(
+    config.dataDir,
+    members.map(({ hostId, addresses }) => ({ hostId: hostId as HostId, addresses })),
+  );
   await writeMeshFile(config.dataDir, { meshId, name: config.name });
 }
 

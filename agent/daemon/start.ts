@@ -7,7 +7,6 @@ import { msg } from '../../protocol/messages/message.ts';
 import { httpAcme } from '../certificates/http-acme.ts';
 import { x509Signer } from '../certificates/x509-signer.ts';
 import { DockerEngine } from '../docker/dockerode/docker-engine.ts';
-import { memberRecords } from '../hosts/records.ts';
 import type { Api } from '../http/typed.ts';
 import type { ListenAt } from '../images/thread/image-thread-contract.ts';
 import { type ImageThread, startImageThread } from '../images/thread/start-image-thread.ts';
@@ -19,10 +18,8 @@ import { createPinoLog } from '../lib/pino-log.ts';
 import { systemClock } from '../lib/system-clock.ts';
 import { NetCollectors } from '../logs/forwarding/net-collectors.ts';
 import * as gossipCodec from '../mesh/codec/gossip.ts';
-import { LevelStore } from '../mesh/level/level-store.ts';
 import { type HostIdentity, loadIdentity } from '../mesh/libp2p/identity.ts';
 import { createLibp2pTransport } from '../mesh/libp2p/transport.ts';
-import { loadMesh } from '../mesh/mesh-disk.ts';
 import { createUsageMeter } from '../metrics/proc/usage-meter.ts';
 import { SocketDataplane } from '../network/socket-dataplane.ts';
 import { DiskMountFiles } from '../runtime/disk-mount-files.ts';
@@ -36,7 +33,9 @@ import { assemble } from './assemble.ts';
 import { type AgentConfig, multiaddrOf } from './config.ts';
 import { readConsoleFiles } from './console-files.ts';
 import { dataFiles, readMeshFile, readMeshKey } from './data-dir.ts';
-import { retentionRules } from './modules.ts';
+import { maintainPeers } from './known-peers.ts';
+import { openStore } from './open-store.ts';
+import { refuseDuplicate } from './refuse-duplicate.ts';
 import { startWatchdog } from './watchdog.ts';
 
 /** A running agent. */
@@ -57,19 +56,19 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
   try {
     const { meshId, name } = await readMeshFile(config.dataDir);
     const identity = await loadIdentity(dataFiles.identity(config.dataDir));
-    const store = started.adopt(await LevelStore.open(dataFiles.store(config.dataDir)), (s) => s.close());
+    const { store, disk } = await openStore({ config, identity, meshId, log });
+    started.defer(() => store.close());
+    await refuseDuplicate(config, identity, meshId);
     const clock = systemClock;
     const transport = createLibp2pTransport({
       privateKey: identity.privateKey,
       meshId,
-      listen: [multiaddrOf(config.mesh.address, config.mesh.port)],
+      listen: meshListenAddresses(config.mesh),
       ...(config.advertise === undefined ? {} : { advertise: [multiaddrOf(config.advertise, config.mesh.port)] }),
       codec: gossipCodec,
       log,
       clock,
     });
-    const disk = await loadMesh(store, clock, log, retentionRules);
-    if (disk.catalog.records.get(memberRecords.key(identity.hostId)) === undefined) throw dataLost(config.dataDir);
     const thread = started.adopt(await startImages(config, identity, log), (images) => images.stop());
     const engine = new DockerEngine(config.dockerSocket);
     const services = assemble({
@@ -107,6 +106,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     });
     await services.start();
     started.defer(() => services.stop());
+    started.defer(maintainPeers(config, services.recovery, log));
     thread.serveBackend(services.registry);
     started.defer(() => thread.stopServing());
     const api = await createApi({ platform: services.platform, log, console: await readConsoleFiles() });
@@ -156,8 +156,9 @@ async function quarterOfDisk(path: string): Promise<number> {
 
 const hostOf = ({ address, port }: ListenAt): string => `${address.includes(':') ? `[${address}]` : address}:${port}`;
 
-/** The catalog has no member record for this host's key, so the host and the other members would reject each other. */
-const dataLost = (dataDir: string): ShoalError => new ShoalError('not-found', msg('daemon.data-lost', { dataDir }));
+/** Unlike the other listeners, libp2p accepts only IPv6 on `::`, so it needs a second address for IPv4. */
+const meshListenAddresses = ({ address, port }: ListenAt): string[] =>
+  (address === '::' ? ['::', '0.0.0.0'] : [address]).map((each) => multiaddrOf(each, port));
 
 async function listen(api: Api, { address, port }: AgentConfig['api']): Promise<void> {
   try {

@@ -8,6 +8,7 @@ import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
 import { gauge } from '../lib/module.ts';
 import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
+import type { Store } from '../mesh/store.ts';
 import { hostCommands } from './commands.ts';
 import { createHostsApi, type HostsApiDeps } from './create-api.ts';
 import { HostChanges } from './host-changes.ts';
@@ -24,6 +25,7 @@ import {
   rebalanceRecord,
   tokenRecords,
 } from './records.ts';
+import { RecoveryService } from './recovery-service.ts';
 import { clusterRoutes } from './routes/clusters.ts';
 import { hostRoutes } from './routes/hosts.ts';
 import { memberRoutes } from './routes/members.ts';
@@ -50,6 +52,7 @@ export type HostsModuleDeps = MeshModuleDeps &
   CatalogServices &
   EventsServices &
   Omit<HostsApiDeps, 'view' | 'catalog'> & {
+    readonly store: Store;
     readonly commandTable: CommandTable;
     /** The key that encrypts the catalog's secrets. It is sent to hosts that join. */
     readonly meshKey: Uint8Array | undefined;
@@ -83,7 +86,13 @@ export function createHostsModule(base: HostsModuleDeps) {
   ];
 
   return {
-    services: { view, hostChanges, hostsApi: api, losses: new HostLoss(base.watchers, view) },
+    services: {
+      view,
+      hostChanges,
+      hostsApi: api,
+      recovery: new RecoveryService(deps),
+      losses: new HostLoss(base.watchers, view),
+    },
     api,
     metrics: [gauge('shoal_members', 'Members by status, as seen by this member', membersByStatus, ['status'])],
     async init() {

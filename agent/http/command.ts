@@ -27,6 +27,7 @@ export async function run(
     ...(ifMatch === undefined ? {} : { ifMatch }),
   });
   if (result.replayed) reply.header('idempotency-replayed', 'true');
+  if (result.isSingleCopy) reply.header('x-shoal-warning', 'single-copy');
   if (result.revision !== undefined) reply.header('etag', `"${result.revision}"`);
   return result;
 }

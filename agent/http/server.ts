@@ -7,6 +7,7 @@ import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { Authorize, VisibleTo } from '../catalog/core/permission.ts';
+import { ConnectionLimit } from '../lib/connection-limit.ts';
 import type { Log } from '../lib/log.ts';
 import { type Authenticator, registerAuth } from './auth.ts';
 import { changeRoutes } from './change-routes.ts';
@@ -53,6 +54,7 @@ export async function createServer<P extends ServerPlatform>(options: ServerOpti
   });
   await app.register(websocket, { options: { maxPayload: WEBSOCKET_MESSAGE_BYTES_MAX } });
   await registerAuth(app, platform, authorize);
+  limitConnections(app);
   app.addHook('preValidation', async (request) => normalizeInput(request));
   app.addHook('preSerialization', async ({ actor }, _reply, body) =>
     actor === undefined ? body : visibleTo(actor, body),
@@ -81,7 +83,6 @@ function newServer(log: Log): Api {
       errorHandler(log)(error, request, reply);
     },
   }).withTypeProvider<SchemaTypes>();
-  app.server.maxConnections = limits.apiConnections;
   app.setErrorHandler(errorHandler(log));
   app.setValidatorCompiler(lazyValidation(() => app.getSchemas()));
   // Response schemas are only documentation. Fields that a newer member added are passed on, not dropped.
@@ -94,6 +95,18 @@ function newServer(log: Log): Api {
     log.debug({ operationId, status: reply.statusCode, tookMs, requestId: request.id }, 'API request completed');
   });
   return app;
+}
+
+/** Limits the connections. Only an authenticated request protects its connection from being closed for a new one. */
+function limitConnections(app: Api): void {
+  const connections = new ConnectionLimit(app.server, limits.apiConnections);
+  app.addHook('onRequest', async (request, reply) => {
+    if (request.actor !== undefined) reply.raw.once('close', connections.hold(request.socket));
+  });
+  // A WebSocket route checks its ticket before the upgrade. On any other route, the WebSocket is closed immediately.
+  app.websocketServer.on('connection', (socket, request) => {
+    setImmediate(() => socket.readyState === socket.OPEN && connections.hold(request.socket));
+  });
 }
 
 /** Accepts only JSON bodies. An empty body is allowed, because some clients always send a content type. */

@@ -6,7 +6,7 @@ import type { Log } from '../lib/log.ts';
 import { BatchWriter } from './batch-writer.ts';
 import { START_STEP } from './core/membership/liveness.ts';
 import { type CatalogState, newCatalog } from './core/records/catalog.ts';
-import { encodeRecord, loadRecord } from './core/records/codec.ts';
+import { decodeRecord, encodeRecord, loadRecord } from './core/records/codec.ts';
 import { type DecodeHostRecord, HostRecordStore } from './core/records/host-records.ts';
 import { EVICTION_PREFIX, MEMBER_PREFIX } from './core/records/keys.ts';
 import type { CatalogRecord } from './core/records/record.ts';
@@ -116,3 +116,24 @@ export const decodeHostRecord: DecodeHostRecord = (payload) => {
     return { ok: false, reason: 'not JSON' };
   }
 };
+
+const PAGE = { records: 512, bytes: 256 * 1024 };
+
+/** Reads the stored catalog records that follow a key, in key order. The page after the last record is empty. */
+export async function readRecordPage(store: Store, afterKey: string): Promise<CatalogRecord[]> {
+  const records: CatalogRecord[] = [];
+  let sizeBytes = 0;
+  for await (const [, bytes] of store.entries(CATALOG, CATALOG + afterKey)) {
+    const decoded = decodeRecord(bytes);
+    if (!decoded.ok) continue;
+    records.push(decoded.record);
+    sizeBytes += bytes.length;
+    if (records.length === PAGE.records || sizeBytes >= PAGE.bytes) break;
+  }
+  return records;
+}
+
+/** Reads the entries that other modules store after the catalog. @throws ShoalError internal if they are damaged */
+export async function checkLocalState(store: Store): Promise<void> {
+  for await (const _entry of store.entries('', `${CATALOG}\uffff`));
+}

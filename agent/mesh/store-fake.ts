@@ -14,9 +14,15 @@ export class FakeStore implements Store {
     return this.#entries.get(key)?.slice();
   }
 
-  async *entries(prefix: string): AsyncIterable<readonly [key: string, value: Uint8Array]> {
+  async *entries(prefix: string, afterKey?: string): AsyncIterable<readonly [key: string, value: Uint8Array]> {
     this.#assertOpen();
-    const found = [...this.#entries].filter(([key]) => key.startsWith(prefix)).sort(([a], [b]) => byUtf8(a, b));
+    const found = [...this.#entries]
+      .filter(
+        ([key]) =>
+          key.startsWith(prefix) &&
+          (afterKey === undefined || Buffer.compare(Buffer.from(key), Buffer.from(afterKey)) > 0),
+      )
+      .sort(([a], [b]) => byUtf8(a, b));
     for (const [key, value] of found) yield [key, value.slice()];
   }
 

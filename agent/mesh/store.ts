@@ -6,8 +6,8 @@ export type StoreOp =
 /** An ordered key-value store on the host's disk. Keys are compared as UTF-8 bytes. */
 export interface Store {
   get(key: string): Promise<Uint8Array | undefined>;
-  /** Iterates in key order over the entries whose key starts with `prefix`. */
-  entries(prefix: string): AsyncIterable<readonly [key: string, value: Uint8Array]>;
+  /** Iterates in key order over the entries whose key starts with `prefix`. `afterKey`, which has that prefix, resumes after a key. */
+  entries(prefix: string, afterKey?: string): AsyncIterable<readonly [key: string, value: Uint8Array]>;
   /**
    * Applies a batch atomically and resolves once it is synced to disk. A later write may succeed after a failed one.
    *

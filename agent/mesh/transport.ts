@@ -13,6 +13,12 @@ export interface Admission {
   evictionNotice?(hostId: HostId): GossipMessage | undefined;
 }
 
+/** A member and its multiaddrs, without the peer id. */
+export interface PeerAddresses {
+  readonly hostId: HostId;
+  readonly addresses: readonly string[];
+}
+
 export interface CallOptions {
   /** The timeout for the whole call, including dialling. */
   readonly timeoutMs: number;

@@ -17,7 +17,9 @@ export const catalog = {
   'catalog.schema-mismatch': 'the value does not match its schema ({details})',
   'catalog.payload-not-json': 'The payload "{payload}" is not valid JSON.',
   'catalog.payload-invalid': 'The payload "{payload}" has missing or invalid fields.',
-  'catalog.not-replicated': 'The change was not applied because no other member could store it. Try again.',
+  'catalog.not-replicated': 'No other member confirmed that it stored the change.',
+  'catalog.outcome-unknown':
+    'The outcome is unknown: the change may or may not take effect. {reason} Check the result, or repeat the request with the same Idempotency-Key.',
   'catalog.decrypt-failed': 'This host cannot decrypt the secret for {purpose}. Set the secret again.',
   'catalog.no-mesh-key': 'This host has no mesh key (mesh.key). Remove it from the mesh and join it again.',
   'catalog.no-steward': 'The command {kind} cannot be sent to a steward.',

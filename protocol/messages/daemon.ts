@@ -10,8 +10,6 @@ export const daemon = {
   'daemon.api-listen-failed': 'Cannot start the API server: {reason}. Set SHOAL_API_LISTEN to another address.',
   'daemon.token-expired': 'The join token has expired.',
   'daemon.advertise-required': 'Other members need an address to reach this host. Pass it with --advertise ADDRESS.',
-  'daemon.join-unreachable':
-    'No member accepted the connection: {reason} The token may be used up or revoked. Check it with "shoal token ls" on a member.',
   'daemon.join-wrong-mesh':
     'The host that responded belongs to a different mesh than the join token. Create a new token.',
   'daemon.invalid-setting': '{variable}={value}: {expected}',

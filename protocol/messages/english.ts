@@ -24,6 +24,7 @@ import { network } from './network.ts';
 import { operations } from './operations.ts';
 import { placement } from './placement.ts';
 import { proxy } from './proxy.ts';
+import { recovery } from './recovery.ts';
 import { registry } from './registry.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
@@ -44,6 +45,7 @@ export const english = {
   ...access,
   ...events,
   ...hosts,
+  ...recovery,
   ...operations,
   ...cron,
   ...loader,

@@ -102,7 +102,6 @@ write_settings() {
       case $key in
         SHOAL_NAME) value=$name ;;
         SHOAL_API_LISTEN) value=$(setting "$key" 127.0.0.1:7420) ;;
-        SHOAL_MESH_LISTEN) value=$(setting "$key" 0.0.0.0:7421) ;;
         SHOAL_DOCKER_SOCKET) value=$(engine_socket) ;;
         *) value=$(setting "$key" '') ;;
       esac

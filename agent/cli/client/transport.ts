@@ -22,6 +22,7 @@ export interface TransportOptions {
   readonly requestTimeoutMs: number;
   /** Receives one line per attempt, for --debug. */
   readonly trace: (line: string) => void;
+  readonly warn: (line: string) => void;
   /** Aborts all requests in flight. */
   readonly signal: AbortSignal;
   /** The commands that errors may suggest. */
@@ -43,6 +44,7 @@ export class Transport {
   readonly #options: TransportOptions;
   /** The index of the address to try first, which is the one that responded last. */
   #current = 0;
+  #hasWarned = false;
 
   constructor(target: Target, options: TransportOptions) {
     this.target = target;
@@ -59,6 +61,7 @@ export class Transport {
     const { urls } = this.target;
     const reasons = new Map<string, string>();
     let notReady: ApiError | undefined;
+    let unconfirmed: ApiError | undefined;
     for (let attempt = 0; attempt < urls.length * ROUNDS; attempt++) {
       const index = this.#current % urls.length;
       const url = urls[index];
@@ -66,10 +69,13 @@ export class Transport {
       if (attempt > 0 && attempt % urls.length === 0) await this.#backOff(attempt / urls.length);
       try {
         const response = await this.#attempt(url, request);
+        this.#warnOfSingleCopy(response);
         if ((response.statusCode ?? 0) < 400) return response;
         const error = this.errorOf(await readProblem(response, BODY_MAX_BYTES), request.path);
-        if (error.problem.code !== 'not-ready') throw error;
-        notReady = error;
+        const { code } = error.problem;
+        if (code === 'not-ready') notReady = error;
+        else if (code === 'not-replicated' && isSafeToRetry && isRepeatable(request)) unconfirmed = error;
+        else throw error;
         reasons.set(url.origin, error.message);
       } catch (error) {
         if (error instanceof ApiError || this.#options.signal.aborted) throw error;
@@ -78,6 +84,7 @@ export class Transport {
       }
       this.#current = index + 1;
     }
+    if (unconfirmed !== undefined) throw unconfirmed;
     if (notReady !== undefined && reasons.size === 1) throw notReady;
     throw unreachable(reasons, this.target);
   }
@@ -131,11 +138,23 @@ export class Transport {
     }
   }
 
+  #warnOfSingleCopy({ headers }: IncomingMessage): void {
+    if (this.#hasWarned || headers['x-shoal-warning'] !== 'single-copy') return;
+    this.#hasWarned = true;
+    this.#options.warn(
+      `the change is stored only on ${headers['x-shoal-host']}, which cannot reach any other member. It is lost if that host fails before it reconnects`,
+    );
+  }
+
   /** Waits with exponential backoff and full jitter. */
   async #backOff(round: number): Promise<void> {
     await sleep(Math.random() * BACKOFF_MS * 2 ** round, undefined, { signal: this.#options.signal });
   }
 }
+
+/** Returns whether a request still succeeds if an earlier attempt was applied. A delete or a conditional change would fail. */
+const isRepeatable = ({ method, headers }: Request): boolean =>
+  'idempotency-key' in headers || (method === 'PUT' && !('if-match' in headers));
 
 /** Appends an API path to a member's address, which may have a path prefix if the member is behind a proxy. */
 const resolve = (member: URL, path: string): URL => new URL(member.pathname.replace(/\/$/, '') + path, member);

@@ -4,6 +4,7 @@ import { createServer as createTlsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { ConnectionLimit } from '../../lib/connection-limit.ts';
 import type { Log } from '../../lib/log.ts';
 import { RegistryError } from './registry-error.ts';
 
@@ -44,9 +45,10 @@ export type Handle = (request: IncomingMessage, response: ServerResponse) => voi
 export async function openListener({ address, port, tls }: Binding, handle: Handle, log: Log): Promise<Listener> {
   const server = newServer(tls);
   const current = new WeakMap<Socket, ServerResponse>();
-  server.maxConnections = CONNECTIONS_MAX;
+  const connections = new ConnectionLimit(server, CONNECTIONS_MAX);
   server.on('request', (request: IncomingMessage, response: ServerResponse) => {
     current.set(request.socket, response);
+    response.once('close', connections.hold(request.socket));
     handle(request, response);
   });
   server.on('clientError', (error: Error & { readonly code?: string }, socket: Socket) => {

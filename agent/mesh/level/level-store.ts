@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { Level } from 'level';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
@@ -19,6 +21,11 @@ export class LevelStore implements Store {
   private constructor(directory: string, level: Level<string, Uint8Array>) {
     this.#directory = directory;
     this.#level = level;
+  }
+
+  /** Returns whether the directory has a database. If it has none, `open` creates one and deletes the remains of an earlier one. */
+  static exists(directory: string): boolean {
+    return existsSync(join(directory, 'CURRENT'));
   }
 
   /**
@@ -46,8 +53,10 @@ export class LevelStore implements Store {
     return withShoalError(() => this.#level.get(key));
   }
 
-  async *entries(prefix: string): AsyncIterable<readonly [key: string, value: Uint8Array]> {
-    const iterator = await withShoalError(async () => this.#level.iterator({ gte: prefix }));
+  async *entries(prefix: string, afterKey?: string): AsyncIterable<readonly [key: string, value: Uint8Array]> {
+    const iterator = await withShoalError(async () =>
+      this.#level.iterator(afterKey === undefined ? { gte: prefix } : { gt: afterKey }),
+    );
     try {
       for (;;) {
         const entry = await withShoalError(() => iterator.next());

@@ -37,6 +37,13 @@ export function withPort(listen: string, bound: readonly string[]): string {
   return listen.replace(/0$/, port ?? '0');
 }
 
+/** Returns whether other hosts can reach this host by IPv6, but not by IPv4. */
+export function isIpv6Only(interfaces: Interfaces = networkInterfaces()): boolean {
+  const has = (family: 'IPv4' | 'IPv6') =>
+    hostAddresses(interfaces, family).some(({ internal, address }) => !internal && !address.startsWith('169.254.'));
+  return has('IPv6') && !has('IPv4');
+}
+
 /** Skips IPv6 link-local addresses: dialling one requires an interface name, so other hosts cannot use them. */
 function hostAddresses(interfaces: Interfaces, family: 'IPv4' | 'IPv6'): NetworkInterfaceInfo[] {
   return Object.entries(interfaces)

@@ -5,6 +5,7 @@ import type { Libp2p } from 'libp2p';
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
 import type { MeshId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { endpointInAddress } from '../core/host-in-address.ts';
 import { makeCall } from './calls.ts';
 import { createNode } from './node.ts';
 import { protocolStrings } from './protocols.ts';
@@ -26,7 +27,12 @@ export interface DialJoinOptions {
 const WAIT_MAX_MS = 4_000;
 
 /** Errors after which another member or a later attempt may succeed. */
-const transientCodes: readonly string[] = ['host-unreachable', 'timeout', 'not-ready'] satisfies ErrorCode[];
+const transientCodes: readonly string[] = [
+  'host-unreachable',
+  'timeout',
+  'not-ready',
+  'not-replicated',
+] satisfies ErrorCode[];
 
 /**
  * Sends the join request to the first member that responds. It is the only call that a non-member may make.
@@ -35,7 +41,13 @@ const transientCodes: readonly string[] = ['host-unreachable', 'timeout', 'not-r
  */
 export async function dialJoin(options: DialJoinOptions): Promise<Uint8Array> {
   const { privateKey, signal } = options;
-  const node = await createNode(privateKeyFromProtobuf(privateKey), [], {});
+  const reached = new Set<string>();
+  const node = await createNode(privateKeyFromProtobuf(privateKey), [], {
+    denyOutboundEncryptedConnection: (_peer, { remoteAddr }) => {
+      reached.add(endpointInAddress(remoteAddr.toString()));
+      return false;
+    },
+  });
   await node.start();
   try {
     const untilMs = performance.now() + options.retryForMs;
@@ -43,7 +55,7 @@ export async function dialJoin(options: DialJoinOptions): Promise<Uint8Array> {
       try {
         return await tryEachAddress(node, options);
       } catch (error) {
-        if (performance.now() >= untilMs || !isTransient(error)) throw error;
+        if (performance.now() >= untilMs || !isTransient(error)) throw explain(error, options.addresses, [...reached]);
         await setTimeout(WAIT_MAX_MS * Math.random(), undefined, { signal });
       }
     }
@@ -71,6 +83,17 @@ async function tryEachAddress(node: Libp2p, options: DialJoinOptions): Promise<U
     }
   }
   throw last;
+}
+
+/** Distinguishes a network problem from a refusal. A member without a valid token closes the connection after the handshake. */
+function explain(cause: unknown, tried: readonly string[], reached: readonly string[]): unknown {
+  if (!(cause instanceof ShoalError) || !isTransient(cause)) return cause;
+  if (reached.length > 0 && cause.code !== 'host-unreachable') return cause;
+  const message =
+    reached.length > 0
+      ? msg('recovery.join-refused', { addresses: reached })
+      : msg('recovery.join-unreachable', { addresses: tried.map(endpointInAddress) });
+  return new ShoalError('host-unreachable', message, { cause });
 }
 
 const isTransient = (error: unknown): boolean => error instanceof ShoalError && transientCodes.includes(error.code);

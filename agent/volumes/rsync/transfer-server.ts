@@ -3,6 +3,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { ConnectionLimit } from '../../lib/connection-limit.ts';
 import { type Channel, HEARTBEAT_MS, newTicket, type Ticket, TLS_OPTIONS } from './ticket.ts';
 
 const CONNECTIONS_MAX = 256;
@@ -66,10 +67,11 @@ export class TransferServer {
         return this.#admissions.get(id)?.ticket.key ?? null;
       },
     });
-    server.maxConnections = CONNECTIONS_MAX;
+    const connections = new ConnectionLimit(server, CONNECTIONS_MAX);
     server.on('secureConnection', (socket) => {
       const admission = this.#admissions.get(ids.get(socket) ?? '');
       socket.on('error', () => socket.destroy());
+      connections.hold(socket);
       if (admission === undefined) socket.destroy();
       else serve(socket, admission);
     });

@@ -1353,7 +1353,7 @@ export const problemTitles: Readonly<Record<ErrorCode, string>> = {
   'host-unreachable': '无法连接到主机',
   'engine-unavailable': 'Docker 引擎没有响应',
   'not-ready': '该成员尚未就绪',
-  'not-replicated': '没有第二个成员保存此更改',
+  'not-replicated': '没有第二个成员确认此更改',
   'not-stored': '更改无法写入磁盘',
   'catalog-full': '网络已无法记住更多内容',
   unplaceable: '无法放置全部副本',

@@ -35,7 +35,7 @@ function world() {
     CatalogMember,
     CatalogMember,
   ];
-  const state = { steward: first, isResponseLost: false };
+  const state = { steward: first, isResponseLost: false, losesAll: false };
   const sent: CommandRequest[] = [];
   const deliver = (request: CommandRequest) => stewardOn(state.steward).execute(request, { isForwarded: true });
   const call = async (_to: string, _method: string, body: Uint8Array): Promise<Uint8Array> => {
@@ -43,13 +43,14 @@ function world() {
     sent.push(request);
     const outcome = await deliver(request);
     if (!state.isResponseLost) return encodeJson(outcome);
-    state.isResponseLost = false;
+    state.isResponseLost = state.losesAll;
     throw new ShoalError('timeout', verbatim('No response.'));
   };
   const alive = [asker.hostId, first.hostId];
   const service = new CommandService({
     commandTable,
     transport: { hostId: asker.hostId, call, handle: () => {} },
+    isCutOff: () => false,
     view: { aliveIds: () => alive, stewardOf: () => state.steward.hostId },
     ...{ catalog: asker.catalog, steward: stewardOn(asker), clock },
   });
@@ -104,4 +105,13 @@ describe('requests without an Idempotency-Key', () => {
     await run(described('later'));
     expect(sent[1]?.known.filter(({ key }) => retrySlotRecords.owns(key))).toEqual([]);
   });
+});
+
+it('reports an unknown outcome if the steward stores a change but its responses are lost', async () => {
+  const { run, state, clock, first } = world();
+  Object.assign(state, { isResponseLost: true, losesAll: true });
+  const failure = run(described('ours')).catch((error: unknown) => error);
+  await clock.advance(15_000);
+  expect(await failure).toMatchObject({ code: 'not-replicated', message: expect.stringMatching(/outcome is unknown/) });
+  expect(first.catalog.get(groupRecords.key('team'))).toBeDefined();
 });

@@ -531,6 +531,21 @@ describe('requests', () => {
     }
   });
 
+  test('with an unknown outcome are retried with the same idempotency key', async () => {
+    api.problem('POST /v1/tokens', 503, 'not-replicated', 'The outcome is unknown.');
+    const { exitCode, stderr } = await shoal(api.url, ['token', 'create']);
+    expect([exitCode, stderr]).toEqual([1, expect.stringContaining('outcome is unknown')]);
+    const keys = api.asked('POST /v1/tokens').map(({ headers }) => headers['idempotency-key']);
+    expect(keys).toEqual([expect.any(String), keys[0], keys[0]]);
+  });
+
+  test('warn if only one host stored the change', async () => {
+    const headers = { 'x-shoal-warning': 'single-copy', 'x-shoal-host': 'h3' };
+    api.json('POST /v1/tokens', { id: 'tk_1', token: 'secret' }, 201, headers);
+    const { exitCode, stderr } = await shoal(api.url, ['token', 'create']);
+    expect([exitCode, stderr]).toEqual([0, expect.stringContaining('warning: the change is stored only on h3')]);
+  });
+
   test('that start a process fail over only if they were never sent', async () => {
     const path = 'POST /v1/containers/ct_1/shells';
     const broken = await FakeApi.start();

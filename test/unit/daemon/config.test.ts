@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { multiaddrOf, readConfig } from '../../../agent/daemon/config.ts';
 
-const read = (env: Record<string, string>) => readConfig(env, { name: 'h1' });
+const read = (env: Record<string, string>) => readConfig(env, { name: 'h1' }, {});
 
 describe('readConfig', () => {
   it('has a default for everything', () => {
@@ -26,6 +26,28 @@ describe('readConfig', () => {
     expect(read({ SHOAL_NETWORK_PORT: '51820' }).network.tunnelPort).toBe(51_820);
     expect(() => read({ SHOAL_NETWORK: 'no' })).toThrow('SHOAL_NETWORK=no');
     expect(() => read({ SHOAL_NETWORK_PORT: '0' })).toThrow('SHOAL_NETWORK_PORT=0');
+  });
+
+  it('listens on IPv6 if the host advertises an IPv6 address, or has no other', () => {
+    const common = { netmask: '', mac: '', cidr: null, internal: false, scopeid: 0 };
+    const v4 = { ...common, family: 'IPv4', address: '172.17.0.1' } as const;
+    const v6 = { ...common, family: 'IPv6', address: 'fd00::1' } as const;
+    const any = { address: '::' };
+    const onIpv6 = { mesh: any, volumes: any, images: { pieces: any } };
+    expect(read({ SHOAL_ADVERTISE: 'fd00::1' })).toMatchObject(onIpv6);
+    expect(readConfig({}, { name: 'h1' }, { eth0: [v6], docker0: [v4] })).toMatchObject(onIpv6);
+    expect(readConfig({}, { name: 'h1' }, { eth0: [v6, v4] }).mesh.address).toBe('0.0.0.0');
+  });
+
+  it('reads the addresses of peers', () => {
+    expect(read({ SHOAL_PEERS: '10.0.0.1, h2.example:80,fd00::1,[fd00::2]:81' }).peers).toEqual([
+      '/ip4/10.0.0.1/tcp/7421',
+      '/dns/h2.example/tcp/80',
+      '/ip6/fd00::1/tcp/7421',
+      '/ip6/fd00::2/tcp/81',
+    ]);
+    for (const value of ['a/b', 'a:70000', '[a]:1', 'a,'.repeat(9)])
+      expect(() => read({ SHOAL_PEERS: value })).toThrow('SHOAL_PEERS');
   });
 
   it('treats an empty variable as unset', () => {

@@ -80,12 +80,15 @@ describe('shoal agent fails', () => {
     }
   });
 
-  it.each(['identity.key', 'store'])('to run if its %s is missing', async (lost) => {
+  it.each([
+    ['identity.key', /key or database is missing.*join again/],
+    ['store', /damaged or missing.*no other member.*backup/],
+  ])('to run if its %s is missing', async (lost, message) => {
     await agent('init');
     await rm(join(directory, lost), { recursive: true });
     const { exit, error } = await agent('run');
     expect(exit).toBe(3);
-    expect(error).toMatch(/key or database is missing.*join again/);
+    expect(error).toMatch(message);
   });
 
   it('if the token file does not exist or the data directory is a file', async () => {

@@ -1,8 +1,6 @@
-import { once } from 'node:events';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
-import { limits } from '../../../protocol/limits.ts';
 import { openApi } from '../../framework/api-fixture.ts';
 
 const rows: [name: string, bytes: string | Buffer, status: number][] = [
@@ -25,24 +23,4 @@ it.each(rows)('%s gets a problem document', async (_name, bytes, status) => {
   expect(head).toContain('content-type: application/problem+json');
   expect(JSON.parse(body)).toMatchObject({ status, code: expect.any(String) });
   expect((await app.inject({ url: '/livez' })).statusCode).toBe(200);
-});
-
-it('connections beyond the limit are closed at once', async () => {
-  const { app } = await openApi();
-  app.server.maxConnections = 2;
-  const { port } = new URL(await app.listen({ port: 0, host: '127.0.0.1' }));
-  const kept = [connect(Number(port), '127.0.0.1'), connect(Number(port), '127.0.0.1')];
-  for (const socket of kept) await once(socket, 'connect');
-  const refused = connect(Number(port), '127.0.0.1');
-  await once(
-    refused.resume().on('error', () => undefined),
-    'close',
-  );
-  expect(kept.some((socket) => socket.destroyed)).toBe(false);
-  for (const socket of kept) socket.destroy();
-});
-
-it('a member limits its connections', async () => {
-  const { app } = await openApi();
-  expect(app.server.maxConnections).toBe(limits.apiConnections);
 });

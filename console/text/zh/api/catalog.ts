@@ -15,7 +15,9 @@ export const catalog: Record<keyof typeof english, string> = {
   'catalog.schema-mismatch': '该值不符合其模式（{details}）',
   'catalog.payload-not-json': '载荷“{payload}”不是有效的 JSON。',
   'catalog.payload-invalid': '载荷“{payload}”的字段缺失或无效。',
-  'catalog.not-replicated': '没有其他成员能够存储此更改，因此更改未生效。请重试。',
+  'catalog.not-replicated': '没有其他成员确认已存储此更改。',
+  'catalog.outcome-unknown':
+    '结果未知：此更改可能生效，也可能不生效。{reason} 请检查结果，或使用相同的 Idempotency-Key 重试。',
   'catalog.decrypt-failed': '此主机无法解密 {purpose} 的密钥。请重新设置该密钥。',
   'catalog.no-mesh-key': '此主机没有网格密钥（mesh.key）。请让它退出网格后重新加入。',
   'catalog.no-steward': '命令 {kind} 不能发送给负责成员。',

@@ -9,8 +9,6 @@ export const daemon: Record<keyof typeof english, string> = {
   'daemon.api-listen-failed': '无法启动 API 服务器：{reason}。请将 SHOAL_API_LISTEN 设为其他地址。',
   'daemon.token-expired': '加入令牌已过期。',
   'daemon.advertise-required': '其他成员需要一个地址来访问此主机。请用 --advertise ADDRESS 指定。',
-  'daemon.join-unreachable':
-    '没有成员接受连接：{reason} 令牌可能已用完或被吊销。请在某个成员上运行 "shoal token ls" 检查。',
   'daemon.join-wrong-mesh': '响应的主机与加入令牌不属于同一网格。请创建新令牌。',
   'daemon.invalid-setting': '{variable}={value}：{expected}',
   'daemon.expected-name': '应为字母、数字和连字符',

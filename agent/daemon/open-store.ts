@@ -1,0 +1,118 @@
+import { existsSync } from 'node:fs';
+import { rename, rm } from 'node:fs/promises';
+import { messageOfError, ShoalError } from '../../protocol/errors.ts';
+import type { MeshId } from '../../protocol/ids.ts';
+import { type Message, msg } from '../../protocol/messages/message.ts';
+import { decodeRecords } from '../catalog/record-body.ts';
+import { memberRecords } from '../hosts/records.ts';
+import type { Log } from '../lib/log.ts';
+import { systemClock } from '../lib/system-clock.ts';
+import { endpointInAddress } from '../mesh/core/host-in-address.ts';
+import { LevelStore } from '../mesh/level/level-store.ts';
+import type { HostIdentity } from '../mesh/libp2p/identity.ts';
+import { createStartupClient, type StartupClient } from '../mesh/libp2p/startup-client.ts';
+import { checkLocalState, type LoadedMesh, loadMesh, storeRecords } from '../mesh/mesh-disk.ts';
+import type { PeerAddresses } from '../mesh/transport.ts';
+import type { AgentConfig } from './config.ts';
+import { dataFiles } from './data-dir.ts';
+import { readKnownPeers } from './known-peers.ts';
+import { retentionRules } from './modules.ts';
+
+const PEERS_TRIED = 8;
+const PAGE_MS = 10_000;
+const PAGES_MAX = 100_000;
+
+interface StoreOwner {
+  readonly config: AgentConfig;
+  readonly identity: HostIdentity;
+  readonly meshId: MeshId;
+  readonly log: Log;
+}
+
+interface OpenStore {
+  readonly store: LevelStore;
+  readonly disk: LoadedMesh;
+}
+
+/**
+ * Opens and loads the agent's database. A damaged or missing one is replaced with a peer's catalog. The copy is complete before
+ * the agent starts, because an agent with a partial catalog would remove the containers and images that it has no records for.
+ *
+ * @throws ShoalError conflict if the database is in use, not-found if the host's key is lost, host-unreachable if no peer can help
+ */
+export async function openStore(owner: StoreOwner): Promise<OpenStore> {
+  try {
+    return await load(owner);
+  } catch (error) {
+    if (!(error instanceof ShoalError && ['internal', 'not-found'].includes(error.code))) throw error;
+    const known = await readKnownPeers(owner.config);
+    const peers = known.filter(({ hostId }) => hostId !== owner.identity.hostId);
+    const isKeyKnown = peers.length < known.length;
+    if (!isKeyKnown) throw dataLost(owner.config, error);
+    owner.log.warn({ error }, 'the database is damaged or missing');
+    await restore(owner, peers.slice(0, PEERS_TRIED));
+    return load(owner);
+  }
+}
+
+async function load({ config, identity, log }: StoreOwner): Promise<OpenStore> {
+  const path = dataFiles.store(config.dataDir);
+  if (!LevelStore.exists(path)) throw dataLost(config);
+  const store = await LevelStore.open(path);
+  try {
+    await checkLocalState(store);
+    const disk = await loadMesh(store, systemClock, log, retentionRules);
+    // Without its member record, this host and the other members would reject each other.
+    if (!disk.catalog.records.has(memberRecords.key(identity.hostId))) throw dataLost(config);
+    return { store, disk };
+  } catch (error) {
+    await store.close();
+    throw error;
+  }
+}
+
+/** Sets the damaged database aside only when its replacement is complete, so an interrupted attempt can be repeated. */
+async function restore({ config, identity, meshId, log }: StoreOwner, peers: readonly PeerAddresses[]): Promise<void> {
+  const path = dataFiles.store(config.dataDir);
+  const [newPath, damagedPath] = [`${path}.new`, `${path}.damaged`];
+  if (peers.length === 0) throw new ShoalError('not-found', msg('recovery.store-damaged-alone', { path }));
+  await using client = await createStartupClient(identity.privateKey, meshId);
+  const failures: Message[] = [];
+  for (const peer of peers) {
+    try {
+      await download(client, peer, newPath);
+    } catch (error) {
+      const addresses = peer.addresses.map(endpointInAddress);
+      failures.push(msg('recovery.peer-failed', { addresses, reason: messageOfError(error) }));
+      continue;
+    }
+    if (existsSync(path)) {
+      await rm(damagedPath, { recursive: true, force: true });
+      await rename(path, damagedPath);
+    }
+    await rename(newPath, path);
+    log.warn({ peer: peer.hostId, damagedPath }, 'restored the catalog from another member');
+    return;
+  }
+  throw new ShoalError('host-unreachable', msg('recovery.store-damaged', { path, failures }));
+}
+
+async function download(client: StartupClient, peer: PeerAddresses, path: string): Promise<void> {
+  await rm(path, { recursive: true, force: true });
+  await using opened = new AsyncDisposableStack();
+  const store = opened.adopt(await LevelStore.open(path), (level) => level.close());
+  let afterKey = '';
+  for (let page = 0; page < PAGES_MAX; page++) {
+    const fetchPage = () => client.call(peer, 'recovery.catalog', Buffer.from(afterKey), PAGE_MS);
+    // The peer closes the connection from time to time, because this host sends no gossip.
+    const records = decodeRecords(await fetchPage().catch(fetchPage));
+    const last = records.at(-1);
+    if (last === undefined) return;
+    await storeRecords(store, records);
+    afterKey = last.key;
+  }
+  throw new ShoalError('too-large', msg('mesh.response-too-large'));
+}
+
+const dataLost = ({ dataDir }: AgentConfig, cause?: unknown): ShoalError =>
+  new ShoalError('not-found', msg('daemon.data-lost', { dataDir }), { cause });

@@ -1,0 +1,69 @@
+import { Check } from 'typebox/value';
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId, MeshId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import { decodeJson } from '../catalog/record-body.ts';
+import { readIfPresent, writePrivateFile } from '../lib/local-files.ts';
+import { endpointInAddress } from '../mesh/core/host-in-address.ts';
+import { identifyHost } from '../mesh/libp2p/identify-host.ts';
+import type { HostIdentity } from '../mesh/libp2p/identity.ts';
+import { createStartupClient } from '../mesh/libp2p/startup-client.ts';
+import type { PeerAddresses } from '../mesh/transport.ts';
+import type { AgentConfig } from './config.ts';
+import { dataFiles } from './data-dir.ts';
+import { Addresses, readKnownPeers } from './known-peers.ts';
+
+const PEERS_ASKED = 3;
+/** If no peer responds, the start is delayed by this long. */
+const ASK_MS = 2_000;
+const REPORT_MS = 5_000;
+
+/**
+ * Refuses to start if an agent with this host's key runs where this host, or a peer, last saw it. Call it before the agent
+ * listens, so that it cannot find itself. The refusal is stored, or a clone would take over as soon as the original restarts.
+ *
+ * @throws ShoalError conflict
+ */
+export async function refuseDuplicate(config: AgentConfig, identity: HostIdentity, meshId: MeshId): Promise<void> {
+  const { dataDir } = config;
+  const path = dataFiles.duplicate(dataDir);
+  const refusal = (address: string) =>
+    new ShoalError('conflict', msg('recovery.duplicate', { address, dataDir, path }));
+  const stored = await readIfPresent(path);
+  if (stored !== undefined) throw refusal(stored.toString());
+
+  const known = await readKnownPeers(config);
+  const peers = known.filter(({ hostId }) => hostId !== identity.hostId).slice(0, PEERS_ASKED);
+  const own = known.filter(({ hostId }) => hostId === identity.hostId).flatMap(({ addresses }) => addresses);
+  const address = await findHost(identity.hostId, [...own, ...(await askAddresses(peers, identity, meshId))]);
+  if (address === undefined) return;
+
+  await writePrivateFile(path, address);
+  await using client = await createStartupClient(identity.privateKey, meshId);
+  for (const peer of peers) {
+    const response = await client.call(peer, 'recovery.duplicate', new Uint8Array(), REPORT_MS).catch(() => undefined);
+    if (response !== undefined) break;
+  }
+  throw refusal(address);
+}
+
+/** Returns this host's addresses according to the first peer that responds. */
+async function askAddresses(
+  peers: readonly PeerAddresses[],
+  identity: HostIdentity,
+  meshId: MeshId,
+): Promise<string[]> {
+  await using client = await createStartupClient(identity.privateKey, meshId);
+  const ask = async (peer: PeerAddresses) => {
+    const body = await client.call(peer, 'recovery.addresses', new Uint8Array(), ASK_MS);
+    return decodeJson<string[]>(body, (value) => Check(Addresses, value), 'addresses');
+  };
+  return await Promise.any(peers.map(ask)).catch(() => []);
+}
+
+/** Returns the `ADDRESS:PORT` at which a host responds. */
+async function findHost(hostId: HostId, addresses: readonly string[]): Promise<string | undefined> {
+  const distinct = [...new Set(addresses)];
+  const found = await Promise.all(distinct.map(identifyHost));
+  return distinct.map(endpointInAddress)[found.indexOf(hostId)];
+}

@@ -1,0 +1,29 @@
+import { generateKeyPair } from '@libp2p/crypto/keys';
+import { multiaddr } from '@multiformats/multiaddr';
+import type { HostId } from '../../../protocol/ids.ts';
+import { hostIdOf } from './gate.ts';
+import { createNode } from './node.ts';
+
+const IDENTIFY_MS = 5_000;
+
+/**
+ * Returns the id of the agent that listens at a multiaddr, or undefined if none responds. The Noise handshake proves the id.
+ * The probe uses a temporary key, so it does not disturb this host's connections and can identify a clone of this host.
+ */
+export async function identifyHost(address: string): Promise<HostId | undefined> {
+  let hostId: HostId | undefined;
+  const node = await createNode(await generateKeyPair('Ed25519'), [], {
+    denyOutboundEncryptedConnection: (peer) => {
+      hostId = hostIdOf(peer);
+      return true;
+    },
+  });
+  await node.start();
+  try {
+    await node.dial(multiaddr(address), { signal: AbortSignal.timeout(IDENTIFY_MS) });
+  } catch {
+    // The dial always fails, because the gater ends it after the handshake.
+  }
+  await node.stop();
+  return hostId;
+}

@@ -1,0 +1,69 @@
+import { once } from 'node:events';
+import type { ServerResponse } from 'node:http';
+import { connect } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import { expect, it, onTestFinished } from 'vitest';
+import { openListener } from '../../../agent/images/registry/listener.ts';
+import { silentLog } from '../../../agent/lib/log.ts';
+import { TLS_OPTIONS } from '../../../agent/volumes/rsync/ticket.ts';
+import { TransferServer } from '../../../agent/volumes/rsync/transfer-server.ts';
+import { limits } from '../../../protocol/limits.ts';
+import { openApi } from '../../framework/api-fixture.ts';
+import { waitFor } from '../../framework/wait.ts';
+
+const address = '127.0.0.1';
+
+/** Opens more silent connections than the limit, and waits until the server has closed the surplus. */
+async function flood(port: number, limit: number): Promise<Disposable> {
+  const sockets = new DisposableStack();
+  const surplus = 20;
+  let closed = 0;
+  for (let count = 0; count < limit + surplus; count++) {
+    const socket = sockets.adopt(connect(port, address), (each) => each.destroy());
+    socket.on('error', () => {}).on('close', () => closed++);
+    await once(socket.resume(), 'connect');
+  }
+  await waitFor('the surplus to be closed', () => closed >= surplus);
+  return sockets;
+}
+
+it('idle connections do not block the API', async () => {
+  const { app } = await openApi();
+  const url = await app.listen({ port: 0, host: address });
+  using _idle = await flood(Number(new URL(url).port), limits.apiConnections);
+  expect((await fetch(`${url}/livez`)).status).toBe(200);
+});
+
+it('idle connections neither block the registry nor interrupt a download', async () => {
+  const responses: ServerResponse[] = [];
+  const begin = (_request: unknown, response: ServerResponse) => {
+    responses.push(response);
+    response.write('first ');
+  };
+  const listener = await openListener({ address, port: 0, tls: undefined }, begin, silentLog);
+  onTestFinished(() => listener.close());
+  const url = `http://${address}:${listener.at.port}/v2/`;
+  const before = await fetch(url);
+  using _idle = await flood(listener.at.port, 512);
+  const after = await fetch(url);
+  for (const response of responses) response.end('last');
+  expect([await before.text(), await after.text()]).toEqual(['first last', 'first last']);
+});
+
+it('idle connections neither block nor interrupt a volume transfer', async () => {
+  using ticket = await new TransferServer({ address, port: 0 }).admit((socket) => socket.pipe(socket));
+  const pskCallback = () => ({ psk: ticket.key, identity: ticket.id });
+  const open = () => {
+    const options = { ...TLS_OPTIONS, ALPNProtocols: ['data'], pskCallback, checkServerIdentity: () => undefined };
+    const socket = connectTls(ticket.port, address, options).on('error', () => {});
+    onTestFinished(() => void socket.destroy());
+    return async (text: string) => {
+      socket.write(text);
+      return String(await once(socket, 'data'));
+    };
+  };
+  const echo = open();
+  await echo('started');
+  using _idle = await flood(ticket.port, 256);
+  expect([await echo('old'), await open()('new')]).toEqual(['old', 'new']);
+});
