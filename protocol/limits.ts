@@ -63,6 +63,8 @@ export const limits = {
   recordBytes: 256 * KiB,
   /** A signed host record's payload. */
   hostRecordBytes: 768 * KiB,
+  /** A patch between two versions of a host record. A larger change is sent as a whole record. */
+  hostPatchBytes: 128 * KiB,
   /** Rejected records that are kept for users to inspect. The oldest are dropped first. */
   quarantine: 256,
   /** How long tombstones are kept, and how many. A member that was offline for longer must join again. */

@@ -3,6 +3,7 @@ import type { HostRecord, Liveness } from '../../protocol/schemas/host.ts';
 import type { Clock } from '../lib/clock.ts';
 import { assertNever } from '../lib/core/context.ts';
 import type { Log } from '../lib/log.ts';
+import { applyPatch, createPatch } from './codec/host-patch.ts';
 import type { MeshEffect, MeshEvent } from './core/events.ts';
 import { hostRecordsIn, withoutInvalid } from './core/host-records-in.ts';
 import type { LivenessChange } from './core/membership/state.ts';
@@ -81,6 +82,8 @@ export class MeshService implements LivenessView {
   readonly #heard = new Set<HostId>();
   /** When each peer's link last came up, on the monotonic clock. */
   readonly #linkedAtMs = new Map<HostId, number>();
+  /** Broadcast records whose signature is being verified. The next patch can arrive before they are stored. */
+  readonly #pending = new Map<HostId, SignedHostRecord>();
   #listener: MeshListener | undefined;
   #onSwarm: (from: HostId, message: SwarmMessage) => void = () => {};
   #stopTicks: (() => void) | undefined;
@@ -195,7 +198,9 @@ export class MeshService implements LivenessView {
     const payload = new TextEncoder().encode(json);
     const signature = await this.#deps.identity.sign(signedBytes({ incarnation, sequence, payload }));
     if (this.#isStopped) return;
-    this.step({ type: 'publish-host', record: { hostId: record.hostId, incarnation, sequence, payload, signature } });
+    const signed = { hostId: record.hostId, incarnation, sequence, payload, signature };
+    const patch = createPatch(signed, this.state.hosts.get(record.hostId)?.signed);
+    this.step({ type: 'publish-host', record: signed, patch });
     this.#listener?.onHostRecord(record, incarnation);
   }
 
@@ -216,8 +221,22 @@ export class MeshService implements LivenessView {
       return;
     }
     if (message.type === 'summary') this.#compare(from, message.catalog, message.hosts);
-    const valid = await this.#verified(from, message);
+    const whole = this.#restored(from, message);
+    if (whole === undefined) return;
+    const [record] = whole.type === 'delta' ? hostRecordsIn(whole) : [];
+    if (record !== undefined) this.#pending.set(record.hostId, record);
+    const valid = await this.#verified(from, whole);
+    if (record !== undefined && this.#pending.get(record.hostId) === record) this.#pending.delete(record.hostId);
     if (valid !== undefined && !this.#isStopped) this.step({ type: 'message', from, message: valid });
+  }
+
+  /** Applies the patch in a message, if it has one. If that fails, asks the sender for the whole record. */
+  #restored(from: HostId, message: GossipMessage): GossipMessage | undefined {
+    if (message.type !== 'delta' || message.delta.kind !== 'host') return message;
+    const { hostId } = message.delta.record;
+    const whole = applyPatch(message, this.state.hosts.get(hostId)?.signed, this.#pending.get(hostId));
+    if (whole === undefined && !this.#isStopped) this.#deps.transport.send(from, { type: 'graft', ids: [message.id] });
+    return whole;
   }
 
   /** Verifies the signatures of host records that are newer than the stored ones. The core ignores the rest. */

@@ -2208,6 +2208,9 @@ export namespace shoal {
             /** Delta records. */
             records: shoal.gossip.CatalogRecord.$Properties[];
 
+            /** Delta patch. */
+            patch?: (Uint8Array|null);
+
             /**
              * Encodes the specified Delta message. Does not implicitly {@link shoal.gossip.Delta.verify|verify} messages.
              * @param message Delta message or plain object to encode
@@ -2243,6 +2246,9 @@ export namespace shoal {
 
                 /** Delta records */
                 records?: (shoal.gossip.CatalogRecord.$Properties[]|null);
+
+                /** Delta patch */
+                patch?: (Uint8Array|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -3509,6 +3509,15 @@ export const shoal = $root.shoal = (() => {
             Delta.prototype.update = null;
             Delta.prototype.record = null;
             Delta.prototype.records = $util.emptyArray;
+            Delta.prototype.patch = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Delta.prototype, "_patch", {
+                get: $util.oneOfGetter($oneOfFields = ["patch"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             Delta.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -3526,6 +3535,8 @@ export const shoal = $root.shoal = (() => {
                 if (message.records != null && message.records.length)
                     for (let i = 0; i < message.records.length; ++i)
                         $root.shoal.gossip.CatalogRecord.encode(message.records[i], writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.patch != null && $Object.hasOwnProperty.call(message, "patch"))
+                    writer.uint32(42).bytes(message.patch);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3586,6 +3597,13 @@ export const shoal = $root.shoal = (() => {
                             if (!(message.records && message.records.length))
                                 message.records = [];
                             message.records.push($root.shoal.gossip.CatalogRecord.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.patch = reader.bytes();
+                            message._patch = "patch";
                             continue;
                         }
                     }

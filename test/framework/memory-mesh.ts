@@ -85,6 +85,8 @@ export class MemoryMesh {
   readonly #options: MemoryMeshOptions &
     Required<Omit<MemoryMeshOptions, 'networkRange' | 'startsPartitioned' | 'log'>>;
   readonly #decoded = new WeakMap<Uint8Array, ReturnType<DecodeHostRecord>>();
+  /** The latest payload of each length. Every host restores its own copy from a patch, and decoding all copies is slow. */
+  readonly #payloads = new Map<number, Uint8Array>();
 
   private constructor(options: MemoryMeshOptions) {
     this.#options = {
@@ -313,7 +315,10 @@ export class MemoryMesh {
     return host !== undefined && !host.dataplane.isDown && !this.network.isCut(from, host.id);
   }
 
-  readonly #decode: DecodeHostRecord = (payload) => {
+  readonly #decode: DecodeHostRecord = (copy) => {
+    const latest = this.#payloads.get(copy.length);
+    const payload = latest !== undefined && Buffer.compare(latest, copy) === 0 ? latest : copy;
+    this.#payloads.set(payload.length, payload);
     const decoded = this.#decoded.get(payload) ?? decodeHostRecord(payload);
     this.#decoded.set(payload, decoded);
     return decoded;

@@ -59,7 +59,11 @@ const PieceProof = Type.Object({ sha256: bytes(32), maker: hostId, signature: by
 /** The schema of each kind of delta. */
 export const deltaSchemas = {
   liveness: Type.Object({ kind: Type.Literal('liveness'), update: LivenessUpdate }),
-  host: Type.Object({ kind: Type.Literal('host'), record: SignedHostRecord }),
+  host: Type.Object({
+    kind: Type.Literal('host'),
+    record: SignedHostRecord,
+    patch: Type.Optional(bytes(limits.hostPatchBytes)),
+  }),
   catalog: Type.Object({ kind: Type.Literal('catalog'), records: list(CatalogRecordSchema) }),
 } as const satisfies Record<Delta['kind'], Type.TSchema>;
 

@@ -28,7 +28,7 @@ export type MeshEvent =
   /** All members that are admitted and not evicted. Sent whenever that set changes. */
   | { readonly type: 'members'; readonly members: readonly { readonly hostId: HostId }[] }
   /** A new version of this host's own record. */
-  | { readonly type: 'publish-host'; readonly record: SignedHostRecord }
+  | { readonly type: 'publish-host'; readonly record: SignedHostRecord; readonly patch?: Uint8Array | undefined }
   /** Records that this member wrote, or stores on behalf of another member. */
   | { readonly type: 'publish-catalog'; readonly records: readonly CatalogRecord[] }
   | { readonly type: 'leave' };

@@ -39,7 +39,7 @@ export function meshStep(state: MeshState, event: MeshEvent, ctx: Context): Mesh
       return onMembers(state, event, ctx);
     case 'publish-host':
       state.hosts.put(event.record, ctx.nowMs);
-      return publish(state, { kind: 'host', record: event.record }, ctx);
+      return publish(state, { kind: 'host', record: event.record, patch: event.patch }, ctx);
     case 'publish-catalog':
       return onPublishCatalog(state, event.records, ctx);
     case 'leave':

@@ -16,7 +16,8 @@ export interface LivenessUpdate {
 /** One change that is broadcast to all members. */
 export type Delta =
   | { readonly kind: 'liveness'; readonly update: LivenessUpdate }
-  | { readonly kind: 'host'; readonly record: SignedHostRecord }
+  /** `patch` restores the payload from the host's previous record. See `codec/host-patch.ts`. */
+  | { readonly kind: 'host'; readonly record: SignedHostRecord; readonly patch?: Uint8Array | undefined }
   | { readonly kind: 'catalog'; readonly records: readonly CatalogRecord[] };
 
 /** The messages on gossip links. `protocol/proto/gossip.proto` defines their encoding. */

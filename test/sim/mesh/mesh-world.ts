@@ -44,11 +44,15 @@ export interface MeshWorldOptions {
   readonly isSettled?: boolean;
 }
 
+/** Members share decoded records, so that a large mesh fits into memory. */
+const decoded = new WeakMap<Uint8Array, HostRecord>();
+
 /** Signatures are verified by `MeshService`, so every record here counts as genuine. */
-const decode: DecodeHostRecord = (payload) => ({
-  ok: true,
-  value: JSON.parse(new TextDecoder().decode(payload)) as HostRecord,
-});
+const decode: DecodeHostRecord = (payload) => {
+  const value = decoded.get(payload) ?? (JSON.parse(new TextDecoder().decode(payload)) as HostRecord);
+  decoded.set(payload, value);
+  return { ok: true, value };
+};
 
 /** Initializes a member as if it had received every other member's announcement long ago. */
 function settle({ membership }: MeshState, founders: Iterable<Member>, ctx: Context): void {
@@ -65,6 +69,12 @@ export class MeshWorld {
   readonly members = new Map<HostId, Member>();
   /** Called with every effect before it is applied. */
   onEffect: (member: Member, effect: MeshEffect) => void = () => {};
+  /** Replaces or drops a message before the core gets it, as `MeshService` does. */
+  onReceive: (member: Member, from: HostId, message: GossipMessage) => GossipMessage | undefined = (
+    _member,
+    _from,
+    message,
+  ) => message;
   readonly #founders: readonly HostId[];
   readonly #isSettled: boolean;
 
@@ -116,7 +126,10 @@ export class MeshWorld {
       this.#step(member, { type: 'members', members: this.#admitted(member) }, context);
       return {
         tick: (ctx) => this.#step(member, { type: 'tick' }, ctx),
-        receive: (from, message, ctx) => this.#step(member, { type: 'message', from: from as HostId, message }, ctx),
+        receive: (from, received, ctx) => {
+          const message = this.onReceive(member, from as HostId, received);
+          if (message !== undefined) this.#step(member, { type: 'message', from: from as HostId, message }, ctx);
+        },
       };
     });
     if (!this.#isSettled || this.member(hostId).disk.starts > 1) this.publishHost(hostId);

@@ -290,6 +290,44 @@ describe('a duplicate host identity from a copied disk', () => {
   });
 });
 
+describe('a change to a large host record', () => {
+  const images = Array.from({ length: 100 }, (_, index) => `registry.example.com/team/image-${index}:latest`);
+
+  async function setUp() {
+    const world = new World(2);
+    const [sender, receiver] = [await world.node(0).start(), await world.node(1).start()];
+    const { hostId } = world.node(0).identity;
+    const change = (name: string) => {
+      const record = { ...recordOf(hostId, name), images };
+      return sender.publishHost(record, JSON.stringify(record));
+    };
+    await change('first');
+    await world.clock.advance(5_000);
+    const step = vi.spyOn(sender, 'step');
+    const grafts = () =>
+      step.mock.calls.filter(([event]) => event.type === 'message' && event.message.type === 'graft');
+    return { world, receiver, hostId, change, grafts };
+  }
+
+  it('arrives as a patch, even directly after another one', async () => {
+    const { world, receiver, change, grafts } = await setUp();
+    await Promise.all([change('second'), change('third')]);
+    await world.clock.advance(100);
+    expect(world.node(1).records.at(-1)).toMatchObject({ name: 'third', images });
+    expect([...receiver.state.gossip.seen.kept.values()].at(-1)?.delta).toHaveProperty('patch', expect.any(Uint8Array));
+    expect(grafts()).toEqual([]);
+  });
+
+  it('is fetched whole by a member that lacks the previous version', async () => {
+    const { world, receiver, hostId, change, grafts } = await setUp();
+    receiver.state.hosts.remove(hostId);
+    await change('second');
+    await world.clock.advance(100);
+    expect(world.node(1).records.at(-1)).toMatchObject({ name: 'second', images });
+    expect([grafts().length, receiver.refused.forged]).toEqual([1, 0]);
+  });
+});
+
 describe('the catalog', () => {
   it('is on disk when a commit resolves, and survives a restart', async () => {
     const world = new World(1);

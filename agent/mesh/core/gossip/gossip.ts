@@ -163,8 +163,14 @@ function push(
     if (ids.length > gossipLimits.announcements) ids.shift();
     state.announcements.set(peer, ids);
   }
-  const message: GossipMessage = { type: 'delta', id, hops, delta };
+  const message: GossipMessage = { type: 'delta', id, hops, delta: compact(delta) };
   return [...state.eager].filter((peer) => peer !== except).map((to) => ({ type: 'send', to, message }));
+}
+
+/** Omits the payload of a host record that has a patch. A peer that cannot apply the patch gets the payload by `graft`. */
+function compact(delta: Delta): Delta {
+  if (delta.kind !== 'host' || delta.patch === undefined) return delta;
+  return { ...delta, record: { ...delta.record, payload: new Uint8Array() } };
 }
 
 function chooseLazy(state: GossipState, except: HostId | undefined, ctx: Context): HostId[] {

@@ -63,7 +63,7 @@ function deltaBytes(delta: Delta): number {
     case 'liveness':
       return 128;
     case 'host':
-      return 256 + delta.record.payload.length;
+      return 256 + delta.record.payload.length + (delta.patch?.length ?? 0);
     case 'catalog':
       return delta.records.reduce((bytes, record) => bytes + 256 + record.key.length + record.value.length, 0);
   }

@@ -50,6 +50,7 @@ export const catalogRecord: fc.Arbitrary<CatalogRecord> = fc.record({
 const delta: fc.Arbitrary<Delta> = fc.oneof(
   fc.record({ kind: fc.constant('liveness' as const), update }),
   fc.record({ kind: fc.constant('host' as const), record: signed }),
+  fc.record({ kind: fc.constant('host' as const), record: signed, patch: bytes }),
   fc.record({ kind: fc.constant('catalog' as const), records: few(catalogRecord) }),
 );
 const digest = fc.oneof(matching<Digest>(/^sha256:[0-9a-f]{64}$/), matching<Digest>(/^sha512:[0-9a-f]{128}$/));
