@@ -68,14 +68,14 @@ export function measureGossip({ hasPatches = true, seed = 1 } = {}) {
   };
   for (let atMs = SETTLE_MS; atMs < WARM_UP_MS + MEASURE_MS; atMs += CHANGE_EVERY_MS) world.after(atMs, change);
   world.run(WARM_UP_MS);
-  const traffic = measureTraffic(mesh);
+  const kBPerSecond = measureTraffic(mesh);
   world.run(SETTLE_MS);
   const measured = [...changes.values()].filter(({ atMs }) => atMs >= WARM_UP_MS);
   const delaysMs = measured.map(({ atMs, seenAtMs }) =>
     seenAtMs.size === HOSTS - 1 ? Math.max(...seenAtMs.values()) - atMs : Number.POSITIVE_INFINITY,
   );
   const recordBytes = round(median(measured.map(({ record }) => record.payload.length)));
-  return { hosts: HOSTS, containers: CONTAINERS, recordBytes, visibleMs: spread(delaysMs), ...traffic };
+  return { hosts: HOSTS, containers: CONTAINERS, recordBytes, visibleMs: spread(delaysMs), kBPerSecond };
 }
 
 /** Spreads the containers over the hosts, and gives every member the first record of every host. */
@@ -135,7 +135,7 @@ function measureTraffic({ world, ids }: MeshWorld) {
   world.run(MEASURE_MS);
   const rate = (...counters: Map<string, number>[]) => {
     const rates = ids.map((id) => counters.reduce((sum, bytes) => sum + (bytes.get(id) ?? 0), 0) / MEASURE_MS);
-    return { mean: round(rates.reduce((a, b) => a + b) / HOSTS), max: round(Math.max(...rates)) };
+    return { mean: round(rates.reduce((a, b) => a + b) / HOSTS), worst: round(Math.max(...rates)) };
   };
-  return { kBPerSecond: rate(sent, received), sentKBPerSecond: rate(sent), receivedKBPerSecond: rate(received) };
+  return { sent: rate(sent), received: rate(received), total: rate(sent, received) };
 }
