@@ -14,9 +14,8 @@ import { dataFiles } from './data-dir.ts';
 import { Addresses, readKnownPeers } from './known-peers.ts';
 
 const PEERS_ASKED = 3;
-/** If no peer responds, the start is delayed by this long. */
-const ASK_MS = 2_000;
-const REPORT_MS = 5_000;
+/** Generous, because a busy peer must not let a clone start. A peer that is down fails sooner, at the TCP connect timeout. */
+const ASK_MS = 10_000;
 
 /**
  * Refuses to start if an agent with this host's key runs where this host, or a peer, last saw it. Call it before the agent
@@ -41,7 +40,7 @@ export async function refuseDuplicate(config: AgentConfig, identity: HostIdentit
   await writePrivateFile(path, address);
   await using client = await createStartupClient(identity.privateKey, meshId);
   for (const peer of peers) {
-    const response = await client.call(peer, 'recovery.duplicate', new Uint8Array(), REPORT_MS).catch(() => undefined);
+    const response = await client.call(peer, 'recovery.duplicate', new Uint8Array(), ASK_MS).catch(() => undefined);
     if (response !== undefined) break;
   }
   throw refusal(address);

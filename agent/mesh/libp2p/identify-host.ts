@@ -2,9 +2,7 @@ import { generateKeyPair } from '@libp2p/crypto/keys';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { HostId } from '../../../protocol/ids.ts';
 import { hostIdOf } from './gate.ts';
-import { createNode } from './node.ts';
-
-const IDENTIFY_MS = 5_000;
+import { createNode, HANDSHAKE_MS } from './node.ts';
 
 /**
  * Returns the id of the agent that listens at a multiaddr, or undefined if none responds. The Noise handshake proves the id.
@@ -20,7 +18,7 @@ export async function identifyHost(address: string): Promise<HostId | undefined>
   });
   await node.start();
   try {
-    await node.dial(multiaddr(address), { signal: AbortSignal.timeout(IDENTIFY_MS) });
+    await node.dial(multiaddr(address), { signal: AbortSignal.timeout(HANDSHAKE_MS) });
   } catch {
     // The dial always fails, because the gater ends it after the handshake.
   }
