@@ -94,7 +94,11 @@ export const limits = {
   scheduledSnapshots: 365,
   /** The archive of one snapshot, before compression. */
   snapshotBytes: 1 * TiB,
-  versionsPerApp: 1_000,
+  /** How many of an app's newest versions are kept, by default and at most. */
+  keptVersions: 50,
+  keptVersionsMax: 500,
+  /** The highest version number that input may name. One deploy per second would reach it after 31 years. */
+  versionNumber: 999_999_999,
   deploymentsPerApp: 16,
   /** Replicas in one deployment. */
   replicas: 1_000,

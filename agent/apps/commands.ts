@@ -11,6 +11,7 @@ import { onCluster, onHost } from '../hosts/commands.ts';
 import { clusterRecords, rebalanceRecord } from '../hosts/records.ts';
 import { deleteApp, putApp } from './core/apps.ts';
 import { deleteUnusedCluster } from './core/clusters.ts';
+import { deleteVersion } from './core/delete-versions.ts';
 import { deploy, scale, undeploy } from './core/deployments.ts';
 import { cancelDrain, drainHost } from './core/drains.ts';
 import { chunkKeysOf } from './core/file-chunks.ts';
@@ -113,6 +114,21 @@ const deploymentCommands = [
         command,
         'version.created',
         msg('apps.event-version-created', { app: nameOf(command), image: command.spec.image }),
+      ),
+  }),
+  defineCommand('version.delete', {
+    ...onApp,
+    action: 'version.delete',
+    references: (command) => [
+      ...onApp.references(command),
+      versionRecords.key(command.group, command.app, command.version),
+    ],
+    decide: deleteVersion,
+    event: (command) =>
+      appEvent(
+        command,
+        'version.deleted',
+        msg('integrity.event-version-deleted', { app: nameOf(command), version: command.version }),
       ),
   }),
   defineCommand('app.deploy', {

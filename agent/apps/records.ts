@@ -33,11 +33,15 @@ export const appRecords = defineRecordKind({
   topics: ['apps', 'operations'],
 });
 
-/** Immutable versions of apps. The number is zero-padded, so that keys sort in version order. */
+/** Writes a version number so that texts sort in numeric order. */
+export const sortableVersion = (number: number): string =>
+  number < 1e6 ? String(number).padStart(6, '0') : `x${String(number).padStart(16, '0')}`;
+
+/** Immutable versions of apps. Keys sort in version order. */
 export const versionRecords = defineRecordKind({
   name: 'versions',
   schema: Version,
-  path: (group: string, app: string, number: number) => `${group}/${app}/${String(number).padStart(6, '0')}`,
+  path: (group: string, app: string, number: number) => `${group}/${app}/${sortableVersion(number)}`,
   idOf: (version) => [version.group, version.app, version.number] as const,
   topics: ['apps'],
   retention: { isBulk: true },

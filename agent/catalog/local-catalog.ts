@@ -7,6 +7,7 @@ import { draft } from '../mesh/core/records/draft.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { MeshService } from '../mesh/mesh-service.ts';
 import type { Catalog, Stored } from './catalog.ts';
+import { deletedKey } from './core/deleted-records.ts';
 import type { AnyRecordKind, KeyPrefix, RecordKey } from './core/record-kind.ts';
 import type { Write } from './core/verdict.ts';
 import { createRecordValidator, type RecordValidator } from './record-validator.ts';
@@ -29,6 +30,9 @@ export class LocalCatalog implements Catalog {
   readonly #deps: LocalCatalogDeps;
   readonly #handlers = new Set<(keys: readonly string[]) => void>();
   readonly #validate: RecordValidator;
+  readonly #extensions: ((writes: readonly Write[]) => readonly Write[])[] = [];
+  /** The deleted value for each tombstone drafted here. It spreads by gossip, because it may be too large for a command's response. */
+  readonly #deletedValues = new WeakMap<CatalogRecord, readonly CatalogRecord[]>();
   #unreadable = 0;
 
   constructor(deps: LocalCatalogDeps) {
@@ -59,7 +63,13 @@ export class LocalCatalog implements Catalog {
     return this.#state.records.get(key);
   }
 
-  draft(writes: readonly Write[]): readonly CatalogRecord[] {
+  /** Lets a later module add its own writes to every batch that this member drafts. */
+  extendWrites(extension: (writes: readonly Write[]) => readonly Write[]): void {
+    this.#extensions.push(extension);
+  }
+
+  draft(requested: readonly Write[]): readonly CatalogRecord[] {
+    const writes = [...requested, ...this.#extensions.flatMap((extension) => extension(requested))];
     for (const { key, value } of writes) {
       const violation = value === undefined ? undefined : this.#validate(key, value);
       if (violation !== undefined) throw unstorable('invalid-request', key, violation);
@@ -74,11 +84,25 @@ export class LocalCatalog implements Catalog {
       if (drafted.reason === 'too-large') throw unstorable('too-large', drafted.key, msg('catalog.record-too-large'));
       throw unstorable('invalid-request', drafted.key, verbatim(drafted.reason));
     }
+    const final = new Set(writes.flatMap(({ key, isFinal }) => (isFinal === true ? key : [])));
+    for (const record of drafted.records) if (record.deleted && !final.has(record.key)) this.#keepDeleted(record);
     return drafted.records;
   }
 
+  /** A value that cannot be kept, for example in a full catalog, does not prevent its deletion. */
+  #keepDeleted(tombstone: CatalogRecord): void {
+    const { recordKinds, mesh, clock } = this.#deps;
+    const key = deletedKey(tombstone);
+    const stored = recordKinds.some((kind) => kind.owns(key))
+      ? this.get(tombstone.key as RecordKey<object>)
+      : undefined;
+    if (stored === undefined) return;
+    const drafted = draft(this.#state, [{ key, value: JSON.stringify(stored.value) }], mesh.state.self, clock.nowMs());
+    if (drafted.ok) this.#deletedValues.set(tombstone, drafted.records);
+  }
+
   async commit(records: readonly CatalogRecord[]): Promise<void> {
-    await this.#deps.mesh.commit(records);
+    await this.#deps.mesh.commit([...records, ...records.flatMap((record) => this.#deletedValues.get(record) ?? [])]);
     const refused = records.find(({ key, hlc, deleted }) => {
       const held = this.record(key);
       // A tombstone may be absent because it has already been garbage-collected here.

@@ -11,6 +11,7 @@ import type { RecoveryService } from '../hosts/recovery-service.ts';
 import { createImagesModule, type ImagesAdapters } from '../images/index.ts';
 import type { RegistryBackend } from '../images/registry-backend.ts';
 import { createIngressModule, type IngressAdapters } from '../ingress/index.ts';
+import { createIntegrityModule } from '../integrity/index.ts';
 import { createJobsModule } from '../jobs/index.ts';
 import { createLogsModule, type LogsAdapters } from '../logs/index.ts';
 import { createMeshModule, type MeshModuleDeps } from '../mesh/index.ts';
@@ -101,7 +102,8 @@ export function assemble(adapters: Adapters): Services {
       createMetricsModule({ ...deps, moduleMetrics: earlier.flatMap(({ metrics = [] }) => metrics) }),
     )
     .add(createAutoscalingModule)
-    .add((deps, _earlier, platform) => createStacksModule({ ...deps, platform }));
+    .add((deps, _earlier, platform) => createStacksModule({ ...deps, platform }))
+    .add(createIntegrityModule);
 
   return {
     platform: api,

@@ -10,6 +10,7 @@ import { hostsModule } from '../hosts/index.ts';
 import type { Routes } from '../http/route-context.ts';
 import { imagesModule } from '../images/index.ts';
 import { ingressModule } from '../ingress/index.ts';
+import { integrityModule } from '../integrity/index.ts';
 import { jobsModule } from '../jobs/index.ts';
 import { logsModule } from '../logs/index.ts';
 import { metricsModule } from '../metrics/index.ts';
@@ -51,6 +52,7 @@ const modules: readonly ModuleDeclaration[] = [
   metricsModule,
   autoscalingModule,
   stacksModule,
+  integrityModule,
 ];
 
 export const recordKinds = modules.flatMap(({ records = [] }) => records);

@@ -7,6 +7,7 @@ import type { EventsApi } from '../events/api.ts';
 import type { HostsApi } from '../hosts/api.ts';
 import type { ImagesApi } from '../images/api.ts';
 import type { IngressApi } from '../ingress/api.ts';
+import type { IntegrityApi } from '../integrity/api.ts';
 import type { JobsApi } from '../jobs/api.ts';
 import type { LogsApi } from '../logs/api.ts';
 import type { MetricsApi } from '../metrics/api.ts';
@@ -29,6 +30,7 @@ export interface Platform
     SecretsApi,
     ImagesApi,
     StacksApi,
+    IntegrityApi,
     VolumesApi,
     SnapshotsApi,
     NetworkApi,

@@ -5,7 +5,7 @@ import type { OperationWriter } from '../apps/controller/operation-writer.ts';
 import type { WithVolumePlacement } from '../apps/core/deploy/version-volumes.ts';
 import { refusalMessage } from '../apps/core/messages.ts';
 import { endRun, runsOf } from '../apps/core/runs.ts';
-import { versionRecords } from '../apps/records.ts';
+import { readVersion } from '../apps/core/versions.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import { clusterRecords } from '../hosts/records.ts';
 import { nextAttemptAtMs } from './core/run-progress.ts';
@@ -59,7 +59,7 @@ export class RunStarter {
   async #start(app: App, run: Run, waiting: Waiting): Promise<void> {
     const { catalog, clock, operations, writer, requeueAfter } = this.#deps;
     const { cluster, operationId } = run;
-    const version = catalog.get(versionRecords.key(app.group, app.name, run.version))?.value;
+    const version = readVersion(catalogViewOf(catalog), app, run.version);
     const selector = cluster === 'default' ? [] : catalog.get(clusterRecords.key(cluster))?.value.selector;
     const isLate = clock.monotonicMs() - waiting.sinceMs >= PLACEMENT_MS;
     const unplaced = (why: Message, isFinal: boolean) =>

@@ -79,7 +79,7 @@ const AwardHead = Type.Object({
   reservationId,
   operationId: OperationIdSchema,
   ...app,
-  version: Type.Integer({ minimum: 1, maximum: limits.versionsPerApp }),
+  version: Type.Integer({ minimum: 1, maximum: limits.versionNumber }),
   specHash: shortText,
   specJson: bytes(limits.recordBytes),
   assignments: Type.Array(Assignment, { maxItems: limits.replicas }),

@@ -15,6 +15,7 @@ import {
   readVolumeOperation,
   runningOperationOf,
 } from './core/copies.ts';
+import { mayBeRestored } from './core/deletions.ts';
 import { problemOfCopy } from './core/locations.ts';
 import type { LocalCopies } from './local-copies.ts';
 import { copyRecords, volumeRecords } from './records.ts';
@@ -103,7 +104,7 @@ export class CopyReconciler {
     const { records } = this.#context;
     return this.#copies.exclusively(listed.group, [listed.volume], async () => {
       const copy = records.get(copyKey(listed));
-      if (copy === undefined) return;
+      if (copy === undefined || mayBeRestored(records, copy)) return;
       if (this.#isExpired(copy)) {
         await this.#removeContainers(copy, true);
         await this.#delete(copy);

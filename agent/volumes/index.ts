@@ -17,6 +17,7 @@ import { volumeCommands } from './commands.ts';
 import { createContext, type VolumesContext, type VolumesModuleDeps } from './context.ts';
 import { CopyReconciler } from './copy-reconciler.ts';
 import { currentCopy } from './core/copies.ts';
+import { acknowledgeDeletions } from './core/deletions.ts';
 import { movesOfDrain, planDrain } from './core/drains.ts';
 import { listVolumes } from './core/list-volumes.ts';
 import { problemOfCopy, versionVolumes } from './core/locations.ts';
@@ -26,7 +27,7 @@ import { drainVolumes } from './drain-volumes.ts';
 import { LocalCopies } from './local-copies.ts';
 import { MoveSource } from './move-source.ts';
 import { MoveTarget } from './move-target.ts';
-import { copyRecords, volumeRecords } from './records.ts';
+import { copyRecords, deletionRecords, volumeRecords } from './records.ts';
 import { volumeRoutes } from './routes.ts';
 import { StartGuard } from './start-guard.ts';
 import { TaskRunner } from './task-runner.ts';
@@ -35,7 +36,7 @@ import { VolumeMounter } from './volume-mounter.ts';
 export type { VolumesAdapters } from './context.ts';
 
 export const volumesModule = {
-  records: [volumeRecords, copyRecords],
+  records: [volumeRecords, copyRecords, deletionRecords],
   commands: volumeCommands,
   routes: [volumeRoutes],
 };
@@ -70,6 +71,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     for (const loop of loops) loop.wake();
   });
   addChecks(context);
+  deps.catalog.extendWrites((writes) => acknowledgeDeletions(records, writes));
   deps.presentOperations((record) => (isVolumeOperation(record) ? present(context, record) : undefined));
 
   let lastSnapshotOf: LastSnapshotLookup = () => undefined;

@@ -1,4 +1,5 @@
-import { VolumeCopy, VolumeRecord } from '../../protocol/schemas/volume.ts';
+import { limits } from '../../protocol/limits.ts';
+import { VolumeCopy, VolumeDeletion, VolumeRecord } from '../../protocol/schemas/volume.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 export const volumeRecords = defineRecordKind({
@@ -16,6 +17,15 @@ export const copyRecords = defineRecordKind({
   path: (group: string, volume: string, id: string) => `${group}/${volume}/${id}`,
   idOf: (copy) => [copy.group, copy.volume, copy.id] as const,
   topics: ['volumes'],
+});
+
+/** The last deletion of each volume. It is undone if an app that has not seen it uses the volume. */
+export const deletionRecords = defineRecordKind({
+  name: 'volumedeletions',
+  schema: VolumeDeletion,
+  path: (group: string, name: string) => `${group}/${name}`,
+  idOf: ({ volume }) => [volume.group, volume.name] as const,
+  retention: { maxAgeMs: limits.tombstoneMs, maxCount: 10_000 },
 });
 
 /** The volumes of a group share one steward, because volumes that a replica mounts together are placed and moved together. */

@@ -154,6 +154,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: { checks: Array<Schemas['NetworkCheck']> };
   };
+  checkReferences: {
+    request: { params?: never; query?: never; body?: never };
+    response: { dangling: Array<{ group: string; app: string; kind: 'group' | 'cluster' | 'version' | 'file' | 'secret' | 'volume' | 'network' | 'image'; name: string }> };
+  };
   closeShell: {
     request: { params: { container: string | number; session: string | number }; query?: never; body?: never };
     response: Schemas['ShellSession'];
@@ -252,6 +256,10 @@ export interface RouteTypes {
   };
   deleteUpstream: {
     request: { params: { host: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteVersion: {
+    request: { params: { group: string | number; app: string | number; number: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteVolume: {
@@ -805,6 +813,7 @@ export const routes = {
   changeRepository: { method: 'PATCH', path: '/v1/repositories/{repository}', hasBody: true },
   changeShellSettings: { method: 'PATCH', path: '/v1/shell-settings', hasBody: true },
   checkNetwork: { method: 'GET', path: '/v1/network-checks' },
+  checkReferences: { method: 'GET', path: '/v1/reference-checks' },
   closeShell: { method: 'DELETE', path: '/v1/containers/{container}/shells/{session}' },
   collectImages: { method: 'POST', path: '/v1/images/collect', hasBody: true, hasIdempotencyKey: true },
   createCredential: { method: 'POST', path: '/v1/credentials', hasBody: true, hasIdempotencyKey: true },
@@ -830,6 +839,7 @@ export const routes = {
   deleteSnapshotSchedule: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}/schedule' },
   deleteStack: { method: 'DELETE', path: '/v1/stacks/{group}' },
   deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{host}' },
+  deleteVersion: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
   deleteVolume: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}' },
   deploy: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
   deployStack: { method: 'PUT', path: '/v1/stacks/{group}', hasBody: true },

@@ -18,7 +18,6 @@ export const apps = {
   'apps.version-not-found': 'App "{group}/{app}" has no version {version}.',
   'apps.version-not-found-latest': 'App "{group}/{app}" has no version {version}. Its latest version is {latest}.',
   'apps.no-versions': 'App "{group}/{app}" has no versions yet. Create one, or deploy with a spec.',
-  'apps.too-many-versions': 'The app has reached its limit of {max} versions. Create a new app.',
   'apps.version-without-number': 'The steward returned a version without a number.',
   'apps.invalid-spec': 'The spec is invalid. {errors*; }.',
   'apps.resolve-timed-out':

@@ -13,6 +13,7 @@ import { hosts } from './hosts.ts';
 import { http } from './http.ts';
 import { images } from './images.ts';
 import { ingress } from './ingress.ts';
+import { integrity } from './integrity.ts';
 import { jobs } from './jobs.ts';
 import { lib } from './lib.ts';
 import { loader } from './loader.ts';
@@ -65,6 +66,7 @@ export const english = {
   ...ingress,
   ...proxy,
   ...logs,
+  ...integrity,
   ...jobs,
   ...terminal,
   ...metrics,

@@ -35,7 +35,7 @@ export const Deployment = Type.Object(
     probation: Type.Optional(Probation),
     /** The `healthyDeadlineMs` with which each version was deployed, by version number. It overrides the app's policy. */
     healthyDeadlinesMs: Type.Optional(
-      Type.Record(Type.String({ pattern: '^[0-9]{1,7}$' }), Type.Integer({ minimum: 0 })),
+      Type.Record(Type.String({ pattern: '^[0-9]{1,9}$' }), Type.Integer({ minimum: 0 })),
     ),
     /** Global apps only: every host that was ever eligible, by replica number. */
     homes: Type.Optional(Type.Record(Type.String({ pattern: '^[0-9]{1,7}$' }), HostIdSchema)),
@@ -75,6 +75,12 @@ const RunHistory = Type.Integer({
   description: `Jobs and cron jobs only: how many finished runs are kept. Default: ${limits.runHistory}.`,
 });
 
+const KeepVersions = Type.Integer({
+  minimum: 1,
+  maximum: limits.keptVersionsMax,
+  description: `How many of the newest versions are kept, besides those in use. Default: ${limits.keptVersions}.`,
+});
+
 export const App = Type.Object(
   {
     group: Name,
@@ -88,6 +94,9 @@ export const App = Type.Object(
     /** The operation that is deleting the app. Present while the state is `deleting`. */
     deletedBy: Type.Optional(Type.String({ maxLength: 64 })),
     latestVersion: Type.Integer({ minimum: 0 }),
+    /** The id of each version, by number. Both sides of a partition may give the same number to different versions. */
+    versionIds: Type.Optional(Type.Record(Type.String({ pattern: '^[0-9]{1,9}$' }), Type.String({ maxLength: 64 }))),
+    keepVersions: Type.Optional(KeepVersions),
     deployments: Type.Array(Deployment, { maxItems: limits.deploymentsPerApp }),
     onHostLoss: Type.Optional(HostLossPolicy),
     rollout: Type.Optional(RolloutPolicy),
@@ -108,6 +117,7 @@ export const AppChange = requestBody(
     onHostLoss: Type.Optional(HostLossPolicy),
     rollout: Type.Optional(RolloutPolicy),
     history: Type.Optional(RunHistory),
+    keepVersions: Type.Optional(KeepVersions),
     ...CronChange.properties,
   },
   'Omitted fields keep their value. `rollout` is replaced as a whole.',
@@ -115,7 +125,7 @@ export const AppChange = requestBody(
 
 export const VersionRequest = requestBody('VersionRequest', { spec: VersionSpec });
 
-const version = Type.Integer({ minimum: 1, maximum: limits.versionsPerApp });
+const version = Type.Integer({ minimum: 1, maximum: limits.versionNumber });
 /** The options that deploys and rollbacks share. */
 const rolloutOptions = {
   rollout: Type.Optional(RolloutPolicy),
@@ -204,6 +214,7 @@ export const appCommands = [
   command('app.put', { ...app, ...AppChange.properties }),
   command('app.delete', app),
   command('version.create', { ...app, ...VersionRequest.properties, ...resolved }),
+  command('version.delete', { ...app, version }),
   command('app.deploy', { ...app, ...DeployRequest.properties, cluster: Name, ...resolved, startsRun }),
   command('app.scale', { ...app, cluster: Name, ...ScaleRequest.properties }),
   command('app.undeploy', { ...app, cluster: Name }),

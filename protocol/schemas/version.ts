@@ -346,6 +346,8 @@ export const Version = Type.Object(
     app: AppName,
     appUid: Type.String({ maxLength: 64 }),
     number: Type.Integer({ minimum: 1 }),
+    /** Stays the same if the version is renumbered after a partition. */
+    id: Type.Optional(Type.String({ maxLength: 64 })),
     spec: StoredSpec,
     /** The memory reservation: the spec's, or the default when the version was created. */
     memoryBytes: Bytes,

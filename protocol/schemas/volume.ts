@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { limits } from '../limits.ts';
 import { AppName, Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from './common.ts';
 import { codedDetail } from './message.ts';
 import { command, PARTIAL_UPDATE, requestBody } from './request.ts';
@@ -81,8 +82,19 @@ export const VolumeCopy = Type.Object({
   keptSince: Type.Optional(Timestamp),
   /** When its host deletes the copy. */
   expiresAt: Type.Optional(Timestamp),
+  /** True if the copy was current when its volume was deleted. */
+  wasCurrent: Type.Optional(Type.Boolean()),
 });
 export type VolumeCopy = Type.Static<typeof VolumeCopy>;
+
+/** A deleted volume and its current copy, as they were before the deletion. */
+export const VolumeDeletion = Type.Object({
+  volume: VolumeRecord,
+  copy: Type.Optional(VolumeCopy),
+  /** The uids of the apps that began to use the name after they saw the deletion, and therefore expect a new volume. */
+  seenBy: Type.Array(Type.String({ maxLength: 64 }), { maxItems: limits.appsPerGroup }),
+});
+export type VolumeDeletion = Type.Static<typeof VolumeDeletion>;
 
 const place = Type.Pick(VolumeCopy, ['hostId', 'hostName', 'dockerName', 'sizeBytes']);
 

@@ -30,6 +30,7 @@ const moduleOrder = [
   'metrics',
   'autoscaling',
   'stacks',
+  'integrity',
   'daemon',
 ];
 

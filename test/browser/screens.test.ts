@@ -574,6 +574,19 @@ it('does not overwrite concurrent changes when saving an edit', async () => {
   await page.close();
 });
 
+it('deletes a version that is not deployed', async () => {
+  const app = { group: 'shop', app: 'tidy' } as const;
+  mesh.world.do({ kind: 'app.deploy', ...app, cluster: 'default', spec: { image: 'nginx:1' } });
+  mesh.world.do({ kind: 'version.create', ...app, spec: { image: 'nginx:2' } });
+  const { page, visit } = await openSignedIn();
+  await visit('apps/shop/tidy?tab=versions');
+  const table = page.getByRole('table', { name: 'Versions' });
+  await table.getByRole('button', { name: 'Delete' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
+  await expect.poll(() => table.getByRole('link', { name: /^v\d/ }).allTextContents()).toEqual(['v1']);
+  await page.close();
+});
+
 it('starts the form from the deployed version, and warns when another user changes the deployment', async () => {
   const app = { group: 'shop', app: 'steady' } as const;
   const spec = { image: 'nginx:1', memoryBytes: 64 * 1024 ** 2, ports: [{ container: 80, protocol: 'tcp' as const }] };

@@ -15,3 +15,25 @@ export function violations({ name, engine, memoryBytes }: MemoryHost): string[] 
   if (twice.length > 0) found.push(`${name} published ${twice.join(', ')} twice`);
   return found;
 }
+
+const CHECK_REFERENCES_MS = 10_000;
+const CHECKS_TO_REPAIR = 4;
+
+/** Checks that no app refers to a missing record for longer than a repair takes. A user may delete an image by force, so images are exempt. */
+export class ReferentialIntegrity {
+  #dueMs = 0;
+  /** In how many checks in a row each reference was dangling. */
+  #counts = new Map<string, number>();
+
+  violations(hosts: readonly MemoryHost[], nowMs: number): string[] {
+    if (nowMs < this.#dueMs) return [];
+    this.#dueMs = nowMs + CHECK_REFERENCES_MS;
+    const dangling = hosts.flatMap((host) =>
+      (host.agent?.services.platform.danglingReferences() ?? [])
+        .filter(({ kind }) => kind !== 'image')
+        .map(({ app, kind, name }) => `on ${host.name}, ${app} refers to the missing ${kind} ${name}`),
+    );
+    this.#counts = new Map(dangling.map((text) => [text, (this.#counts.get(text) ?? 0) + 1]));
+    return [...this.#counts].flatMap(([text, count]) => (count > CHECKS_TO_REPAIR ? text : []));
+  }
+}

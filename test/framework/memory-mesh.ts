@@ -32,7 +32,7 @@ import type { Command } from '../../protocol/schemas/commands.ts';
 import type { Operation } from '../../protocol/schemas/operation.ts';
 import { AgentProcess } from './agent-process.ts';
 import { FakeDisk } from './disk-fake.ts';
-import { violations } from './invariants.ts';
+import { ReferentialIntegrity, violations } from './invariants.ts';
 import { MemoryHost } from './memory-host.ts';
 
 const MiB = 1024 ** 2;
@@ -84,6 +84,7 @@ export class MemoryMesh {
   readonly hosts: readonly MemoryHost[];
   readonly #options: MemoryMeshOptions &
     Required<Omit<MemoryMeshOptions, 'networkRange' | 'startsPartitioned' | 'log'>>;
+  readonly #integrity = new ReferentialIntegrity();
   readonly #decoded = new WeakMap<Uint8Array, ReturnType<DecodeHostRecord>>();
   /** The latest payload of each length. Every host restores its own copy from a patch, and decoding all copies is slow. */
   readonly #payloads = new Map<number, Uint8Array>();
@@ -251,7 +252,10 @@ export class MemoryMesh {
   async advance(ms: number): Promise<void> {
     for (let leftMs = ms; leftMs > 0; leftMs -= STEP_MS) {
       await this.clock.advance(Math.min(STEP_MS, leftMs));
-      const found = this.hosts.flatMap(violations);
+      const found = [
+        ...this.hosts.flatMap(violations),
+        ...this.#integrity.violations(this.hosts, this.clock.monotonicMs()),
+      ];
       if (found.length > 0) throw new Error(`seed ${this.#options.seed}, ${this.#at()}: ${found.join('; ')}`);
     }
   }

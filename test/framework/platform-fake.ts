@@ -246,6 +246,7 @@ export class FakePlatform implements Platform {
   networks = this.#network.networks;
   services = this.#network.services;
   service = this.#network.service;
+  danglingReferences: Platform['danglingReferences'] = () => [];
   checkNetwork = this.#network.checkNetwork;
 
   /** Every plan request. */

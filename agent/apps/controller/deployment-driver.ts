@@ -3,7 +3,7 @@ import { problemOf } from '../../../protocol/problem.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
-import type { Catalog } from '../../catalog/catalog.ts';
+import { type Catalog, catalogViewOf } from '../../catalog/catalog.ts';
 import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import { clusterRecords } from '../../hosts/records.ts';
@@ -19,7 +19,7 @@ import { rolloutPolicyOf } from '../core/modes.ts';
 import { type ResolvedPolicy, resolvePolicy, stopFirstFields } from '../core/rollout/policy.ts';
 import { probationFailure } from '../core/rollout/probation.ts';
 import { isRolling, isSwitching, SWITCH_SETTLE_MS } from '../core/rollout/rollout.ts';
-import { versionRecords } from '../records.ts';
+import { readVersion } from '../core/versions.ts';
 import { type DeploymentState, isUnattended } from './deployment-state.ts';
 import { observeRoster, type RosterView } from './observe-roster.ts';
 import type { OperationWriter } from './operation-writer.ts';
@@ -116,7 +116,7 @@ export class DeploymentDriver {
   }
 
   #version(app: App, number: number): Version | undefined {
-    return this.#deps.catalog.get(versionRecords.key(app.group, app.name, number))?.value;
+    return readVersion(catalogViewOf(this.#deps.catalog), app, number);
   }
 
   async #drive(state: DeploymentState): Promise<void> {

@@ -7,7 +7,7 @@ import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import { type AppOperationRecord, type Decision, isAppOperation } from '../../../protocol/schemas/operation.ts';
 import type { Probation } from '../../../protocol/schemas/rollout.ts';
-import type { Catalog } from '../../catalog/catalog.ts';
+import { type Catalog, catalogViewOf } from '../../catalog/catalog.ts';
 import { historyOf, type KeyPrefix } from '../../catalog/core/record-kind.ts';
 import type { Write } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
@@ -16,9 +16,9 @@ import type { EventRecorder } from '../../events/event-recorder.ts';
 import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
+import { dropVersions } from '../core/delete-versions.ts';
 import { restoreDeployments } from '../core/deploy/plan.ts';
 import { withDeployment } from '../core/deployments.ts';
-import { fileKeysOnlyUsedBy } from '../core/files.ts';
 import { appOperationName, operationEnded } from '../core/messages.ts';
 import { newOperation, supersede } from '../core/operations.ts';
 import { failProbation } from '../core/rollout/probation.ts';
@@ -319,15 +319,10 @@ export class OperationWriter {
     if (operation.created?.app === true && deployments.length === 0) {
       return [appKey(current), ...this.#keysBelow(current)].map((key) => ({ key, value: undefined }));
     }
-    const writes = [{ key: appKey(current), value: { ...current, deployments, updatedAt: this.#now() } }];
+    const restored = { ...current, deployments, updatedAt: this.#now() };
     const isUsed = deployments.some((d) => d.version === operation.version);
-    if (operation.created?.version !== true || isUsed) return writes;
-    const number = operation.version ?? 0;
-    const created = [
-      versionRecords.key(current.group, current.name, number),
-      ...fileKeysOnlyUsedBy(this.#deps.catalog, current, number),
-    ];
-    return [...writes, ...created.map((key) => ({ key, value: undefined }))];
+    if (operation.created?.version !== true || isUsed) return [{ key: appKey(current), value: restored }];
+    return dropVersions(catalogViewOf(this.#deps.catalog), restored, [operation.version ?? 0]);
   }
 
   /** Returns the keys of the app's versions, file contents, ticks and runs. */

@@ -99,6 +99,7 @@ export function putApp(command: CommandOf<'app.put'>, view: CatalogView, context
   const app: App = {
     ...scheduled.app,
     ...(command.description === undefined ? {} : { description: command.description }),
+    ...(command.keepVersions === undefined ? {} : { keepVersions: command.keepVersions }),
     ...(command.onHostLoss === undefined ? {} : { onHostLoss: command.onHostLoss }),
     ...(command.rollout === undefined ? {} : { rollout: command.rollout }),
     ...(isNewDeadline ? { deployments: found.app.deployments.map(withoutHealthyDeadlines) } : {}),

@@ -45,7 +45,7 @@ export function readChunks(
 }
 
 /** Returns the keys of the records that store a content of this size. */
-export const chunkKeysOf = ({ group, app, sha256 }: ContentName, sizeBytes: number): string[] =>
+export const chunkKeysOf = ({ group, app, sha256 }: ContentName, sizeBytes: number): RecordKey<FileRecord>[] =>
   Array.from({ length: Math.max(1, Math.ceil(sizeBytes / limits.fileChunkBytes)) }, (_, index) =>
     fileRecords.key(group, app, sha256, index),
   );

@@ -3,9 +3,10 @@ import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { FileRecord, FileSpec, StoredFile } from '../../../protocol/schemas/file.ts';
+import type { Version } from '../../../protocol/schemas/version.ts';
 import type { CatalogView, DecideContext, Write } from '../../catalog/core/verdict.ts';
 import { compareText } from '../../lib/core/order.ts';
-import { fileRecords, versionRecords } from '../records.ts';
+import { fileRecords } from '../records.ts';
 import { chunkKeysOf, chunksOf, readChunks } from './file-chunks.ts';
 
 /** The default file mode. Files are mounted read-only, so write permission would have no effect. */
@@ -70,25 +71,11 @@ export function fitsAppFileLimits(
   return held.size <= limits.appFileRecords && sizeOf([...held.values()]) <= limits.appFileBytes;
 }
 
-/** Returns the keys of the file contents that no other version of the app uses. They are deleted with this version. */
-export function fileKeysOnlyUsedBy(
-  view: Pick<CatalogView, 'list'>,
-  { group, name }: { readonly group: string; readonly name: string },
-  number: number,
-): readonly string[] {
-  const others = view.list(versionRecords.prefix(group, name)).filter(({ value }) => value.number !== number);
-  const named = new Set(
-    others.flatMap(({ value }) =>
-      fromAllContainers(value.spec, ({ files }) => files).flatMap(({ sha256, sizeBytes }) =>
-        chunkKeysOf({ group, app: name, sha256 }, sizeBytes),
-      ),
-    ),
+/** Lists the records that hold a version's files, each with the path of its file. */
+export const fileChunksOf = ({ group, app, spec }: Version) =>
+  fromAllContainers(spec, ({ files }) => files).flatMap(({ path, sha256, sizeBytes }) =>
+    chunkKeysOf({ group, app, sha256 }, sizeBytes).map((key) => ({ key, path })),
   );
-  return view
-    .list(fileRecords.prefix(group, name))
-    .map(({ key }) => key)
-    .filter((key) => !named.has(key));
-}
 
 /** Omits a `uid` or `gid` of 0, so that equivalent specs have the same hash. */
 const storedFile = (

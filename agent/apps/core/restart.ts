@@ -25,8 +25,7 @@ export function restart(command: CommandOf<'app.restart'>, view: CatalogView, co
   const deployed = readVersion(view, app, deployment.version);
   if (deployed === undefined)
     return refuse('not-found', msg('apps.version-not-found', { ...names, version: deployment.version }));
-  const copy = copyVersion(app, deployed, context);
-  if (!copy.ok) return copy;
+  const copy = copyVersion(view, app, deployed, context);
   const target = { ...deployment, version: copy.version.number };
   const options = { rollout: { ...healthyDeadlineOf(app, deployment, deployment.version), ...command.rollout } };
   const change = { kind: 'restart', target, app: copy.app, versionWrites: copy.writes, options } as const;

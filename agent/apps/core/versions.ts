@@ -3,6 +3,8 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Version, VersionSpec } from '../../../protocol/schemas/version.ts';
+import { deletedOf } from '../../catalog/core/deleted-records.ts';
+import { historyOf } from '../../catalog/core/record-kind.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -26,12 +28,33 @@ import { validateSpec } from './validate-spec.ts';
 /** The length of a spec hash in hex digits. 64 bits are enough to distinguish the versions of one app. */
 const SPEC_HASH_DIGITS = 16;
 
-export const readVersion = (view: CatalogView, app: App, number: number): Version | undefined =>
-  view.get(versionRecords.key(app.group, app.name, number));
+const VERSION_ID_DIGITS = 10;
+
+export const versionIdOf = ({ id, number, createdAt }: Version): string => id ?? `${number}@${createdAt}`;
+
+/** Lists the versions under an app's name: the stored ones, those that lost a conflict, and the deleted ones. */
+export function knownVersions(view: CatalogView, { group, name }: App) {
+  const prefix = versionRecords.prefix(group, name);
+  const valuesOf = (under: typeof prefix) => view.list(under).map(({ value }) => value);
+  return { stored: valuesOf(prefix), lost: valuesOf(historyOf(prefix)), deleted: valuesOf(deletedOf(prefix)) };
+}
+
+/** Returns the version that an app means by a number, even if the other side of a partition has deleted or overwritten its record. */
+export function readVersion(view: CatalogView, app: App, number: number): Version | undefined {
+  const stored = view.get(versionRecords.key(app.group, app.name, number));
+  const id = app.versionIds?.[number];
+  if (id === undefined || (stored?.appUid === app.uid && versionIdOf(stored) === id)) return stored;
+  const found = Object.values(knownVersions(view, app))
+    .flat()
+    .find((version) => versionIdOf(version) === id);
+  return found && { ...found, id, number, appUid: app.uid };
+}
 
 /** Returns the newest existing version. Its number may be below `app.latestVersion`, because a failed deploy deletes its version. */
-export const latestVersion = (view: CatalogView, app: App): Version | undefined =>
-  view.list(versionRecords.prefix(app.group, app.name)).at(-1)?.value;
+export function latestVersion(view: CatalogView, app: App): Version | undefined {
+  const last = view.list(versionRecords.prefix(app.group, app.name)).at(-1)?.value;
+  return last && readVersion(view, app, last.number);
+}
 
 /** An existing version, or a new one with its writes and the updated app. */
 export interface ChosenVersion {
@@ -86,6 +109,7 @@ export function nextVersion(
     );
   }
   return addVersion(
+    view,
     app,
     { ...content, ...(platforms && { platforms }), ...(extraPlatforms && { extraPlatforms }), specHash },
     contents,
@@ -94,32 +118,37 @@ export function nextVersion(
 }
 
 /** Creates the app's next version as a copy of another one, for a rolling restart. */
-export const copyVersion = (app: App, original: Version, context: DecideContext): ChosenVersion | Refused =>
-  addVersion(app, { ...original, restartOf: original.number }, [], context);
+export const copyVersion = (view: CatalogView, app: App, original: Version, context: DecideContext): ChosenVersion =>
+  addVersion(view, app, { ...original, restartOf: original.number }, [], context);
 
 function addVersion(
+  view: CatalogView,
   app: App,
   content: Omit<Version, 'group' | 'app' | 'appUid' | 'number' | 'createdAt' | 'createdBy'>,
   contents: readonly Write[],
   context: DecideContext,
-): ChosenVersion | Refused {
-  const number = app.latestVersion + 1;
-  if (number > limits.versionsPerApp) {
-    return refuse('conflict', msg('apps.too-many-versions', { max: limits.versionsPerApp }));
-  }
+): ChosenVersion {
+  const number = Math.max(app.latestVersion, latestVersion(view, app)?.number ?? 0) + 1;
+  const id = context.hash(`${app.uid} ${number} ${context.acceptedBy} ${context.nowMs}`).slice(0, VERSION_ID_DIGITS);
   const version: Version = {
     ...content,
     group: app.group,
     app: app.name,
     appUid: app.uid,
     number,
+    id,
     createdAt: timestamp(context),
     createdBy: context.actor.id,
   };
   return {
     ok: true,
     version,
-    app: { ...app, latestVersion: number, updatedAt: timestamp(context) },
+    app: {
+      ...app,
+      latestVersion: number,
+      versionIds: { ...app.versionIds, [number]: id },
+      updatedAt: timestamp(context),
+    },
     writes: [{ key: versionRecords.key(app.group, app.name, number), value: version }, ...contents],
   };
 }

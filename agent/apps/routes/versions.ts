@@ -12,10 +12,11 @@ import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { AppsPlatform } from '../api.ts';
+import { sortableVersion } from '../records.ts';
 import { keepImageQuery, resolveSpec, versionToKeep } from './resolve-image.ts';
 
 const params = Type.Object({ group: Name, app: AppName });
-const numberText = Type.String({ pattern: '^[1-9][0-9]{0,5}$' });
+const numberText = Type.String({ pattern: '^[1-9][0-9]{0,8}$' });
 const tags = ['versions'];
 const path = '/v1/groups/:group/apps/:app/versions';
 
@@ -83,6 +84,26 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     },
   );
 
+  app.delete(
+    `${path}/:number`,
+    {
+      config: requires('version.delete', 'app'),
+      schema: {
+        operationId: 'deleteVersion',
+        description:
+          'Deletes a version and the files that only it uses. It fails with 409 while the version is in use.',
+        tags,
+        params: Type.Object({ ...params.properties, number: numberText }),
+        response: responses({ 204: Type.Null() }),
+      },
+    },
+    async (request, reply) => {
+      const { number, ...names } = request.params;
+      await run(platform, request, reply, { kind: 'version.delete', ...names, version: Number(number) });
+      return reply.code(204).removeHeader('etag').send();
+    },
+  );
+
   app.post(
     path,
     {
@@ -116,8 +137,7 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
 const versionNotFound = ({ group, app }: Type.Static<typeof params>, version: string): ShoalError =>
   new ShoalError('not-found', msg('apps.version-not-found', { group, app, version }));
 
-/** Pads the version number, so that keys sort in numeric order. */
-const keyOf = (version: Version): string => String(version.number).padStart(6, '0');
+const keyOf = (version: Version): string => sortableVersion(version.number);
 
 function numberOf(body: unknown): number {
   if (typeof body === 'object' && body !== null && 'number' in body && typeof body.number === 'number')

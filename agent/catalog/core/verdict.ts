@@ -29,6 +29,8 @@ export interface Write {
   readonly value: object | undefined;
   /** Marks a controller's write, which never overrides a concurrent edit by a user. */
   readonly isFollowUp?: boolean;
+  /** Marks a deletion that is never undone, even if an app refers to the record. */
+  readonly isFinal?: boolean;
 }
 
 /** An accepted command. Its writes are applied atomically. */

@@ -34,6 +34,7 @@ interface SettingFlags extends RolloutFlags {
   readonly after?: number;
   readonly defaultRollout?: boolean;
   readonly history?: number;
+  readonly keepVersions?: number;
 }
 
 export const appCommands: CommandModule = {
@@ -53,6 +54,13 @@ function addApp(program: Command, handle: Handle): void {
     withRolloutFlags(set)
       .option('--default-rollout', 'Reset the rollout policy to the defaults')
       .option('--description <text>', 'Description of the app')
+      .addOption(
+        option(
+          '--keep-versions <number>',
+          `Newest versions to keep, besides those in use (default: ${limits.keptVersions})`,
+          wholeNumber('number of versions', 1, limits.keptVersionsMax),
+        ),
+      )
       .addOption(
         option(
           '--history <number>',
@@ -161,6 +169,7 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
     ),
     ...(service === undefined ? [] : serviceFields(service)),
     ['latest version', app.latestVersion || undefined],
+    ['versions kept', app.keepVersions],
     ['on host loss', loss && onHostLoss(loss)],
     ['rollout policy', app.rollout && formatPolicy(app.rollout)],
     ['created', app.createdAt],
@@ -184,6 +193,7 @@ async function setApp(session: Session, flags: SettingFlags, args: readonly stri
   const change = {
     description,
     history: flags.history,
+    keepVersions: flags.keepVersions,
     ...((onHostLoss ?? after) === undefined
       ? {}
       : { onHostLoss: { replace: onHostLoss ?? replace, afterMs: after ?? afterMs } }),

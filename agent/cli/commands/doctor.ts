@@ -2,6 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import type { Command } from 'commander';
 import { apiPath } from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
+import type { DanglingReference } from '../../../protocol/schemas/dangling-reference.ts';
 import type { HostImageUsage } from '../../../protocol/schemas/image.ts';
 import { PINNED_SHARE_MAX } from '../../../protocol/schemas/image.ts';
 import type { Ingress } from '../../../protocol/schemas/route.ts';
@@ -160,6 +161,12 @@ function volumeChecks({ group, name, status, detail = `volume ${group}/${name} i
   return isUsable ? [] : [{ ok: false, what: detail, next: `shoal volume show ${group}/${name}` }];
 }
 
+const referenceCheck = ({ group, app, kind, name }: DanglingReference): Check => ({
+  ok: false,
+  what: `app ${group}/${app} refers to the missing ${kind} ${name}`,
+  next: `${kind === 'version' || kind === 'file' ? '' : `create the ${kind} again, or `}deploy a new version of ${group}/${app}`,
+});
+
 /** Checks the proxies that have something to serve. A host that is down has already failed another check. */
 function ingressChecks({ hosts }: Ingress): Check[] {
   const checks = hosts
@@ -201,6 +208,7 @@ async function meshChecks(api: Api): Promise<Check[]> {
       ...(await api.call('checkNetwork')).checks.map(({ ok, detail }) => ({ ok, what: detail })),
       ...ingressChecks(await api.call('getIngress')),
       ...(await api.list('listVolumes')).flatMap(volumeChecks),
+      ...(await api.call('checkReferences')).dangling.map(referenceCheck),
     ];
   } catch (error) {
     if (!(error instanceof CliError)) throw error;

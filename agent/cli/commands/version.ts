@@ -2,8 +2,9 @@ import type { Command } from 'commander';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import { usageError } from '../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { findVersion, readVersionSource, type VersionSource, withSpecFlags } from '../flags/spec.ts';
-import { parseApp } from '../parse/values.ts';
+import { parseApp, parseVersion } from '../parse/values.ts';
 import { release } from '../release.ts';
 import type { Session } from '../session.ts';
 import { formatAge, formatMemory, printable, shortHex } from '../view/format.ts';
@@ -24,6 +25,8 @@ function addVersion(program: Command, handle: Handle): void {
   handle(show.argument('<group/app>').argument('[number]'), showVersion);
   const create = version.command('create').description('Create a version without deploying it').argument('<group/app>');
   handle(withSpecFlags(create.argument('[command...]')), createVersion);
+  const remove = version.command('rm').description('Remove a version that is not in use');
+  handle(withConfirmFlags(remove.argument('<group/app>').argument('<number>')), removeVersion);
   addVersionFiles(version, handle);
 }
 
@@ -91,4 +94,17 @@ async function createVersion(session: Session, flags: VersionSource, args: reado
   if (session.options.json === true) return session.json(version);
   session.print(String(version.number));
   session.suggest(`shoal deploy ${text} --version ${version.number}`);
+}
+
+async function removeVersion(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
+  const [text, numberText] = positionals(args);
+  const params = { ...parseApp(text), number: parseVersion(numberText) };
+  await confirm(
+    session,
+    flags,
+    text,
+    `This removes version ${params.number} of ${text}. You cannot roll back to it afterwards.`,
+  );
+  await (await session.api()).call('deleteVersion', { params });
+  session.done(`version ${params.number} of ${text} removed`);
 }

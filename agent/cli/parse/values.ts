@@ -76,7 +76,7 @@ export function wholeNumber(what: string, min: number, max: number): (text: stri
 }
 
 export const parseReplicas = wholeNumber('number of replicas', 0, limits.replicas);
-const parseVersionNumber = wholeNumber('version number', 1, limits.versionsPerApp);
+const parseVersionNumber = wholeNumber('version number', 1, limits.versionNumber);
 
 /** Parses `3` or `v3`. */
 export const parseVersion = (text: string): number => parseVersionNumber(text.replace(/^v/, ''));

@@ -74,6 +74,7 @@ export function deleteImage(command: CommandOf<'image.delete'>, view: CatalogVie
   const writes = [key, ...own.map(({ tag }) => tagRecords.key(repository, tag))].map((each) => ({
     key: each,
     value: undefined,
+    ...(command.force && { isFinal: true }),
   }));
   return { ok: true, writes, body: {}, primaryKey: key };
 }

@@ -55,5 +55,6 @@ export function deleteRepository(command: CommandOf<'repository.delete'>, view: 
   const [dependent] = manifests.flatMap(({ digest }) => users?.get(digest) ?? []);
   if (dependent !== undefined)
     return refuse('conflict', msg('images.repository-in-use', { repository: name, dependent }));
-  return { ok: true, writes: found.map((each) => ({ key: each, value: undefined })), body: { name }, primaryKey: key };
+  const writes = found.map((each) => ({ key: each, value: undefined, ...(command.force && { isFinal: true }) }));
+  return { ok: true, writes, body: { name }, primaryKey: key };
 }

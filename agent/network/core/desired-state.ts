@@ -9,7 +9,8 @@ import {
   type SubnetRecord,
 } from '../../../protocol/schemas/network.ts';
 import type { StoredSpec } from '../../../protocol/schemas/version.ts';
-import { appRecords, versionRecords } from '../../apps/records.ts';
+import { readVersion } from '../../apps/core/versions.ts';
+import { appRecords } from '../../apps/records.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { networkRecords, serviceAddressRecords } from '../records.ts';
@@ -60,17 +61,14 @@ const attachmentsOf = ({
   networkMode === undefined ? (networks ?? [{ name: DEFAULT_NETWORK }]) : [];
 
 /** Returns the networks of all versions of an app that are deployed or being replaced, by the names used in their specs. */
-export function deployedAttachments(
-  catalog: CatalogView,
-  { group, name, deployments }: App,
-): readonly NetworkAttachment[] {
+export function deployedAttachments(catalog: CatalogView, app: App): readonly NetworkAttachment[] {
   const numbers = new Set(
-    deployments.flatMap(({ version, rollout }) =>
+    app.deployments.flatMap(({ version, rollout }) =>
       rollout === undefined ? [version] : [version, rollout.from.version],
     ),
   );
   const all = [...numbers].flatMap((number) => {
-    const version = catalog.get(versionRecords.key(group, name, number));
+    const version = readVersion(catalog, app, number);
     return version === undefined ? [] : attachmentsOf(version.spec);
   });
   return [...Map.groupBy(all, (attachment) => attachment.name)]

@@ -1,6 +1,7 @@
 import type { VolumeCopy, VolumeRecord } from '../../../protocol/schemas/volume.ts';
 import type { CatalogView, Write } from '../../catalog/core/verdict.ts';
 import { copyWrite, currentCopy, nextGeneration, readVolume, runningOperationOf, volumeWrite } from './copies.ts';
+import { mustRestore } from './deletions.ts';
 import type { HostStates } from './locations.ts';
 
 /** A host's offer of an empty Docker volume as the first copy of a volume. */
@@ -20,6 +21,7 @@ export function decideClaim(view: CatalogView, { volume, copy, isJob }: Claim, s
   const { group, name } = volume;
   const record = readVolume(view, group, name) ?? volume;
   if (record.nfs !== undefined || runningOperationOf(view, record) !== undefined) return [];
+  if (mustRestore(view, group, name)) return [];
   const current = currentCopy(view, group, name);
   if (current !== undefined) {
     const isEmpty = current.isDisposable === true && record.image !== undefined;

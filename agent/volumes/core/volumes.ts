@@ -13,7 +13,7 @@ import {
   type Verdict,
 } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
-import { volumeRecords } from '../records.ts';
+import { deletionRecords, volumeRecords } from '../records.ts';
 import { copiesOf, copyWrite, currentCopy, readVolume, readVolumeOperation, volumeWrite } from './copies.ts';
 import { baseName, linkedVolumes, usesOfAll } from './mounts.ts';
 import { isAllowedOption } from './nfs.ts';
@@ -75,13 +75,18 @@ export function deleteVolume(
   const apps = [...new Set(usesOfAll(view, group, [name]).map(({ app }) => app.name))];
   if (apps.length > 0) return refuse('conflict', msg('volumes.in-use', { volume: `${group}/${name}`, apps }));
   const primaryKey = volumeRecords.key(group, name);
+  const current = currentCopy(view, group, name);
+  const deletion = {
+    key: deletionRecords.key(group, name),
+    value: { volume, ...(current && { copy: current }), seenBy: [] },
+  };
   const expired = copiesOf(view, group, name).map((copy) =>
-    copyWrite({ ...copy, generation: 0, expiresAt: timestamp(context) }),
+    copyWrite({ ...copy, generation: 0, expiresAt: timestamp(context), wasCurrent: copy.id === current?.id }),
   );
   return (
     refuseBusy(view, volume) ?? {
       ok: true,
-      writes: [{ key: primaryKey, value: undefined }, ...expired],
+      writes: [{ key: primaryKey, value: undefined }, deletion, ...expired],
       body: {},
       primaryKey,
     }

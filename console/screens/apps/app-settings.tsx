@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import { limits } from '../../../protocol/limits.ts';
 import type { App, HostLossPolicy } from '../../../protocol/schemas/app.ts';
 import { parseDurationOrSeconds, writeDuration } from '../../../protocol/units.ts';
 import { edit } from '../../api/edit.ts';
@@ -11,9 +12,12 @@ import { PolicyFields } from '../deploy/policy-fields.tsx';
 
 type Loss = '' | HostLossPolicy['replace'];
 
-/** Edits the settings that apply to all versions of an app: description, host loss policy and rollout policy. */
+/** Edits the settings that apply to all versions of an app: description, kept versions, host loss policy and rollout policy. */
 export function AppSettings({ app }: { readonly app: App }) {
-  const { rollout = {}, onHostLoss } = app;
+  const { rollout = {}, onHostLoss, keepVersions = limits.keptVersions } = app;
+  const [keptText, setKeptText] = useState(String(keepVersions));
+  const kept = Number(keptText);
+  const isKeptValid = Number.isInteger(kept) && kept >= 1 && kept <= limits.keptVersionsMax;
   const [description, setDescription] = useState(app.description ?? '');
   const [loss, setLoss] = useState<Loss>(onHostLoss?.replace ?? '');
   const [after, setAfter] = useState(writeDuration(onHostLoss?.afterMs ?? 0));
@@ -25,16 +29,17 @@ export function AppSettings({ app }: { readonly app: App }) {
     const typed = {
       description: description.trim(),
       onHostLoss: loss === '' || afterMs === undefined ? undefined : { replace: loss, afterMs },
+      keepVersions: kept,
       rollout: request.rollout ?? {},
     };
-    await edit('putApp', params, { description: app.description ?? '', onHostLoss, rollout }, typed);
+    await edit('putApp', params, { description: app.description ?? '', onHostLoss, keepVersions, rollout }, typed);
     refresh('getApp');
   };
   return (
     <ActionDialog
       title={t('appSettings.title', { app: `${app.group}/${app.name}` })}
       action={t('action.save')}
-      canSubmit={unparsed.size === 0 && (loss === '' || afterMs !== undefined)}
+      canSubmit={isKeptValid && unparsed.size === 0 && (loss === '' || afterMs !== undefined)}
       onSubmit={onSubmit}
     >
       <TextField label={t('column.description')} value={description} onText={setDescription} />
@@ -57,6 +62,12 @@ export function AppSettings({ app }: { readonly app: App }) {
           onText={setAfter}
         />
       )}
+      <TextField
+        label={t('version.keep')}
+        error={isKeptValid ? undefined : t('form.invalid')}
+        value={keptText}
+        onText={setKeptText}
+      />
       <PolicyFields
         form={form}
         errors={new Map()}

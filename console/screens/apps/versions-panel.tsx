@@ -1,12 +1,14 @@
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
+import { call } from '../../api/client.ts';
 import { memoryText } from '../../format/memory.ts';
 import { linkTo } from '../../store/link.ts';
 import { useVersions } from '../../store/lists.ts';
-import { useItem } from '../../store/resource.ts';
+import { refresh, useItem } from '../../store/resource.ts';
 import { route, setQuery } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
+import { DeleteButton } from '../../ui/edit-and-delete.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Empty, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
@@ -22,7 +24,7 @@ export function VersionsPanel({ app }: { readonly app: App }) {
   return (
     <ResourceView of={result}>
       {(versions) => {
-        const version = versions.find(({ number }) => number === chosen);
+        const version = versions.find(({ number }) => number === chosen) ?? versions[0];
         return (
           <div class="columns">
             <Panel title={t('app.tab.versions')} isFlush>
@@ -94,14 +96,32 @@ function columns(app: App, versions: readonly Version[]): readonly Column<Versio
       label: t('column.actions'),
       isActions: true,
       cell: ({ number }) => (
-        <IfAllowed permission="app.deploy">
-          <a class="button" href={linkTo(['deploy'], { group: app.group, app: app.name, version: String(number) })}>
-            {t('version.deploy')}
-          </a>
-        </IfAllowed>
+        <span class="row">
+          <IfAllowed permission="app.deploy">
+            <a class="button" href={linkTo(['deploy'], { group: app.group, app: app.name, version: String(number) })}>
+              {t('version.deploy')}
+            </a>
+          </IfAllowed>
+          {!deployed.has(number) && <DeleteVersion app={app} number={number} />}
+        </span>
       ),
     },
   ];
+}
+
+function DeleteVersion({ app, number }: { readonly app: App; readonly number: number }) {
+  const onDelete = async (): Promise<void> => {
+    await call('deleteVersion', { params: { group: app.group, app: app.name, number } });
+    refresh('listVersions');
+  };
+  return (
+    <DeleteButton
+      deletes="version.delete"
+      title={t('version.deleteTitle', { version: number })}
+      description={t('version.deleteDescription')}
+      onDelete={onDelete}
+    />
+  );
 }
 
 interface DiffProps {

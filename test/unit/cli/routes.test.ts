@@ -103,6 +103,7 @@ it('doctor fails for a port that another program uses', async () => {
   const hosts = [{ hostName: 'h2', selected: true, state: 'failed', detail: 'Port 80 is in use' }];
   api.json('GET /v1', {}).list('GET /v1/hosts', []).list('GET /v1/image-usage', []).json('GET /v1/ingress', { hosts });
   api.list('GET /v1/volumes', []);
+  api.json('GET /v1/reference-checks', { dangling: [] });
   api.json('GET /v1/network-checks', { checks: [] });
   expect((await shoal(api.url, ['doctor'])).stdout).toContain('FAIL ingress on h2: Port 80 is in use');
 });

@@ -198,3 +198,9 @@ describe('a spec file with files', () => {
     expect(missing).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(/cannot read .*none: no such file/) });
   });
 });
+
+test('version rm removes a version only after a confirmation', async () => {
+  api.on(`DELETE ${app}/versions/1200`, (response) => response.writeHead(204).end());
+  expect((await shoal(api.url, ['version', 'rm', 'shop/web', 'v1200'])).exitCode).not.toBe(0);
+  expect((await shoal(api.url, ['version', 'rm', 'shop/web', 'v1200', '--yes'])).exitCode).toBe(0);
+});

@@ -19,6 +19,7 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'app.put', ...app },
   { kind: 'app.delete', ...app },
   { kind: 'version.create', ...app, spec },
+  { kind: 'version.delete', ...app, version: 2 },
   { kind: 'app.deploy', ...deployment, spec },
   { kind: 'app.deploy', ...deployment, version: 3 },
   { kind: 'app.scale', ...deployment, replicas: 2 },

@@ -17,7 +17,6 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.version-not-found': '应用“{group}/{app}”没有版本 {version}。',
   'apps.version-not-found-latest': '应用“{group}/{app}”没有版本 {version}，最新版本为 {latest}。',
   'apps.no-versions': '应用“{group}/{app}”还没有版本。请先创建版本，或在部署时提供规格。',
-  'apps.too-many-versions': '该应用的版本数量已达上限 {max}，请创建新应用。',
   'apps.version-without-number': '负责的成员返回的版本没有编号。',
   'apps.invalid-spec': '规格无效。{errors*；}。',
   'apps.resolve-timed-out': '解析镜像“{image}”超时，未做任何更改。请检查镜像仓库后重试。',

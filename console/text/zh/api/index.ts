@@ -14,6 +14,7 @@ import { hosts } from './hosts.ts';
 import { http } from './http.ts';
 import { images } from './images.ts';
 import { ingress } from './ingress.ts';
+import { integrity } from './integrity.ts';
 import { jobs } from './jobs.ts';
 import { lib } from './lib.ts';
 import { loader } from './loader.ts';
@@ -66,6 +67,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...ingress,
   ...proxy,
   ...logs,
+  ...integrity,
   ...jobs,
   ...terminal,
   ...metrics,
