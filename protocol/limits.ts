@@ -58,7 +58,11 @@ export const limits = {
   /** Addresses that one member advertises. */
   addresses: 16,
   /** Records in the catalog, including tombstones and history. Further records are quarantined. */
-  catalogRecords: 250_000,
+  catalogRecords: 500_000,
+  /** The keys and values of the catalog records that stay in memory. */
+  catalogMemoryBytes: 128 * MiB,
+  /** The keys and values of the catalog records that are read from disk: tags and manifests. */
+  catalogDiskBytes: 512 * MiB,
   /** One catalog record's value. */
   recordBytes: 256 * KiB,
   /** A signed host record's payload. */

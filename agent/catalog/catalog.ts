@@ -15,6 +15,10 @@ export interface Catalog {
   get<T>(key: RecordKey<T>): Stored<T> | undefined;
   /** Returns the records under a prefix, sorted by key. */
   list<T>(prefix: KeyPrefix<T>): readonly Stored<T>[];
+  /** Returns the sorted keys under a prefix without reading their values, which may be on disk. */
+  keys(prefix: KeyPrefix<unknown>): readonly string[];
+  /** Returns how full the catalog is. From 1 on, it refuses new images, versions, files and secrets. */
+  fullness(): number;
   /** Returns the raw record as it is replicated, which may be a tombstone. */
   record(key: string): CatalogRecord | undefined;
   /** Validates writes and turns them into timestamped records. Nothing changes until they are committed. */

@@ -86,6 +86,9 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
     api,
     metrics: [
       gauge('shoal_catalog_records', 'Catalog records on this member, including tombstones', () => catalog.size),
+      gauge('shoal_catalog_fullness_ratio', 'How full the catalog is. At 1, new images and versions are refused', () =>
+        catalog.fullness(),
+      ),
       counter(
         'shoal_catalog_unreadable_total',
         'Catalog records ignored because their value is invalid',

@@ -1,8 +1,10 @@
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
+import { limits } from '../../protocol/limits.ts';
 import { formatMessage, type Message, msg, verbatim } from '../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
-import { type CatalogState, getRecord, listRecords } from '../mesh/core/records/catalog.ts';
+import { fullness } from '../mesh/core/records/capacity.ts';
+import { type CatalogState, getRecord } from '../mesh/core/records/catalog.ts';
 import { draft } from '../mesh/core/records/draft.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { MeshService } from '../mesh/mesh-service.ts';
@@ -19,11 +21,14 @@ export interface LocalCatalogDeps {
   readonly log: Log;
 }
 
+/** From this fullness on, deleted values are not kept, so that deleting frees capacity. */
+const KEEP_DELETED_BELOW = 0.8;
+
 /** Caches the parsed value of each record version, so it is validated only once. `undefined` marks an invalid value. */
 const values = new WeakMap<CatalogRecord, object | undefined>();
 
 /**
- * This member's catalog. It reads from memory and commits through the mesh. Any member, running any agent version, may have written
+ * This member's catalog. It reads locally and commits through the mesh. Any member, running any agent version, may have written
  * a value, so each is validated. An invalid record is still stored and replicated, but reads treat it as absent.
  */
 export class LocalCatalog implements Catalog {
@@ -33,6 +38,8 @@ export class LocalCatalog implements Catalog {
   readonly #extensions: ((writes: readonly Write[]) => readonly Write[])[] = [];
   /** The deleted value for each tombstone drafted here. It spreads by gossip, because it may be too large for a command's response. */
   readonly #deletedValues = new WeakMap<CatalogRecord, readonly CatalogRecord[]>();
+  /** The timestamps of the invalid records that were reported, by key. */
+  readonly #invalid = new Map<string, string>();
   #unreadable = 0;
 
   constructor(deps: LocalCatalogDeps) {
@@ -51,16 +58,29 @@ export class LocalCatalog implements Catalog {
   }
 
   get<T>(key: RecordKey<T>): Stored<T> | undefined {
-    const record = getRecord(this.#state, key);
-    return record === undefined ? undefined : this.#stored(record);
+    const record = getRecord(this.#state, key) ?? this.record(key);
+    return record === undefined || record.deleted ? undefined : this.#stored(record);
   }
 
   list<T>(prefix: KeyPrefix<T>): readonly Stored<T>[] {
-    return listRecords(this.#state, prefix).flatMap((record) => this.#stored<T>(record) ?? []);
+    return this.keys(prefix).flatMap((key) => this.get(key as RecordKey<T>) ?? []);
   }
 
+  keys(prefix: KeyPrefix<unknown>): readonly string[] {
+    return this.#state.index.scan(prefix);
+  }
+
+  fullness(): number {
+    return fullness(this.#state);
+  }
+
+  /** A record that the disk cannot deliver is an error. If it counted as absent, garbage collection would delete its blobs. */
   record(key: string): CatalogRecord | undefined {
-    return this.#state.records.get(key);
+    const { records } = this.#state;
+    if (!records.has(key)) return undefined;
+    const record = records.get(key);
+    if (record === undefined) throw new ShoalError('not-ready', msg('catalog.read-failed', { key }));
+    return record;
   }
 
   /** Lets a later module add its own writes to every batch that this member drafts. */
@@ -71,6 +91,8 @@ export class LocalCatalog implements Catalog {
   draft(requested: readonly Write[]): readonly CatalogRecord[] {
     const writes = [...requested, ...this.#extensions.flatMap((extension) => extension(requested))];
     for (const { key, value } of writes) {
+      // This throws if the previous version, which becomes an ancestor, cannot be read.
+      this.record(key);
       const violation = value === undefined ? undefined : this.#validate(key, value);
       if (violation !== undefined) throw unstorable('invalid-request', key, violation);
     }
@@ -96,7 +118,7 @@ export class LocalCatalog implements Catalog {
     const stored = recordKinds.some((kind) => kind.owns(key))
       ? this.get(tombstone.key as RecordKey<object>)
       : undefined;
-    if (stored === undefined) return;
+    if (stored === undefined || this.fullness() >= KEEP_DELETED_BELOW) return;
     const drafted = draft(this.#state, [{ key, value: JSON.stringify(stored.value) }], mesh.state.self, clock.nowMs());
     if (drafted.ok) this.#deletedValues.set(tombstone, drafted.records);
   }
@@ -136,13 +158,16 @@ export class LocalCatalog implements Catalog {
   #read(record: CatalogRecord): object | undefined {
     const value = JSON.parse(record.value) as object;
     const violation = this.#validate(record.key, value);
-    if (violation !== undefined) {
+    if (violation !== undefined && this.#invalid.get(record.key) !== record.hlc) {
+      if (this.#invalid.size >= limits.catalogRecords) this.#invalid.clear();
+      this.#invalid.set(record.key, record.hlc);
       this.#unreadable += 1;
       this.#deps.log.warn({ key: record.key, author: record.author }, 'ignoring an invalid catalog record');
       this.#deps.log.debug({ key: record.key, reason: formatMessage(violation) }, 'catalog record failed validation');
     }
     const read = violation === undefined ? value : undefined;
-    values.set(record, read);
+    // A record from the disk is a new object on every read, so caching it would only delay its garbage collection.
+    if (this.#state.records.isInMemory(record.key)) values.set(record, read);
     return read;
   }
 }

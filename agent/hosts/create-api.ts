@@ -39,6 +39,7 @@ export function createHostsApi(deps: HostsApiDeps): HostsApi {
       members: view.memberIds().length,
       isolated: view.conditions().isolated,
       evicted: view.isEvicted(hostId),
+      catalogFullness: Math.floor(deps.catalog.fullness() * 100) / 100,
     }),
     hosts: () => view.hosts().map((host) => hostItem(host, hostId)),
     host(idOrName) {

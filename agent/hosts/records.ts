@@ -31,6 +31,7 @@ export const tokenRecords = defineRecordKind({
   schema: TokenRecord,
   path: (id: string) => id,
   idOf: (token) => [token.id] as const,
+  retention: { isEssential: true },
   topics: ['members'],
 });
 
@@ -40,6 +41,7 @@ export const hostIntentRecords = defineRecordKind({
   schema: HostIntent,
   path: (hostId: HostId) => hostId,
   idOf: (intent) => [intent.hostId as HostId] as const,
+  retention: { isEssential: true },
   topics: ['hosts'],
 });
 

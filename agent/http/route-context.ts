@@ -9,7 +9,13 @@ export interface ServingMember {
   readonly meshId: MeshId;
   readonly agentVersion: string;
   /** Returns how many members are admitted and how many of them this member sees alive. */
-  view(): { readonly alive: number; readonly members: number; readonly isolated: boolean; readonly evicted: boolean };
+  view(): {
+    readonly alive: number;
+    readonly members: number;
+    readonly isolated: boolean;
+    readonly evicted: boolean;
+    readonly catalogFullness?: number;
+  };
 }
 
 /** What routes can use. `P` is the part of the platform that they need. */

@@ -1,32 +1,57 @@
 import type { Digest } from '../../protocol/digest.ts';
-import { upstreamOf } from '../../protocol/image-reference.ts';
+import { namespaceOf, upstreamOf } from '../../protocol/image-reference.ts';
 import type { ManifestRecord, RepositoryRecord, TagRecord } from '../../protocol/schemas/image.ts';
 import type { Catalog } from '../catalog/catalog.ts';
-import { historyOf } from '../catalog/core/record-kind.ts';
+import { historyOf, type RecordKey } from '../catalog/core/record-kind.ts';
 import { compareText } from '../lib/core/order.ts';
-import { manifestsOf, tagsOf } from './core/repository-contents.ts';
-import { blobsOf } from './core/sizes.ts';
+import { countedIn } from './core/quotas.ts';
+import { manifestsOf, repositoryIn, tagsOf } from './core/repository-contents.ts';
+import { blobsOf, fingerprintOf, type SizedBlob, uniqueSizeBytes } from './core/sizes.ts';
 import { hiddenBlobRecords, manifestRecords, repositoryRecords, tagRecords } from './records.ts';
 
 /** The maximum number of repositories whose blob sizes are cached. */
-const SIZES_MAX = 256;
+const SIZES_MAX = 32;
 
-/** Reads tags, manifests and repository settings from the catalog. */
+type Records = Pick<Catalog, 'get' | 'list' | 'keys' | 'onChange'>;
+
+/** Reads tags, manifests and repository settings from the catalog. Tags and manifests are on disk, so read one repository at a time. */
 export class ImageCatalog {
   /** Returns the private blobs to keep, with their sizes. `PrivateBlobs.keep` sets it. */
   privateBlobs: () => ReadonlyMap<Digest, number> = () => new Map();
-  readonly #catalog: Pick<Catalog, 'get' | 'list' | 'onChange'>;
-  /** Blob sizes by repository. The cache is cleared when any tag or manifest changes. */
+  readonly #catalog: Records;
+  /** Blob sizes by repository. */
   readonly #sizes = new Map<string, ReadonlyMap<Digest, number>>();
+  readonly #fingerprints = new Map<string, Float64Array>();
   #repositories: readonly string[] | undefined;
 
-  constructor(catalog: Pick<Catalog, 'get' | 'list' | 'onChange'>) {
+  constructor(catalog: Records) {
     this.#catalog = catalog;
-    catalog.onChange((changed) => {
-      if (!changed.some((key) => manifestRecords.owns(key) || tagRecords.owns(key))) return;
-      this.#sizes.clear();
+    this.onChange((repository) => {
+      this.#sizes.delete(repository);
+      this.#fingerprints.delete(repository);
       this.#repositories = undefined;
     });
+  }
+
+  /** Calls the handler when a tag, a manifest or the settings of a repository change. Returns a function that stops the calls. */
+  onChange(handler: (repository: string) => void): () => void {
+    return this.#catalog.onChange((keys) => {
+      for (const key of keys) {
+        if (manifestRecords.owns(key) || tagRecords.owns(key)) handler(repositoryIn(key));
+        else if (repositoryRecords.owns(key)) handler(key.slice(repositoryRecords.prefix().length));
+      }
+    });
+  }
+
+  /** Wraps a function of a repository, so that it runs again only after the repository has changed. */
+  memoize<T>(compute: (repository: string) => T): (repository: string) => T {
+    const results = new Map<string, T>();
+    this.onChange((repository) => results.delete(repository));
+    return (repository) => {
+      const result = results.get(repository) ?? compute(repository);
+      results.set(repository, result);
+      return result;
+    };
   }
 
   tag(repository: string, tag: string): TagRecord | undefined {
@@ -50,12 +75,19 @@ export class ImageCatalog {
     return manifestsOf(this.#catalog, repository);
   }
 
-  allManifests(): readonly ManifestRecord[] {
-    return this.#catalog.list(manifestRecords.prefix()).map(({ value }) => value);
+  /** Returns the repositories that have a tag. During a sync, their manifests may not have arrived yet. */
+  taggedRepositories(): ReadonlySet<string> {
+    return new Set(this.#catalog.keys(tagRecords.prefix()).values().map(repositoryIn));
   }
 
-  allTags(): readonly TagRecord[] {
-    return this.#catalog.list(tagRecords.prefix()).map(({ value }) => value);
+  /** Returns the size of the blobs that count towards the quota of a namespace, including the `added` ones. */
+  usedBytes(namespace: string, added: readonly SizedBlob[] = []): number {
+    const blobs = this.repositories()
+      .values()
+      .filter((repository) => namespaceOf(repository) === namespace)
+      .flatMap((repository) => countedIn(namespace, this.manifests(repository)).flatMap(blobsOf))
+      .map(({ digest, sizeBytes }) => ({ digest, sizeBytes }));
+    return uniqueSizeBytes([...blobs, ...added]);
   }
 
   /** Returns the tag values that lost a conflict when a partition healed, for as long as the catalog's history keeps them. */
@@ -65,7 +97,9 @@ export class ImageCatalog {
 
   /** Returns the sorted names of all repositories that have a manifest. */
   repositories(): readonly string[] {
-    this.#repositories ??= [...new Set(this.allManifests().map(({ repository }) => repository))].sort(compareText);
+    this.#repositories ??= [...new Set(this.#catalog.keys(manifestRecords.prefix()).values().map(repositoryIn))].sort(
+      compareText,
+    );
     return this.#repositories;
   }
 
@@ -75,17 +109,33 @@ export class ImageCatalog {
 
   /** Returns the size of a blob, or undefined if no manifest in the repository references it. */
   sizeOf(repository: string, digest: Digest): number | undefined {
-    let sizes = this.#sizes.get(repository);
-    if (sizes === undefined) {
-      sizes = new Map(
-        this.manifests(repository)
-          .flatMap(blobsOf)
-          .map((blob) => [blob.digest, blob.sizeBytes]),
-      );
-      if (this.#sizes.size >= SIZES_MAX) this.#sizes.clear();
-      this.#sizes.set(repository, sizes);
-    }
+    const sizes = this.#sizes.get(repository) ?? this.blobsIn(repository);
+    if (this.#sizes.size >= SIZES_MAX) this.#sizes.clear();
+    this.#sizes.set(repository, sizes);
     return sizes.get(digest);
+  }
+
+  /** Returns the blobs that the manifests of a repository reference, with their sizes. */
+  blobsIn(repository: string): ReadonlyMap<Digest, number> {
+    const sizes = new Map<Digest, number>();
+    // Read one manifest at a time, so that a pass over all repositories does not grow the heap.
+    for (const key of this.#catalog.keys(manifestRecords.prefix(repository))) {
+      const stored = repositoryIn(key) === repository ? this.#catalog.get(key as RecordKey<ManifestRecord>) : undefined;
+      if (stored !== undefined) for (const { digest, sizeBytes } of blobsOf(stored.value)) sizes.set(digest, sizeBytes);
+    }
+    if (sizes.size > 0) this.#fingerprints.set(repository, Float64Array.from(sizes.keys(), fingerprintOf));
+    return sizes;
+  }
+
+  /** Returns the fingerprints of a repository's blobs. They stay in memory. */
+  fingerprintsIn(repository: string): Float64Array {
+    return this.#fingerprints.get(repository) ?? Float64Array.from(this.blobsIn(repository).keys(), fingerprintOf);
+  }
+
+  /** Returns the repositories that reference a blob, or another blob with the same fingerprint. */
+  candidatesFor(digest: Digest): readonly string[] {
+    const fingerprint = fingerprintOf(digest);
+    return this.repositories().filter((repository) => this.fingerprintsIn(repository).includes(fingerprint));
   }
 
   /** Whether the registry must treat a blob as absent. */
@@ -93,16 +143,17 @@ export class ImageCatalog {
     return this.privateBlobs().has(digest) || this.#catalog.get(hiddenBlobRecords.key(digest)) !== undefined;
   }
 
-  /** Returns the private blobs and those that any manifest references, including manifests cached from upstream registries. */
-  referencedBlobs(): ReadonlySet<Digest> {
-    const ofImages = this.allManifests().flatMap((manifest) => blobsOf(manifest).map(({ digest }) => digest));
-    return new Set([...ofImages, ...this.privateBlobs().keys()]);
+  /** Whether a blob is private or any manifest references it, including manifests cached from upstream registries. */
+  isReferenced(digest: Digest): boolean {
+    return (
+      this.privateBlobs().has(digest) ||
+      this.candidatesFor(digest).some((name) => this.sizeOf(name, digest) !== undefined)
+    );
   }
 
-  /** Returns the private blobs and those of pushed images, with their sizes. The mesh must replicate these, because no upstream has them. */
-  pushedBlobs(): ReadonlyMap<Digest, number> {
-    const own = this.allManifests().filter(({ repository }) => upstreamOf(repository) === undefined);
-    const ofImages = own.flatMap(blobsOf).map(({ digest, sizeBytes }) => [digest, sizeBytes] as const);
-    return new Map([...ofImages, ...this.privateBlobs()]);
+  /** Whether a blob is private or part of a pushed image. The mesh must replicate these, because no upstream has them. */
+  isPushed(digest: Digest): boolean {
+    const hasPushed = (name: string) => upstreamOf(name) === undefined && this.sizeOf(name, digest) !== undefined;
+    return this.privateBlobs().has(digest) || this.candidatesFor(digest).some(hasPushed);
   }
 }

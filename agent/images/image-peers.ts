@@ -16,7 +16,7 @@ const AWAY_MS = 60_000;
 /** Each blob has a tracker and a successor. Both receive the same announcements. */
 const TRACKERS = 2;
 /** The size of one generation of the placement caches. With more than twice as many blobs, some placements are recomputed. */
-const CACHED_MAX = 50_000;
+const CACHED_MAX = 10_000;
 /** How long the list of eligible holders is cached. Holders are looked up thousands of times in a row. */
 const ELIGIBLE_CACHE_MS = 500;
 
@@ -97,6 +97,12 @@ export class ImagePeers {
   holdersOf(digest: Digest): readonly HostId[] {
     const members = this.#eligibleHolders();
     return this.#holders.get(digest, () => holdersOf(digest, members, COPIES));
+  }
+
+  /** Returns a text that changes whenever the holders of any blob may have changed. */
+  placement(): string {
+    this.#eligibleHolders();
+    return this.#holdersFor;
   }
 
   /** Whether a host is being drained or has been drained. */

@@ -31,7 +31,7 @@ export interface ImageTasksDeps {
   readonly blobs: Pick<Blobs, 'list' | 'verify'>;
   readonly collector: Pick<GarbageCollector, 'collect'>;
   readonly replication: Pick<Replication, 'locate'>;
-  readonly images: Pick<ImageCatalog, 'referencedBlobs'>;
+  readonly images: Pick<ImageCatalog, 'isReferenced'>;
   readonly usage: Pick<UsageReporter, 'sample'>;
   readonly pull: PullImage;
   readonly clock: Clock;
@@ -148,10 +148,9 @@ export class ImageTasks {
     }
     if (damaged.length === 0) return msg('images.blobs-intact', { count: stored.length });
     const located = await replication.locate(damaged);
-    const referenced = images.referencedBlobs();
     const isElsewhere = (digest: Digest): boolean =>
       (located.get(digest)?.holders ?? []).some((holder) => holder.hostId !== hostId);
-    const lost = damaged.filter((digest) => referenced.has(digest) && !isElsewhere(digest));
+    const lost = damaged.filter((digest) => images.isReferenced(digest) && !isElsewhere(digest));
     if (lost.length > 0) throw new ShoalError('blob-unknown', msg('images.blobs-lost', { digests: lost.join(' ') }));
     return msg('images.blobs-corrupt', { count: damaged.length, total: stored.length, digests: damaged.join(' ') });
   }

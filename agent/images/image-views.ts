@@ -23,7 +23,6 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import { compareText } from '../lib/core/order.ts';
 import type { Log } from '../lib/log.ts';
 import type { ImagePlatform } from './api.ts';
-import { countedIn } from './core/quotas.ts';
 import { blobsOf, reachedFrom, uniqueSizeBytes } from './core/sizes.ts';
 import type { ImageCalls } from './image-calls.ts';
 import type { ImageCatalog } from './image-catalog.ts';
@@ -51,18 +50,20 @@ export interface ImageViewsDeps {
 /** Builds the API's view of images on each read, from the catalog, the host records and calls to trackers and hosts. */
 export class ImageViews implements ImagePlatform {
   readonly #deps: ImageViewsDeps;
+  readonly #summaryOf: (repository: string) => Repository | undefined;
+  readonly #namespaceBytes = new Map<string, number>();
 
   constructor(deps: ImageViewsDeps) {
     this.#deps = deps;
+    this.#summaryOf = deps.images.memoize((name) => this.repository(name));
+    deps.images.onChange((name) => this.#namespaceBytes.delete(namespaceOf(name)));
   }
 
   repositories(): readonly Repository[] {
     const { catalog, images } = this.#deps;
     const named = catalog.list<{ name: string }>(repositoryRecords.prefix()).map(({ value }) => value.name);
     const names = [...new Set([...images.repositories(), ...named])].sort(compareText);
-    const tags = Map.groupBy(images.allTags(), ({ repository }) => repository);
-    const manifests = Map.groupBy(images.allManifests(), ({ repository }) => repository);
-    return names.map((name) => this.#repository(name, tags.get(name)?.length ?? 0, manifests.get(name) ?? []));
+    return names.flatMap((name) => this.#summaryOf(name) ?? []);
   }
 
   repository(name: string): Repository | undefined {
@@ -153,18 +154,19 @@ export class ImageViews implements ImagePlatform {
 
   namespaces(): readonly Namespace[] {
     const { catalog, images } = this.#deps;
-    const own = images.allManifests().filter(({ repository }) => upstreamOf(repository) === undefined);
-    const byName = Map.groupBy(own, ({ repository }) => namespaceOf(repository));
+    const own = images.repositories().filter((repository) => upstreamOf(repository) === undefined);
+    const byName = Map.groupBy(own, namespaceOf);
     const records = catalog.list(namespaceRecords.prefix()).map(({ value }) => value);
     const names = new Set([...byName.keys(), ...records.map(({ name }) => name)]);
     return [...names].sort(compareText).map((name) => {
-      const manifests = byName.get(name) ?? [];
+      const usedBytes = this.#namespaceBytes.get(name) ?? images.usedBytes(name);
+      this.#namespaceBytes.set(name, usedBytes);
       const quotaBytes = records.find((record) => record.name === name)?.quotaBytes;
       return {
         name,
         ...(quotaBytes === undefined ? {} : { quotaBytes }),
-        usedBytes: uniqueSizeBytes(countedIn(name, manifests).flatMap(blobsOf)),
-        repositories: new Set(manifests.map(({ repository }) => repository)).size,
+        usedBytes,
+        repositories: byName.get(name)?.length ?? 0,
       };
     });
   }

@@ -51,6 +51,8 @@ import { UpstreamImages } from './upstream-images.ts';
 const USAGE_EVERY_MS = 5_000;
 /** This host announces its full list of blobs every 18 samples (90 s). */
 const SAMPLES_PER_ANNOUNCEMENT = 18;
+/** With many blobs the full list is announced less often, so that its average cost stays the same. */
+const ANNOUNCED_PER_SAMPLE = 100;
 
 export interface ImagesDeps {
   readonly identity: Identity;
@@ -323,7 +325,9 @@ export class Images implements HostImages {
   /** Also runs periodically without a known reason, because announcements can be lost. */
   #announceIfDue(): void {
     this.#samples += 1;
-    if (!this.#isAnnouncementDue && this.#samples % SAMPLES_PER_ANNOUNCEMENT !== 0) return;
+    const period = Math.max(SAMPLES_PER_ANNOUNCEMENT, this.#localIndex.size / ANNOUNCED_PER_SAMPLE);
+    if (!this.#isAnnouncementDue && this.#samples < period) return;
+    this.#samples = 0;
     this.#isAnnouncementDue = false;
     this.#localIndex.announceAll();
   }

@@ -1,4 +1,5 @@
 import type { Digest } from '../../protocol/digest.ts';
+import { ShoalError } from '../../protocol/errors.ts';
 import { blobsOf, reachedFrom } from './core/sizes.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import type { LocalBlobIndex } from './replication/local-blob-index.ts';
@@ -22,7 +23,7 @@ export class LayerProgress {
 
   /** Returns undefined if none of the image's blobs is downloading. For an index, images of other platforms are not counted. */
   of(repository: string, digest: Digest): { bytes: number; totalBytes: number; peers: number } | undefined {
-    const find = (wanted: Digest) => this.#images.manifest(repository, wanted);
+    const find = (wanted: Digest) => this.#manifest(repository, wanted);
     const root = find(digest);
     if (root === undefined) return undefined;
     const peers = new Set<string>();
@@ -42,6 +43,16 @@ export class LayerProgress {
       }
     }
     return isDownloading ? { bytes, totalBytes, peers: peers.size } : undefined;
+  }
+
+  /** A failed disk read must not keep the host record, which includes the progress, from being published. */
+  #manifest(repository: string, digest: Digest) {
+    try {
+      return this.#images.manifest(repository, digest);
+    } catch (error) {
+      if (!(error instanceof ShoalError)) throw error;
+      return undefined;
+    }
   }
 
   #isStoredOrDownloading(digest: Digest): boolean {

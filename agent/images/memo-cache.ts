@@ -1,4 +1,4 @@
-/** An entry that is not read for a whole period is dropped. The period is longer than any loop that reads all entries. */
+/** An entry that is not read for a whole period is dropped. */
 const PERIOD_MS = 5 * 60_000;
 
 /** Caches computed values in two generations. Entries that are no longer read expire, so callers never have to delete them. */

@@ -20,8 +20,7 @@ import { hashLike } from './blob-store/hash-like.ts';
 import type { Blobs } from './blobs.ts';
 import { artifactTypeOf, platformText, revisionOfConfig } from './core/manifest-facts.ts';
 import { isImageConfig } from './core/media-types.ts';
-import { countedIn } from './core/quotas.ts';
-import { blobsOf, uniqueSizeBytes } from './core/sizes.ts';
+import { blobsOf } from './core/sizes.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import { readManifest } from './read-manifest.ts';
 import { namespaceRecords } from './records.ts';
@@ -243,10 +242,8 @@ export class MeshRegistry implements RegistryBackend {
     const namespace = namespaceOf(repository);
     const quotaBytes = catalog.get(namespaceRecords.key(namespace))?.value.quotaBytes;
     if (quotaBytes === undefined) return;
-    const usedBytes = uniqueSizeBytes([
-      ...countedIn(namespace, images.allManifests()).flatMap(blobsOf),
-      ...this.#pending.of(namespace).filter(({ digest }) => localIndex.sizeOf(digest) !== undefined),
-    ]);
+    const pending = this.#pending.of(namespace).filter(({ digest }) => localIndex.sizeOf(digest) !== undefined);
+    const usedBytes = images.usedBytes(namespace, pending);
     if (usedBytes + sizeBytes <= quotaBytes) return;
     const usage = { namespace, used: formatBytesRoundedDown(usedBytes), quota: formatBytesRoundedDown(quotaBytes) };
     const message =

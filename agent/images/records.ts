@@ -36,7 +36,7 @@ export const tagRecords = defineRecordKind({
   path: (repository: string, tag: string) => `${repository}/${tag}`,
   idOf: (tag) => [tag.repository, tag.tag] as const,
   topics: ['images'],
-  retention: { isBulk: true },
+  retention: { isBulk: true, isOnDisk: true },
 });
 
 /** Manifests and indexes. Use `manifestsOf` to list one repository. */
@@ -46,7 +46,7 @@ export const manifestRecords = defineRecordKind({
   path: (repository: string, digest: Digest) => `${repository}/${digest}`,
   idOf: (manifest) => [manifest.repository, manifest.digest] as const,
   topics: ['images'],
-  retention: { isBulk: true },
+  retention: { isBulk: true, isOnDisk: true },
 });
 
 /** Addresses and logins of upstream registries, by host name with an optional port. */

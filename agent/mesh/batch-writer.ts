@@ -15,6 +15,8 @@ export class BatchWriter {
   readonly #store: Store;
   readonly #clock: Clock;
   readonly #log: Log;
+  /** Called for each synced change, unless a later change to its key is waiting. */
+  readonly #onWritten: (op: StoreOp) => void;
   /** The pending changes by key. A later change to a key replaces an earlier one. */
   readonly #waiting = new Map<string, StoreOp>();
   #running: Promise<void> | undefined;
@@ -22,7 +24,8 @@ export class BatchWriter {
   #isFailing = false;
   #isDue = false;
 
-  constructor(store: Store, clock: Clock, log: Log) {
+  constructor(store: Store, clock: Clock, log: Log, onWritten: (op: StoreOp) => void = () => {}) {
+    this.#onWritten = onWritten;
     this.#store = store;
     this.#clock = clock;
     this.#log = log;
@@ -64,6 +67,7 @@ export class BatchWriter {
     try {
       await this.#store.write(ops);
       this.#isFailing = false;
+      for (const op of ops) if (!this.#waiting.has(op.key)) this.#onWritten(op);
     } catch (error) {
       for (const op of ops) if (!this.#waiting.has(op.key)) this.#waiting.set(op.key, op);
       if (!this.#isFailing) this.#log.error({ error }, 'cannot write records to disk; retrying');

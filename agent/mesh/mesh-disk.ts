@@ -5,13 +5,14 @@ import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import { BatchWriter } from './batch-writer.ts';
 import { START_STEP } from './core/membership/liveness.ts';
-import { type CatalogState, newCatalog } from './core/records/catalog.ts';
+import { type CatalogState, markStored, newCatalog } from './core/records/catalog.ts';
 import { decodeRecord, encodeRecord, loadRecord } from './core/records/codec.ts';
 import { type DecodeHostRecord, HostRecordStore } from './core/records/host-records.ts';
 import { EVICTION_PREFIX, MEMBER_PREFIX } from './core/records/keys.ts';
 import type { CatalogRecord } from './core/records/record.ts';
 import type { RetentionRule } from './core/records/retention.ts';
 import { LastAddresses } from './last-addresses.ts';
+import { createRecordReader } from './record-reader.ts';
 import type { Store, StoreOp } from './store.ts';
 
 const CATALOG = 'catalog/';
@@ -43,8 +44,14 @@ export async function loadMesh(
   retention: readonly RetentionRule[],
 ): Promise<LoadedMesh> {
   const nowMs = clock.nowMs();
-  const writer = new BatchWriter(store, clock, log);
-  const catalog = await loadCatalog(newCatalog(retention), store, writer, nowMs);
+  const catalog = newCatalog(retention, createRecordReader(store, CATALOG, log));
+  const onDisk = retention.filter(({ isOnDisk }) => isOnDisk).map(({ prefix }) => CATALOG + prefix);
+  const writer = new BatchWriter(store, clock, log, (op) => {
+    if (op.type !== 'put' || !onDisk.some((prefix) => op.key.startsWith(prefix))) return;
+    const decoded = decodeRecord(op.value);
+    if (decoded.ok) markStored(catalog, decoded.record);
+  });
+  await loadCatalog(catalog, store, writer, nowMs);
   const count = catalog.quarantine.list().length;
   if (count > 0) log.warn({ count }, 'stored records cannot be read');
   const startIncarnation = nextIncarnation(await store.get(INCARNATION), nowMs);
@@ -70,17 +77,11 @@ export async function loadMesh(
 }
 
 /** Loads one record at a time. Reading all at once needs several times the memory, which the process never releases. */
-async function loadCatalog(
-  catalog: CatalogState,
-  store: Store,
-  writer: BatchWriter,
-  nowMs: number,
-): Promise<CatalogState> {
+async function loadCatalog(catalog: CatalogState, store: Store, writer: BatchWriter, nowMs: number): Promise<void> {
   for await (const [key, bytes] of store.entries(CATALOG)) {
     const outdated = loadRecord(catalog, key.slice(CATALOG.length), bytes, nowMs);
     writer.add(opsOf([], outdated));
   }
-  return catalog;
 }
 
 /** Stores the initial catalog of a joining host or a new mesh, before the agent's first start. */

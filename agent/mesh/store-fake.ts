@@ -10,6 +10,10 @@ export class FakeStore implements Store {
   #isOpen = true;
 
   async get(key: string): Promise<Uint8Array | undefined> {
+    return this.getSync(key);
+  }
+
+  getSync(key: string): Uint8Array | undefined {
     this.#assertOpen();
     return this.#entries.get(key)?.slice();
   }

@@ -6,6 +6,8 @@ export type StoreOp =
 /** An ordered key-value store on the host's disk. Keys are compared as UTF-8 bytes. */
 export interface Store {
   get(key: string): Promise<Uint8Array | undefined>;
+  /** Reads a value and blocks until it is there. @throws ShoalError if the store is closed, reopening or damaged */
+  getSync(key: string): Uint8Array | undefined;
   /** Iterates in key order over the entries whose key starts with `prefix`. `afterKey`, which has that prefix, resumes after a key. */
   entries(prefix: string, afterKey?: string): AsyncIterable<readonly [key: string, value: Uint8Array]>;
   /**

@@ -51,6 +51,7 @@ export function processMetrics(): readonly ProcessMetric[] {
     gauge('process_open_fds', 'Open file descriptors', async () => (await readdir('/proc/self/fd')).length),
     gauge('nodejs_heap_size_used_bytes', 'Heap memory used by the main thread', () => process.memoryUsage().heapUsed),
     gauge('nodejs_external_memory_bytes', 'Memory used outside the heap', () => process.memoryUsage().external),
+    gauge('nodejs_eventloop_lag_max_seconds', 'Longest event loop lag since the last scrape', () => lagAt(100)),
     gauge('nodejs_eventloop_lag_p50_seconds', 'Median event loop lag since the last scrape', () => lagAt(50)),
     gauge('nodejs_eventloop_lag_p99_seconds', '99th percentile of event loop lag since the last scrape', () => {
       const p99 = lagAt(99);

@@ -17,6 +17,7 @@ export const subnetRecords = defineRecordKind({
   schema: SubnetRecord,
   path: (hostId: HostId) => hostId,
   idOf: (claim) => [claim.hostId] as const,
+  retention: { isEssential: true },
   topics: ['hosts'],
 });
 

@@ -785,7 +785,7 @@ export interface RouteTypes {
   };
   watchChanges: {
     request: { params?: never; query?: never; body?: never };
-    event: { event: 'changes'; data: { topics: Array<string>; meshId: string; hostId: string; hostName: string; agentVersion: string; alive: number; members: number; isolated: boolean; evicted: boolean } };
+    event: { event: 'changes'; data: { topics: Array<string>; meshId: string; hostId: string; hostName: string; agentVersion: string; alive: number; members: number; isolated: boolean; catalogFullness?: number; evicted: boolean } };
   };
   watchEvents: {
     request: { params?: never; query?: { kind?: string; group?: string; app?: string; host?: string; container?: string; operation?: string; actor?: string; since?: string; until?: string; text?: string; after?: string }; body?: never };

@@ -7,8 +7,9 @@ export const catalog = {
   'catalog.sender-mismatch': 'A member may forward only commands that it accepted itself.',
   'catalog.write-too-large':
     'Record {key} would be {sizeBytes} bytes, but the limit is {maxBytes}. Shorten the environment variables, labels or description.',
+  'catalog.read-failed': 'The record {key} could not be read from the disk. Try again, or restart the agent.',
   'catalog.full':
-    'Nothing was changed because the catalog has reached its record limit. Delete unused images, or set retention rules for their repositories.',
+    'Nothing was changed because the catalog has reached its size limit. Delete unused images, or set retention rules for their repositories.',
   'catalog.record-too-large': 'it is too large',
   'catalog.record-not-merged': 'A member rejected record {key}. Check that the clocks of the hosts are in sync.',
   'catalog.record-invalid': 'Cannot store record {key}: {reason}.',

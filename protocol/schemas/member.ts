@@ -38,6 +38,9 @@ export const Mesh = Type.Object(
     alive: Type.Integer({ minimum: 0, description: 'Number of members that it considers alive.' }),
     members: Type.Integer({ minimum: 0, description: 'Number of admitted members.' }),
     isolated: Type.Boolean({ description: 'True if this member has lost contact with most other members.' }),
+    catalogFullness: Type.Optional(
+      Type.Number({ minimum: 0, description: 'How full the catalog is. At 1, new images and versions are refused.' }),
+    ),
     evicted: Type.Boolean({
       description: 'True if this member was evicted. Its data is from the time of the eviction.',
     }),

@@ -49,6 +49,7 @@ export class FleetController {
   readonly #timers = new Map<string, { readonly dueMs: number; readonly cancel: () => void }>();
   readonly #stopped = new AbortController();
   #stopSweep: (() => void) | undefined;
+  #cancelPump: (() => void) | undefined;
   #cancelWake: (() => void) | undefined;
 
   constructor(deps: FleetControllerDeps) {
@@ -66,6 +67,7 @@ export class FleetController {
     this.#stopped.abort();
     this.#stopSweep?.();
     this.#cancelWake?.();
+    this.#cancelPump?.();
     for (const { cancel } of this.#timers.values()) cancel();
     this.#timers.clear();
     this.#dirty.clear();
@@ -126,8 +128,17 @@ export class FleetController {
       this.#wakeLater(app, RETRY_MS);
     } finally {
       this.#busy.delete(app);
-      this.#pump();
+      if (this.#dirty.size > MAX_AT_ONCE) this.#pumpLater();
+      else this.#pump();
     }
+  }
+
+  /** Steps of idle apps do no I/O, so a sweep of many apps would block the event loop without this pause. */
+  #pumpLater(): void {
+    this.#cancelPump ??= this.#deps.clock.after(0, () => {
+      this.#cancelPump = undefined;
+      this.#pump();
+    });
   }
 
   #controllerOf(app: string): Controller {

@@ -19,6 +19,7 @@ import { formatBytes, printableLine } from '../view/format.ts';
 
 /** A host's image store is reported when its pinned images reach this share of their limit. */
 const ALMOST_FULL = 0.9;
+const CATALOG_ALMOST_FULL = 0.8;
 
 /** The result of one check. */
 interface Check {
@@ -156,6 +157,12 @@ function storageChecks({ hostName, pinnedBytes, quotaBytes, diskFreeBytes }: Hos
   ];
 }
 
+function catalogChecks(fullness = 0): Check[] {
+  if (fullness < CATALOG_ALMOST_FULL) return [];
+  const what = `the catalog is ${Math.round(fullness * 100)}% full: at 100%, new images and versions are refused`;
+  return [{ ok: false, what, next: 'shoal image ls   (then remove unused images and apps, or set retention rules)' }];
+}
+
 function volumeChecks({ group, name, status, detail = `volume ${group}/${name} is ${status}` }: Volume): Check[] {
   const isUsable = status !== 'missing' && status !== 'unreachable';
   return isUsable ? [] : [{ ok: false, what: detail, next: `shoal volume show ${group}/${name}` }];
@@ -204,6 +211,7 @@ async function meshChecks(api: Api): Promise<Check[]> {
         what: `host ${host.name}: ${host.status}, engine ${host.engine.state}`,
         next: `shoal host show ${host.name}`,
       })),
+      ...catalogChecks(mesh.catalogFullness),
       ...(await api.list('listImageUsage')).flatMap(storageChecks),
       ...(await api.call('checkNetwork')).checks.map(({ ok, detail }) => ({ ok, what: detail })),
       ...ingressChecks(await api.call('getIngress')),

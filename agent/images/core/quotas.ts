@@ -54,7 +54,9 @@ export function checkQuota(repository: string, manifest: ManifestFacts, view: Ca
   const namespace = namespaceOf(repository);
   const quotaBytes = view.get(namespaceRecords.key(namespace))?.quotaBytes;
   if (quotaBytes === undefined) return undefined;
-  const manifests = view.list(manifestRecords.prefix()).map(({ value }) => value);
+  // Repositories without a slash belong to the default namespace, so its keys have no common prefix.
+  const prefix = namespace === namespaceOf('') ? manifestRecords.prefix() : manifestRecords.prefix(namespace);
+  const manifests = view.list(prefix).map(({ value }) => value);
   const blobs = countedIn(namespace, manifests).flatMap(blobsOf);
   const beforeBytes = uniqueSizeBytes(blobs);
   const afterBytes = uniqueSizeBytes([...blobs, ...blobsOf(manifest)]);

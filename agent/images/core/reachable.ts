@@ -39,9 +39,29 @@ export interface Reachable {
  * repository), and manifests still within their grace period. A manifest keeps its blobs, the manifests that it lists, and
  * the manifests that have it as their subject.
  */
-export function reachable({ manifests, tags, uses, nowMs, graceMs }: ReachableInput): Reachable {
+export function reachable(input: ReachableInput): Reachable {
+  const used = digestsOf(input.uses);
+  const marked = mark(input, used);
+  const blobs = new Map(marked.blobs);
+  for (const digest of used) if (!blobs.has(digest)) blobs.set(digest, new Set());
+  return { ...marked, blobs };
+}
+
+/** Whether the tags of a pushed repository keep exactly its manifests. Then neither time nor uses can turn any into garbage. */
+export function isKeptByTags(manifests: readonly ManifestRecord[], tags: readonly TagRecord[]): boolean {
+  if (manifests.some(({ unneededSince }) => unneededSince !== undefined)) return false;
+  const { blobs, unreachable } = mark({ manifests, tags, nowMs: 0, graceMs: 0 }, new Set());
+  return (
+    unreachable.length === 0 && blobs.size === new Set(manifests.flatMap(blobsOf).map(({ digest }) => digest)).size
+  );
+}
+
+/** Works like `reachable`, but leaves out the used digests that have no manifest, so its cost does not depend on their number. */
+export function mark(
+  { manifests, tags, nowMs, graceMs }: Omit<ReachableInput, 'uses'>,
+  used: ReadonlySet<Digest>,
+): Reachable {
   const graph = new Graph(manifests);
-  const used = digestsOf(uses);
   for (const tag of tags) if (!isExpired(tag, nowMs)) graph.reach(tag.repository, tag.digest);
   for (const { repository, digest } of manifests) if (used.has(digest)) graph.reach(repository, digest);
   const needed = new Set(manifests.filter((manifest) => graph.isReached(manifest)));
@@ -50,7 +70,6 @@ export function reachable({ manifests, tags, uses, nowMs, graceMs }: ReachableIn
     if (unneededMs(manifest, nowMs) < keptMs) graph.reach(manifest.repository, manifest.digest);
   }
   const blobs = graph.blobs();
-  for (const digest of used) if (!blobs.has(digest)) blobs.set(digest, new Set());
   const outdated = manifests
     .filter((manifest) => graph.isReached(manifest))
     .flatMap((manifest) => corrected(manifest, needed.has(manifest), nowMs));

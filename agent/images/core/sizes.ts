@@ -36,3 +36,6 @@ export function reachedFrom<M extends Pick<ManifestRecord, 'digest' | 'manifests
   }
   return [...found.values()];
 }
+
+/** Returns the last 52 bits of a digest. An array of these takes a tenth of the memory of the digests. */
+export const fingerprintOf = (digest: Digest): number => Number.parseInt(digest.slice(-13), 16);

@@ -1,6 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { imagesOf } from '../../../protocol/extra-containers.ts';
+import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { ManifestRecord, TagRecord } from '../../../protocol/schemas/image.ts';
 import { versionRecords } from '../../apps/records.ts';
@@ -11,14 +12,16 @@ import type { MeshView } from '../../hosts/mesh-view.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { stewardOf } from '../../mesh/core/rendezvous.ts';
-import type { ImageUse } from '../../runtime/core/image-digests.ts';
+import { digestsOf, type ImageUse } from '../../runtime/core/image-digests.ts';
 import type { StoredBlob } from '../blob-store/blob-store.ts';
 import type { Blobs } from '../blobs.ts';
-import { isExpired, type Reachable, reachable } from '../core/reachable.ts';
+import { isExpired, isKeptByTags, mark, type Reachable, reachable } from '../core/reachable.ts';
 import { tagsToDelete } from '../core/retention.ts';
+import { fingerprintOf } from '../core/sizes.ts';
 import type { ImageCatalog } from '../image-catalog.ts';
 import type { ImagePeers } from '../image-peers.ts';
 import { manifestRecords, repositoryRecords, tagRecords } from '../records.ts';
+import { createPacer } from './pacer.ts';
 import { PENDING_KEPT_MS } from './pending-blobs.ts';
 import type { Replication } from './replication.ts';
 
@@ -62,12 +65,21 @@ export interface Collected {
  */
 export class GarbageCollector {
   readonly #deps: GarbageCollectorDeps;
+  /** Whether a repository can have no garbage until it changes. Sweeps do not read such a repository. */
+  readonly #isSettled: (repository: string) => boolean;
   #cancelSweeps = () => {};
   #sweeping: Promise<unknown> = Promise.resolve();
   #isStopped = false;
 
   constructor(deps: GarbageCollectorDeps) {
     this.#deps = deps;
+    this.#isSettled = deps.images.memoize((repository) => {
+      if (upstreamOf(repository) !== undefined) return false;
+      const tags = deps.images.tags(repository);
+      const retention = deps.images.settingsOf(repository)?.retention;
+      if (retention !== undefined && tagsToDelete(tags, retention, new Set()).length > 0) return false;
+      return isKeptByTags(deps.images.manifests(repository), tags);
+    });
   }
 
   start(): void {
@@ -109,14 +121,17 @@ export class GarbageCollector {
   /** Sweeps the repositories that this member is the steward of. Returns the number of changed records. */
   async #sweepRecords(graceMs: number): Promise<number> {
     const { images, clock } = this.#deps;
-    const { unreachable, outdated } = this.#reachable(graceMs);
-    const affected = new Set([...unreachable, ...outdated].map(({ repository }) => repository));
+    const pace = createPacer(clock);
+    const used = digestsOf(this.#uses());
     let written = 0;
     for (const repository of images.repositories().filter((name) => this.#isSteward(name))) {
+      await pace();
       if (this.#isStopped) break;
+      if (this.#isSettled(repository)) continue;
+      const { unreachable, outdated } = this.#mark(repository, used, graceMs);
       const settings = images.settingsOf(repository);
       const hasExpired = images.tags(repository).some((tag) => isExpired(tag, clock.nowMs()));
-      if (settings?.retention === undefined && !hasExpired && !affected.has(repository)) continue;
+      if (settings?.retention === undefined && !hasExpired && unreachable.length + outdated.length === 0) continue;
       written += await this.#change(repository, () => this.#writesFor(repository, graceMs));
     }
     return written;
@@ -159,17 +174,63 @@ export class GarbageCollector {
 
   async #dropBlobs(graceMs: number): Promise<Collected> {
     const { blobs, images, clock } = this.#deps;
+    // Do the slow first read of each repository now, so that the last-use times in the list are still current when they are used.
+    const pace = createPacer(clock);
+    for (const repository of images.repositories()) {
+      await pace();
+      if (this.#isSettled(repository)) images.fingerprintsIn(repository);
+    }
     const stored = await blobs.list();
     // Compute this after listing the store, so that a blob that became referenced in the meantime is kept.
-    const { blobs: needed } = this.#reachable(graceMs);
+    const garbage = await this.#unreachableAmong(stored, graceMs);
     const nowMs = clock.nowMs();
     const unneeded = stored.filter((blob) => {
       const idleMs = nowMs - Math.max(blob.usedAtMs, blob.addedAtMs);
-      return idleMs >= keptMs(blob, needed.has(blob.digest) || images.privateBlobs().has(blob.digest), graceMs);
+      return (
+        idleMs >=
+        keptMs(blob, !garbage.has(fingerprintOf(blob.digest)) || images.privateBlobs().has(blob.digest), graceMs)
+      );
     });
     const removed = new Set(await this.#remove(unneeded.map(({ digest }) => digest)));
     const gone = unneeded.filter(({ digest }) => removed.has(digest));
     return { blobs: gone.length, freedBytes: gone.reduce((sum, { heldBytes }) => sum + heldBytes, 0) };
+  }
+
+  /** Returns the fingerprints of the stored blobs that no image keeps. A collision can only keep a blob, never delete one. */
+  async #unreachableAmong(stored: readonly StoredBlob[], graceMs: number): Promise<ReadonlySet<number>> {
+    const { images, clock } = this.#deps;
+    const garbage = new Set(stored.map(({ digest }) => fingerprintOf(digest)));
+    const keep = (digests: Iterable<Digest>) => {
+      for (const digest of digests) garbage.delete(fingerprintOf(digest));
+    };
+    const pace = createPacer(clock);
+    const usedBefore = digestsOf(this.#uses());
+    const changed = new Set<string>();
+    const stopWatching = images.onChange((repository) => changed.add(repository));
+    try {
+      for (const repository of images.taggedRepositories().union(new Set(images.repositories()))) {
+        if (garbage.size === 0) break;
+        await pace();
+        if (!this.#isSettled(repository)) keep(this.#mark(repository, usedBefore, graceMs).blobs.keys());
+        else for (const fingerprint of images.fingerprintsIn(repository)) garbage.delete(fingerprint);
+      }
+    } finally {
+      stopWatching();
+    }
+    // Catch up, without yielding again, with the references that were added during the loop.
+    const used = digestsOf(this.#uses());
+    for (const digest of used.difference(usedBefore))
+      for (const name of images.candidatesFor(digest)) changed.add(name);
+    for (const { repository } of images.conflictingTags()) changed.add(repository);
+    for (const repository of changed) keep(this.#mark(repository, used, graceMs).blobs.keys());
+    keep(used);
+    return garbage;
+  }
+
+  #mark(repository: string, used: ReadonlySet<Digest>, graceMs: number): Reachable {
+    const { images, clock } = this.#deps;
+    const tags = [...images.tags(repository), ...images.conflictingTags()];
+    return mark({ manifests: images.manifests(repository), tags, nowMs: clock.nowMs(), graceMs }, used);
   }
 
   /**
@@ -188,12 +249,8 @@ export class GarbageCollector {
     return removed;
   }
 
-  /** Marks all repositories, or a single one. Manifests in other repositories cannot keep its manifests, but uses by digest can. */
-  #reachable(
-    graceMs: number,
-    manifests: readonly ManifestRecord[] = this.#deps.images.allManifests(),
-    tags: readonly TagRecord[] = this.#deps.images.allTags(),
-  ): Reachable {
+  /** Marks one repository. Manifests in other repositories cannot keep its manifests, but uses by digest can. */
+  #reachable(graceMs: number, manifests: readonly ManifestRecord[], tags: readonly TagRecord[]): Reachable {
     const { images, clock } = this.#deps;
     const input = { manifests, tags: [...tags, ...images.conflictingTags()], uses: this.#uses() };
     return reachable({ ...input, nowMs: clock.nowMs(), graceMs });

@@ -2,6 +2,7 @@ import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { Emitter } from '../../lib/emitter.ts';
 import type { Log } from '../../lib/log.ts';
 import type { Blobs } from '../blobs.ts';
 import { ANNOUNCED_MAX, type ImageCalls, type RequestOf } from '../image-calls.ts';
@@ -39,6 +40,8 @@ export interface LocalBlobIndexDeps {
  * their state from these announcements whenever membership changes, so blob locations are never persisted.
  */
 export class LocalBlobIndex {
+  /** A blob was pinned or unpinned, or a pinned blob was removed. */
+  readonly pinChanged = new Emitter<[digest: Digest]>();
   readonly #deps: LocalBlobIndexDeps;
   readonly #held = new Map<Digest, Held>();
   readonly #pending = new Map<HostId, PendingChanges>();
@@ -70,6 +73,10 @@ export class LocalBlobIndex {
     this.#timers.clear();
   }
 
+  get size(): number {
+    return this.#held.size;
+  }
+
   sizeOf(digest: Digest): number | undefined {
     return this.#held.get(digest)?.sizeBytes;
   }
@@ -90,13 +97,16 @@ export class LocalBlobIndex {
   /** Records that a blob was pinned or unpinned. Does nothing if the blob has been removed. */
   pinned(digest: Digest, isPinned: boolean): void {
     const held = this.#held.get(digest);
-    if (held !== undefined && held.isPinned !== isPinned) this.#add(digest, held.sizeBytes, isPinned);
+    if (held === undefined || held.isPinned === isPinned) return;
+    this.#add(digest, held.sizeBytes, isPinned);
+    this.pinChanged.emit(digest);
   }
 
   removed(digest: Digest): void {
     const held = this.#held.get(digest);
     if (held === undefined) return;
     this.#held.delete(digest);
+    if (held.isPinned) this.pinChanged.emit(digest);
     for (const tracker of held.announcedTo) this.#enqueue(tracker, digest, false);
   }
 

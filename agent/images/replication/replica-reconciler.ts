@@ -10,6 +10,7 @@ import { isSurplus } from '../core/holders.ts';
 import type { ImageCatalog } from '../image-catalog.ts';
 import { type ImagePeers, WRITE_COPIES } from '../image-peers.ts';
 import type { LocalBlobIndex } from './local-blob-index.ts';
+import { ReplicaBacklog } from './replica-backlog.ts';
 import { copyTimeoutMs, type Replication, type SizedBlob } from './replication.ts';
 
 const ROUND_MS = 10_000;
@@ -17,8 +18,6 @@ const ROUND_MS = 10_000;
 const DEBOUNCE_MS = 1_000;
 /** How many replicas are downloaded in parallel. It is low so that rebalancing does not slow down pulls. */
 const PARALLEL_COPIES = 2;
-/** How many blobs are checked before yielding to the event loop. */
-const YIELD_EVERY = 100;
 /** The maximum number of replicas that this host releases in one round. */
 const RELEASED_MAX = 256;
 /** The maximum number of replicas handed off in one round after the quota was lowered. A long round delays the next one. */
@@ -46,10 +45,12 @@ export class ReplicaReconciler {
   readonly #deps: ReplicaReconcilerDeps;
   readonly #stopped = new AbortController();
   readonly #rounds: ReconcileLoop;
+  readonly #backlog: ReplicaBacklog;
   #leftBytes: number | undefined;
 
   constructor(deps: ReplicaReconcilerDeps) {
     this.#deps = deps;
+    this.#backlog = new ReplicaBacklog(deps);
     this.#rounds = new ReconcileLoop({
       ...{ clock: deps.clock, log: deps.log, what: 'reconciling blob replicas' },
       ...{ soonMs: DEBOUNCE_MS, everyMs: ROUND_MS, retryMs: ROUND_MS },
@@ -82,22 +83,19 @@ export class ReplicaReconciler {
   }
 
   async #reconcile(): Promise<void> {
-    const { images, peers, localIndex } = this.#deps;
+    const { images, replication, localIndex } = this.#deps;
     const missing: SizedBlob[] = [];
     const unassigned: Digest[] = [];
-    let checked = 0;
-    const pushed = images.pushedBlobs();
-    for (const [digest, sizeBytes] of pushed) {
-      if (++checked % YIELD_EVERY === 0) await this.#pause();
-      const isAssigned = peers.holdersOf(digest).includes(peers.hostId);
-      const isPinned = localIndex.isPinned(digest);
-      if (isAssigned && !isPinned) missing.push({ digest, sizeBytes });
-      if (!isAssigned && isPinned) unassigned.push(digest);
+    const { misplaced, upstreamOnly } = await this.#backlog.update();
+    for (const [digest, sizeBytes] of misplaced) {
+      if (localIndex.isPinned(digest)) unassigned.push(digest);
+      else missing.push({ digest, sizeBytes });
     }
     await this.#storeMissing(missing);
-    await this.#handOffExcess(pushed);
+    await this.#handOffExcess();
     await this.#release(unassigned);
-    await this.#unpin(this.#upstreamOnlyPins());
+    // A blob may have been pushed again during this round.
+    await this.#unpin([...upstreamOnly].filter((digest) => !replication.isLeased(digest) && !images.isPushed(digest)));
     this.#updateDrainProgress(unassigned);
   }
 
@@ -134,17 +132,20 @@ export class ReplicaReconciler {
   }
 
   /** Hands off replicas that exceed a lowered quota. Each is unpinned here once two other hosts have pinned it. */
-  async #handOffExcess(pushed: ReadonlyMap<Digest, number>): Promise<void> {
-    const { blobs, localIndex, replication, peers } = this.#deps;
-    const kept = [...pushed]
-      .filter(([digest]) => localIndex.isPinned(digest))
-      .map(([digest, sizeBytes]) => ({ digest, sizeBytes }));
-    if (kept.length === 0) return;
+  async #handOffExcess(): Promise<void> {
+    const { blobs, images, localIndex, replication, peers } = this.#deps;
+    if (localIndex.size === 0) return;
     const { pinnedBytes, quotaBytes } = await blobs.usage();
     let excessBytes = pinnedBytes - quotaBytes * PINNED_SHARE_MAX;
+    if (excessBytes <= 0) return;
+    const kept = localIndex
+      .digests()
+      .filter((digest) => localIndex.isPinned(digest))
+      .map((digest) => ({ digest, sizeBytes: localIndex.sizeOf(digest) ?? 0 }));
     const surplus: SizedBlob[] = [];
     for (const blob of kept.sort((a, b) => b.sizeBytes - a.sizeBytes)) {
       if (excessBytes <= 0 || surplus.length === HANDED_OFF_MAX) break;
+      if (!images.isPushed(blob.digest)) continue;
       surplus.push(blob);
       excessBytes -= blob.sizeBytes;
     }
@@ -190,29 +191,10 @@ export class ReplicaReconciler {
     await this.#unpin(safe);
   }
 
-  /**
-   * Returns the pinned blobs that only upstream images still reference, because the pushed image was deleted. They can become
-   * evictable cache entries. Unreferenced blobs are left alone: they are either garbage-collected soon or part of an unfinished push.
-   */
-  #upstreamOnlyPins(): readonly Digest[] {
-    const { images, localIndex, replication } = this.#deps;
-    const pushed = images.pushedBlobs();
-    const former = localIndex
-      .digests()
-      .filter((digest) => localIndex.isPinned(digest) && !pushed.has(digest) && !replication.isLeased(digest));
-    if (former.length === 0) return [];
-    const referenced = images.referencedBlobs();
-    return former.filter((digest) => referenced.has(digest));
-  }
-
   async #unpin(digests: readonly Digest[]): Promise<void> {
     const { blobs, localIndex } = this.#deps;
     if (digests.length === 0) return;
     await blobs.pin(digests, false);
     for (const digest of digests) localIndex.pinned(digest, false);
-  }
-
-  #pause(): Promise<void> {
-    return new Promise((resolve) => this.#deps.clock.after(0, resolve));
   }
 }

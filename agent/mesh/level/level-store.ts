@@ -8,6 +8,7 @@ import { freeBytes, OPENING_BYTES, releaseReservedSpace, reserveSpace } from './
 
 /** The sizes of LevelDB's write buffer and block cache, in bytes. The agent reads little after startup. */
 const MEMORY = { writeBufferSize: 1024 ** 2, cacheSize: 1024 ** 2 };
+const READ_BATCH = 100;
 
 /** Implements `Store` on LevelDB. One process owns the directory, and every batch is synced before it resolves. */
 export class LevelStore implements Store {
@@ -53,15 +54,26 @@ export class LevelStore implements Store {
     return withShoalError(() => this.#level.get(key));
   }
 
+  getSync(key: string): Uint8Array | undefined {
+    try {
+      return this.#level.getSync(key);
+    } catch (error) {
+      throw toShoalError(error);
+    }
+  }
+
   async *entries(prefix: string, afterKey?: string): AsyncIterable<readonly [key: string, value: Uint8Array]> {
     const iterator = await withShoalError(async () =>
       this.#level.iterator(afterKey === undefined ? { gte: prefix } : { gt: afterKey }),
     );
     try {
       for (;;) {
-        const entry = await withShoalError(() => iterator.next());
-        if (!entry?.[0].startsWith(prefix)) return;
-        yield entry;
+        const batch = await withShoalError(() => iterator.nextv(READ_BATCH));
+        if (batch.length === 0) return;
+        for (const entry of batch) {
+          if (!entry[0].startsWith(prefix)) return;
+          yield entry;
+        }
       }
     } finally {
       await iterator.close();

@@ -48,6 +48,8 @@ function world(apps: readonly string[]) {
       get: <T>(key: RecordKey<T>) => ({ key, value: { state: 'deleting' } as T, revision: '' }),
       list: <T>() => apps.map((app) => ({ key: `apps/${app}` as RecordKey<T>, value: {} as T, revision: '' })),
       record: (key) => ({ key, deleted: true, value: '', hlc: '' as never, author: self, ancestors: [] }),
+      keys: () => [],
+      fullness: () => 0,
       draft: () => [],
       commit: async () => {},
       onChange: () => () => {},

@@ -71,3 +71,10 @@ test('doctor fails if a network check fails or an app refers to a missing networ
     stdout: expect.stringMatching(/FAIL Allow UDP port 7423.*FAIL app shop\/web refers to the missing network lan/s),
   });
 });
+
+test('doctor warns before the catalog is full', async () => {
+  api.json('GET /readyz', {}).json('GET /v1', { catalogFullness: 0.85 });
+  api.list('GET /v1/hosts', []).list('GET /v1/image-usage', []).list('GET /v1/volumes', []);
+  api.json('GET /v1/ingress', { hosts: [] }).json('GET /v1/network-checks', { checks: [] });
+  expect((await run('doctor')).stdout).toContain('FAIL the catalog is 85% full');
+});

@@ -15,10 +15,23 @@ const DAY_MS = 24 * HOUR_MS;
 function collecting(nowMs: number) {
   const clock = new FakeClock({ startMs: nowMs });
   const world = newWorld(() => clock.nowMs());
+  const handlers = new Set<(keys: readonly string[]) => void>();
+  let known = new Map<string, unknown>();
+  const notify = () => {
+    const records = ['tags/', 'manifests/', 'repositories/'].flatMap((prefix) => world.list(prefix));
+    const current = new Map<string, unknown>(records.map(({ key, value }) => [key, JSON.stringify(value)]));
+    const changed = [...known.keys(), ...current.keys()].filter((key) => known.get(key) !== current.get(key));
+    known = current;
+    for (const handler of handlers) handler(changed);
+  };
   const catalog = {
     get: <T>(key: string) => wrap(world.get<T>(key)),
     list: <T>(prefix: string) => world.list<T>(prefix).map(({ key, value }) => ({ key, value })),
-    onChange: () => () => {},
+    keys: (prefix: string) => world.list(prefix).map(({ key }) => key),
+    onChange: (handler: (keys: readonly string[]) => void) => {
+      handlers.add(handler);
+      return () => handlers.delete(handler);
+    },
   };
   const deps = {
     blobs: { list: async () => [], remove: async () => {} },
@@ -40,6 +53,7 @@ function collecting(nowMs: number) {
   const collector = new GarbageCollector(deps);
   /** Runs a sweep and returns the remaining image records. */
   const sweep = async (): Promise<string[]> => {
+    notify();
     const swept = collector.collect();
     await clock.advance(60_000);
     await swept;

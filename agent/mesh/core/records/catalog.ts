@@ -4,11 +4,11 @@ import { KeyIndex } from './key-index.ts';
 import { parseHistoryKey } from './keys.ts';
 import { Quarantine } from './quarantine.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
-import { RecordTable } from './record-table.ts';
-import type { RetentionRule, RetentionState } from './retention.ts';
+import { type ReadRecord, RecordTable, sizeOf } from './record-table.ts';
+import { type RetentionRule, type RetentionState, retentionOf } from './retention.ts';
 
 /**
- * A member's in-memory copy of the catalog. Only `merge` and `expire` change it, in place. Other code reads it with the
+ * A member's copy of the catalog. Only `merge` and `expire` change it, in place. Other code reads it with the
  * functions below.
  */
 export interface CatalogState extends RetentionState {
@@ -25,11 +25,13 @@ export interface CatalogState extends RetentionState {
   readonly countFloors: Map<string, Hlc>;
   /** The retention step in which `expire` last ran. */
   expiredStep: number;
+  /** The size of the live records, by where their kind keeps its values. */
+  readonly usedBytes: { memory: number; disk: number };
 }
 
-export const newCatalog = (retention: readonly RetentionRule[] = []): CatalogState => ({
+export const newCatalog = (retention: readonly RetentionRule[] = [], read?: ReadRecord): CatalogState => ({
   retention,
-  records: new RecordTable(),
+  records: new RecordTable(read),
   losers: new Map(),
   tree: new HashTree(),
   index: new KeyIndex(),
@@ -38,23 +40,20 @@ export const newCatalog = (retention: readonly RetentionRule[] = []): CatalogSta
   countFloors: new Map(),
   tombstoneFloorMs: 0,
   expiredStep: -1,
+  usedBytes: { memory: 0, disk: 0 },
 });
 
 /** Returns the live record for a key, or undefined if there is none. */
 export const getRecord = (state: CatalogState, key: string): CatalogRecord | undefined => state.records.live(key);
-
-/** Returns the live records under `prefix`, in key order. The prefix must include the record kind, as in `apps/`. */
-export function listRecords(state: CatalogState, prefix: string): readonly CatalogRecord[] {
-  return state.index.scan(prefix).flatMap((key) => state.records.live(key) ?? []);
-}
 
 /** Returns a hash in O(1) that is equal on two members if they hold the same versions of the same keys. */
 export const catalogSummary = (state: CatalogState): string => state.tree.root();
 
 /** Stores a record and updates the hash tree and the index. Only for `merge` and `expire`. */
 export function putRecord(state: CatalogState, record: CatalogRecord): void {
-  const before = state.records.get(record.key);
-  if (before !== undefined) state.tree.toggle(before.key, before.hlc);
+  const before = state.records.stampOf(record.key);
+  if (before !== undefined) state.tree.toggle(record.key, before);
+  resize(state, record.key, record.deleted ? 0 : sizeOf(record));
   state.tree.toggle(record.key, record.hlc);
   if (record.deleted) state.index.remove(record.key);
   else state.index.add(record.key);
@@ -63,9 +62,10 @@ export function putRecord(state: CatalogState, record: CatalogRecord): void {
 
 /** Removes a key without leaving a tombstone. Only for `merge` and `expire`. */
 export function forgetKey(state: CatalogState, key: string): void {
-  const record = state.records.get(key);
-  if (record === undefined) return;
-  state.tree.toggle(key, record.hlc);
+  const hlc = state.records.stampOf(key);
+  if (hlc === undefined) return;
+  state.tree.toggle(key, hlc);
+  resize(state, key, 0);
   state.index.remove(key);
   state.records.delete(key);
   const parsed = parseHistoryKey(key);
@@ -73,4 +73,13 @@ export function forgetKey(state: CatalogState, key: string): void {
   const rest = (state.losers.get(parsed.of) ?? []).filter((loser) => loser.key !== key);
   if (rest.length > 0) state.losers.set(parsed.of, rest);
   else state.losers.delete(parsed.of);
+}
+
+/** Notes that a version of a record is on disk, which frees its memory if its kind allows that. */
+export function markStored(state: CatalogState, { key, hlc }: CatalogRecord): void {
+  if (retentionOf(state, key)?.isOnDisk) state.records.offload(key, hlc);
+}
+
+function resize(state: CatalogState, key: string, sizeBytes: number): void {
+  state.usedBytes[retentionOf(state, key)?.isOnDisk ? 'disk' : 'memory'] += sizeBytes - state.records.sizeOf(key);
 }

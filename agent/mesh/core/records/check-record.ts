@@ -62,7 +62,8 @@ function isJsonObject(text: string): boolean {
 }
 
 /** Returns the size of a string in UTF-8 bytes. */
-function utf8Length(text: string): number {
+export function utf8Length(text: string): number {
+  if (!/[\u0080-\uffff]/.test(text)) return text.length;
   let bytes = text.length;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);

@@ -1,5 +1,5 @@
 import type { HostId } from '../../../../protocol/ids.ts';
-import type { CatalogState } from './catalog.ts';
+import { type CatalogState, markStored } from './catalog.ts';
 import { merge } from './merge.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
 
@@ -39,7 +39,11 @@ export function decodeRecord(
  */
 export function loadRecord(state: CatalogState, name: string, bytes: Uint8Array, nowMs: number): readonly string[] {
   const decoded = decodeRecord(bytes);
-  if (decoded.ok) return merge(state, [decoded.record], nowMs, 'disk').removed;
+  if (decoded.ok) {
+    const { removed } = merge(state, [decoded.record], nowMs, 'disk');
+    if (decoded.record.key === name) markStored(state, decoded.record);
+    return removed;
+  }
   state.quarantine.add(name, decoded.reason, nowMs);
   return [];
 }

@@ -1,10 +1,9 @@
 import type { HostId } from '../../../../protocol/ids.ts';
-import { limits } from '../../../../protocol/limits.ts';
+import { canWrite } from './capacity.ts';
 import type { CatalogState } from './catalog.ts';
 import { ANCESTORS_MAX, type RejectReason, validateRecord } from './check-record.ts';
 import { following, parseHlc, tick } from './hlc.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
-import { retentionOf } from './retention.ts';
 
 /** A requested change to one key. */
 export interface CatalogWrite {
@@ -30,9 +29,6 @@ export type DraftOutcome =
       readonly actual: Hlc | undefined;
     };
 
-/** The limit for bulk record kinds. It leaves capacity for tombstones and for deletions, evictions and deploys. */
-const FILLED_MAX = limits.catalogRecords - limits.tombstones - 25_000;
-
 /**
  * Creates the records for a batch of writes, all or none, with new timestamps and their ancestors. Only the clock is
  * changed: pass the records to `merge` to apply them.
@@ -50,8 +46,7 @@ export function draft(
     if (write.expected !== undefined && (write.expected ?? undefined) !== actual) {
       return { ok: false, reason: 'precondition-failed', key: write.key, actual };
     }
-    const isNew = actual === undefined && write.value !== undefined;
-    if (isNew && state.index.total >= FILLED_MAX && retentionOf(state, write.key)?.isBulk === true) {
+    if (!canWrite(state, write.key, write.value)) {
       return { ok: false, reason: 'full', key: write.key, actual };
     }
     const record: CatalogRecord = {

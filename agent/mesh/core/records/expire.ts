@@ -49,7 +49,10 @@ function expireByAge(state: CatalogState, nowMs: number): Expired {
 
 function expireByCount(state: CatalogState, { prefix, maxCount }: RetentionRule): readonly string[] {
   if (maxCount === undefined || state.index.size(kindOf(prefix)) <= maxCount) return [];
-  const records = state.index.scan(prefix).flatMap((key) => state.records.get(key) ?? []);
+  // Several rules may share the first segment of their keys.
+  const keys = state.index.scan(prefix);
+  if (keys.length <= maxCount) return [];
+  const records = keys.flatMap((key) => state.records.get(key) ?? []);
   const oldestKept = records.sort((a, b) => compareHlc(b.hlc, a.hlc))[maxCount - 1];
   if (oldestKept !== undefined) state.countFloors.set(prefix, oldestKept.hlc);
   const surplus = records.slice(maxCount).map(({ key }) => key);

@@ -14,6 +14,7 @@ interface KindIndex {
 /** A sorted index of keys, with one array per record kind. It sorts on the next read, so a bulk load sorts once. */
 export class KeyIndex {
   readonly #kinds = new Map<string, KindIndex>();
+  #total = 0;
 
   add(key: string): void {
     const name = kindOf(key);
@@ -25,13 +26,16 @@ export class KeyIndex {
     if (kind.present.has(key)) return;
     const last = kind.sorted.at(-1);
     if (last !== undefined && key <= last) kind.isStale = true;
+    this.#total += 1;
     kind.present.add(key);
     kind.sorted.push(key);
   }
 
   remove(key: string): void {
     const kind = this.#kinds.get(kindOf(key));
-    if (kind?.present.delete(key)) kind.isStale = true;
+    if (!kind?.present.delete(key)) return;
+    this.#total -= 1;
+    kind.isStale = true;
   }
 
   /**
@@ -49,7 +53,7 @@ export class KeyIndex {
 
   /** The total number of keys. */
   get total(): number {
-    return [...this.#kinds.values()].reduce((sum, { present }) => sum + present.size, 0);
+    return this.#total;
   }
 
   /** Returns the number of keys of one record kind. */

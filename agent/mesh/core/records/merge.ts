@@ -1,4 +1,5 @@
 import { limits } from '../../../../protocol/limits.ts';
+import { canMerge } from './capacity.ts';
 import { type CatalogState, forgetKey, putRecord } from './catalog.ts';
 import { type RejectReason, validateRecord } from './check-record.ts';
 import { asHistory, losersToKeep } from './history.ts';
@@ -58,7 +59,10 @@ export function merge(
 ): MergeOutcome {
   const outcome = new Outcome();
   for (const record of records) {
-    if (state.records.get(record.key)?.hlc === record.hlc) continue;
+    const held = state.records.stampOf(record.key);
+    if (held === record.hlc) continue;
+    // The held version may have to be kept as history. If the disk cannot be read now, anti-entropy delivers the record again.
+    if (held !== undefined && state.records.get(record.key) === undefined) continue;
     const reason = validateRecord(record) ?? admit(state, record, nowMs, source);
     if (reason !== undefined) {
       outcome.quarantined.push(state.quarantine.add(quarantineName(record.key, record.hlc), reason, nowMs));
@@ -77,11 +81,12 @@ export function merge(
 export function wants(state: CatalogState, key: string, hlc: Hlc, nowMs: number): boolean {
   const stamp = parseHlc(hlc);
   if (stamp === undefined || !isKey(key)) return false;
-  const held = state.records.get(key);
-  if (held !== undefined && held.hlc >= hlc) return false;
+  const held = state.records.stampOf(key);
+  if (held !== undefined && held >= hlc) return false;
   if (isKeyExpired(state, key, stamp.ms, nowMs) || isBelowFloor(state, key, hlc)) return false;
   const quarantined = state.quarantine.get(quarantineName(key, hlc));
   if (quarantined === undefined) return true;
+  if (quarantined.reason === 'full') return canMerge(state, key);
   return quarantined.reason === 'from-the-future' && hlcMs(hlc) <= nowMs + limits.clockAheadMs;
 }
 
@@ -105,7 +110,7 @@ function admit(
   nowMs: number,
   source: MergeSource,
 ): RejectReason | undefined {
-  if (state.records.size >= limits.catalogRecords && !state.records.has(record.key)) return 'full';
+  if (source === 'peer' && !canMerge(state, record.key)) return 'full';
   const stamp = parseHlc(record.hlc);
   if (stamp === undefined) return 'bad-stamp';
   if (source === 'disk') {

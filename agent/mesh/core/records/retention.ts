@@ -16,6 +16,10 @@ export interface Retention {
   readonly finished?: { readonly maxAgeMs: number; isFinished(value: object): boolean };
   /** Records of this kind can fill the catalog, so new ones are refused before it is completely full. */
   readonly isBulk?: boolean;
+  /** Hosts need records of this kind to join or leave, so they may use the catalog's reserve. */
+  readonly isEssential?: boolean;
+  /** Values are read from the disk when needed, instead of staying in memory. Such records cannot expire. */
+  readonly isOnDisk?: boolean;
 }
 
 /** The retention of all keys that start with `prefix`. */

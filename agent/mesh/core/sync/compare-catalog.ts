@@ -66,7 +66,7 @@ export function keysOfLeaves(
   let bytes = 0;
   const first = Math.floor(start * leaves.length);
   for (const leaf of [...leaves.slice(first), ...leaves.slice(0, first)]) {
-    const own = Array.from(catalog.records.inLeaf(leaf), stampOf).sort((a, b) => compareText(a.key, b.key));
+    const own = Array.from(catalog.records.inLeaf(leaf)).sort((a, b) => compareText(a.key, b.key));
     const size = own.reduce((sum, pair) => sum + stampBytes(pair), 0);
     if (buckets.length > 0 && bytes + size > syncLimits.messageBytes) break;
     buckets.push(leaf);
@@ -77,8 +77,6 @@ export function keysOfLeaves(
   }
   return { buckets, keys };
 }
-
-const stampOf = ({ key, hlc }: CatalogRecord): KeyStamp => ({ key, hlc });
 
 /** Estimates the encoded size of a key and its timestamp. */
 const stampBytes = ({ key, hlc }: KeyStamp): number => key.length + hlc.length + 8;
@@ -105,10 +103,11 @@ export function* recordsLacking(
 ): Generator<CatalogRecord> {
   const known = new Map(theirs.slice(0, syncLimits.keysPerMessage).map(({ key, hlc }) => [key, hlc]));
   for (const leaf of new Set(buckets.slice(0, LEAF_BUCKETS))) {
-    for (const record of catalog.records.inLeaf(leaf)) {
-      if (isExpired(catalog, record, nowMs)) continue;
-      const their = known.get(record.key);
-      if (their === undefined || compareHlc(their, record.hlc) < 0) yield record;
+    for (const { key, hlc } of catalog.records.inLeaf(leaf)) {
+      const their = known.get(key);
+      if (their !== undefined && compareHlc(their, hlc) >= 0) continue;
+      const record = catalog.records.get(key);
+      if (record !== undefined && !isExpired(catalog, record, nowMs)) yield record;
     }
   }
 }

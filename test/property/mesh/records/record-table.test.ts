@@ -45,7 +45,7 @@ it('behaves like a map of records after any sequence of puts and deletes', () =>
         const held = model.get(key);
         expect([table.has(key), table.get(key)]).toEqual([model.has(key), held]);
         expect(table.live(key)).toBe(held?.deleted ? undefined : held);
-        expect(table.inLeaf(leafOf(key)).find((one) => one.key === key)).toEqual(held);
+        expect(table.inLeaf(leafOf(key)).find((one) => one.key === key)?.hlc).toBe(held?.hlc);
       }
     }),
   );

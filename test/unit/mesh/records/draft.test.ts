@@ -82,6 +82,37 @@ describe('a catalog full of images', () => {
   });
 });
 
+describe('a catalog that is full by bytes', () => {
+  const large = JSON.stringify({ text: 'x'.repeat(2_000) });
+  it.each([
+    [0.79, 'versions/a/b/1', '{}', true],
+    [0.81, 'versions/a/b/1', '{}', false],
+    [0.81, 'groups/new', '{}', true],
+    [0.91, 'groups/new', '{}', false],
+    [0.91, shop.key, large, false],
+    [1, shop.key, '{"state":"deleting"}', true],
+    [1, shop.key, undefined, true],
+    [1, 'operations/op_1', '{}', true],
+    [1, 'tokens/a', '{}', true],
+    [1, `members/${bert}`, '{}', true],
+    [1, `evictions/${bert}`, '{}', true],
+  ])('at %f of the limit, decides on a write to %s (%#)', (share, key, value, isAccepted) => {
+    const state = catalogOf(shop);
+    state.usedBytes.memory = share * limits.catalogMemoryBytes;
+    const drafted = draft(state, [{ key, value }], bert, NOW_MS);
+    expect(drafted.ok).toBe(isAccepted);
+    if (drafted.ok) expect(merge(state, drafted.records, NOW_MS).changed).toHaveLength(1);
+  });
+
+  it('counts UTF-8 bytes, and frees them on deletion', () => {
+    const state = catalogOf();
+    for (const value of [large, '{"é":1}']) write(state, bert, NOW_MS, { key: 'tags/a/b', value });
+    expect(state.usedBytes).toEqual({ memory: 0, disk: 16 });
+    write(state, bert, NOW_MS, { key: 'tags/a/b', value: undefined });
+    expect(state.usedBytes).toEqual({ memory: 0, disk: 0 });
+  });
+});
+
 describe('drafts', () => {
   it('change nothing until they are merged, and never share a timestamp', () => {
     const state = catalogOf(shop);

@@ -1,12 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { retentionRules } from '../../../../agent/daemon/modules.ts';
-import { catalogSummary, getRecord, listRecords, newCatalog } from '../../../../agent/mesh/core/records/catalog.ts';
+import {
+  type CatalogState,
+  catalogSummary,
+  getRecord,
+  newCatalog,
+} from '../../../../agent/mesh/core/records/catalog.ts';
 import { HISTORY_MAX } from '../../../../agent/mesh/core/records/history.ts';
 import { merge, wants } from '../../../../agent/mesh/core/records/merge.ts';
 import type { Hlc } from '../../../../agent/mesh/core/records/record.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { anna, bert, catalogOf, heldKeys, NOW_MS, record, stamp, write } from './records.ts';
+
+const listRecords = (state: CatalogState, prefix: string) =>
+  state.index.scan(prefix).flatMap((key) => getRecord(state, key) ?? []);
 
 describe('a rejected record', () => {
   const tooMany = Array.from({ length: 9 }, (_, i) => stamp(NOW_MS - 1 - i));

@@ -1,0 +1,18 @@
+import { table, writeResults } from './lib/results.ts';
+import { measureGossip } from './lib/scale/gossip.ts';
+import { measureLargeCatalog } from './lib/scale/large-catalog.ts';
+
+// Measures a mesh after long use: a real agent with a large catalog, and simulated gossip with real host records.
+const targets = {
+  catalog: { rssMiB: 300, cpuPercent: 2, stallMs: 250, readyMs: 15_000 },
+  gossip: { visibleP99Ms: 1_000, kBPerSecond: 100 },
+};
+
+const catalog = await measureLargeCatalog();
+table('idle agent', { target: targets.catalog, measured: catalog });
+const gossip = measureGossip();
+table('gossip', {
+  target: targets.gossip,
+  measured: { visibleP99Ms: gossip.visibleMs.p99, kBPerSecond: gossip.kBPerSecond.total.worst },
+});
+writeResults('scale', { targets, catalog, gossip });
