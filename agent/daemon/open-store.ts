@@ -9,6 +9,7 @@ import type { Log } from '../lib/log.ts';
 import { systemClock } from '../lib/system-clock.ts';
 import { endpointInAddress } from '../mesh/core/host-in-address.ts';
 import { LevelStore } from '../mesh/level/level-store.ts';
+import { detectLostWrites, lostWritesMarker } from '../mesh/level/lost-writes.ts';
 import type { HostIdentity } from '../mesh/libp2p/identity.ts';
 import { createStartupClient, type StartupClient } from '../mesh/libp2p/startup-client.ts';
 import { checkLocalState, type LoadedMesh, loadMesh, storeRecords } from '../mesh/mesh-disk.ts';
@@ -60,6 +61,7 @@ async function load({ config, identity, log }: StoreOwner): Promise<OpenStore> {
   if (!LevelStore.exists(path)) throw dataLost(config);
   const store = await LevelStore.open(path);
   try {
+    if (await detectLostWrites(path)) throw new ShoalError('internal', msg('mesh.store-corrupt'));
     await checkLocalState(store);
     const disk = await loadMesh(store, systemClock, log, retentionRules);
     // Without its member record, this host and the other members would reject each other.
@@ -75,7 +77,10 @@ async function load({ config, identity, log }: StoreOwner): Promise<OpenStore> {
 async function restore({ config, identity, meshId, log }: StoreOwner, peers: readonly PeerAddresses[]): Promise<void> {
   const path = dataFiles.store(config.dataDir);
   const [newPath, damagedPath] = [`${path}.new`, `${path}.damaged`];
-  if (peers.length === 0) throw new ShoalError('not-found', msg('recovery.store-damaged-alone', { path }));
+  const marker = lostWritesMarker(path);
+  const explain = (problem: Message) =>
+    existsSync(marker) ? msg('recovery.lost-writes', { problem, marker }) : problem;
+  if (peers.length === 0) throw new ShoalError('not-found', explain(msg('recovery.store-damaged-alone', { path })));
   await using client = await createStartupClient(identity.privateKey, meshId);
   const failures: Message[] = [];
   for (const peer of peers) {
@@ -94,7 +99,7 @@ async function restore({ config, identity, meshId, log }: StoreOwner, peers: rea
     log.warn({ peer: peer.hostId, damagedPath }, 'restored the catalog from another member');
     return;
   }
-  throw new ShoalError('host-unreachable', msg('recovery.store-damaged', { path, failures }));
+  throw new ShoalError('host-unreachable', explain(msg('recovery.store-damaged', { path, failures })));
 }
 
 async function download(client: StartupClient, peer: PeerAddresses, path: string): Promise<void> {

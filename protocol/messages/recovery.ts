@@ -8,6 +8,8 @@ export const recovery = {
     'The database {path} is damaged or missing, and no other member could restore it. {failures* } Start another member or set SHOAL_PEERS to its address, then start this agent again.',
   'recovery.store-damaged-alone':
     'The database {path} is damaged or missing, and the mesh has no other member. Restore it from a backup, or delete the data directory and create a new mesh.',
+  'recovery.lost-writes':
+    '{problem} To start with the records that remain instead, delete {marker}. Images and snapshots whose records were lost are then deleted.',
   'recovery.peer-failed': '{addresses}: {reason}',
   'recovery.join-unreachable':
     'Cannot reach a member at {addresses}. Check that its agent is running, and that firewalls allow TCP connections to that port.',

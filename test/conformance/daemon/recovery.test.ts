@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -81,6 +81,26 @@ it('a damaged database is set aside, and restored before the agent starts', { ti
   expect(agents.get('b')?.hostId).toBe(hostId);
   expect(await call(2, 'groups')).toContain('precious');
   expect(await readFile(join(root, 'b/store.damaged/CURRENT'), 'utf8')).toBe('garbage');
+});
+
+it('a corrupt write-ahead log stops every start until a peer can restore it', { timeout: TEST_MS }, async () => {
+  await stop('b', 'a');
+  const store = join(root, 'b/store');
+  for (const name of (await readdir(store)).filter((each) => each.endsWith('.log')))
+    await writeFile(join(store, name), 'junk', { flag: 'r+' });
+  await expect(start('b', 2)).rejects.toThrow(/damaged.*LOST-WRITES/);
+  await expect(start('b', 2)).rejects.toThrow(/damaged.*LOST-WRITES/);
+  await start('a', 1);
+  await waitFor(
+    'the restore',
+    () =>
+      start('b', 2).then(
+        () => true,
+        () => false,
+      ),
+    TEST_MS,
+  );
+  expect(await call(2, 'groups')).toContain('precious');
 });
 
 it('SHOAL_PEERS reunites hosts whose addresses have all changed', { timeout: TEST_MS }, async () => {
