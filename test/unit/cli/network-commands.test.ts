@@ -74,6 +74,7 @@ test('doctor fails if a network check fails or an app refers to a missing networ
 
 test('doctor warns before the catalog is full', async () => {
   api.json('GET /readyz', {}).json('GET /v1', { catalogFullness: 0.85 });
+  api.json('GET /v1/reference-checks', { dangling: [] });
   api.list('GET /v1/hosts', []).list('GET /v1/image-usage', []).list('GET /v1/volumes', []);
   api.json('GET /v1/ingress', { hosts: [] }).json('GET /v1/network-checks', { checks: [] });
   expect((await run('doctor')).stdout).toContain('FAIL the catalog is 85% full');

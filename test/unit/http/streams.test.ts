@@ -76,7 +76,16 @@ describe('the stream of changes', () => {
     expect(response.headers['content-type']).toBe('text/event-stream');
     const first = JSON.parse((await reader.next())?.data ?? '');
     expect(first).toMatchObject({ hostName: 'h1', meshId: 'mesh-1', alive: 2, members: 3, isolated: false });
-    expect(first.topics).toEqual(['apps', 'containers', 'events', 'hosts', 'images', 'members', 'operations']);
+    expect(first.topics).toEqual([
+      'apps',
+      'containers',
+      'events',
+      'hosts',
+      'images',
+      'members',
+      'operations',
+      'volumes',
+    ]);
     platform.change('hosts', 'apps');
     expect(JSON.parse((await reader.next())?.data ?? '')).toMatchObject({ topics: ['apps', 'hosts'] });
     reader.stream.destroy();
