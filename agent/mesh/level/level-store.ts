@@ -4,6 +4,7 @@ import { Level } from 'level';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Store, StoreOp } from '../store.ts';
+import { verified, withChecksum } from './checksum.ts';
 import { freeBytes, OPENING_BYTES, releaseReservedSpace, reserveSpace } from './reserved-space.ts';
 
 /** The sizes of LevelDB's write buffer and block cache, in bytes. The agent reads little after startup. */
@@ -50,13 +51,15 @@ export class LevelStore implements Store {
     return new LevelStore(directory, level);
   }
 
-  get(key: string): Promise<Uint8Array | undefined> {
-    return withShoalError(() => this.#level.get(key));
+  async get(key: string): Promise<Uint8Array | undefined> {
+    const stored = await withShoalError(() => this.#level.get(key));
+    return stored && verified(key, stored);
   }
 
   getSync(key: string): Uint8Array | undefined {
     try {
-      return this.#level.getSync(key);
+      const stored = this.#level.getSync(key);
+      return stored && verified(key, stored);
     } catch (error) {
       throw toShoalError(error);
     }
@@ -70,9 +73,11 @@ export class LevelStore implements Store {
       for (;;) {
         const batch = await withShoalError(() => iterator.nextv(READ_BATCH));
         if (batch.length === 0) return;
-        for (const entry of batch) {
-          if (!entry[0].startsWith(prefix)) return;
-          yield entry;
+        for (const [key, stored] of batch) {
+          // Verified first, or a corrupt key would look like the end of the range.
+          const value = verified(key, stored);
+          if (!key.startsWith(prefix)) return;
+          yield [key, value];
         }
       }
     } finally {
@@ -104,8 +109,9 @@ export class LevelStore implements Store {
       await this.#level.open().catch(notStored);
       this.#mustReopen = false;
     }
+    const batch = ops.map((op) => (op.type === 'put' ? { ...op, value: withChecksum(op.key, op.value) } : op));
     await withShoalError(() =>
-      this.#level.batch([...ops], { sync: true }).catch((error: unknown) => {
+      this.#level.batch(batch, { sync: true }).catch((error: unknown) => {
         if (this.#level.status !== 'open') throw error;
         this.#mustReopen = true;
         return notStored(error);
@@ -133,12 +139,13 @@ async function withShoalError<T>(action: () => Promise<T>): Promise<T> {
   try {
     return await action();
   } catch (error) {
-    throw error instanceof ShoalError ? error : toShoalError(error);
+    throw toShoalError(error);
   }
 }
 
 /** Converts a LevelDB error to a ShoalError. */
 function toShoalError(error: unknown): ShoalError {
+  if (error instanceof ShoalError) return error;
   const reason = reasonOf(error);
   const cause = { cause: error };
   switch (codeOf(reason)) {

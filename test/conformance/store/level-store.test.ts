@@ -1,6 +1,6 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -36,6 +36,22 @@ describe('LevelStore on disk', () => {
     await before.close();
     const after = await LevelStore.open(directory);
     expect([...((await after.get('a')) ?? [])]).toEqual([7]);
+    await after.close();
+  });
+
+  it.each(['apps/', 'replicas'])('reports a flipped bit in "%s" of a table file', async (text) => {
+    const before = await LevelStore.open(directory);
+    await before.write([{ type: 'put', key: 'apps/web', value: Buffer.from('replicas: 3') }]);
+    await before.close();
+    // Opening turns the log into a table file.
+    await (await LevelStore.open(directory)).close();
+    const table = join(directory, (await readdir(directory)).find((name) => name.endsWith('.ldb')) ?? '');
+    const bytes = await readFile(table);
+    const at = bytes.indexOf(text) + 1;
+    bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
+    await writeFile(table, bytes);
+    const after = await LevelStore.open(directory);
+    await expect(entriesOf(after, 'apps/')).rejects.toMatchObject({ codedMessage: { code: 'mesh.store-corrupt' } });
     await after.close();
   });
 
