@@ -3,7 +3,7 @@ import type { Container } from '../../../protocol/schemas/host.ts';
 import type { Volume } from '../../../protocol/schemas/volume.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import { waitFor } from '../../framework/wait.ts';
-import { firstContainer, runIn } from '../network/fixtures.ts';
+import { runIn } from '../network/fixtures.ts';
 
 let cluster: RealCluster;
 
@@ -25,7 +25,13 @@ async function shoal(line: string, ...more: string[]) {
 
 const volumeOf = async (name: string): Promise<Volume> =>
   JSON.parse((await shoal(`volume show shop/${name} --json`)).out);
-const containerOf = (app: string) => firstContainer(cluster.host(1), `shop/${app}`);
+
+/** Returns an app's container. A dead host's last report still lists the one that it ran. */
+const containerOf = (app: string) =>
+  waitFor(`a container of ${app}`, async () => {
+    const { body } = await cluster.host(1).api<{ items: Container[] }>('GET', `/v1/containers?group=shop&app=${app}`);
+    return body.items.find(({ ready, hostStatus }) => ready && hostStatus !== 'dead');
+  });
 
 /** Runs a command that must succeed in an app's container. */
 async function inside(app: string, ...command: string[]): Promise<string> {
