@@ -1,5 +1,6 @@
 import { request } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { Socket } from 'node:net';
 import { type Duplex, duplexPair } from 'node:stream';
 import type { WebSocket } from '@fastify/websocket';
 import { describe, expect, it, vi } from 'vitest';
@@ -79,7 +80,7 @@ describe('the socket of a shell', () => {
     platform.shells = { attach: async () => near } as unknown as ShellPlatform;
     const got: Buffer[] = [];
     const onInit = (opening: WebSocket) => void opening.on('message', (data: Buffer) => got.push(data));
-    const socket = await app.injectWS(streamUrl, {}, { onInit });
+    const socket = await app.injectWS(streamUrl, { socket: new Socket() }, { onInit });
     far.write(framed(encodeShellFrame({ type: 'exit', code: 7 })));
     await waitFor('the frame, after a sign of life', () => got.length === 2);
     expect(got).toEqual([signOfLife, Buffer.from(encodeShellFrame({ type: 'exit', code: 7 }))]);
@@ -97,7 +98,7 @@ describe('the socket of a shell', () => {
       platform.shells = { attach: async () => near } as unknown as ShellPlatform;
       const got: Buffer[] = [];
       const onInit = (opening: WebSocket) => void opening.on('message', (data: Buffer) => got.push(data));
-      const socket = await app.injectWS(streamUrl, {}, { onInit });
+      const socket = await app.injectWS(streamUrl, { socket: new Socket() }, { onInit });
       vi.advanceTimersByTime(20_000);
       await waitFor('another sign of life', () => got.length === 2);
       expect(got).toEqual([signOfLife, signOfLife]);
