@@ -73,7 +73,8 @@ export class CommandService {
 
   #requestOf(command: AnyCommand, context: CommandContext): CommandRequest {
     const { catalog, transport } = this.#deps;
-    const actor = { id: context.actor.id, role: context.actor.role };
+    const { id, role, teams } = context.actor;
+    const actor = { id, role, ...(teams === undefined ? {} : { teams: [...teams] }) };
     const identity = this.#identityOf(command, context);
     // Include a stored response, if any: the steward that gave it may have failed, and its successor may not have it.
     const known = [

@@ -5,6 +5,7 @@ import { AdmitCommand } from '../../protocol/schemas/admission.ts';
 import { Command } from '../../protocol/schemas/commands.ts';
 import { HostIdSchema } from '../../protocol/schemas/common.ts';
 import { Role } from '../../protocol/schemas/credential.ts';
+import { RoleInTeam } from '../../protocol/schemas/team.ts';
 import type { RecordKey } from './core/record-kind.ts';
 import { CatalogRecordSchema, decodeJson } from './record-body.ts';
 import { type IdempotencyRecord, idempotencyRecords, retrySlotRecords, StoredResult } from './records.ts';
@@ -12,7 +13,11 @@ import { type IdempotencyRecord, idempotencyRecords, retrySlotRecords, StoredRes
 /** What the member that took a request sends to the record's steward. */
 export const CommandRequest = Type.Object({
   command: Type.Union([Command, AdmitCommand]),
-  actor: Type.Object({ id: Type.String({ maxLength: 128 }), role: Role }),
+  actor: Type.Object({
+    id: Type.String({ maxLength: 128 }),
+    role: Role,
+    teams: Type.Optional(Type.Array(RoleInTeam, { maxItems: 1_000 })),
+  }),
   /** The client's `Idempotency-Key`, or a key generated for this request. */
   idempotencyKey: Type.String({ minLength: 1, maxLength: 256 }),
   /** Set with a generated key. The response is stored in this slot and replaces an earlier one (see `retry-slots.ts`). */

@@ -1,4 +1,3 @@
-import { authorize } from '../access/authorize.ts';
 import { createAccessModule } from '../access/index.ts';
 import type { VolumePlacement } from '../apps/core/deploy/version-volumes.ts';
 import { createAppsModule } from '../apps/index.ts';
@@ -62,7 +61,7 @@ export function assemble(adapters: Adapters): Services {
       RuntimeModuleDeps,
       'contentOf' | 'images' | 'containerNetwork' | 'containerSecrets' | 'containerVolumes' | 'routePorts'
     > = {
-    authorize,
+    authorize: (...request) => services.access.authorize(...request),
     membership: () => services.view,
     recordEvent: (event) => services.events.record(event),
     contentOf: (file, signal) => services.files.fetch(file, signal),

@@ -3,9 +3,7 @@ import type { FastifyRequest } from 'fastify';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import type { Actor, Authorize } from '../catalog/core/permission.ts';
-import { actorOf } from './command.ts';
-import { resourceOf } from './permission.ts';
+import type { Actor } from '../catalog/core/permission.ts';
 import type { Api } from './typed.ts';
 
 declare module 'fastify' {
@@ -36,13 +34,10 @@ const TOKEN_MAX = 512;
  * Requires a bearer token (RFC 6750) on all but public routes. This includes unknown paths, so an unauthenticated client cannot
  * discover which routes exist. Only failures are rate-limited, so a valid token keeps working behind a shared address.
  */
-export async function registerAuth(app: Api, platform: Authenticator, authorize: Authorize): Promise<void> {
+export async function registerAuth(app: Api, platform: Authenticator): Promise<void> {
   await app.register(rateLimit, { global: false, cache: ADDRESSES_MAX });
   const countFailure = app.createRateLimit({ max: limits.apiFailedLogins, timeWindow: WINDOW_MS });
   app.decorateRequest('actor', undefined);
-  app.addHook('onRoute', ({ method, url, config }) => {
-    if (config?.permission === undefined) throw new Error(`${method} ${url} states no permission`);
-  });
   app.addHook('onRequest', async (request, reply) => {
     if (request.routeOptions.config.permission === 'public') return;
     const token = bearerToken(request);
@@ -58,12 +53,6 @@ export async function registerAuth(app: Api, platform: Authenticator, authorize:
     }
     reply.header('www-authenticate', 'Bearer');
     throw new ShoalError('unauthenticated', msg('http.token-required'));
-  });
-  app.addHook('preHandler', async (request) => {
-    const { permission } = request.routeOptions.config;
-    // Only the handler for unknown paths has no permission.
-    if (permission === undefined || permission === 'public') return;
-    authorize(actorOf(request), permission.action, resourceOf(permission.resource, request));
   });
 }
 

@@ -4,7 +4,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CatalogApi } from '../catalog/api.ts';
-import type { Actor, VisibleTo } from '../catalog/core/permission.ts';
+import type { Actor } from '../catalog/core/permission.ts';
 import type { Authenticator } from './auth.ts';
 
 /** The interval of heartbeat comments. They keep proxies from closing an idle stream, and let each side detect a dead peer. */
@@ -80,15 +80,13 @@ export class EventStream extends Readable {
 /** Tracks a server's open streams, limits their number, and ends them when the server stops. */
 export class EventStreams {
   readonly #platform: Pick<CatalogApi & Authenticator, 'watch' | 'isRevoked'>;
-  readonly #visibleTo: VisibleTo;
   /** The open streams and the actor of each. */
   readonly #open = new Map<EventStream | Readable, Actor | undefined>();
   #unwatch: (() => void) | undefined;
   #isClosed = false;
 
-  constructor(platform: Pick<CatalogApi & Authenticator, 'watch' | 'isRevoked'>, visibleTo: VisibleTo) {
+  constructor(platform: Pick<CatalogApi & Authenticator, 'watch' | 'isRevoked'>) {
     this.#platform = platform;
-    this.#visibleTo = visibleTo;
   }
 
   /**
@@ -99,7 +97,7 @@ export class EventStreams {
   sendEvents(reply: FastifyReply, begin: (stream: EventStream) => () => void): FastifyReply {
     const { actor } = reply.request;
     this.#checkCanOpen(actor);
-    const stream = new EventStream(actor && ((data) => this.#visibleTo(actor, data)));
+    const stream = new EventStream(actor && ((data) => reply.request.redact(data)));
     this.#track(stream, reply);
     stream.once('close', begin(stream));
     return reply.type('text/event-stream').header('cache-control', 'no-store').send(stream);

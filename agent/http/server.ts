@@ -6,7 +6,6 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CatalogApi } from '../catalog/api.ts';
-import type { Authorize, VisibleTo } from '../catalog/core/permission.ts';
 import { ConnectionLimit } from '../lib/connection-limit.ts';
 import type { Log } from '../lib/log.ts';
 import { type Authenticator, registerAuth } from './auth.ts';
@@ -15,6 +14,7 @@ import { onClientError } from './client-errors.ts';
 import { type ConsoleFiles, consoleRoutes } from './console-routes.ts';
 import { EventStreams } from './event-stream.ts';
 import { openApiOptions } from './openapi.ts';
+import { type AccessPolicy, registerPermissions } from './permission.ts';
 import { errorHandler, sendProblem } from './problems.ts';
 import type { Routes, ServingMember } from './route-context.ts';
 import { namedSchemas } from './schemas.ts';
@@ -35,8 +35,7 @@ type ServerPlatform = ServingMember & Authenticator & Pick<CatalogApi, 'watch'>;
 export interface ServerOptions<P> {
   readonly platform: P;
   readonly routes: readonly Routes<P>[];
-  readonly authorize: Authorize;
-  readonly visibleTo: VisibleTo;
+  readonly policy: AccessPolicy;
   readonly log: Log;
   /** The built console. If absent, only the API is served. */
   readonly console?: ConsoleFiles;
@@ -44,21 +43,19 @@ export interface ServerOptions<P> {
 
 /** Creates a member's HTTP server. Call `listen()` or `inject()` on it. `close()` ends all streams and connections. */
 export async function createServer<P extends ServerPlatform>(options: ServerOptions<P>): Promise<Api> {
-  const { platform, routes, authorize, visibleTo, log, console = new Map() } = options;
+  const { platform, routes, policy, log, console = new Map() } = options;
   const app = newServer(log);
-  const streams = new EventStreams(platform, visibleTo);
+  const streams = new EventStreams(platform);
   app.addHook('preClose', async () => streams.close());
   app.addHook('onRequest', async (request, reply) => {
     setMemberHeaders(platform, reply);
     checkUrl(request);
   });
   await app.register(websocket, { options: { maxPayload: WEBSOCKET_MESSAGE_BYTES_MAX } });
-  await registerAuth(app, platform, authorize);
+  await registerAuth(app, platform);
+  registerPermissions(app, policy);
   limitConnections(app);
   app.addHook('preValidation', async (request) => normalizeInput(request));
-  app.addHook('preSerialization', async ({ actor }, _reply, body) =>
-    actor === undefined ? body : visibleTo(actor, body),
-  );
   await app.register(swagger, openApiOptions);
   for (const register of [changeRoutes, ...routes]) register(app, { platform, streams });
   for (const schema of namedSchemas()) app.addSchema(schema);

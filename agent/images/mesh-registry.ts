@@ -84,8 +84,8 @@ export class MeshRegistry implements RegistryBackend {
   async authenticate(_username: string, password: string): Promise<RegistryAccess | undefined> {
     const actor = this.#deps.actorOf(password);
     if (actor === undefined) return undefined;
-    if (may(actor, 'image.push', { type: 'mesh' }).ok) return 'push';
-    return may(actor, 'image.pull', { type: 'mesh' }).ok ? 'pull' : undefined;
+    if (may(actor, 'image.push', { type: 'mesh' }, { get: () => undefined }).ok) return 'push';
+    return may(actor, 'image.pull', { type: 'mesh' }, { get: () => undefined }).ok ? 'pull' : undefined;
   }
 
   async resolve(repository: string, reference: string, signal: AbortSignal): Promise<ResolvedManifest | undefined> {

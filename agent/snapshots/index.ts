@@ -1,7 +1,7 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { newId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { authorize } from '../access/authorize.ts';
+import type { AccessServices } from '../access/index.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { EventsServices } from '../events/index.ts';
 import { ReconcileLoop } from '../lib/reconcile-loop.ts';
@@ -24,7 +24,8 @@ export const snapshotsModule = {
   routes: [snapshotRoutes, archiveRoutes],
 };
 
-export type SnapshotsModuleDeps = SchedulerDeps &
+export type SnapshotsModuleDeps = AccessServices &
+  SchedulerDeps &
   SnapshotStoreDeps &
   Omit<TaskDeps, 'store'> &
   EventsServices &
@@ -71,11 +72,12 @@ function provideLookups({ catalog, privateBlobs, setLastSnapshotLookup }: Snapsh
   setLastSnapshotLookup((group, name) => index().latest.get(`${group}/${name}`));
 }
 
-function addChecks({ runner, catalog, view }: SnapshotsModuleDeps): void {
+function addChecks({ access, runner, catalog, view }: SnapshotsModuleDeps): void {
   const records = catalogViewOf(catalog);
   for (const kind of ['snapshot.create', 'snapshot.schedule'] as const) {
     runner.handle(kind, (command, context) => {
-      if (command.exec !== undefined) authorize(context.actor, 'shell.open', { type: 'group', group: command.group });
+      if (command.exec !== undefined)
+        access.authorize(context.actor, 'shell.open', { type: 'group', group: command.group });
       return runner.submit(command, context);
     });
   }

@@ -55,7 +55,7 @@ export function createTerminalModule(deps: TerminalModuleDeps) {
     if (keys.some(credentialRecords.owns)) shells.endRevoked();
   });
   const api: TerminalApi = {
-    shells: new MeshShells(new ShellCalls(transport, shells, losses), (id) => hostsApi.container(id)),
+    shells: new MeshShells(new ShellCalls(transport, shells, losses), (id) => hostsApi.container(id), deps.access),
     recordings: new MeshRecordings({ ...deps, own: recordings }),
     shellSettings: () => settings() ?? shellDefaults,
   };

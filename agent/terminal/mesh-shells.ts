@@ -3,7 +3,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Container } from '../../protocol/schemas/host.ts';
 import type { ShellRequest, ShellSession, ShellTicket } from '../../protocol/schemas/shell.ts';
-import { may } from '../access/core/access.ts';
+import type { AccessControl } from '../access/access-control.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import { checkHostAvailable } from '../hosts/check-host-available.ts';
 import type { ShellAttach, ShellContext, ShellPlatform } from './api.ts';
@@ -13,8 +13,10 @@ import type { ShellCalls } from './shell-calls.ts';
 export class MeshShells implements ShellPlatform {
   readonly #calls: ShellCalls;
   readonly #find: (container: string) => Container | undefined;
+  readonly #access: AccessControl;
 
-  constructor(calls: ShellCalls, find: (container: string) => Container | undefined) {
+  constructor(calls: ShellCalls, find: (container: string) => Container | undefined, access: AccessControl) {
+    this.#access = access;
     this.#calls = calls;
     this.#find = find;
   }
@@ -59,8 +61,7 @@ export class MeshShells implements ShellPlatform {
     if (container === undefined)
       throw new ShoalError('not-found', msg('runtime.container-not-found', { container: idOrName }));
     const { group, app } = container;
-    const access = actor === undefined ? { ok: true as const } : may(actor, 'shell.open', { type: 'app', group, app });
-    if (!access.ok) throw new ShoalError('forbidden', access.reason);
+    if (actor !== undefined) this.#access.authorize(actor, 'shell.open', { type: 'app', group, app });
     checkHostAvailable(container);
     return container;
   }

@@ -10,4 +10,9 @@ export const access = {
   'access.too-many-credentials': 'The mesh has reached its limit of {max} credentials. Revoke one first.',
   'access.credential-not-found': 'Credential "{id}" does not exist.',
   'access.last-admin': 'Cannot revoke "{id}" because it is the last admin. Create another admin credential first.',
+  'access.registry-only':
+    'This token is only valid for the registry. Create a token without that scope to use the API.',
+  'access.mesh-admin-required': 'Only a mesh admin may do this ({action}).',
+  'access.team-role-required': 'The action {action} requires the team role {role}. Ask an admin of the team.',
+  'access.not-found': 'The {kind} "{name}" does not exist, or you have no access to it.',
 } as const;

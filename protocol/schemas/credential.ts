@@ -2,8 +2,10 @@ import Type from 'typebox';
 import { Description, Name, Timestamp } from './common.ts';
 import { command, requestBody } from './request.ts';
 
-/** The role of an API token. An admin may do everything. A guest may read state and pull images. */
-export const Role = Type.Union([Type.Literal('admin'), Type.Literal('guest')], { description: '`admin` or `guest`.' });
+/** A mesh-wide role. An admin may do everything, a guest may read everything and pull images, and a member has only its team roles. */
+export const Role = Type.Union([Type.Literal('admin'), Type.Literal('guest'), Type.Literal('member')], {
+  description: '`admin`, `guest` or `member`.',
+});
 export type Role = Type.Static<typeof Role>;
 
 /** An API credential as stored in the catalog. Only a hash of its token is stored. */

@@ -1,4 +1,4 @@
-import { may } from '../../agent/access/core/access.ts';
+import { AccessControl } from '../../agent/access/access-control.ts';
 import { credentialView } from '../../agent/access/core/credentials.ts';
 import { credentialRecords } from '../../agent/access/records.ts';
 import { readGroupDefaults } from '../../agent/apps/core/groups.ts';
@@ -10,6 +10,7 @@ import { autoscalersOf } from '../../agent/autoscaling/core/writes.ts';
 import type { CommandContext, CommandResult } from '../../agent/catalog/api.ts';
 import type { Actor } from '../../agent/catalog/core/permission.ts';
 import type { Topic } from '../../agent/catalog/core/topics.ts';
+import { commandTable } from '../../agent/daemon/modules.ts';
 import type { Platform } from '../../agent/daemon/platform.ts';
 import { type EventFilter, matchesEvent } from '../../agent/events/event-filter.ts';
 import type { ReadinessStatus } from '../../agent/hosts/api.ts';
@@ -75,6 +76,7 @@ export class FakePlatform implements Platform {
   readonly meshId = 'mesh-1' as MeshId;
   readonly agentVersion = '0.0.0-test';
   readonly world: World = worldWithCredentials();
+  readonly access = new AccessControl(this.world);
   readonly images = new FakeImages(this.world);
   readonly allHosts: Host[] = [];
   readonly allContainers: Container[] = [];
@@ -172,8 +174,8 @@ export class FakePlatform implements Platform {
     if (command.kind === 'container.power') {
       return { body: this.container(command.containerId), isNew: false, replayed: false };
     }
-    const access = may(context.actor, command.kind, { type: 'mesh' });
-    if (!access.ok) throw new ShoalError('forbidden', access.reason);
+    const { action, resource } = commandTable.definitionOf(command);
+    this.access.authorize(context.actor, action, resource(command));
     const verdict = this.world.ask(command);
     if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
     if (context.ifMatch !== undefined && this.#revisionOf(verdict.primaryKey) !== context.ifMatch) {

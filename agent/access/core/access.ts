@@ -1,27 +1,69 @@
 import { type AccessAction, accessActions } from '../../../protocol/actions.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
+import type { OwnedKind, TeamRole } from '../../../protocol/schemas/team.ts';
 import type { Actor, Resource } from '../../catalog/core/permission.ts';
-import { assertNever } from '../../lib/core/context.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { ownerRecords } from '../records.ts';
+import { isRegistryAction, roleAllows, roleNeededFor } from './roles.ts';
 
-/** The result of an access check. A denial has the reason, which is returned with the error code `forbidden`. */
-export type AccessVerdict = { readonly ok: true } | { readonly ok: false; readonly reason: Message };
+/** The result of an access check. What the actor may not even see is `not-found`, whether or not it exists. */
+export type AccessVerdict =
+  | { readonly ok: true }
+  | { readonly ok: false; readonly code: 'forbidden' | 'not-found'; readonly reason: Message };
 
-/** The actions that a guest may perform. None of them changes anything or reveals what other users typed. */
-const guestActions: ReadonlySet<AccessAction> = new Set<AccessAction>(['read', 'image.pull']);
+type Records = Pick<CatalogView, 'get'>;
+
+const allowed: AccessVerdict = { ok: true };
+const forbidden = (reason: Message): AccessVerdict => ({ ok: false, code: 'forbidden', reason });
 
 /** Decides whether an actor may perform an action. All access checks go through this function. */
-export function may(subject: Actor, action: AccessAction, _resource: Resource): AccessVerdict {
-  switch (subject.role) {
-    case 'admin':
-      return { ok: true };
-    case 'guest':
-      if (guestActions.has(action)) return { ok: true };
-      return { ok: false, reason: msg('access.admin-required', { action, actor: subject.id }) };
-    default:
-      return assertNever(subject.role);
+export function may(actor: Actor, action: AccessAction, resource: Resource, records: Records): AccessVerdict {
+  if (actor.scope === 'registry' && !isRegistryAction(action)) return forbidden(msg('access.registry-only'));
+  if (actor.role === 'admin' || resource.type === 'self') return allowed;
+  if (actor.role === 'guest') {
+    if (roleAllows('guest', action)) return allowed;
+    const verdict = decideByTeams(actor, action, resource, records);
+    return verdict.ok ? verdict : forbidden(msg('access.admin-required', { action, actor: actor.id }));
   }
+  return decideByTeams(actor, action, resource, records);
 }
 
-/** Returns the actions that an actor may perform mesh-wide. */
-export const actionsOf = (subject: Actor): readonly AccessAction[] =>
-  accessActions.filter((action) => may(subject, action, { type: 'mesh' }).ok);
+function decideByTeams(actor: Actor, action: AccessAction, resource: Resource, records: Records): AccessVerdict {
+  const adminsOnly = () => forbidden(msg('access.mesh-admin-required', { action }));
+  if (resource.type === 'mesh' || resource.type === 'self') return adminsOnly();
+  if (resource.type === 'host') return action === 'read' ? allowed : adminsOnly();
+  const kind = resource.type === 'app' ? 'group' : resource.type;
+  const name = (resource as Partial<Record<typeof kind, string>>)[kind];
+  const needed = roleNeededFor(action);
+  const roleTooLow = () =>
+    needed === undefined ? adminsOnly() : forbidden(msg('access.team-role-required', { action, role: needed }));
+  // A collection. Its route filters the items, or its command is checked again with the name.
+  if (name === undefined) return action === 'read' || mayInSomeTeam(actor, action) ? allowed : roleTooLow();
+
+  const hidden = (): AccessVerdict => ({
+    ok: false,
+    code: 'not-found',
+    reason: msg('access.not-found', { kind, name }),
+  });
+  // A container or an operation that exists was replaced by what it belongs to.
+  if (kind === 'container' || kind === 'operation') return hidden();
+  const team = kind === 'team' ? name : ownerOf(records, kind, name);
+  if (team === undefined && kind === 'cluster') return action === 'read' ? allowed : adminsOnly();
+  const role = roleIn(actor, team);
+  if (role === undefined) return hidden();
+  return roleAllows(role, action) ? allowed : roleTooLow();
+}
+
+/** Returns the team that owns something. A cluster without an owner is public. Anything else then belongs to the mesh admins. */
+export const ownerOf = (records: Records, kind: OwnedKind, name: string): string | undefined =>
+  records.get(ownerRecords.key(kind, name))?.team;
+
+const roleIn = (actor: Actor, team: string | undefined): TeamRole | undefined =>
+  actor.teams?.find((each) => each.team === team)?.role;
+
+const mayInSomeTeam = ({ teams = [] }: Actor, action: AccessAction): boolean =>
+  teams.some(({ role }) => roleAllows(role, action));
+
+/** Returns the actions that an actor may perform mesh-wide or in at least one team. */
+export const actionsOf = (actor: Actor): readonly AccessAction[] =>
+  accessActions.filter((action) => may(actor, action, { type: 'group' }, { get: () => undefined }).ok);

@@ -1,16 +1,9 @@
-import type { Actor } from '../../catalog/core/permission.ts';
-import { may } from './access.ts';
-
 /** Replaces a value that the actor may not see. */
 export const HIDDEN = '(hidden)';
 /** Replaces the digest of a file, and still matches its schema. */
 const HIDDEN_DIGEST = '0'.repeat(64);
 /** Matches the `path` of a `VersionChange` that is about one environment variable. */
 const VARIABLE_POINTER = /\/env\/[^/]+$/;
-
-/** Returns a response body or a stream event as the actor may see it. */
-export const visibleTo = (actor: Actor, body: unknown): unknown =>
-  may(actor, 'config.read', { type: 'mesh' }).ok ? body : hideConfig(body);
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;
@@ -21,15 +14,21 @@ const mapValues = (object: object, change: (key: string, value: unknown) => unkn
 /**
  * Hides the values of environment variables, and the hashes with which a guess of a value or a file could be confirmed. It goes by
  * field names at any depth, so that a route that returns a spec is covered without doing anything.
+ *
+ * @param mayRead says whether the configuration of a group may be shown. The nearest enclosing `group` field names the group.
+ * @param isReadable applies outside any such field
  */
-function hideConfig(body: unknown): unknown {
-  if (Array.isArray(body)) return body.map(hideConfig);
+export function hideConfig(body: unknown, mayRead: (group: string) => boolean, isReadable: boolean): unknown {
+  if (Array.isArray(body)) return body.map((item) => hideConfig(item, mayRead, isReadable));
   if (!isObject(body)) return body;
+  const group = typeof body.group === 'string' ? body.group : undefined;
+  if (group !== undefined && mayRead(group)) return body;
+  if (group === undefined && isReadable) return mapValues(body, (_key, value) => hideConfig(value, mayRead, true));
   const isVariableChange = typeof body.path === 'string' && VARIABLE_POINTER.test(body.path);
   return mapValues(body, (key, value) => {
     if (value === undefined) return undefined;
     if (key === 'env' && isObject(value)) return mapValues(value, () => HIDDEN);
     if (key === 'specHash' || (isVariableChange && (key === 'from' || key === 'to'))) return HIDDEN;
-    return key === 'sha256' && 'sizeBytes' in body ? HIDDEN_DIGEST : hideConfig(value);
+    return key === 'sha256' && 'sizeBytes' in body ? HIDDEN_DIGEST : hideConfig(value, mayRead, false);
   });
 }

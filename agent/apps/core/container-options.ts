@@ -4,7 +4,7 @@ import { extrasWithPointers } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { may } from '../../access/core/access.ts';
-import { type Actor, appResource } from '../../catalog/core/permission.ts';
+import type { Actor } from '../../catalog/core/permission.ts';
 import { type Refused, refuse } from '../../catalog/core/verdict.ts';
 import { isCapability } from './capabilities.ts';
 
@@ -53,7 +53,7 @@ export function refuseHostAccess(
     ({ extra, pointer }) => hostAccessFields(extra).map((field) => `${pointer}/${field}`),
   );
   if (pointers.length === 0) return undefined;
-  const access = may(actor, 'container.host-access', appResource(version));
+  const access = may(actor, 'container.host-access', { type: 'mesh' }, { get: () => undefined });
   if (access.ok) return undefined;
   const fieldErrors = pointers.map((pointer) => ({ pointer, detail: msg('apps.field-host-access') }));
   return refuse('forbidden', access.reason, fieldErrors);

@@ -1,20 +1,29 @@
 import type { AccessAction } from '../../../protocol/actions.ts';
 import type { Role } from '../../../protocol/schemas/credential.ts';
+import type { RoleInTeam } from '../../../protocol/schemas/team.ts';
 
 /** The authenticated sender of a request. */
 export interface Actor {
   readonly id: string;
   readonly role: Role;
+  readonly teams?: readonly RoleInTeam[];
+  /** Restricts a token to pulling, pushing and deleting images. */
+  readonly scope?: 'registry';
   /** Revision of the actor's credential. A credential that is recreated under the same name has a different one. */
   readonly revision?: string;
 }
 
 /**
  * What an action is performed on. An identifier is absent when the action concerns a whole collection, as a list does.
- * Mesh-wide objects, such as tokens and settings, are the resource `mesh`.
+ * Mesh-wide objects, such as tokens and settings, are the resource `mesh`. Every actor has access to `self`: its own account,
+ * and what anyone who is signed in may know.
  */
 export type Resource =
   | { readonly type: 'mesh' }
+  | { readonly type: 'self' }
+  | { readonly type: 'team'; readonly team?: string | undefined }
+  | { readonly type: 'network'; readonly network?: string | undefined }
+  | { readonly type: 'domain'; readonly domain?: string | undefined }
   | { readonly type: 'group'; readonly group?: string | undefined }
   | { readonly type: 'app'; readonly group?: string | undefined; readonly app?: string | undefined }
   | { readonly type: 'container'; readonly container?: string | undefined }
@@ -25,11 +34,8 @@ export type Resource =
 
 export type ResourceType = Resource['type'];
 
-/** Checks a permission. @throws ShoalError forbidden */
+/** Checks a permission. @throws ShoalError forbidden, not-found */
 export type Authorize = (actor: Actor, action: AccessAction, resource: Resource) => void;
-
-/** Removes from a response body or a stream event what the actor may not see. */
-export type VisibleTo = (actor: Actor, body: unknown) => unknown;
 
 /** Returns the resource of a mesh-wide action. */
 export const meshResource = (): Resource => ({ type: 'mesh' });

@@ -4,8 +4,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { LogForward, LogForwardChange } from '../../../protocol/schemas/log-forward.ts';
-import { may } from '../../access/core/access.ts';
-import { actorOf, run } from '../../http/command.ts';
+import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
@@ -108,7 +107,7 @@ const find = async ({ platform }: RouteContext<LogsPlatform>, wanted: string) =>
 
 /** The path or query of a collector's URL may contain a secret. Users who cannot edit the log forward see only the scheme and host. */
 function redactFor(request: FastifyRequest, forward: LogForward): LogForward {
-  if (may(actorOf(request), 'log-forward.put', { type: 'mesh' }).ok) return forward;
+  if (request.may('log-forward.put', { type: 'mesh' })) return forward;
   const url = URL.parse(forward.url);
   return { ...forward, url: url === null ? '' : `${url.protocol}//${url.host}` };
 }

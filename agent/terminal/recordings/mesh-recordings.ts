@@ -7,7 +7,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Recording } from '../../../protocol/schemas/recording.ts';
 import { ShellIdSchema } from '../../../protocol/schemas/shell.ts';
-import { may } from '../../access/core/access.ts';
+import type { AccessControl } from '../../access/access-control.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import { decodeJson, encodeJson } from '../../catalog/record-body.ts';
 import type { HostLoss } from '../../hosts/host-loss.ts';
@@ -31,6 +31,7 @@ const [readRequest, removal, list] = [
 ];
 
 export interface MeshRecordingsDeps {
+  readonly access: AccessControl;
   readonly transport: Transport;
   readonly own: Recordings;
   readonly view: Pick<MeshView, 'hosts'>;
@@ -65,12 +66,11 @@ export class MeshRecordings implements RecordingPlatform {
   async list(
     actor: Actor,
   ): Promise<{ readonly items: readonly Recording[]; readonly missing: readonly MissingHost[] }> {
-    const access = may(actor, 'recording.read', { type: 'mesh' });
-    if (!access.ok) throw new ShoalError('forbidden', access.reason);
+    this.#deps.access.authorize(actor, 'recording.read', { type: 'app' });
     const { responses, missing } = await queryAllHosts(this.#deps.view, (hostId) => this.#listOf(hostId));
     const items = responses
       .flatMap(({ hostId, response }) => response.filter((recording) => recording.hostId === hostId))
-      .filter(({ group, app }) => may(actor, 'recording.read', { type: 'app', group, app }).ok);
+      .filter(({ group, app }) => this.#deps.access.may(actor, 'recording.read', { type: 'app', group, app }));
     return { items, missing };
   }
 
@@ -103,8 +103,7 @@ export class MeshRecordings implements RecordingPlatform {
       const hosts = missing.map(({ hostName }) => hostName);
       throw new ShoalError('host-unreachable', msg('terminal.recording-unreachable', { id, hosts }));
     }
-    const access = may(actor, action, { type: 'app', group: found.group, app: found.app });
-    if (!access.ok) throw new ShoalError('forbidden', access.reason);
+    this.#deps.access.authorize(actor, action, { type: 'app', group: found.group, app: found.app });
     return found;
   }
 

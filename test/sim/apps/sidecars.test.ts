@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { visibleTo } from '../../../agent/access/core/hide-config.ts';
+import { hideConfig } from '../../../agent/access/core/hide-config.ts';
 import { diffVersions } from '../../../agent/apps/core/version-diff.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
@@ -89,9 +89,7 @@ it("keeps a sidecar's digest in an upgrade of the main image, checks its secrets
     const versions = platform.versions('team', 'web');
     const seen = [versions, versions.map((version) => diffVersions(versions[0] ?? version, version))];
     expect(JSON.stringify(seen)).toContain('hunter2');
-    expect(JSON.stringify([visibleTo({ id: 'guest', role: 'guest' }, seen), engine.containers])).not.toContain(
-      'hunter2',
-    );
+    expect(JSON.stringify([hideConfig(seen, () => false, false), engine.containers])).not.toContain('hunter2');
 
     const sidecars = [{ ...extra('tail', 'true'), secrets: [{ name: 'missing' }] }];
     await expect(mesh.run(1, deployOf('web', 1, { sidecars }))).rejects.toMatchObject({

@@ -3,6 +3,7 @@ import { actionsOf, may } from '../../../agent/access/core/access.ts';
 import type { AccessAction } from '../../../protocol/actions.ts';
 import { commandKinds } from '../../../protocol/schemas/commands.ts';
 
+const records = { get: () => undefined };
 const admin = { id: 'admin', role: 'admin' } as const;
 const guest = { id: 'grafana', role: 'guest' } as const;
 
@@ -10,8 +11,8 @@ describe('an admin', () => {
   it.each<AccessAction>(['read', 'group.delete', 'member.evict', 'token.create', 'container.power', 'shell.open'])(
     'may %s, wherever',
     (action) => {
-      expect(may(admin, action, { type: 'mesh' })).toEqual({ ok: true });
-      expect(may(admin, action, { type: 'app', group: 'web', app: 'shop' })).toEqual({ ok: true });
+      expect(may(admin, action, { type: 'mesh' }, records)).toEqual({ ok: true });
+      expect(may(admin, action, { type: 'app', group: 'web', app: 'shop' }, records)).toEqual({ ok: true });
     },
   );
 
@@ -26,14 +27,15 @@ describe('a guest', () => {
   });
 
   it('gets a denial that names the required role', () => {
-    expect(may(guest, 'app.deploy', { type: 'app', group: 'web' })).toEqual({
+    expect(may(guest, 'app.deploy', { type: 'app', group: 'web' }, records)).toEqual({
       ok: false,
+      code: 'forbidden',
       reason: { code: 'access.admin-required', params: { action: 'app.deploy', actor: 'grafana' } },
     });
   });
 });
 
 /** An unknown role must never be allowed silently. */
-it('throws for an unknown role', () => {
-  expect(() => may({ id: 'x', role: 'owner' as 'admin' }, 'read', { type: 'mesh' })).toThrow();
+it('denies an unknown role', () => {
+  expect(may({ id: 'x', role: 'owner' as 'admin' }, 'read', { type: 'mesh' }, records).ok).toBe(false);
 });

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { authorize } from '../../../agent/access/authorize.ts';
-import { visibleTo } from '../../../agent/access/core/hide-config.ts';
+import { accessPolicyOf } from '../../../agent/daemon/access-policy.ts';
 import { allRoutes, commandDefinitions, commandTable, recordKinds } from '../../../agent/daemon/modules.ts';
 import type { Platform } from '../../../agent/daemon/platform.ts';
 import type { RoutePermission } from '../../../agent/http/permission.ts';
@@ -28,7 +27,13 @@ describe('commands', () => {
     const definition = commandTable.definitionOf(command);
     expect(accessActions).toContain(definition.action);
     expect(Object.values(definition.resource(command))).not.toContain(undefined);
-    expect(() => authorize({ id: 'ann', role: 'guest' }, definition.action, definition.resource(command))).toThrow();
+    expect(() =>
+      new FakePlatform().access.authorize(
+        { id: 'ann', role: 'guest' },
+        definition.action,
+        definition.resource(command),
+      ),
+    ).toThrow();
   });
 
   // Members of different releases must agree on steward keys, or two stewards would decide the same record.
@@ -54,7 +59,7 @@ describe('record kinds', () => {
 
 describe('routes', () => {
   const serve = (...routes: Routes<Platform>[]) =>
-    createServer({ platform: new FakePlatform(), log: silentLog, authorize, visibleTo, routes });
+    createServer({ platform: new FakePlatform(), log: silentLog, policy: accessPolicyOf(new FakePlatform()), routes });
 
   async function permissions(): Promise<[route: string, permission: RoutePermission | undefined][]> {
     const found: [string, RoutePermission | undefined][] = [];

@@ -2,7 +2,6 @@ import { once } from 'node:events';
 import { Agent, type IncomingMessage, request } from 'node:http';
 import type { Readable } from 'node:stream';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { visibleTo } from '../../../agent/access/core/hide-config.ts';
 import { EventStream, EventStreams } from '../../../agent/http/event-stream.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { Event } from '../../../protocol/schemas/event.ts';
@@ -262,7 +261,7 @@ it('a HEAD request leaves no stream open', async () => {
 });
 
 it('a stopping server starts no new stream', () => {
-  const streams = new EventStreams(new FakePlatform(), visibleTo);
+  const streams = new EventStreams(new FakePlatform());
   streams.close();
   expect(() => streams.sendEvents({ request: {} } as never, () => () => {})).toThrow(
     expect.objectContaining({ code: 'not-ready' }),

@@ -10,4 +10,8 @@ export const access: Record<keyof typeof english, string> = {
   'access.too-many-credentials': '网格的凭据数已达上限 {max}。请先吊销一个。',
   'access.credential-not-found': '凭据“{id}”不存在。',
   'access.last-admin': '“{id}”是最后一个管理员，无法吊销。请先创建另一个管理员凭据。',
+  'access.registry-only': '此令牌只能用于镜像仓库。要使用 API，请创建不带该范围的令牌。',
+  'access.mesh-admin-required': '只有 mesh 管理员可以执行此操作（{action}）。',
+  'access.team-role-required': '操作 {action} 需要团队角色 {role}。请联系团队管理员。',
+  'access.not-found': '{kind}“{name}”不存在，或者你无权访问。',
 };

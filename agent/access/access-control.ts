@@ -1,0 +1,43 @@
+import type { AccessAction } from '../../protocol/actions.ts';
+import { ShoalError } from '../../protocol/errors.ts';
+import type { OwnedKind, RoleInTeam } from '../../protocol/schemas/team.ts';
+import type { Actor, Resource } from '../catalog/core/permission.ts';
+import type { CatalogView } from '../catalog/core/verdict.ts';
+import { may, ownerOf } from './core/access.ts';
+import { membershipRecords, ownerRecords } from './records.ts';
+
+/** Applies the access rules to this member's copy of the catalog. */
+export class AccessControl {
+  readonly #records: CatalogView;
+
+  constructor(records: CatalogView) {
+    this.#records = records;
+  }
+
+  may(actor: Actor, action: AccessAction, resource: Resource): boolean {
+    return may(actor, action, resource, this.#records).ok;
+  }
+
+  /** @throws ShoalError not-found if the actor may not see the resource, forbidden if its role is too low */
+  authorize(actor: Actor, action: AccessAction, resource: Resource): void {
+    const verdict = may(actor, action, resource, this.#records);
+    if (!verdict.ok) throw new ShoalError(verdict.code, verdict.reason);
+  }
+
+  /** Returns the team that owns something, if any. */
+  ownerOf(kind: OwnedKind, name: string): string | undefined {
+    return ownerOf(this.#records, kind, name);
+  }
+
+  /** Returns the sorted names of a team's things of one kind. */
+  ownedBy(team: string, kind: OwnedKind): readonly string[] {
+    return this.#records
+      .list(ownerRecords.prefix(kind))
+      .flatMap(({ value }) => (value.team === team ? value.name : []));
+  }
+
+  /** Returns a user's teams, with the role in each. */
+  teamsOf(user: string): readonly RoleInTeam[] {
+    return this.#records.list(membershipRecords.prefix(user)).map(({ value: { team, role } }) => ({ team, role }));
+  }
+}

@@ -1,0 +1,82 @@
+import type { AccessAction } from '../../../protocol/actions.ts';
+import type { TeamRole } from '../../../protocol/schemas/team.ts';
+
+/** What each role may do with its team's things, besides what the lower roles may. An unlisted action is for mesh admins only. */
+const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
+  guest: ['read', 'image.pull'],
+  developer: [
+    'config.read',
+    'shell.open',
+    'container.power',
+    'group.put',
+    'app.put',
+    'app.delete',
+    'version.create',
+    'version.delete',
+    'app.deploy',
+    'app.scale',
+    'app.undeploy',
+    'app.rollback',
+    'app.restart',
+    'app.rollout',
+    'app.traffic',
+    'operation.cancel',
+    'secret.set',
+    'secret.delete',
+    'image.push',
+    'image.preheat',
+    'volume.create',
+    'volume.update',
+    'volume.delete',
+    'volume.reset',
+    'volume.move',
+    'volume-operation.cancel',
+    'snapshot.create',
+    'snapshot.add',
+    'snapshot.restore',
+    'snapshot.export',
+    'snapshot.delete',
+    'snapshot.schedule',
+    'snapshot.unschedule',
+    'network.create',
+    'network.delete',
+    'route.put',
+    'route.delete',
+    'job.stop',
+    'autoscale.set',
+    'autoscale.delete',
+    'stack.deploy',
+    'stack.delete',
+    'stack-operation.cancel',
+  ],
+  admin: [
+    'group.delete',
+    'cluster.put',
+    'cluster.delete',
+    'image.untag',
+    'image.delete',
+    'repository.put',
+    'repository.delete',
+    'namespace.put',
+    'recording.read',
+  ],
+};
+
+const lowestFirst: readonly TeamRole[] = ['guest', 'developer', 'admin'];
+const neededRoles = new Map(
+  lowestFirst.flatMap((role) => actionsByRole[role].map((action) => [action, role] as const)),
+);
+
+/** Returns the lowest team role that allows an action, or undefined if only mesh admins may perform it. */
+export const roleNeededFor = (action: AccessAction): TeamRole | undefined => neededRoles.get(action);
+
+/** Checks whether a role in a team allows an action on that team's things. */
+export function roleAllows(role: TeamRole, action: AccessAction): boolean {
+  const needed = roleNeededFor(action);
+  return needed !== undefined && lowestFirst.indexOf(role) >= lowestFirst.indexOf(needed);
+}
+
+const registryActions = new Set<AccessAction>(['image.pull', 'image.push', 'image.untag', 'image.delete']);
+
+/** Checks whether an action is within the token scope `registry`. */
+export const isRegistryAction = (action: AccessAction): boolean => registryActions.has(action);

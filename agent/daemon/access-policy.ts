@@ -1,0 +1,31 @@
+import { hideConfig } from '../access/core/hide-config.ts';
+import { type Actor, appResource, type Resource } from '../catalog/core/permission.ts';
+import type { AccessPolicy } from '../http/permission.ts';
+import type { Platform } from './platform.ts';
+
+/** Connects the access rules to the HTTP API. A container or an operation has the permissions of what it belongs to. */
+export function accessPolicyOf(platform: Pick<Platform, 'access' | 'container' | 'operation'>): AccessPolicy {
+  const parentOf = (resource: Resource): Resource | undefined => {
+    if (resource.type === 'container' && resource.container !== undefined) {
+      const container = platform.container(resource.container);
+      return container && appResource(container);
+    }
+    if (resource.type !== 'operation' || resource.operation === undefined) return undefined;
+    const operation = platform.operation(resource.operation);
+    return operation && 'group' in operation ? { type: 'group', group: operation.group } : undefined;
+  };
+  // A parent that the actor may not see is not used, so that the error does not name it.
+  const resolve = (actor: Actor, resource: Resource): Resource => {
+    const parent = actor.teams?.length ? parentOf(resource) : undefined;
+    return parent !== undefined && platform.access.may(actor, 'read', parent) ? parent : resource;
+  };
+  return {
+    may: (actor, action, resource) => platform.access.may(actor, action, resolve(actor, resource)),
+    authorize: (actor, action, resource) => platform.access.authorize(actor, action, resolve(actor, resource)),
+    visibleTo(actor, body, resource) {
+      if (platform.access.may(actor, 'config.read', { type: 'mesh' })) return body;
+      const mayRead = (group: string) => platform.access.may(actor, 'config.read', { type: 'group', group });
+      return hideConfig(body, mayRead, 'group' in resource && resource.group !== undefined && mayRead(resource.group));
+    },
+  };
+}
