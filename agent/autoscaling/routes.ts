@@ -4,7 +4,7 @@ import { msg } from '../../protocol/messages/message.ts';
 import { AutoscalePolicy, Autoscaler } from '../../protocol/schemas/autoscale.ts';
 import { run } from '../http/command.ts';
 import { pageOfItems } from '../http/pages.ts';
-import { requires } from '../http/permission.ts';
+import { inReadableGroups, requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
 import type { AutoscalingPlatform } from './api.ts';
@@ -36,7 +36,7 @@ export const autoscalingRoutes: Routes<AutoscalingPlatform> = (app, { platform }
       },
     },
     async (request) => {
-      const page = pageOfItems(matching(request.query), autoscalerId, request.query);
+      const page = pageOfItems(inReadableGroups(request, matching(request.query)), autoscalerId, request.query);
       return { ...page, items: await platform.withAutoscaleStatus(page.items) };
     },
   );

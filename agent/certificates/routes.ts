@@ -105,7 +105,7 @@ export const issuerRoutes: Routes<CertificatesPlatform> = (app, { platform }) =>
   app.get(
     '/v1/ca',
     {
-      config: requires('read', 'mesh'),
+      config: requires('read', 'self'),
       schema: {
         operationId: 'getCa',
         description: "Returns the certificate of the mesh's CA. The CA is created on first use.",

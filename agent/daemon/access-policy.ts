@@ -1,6 +1,7 @@
 import { hideConfig } from '../access/core/hide-config.ts';
 import { type Actor, appResource, type Resource } from '../catalog/core/permission.ts';
 import type { AccessPolicy } from '../http/permission.ts';
+import { resourceOfOperation } from '../operations/resource-of-operation.ts';
 import type { Platform } from './platform.ts';
 
 /** Connects the access rules to the HTTP API. A container or an operation has the permissions of what it belongs to. */
@@ -12,7 +13,7 @@ export function accessPolicyOf(platform: Pick<Platform, 'access' | 'container' |
     }
     if (resource.type !== 'operation' || resource.operation === undefined) return undefined;
     const operation = platform.operation(resource.operation);
-    return operation && 'group' in operation ? { type: 'group', group: operation.group } : undefined;
+    return operation && resourceOfOperation(operation);
   };
   // A parent that the actor may not see is not used, so that the error does not name it.
   const resolve = (actor: Actor, resource: Resource): Resource => {

@@ -18,6 +18,7 @@ export interface EventFilter {
   readonly until?: string | undefined;
   /** A case-insensitive substring of the English message. */
   readonly text?: string | undefined;
+  readonly isVisible?: (event: Event) => boolean;
 }
 
 /** Returns a predicate that tests events against a filter. */
@@ -37,5 +38,6 @@ export function matchesEvent(filter: EventFilter): (event: Event) => boolean {
     (actor === undefined || event.actor === actor) &&
     (sinceMs === undefined || Date.parse(event.at) >= sinceMs) &&
     (untilMs === undefined || Date.parse(event.at) < untilMs) &&
-    (text === undefined || event.message.toLowerCase().includes(text));
+    (text === undefined || event.message.toLowerCase().includes(text)) &&
+    (filter.isVisible?.(event) ?? true);
 }

@@ -1,3 +1,4 @@
+import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { limits } from '../../protocol/limits.ts';
 import { AppName, ContainerIdSchema, EventIdSchema, Name, OperationIdSchema } from '../../protocol/schemas/common.ts';
@@ -40,7 +41,7 @@ export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, str
   app.get(
     '/v1/events',
     {
-      config: requires('read', 'mesh'),
+      config: requires('read', 'app'),
       schema: {
         operationId: 'listEvents',
         description:
@@ -58,7 +59,7 @@ export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, str
     },
     (request): Page<Event> => {
       const { limit = limits.pageItems, cursor, after, before, ...filterQuery } = request.query;
-      const filter = filterOf(filterQuery);
+      const filter = filterOf(request, filterQuery);
       const from = cursor ?? after;
       if (from === undefined) {
         const all = platform.events(filter);
@@ -74,7 +75,7 @@ export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, str
   app.get(
     '/v1/events/stream',
     {
-      config: requires('read', 'mesh'),
+      config: requires('read', 'app'),
       schema: {
         operationId: 'watchEvents',
         description:
@@ -88,13 +89,14 @@ export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, str
     (request, reply) => {
       const { after, ...filterQuery } = request.query;
       const from = request.headers['last-event-id'] ?? after;
-      return streams.sendEvents(reply, (stream) => follow(platform, filterOf(filterQuery), from, stream));
+      return streams.sendEvents(reply, (stream) => follow(platform, filterOf(request, filterQuery), from, stream));
     },
   );
 };
 
-const filterOf = ({ since, until, ...filter }: NonNullable<Filter>): Filter => ({
+const filterOf = (request: FastifyRequest, { since, until, ...filter }: NonNullable<Filter>): Filter => ({
   ...filter,
+  isVisible: ({ group }) => request.may('read', group === undefined ? { type: 'mesh' } : { type: 'group', group }),
   ...(since === undefined ? {} : { since: resolveTime(since, Date.now()) }),
   ...(until === undefined ? {} : { until: resolveTime(until, Date.now()) }),
 });

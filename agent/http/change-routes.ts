@@ -15,7 +15,7 @@ export const changeRoutes: Routes<ServingMember & Pick<CatalogApi, 'watch'>> = (
   app.get(
     '/v1/changes',
     {
-      config: requires('read', 'mesh'),
+      config: requires('read', 'self'),
       schema: {
         operationId: 'watchChanges',
         description:

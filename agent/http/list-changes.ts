@@ -38,12 +38,14 @@ interface ListOptions<T> {
 export class ListChanges<T> {
   readonly #options: ListOptions<T>;
   readonly #known = new Map<string, Known<T>>();
-  /** The revision at which each id was removed, oldest first. */
-  readonly #removed = new Map<string, number>();
+  /** The removed items, oldest first. */
+  readonly #removed = new Map<string, Omit<Known<T>, 'text'>>();
   #epoch = '';
   #revision = 0;
   /** Removals up to this revision have been forgotten. */
   #floor = 0;
+  /** A change of access can show or hide unchanged items, so a filtered list from before this revision is stale. */
+  #accessChangedAt = 0;
   #isDirty = true;
   #unwatch: (() => void) | undefined;
   #idle: NodeJS.Timeout | undefined;
@@ -53,16 +55,27 @@ export class ListChanges<T> {
   }
 
   /** Returns the changes since the `revision` of an earlier response. Any other revision gives a stale result. */
-  since(revision: string): ListSince<T> {
+  since(revision: string, filter?: (item: T) => boolean): ListSince<T> {
+    const isVisible = filter ?? (() => true);
     this.#begin();
     if (this.#isDirty) this.#compare();
     const current = { revision: `${this.#epoch}.${this.#revision}`, stale: false };
     const [epoch, number] = revision.split('.');
     const at = Number(number);
-    if (epoch !== this.#epoch || at < this.#floor || at > this.#revision)
+    if (
+      epoch !== this.#epoch ||
+      at < this.#floor ||
+      at > this.#revision ||
+      (filter !== undefined && at < this.#accessChangedAt)
+    )
       return { ...current, items: [], removed: [], stale: true };
-    const items = [...this.#known.values()].filter(({ changedAt }) => changedAt > at).map(({ item }) => item);
-    const removed = [...this.#removed].filter(([, removedAt]) => removedAt > at).map(([id]) => id);
+    const items = [...this.#known.values()]
+      .filter(({ changedAt }) => changedAt > at)
+      .map(({ item }) => item)
+      .filter(isVisible);
+    const removed = [...this.#removed]
+      .filter(([, { item, changedAt }]) => changedAt > at && isVisible(item))
+      .map(([id]) => id);
     if (items.length + removed.length > CHANGES_MAX) return { ...current, items: [], removed: [], stale: true };
     return { ...current, items, removed };
   }
@@ -82,8 +95,9 @@ export class ListChanges<T> {
     if (this.#unwatch !== undefined) return;
     this.#epoch = randomBytes(8).toString('hex');
     this.#isDirty = true;
-    [this.#revision, this.#floor] = [0, 0];
+    [this.#revision, this.#floor, this.#accessChangedAt] = [0, 0, 0];
     this.#unwatch = this.#options.platform.watch((topics) => {
+      if (topics.has('members')) this.#accessChangedAt = ++this.#revision;
       this.#isDirty ||= this.#options.topics.some((topic) => topics.has(topic));
     });
   }
@@ -101,16 +115,16 @@ export class ListChanges<T> {
       this.#removed.delete(id);
       this.#revision = next;
     }
-    for (const id of this.#known.keys()) {
+    for (const [id, { item }] of this.#known) {
       if (seen.has(id)) continue;
       this.#known.delete(id);
-      this.#removed.set(id, next);
+      this.#removed.set(id, { item, changedAt: next });
       this.#revision = next;
     }
-    for (const [id, removedAt] of this.#removed) {
+    for (const [id, { changedAt }] of this.#removed) {
       if (this.#removed.size <= REMOVED_MAX) break;
       this.#removed.delete(id);
-      this.#floor = removedAt;
+      this.#floor = changedAt;
     }
   }
 }

@@ -21,6 +21,8 @@ declare module 'fastify' {
   interface FastifyRequest {
     /** Checks a permission of the sender. Lists and streams filter their items with it. */
     may(action: AccessAction, resource: Resource): boolean;
+    /** Requires a permission besides the route's own. @throws ShoalError forbidden, not-found */
+    authorize(action: AccessAction, resource: Resource): void;
     /** Checks that the sender still has the route's permission. A transfer can take it away while a stream is open. */
     isPermitted(): boolean;
     /** Returns a response body or a stream event as the sender may see it. */
@@ -43,6 +45,9 @@ export function registerPermissions(app: Api, policy: AccessPolicy): void {
   app.decorateRequest('may', function (action, resource) {
     return this.actor !== undefined && policy.may(this.actor, action, resource);
   });
+  app.decorateRequest('authorize', function (action, resource) {
+    policy.authorize(actorOf(this), action, resource);
+  });
   app.decorateRequest('isPermitted', function () {
     const needed = permissionOf(this);
     return needed === undefined || this.may(needed.action, needed.resource);
@@ -56,7 +61,7 @@ export function registerPermissions(app: Api, policy: AccessPolicy): void {
   });
   app.addHook('preValidation', async (request) => {
     const needed = permissionOf(request);
-    if (needed !== undefined) policy.authorize(actorOf(request), needed.action, needed.resource);
+    if (needed !== undefined) request.authorize(needed.action, needed.resource);
   });
   app.addHook('preSerialization', async (request, _reply, body) => request.redact(body));
 }

@@ -14,7 +14,7 @@ import {
 } from '../../protocol/schemas/route.ts';
 import { run } from '../http/command.ts';
 import { pageOfItems } from '../http/pages.ts';
-import { requires } from '../http/permission.ts';
+import { inReadableGroups, requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
 import { flag, pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
 import type { IngressPlatform } from './api.ts';
@@ -44,7 +44,7 @@ export const ingressRoutes: Routes<IngressPlatform> = (app, { platform }) => {
       },
     },
     async (request) => {
-      const routes = platform.ingress.routes(request.query);
+      const routes = inReadableGroups(request, platform.ingress.routes(request.query));
       const page = pageOfItems(routes, (route) => `${route.group}/${route.app}/${route.id}`, request.query);
       return request.query.stats === 'true' ? { ...page, items: await platform.ingress.withStats(page.items) } : page;
     },
@@ -128,7 +128,7 @@ export const ingressRoutes: Routes<IngressPlatform> = (app, { platform }) => {
   app.get(
     '/v1/ingress',
     {
-      config: requires('read', 'mesh'),
+      config: requires('read', 'host'),
       schema: {
         operationId: 'getIngress',
         description: 'Returns the ingress settings and the state of the proxy on each host. This takes up to 1.5 s.',

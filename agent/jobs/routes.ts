@@ -11,7 +11,7 @@ import { Run, RunId } from '../../protocol/schemas/run.ts';
 import { RunRequest } from '../../protocol/schemas/run-request.ts';
 import { run as runCommand } from '../http/command.ts';
 import { pageOfItems } from '../http/pages.ts';
-import { requires } from '../http/permission.ts';
+import { inReadableGroups, requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
 import { logResponse, sendLogs } from '../logs/routes/logs.ts';
@@ -45,7 +45,7 @@ export const runRoutes: Routes<JobsPlatform> = (app, { platform, streams }) => {
     },
     (request) => {
       const keyOf = (run: Run) => `${runOrder(run)} ${run.appUid}`;
-      return pageOfItems(platform.runs(request.query), keyOf, request.query, 'descending');
+      return pageOfItems(inReadableGroups(request, platform.runs(request.query)), keyOf, request.query, 'descending');
     },
   );
 

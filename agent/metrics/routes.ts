@@ -3,7 +3,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { containerChoice } from '../../protocol/schemas/common.ts';
 import { Usage, UsageHistory, usageQuery, usageSpanMs } from '../../protocol/schemas/usage.ts';
-import { requires } from '../http/permission.ts';
+import { inReadableGroups, requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
 import { containerParams, query, ref, responses } from '../http/schemas.ts';
 import { requireContainer } from '../runtime/require-container.ts';
@@ -40,7 +40,7 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
   app.get(
     '/v1/usage',
     {
-      config: requires('read', 'mesh'),
+      config: requires('read', 'host'),
       schema: {
         operationId: 'getUsage',
         description:
@@ -49,7 +49,10 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
         response: responses({ 200: ref(Usage) }),
       },
     },
-    () => platform.usage(),
+    async (request) => {
+      const usage = await platform.usage();
+      return { ...usage, containers: inReadableGroups(request, usage.containers) };
+    },
   );
 
   app.get(

@@ -1,3 +1,4 @@
+import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
@@ -5,7 +6,7 @@ import { AppName, Name } from '../../protocol/schemas/common.ts';
 import { DEFAULT_NETWORK, Network, NetworkCheck, NetworkRequest, Service } from '../../protocol/schemas/network.ts';
 import { run } from '../http/command.ts';
 import { pageOfItems } from '../http/pages.ts';
-import { requires } from '../http/permission.ts';
+import { inReadableGroups, requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
 import type { NetworkPlatform } from './api.ts';
@@ -19,7 +20,7 @@ export const networkRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
   app.get(
     '/v1/networks',
     {
-      config: requires('read', 'mesh'),
+      config: requires('read', 'group'),
       schema: {
         operationId: 'listNetworks',
         description: 'Lists the named networks and the default network of each group.',
@@ -30,7 +31,7 @@ export const networkRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
     },
     (request) =>
       pageOfItems(
-        platform.networks(),
+        visibleNetworks(request, platform.networks()),
         ({ name, group }) => (group === undefined ? name : `${group}/${name}`),
         request.query,
       ),
@@ -39,7 +40,7 @@ export const networkRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
   app.get(
     '/v1/networks/:network',
     {
-      config: requires('read', 'mesh'),
+      config: requires('read', 'group'),
       schema: {
         operationId: 'getNetwork',
         description: 'Returns a network. For the default network of a group, use the name `default` and set `group`.',
@@ -49,8 +50,11 @@ export const networkRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
         response: responses({ 200: ref(Network) }),
       },
     },
-    ({ params: { network: name }, query: { group } }) => {
-      const found = platform.networks().find((network) => network.name === name && network.group === group);
+    (request) => {
+      const [{ network: name }, { group }] = [request.params, request.query];
+      const found = visibleNetworks(request, platform.networks()).find(
+        (network) => network.name === name && network.group === group,
+      );
       if (found !== undefined) return found;
       if (group !== undefined)
         throw new ShoalError('not-found', msg('network.not-found', { name: `${group}/${name}` }));
@@ -129,7 +133,11 @@ export const serviceRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
       },
     },
     (request) =>
-      pageOfItems(platform.services(request.query.group), ({ group, app }) => `${group}/${app}`, request.query),
+      pageOfItems(
+        inReadableGroups(request, platform.services(request.query.group)),
+        ({ group, app }) => `${group}/${app}`,
+        request.query,
+      ),
   );
 
   app.get(
@@ -152,3 +160,13 @@ export const serviceRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
     },
   );
 };
+
+/** Returns the networks that the sender may see. A mesh admin can attach any app to one, so its apps are filtered too. */
+function visibleNetworks(request: FastifyRequest, networks: readonly Network[]): Network[] {
+  const mayRead = (group: string) => request.may('read', { type: 'group', group });
+  return networks
+    .filter(({ name, group }) =>
+      group === undefined ? request.may('read', { type: 'network', network: name }) : mayRead(group),
+    )
+    .map((network) => ({ ...network, apps: network.apps.filter((app) => mayRead(app.split('/')[0] ?? '')) }));
+}

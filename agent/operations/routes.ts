@@ -25,6 +25,7 @@ import { requires } from '../http/permission.ts';
 import type { RouteContext, Routes } from '../http/route-context.ts';
 import { eventStream, pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
 import type { OperationsPlatform } from './api.ts';
+import { resourceOfOperation } from './resource-of-operation.ts';
 import { runOperation } from './run-operation.ts';
 
 const params = Type.Object({ operation: OperationIdSchema });
@@ -63,6 +64,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
       const { limit: _limit, cursor: _cursor, state, kind, ...filter } = request.query;
       const found = platform
         .operations(filter)
+        .filter((operation) => request.may('read', resourceOfOperation(operation)))
         .filter((operation) => state === undefined || operation.state === state)
         .filter((operation) => kind === undefined || operation.kind === kind);
       return pageOfItems(found, ({ id }) => id, request.query, 'descending');

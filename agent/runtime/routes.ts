@@ -10,7 +10,7 @@ import type { HostsPlatform } from '../hosts/api.ts';
 import { run } from '../http/command.ts';
 import { ListChanges } from '../http/list-changes.ts';
 import { pageOfItems } from '../http/pages.ts';
-import { requires } from '../http/permission.ts';
+import { inReadableGroups, requires } from '../http/permission.ts';
 import type { RouteContext, Routes } from '../http/route-context.ts';
 import {
   pageOrChangesOf,
@@ -53,8 +53,10 @@ export const containerRoutes: Routes<HostsPlatform> = (app, context) => {
     },
     (request) => {
       const { limit: _limit, cursor: _cursor, since, ...filter } = request.query;
-      if (since !== undefined) return changes.since(since);
-      return pageOfItems(platform.containers(filter), ({ id }) => id, request.query);
+      const isVisible = ({ group }: Container) => request.may('read', { type: 'group', group });
+      if (since !== undefined)
+        return changes.since(since, request.may('read', { type: 'mesh' }) ? undefined : isVisible);
+      return pageOfItems(inReadableGroups(request, platform.containers(filter)), ({ id }) => id, request.query);
     },
   );
 

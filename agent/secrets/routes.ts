@@ -7,7 +7,7 @@ import { Secret, SecretChange, SecretUpdate } from '../../protocol/schemas/secre
 import { SecretName } from '../../protocol/schemas/secret-ref.ts';
 import { actorOf, run } from '../http/command.ts';
 import { pageOfItems } from '../http/pages.ts';
-import { requires } from '../http/permission.ts';
+import { inReadableGroups, requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
 import type { SecretsPlatform } from './api.ts';
@@ -30,7 +30,12 @@ export const secretRoutes: Routes<SecretsPlatform> = (app, { platform }) => {
         response: responses({ 200: pageOf(Secret) }),
       },
     },
-    ({ query }) => pageOfItems(platform.secrets.list(query.group), ({ group, name }) => `${group}/${name}`, query),
+    (request) =>
+      pageOfItems(
+        inReadableGroups(request, platform.secrets.list(request.query.group)),
+        ({ group, name }) => `${group}/${name}`,
+        request.query,
+      ),
   );
 
   app.get(

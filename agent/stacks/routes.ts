@@ -34,7 +34,12 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
         response: responses({ 200: pageOf(Stack) }),
       },
     },
-    (request) => pageOfItems(platform.stacks.list(), ({ name }) => name, request.query),
+    (request) =>
+      pageOfItems(
+        platform.stacks.list().filter(({ name }) => request.may('read', { type: 'group', group: name })),
+        ({ name }) => name,
+        request.query,
+      ),
   );
 
   app.get(

@@ -12,7 +12,7 @@ import {
 } from '../../protocol/schemas/volume.ts';
 import { run } from '../http/command.ts';
 import { pageOfItems } from '../http/pages.ts';
-import { requires } from '../http/permission.ts';
+import { inReadableGroups, requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
@@ -50,12 +50,13 @@ export const volumeRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
         response: responses({ 200: pageOf(Volume) }),
       },
     },
-    ({ query }) => {
+    (request) => {
+      const { query } = request;
       const volumes = platform.volumes
         .list(query.group)
         .filter(({ users }) => query.app === undefined || users.some((user) => user.app === query.app))
         .filter(({ hostId, hostName }) => query.host === undefined || [hostId, hostName].includes(query.host));
-      return pageOfItems(volumes, ({ group, name }) => `${group}/${name}`, query);
+      return pageOfItems(inReadableGroups(request, volumes), ({ group, name }) => `${group}/${name}`, query);
     },
   );
 

@@ -12,6 +12,9 @@ const allowed = computed(() => me.value && new Set(me.value.actions));
 /** Returns whether the signed-in user may perform the action. It is false until the permissions are loaded. */
 export const can = (action: AccessAction): boolean => allowed.value?.has(action) ?? false;
 
+/** Returns whether the user may read mesh-wide settings and state. A team member may not. */
+export const canReadMesh = (): boolean => me.value !== undefined && me.value.role !== 'member';
+
 /** Loads the user's permissions and keeps them up to date. */
 export function usePermissions(): void {
   const { value } = useItem('getMe', { topics: ['members'] });

@@ -1,4 +1,5 @@
 import { duplexPair } from 'node:stream';
+import { AccessControl } from '../../agent/access/access-control.ts';
 import { FakeExec } from '../../agent/docker/exec-fake.ts';
 import type { NewEvent } from '../../agent/events/event-recorder.ts';
 import { FakeClock } from '../../agent/lib/clock-fake.ts';
@@ -54,6 +55,6 @@ export function shellsOfHost() {
   };
   const calls = new ShellCalls(new FakeNetwork(clock).transport(hostId), shells, { watch: () => () => {} });
   /** The same shells, through the interface that the API uses. */
-  const platform = new MeshShells(calls, () => seen);
+  const platform = new MeshShells(calls, () => seen, new AccessControl({ get: () => undefined, list: () => [] }));
   return { shells, engine, open, attach, clock, revoked, events, platform, container: seen };
 }

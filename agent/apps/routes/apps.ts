@@ -5,7 +5,7 @@ import { AppName, Name } from '../../../protocol/schemas/common.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
 import { run, sendItem } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
-import { requires } from '../../http/permission.ts';
+import { inReadableGroups, requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import { runOperation } from '../../operations/run-operation.ts';
@@ -27,7 +27,10 @@ export const appRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       },
     },
     (request) => {
-      const apps = platform.apps(request.query.group).map(({ item }) => item);
+      const apps = inReadableGroups(
+        request,
+        platform.apps(request.query.group).map(({ item }) => item),
+      );
       return pageOfItems(apps, ({ group, name }) => `${group}/${name}`, request.query);
     },
   );

@@ -18,6 +18,11 @@ export const capacityRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         response: responses({ 200: ref(CapacityResponse) }),
       },
     },
-    (request) => platform.capacity(request.query),
+    (request) => {
+      const { app: name, cluster } = request.query;
+      request.authorize('read', { type: 'group', group: name?.split('/')[0] });
+      request.authorize('read', { type: 'cluster', cluster });
+      return platform.capacity(request.query);
+    },
   );
 };

@@ -26,7 +26,10 @@ export const groupRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     },
     (request) =>
       pageOfItems(
-        platform.groups().map(({ item }) => item),
+        platform
+          .groups()
+          .map(({ item }) => item)
+          .filter(({ name }) => request.may('read', { type: 'group', group: name })),
         ({ name }) => name,
         request.query,
       ),
@@ -89,7 +92,7 @@ export const groupRoutes: Routes<AppsPlatform> = (app, { platform }) => {
   app.get(
     '/v1/group-defaults',
     {
-      config: requires('read', 'mesh'),
+      config: requires('read', 'self'),
       schema: { operationId: 'getGroupDefaults', tags, response: responses({ 200: ref(GroupDefaults) }) },
     },
     () => platform.groupDefaults(),

@@ -29,7 +29,10 @@ export const clusterRoutes: Routes<HostsPlatform> = (app, context) => {
     },
     (request) =>
       pageOfItems(
-        platform.clusters().map(({ item }) => item),
+        platform
+          .clusters()
+          .map(({ item }) => item)
+          .filter(({ name }) => request.may('read', { type: 'cluster', cluster: name })),
         ({ name }) => name,
         request.query,
       ),

@@ -1,3 +1,4 @@
+import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
@@ -36,10 +37,13 @@ export const hostRoutes: Routes<HostsPlatform> = (app, context) => {
         response: responses({ 200: pageOrChangesOf(Host) }),
       },
     },
-    (request) =>
-      request.query.since === undefined
-        ? pageOfItems(platform.hosts(), ({ name, id }) => `${name}/${id}`, request.query)
-        : changes.since(request.query.since),
+    (request) => {
+      const page =
+        request.query.since === undefined
+          ? pageOfItems(platform.hosts(), ({ name, id }) => `${name}/${id}`, request.query)
+          : changes.since(request.query.since);
+      return { ...page, items: page.items.map((host) => redact(request, host)) };
+    },
   );
 
   app.get(
@@ -48,7 +52,7 @@ export const hostRoutes: Routes<HostsPlatform> = (app, context) => {
       config: requires('read', 'host'),
       schema: { operationId: 'getHost', tags, params, response: responses({ 200: ref(Host) }) },
     },
-    (request) => find(context, request.params.host),
+    (request) => redact(request, find(context, request.params.host)),
   );
 
   app.patch(
@@ -76,4 +80,11 @@ function find({ platform }: RouteContext<HostsPlatform>, idOrName: string): Host
   const host = platform.host(idOrName);
   if (host === undefined) throw new ShoalError('not-found', msg('hosts.not-found', { host: idOrName }));
   return host;
+}
+
+/** Team members see hosts and their capacity, but not the images and containers of others, nor the drain that moves them. */
+function redact(request: FastifyRequest, host: Host): Host {
+  if (request.may('read', { type: 'mesh' })) return host;
+  const { images: _images, drainedBy: _drain, ...rest } = host;
+  return { ...rest, unmanaged: [] };
 }

@@ -14,7 +14,7 @@ export const meshRoutes: Routes<HostsPlatform> = (app, { platform }) => {
   app.get(
     '/v1',
     {
-      config: requires('read', 'mesh'),
+      config: requires('read', 'self'),
       schema: { operationId: 'getMesh', tags: ['mesh'], response: responses({ 200: ref(Mesh) }) },
     },
     (): Mesh => ({
@@ -52,7 +52,7 @@ export const meshRoutes: Routes<HostsPlatform> = (app, { platform }) => {
   app.get(
     '/v1/openapi.json',
     {
-      config: requires('read', 'mesh'),
+      config: requires('read', 'self'),
       schema: { operationId: 'getOpenApi', tags: ['mesh'], response: responses({ 200: {} }) },
     },
     () => app.swagger(),

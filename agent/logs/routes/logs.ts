@@ -144,7 +144,7 @@ function optionsOf({ follow, previous: _, since, until, ...rest }: LogsQuery, { 
   const agoMs = parseDuration(since ?? '');
   return {
     ...rest,
-    ...(request.actor?.role === 'guest' ? { isGuest: true } : {}),
+    ...(request.actor?.role === 'admin' ? {} : { isGuest: true }),
     ...(agoMs === undefined ? {} : { agoMs }),
     follow: follow === 'true',
     ...(since === undefined ? {} : { since: resolveTime(since, nowMs) }),

@@ -12,7 +12,7 @@ import {
 } from '../../../protocol/schemas/snapshot.ts';
 import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
-import { requires } from '../../http/permission.ts';
+import { inReadableGroups, requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
@@ -37,7 +37,12 @@ export const snapshotRoutes: Routes<SnapshotsPlatform> = (app, { platform }) => 
         response: responses({ 200: pageOf(Snapshot) }),
       },
     },
-    ({ query }) => pageOfItems(platform.snapshots.list(query.group, query.volume), ({ id }) => id, query),
+    (request) =>
+      pageOfItems(
+        inReadableGroups(request, platform.snapshots.list(request.query.group, request.query.volume)),
+        ({ id }) => id,
+        request.query,
+      ),
   );
 
   app.post(
@@ -106,11 +111,11 @@ export const snapshotRoutes: Routes<SnapshotsPlatform> = (app, { platform }) => 
         response: responses({ 200: pageOf(SnapshotSchedule) }),
       },
     },
-    ({ query }) =>
+    (request) =>
       pageOfItems(
-        platform.snapshots.schedules(query.group, query.volume),
+        inReadableGroups(request, platform.snapshots.schedules(request.query.group, request.query.volume)),
         ({ group, volume }) => `${group}/${volume}`,
-        query,
+        request.query,
       ),
   );
 

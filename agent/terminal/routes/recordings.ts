@@ -100,7 +100,7 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
   app.get(
     '/v1/shell-settings',
     {
-      config: requires('read', 'mesh'),
+      config: requires('read', 'self'),
       schema: { operationId: 'getShellSettings', tags, response: responses({ 200: ref(ShellSettings) }) },
     },
     () => platform.shellSettings(),

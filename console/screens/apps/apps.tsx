@@ -5,7 +5,7 @@ import type { Container } from '../../../protocol/schemas/host.ts';
 import { appState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { useApps, useContainers } from '../../store/lists.ts';
-import { can } from '../../store/permissions.ts';
+import { can, canReadMesh } from '../../store/permissions.ts';
 import { route, setQuery } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
@@ -34,7 +34,8 @@ type Tab = keyof typeof tabs;
 const names = Object.keys(tabs) as readonly Tab[];
 
 /** Recordings can contain secrets, so their tab needs its own permission. */
-const isShown = (tab: Tab): boolean => tab !== 'recordings' || can('recording.read');
+const isShown = (tab: Tab): boolean =>
+  tab === 'forwarding' ? canReadMesh() : tab !== 'recordings' || can('recording.read');
 
 /** Lists the apps, with tabs for groups, secrets, log forwarding and shell recordings. */
 export function AppsScreen() {

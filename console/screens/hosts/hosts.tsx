@@ -3,6 +3,7 @@ import { formatBytes, formatCores } from '../../../protocol/units.ts';
 import { hostState, stateSince } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { useHosts } from '../../store/lists.ts';
+import { canReadMesh } from '../../store/permissions.ts';
 import type { RecentUsage } from '../../store/recent-usage.ts';
 import { route, setQuery } from '../../store/router.ts';
 import { useBackfill, useRecentUsage } from '../../store/usage.ts';
@@ -41,11 +42,13 @@ export function HostsScreen() {
       <Tabs
         label={t('nav.hosts')}
         current={tab}
-        tabs={tabs.map((id) => ({
-          id,
-          label: t(`hosts.tab.${id}`),
-          href: linkTo(['hosts'], { tab: id === 'hosts' ? undefined : id }),
-        }))}
+        tabs={tabs
+          .filter((id) => id !== 'rebalance' || canReadMesh())
+          .map((id) => ({
+            id,
+            label: t(`hosts.tab.${id}`),
+            href: linkTo(['hosts'], { tab: id === 'hosts' ? undefined : id }),
+          }))}
       />
       {tab === 'hosts' && <HostList search={search.toLowerCase()} />}
       {tab === 'clusters' && <ClustersTab />}

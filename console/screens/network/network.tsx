@@ -1,4 +1,5 @@
 import { linkTo } from '../../store/link.ts';
+import { canReadMesh } from '../../store/permissions.ts';
 import { route } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { PageHead } from '../../ui/panel.tsx';
@@ -19,11 +20,13 @@ export function NetworkScreen() {
       <Tabs
         label={t('nav.network')}
         current={tab}
-        tabs={tabs.map((id) => ({
-          id,
-          label: t(`network.tab.${id}`),
-          href: linkTo(['network'], { tab: id === 'routes' ? undefined : id }),
-        }))}
+        tabs={tabs
+          .filter((id) => id !== 'certificates' || canReadMesh())
+          .map((id) => ({
+            id,
+            label: t(`network.tab.${id}`),
+            href: linkTo(['network'], { tab: id === 'routes' ? undefined : id }),
+          }))}
       />
       {tab === 'routes' && <RoutesPanel />}
       {tab === 'networks' && <NetworksTab />}
