@@ -5,7 +5,6 @@ const plainActions = [
   'read',
   'config.read',
   'image.pull',
-  'container.host-access',
   'shell.open',
   'recording.read',
   'recording.delete',

@@ -6,9 +6,12 @@ import type { CatalogView } from '../catalog/core/verdict.ts';
 import { may, ownerOf } from './core/access.ts';
 import { membershipRecords, ownerRecords } from './records.ts';
 
+type ClaimRule = (actor: Actor, action: AccessAction, resource: Resource) => boolean;
+
 /** Applies the access rules to this member's copy of the catalog. */
 export class AccessControl {
   readonly #records: CatalogView;
+  #canClaim: ClaimRule = () => false;
 
   constructor(records: CatalogView) {
     this.#records = records;
@@ -21,7 +24,12 @@ export class AccessControl {
   /** @throws ShoalError not-found if the actor may not see the resource, forbidden if its role is too low */
   authorize(actor: Actor, action: AccessAction, resource: Resource): void {
     const verdict = may(actor, action, resource, this.#records);
-    if (!verdict.ok) throw new ShoalError(verdict.code, verdict.reason);
+    if (!verdict.ok && !this.#canClaim(actor, action, resource)) throw new ShoalError(verdict.code, verdict.reason);
+  }
+
+  /** Makes `authorize` accept the actions that will claim a free name for the actor's team. */
+  allowClaims(canClaim: ClaimRule): void {
+    this.#canClaim = canClaim;
   }
 
   /** Returns the team that owns something, if any. */

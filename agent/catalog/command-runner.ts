@@ -17,6 +17,7 @@ const recordedRefusals: ReadonlySet<ErrorCode> = new Set([
 const EVENT_KIND_LENGTH_MAX = 64;
 
 type Handler<C> = (command: C, context: CommandContext) => Promise<CommandResult>;
+type Preparation = (command: Command, context: CommandContext) => Promise<void>;
 type Check<C> = (command: C) => void;
 
 export interface CommandRunnerDeps {
@@ -35,6 +36,7 @@ export interface CommandRunnerDeps {
 export class CommandRunner {
   readonly #deps: CommandRunnerDeps;
   readonly #handlers = new Map<CommandKind, Handler<Command>>();
+  readonly #preparations: Preparation[] = [];
   readonly #checks = new Map<CommandKind, readonly Check<Command>[]>();
 
   constructor(deps: CommandRunnerDeps) {
@@ -58,6 +60,11 @@ export class CommandRunner {
     this.#checks.set(kind, [...(this.#checks.get(kind) ?? []), check as Check<Command>]);
   }
 
+  /** Adds work that runs before every authorized command, but not before a dry run. It refuses by throwing a ShoalError. */
+  prepare(preparation: Preparation): void {
+    this.#preparations.push(preparation);
+  }
+
   /** Runs the checks that were added for a command. @throws ShoalError with the reason for a refusal */
   validate(command: Command): void {
     for (const check of this.#checks.get(command.kind) ?? []) check(command);
@@ -79,6 +86,7 @@ export class CommandRunner {
     const event = { ...commandTable.eventOf(command, hostName), actor: context.actor.id };
     try {
       this.validate(command);
+      for (const preparation of this.#preparations) await preparation(command, context);
       const handler = this.#handlers.get(command.kind);
       const result = await (handler === undefined ? this.submit(command, context) : handler(command, context));
       const { replayed, operationId } = result;

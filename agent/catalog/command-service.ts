@@ -6,7 +6,7 @@ import type { Clock } from '../lib/clock.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
 import type { Transport } from '../mesh/transport.ts';
 import type { CommandContext, CommandResult } from './api.ts';
-import type { Catalog } from './catalog.ts';
+import { type Catalog, catalogViewOf } from './catalog.ts';
 import type { AnyCommand, CommandTable } from './core/command.ts';
 import { encodeJson, transferMs } from './record-body.ts';
 import { type CommandOutcome, type CommandRequest, decodeOutcome, decodeRequest, responseKeyOf } from './request.ts';
@@ -28,7 +28,7 @@ const retryableCodes: readonly ErrorCode[] = ['host-unreachable', 'timeout', 'no
 
 export interface CommandServiceDeps {
   readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
-  readonly catalog: Pick<Catalog, 'record' | 'commit'>;
+  readonly catalog: Pick<Catalog, 'get' | 'list' | 'record' | 'commit'>;
   readonly commandTable: CommandTable;
   readonly view: { aliveIds(): readonly HostId[]; stewardOf(key: string): HostId | undefined };
   readonly steward: Pick<Steward, 'execute'>;
@@ -79,7 +79,7 @@ export class CommandService {
     // Include a stored response, if any: the steward that gave it may have failed, and its successor may not have it.
     const known = [
       responseKeyOf({ actor, ...identity }),
-      ...this.#deps.commandTable.rulesOf(command).references(command),
+      ...this.#deps.commandTable.referencesOf(command, catalogViewOf(catalog)),
     ];
     return {
       command,

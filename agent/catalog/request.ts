@@ -29,7 +29,7 @@ export const CommandRequest = Type.Object({
   ifMatch: Type.Optional(Type.String({ maxLength: 128 })),
   acceptedBy: HostIdSchema,
   /** The forwarding member's copies of the records that the command refers to. */
-  known: Type.Array(CatalogRecordSchema, { maxItems: 16 + limits.files * (limits.fileBytes / limits.fileChunkBytes) }),
+  known: Type.Array(CatalogRecordSchema, { maxItems: 80 + limits.files * (limits.fileBytes / limits.fileChunkBytes) }),
 });
 export type CommandRequest = Type.Static<typeof CommandRequest>;
 

@@ -23,6 +23,7 @@ import { createRuntimeModule, type RuntimeAdapters, type RuntimeModuleDeps } fro
 import { createSecretsModule, type SecretsAdapters } from '../secrets/index.ts';
 import { createSnapshotsModule } from '../snapshots/index.ts';
 import { createStacksModule } from '../stacks/index.ts';
+import { createTeamsModule } from '../teams/index.ts';
 import { createTerminalModule } from '../terminal/index.ts';
 import { createVolumesModule, type VolumesAdapters } from '../volumes/index.ts';
 import { ModuleChain } from './module-chain.ts';
@@ -102,7 +103,8 @@ export function assemble(adapters: Adapters): Services {
     )
     .add(createAutoscalingModule)
     .add((deps, _earlier, platform) => createStacksModule({ ...deps, platform }))
-    .add(createIntegrityModule);
+    .add(createIntegrityModule)
+    .add(createTeamsModule);
 
   return {
     platform: api,

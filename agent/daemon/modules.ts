@@ -20,6 +20,8 @@ import { runtimeModule } from '../runtime/index.ts';
 import { secretsModule } from '../secrets/index.ts';
 import { snapshotsModule } from '../snapshots/index.ts';
 import { stacksModule } from '../stacks/index.ts';
+import { isolationGuard } from '../teams/core/isolation-guard.ts';
+import { teamsModule } from '../teams/index.ts';
 import { terminalModule } from '../terminal/index.ts';
 import { volumesModule } from '../volumes/index.ts';
 import type { Platform } from './platform.ts';
@@ -53,10 +55,11 @@ const modules: readonly ModuleDeclaration[] = [
   autoscalingModule,
   stacksModule,
   integrityModule,
+  teamsModule,
 ];
 
 export const recordKinds = modules.flatMap(({ records = [] }) => records);
 export const retentionRules = retentionRulesOf(recordKinds);
 export const commandDefinitions = modules.flatMap(({ commands = [] }) => commands);
-export const commandTable = new CommandTable(commandDefinitions);
+export const commandTable = new CommandTable(commandDefinitions, isolationGuard);
 export const allRoutes = modules.flatMap(({ routes = [] }) => routes);

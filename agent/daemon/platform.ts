@@ -16,6 +16,7 @@ import type { OperationsApi } from '../operations/api.ts';
 import type { SecretsApi } from '../secrets/api.ts';
 import type { SnapshotsApi } from '../snapshots/api.ts';
 import type { StacksApi } from '../stacks/api.ts';
+import type { TeamsApi } from '../teams/api.ts';
 import type { TerminalApi } from '../terminal/api.ts';
 import type { VolumesApi } from '../volumes/api.ts';
 
@@ -31,6 +32,7 @@ export interface Platform
     ImagesApi,
     StacksApi,
     IntegrityApi,
+    TeamsApi,
     VolumesApi,
     SnapshotsApi,
     NetworkApi,

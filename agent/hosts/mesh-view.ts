@@ -1,4 +1,5 @@
 import type { ContainerId, HostId, OperationId } from '../../protocol/ids.ts';
+import { isReservedForOther } from '../../protocol/private-cluster.ts';
 import type { Container, ContainerState, HostIntent, HostRecord, Liveness } from '../../protocol/schemas/host.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -200,7 +201,10 @@ export class MeshView {
     const moved = new Set<ContainerId>(this.#catalog.get(rebalanceRecord.key())?.value.moves);
     // The end of a drain can reach this member before the removal of the host's last container does.
     const isDrained = (host: HostView | undefined) => host?.drainedBy !== undefined || host?.drainedAt !== undefined;
-    return ({ id, hostId }) => moved.has(id) || isDrained(this.host(hostId));
+    return ({ id, hostId, cluster }) => {
+      const host = this.host(hostId);
+      return moved.has(id) || isDrained(host) || isReservedForOther(host?.labels ?? {}, cluster);
+    };
   }
 
   host(hostId: HostId): HostView | undefined {

@@ -3,7 +3,9 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import type { Message } from '../../protocol/messages/message.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { isName } from '../../protocol/names.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
+import { TEAM_HEADER } from '../../protocol/team-values.ts';
 import type { CatalogApi, CommandResult, Revisioned } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
@@ -35,7 +37,13 @@ export async function run(
 /** Returns the authenticated sender of a request. */
 export function actorOf(request: FastifyRequest): Actor {
   if (request.actor === undefined) throw new ShoalError('unauthenticated', msg('http.token-required'));
-  return request.actor;
+  const chosenTeam = request.headers[TEAM_HEADER];
+  if (chosenTeam === undefined) return request.actor;
+  if (typeof chosenTeam === 'string' && isName(chosenTeam)) return { ...request.actor, chosenTeam };
+  throw new ShoalError(
+    'invalid-request',
+    msg('common.labelled', { label: TEAM_HEADER, text: msg('http.field-invalid') }),
+  );
 }
 
 /** Responds with an object and its `ETag`, or with 404. */

@@ -1,12 +1,12 @@
 import { msg } from '../../protocol/messages/message.ts';
 import { defineCommand } from '../catalog/core/command.ts';
-import { meshResource } from '../catalog/core/permission.ts';
+import type { Resource } from '../catalog/core/permission.ts';
 import { createNetwork, deleteNetwork } from './core/networks.ts';
 import { networkRecords } from './records.ts';
 
 /** All networks share one steward, so that two of them cannot take the same LAN subnet at once. */
 const onNetwork = {
-  resource: meshResource,
+  resource: ({ network }: { readonly network: string }): Resource => ({ type: 'network', network }),
   stewardKey: () => networkRecords.prefix(),
   references: ({ network }: { readonly network: string }) => [networkRecords.key(network)],
 };

@@ -67,7 +67,7 @@ export const networkRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
   app.post(
     '/v1/networks',
     {
-      config: requires('network.create', 'mesh'),
+      config: requires('network.create', 'network'),
       schema: {
         operationId: 'createNetwork',
         description: 'Creates a network that apps of any group can join. It cannot be changed afterwards.',
@@ -86,7 +86,7 @@ export const networkRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
   app.delete(
     '/v1/networks/:network',
     {
-      config: requires('network.delete', 'mesh'),
+      config: requires('network.delete', 'network'),
       schema: {
         operationId: 'deleteNetwork',
         description: 'Deletes a network. Fails if a deployed app is on it.',

@@ -116,7 +116,7 @@ function createApi({ catalog, events, clock }: SnapshotsModuleDeps, store: Snaps
         const id = newId('snapshot', clock.nowMs(), () => clock.random());
         const createdAt = new Date(clock.nowMs()).toISOString();
         const snapshot = { id, group, volume, origin: 'imported', createdAt, createdBy: actor.id } as const;
-        return store.add(snapshot, (write) => write(archive), signal);
+        return store.add(snapshot, (write) => write(archive), signal, actor);
       },
     },
   };

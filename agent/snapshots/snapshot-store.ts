@@ -4,6 +4,7 @@ import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Snapshot, SnapshotRecord } from '../../protocol/schemas/snapshot.ts';
 import { formatBytesRoundedDown } from '../../protocol/units.ts';
+import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { PrivateBlobs } from '../images/private-blobs.ts';
 import { describeSnapshot } from './core/snapshots.ts';
@@ -47,6 +48,7 @@ export class SnapshotStore {
     snapshot: NewSnapshot,
     produce: (write: (archive: Archive) => Promise<void>) => Promise<void>,
     signal: AbortSignal,
+    actor: Actor = { id: snapshot.createdBy, role: 'admin' },
   ): Promise<Snapshot> {
     const { privateBlobs, cipher, runner } = this.#deps;
     const key = randomBytes(KEY_BYTES);
@@ -71,7 +73,6 @@ export class SnapshotStore {
     await privateBlobs
       .replicate({ digest: record.digest, sizeBytes: record.storedBytes }, signal)
       .catch(rethrowForSnapshot);
-    const actor = { id: snapshot.createdBy, role: 'admin' } as const;
     await runner.run({ kind: 'snapshot.add', group: snapshot.group, record }, { actor, signal });
     return describeSnapshot(record);
   }

@@ -1,7 +1,9 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../protocol/messages/message.ts';
+import { ownerOf } from '../access/core/access.ts';
 import { readCluster } from '../hosts/core/clusters.ts';
+import { mayUseHost } from '../hosts/core/hosts.ts';
 import type { HostView } from '../hosts/mesh-view.ts';
 import type { VolumesContext } from './context.ts';
 import { currentCopy } from './core/copies.ts';
@@ -60,6 +62,7 @@ export function rankHosts({ view, records, stateOf }: VolumesContext, group: str
   const countOn = ({ hostId }: HostView) => replicas.filter((replica) => replica.hostId === hostId).length;
   const others = view
     .hosts()
+    .filter(({ hostId }) => mayUseHost(records, ownerOf(records, 'group', group), hostId))
     .toSorted(
       (a, b) => Number(a.cordoned) - Number(b.cordoned) || countOn(a) - countOn(b) || freeBytes(b) - freeBytes(a),
     );

@@ -12,6 +12,7 @@ interface Schemas {
   CapacityResponse: Static<typeof import('../schemas/capacity.ts').CapacityResponse>;
   Certificate: Static<typeof import('../schemas/certificate.ts').Certificate>;
   CertificateUpload: Static<typeof import('../schemas/certificate.ts').CertificateUpload>;
+  ClaimRequest: Static<typeof import('../schemas/team-requests.ts').ClaimRequest>;
   Cluster: Static<typeof import('../schemas/cluster.ts').Cluster>;
   ClusterChange: Static<typeof import('../schemas/cluster.ts').ClusterChange>;
   CollectRequest: Static<typeof import('../schemas/image-requests.ts').CollectRequest>;
@@ -27,6 +28,8 @@ interface Schemas {
   DrainRequest: Static<typeof import('../schemas/move.ts').DrainRequest>;
   Event: Static<typeof import('../schemas/event.ts').Event>;
   EvictRequest: Static<typeof import('../schemas/member.ts').EvictRequest>;
+  Grant: Static<typeof import('../schemas/team-requests.ts').Grant>;
+  GrantChange: Static<typeof import('../schemas/team-requests.ts').GrantChange>;
   Group: Static<typeof import('../schemas/group.ts').Group>;
   GroupChange: Static<typeof import('../schemas/group.ts').GroupChange>;
   GroupDefaults: Static<typeof import('../schemas/group.ts').GroupDefaults>;
@@ -48,6 +51,8 @@ interface Schemas {
   LogMissing: Static<typeof import('../schemas/logs.ts').LogMissing>;
   Me: Static<typeof import('../schemas/credential.ts').Me>;
   Member: Static<typeof import('../schemas/host.ts').Member>;
+  Membership: Static<typeof import('../schemas/team.ts').Membership>;
+  MembershipChange: Static<typeof import('../schemas/team-requests.ts').MembershipChange>;
   Mesh: Static<typeof import('../schemas/member.ts').Mesh>;
   MeshAuthority: Static<typeof import('../schemas/certificate.ts').MeshAuthority>;
   Move: Static<typeof import('../schemas/operation.ts').Move>;
@@ -58,6 +63,8 @@ interface Schemas {
   NetworkRequest: Static<typeof import('../schemas/network.ts').NetworkRequest>;
   NoRequest: Static<typeof import('../schemas/request.ts').NoRequest>;
   Operation: Static<typeof import('../schemas/operation.ts').Operation>;
+  OwnerChange: Static<typeof import('../schemas/team-requests.ts').OwnerChange>;
+  Ownership: Static<typeof import('../schemas/team.ts').Ownership>;
   PreheatRequest: Static<typeof import('../schemas/image-requests.ts').PreheatRequest>;
   RebalanceRequest: Static<typeof import('../schemas/move.ts').RebalanceRequest>;
   Recording: Static<typeof import('../schemas/recording.ts').Recording>;
@@ -91,6 +98,8 @@ interface Schemas {
   StackPlan: Static<typeof import('../schemas/stack.ts').StackPlan>;
   StackRequest: Static<typeof import('../schemas/stack.ts').StackRequest>;
   StackRollbackRequest: Static<typeof import('../schemas/stack.ts').StackRollbackRequest>;
+  Team: Static<typeof import('../schemas/team-requests.ts').Team>;
+  TeamChange: Static<typeof import('../schemas/team-requests.ts').TeamChange>;
   Token: Static<typeof import('../schemas/join-token.ts').Token>;
   TokenRequest: Static<typeof import('../schemas/join-token.ts').TokenRequest>;
   TrafficRequest: Static<typeof import('../schemas/app.ts').TrafficRequest>;
@@ -114,6 +123,10 @@ export interface RouteTypes {
   actOnRollout: {
     request: { params: { group: string | number; app: string | number; action: 'continue' | 'pause' | 'resume' | 'abort' }; query?: never; body?: Schemas['RolloutRequest'] };
     response: Schemas['Operation'];
+  };
+  addClusterHost: {
+    request: { params: { cluster: string | number; host: string | number }; query?: never; body?: never };
+    response: { isApproved: boolean };
   };
   addRoute: {
     request: { params: { group: string | number; app: string | number }; query?: never; body: Schemas['RouteRequest'] };
@@ -157,6 +170,10 @@ export interface RouteTypes {
   checkReferences: {
     request: { params?: never; query?: never; body?: never };
     response: { dangling: Array<{ group: string; app: string; kind: 'group' | 'cluster' | 'version' | 'file' | 'secret' | 'volume' | 'network' | 'image'; name: string }> };
+  };
+  claimName: {
+    request: { params: { team: string | number }; query?: never; body: Schemas['ClaimRequest'] };
+    response: Schemas['Ownership'];
   };
   closeShell: {
     request: { params: { container: string | number; session: string | number }; query?: never; body?: never };
@@ -226,6 +243,10 @@ export interface RouteTypes {
     request: { params: { network: string | number }; query?: never; body?: never };
     response: undefined;
   };
+  deleteOwner: {
+    request: { params: { kind: 'group' | 'namespace' | 'cluster' | 'network' | 'domain'; name: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
   deleteRecording: {
     request: { params: { recording: string | number }; query?: never; body?: never };
     response: undefined;
@@ -253,6 +274,14 @@ export interface RouteTypes {
   deleteStack: {
     request: { params: { group: string | number }; query?: { volumes?: boolean }; body?: never };
     response: Schemas['Operation'];
+  };
+  deleteTeam: {
+    request: { params: { team: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteTeamMember: {
+    request: { params: { team: string | number; user: string | number }; query?: never; body?: never };
+    response: undefined;
   };
   deleteUpstream: {
     request: { params: { host: string | number }; query?: never; body?: never };
@@ -410,6 +439,10 @@ export interface RouteTypes {
   getStack: {
     request: { params: { group: string | number }; query?: never; body?: never };
     response: Schemas['Stack'];
+  };
+  getTeam: {
+    request: { params: { team: string | number }; query?: never; body?: never };
+    response: Schemas['Team'];
   };
   getUsage: {
     request: { params?: never; query?: never; body?: never };
@@ -584,6 +617,11 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Stack']>; nextCursor?: string };
     item: Schemas['Stack'];
   };
+  listTeams: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Team']>; nextCursor?: string };
+    item: Schemas['Team'];
+  };
   listTokens: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Token']>; nextCursor?: string };
@@ -665,6 +703,14 @@ export interface RouteTypes {
     request: { params: { namespace: string | number }; query?: never; body: Schemas['NamespaceChange'] };
     response: Schemas['Namespace'];
   };
+  putTeam: {
+    request: { params: { team: string | number }; query?: never; body?: Schemas['TeamChange'] };
+    response: Schemas['Team'];
+  };
+  putTeamMember: {
+    request: { params: { team: string | number; user: string | number }; query?: never; body: Schemas['MembershipChange'] };
+    response: Schemas['Membership'];
+  };
   putUpstream: {
     request: { params: { host: string | number }; query?: never; body?: Schemas['UpstreamChange'] };
     response: Schemas['Upstream'];
@@ -690,6 +736,10 @@ export interface RouteTypes {
   rebalance: {
     request: { params?: never; query?: never; body?: Schemas['RebalanceRequest'] };
     response: Schemas['Operation'];
+  };
+  removeClusterHost: {
+    request: { params: { cluster: string | number; host: string | number }; query?: never; body?: never };
+    response: undefined;
   };
   removeContainer: {
     request: { params: { container: string | number }; query?: never; body?: never };
@@ -739,9 +789,17 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['AcmeChange'] };
     response: Schemas['AcmeSettings'];
   };
+  setGrant: {
+    request: { params: { team: string | number; cluster: string | number }; query?: never; body: Schemas['GrantChange'] };
+    response: Schemas['Grant'];
+  };
   setIngress: {
     request: { params?: never; query?: never; body?: Schemas['IngressChange'] };
     response: Schemas['Ingress'];
+  };
+  setOwner: {
+    request: { params: { kind: 'group' | 'namespace' | 'cluster' | 'network' | 'domain'; name: string | number }; query?: never; body: Schemas['OwnerChange'] };
+    response: Schemas['Ownership'];
   };
   setRolloutTraffic: {
     request: { params: { group: string | number; app: string | number }; query?: never; body: Schemas['TrafficRequest'] };
@@ -803,6 +861,7 @@ export interface RouteTypes {
 
 export const routes = {
   actOnRollout: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollout/{action}', hasBody: true, hasIdempotencyKey: true },
+  addClusterHost: { method: 'PUT', path: '/v1/clusters/{cluster}/hosts/{host}' },
   addRoute: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes', hasBody: true, hasIdempotencyKey: true },
   attachShell: { method: 'GET', path: '/v1/containers/{container}/shells/{session}/stream' },
   cancelDrain: { method: 'DELETE', path: '/v1/hosts/{host}/drain' },
@@ -814,6 +873,7 @@ export const routes = {
   changeShellSettings: { method: 'PATCH', path: '/v1/shell-settings', hasBody: true },
   checkNetwork: { method: 'GET', path: '/v1/network-checks' },
   checkReferences: { method: 'GET', path: '/v1/reference-checks' },
+  claimName: { method: 'POST', path: '/v1/teams/{team}/claims', hasBody: true, hasIdempotencyKey: true },
   closeShell: { method: 'DELETE', path: '/v1/containers/{container}/shells/{session}' },
   collectImages: { method: 'POST', path: '/v1/images/collect', hasBody: true, hasIdempotencyKey: true },
   createCredential: { method: 'POST', path: '/v1/credentials', hasBody: true, hasIdempotencyKey: true },
@@ -831,6 +891,7 @@ export const routes = {
   deleteImage: { method: 'DELETE', path: '/v1/repositories/{repository}/images/{reference}' },
   deleteLogForward: { method: 'DELETE', path: '/v1/log-forwards/{forward}' },
   deleteNetwork: { method: 'DELETE', path: '/v1/networks/{network}' },
+  deleteOwner: { method: 'DELETE', path: '/v1/owners/{kind}/{name}' },
   deleteRecording: { method: 'DELETE', path: '/v1/recordings/{recording}' },
   deleteRepository: { method: 'DELETE', path: '/v1/repositories/{repository}' },
   deleteRoute: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
@@ -838,6 +899,8 @@ export const routes = {
   deleteSnapshot: { method: 'DELETE', path: '/v1/groups/{group}/snapshots/{snapshot}' },
   deleteSnapshotSchedule: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}/schedule' },
   deleteStack: { method: 'DELETE', path: '/v1/stacks/{group}' },
+  deleteTeam: { method: 'DELETE', path: '/v1/teams/{team}' },
+  deleteTeamMember: { method: 'DELETE', path: '/v1/teams/{team}/members/{user}' },
   deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{host}' },
   deleteVersion: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
   deleteVolume: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}' },
@@ -878,6 +941,7 @@ export const routes = {
   getService: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/service' },
   getShellSettings: { method: 'GET', path: '/v1/shell-settings' },
   getStack: { method: 'GET', path: '/v1/stacks/{group}' },
+  getTeam: { method: 'GET', path: '/v1/teams/{team}' },
   getUsage: { method: 'GET', path: '/v1/usage' },
   getVersion: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
   getVolume: { method: 'GET', path: '/v1/groups/{group}/volumes/{volume}' },
@@ -914,6 +978,7 @@ export const routes = {
   listSnapshotSchedules: { method: 'GET', path: '/v1/snapshot-schedules' },
   listSnapshots: { method: 'GET', path: '/v1/snapshots' },
   listStacks: { method: 'GET', path: '/v1/stacks' },
+  listTeams: { method: 'GET', path: '/v1/teams' },
   listTokens: { method: 'GET', path: '/v1/tokens' },
   listTransfers: { method: 'GET', path: '/v1/transfers' },
   listUpstreams: { method: 'GET', path: '/v1/upstreams' },
@@ -933,12 +998,15 @@ export const routes = {
   putGroup: { method: 'PUT', path: '/v1/groups/{group}', hasBody: true },
   putLogForward: { method: 'PUT', path: '/v1/log-forwards/{forward}', hasBody: true },
   putNamespace: { method: 'PUT', path: '/v1/namespaces/{namespace}', hasBody: true },
+  putTeam: { method: 'PUT', path: '/v1/teams/{team}', hasBody: true },
+  putTeamMember: { method: 'PUT', path: '/v1/teams/{team}/members/{user}', hasBody: true },
   putUpstream: { method: 'PUT', path: '/v1/upstreams/{host}', hasBody: true },
   readAppLogs: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/logs' },
   readContainerLogs: { method: 'GET', path: '/v1/containers/{container}/logs' },
   readRecording: { method: 'GET', path: '/v1/recordings/{recording}' },
   readRunLogs: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/runs/{run}/logs' },
   rebalance: { method: 'POST', path: '/v1/rebalance', hasBody: true, hasIdempotencyKey: true },
+  removeClusterHost: { method: 'DELETE', path: '/v1/clusters/{cluster}/hosts/{host}' },
   removeContainer: { method: 'DELETE', path: '/v1/containers/{container}' },
   removeHost: { method: 'DELETE', path: '/v1/hosts/{host}' },
   resetVolume: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/reset', hasBody: true, hasIdempotencyKey: true },
@@ -951,7 +1019,9 @@ export const routes = {
   rollbackStack: { method: 'POST', path: '/v1/stacks/{group}/rollback', hasBody: true, hasIdempotencyKey: true },
   scale: { method: 'PATCH', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}', hasBody: true },
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
+  setGrant: { method: 'PUT', path: '/v1/teams/{team}/grants/{cluster}', hasBody: true },
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
+  setOwner: { method: 'PUT', path: '/v1/owners/{kind}/{name}', hasBody: true },
   setRolloutTraffic: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/rollout/traffic', hasBody: true },
   setSecret: { method: 'PUT', path: '/v1/groups/{group}/secrets/{secret}', hasBody: true },
   setSnapshotSchedule: { method: 'PUT', path: '/v1/groups/{group}/volumes/{volume}/schedule', hasBody: true },

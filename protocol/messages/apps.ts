@@ -266,7 +266,6 @@ export const apps = {
   'apps.field-unknown-capability':
     '"{value}" is not a Linux capability; use ALL or a name from capabilities(7), such as NET_ADMIN',
   'apps.field-option-syntax': '"{value}" is invalid; expected {syntax}',
-  'apps.field-host-access': 'gives access to the host, which needs the permission container.host-access',
   'apps.field-reserved-label': 'labels that start with "{prefix}" are reserved for Shoal',
   'apps.field-path-parent': 'must not contain ".."',
   'apps.field-path-root': 'must include a file name',

@@ -31,6 +31,7 @@ import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
 import { snapshots } from './snapshots.ts';
 import { stacks } from './stacks.ts';
+import { teams } from './teams.ts';
 import { terminal } from './terminal.ts';
 import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
@@ -68,6 +69,7 @@ export const english = {
   ...logs,
   ...integrity,
   ...jobs,
+  ...teams,
   ...terminal,
   ...metrics,
   ...autoscaling,

@@ -18,6 +18,7 @@ import { runCommands } from './run-request.ts';
 import { secretCommands } from './secret.ts';
 import { snapshotCommands } from './snapshot.ts';
 import { stackCommands } from './stack.ts';
+import { teamCommands } from './team-requests.ts';
 import { volumeCommands } from './volume.ts';
 
 /** A change to the desired state. The API turns each write request into one command, and the record's steward accepts or refuses it. */
@@ -30,6 +31,7 @@ export const Command = Type.Union([
   ...stackCommands,
   ...runCommands,
   ...clusterCommands,
+  ...teamCommands,
   ...hostCommands,
   ...moveCommands,
   ...memberCommands,

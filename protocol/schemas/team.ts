@@ -38,7 +38,14 @@ export type OwnedKind = Type.Static<typeof OwnedKind>;
 
 /** Says which team owns one thing. */
 export const Ownership = Type.Object(
-  { kind: OwnedKind, name: Type.String({ minLength: 1, maxLength: 253 }), team: Name, createdAt: Timestamp },
+  {
+    kind: OwnedKind,
+    name: Type.String({ minLength: 1, maxLength: 253 }),
+    team: Name,
+    createdAt: Timestamp,
+    /** When a team took the name while it was free. Absent if a mesh admin assigned it. */
+    claimedAt: Type.Optional(Timestamp),
+  },
   { $id: 'Ownership' },
 );
 export type Ownership = Type.Static<typeof Ownership>;

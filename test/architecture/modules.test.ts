@@ -31,6 +31,7 @@ const moduleOrder = [
   'autoscaling',
   'stacks',
   'integrity',
+  'teams',
   'daemon',
 ];
 

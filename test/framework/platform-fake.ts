@@ -19,6 +19,7 @@ import { composeImageOperation, type ObservedHost } from '../../agent/images/cor
 import type { NetworkService } from '../../agent/network/core/network-state.ts';
 import { createNetworkApi } from '../../agent/network/create-api.ts';
 import { listSecrets } from '../../agent/secrets/core/secrets.ts';
+import { listTeams } from '../../agent/teams/core/list-teams.ts';
 import type { ShellPlatform } from '../../agent/terminal/api.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
@@ -248,6 +249,7 @@ export class FakePlatform implements Platform {
   networks = this.#network.networks;
   services = this.#network.services;
   service = this.#network.service;
+  teams: Platform['teams'] = (isSelected) => listTeams(this.world, isSelected);
   danglingReferences: Platform['danglingReferences'] = () => [];
   checkNetwork = this.#network.checkNetwork;
 

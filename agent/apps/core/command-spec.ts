@@ -20,5 +20,7 @@ export function specOfCommand(command: SpecCommand, view: CatalogView): VersionS
     command.kind === 'app.deploy'
       ? (command.version ?? deployment?.version ?? latestVersion(view, app)?.number)
       : (command.to ?? (deployment && earlierVersion(deployment)));
-  return number === undefined ? undefined : readVersion(view, app, number)?.spec;
+  const version = number === undefined ? undefined : readVersion(view, app, number);
+  const mayUseLatest = command.kind === 'app.deploy' && command.version === undefined;
+  return (version ?? (mayUseLatest ? latestVersion(view, app) : undefined))?.spec;
 }

@@ -21,7 +21,6 @@ import { compareText } from '../../lib/core/order.ts';
 import { appRecords } from '../records.ts';
 import { activeApp, createApp, readApp, refusePolicy } from './apps.ts';
 import { alsoSetAutoscale, refuseAutoscale, refuseOutsideRange, replicasUnder } from './autoscale-policy.ts';
-import { refuseHostAccess } from './container-options.ts';
 import { withCronChange } from './cron/policy.ts';
 import { deployJob, hasNoReplicas, refuseJobSettings } from './job-deployments.ts';
 import { operationKindName } from './messages.ts';
@@ -57,7 +56,7 @@ export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, cont
     ...picked,
     app: command.mode === undefined ? withImpliedMode(picked.app, picked.version) : picked.app,
   };
-  const forbidden = refuseHostAccess(chosen.version, context.actor) ?? refuseJobSettings(chosen.app, chosen.version);
+  const forbidden = refuseJobSettings(chosen.app, chosen.version);
   if (forbidden !== undefined) return forbidden;
   const current = found.app.deployments.find(({ cluster }) => cluster === command.cluster);
   const { autoscale = current?.autoscale ?? null } = command;

@@ -18,7 +18,6 @@ import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import { resolvedSpec } from '../../placement/core/resolved-spec.ts';
 import { appRecords, versionRecords } from '../records.ts';
 import { activeApp } from './apps.ts';
-import { refuseHostAccess } from './container-options.ts';
 import { storeSpec } from './extra-containers.ts';
 import { fitsAppFileLimits } from './files.ts';
 import { readGroup, readGroupDefaults } from './groups.ts';
@@ -163,8 +162,6 @@ export function createVersion(
   if (!found.ok) return found;
   const chosen = nextVersion(view, found.app, command, context);
   if (!chosen.ok) return chosen;
-  const forbidden = refuseHostAccess(chosen.version, context.actor);
-  if (forbidden !== undefined) return forbidden;
   const key = appRecords.key(command.group, command.app);
   const writes = chosen.writes.length === 0 ? [] : [{ key, value: chosen.app }, ...chosen.writes];
   const primaryKey = versionRecords.key(command.group, command.app, chosen.version.number);

@@ -1,4 +1,5 @@
 import { formatMessage } from '../../../protocol/messages/message.ts';
+import { isReservedForOther } from '../../../protocol/private-cluster.ts';
 import { isJob } from '../../../protocol/run-state.ts';
 import type { Move } from '../../../protocol/schemas/operation.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
@@ -90,6 +91,9 @@ function mayMove(
 ): boolean {
   const isAlike = (rules.spread ?? []).every(({ label }) => from[label] === to[label]);
   const affinity = affinityLimits(rules, (app) => ({ running: countOf(app), held: 0 }));
-  const isSuitable = match(to, rules.constraints).ok && platformMismatch(to, rules.platforms) === undefined;
+  const isSuitable =
+    !isReservedForOther(to, rules.cluster) &&
+    match(to, rules.constraints).ok &&
+    platformMismatch(to, rules.platforms) === undefined;
   return isAlike && isSuitable && affinity.every(({ slots }) => slots > 0);
 }

@@ -4,8 +4,16 @@ import type { Message } from '../../../protocol/messages/message.ts';
 import type { AdmitCommand } from '../../../protocol/schemas/admission.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Event } from '../../../protocol/schemas/event.ts';
-import type { Resource } from './permission.ts';
-import { type Accepted, type CatalogView, type DecideContext, refuseOversizedWrites, type Verdict } from './verdict.ts';
+import type { Actor, Resource } from './permission.ts';
+import {
+  type Accepted,
+  type CatalogView,
+  type DecideContext,
+  type Refused,
+  refuseOversizedWrites,
+  type Verdict,
+  type Write,
+} from './verdict.ts';
 
 /** A command of the API, or one that only members send. */
 export type AnyCommand = Command | AdmitCommand;
@@ -68,11 +76,22 @@ export function defineDirectCommand<K extends AnyCommand['kind']>(
   return { kind, ...basics };
 }
 
+/** Rules that apply to the commands of all modules. The `teams` module provides them. */
+export interface CommandGuard {
+  /** Returns the keys that `refuse` reads and the steward may not have received yet. */
+  references(command: AnyCommand, resource: Resource, view: CatalogView): readonly string[];
+  refuse(command: AnyCommand, resource: Resource, view: CatalogView, actor: Actor): Refused | undefined;
+  /** Returns writes to add to an accepted command. */
+  extraWrites(command: AnyCommand, view: CatalogView, context: DecideContext): readonly Write[];
+}
+
 /** Looks up the definitions of all modules' commands by kind. */
 export class CommandTable {
   readonly #definitions: ReadonlyMap<string, CommandDefinition>;
+  readonly #guard: CommandGuard;
 
-  constructor(definitions: readonly CommandDefinition[]) {
+  constructor(definitions: readonly CommandDefinition[], guard: CommandGuard) {
+    this.#guard = guard;
     this.#definitions = new Map(definitions.map((definition) => [definition.kind, definition]));
   }
 
@@ -89,9 +108,28 @@ export class CommandTable {
     return steward;
   }
 
+  /** Returns the keys of the records that are sent to the steward with a command. */
+  referencesOf(command: AnyCommand, view: CatalogView): readonly string[] {
+    const resource = this.definitionOf(command).resource(command);
+    return [
+      ...new Set([...this.rulesOf(command).references(command), ...this.#guard.references(command, resource, view)]),
+    ];
+  }
+
+  /** Returns why the guard refuses a command, if it does. */
+  refusalOf(command: AnyCommand, view: CatalogView, actor: Actor): Refused | undefined {
+    return this.#guard.refuse(command, this.definitionOf(command).resource(command), view, actor);
+  }
+
   /** Decides a command, and refuses it if one of its writes is too large for the catalog. */
   decide(command: AnyCommand, view: CatalogView, context: DecideContext): Verdict {
-    return refuseOversizedWrites(this.rulesOf(command).decide(command, view, context));
+    const verdict =
+      this.refusalOf(command, view, context.actor) ?? this.rulesOf(command).decide(command, view, context);
+    if (!verdict.ok) return verdict;
+    return refuseOversizedWrites({
+      ...verdict,
+      writes: [...verdict.writes, ...this.#guard.extraWrites(command, view, context)],
+    });
   }
 
   eventOf(command: AnyCommand, hostName: HostNames): CommandEvent {

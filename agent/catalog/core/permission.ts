@@ -7,6 +7,8 @@ export interface Actor {
   readonly id: string;
   readonly role: Role;
   readonly teams?: readonly RoleInTeam[];
+  /** The team that the request has chosen as the owner of new names. It gives no permission. */
+  readonly chosenTeam?: string;
   /** Restricts a token to pulling, pushing and deleting images. */
   readonly scope?: 'registry';
   /** Revision of the actor's credential. A credential that is recreated under the same name has a different one. */

@@ -1,7 +1,9 @@
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { privateSelector } from '../../../protocol/private-cluster.ts';
 import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import { ownerOf } from '../../access/core/access.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { clusterRecords } from '../records.ts';
 import { validateConstraints } from './constraints.ts';
@@ -23,7 +25,8 @@ export function putCluster(command: CommandOf<'cluster.put'>, view: CatalogView,
   const cluster: Cluster = {
     ...(before ?? { name: command.cluster, createdAt: timestamp(context) }),
     ...(command.description === undefined ? {} : { description: command.description }),
-    selector: command.selector,
+    selector:
+      ownerOf(view, 'cluster', command.cluster) === undefined ? command.selector : privateSelector(command.cluster),
   };
   return { ok: true, writes: [{ key, value: cluster }], body: cluster, primaryKey: key };
 }

@@ -1,8 +1,10 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/private-cluster.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { HostIntent } from '../../../protocol/schemas/host.ts';
+import { ownerOf } from '../../access/core/access.ts';
 import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { sortedByKey } from '../../lib/core/order.ts';
 import { hostIntentRecords } from '../records.ts';
@@ -26,6 +28,8 @@ export function setHost(command: CommandOf<'host.set'>, view: CatalogView): Verd
     });
     return refuse('conflict', message, [{ pointer: '/cordoned', detail: msg('hosts.field-draining') }]);
   }
+  if (command.labels?.[PRIVATE_CLUSTER_LABEL] !== undefined)
+    return refuse('invalid-request', msg('teams.private-label'));
   const [detected] =
     Object.entries(command.labels ?? {}).find(([label, value]) => value !== null && DETECTED_LABELS.has(label)) ?? [];
   if (detected !== undefined) {
@@ -53,6 +57,12 @@ export function setHost(command: CommandOf<'host.set'>, view: CatalogView): Verd
 /** Returns what operators have set for a host. By default it has no labels and is not cordoned. */
 export const intentOf = (view: Pick<CatalogView, 'get'>, hostId: HostId): HostIntent =>
   view.get(hostIntentRecords.key(hostId)) ?? { hostId, labels: {}, cordoned: false };
+
+/** Checks whether a team may keep data on a host: the host is in no private cluster, or in one of that team. */
+export function mayUseHost(view: Pick<CatalogView, 'get'>, team: string | undefined, hostId: HostId): boolean {
+  const cluster = intentOf(view, hostId).labels[PRIVATE_CLUSTER_LABEL];
+  return cluster === undefined || ownerOf(view, 'cluster', cluster) === team;
+}
 
 /** Removes a host from the mesh permanently. Unless forced, the host must have been drained and not uncordoned since. */
 export function removeHost(command: CommandOf<'host.remove'>, view: CatalogView, context: DecideContext): Verdict {

@@ -43,7 +43,7 @@ export interface MeshConditions {
    */
   readonly unseenMs: number | undefined;
   /** Returns whether a container must move to another host because of a drain or a rebalance. */
-  readonly mustLeave: (container: Pick<PlacedContainer, 'id' | 'hostId'>) => boolean;
+  readonly mustLeave: (container: Pick<PlacedContainer, 'id' | 'hostId' | 'cluster'>) => boolean;
   /** Returns whether new containers may start on a host, which must be neither cordoned nor draining. */
   readonly takesContainers: (hostId: HostId) => boolean;
 }

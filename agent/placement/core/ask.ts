@@ -1,6 +1,7 @@
 import { type HostId, newId, type ReservationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
+import { isReservedForOther } from '../../../protocol/private-cluster.ts';
 import type { PublishedPort } from '../../../protocol/schemas/host.ts';
 import { REFUSAL_DETAIL_MAX, type Refusal, type RefusalRule } from '../../../protocol/schemas/operation.ts';
 import { formatBytesRoundedDown } from '../../../protocol/units.ts';
@@ -173,6 +174,7 @@ function hostWideLimit(requirement: Requirement, facts: HostFacts): Limit | unde
   if (facts.isCordoned && requirement.hasVolumesHere !== true) return never('cordoned', msg('placement.cordoned'));
   const address = missingAddress(requirement.ports, facts.addresses);
   if (address !== undefined) return never('constraint', msg('placement.address-missing', { address }));
+  if (isReservedForOther(facts.labels, requirement.cluster)) return never('not-in-cluster', msg('teams.host-private'));
   const matched = match(facts.labels, requirement.constraints);
   if (!matched.ok) return never('constraint', matched.detail);
   const { hasImage, diskFreeBytes = PULL_FREE_BYTES_MIN } = facts;

@@ -1,6 +1,7 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
+import { isReservedForOther } from '../../../protocol/private-cluster.ts';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import { REFUSAL_DETAIL_MAX, type Refusal, type RefusalRule } from '../../../protocol/schemas/operation.ts';
@@ -97,6 +98,7 @@ export function refuseAsUnsuitable(
   { cluster, constraints, platforms, extraPlatforms = {} }: Requirement,
   selector: HostLimits['selector'],
 ): Refusal | undefined {
+  if (isReservedForOther(host.labels, cluster)) return refusal(host, 'not-in-cluster', msg('teams.host-private'));
   const inCluster = match(host.labels, selector);
   if (!inCluster.ok)
     return refusal(host, 'not-in-cluster', msg('placement.not-in-cluster', { cluster, mismatch: inCluster.detail }));

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { refuseHostAccess } from '../../../agent/apps/core/container-options.ts';
 import { validateSpec } from '../../../agent/apps/core/validate-spec.ts';
+import { commandTable } from '../../../agent/daemon/modules.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import { World } from '../../framework/model-world.ts';
 
 type Options = Partial<VersionSpec>;
 const specWith = (options: Options): VersionSpec => ({ image: 'nginx', memoryBytes: 2 ** 26, ...options });
@@ -40,7 +41,11 @@ describe('container options', () => {
 
 describe('access to the host', () => {
   const refusal = (options: Options, role: 'admin' | 'guest') =>
-    refuseHostAccess({ group: 'shop', app: 'web', spec: specWith(options) }, { id: 'someone', role });
+    commandTable.refusalOf(
+      { kind: 'version.create', group: 'shop', app: 'web', spec: specWith(options) },
+      new World(),
+      { id: 'someone', role },
+    );
 
   it.each<Options>([
     { binds: ['/etc:/etc:ro'] },

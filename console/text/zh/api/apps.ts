@@ -241,7 +241,6 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.field-hidden-value': '“{value}”是访客看到的占位符；请填写真实的值，或以管理员身份导出配置',
   'apps.field-unknown-capability': '“{value}”不是 Linux 能力；请使用 ALL 或 capabilities(7) 中的名称，例如 NET_ADMIN',
   'apps.field-option-syntax': '“{value}”无效，应为 {syntax}',
-  'apps.field-host-access': '此选项可访问主机，需要 container.host-access 权限',
   'apps.field-reserved-label': '以“{prefix}”开头的标签由 Shoal 保留',
   'apps.field-path-parent': '不能包含“..”',
   'apps.field-path-root': '必须包含文件名',

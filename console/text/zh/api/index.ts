@@ -32,6 +32,7 @@ import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
 import { snapshots } from './snapshots.ts';
 import { stacks } from './stacks.ts';
+import { teams } from './teams.ts';
 import { terminal } from './terminal.ts';
 import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
@@ -69,6 +70,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...logs,
   ...integrity,
   ...jobs,
+  ...teams,
   ...terminal,
   ...metrics,
   ...autoscaling,

@@ -1,0 +1,99 @@
+import { extrasWithPointers } from '../../../protocol/extra-containers.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import { ownerOf } from '../../access/core/access.ts';
+import { type CatalogView, type Refused, refuse } from '../../catalog/core/verdict.ts';
+import { labelled } from '../../network/core/networks.ts';
+import { networkRecords } from '../../network/records.ts';
+import { volumeRecords } from '../../volumes/records.ts';
+import { FIRST_UNPRIVILEGED_PORT, refuseUngranted } from './grants.ts';
+
+/** Whose spec it is and where it will run. A version that is only stored has no cluster. */
+interface SpecTarget {
+  readonly team: string;
+  readonly group: string;
+  readonly cluster?: string | undefined;
+}
+
+/** Returns the fields with which a container could take control of its host, or read other containers' data. */
+function hostAccessFields(spec: Omit<VersionSpec, 'files'>): string[] {
+  const { binds = [], capAdd = [], devices = [], securityOpt = [], ulimits = [] } = spec;
+  const used = {
+    binds: binds.length > 0,
+    capAdd: capAdd.length > 0,
+    devices: devices.length > 0,
+    gpus: spec.gpus !== undefined,
+    ipc: spec.ipc === 'host',
+    networkMode: spec.networkMode === 'host',
+    pid: spec.pid !== undefined,
+    privileged: spec.privileged === true,
+    runtime: spec.runtime !== undefined,
+    securityOpt: securityOpt.some((option) => !option.startsWith('no-new-privileges')),
+    // A real-time process can starve the agent.
+    ulimits: ulimits.some((limit) => limit.startsWith('rtprio=')),
+  };
+  return Object.entries(used).flatMap(([field, isUsed]) => (isUsed ? field : []));
+}
+
+const pointersWhere = <T>(
+  items: readonly T[] | undefined,
+  pointer: string,
+  isSelected: (item: T) => boolean,
+): string[] => (items ?? []).flatMap((item, index) => (isSelected(item) ? `${pointer}/${index}` : []));
+
+/** Refuses a spec that names another team's network or app, or that needs a grant which the team lacks. */
+export function refuseSpec(view: CatalogView, spec: VersionSpec, target: SpecTarget): Refused | undefined {
+  const containers = [{ extra: spec, pointer: '/spec' }, ...extrasWithPointers(spec)];
+  const hostAccess = containers.flatMap(({ extra, pointer }) =>
+    hostAccessFields(extra).map((field) => `${pointer}/${field}`),
+  );
+  const lowPorts = pointersWhere(
+    spec.ports,
+    '/spec/ports',
+    ({ host }) => host !== undefined && host < FIRST_UNPRIVILEGED_PORT,
+  );
+  const macvlans = pointersWhere(spec.networks, '/spec/networks', ({ name }) => isMacvlan(view, name));
+  const shares = containers.flatMap(({ extra, pointer }) =>
+    pointersWhere(
+      extra.volumes,
+      `${pointer}/volumes`,
+      ({ name }) => view.get(volumeRecords.key(target.group, name))?.nfs !== undefined,
+    ),
+  );
+  return (
+    refuseForeignNames(view, spec, target) ??
+    refuseUngranted(view, target, 'host-access', hostAccess) ??
+    refuseUngranted(view, target, 'low-ports', lowPorts) ??
+    refuseUngranted(view, target, 'macvlan', macvlans) ??
+    refuseUngranted(view, target, 'nfs', shares)
+  );
+}
+
+const isMacvlan = (view: CatalogView, name: string): boolean =>
+  view.get(networkRecords.key(name))?.macvlan !== undefined;
+
+/** Another team's network gets the same error as one that does not exist. */
+function refuseForeignNames(
+  view: CatalogView,
+  { networks = [], affinity = [] }: VersionSpec,
+  { team, group }: SpecTarget,
+): Refused | undefined {
+  const fieldErrors = [
+    ...networks.flatMap(({ name }, index) => {
+      const owner = ownerOf(view, 'network', name);
+      // An interface can have only one macvlan network, so teams with the grant share those of the mesh admins.
+      if (name === 'default' || owner === team || (owner === undefined && isMacvlan(view, name))) return [];
+      return { pointer: `/spec/networks/${index}/name`, detail: msg('network.field-unknown', { name }) };
+    }),
+    ...affinity.flatMap(({ app }, index) => {
+      const other = app.includes('/') ? app.slice(0, app.indexOf('/')) : group;
+      if (other === group || ownerOf(view, 'group', other) === team) return [];
+      return {
+        pointer: `/spec/affinity/${index}/app`,
+        detail: msg('teams.field-foreign-group', { group: other, team }),
+      };
+    }),
+  ];
+  if (fieldErrors.length === 0) return undefined;
+  return refuse('invalid-request', msg('apps.invalid-spec', { errors: labelled(fieldErrors) }), fieldErrors);
+}

@@ -1,0 +1,156 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { privateSelector } from '../../../protocol/private-cluster.ts';
+import { may, ownerOf } from '../../access/core/access.ts';
+import { ownerRecords } from '../../access/records.ts';
+import { specOfCommand } from '../../apps/core/command-spec.ts';
+import { appRecords, groupRecords, versionRecords } from '../../apps/records.ts';
+import type { AnyCommand, CommandGuard } from '../../catalog/core/command.ts';
+import type { Actor } from '../../catalog/core/permission.ts';
+import { type CatalogView, type Refused, refuse, timestamp } from '../../catalog/core/verdict.ts';
+import { mayUseHost } from '../../hosts/core/hosts.ts';
+import { canonicalJson } from '../../lib/core/canonical-json.ts';
+import { networkRecords } from '../../network/records.ts';
+import { grantRecords, hostRequestRecords } from '../records.ts';
+import { refuseRoute } from './check-route.ts';
+import { refuseSpec } from './check-spec.ts';
+import { claimantsOf, namedBy } from './claims.ts';
+import { refuseUngranted } from './grants.ts';
+import { domainOf, ownerWrite } from './names.ts';
+import { refuseWithHosts } from './transfers.ts';
+
+/** How many grants are sent to the steward with a command that names no cluster. */
+const GRANTS_SENT_MAX = 16;
+
+/** Keeps every command within its team. Stewards, dry runs and stack plans all apply it. */
+export const isolationGuard: CommandGuard = {
+  references(command, resource, view) {
+    const named = namedBy(resource);
+    if (named === undefined) return [];
+    const team = ownerOf(view, named.kind, named.name);
+    const cluster = 'cluster' in command ? command.cluster : undefined;
+    const keys = [ownerRecords.key(named.kind, named.name), ...(cluster ? [ownerRecords.key('cluster', cluster)] : [])];
+    if (team === undefined) return keys;
+    const networks = ('spec' in command && command.spec?.networks) || [];
+    const domain =
+      command.kind === 'route.put' && command.host !== undefined ? domainOf(view, command.host) : undefined;
+    return [
+      ...keys,
+      ...networks.flatMap(({ name }) => [ownerRecords.key('network', name), networkRecords.key(name)]),
+      ...(domain ? [ownerRecords.key('domain', domain.name)] : []),
+      ...(cluster
+        ? [grantRecords.key(team, cluster)]
+        : view
+            .list(grantRecords.prefix(team))
+            .slice(0, GRANTS_SENT_MAX)
+            .map(({ key }) => key)),
+    ];
+  },
+
+  refuse(command, resource, view, actor) {
+    const named = namedBy(resource);
+    if (named === undefined) return undefined;
+    // In a dry run, a free name has not been claimed.
+    const team = ownerOf(view, named.kind, named.name) ?? claimantsOf(actor, named.kind)[0];
+    const refused = refuseForAnyone(command, view, team, actor);
+    return refused !== undefined || actor.role === 'admin' ? refused : refuseForTeam(command, view, team ?? '', actor);
+  },
+
+  extraWrites(command, view, context) {
+    if (command.kind === 'cluster.delete') {
+      // A later cluster with this name must not inherit them.
+      return [...view.list(grantRecords.prefix()), ...view.list(hostRequestRecords.prefix(command.cluster))].flatMap(
+        ({ key, value }) => (value.cluster === command.cluster ? { key, value: undefined } : []),
+      );
+    }
+    if (command.kind !== 'network.create' || ownerOf(view, 'network', command.network) !== undefined) return [];
+    // Only the plan of a stack gets here, because a real command has claimed the name. Its services must be able to join.
+    const [team] = claimantsOf(context.actor, 'network');
+    return team === undefined
+      ? []
+      : [ownerWrite({ kind: 'network', name: command.network, team, createdAt: timestamp(context) })];
+  },
+};
+
+/** Protects private clusters and their hosts. These rules also bind mesh admins. */
+function refuseForAnyone(
+  command: AnyCommand,
+  view: CatalogView,
+  team: string | undefined,
+  actor: Actor,
+): Refused | undefined {
+  const refuseHost = (hostId: HostId | undefined) =>
+    hostId === undefined || mayUseHost(view, team, hostId) ? undefined : refuse('conflict', msg('teams.host-reserved'));
+  switch (command.kind) {
+    case 'app.deploy': {
+      const { cluster, group } = command;
+      const owner = ownerOf(view, 'cluster', cluster);
+      if (owner === undefined || owner === team) return undefined;
+      if (may(actor, 'read', { type: 'cluster', cluster }, view).ok)
+        return refuse('conflict', msg('teams.cluster-private', { cluster, team: owner, group }));
+      return refuse('not-found', msg('apps.cluster-not-found', { cluster }), [
+        { pointer: '/cluster', detail: msg('apps.field-no-cluster', { cluster }) },
+      ]);
+    }
+    case 'cluster.put': {
+      const { cluster, selector } = command;
+      if (
+        team === undefined ||
+        selector.length === 0 ||
+        canonicalJson(selector) === canonicalJson(privateSelector(cluster))
+      )
+        return undefined;
+      return refuse('invalid-request', msg('teams.private-selector', { cluster }));
+    }
+    case 'cluster.delete':
+      return refuseWithHosts(view, command.cluster);
+    case 'volume.create':
+      return refuseHost(command.hostId ?? command.plannedHostId);
+    case 'volume.move':
+    case 'volume.reset':
+    case 'snapshot.restore':
+      return refuseHost(command.toHostId);
+    default:
+      return undefined;
+  }
+}
+
+function refuseForTeam(command: AnyCommand, view: CatalogView, team: string, actor: Actor): Refused | undefined {
+  switch (command.kind) {
+    case 'version.create':
+      return refuseSpec(view, command.spec, { team, group: command.group });
+    case 'app.deploy':
+    case 'app.rollback': {
+      const spec = specOfCommand(command, view);
+      return spec && refuseSpec(view, spec, { ...command, team });
+    }
+    case 'app.scale':
+    case 'app.restart':
+    case 'autoscale.set': {
+      const { group, app, cluster } = command;
+      const deployment = view.get(appRecords.key(group, app))?.deployments.find((each) => each.cluster === cluster);
+      if (deployment === undefined || (command.kind === 'app.scale' && command.replicas <= deployment.replicas))
+        return undefined;
+      const spec = view.get(versionRecords.key(group, app, deployment.version))?.spec;
+      return spec && refuseSpec(view, spec, { team, group, cluster });
+    }
+    case 'route.put':
+      return refuseRoute(view, command, team);
+    case 'network.create':
+      return refuseUngranted(view, { team }, 'macvlan', command.macvlan ? ['/macvlan'] : []);
+    case 'volume.create':
+      return refuseUngranted(view, { team }, 'nfs', command.nfs ? ['/nfs'] : []);
+    case 'group.put':
+    case 'group.delete': {
+      // Those whose shells are recorded must not be able to turn that off.
+      const before = view.get(groupRecords.key(command.group))?.recordShells ?? null;
+      const after = command.kind === 'group.put' ? command.recordShells : null;
+      if (after === undefined || after === before) return undefined;
+      return may(actor, 'team.put', { type: 'team', team }, view).ok
+        ? undefined
+        : refuse('forbidden', msg('teams.recording-setting'));
+    }
+    default:
+      return undefined;
+  }
+}

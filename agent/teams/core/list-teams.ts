@@ -1,0 +1,49 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/private-cluster.ts';
+import type { Team } from '../../../protocol/schemas/team-requests.ts';
+import { ownerOf } from '../../access/core/access.ts';
+import { membershipRecords, ownerRecords, teamRecords } from '../../access/records.ts';
+import type { KeyPrefix } from '../../catalog/core/record-kind.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { activeMember } from '../../hosts/core/members.ts';
+import { hostIntentRecords } from '../../hosts/records.ts';
+import { grantRecords, hostRequestRecords } from '../records.ts';
+import { teamOwnerOf } from './teams.ts';
+
+/** Lists the selected teams as the API returns them. It reads each record kind once, however many teams there are. */
+export function listTeams(view: CatalogView, isSelected: (team: string) => boolean): Team[] {
+  const valuesOf = <T>(prefix: KeyPrefix<T>) => view.list(prefix).map(({ value }) => value);
+  const byTeam = <T extends { team: string }>(prefix: KeyPrefix<T>) =>
+    Map.groupBy(valuesOf(prefix), ({ team }) => team);
+  const members = byTeam(membershipRecords.prefix());
+  const owned = byTeam(ownerRecords.prefix());
+  const grants = byTeam(grantRecords.prefix());
+  const hosts = Map.groupBy(privateHosts(view), ({ cluster }) => ownerOf(view, 'cluster', cluster));
+  return valuesOf(teamRecords.prefix())
+    .filter(({ name }) => isSelected(name))
+    .map((record) => {
+      const { owner: _recorded, ...team } = record;
+      const owner = teamOwnerOf(record, members.get(team.name) ?? []);
+      return {
+        ...team,
+        ...(owner && { owner }),
+        members: members.get(team.name) ?? [],
+        owned: owned.get(team.name) ?? [],
+        grants: grants.get(team.name) ?? [],
+        hosts: hosts.get(team.name) ?? [],
+      };
+    });
+}
+
+/** Lists the hosts of all private clusters, then the requested ones. */
+export function privateHosts(view: CatalogView): Team['hosts'] {
+  const approved = view.list(hostIntentRecords.prefix()).flatMap(({ value: { hostId, labels } }) => {
+    const cluster = labels[PRIVATE_CLUSTER_LABEL];
+    return cluster === undefined ? [] : { cluster, hostId: hostId as HostId, isApproved: true };
+  });
+  const requested = view.list(hostRequestRecords.prefix()).map(({ value }) => ({ ...value, isApproved: false }));
+  return [...approved, ...requested].flatMap((host) => {
+    const found = activeMember(view, host.hostId);
+    return found.ok ? { ...host, hostName: found.member.name } : [];
+  });
+}

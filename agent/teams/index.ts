@@ -1,0 +1,54 @@
+import type { AccessServices } from '../access/index.ts';
+import { catalogViewOf } from '../catalog/catalog.ts';
+import type { CommandTable } from '../catalog/core/command.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { HostsServices } from '../hosts/index.ts';
+import type { TeamsApi } from './api.ts';
+import { type ClaimSettlerDeps, createClaimSettler } from './claim-settler.ts';
+import { teamCommands } from './commands.ts';
+import { claimedBy } from './core/claims.ts';
+import { listTeams } from './core/list-teams.ts';
+import { recordUsedNames } from './core/names.ts';
+import { checkAdoption, checkHostIsVacant } from './host-checks.ts';
+import { NameClaims } from './name-claims.ts';
+import { grantRecords, hostRequestRecords, usedNameRecords } from './records.ts';
+import { clusterHostRoutes } from './routes/cluster-hosts.ts';
+import { ownerRoutes } from './routes/owners.ts';
+import { teamRoutes } from './routes/teams.ts';
+
+export const teamsModule = {
+  records: [grantRecords, hostRequestRecords, usedNameRecords],
+  commands: teamCommands,
+  routes: [teamRoutes, ownerRoutes, clusterHostRoutes],
+};
+
+type TeamsModuleDeps = ClaimSettlerDeps &
+  CatalogServices &
+  AccessServices &
+  HostsServices & { readonly commandTable: CommandTable };
+
+/** Creates the services that give names to teams and hosts to private clusters. */
+export function createTeamsModule(deps: TeamsModuleDeps) {
+  const { catalog, runner, access, view, commandTable, clock } = deps;
+  const records = catalogViewOf(catalog);
+  const ownership = new NameClaims(records, runner);
+  const settler = createClaimSettler(deps, records);
+  deps.hostChanges.liveness.on((_hostId, status, previous) => {
+    if (status !== previous) settler.wake();
+  });
+  catalog.extendWrites((writes) => recordUsedNames(records, writes, clock.nowMs()));
+  access.allowClaims((actor, action, resource) => {
+    const named = claimedBy(action, resource);
+    return named !== undefined && ownership.teamFor(actor, named) !== undefined;
+  });
+  runner.prepare(async (command, context) => {
+    const { action, resource } = commandTable.definitionOf(command);
+    const named = claimedBy(action, resource(command));
+    if (named !== undefined) await ownership.claim(named.kind, named.name, context);
+    if (command.kind === 'volume.create' && context.actor.role !== 'admin') checkAdoption({ records, view }, command);
+  });
+  for (const kind of ['cluster.add-host', 'cluster.remove-host'] as const)
+    runner.check(kind, (command) => checkHostIsVacant({ records, view }, command));
+  const api: TeamsApi = { teams: (isSelected) => listTeams(records, isSelected) };
+  return { services: { ownership }, api, start: () => settler.start(), stop: () => settler.stop() };
+}

@@ -1,0 +1,20 @@
+import { fitsConstraint } from './fits-constraint.ts';
+import type { Cluster } from './schemas/cluster.ts';
+
+/** The host label that names the private cluster to which a mesh admin has added the host. */
+export const PRIVATE_CLUSTER_LABEL = 'private-cluster';
+
+type Labels = Readonly<Record<string, string>>;
+
+/** Returns the only selector that a private cluster can have. */
+export const privateSelector = (cluster: string): Cluster['selector'] => [
+  { label: PRIVATE_CLUSTER_LABEL, op: '==', values: [cluster] },
+];
+
+/** Checks whether a host is in a private cluster other than this one. It then runs nothing of this cluster. */
+export const isReservedForOther = (labels: Labels, cluster: string): boolean =>
+  (labels[PRIVATE_CLUSTER_LABEL] ?? cluster) !== cluster;
+
+/** Checks whether a host with these labels belongs to a cluster. */
+export const isInCluster = (labels: Labels, { name, selector }: Pick<Cluster, 'name' | 'selector'>): boolean =>
+  !isReservedForOther(labels, name) && selector.every((rule) => fitsConstraint(labels, rule));
