@@ -3,6 +3,7 @@ import type {
   AcmeSettings,
   Certificate,
   CertificateUpload,
+  ConsoleSettings,
   MeshAuthority,
   StoredCertificate,
 } from '../../protocol/schemas/certificate.ts';
@@ -16,6 +17,9 @@ export interface CertificatesApi {
     prepareUpload(name: string, upload: CertificateUpload): { names: string[]; stored: StoredCertificate };
     /** Returns the mesh's CA, and creates it if there is none. */
     authority(signal: AbortSignal): Promise<MeshAuthority>;
+    /** Generates a CA and encrypts its key. @throws ShoalError not-ready */
+    newAuthority(): Promise<{ id: string; stored: StoredCertificate }>;
+    console(): ConsoleSettings;
     acme(): AcmeSettings;
     /** Generates and encrypts an ACME account key. @throws ShoalError not-ready */
     newAcmeAccount(): AcmeAccount;

@@ -11,7 +11,12 @@ export interface CertificateSource {
   /** Sets the names that need a certificate. Every member passes the same names, whether or not it is an ingress host. */
   setNames(names: readonly string[]): void;
   /** Returns what to serve, most preferred first. The same object is returned until something changes. */
-  served(): { readonly certificates: readonly ServedCertificate[]; readonly acmeThumbprint?: string };
+  served(): {
+    readonly certificates: readonly ServedCertificate[];
+    readonly acmeThumbprint?: string;
+    /** True if ACME must validate a name even though there may be no route. */
+    readonly isChallengePortNeeded?: boolean;
+  };
   /** Calls back when the result of `served` has changed. */
   onChange(handler: () => void): void;
 }

@@ -1,8 +1,8 @@
 import { msg } from '../../protocol/messages/message.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource } from '../catalog/core/permission.ts';
-import { createAuthority, deleteUpload, putUpload, setAcme } from './core/decisions.ts';
-import { AUTHORITY_STEWARD_KEY, acmeRecord, uploadRecords } from './records.ts';
+import { createAuthority, deleteUpload, putUpload, replaceAuthority, setAcme, setConsole } from './core/decisions.ts';
+import { AUTHORITY_STEWARD_KEY, acmeRecord, consoleRecord, uploadRecords } from './records.ts';
 
 const onUpload = {
   resource: meshResource,
@@ -36,6 +36,25 @@ export const certificateCommands = [
       isEnabled
         ? { kind: 'acme.enabled', message: msg('certificates.acme-enabled') }
         : { kind: 'acme.disabled', message: msg('certificates.acme-disabled') },
+  }),
+  defineCommand('console.set', {
+    action: 'console.set',
+    resource: meshResource,
+    stewardKey: () => consoleRecord.key(),
+    references: () => [consoleRecord.key()],
+    decide: setConsole,
+    event: ({ name }) => ({
+      kind: 'console.changed',
+      message: name === undefined ? msg('trust.console-name-removed') : msg('trust.console-name-set', { name }),
+    }),
+  }),
+  defineCommand('ca.replace', {
+    action: 'ca.replace',
+    resource: meshResource,
+    stewardKey: () => AUTHORITY_STEWARD_KEY,
+    references: () => [acmeRecord.key()],
+    decide: replaceAuthority,
+    event: () => ({ kind: 'ca.replaced', message: msg('trust.ca-replaced') }),
   }),
   defineCommand('ca.create', {
     action: 'ca.create',

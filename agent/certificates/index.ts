@@ -7,9 +7,11 @@ import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import type { Clock } from '../lib/clock.ts';
+import { fingerprintOf } from '../lib/fingerprint.ts';
 import type { Log } from '../lib/log.ts';
 import { gauge, type MetricDefinition } from '../lib/module.ts';
 import { ReconcileLoop } from '../lib/reconcile-loop.ts';
+import type { TlsSource } from '../lib/tls-source.ts';
 import type { Acme } from './acme.ts';
 import { AcmeOrders } from './acme-orders.ts';
 import type { CertificatesApi } from './api.ts';
@@ -19,17 +21,26 @@ import { listCertificates } from './core/certificate-list.ts';
 import { type Inventory, keyPurposes, readInventory } from './core/inventory.ts';
 import { isServerName } from './core/names.ts';
 import { obsoleteRecords } from './core/renewal.ts';
+import { HostCertificates } from './host-certificates.ts';
 import { MeshCa } from './mesh-ca.ts';
 import { encryptKey, generateKey, parseCertificate } from './pem.ts';
-import { acmeRecord, authorityRecords, issuedRecords, orderRecords, stewardKeyOf, uploadRecords } from './records.ts';
-import { certificateRoutes, issuerRoutes } from './routes.ts';
+import {
+  acmeRecord,
+  authorityRecords,
+  consoleRecord,
+  issuedRecords,
+  orderRecords,
+  stewardKeyOf,
+  uploadRecords,
+} from './records.ts';
+import { certificateRoutes, consoleNameRoutes, issuerRoutes } from './routes.ts';
 import { ServedCertificates } from './served-certificates.ts';
 import type { Signer } from './signer.ts';
 
 export const certificatesModule = {
-  records: [authorityRecords, issuedRecords, uploadRecords, orderRecords, acmeRecord],
+  records: [authorityRecords, issuedRecords, uploadRecords, orderRecords, acmeRecord, consoleRecord],
   commands: certificateCommands,
-  routes: [certificateRoutes, issuerRoutes],
+  routes: [certificateRoutes, issuerRoutes, consoleNameRoutes],
 };
 
 /** What the certificates module needs from outside. */
@@ -51,7 +62,8 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
   const { catalog, steward, view, hostId, clock, log } = deps;
   const stopping = new AbortController();
   let names: ReadonlySet<string> = new Set();
-  const inventory = () => readInventory(catalogViewOf(catalog), names, clock.nowMs());
+  const consoleNames = () => [catalog.get(consoleRecord.key())?.value.name ?? []].flat();
+  const inventory = () => readInventory(catalogViewOf(catalog), new Set([...names, ...consoleNames()]), clock.nowMs());
   const isSteward = (key: string) => view.stewardOf(key) === hostId;
   const served = new ServedCertificates({ ...deps, inventory });
   const meshCa = new MeshCa({ ...deps, inventory, isSteward });
@@ -104,8 +116,18 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
     onChange: (handler) => served.changed.on(handler),
   };
 
+  /** Creates the source of certificates for the listeners of a host with these names and addresses. */
+  const hostCertificates = (hostNames: () => readonly string[]): TlsSource =>
+    new HostCertificates({
+      meshCa,
+      clock,
+      signal: stopping.signal,
+      names: () => [...hostNames(), ...consoleNames()],
+      named: () => consoleNames().map((name) => served.externalFor(name))[0],
+    });
+
   return {
-    services: { certificates },
+    services: { certificates, hostCertificates },
     api: createApi(deps, inventory, meshCa),
     metrics: [expiryGauge(() => listCertificates(inventory()))],
     init: () => served.refresh(),
@@ -135,8 +157,10 @@ function createApi(deps: CertificatesModuleDeps, inventory: () => Inventory, mes
       },
       async authority(signal) {
         const { certPem, issuer: subject, createdAt, notAfter } = await meshCa.authority(signal);
-        return { certPem, subject, createdAt, notAfter };
+        return { certPem, fingerprint: fingerprintOf(certPem), subject, createdAt, notAfter };
       },
+      newAuthority: () => meshCa.generate(),
+      console: () => catalog.get(consoleRecord.key())?.value ?? {},
       acme() {
         const record = catalog.get(acmeRecord.key())?.value;
         if (record === undefined) return { isEnabled: false, directory: LETS_ENCRYPT_DIRECTORY };

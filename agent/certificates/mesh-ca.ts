@@ -1,13 +1,13 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import type { AuthorityRecord, IssuedRecord } from '../../protocol/schemas/certificate.ts';
+import type { AuthorityRecord, IssuedRecord, StoredCertificate } from '../../protocol/schemas/certificate.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
 import { authoritiesOf, type Inventory, keyPurposes } from './core/inventory.ts';
 import { needsMeshCertificate } from './core/renewal.ts';
-import { encryptKey } from './pem.ts';
+import { encryptKey, type KeyedCertificate } from './pem.ts';
 import { AUTHORITY_STEWARD_KEY, authorityRecords, issuedRecords, stewardKeyOf } from './records.ts';
 import type { Signer, Validity } from './signer.ts';
 
@@ -36,18 +36,32 @@ export class MeshCa {
 
   /** Returns the CA. If this member knows none, it proposes one to the steward, which keeps the first. @throws ShoalError */
   async authority(signal: AbortSignal): Promise<AuthorityRecord> {
-    const { inventory, signer, cipher, commands, events, clock, hostId } = this.#deps;
+    const { inventory, commands, events, hostId } = this.#deps;
     const known = inventory().authority;
     if (known !== undefined) return known;
-    const id = Array.from({ length: 16 }, () => Math.floor(clock.random() * 16).toString(16)).join('');
-    const proposed = await signer.createAuthority(`Shoal CA ${id}`, this.#validity(AUTHORITY_LIFETIME_MS));
-    const stored = encryptKey(proposed, cipher, keyPurposes.authority);
+    const { id, stored } = await this.generate();
     const actor = { id: hostId, role: 'admin' } as const;
     const { isNew } = await commands.run({ kind: 'ca.create', id, stored }, { actor, signal });
     if (isNew) events.record({ kind: 'ca.created', message: msg('certificates.authority-created') });
     const { authority } = inventory();
     if (authority === undefined) throw new ShoalError('not-ready', msg('certificates.not-ready'));
     return authority;
+  }
+
+  /** Generates a CA without storing it. */
+  async generate(): Promise<{ id: string; stored: StoredCertificate }> {
+    const { signer, cipher, clock } = this.#deps;
+    const id = Array.from({ length: 16 }, () => Math.floor(clock.random() * 16).toString(16)).join('');
+    const proposed = await signer.createAuthority(`Shoal CA ${id}`, this.#validity(AUTHORITY_LIFETIME_MS));
+    const stored = encryptKey(proposed, cipher, keyPurposes.authority);
+    return { id, stored };
+  }
+
+  /** Signs a server certificate without storing it. */
+  sign(authority: AuthorityRecord, name: string, aliases: readonly string[] = []): Promise<KeyedCertificate> {
+    const { signer, cipher } = this.#deps;
+    const keyPem = cipher.decrypt(authority.encryptedKey, keyPurposes.authority);
+    return signer.issue({ ...authority, keyPem }, name, this.#validity(CERTIFICATE_LIFETIME_MS), aliases);
   }
 
   async reconcile(signal: AbortSignal): Promise<void> {
@@ -61,10 +75,9 @@ export class MeshCa {
   }
 
   async #issue(name: string, signal: AbortSignal): Promise<void> {
-    const { signer, cipher, steward, clock } = this.#deps;
+    const { cipher, steward, clock } = this.#deps;
     const authority = await this.authority(signal);
-    const keyPem = cipher.decrypt(authority.encryptedKey, keyPurposes.authority);
-    const certificate = await signer.issue({ ...authority, keyPem }, name, this.#validity(CERTIFICATE_LIFETIME_MS));
+    const certificate = await this.sign(authority, name);
     const value: IssuedRecord = {
       name,
       source: 'mesh-ca',

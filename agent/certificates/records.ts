@@ -1,6 +1,8 @@
+import Type from 'typebox';
 import {
   AcmeRecord,
   AuthorityRecord,
+  ConsoleSettings,
   IssuedRecord,
   OrderRecord,
   UploadRecord,
@@ -16,6 +18,7 @@ export const authorityRecords = defineRecordKind({
   schema: AuthorityRecord,
   path: (id: string) => id,
   idOf: (authority) => [authority.id] as const,
+  topics: ['apps'],
 });
 
 /** The steward of this key creates the CA. */
@@ -44,6 +47,12 @@ export const orderRecords = defineRecordKind({
   schema: OrderRecord,
   path: segmentOf,
   idOf: (order) => [order.name] as const,
+  topics: ['apps'],
+});
+
+export const consoleRecord = defineRecordKind({
+  name: 'settings/console',
+  schema: Type.Object(ConsoleSettings.properties),
   topics: ['apps'],
 });
 

@@ -7,6 +7,7 @@ import {
   AcmeSettings,
   Certificate,
   CertificateUpload,
+  ConsoleSettings,
   MeshAuthority,
   ServerName,
 } from '../../protocol/schemas/certificate.ts';
@@ -116,6 +117,31 @@ export const issuerRoutes: Routes<CertificatesPlatform> = (app, { platform }) =>
     (request) => platform.certificates.authority(request.signal),
   );
 
+  app.post(
+    '/v1/ca/replacements',
+    {
+      config: requires('ca.replace', 'mesh'),
+      schema: {
+        operationId: 'replaceCa',
+        description:
+          "Replaces the mesh's CA and the ACME account key, and reissues the CA's certificates. Every client must then trust the new CA. " +
+          'After an eviction, rotate the mesh key first.',
+        tags,
+        response: responses({ 200: ref(MeshAuthority) }),
+      },
+    },
+    async (request, reply) => {
+      const { certificates } = platform;
+      const authority = await certificates.newAuthority();
+      await run(platform, request, reply, {
+        kind: 'ca.replace',
+        ...authority,
+        newAccount: certificates.newAcmeAccount(),
+      });
+      return certificates.authority(request.signal);
+    },
+  );
+
   app.get(
     '/v1/acme',
     {
@@ -148,6 +174,43 @@ export const issuerRoutes: Routes<CertificatesPlatform> = (app, { platform }) =>
         newAccount: platform.certificates.newAcmeAccount(),
       });
       return platform.certificates.acme();
+    },
+  );
+};
+
+/** Registers the routes for the console's name. */
+export const consoleNameRoutes: Routes<CertificatesPlatform> = (app, { platform }) => {
+  const response = responses({ 200: ref(ConsoleSettings) });
+  app.get(
+    '/v1/console',
+    {
+      config: requires('read', 'mesh'),
+      schema: {
+        operationId: 'getConsole',
+        description: "Returns the console's DNS name, if it has one.",
+        tags,
+        response,
+      },
+    },
+    () => platform.certificates.console(),
+  );
+
+  app.put(
+    '/v1/console',
+    {
+      config: requires('console.set', 'mesh'),
+      schema: {
+        operationId: 'setConsole',
+        description:
+          "Sets or removes the console's DNS name. For this name, the API and the registry serve an uploaded or ACME certificate if there is one.",
+        tags,
+        body: ref(ConsoleSettings),
+        response,
+      },
+    },
+    async (request, reply) => {
+      await run(platform, request, reply, { kind: 'console.set', ...request.body });
+      return platform.certificates.console();
     },
   );
 };

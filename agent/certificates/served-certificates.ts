@@ -3,8 +3,10 @@ import type { IssuedRecord, UploadRecord } from '../../protocol/schemas/certific
 import type { SecretCipher } from '../catalog/secret-cipher.ts';
 import { Emitter } from '../lib/emitter.ts';
 import type { Log } from '../lib/log.ts';
+import type { TlsCertificates } from '../lib/tls-source.ts';
 import type { CertificateSource, ServedCertificate } from './certificate-source.ts';
-import { type Inventory, keyPurposes, selectServed } from './core/inventory.ts';
+import { type Inventory, issuedFor, keyPurposes, selectServed, uploadFor } from './core/inventory.ts';
+import { usesAcme } from './core/renewal.ts';
 
 export interface ServedCertificatesDeps {
   readonly inventory: () => Inventory;
@@ -28,6 +30,15 @@ export class ServedCertificates {
     return this.#current;
   }
 
+  /** Returns the uploaded or ACME certificate that is served for a name. */
+  externalFor(name: string): TlsCertificates['named'] {
+    const inventory = this.#deps.inventory();
+    const issued = issuedFor(inventory, name);
+    const record = uploadFor(inventory, name) ?? (issued?.source === 'acme' ? issued : undefined);
+    const found = record && this.#decrypted.get(record.encryptedKey);
+    return found && { name, cert: found.certPem, key: found.keyPem };
+  }
+
   /** Selects the certificates again, and emits `changed` if the result differs. */
   refresh(): void {
     const inventory = this.#deps.inventory();
@@ -35,18 +46,24 @@ export class ServedCertificates {
     this.#decrypted = new Map(
       selectServed(inventory).map((record) => {
         const id = record.encryptedKey;
-        return [id, known.has(id) ? known.get(id) : this.#decrypt(record)];
+        return [id, known.get(id) ?? this.#decrypt(record)];
       }),
     );
     const certificates = [...this.#decrypted.values()].filter((certificate) => certificate !== undefined);
     const acmeThumbprint = inventory.acme?.account.thumbprint;
+    const isChallengePortNeeded = inventory.names.values().some((name) => usesAcme(inventory, name));
     const before = this.#current;
     const isSame =
+      isChallengePortNeeded === (before.isChallengePortNeeded ?? false) &&
       acmeThumbprint === before.acmeThumbprint &&
       certificates.length === before.certificates.length &&
       certificates.every((certificate, index) => certificate === before.certificates[index]);
     if (isSame) return;
-    this.#current = { certificates, ...(acmeThumbprint === undefined ? {} : { acmeThumbprint }) };
+    this.#current = {
+      certificates,
+      isChallengePortNeeded,
+      ...(acmeThumbprint === undefined ? {} : { acmeThumbprint }),
+    };
     this.changed.emit();
   }
 

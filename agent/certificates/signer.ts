@@ -10,6 +10,11 @@ export interface Validity {
 export interface Signer {
   /** Creates a self-signed CA certificate. */
   createAuthority(commonName: string, validity: Validity): Promise<KeyedCertificate>;
-  /** Creates a server certificate for one host name, wildcard or IPv4 address. */
-  issue(authority: KeyedCertificate, name: string, validity: Validity): Promise<KeyedCertificate>;
+  /** Creates a server certificate for a host name, wildcard or IP address, and for any aliases. */
+  issue(
+    authority: KeyedCertificate,
+    name: string,
+    validity: Validity,
+    aliases?: readonly string[],
+  ): Promise<KeyedCertificate>;
 }

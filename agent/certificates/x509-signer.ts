@@ -1,5 +1,5 @@
 import { createPrivateKey, KeyObject, randomBytes, webcrypto } from 'node:crypto';
-import { isIpAddress } from './core/names.ts';
+import { isIP } from 'node:net';
 import { type KeyedCertificate, pemOf } from './pem.ts';
 import type { Signer, Validity } from './signer.ts';
 
@@ -28,7 +28,7 @@ export const x509Signer: Signer = {
     return keyed(certificate, keys.privateKey, commonName);
   },
 
-  async issue(authority, name, validity) {
+  async issue(authority, name, validity, aliases = []) {
     const x509 = await loadLibrary();
     const keys = await generateKeys();
     const issuer = new x509.X509Certificate(authority.certPem);
@@ -43,7 +43,9 @@ export const x509Signer: Signer = {
         new x509.BasicConstraintsExtension(false, undefined, true),
         new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
         new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth]),
-        new x509.SubjectAlternativeNameExtension([{ type: isIpAddress(name) ? 'ip' : 'dns', value: name }]),
+        new x509.SubjectAlternativeNameExtension(
+          [name, ...aliases].map((value) => ({ type: isIP(value) === 0 ? 'dns' : 'ip', value })),
+        ),
         await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
         await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),
       ],

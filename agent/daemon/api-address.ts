@@ -1,5 +1,7 @@
 import { isIP } from 'node:net';
+import { hostname, networkInterfaces } from 'node:os';
 import { API_ADDRESS_PATTERN } from '../../protocol/schemas/host.ts';
+import { isServerName } from '../certificates/core/names.ts';
 import type { ListenAt } from '../images/thread/image-thread-contract.ts';
 import { hostInAddress } from '../mesh/core/host-in-address.ts';
 
@@ -17,4 +19,16 @@ export function apiAddress({ address, port }: ListenAt, meshAddresses: readonly 
   if (host === undefined) return undefined;
   const text = `${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
   return pattern.test(text) ? text : undefined;
+}
+
+const SERVER_NAMES_MAX = 64;
+
+/** Returns the names and addresses by which clients may reach this host, for its certificate. */
+export function serverNames(name: string, meshAddresses: readonly string[]): string[] {
+  const addresses = Object.entries(networkInterfaces())
+    .filter(([device]) => !/^(docker|br-|veth|shoal)/.test(device))
+    .flatMap(([, found = []]) => found.filter(({ scopeid }) => !scopeid).map(({ address }) => address));
+  const advertised = meshAddresses.flatMap((address) => hostInAddress(address) ?? []);
+  const names = [name, hostname(), 'localhost', ...advertised, ...addresses].map((each) => each.toLowerCase());
+  return [...new Set(names)].filter((each) => isIP(each) !== 0 || isServerName(each)).slice(0, SERVER_NAMES_MAX);
 }

@@ -3,7 +3,11 @@ import type { VolumePlacement } from '../apps/core/deploy/version-volumes.ts';
 import { createAppsModule } from '../apps/index.ts';
 import { createAutoscalingModule } from '../autoscaling/index.ts';
 import { type CatalogModuleDeps, createCatalogModule } from '../catalog/index.ts';
-import { type CertificatesAdapters, createCertificatesModule } from '../certificates/index.ts';
+import {
+  type CertificatesAdapters,
+  type CertificatesServices,
+  createCertificatesModule,
+} from '../certificates/index.ts';
 import { createEventsModule } from '../events/index.ts';
 import { createHostsModule } from '../hosts/index.ts';
 import type { RecoveryService } from '../hosts/recovery-service.ts';
@@ -49,6 +53,7 @@ export interface Services {
   /** The backend of the OCI registry, whose HTTP server runs in the image thread. */
   readonly registry: RegistryBackend;
   readonly recovery: RecoveryService;
+  readonly hostCertificates: CertificatesServices['hostCertificates'];
   start(): Promise<void>;
   /** Stops the modules in reverse order. Containers keep running. */
   stop(): Promise<void>;
@@ -110,6 +115,7 @@ export function assemble(adapters: Adapters): Services {
     platform: api,
     registry: services.images.registry,
     recovery: services.recovery,
+    hostCertificates: services.hostCertificates,
     async start() {
       for (const instance of instances) await instance.init?.();
       for (const instance of instances) await instance.start?.();

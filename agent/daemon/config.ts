@@ -23,16 +23,18 @@ export interface AgentConfig {
   readonly dataDir: string;
   readonly name: string;
   readonly dockerSocket: string;
-  /** Where the HTTP API listens. */
+  /** Where the API listens for plain HTTP. It is a loopback address. */
   readonly api: ListenAddress;
+  /** Where the API listens for HTTPS. */
+  readonly https: ListenAddress | undefined;
   /** Where other agents connect. */
   readonly mesh: ListenAddress;
   /** The mesh's registry, the Docker Hub mirror, and the server from which other hosts download pieces of layers. */
   readonly images: {
     readonly registry: ListenAddress | undefined;
     readonly mirror: ListenAddress | undefined;
-    /** The registry listener for other machines. It uses TLS and requires an API token. The files are in PEM format. */
-    readonly secure: (ListenAddress & { readonly certFile: string; readonly keyFile: string }) | undefined;
+    /** The registry listener for other machines. It uses TLS, with the host's certificate unless PEM files are given. */
+    readonly secure: (ListenAddress & { readonly certFile?: string; readonly keyFile?: string }) | undefined;
     readonly pieces: ListenAddress;
     /** The limit for all blobs on this host. The default is a quarter of the disk. */
     readonly quotaBytes: number | undefined;
@@ -96,12 +98,13 @@ export function readConfig(
     dataDir: flags.dataDir ?? env.SHOAL_DATA_DIR ?? '/var/lib/shoal',
     name: readName(flags.name ?? env.SHOAL_NAME ?? hostname()),
     dockerSocket: env.SHOAL_DOCKER_SOCKET ?? '/var/run/docker.sock',
-    api: readListen(env, 'SHOAL_API_LISTEN', '127.0.0.1:7420'),
+    api: readLoopbackListen(env, 'SHOAL_API_LISTEN', '127.0.0.1:7420', msg('trust.expected-loopback')),
+    https: env.SHOAL_HTTPS_LISTEN === 'off' ? undefined : readListen(env, 'SHOAL_HTTPS_LISTEN', `${anyAddress}:7443`),
     mesh: readListen(env, 'SHOAL_MESH_LISTEN', `${anyAddress}:${MESH_PORT}`),
     images: {
       registry: readOptionalListen(env, 'SHOAL_REGISTRY_LISTEN', '127.0.0.1:5000'),
       mirror: readOptionalListen(env, 'SHOAL_MIRROR_LISTEN', '127.0.0.1:5001'),
-      secure: readSecureListen(env),
+      secure: readSecureListen(env, `${anyAddress}:5443`),
       pieces: readListen(env, 'SHOAL_PIECES_LISTEN', `${anyAddress}:7422`),
       quotaBytes: readSize(env, 'SHOAL_IMAGES_QUOTA'),
       proxies: readProxies(env),
@@ -147,23 +150,33 @@ function readName(value: string): string {
   return name;
 }
 
-/** Reads a registry listener, or `off`. These listeners have no authentication, so they must use a loopback address. */
+/** Reads a registry listener, or `off`. These listeners use plain HTTP, so they must use a loopback address. */
 function readOptionalListen(env: Environment, variable: string, fallback: string): ListenAddress | undefined {
   if (env[variable] === 'off') return undefined;
+  return readLoopbackListen(env, variable, fallback, msg('daemon.expected-loopback'));
+}
+
+function readLoopbackListen(env: Environment, variable: string, fallback: string, expected: Message): ListenAddress {
   const listen = readListen(env, variable, fallback);
   if (!/^(127\.\d+\.\d+\.\d+|::1|localhost)$/.test(listen.address)) {
-    throw invalidSetting(variable, `${listen.address}:${listen.port}`, msg('daemon.expected-loopback'));
+    throw invalidSetting(variable, `${listen.address}:${listen.port}`, expected);
   }
   return listen;
 }
 
-function readSecureListen(env: Environment): AgentConfig['images']['secure'] {
-  const { SHOAL_REGISTRY_TLS_LISTEN: listen, SHOAL_REGISTRY_TLS_CERT: certFile, SHOAL_REGISTRY_TLS_KEY: keyFile } = env;
-  if (listen === undefined) return undefined;
+function readSecureListen(env: Environment, fallback: string): AgentConfig['images']['secure'] {
+  const {
+    SHOAL_REGISTRY_TLS_LISTEN: listen = fallback,
+    SHOAL_REGISTRY_TLS_CERT: certFile,
+    SHOAL_REGISTRY_TLS_KEY: keyFile,
+  } = env;
+  if (listen === 'off') return undefined;
+  const address = readListen(env, 'SHOAL_REGISTRY_TLS_LISTEN', listen);
+  if (certFile === undefined && keyFile === undefined) return address;
   if (certFile === undefined || keyFile === undefined) {
     throw invalidSetting('SHOAL_REGISTRY_TLS_LISTEN', listen, msg('daemon.expected-tls-files'));
   }
-  return { ...readListen(env, 'SHOAL_REGISTRY_TLS_LISTEN', listen), certFile, keyFile };
+  return { ...address, certFile, keyFile };
 }
 
 /** Accepts the variables in upper or lower case, as other programs do. */

@@ -1,5 +1,6 @@
 import { readFile, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
+import { createSecureContext } from 'node:tls';
 import manifest from '../../package.json' with { type: 'json' };
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
@@ -7,6 +8,7 @@ import { msg } from '../../protocol/messages/message.ts';
 import { httpAcme } from '../certificates/http-acme.ts';
 import { x509Signer } from '../certificates/x509-signer.ts';
 import { DockerEngine } from '../docker/dockerode/docker-engine.ts';
+import { listenHttps } from '../http/https-listener.ts';
 import type { Api } from '../http/typed.ts';
 import type { ListenAt } from '../images/thread/image-thread-contract.ts';
 import { type ImageThread, startImageThread } from '../images/thread/start-image-thread.ts';
@@ -16,6 +18,7 @@ import { makePrivateDirectory } from '../lib/local-files.ts';
 import type { Log } from '../lib/log.ts';
 import { createPinoLog } from '../lib/pino-log.ts';
 import { systemClock } from '../lib/system-clock.ts';
+import type { TlsSource } from '../lib/tls-source.ts';
 import { NetCollectors } from '../logs/forwarding/net-collectors.ts';
 import * as gossipCodec from '../mesh/codec/gossip.ts';
 import { type HostIdentity, loadIdentity } from '../mesh/libp2p/identity.ts';
@@ -28,7 +31,7 @@ import { createMachine } from '../runtime/system-machine.ts';
 import { TmpfsSecretFiles } from '../secrets/tmpfs-secret-files.ts';
 import { RsyncVolumeFiles } from '../volumes/rsync/rsync-volume-files.ts';
 import { createApi } from './api.ts';
-import { apiAddress } from './api-address.ts';
+import { apiAddress, serverNames } from './api-address.ts';
 import { assemble } from './assemble.ts';
 import { type AgentConfig, multiaddrOf } from './config.ts';
 import { readConsoleFiles } from './console-files.ts';
@@ -89,7 +92,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       labels: config.labels,
       capacity: config.capacity,
       portRange: config.portRange,
-      api: () => apiAddress(config.api, transport.addresses()),
+      api: () => apiAddress(config.https ?? config.api, transport.addresses()),
       disk,
       clock,
       log,
@@ -107,11 +110,15 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     await services.start();
     started.defer(() => services.stop());
     started.defer(maintainPeers(config, services.recovery, log));
+    const tls = services.hostCertificates(() => serverNames(name, transport.addresses()));
+    thread.serveTls(await registryTls(config, tls));
     thread.serveBackend(services.registry);
     started.defer(() => thread.stopServing());
     const api = await createApi({ platform: services.platform, log, console: await readConsoleFiles() });
     started.defer(() => api.close());
     await listen(api, config.api);
+    if (config.https !== undefined)
+      started.use(await listenHttps(api.server, config.https, tls, log).catch(httpsFailed));
     started.defer(await startWatchdog());
     log.info({ hostId: identity.hostId, meshId, api: config.api, addresses: transport.addresses() }, 'agent started');
     return {
@@ -137,16 +144,27 @@ async function startImages(config: AgentConfig, identity: HostIdentity, log: Log
     pieces,
     registry,
     mirror,
-    secure: secure && (await withCertificate(secure)),
+    secure: secure && { address: secure.address, port: secure.port },
     proxies,
     logLevel: config.logLevel,
     log,
   });
 }
 
-async function withCertificate({ certFile, keyFile, ...address }: NonNullable<AgentConfig['images']['secure']>) {
-  const [cert, key] = await Promise.all([readFile(certFile, 'utf8'), readFile(keyFile, 'utf8')]);
-  return { ...address, cert, key };
+/** The registry uses the host's certificates, unless the settings name a certificate for it. */
+async function registryTls({ images: { secure } }: AgentConfig, fallback: TlsSource): Promise<TlsSource> {
+  if (secure?.certFile === undefined || secure.keyFile === undefined) return fallback;
+  const [cert, key] = await Promise.all([readFile(secure.certFile, 'utf8'), readFile(secure.keyFile, 'utf8')]);
+  try {
+    createSecureContext({ cert, key });
+  } catch (cause) {
+    throw new ShoalError('invalid-request', msg('registry.invalid-certificate'), { cause });
+  }
+  return { certificates: async () => ({ host: { cert, key } }) };
+}
+
+function httpsFailed(cause: unknown): never {
+  throw new ShoalError('conflict', msg('trust.listen-failed', { reason: messageOfError(cause) }), { cause });
 }
 
 async function quarterOfDisk(path: string): Promise<number> {

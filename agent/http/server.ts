@@ -10,6 +10,7 @@ import { ConnectionLimit } from '../lib/connection-limit.ts';
 import type { Log } from '../lib/log.ts';
 import { type Authenticator, registerAuth } from './auth.ts';
 import { changeRoutes } from './change-routes.ts';
+import { checkOrigin } from './check-origin.ts';
 import { onClientError } from './client-errors.ts';
 import { type ConsoleFiles, consoleRoutes } from './console-routes.ts';
 import { EventStreams } from './event-stream.ts';
@@ -52,6 +53,8 @@ export async function createServer<P extends ServerPlatform>(options: ServerOpti
     checkUrl(request);
   });
   await app.register(websocket, { options: { maxPayload: WEBSOCKET_MESSAGE_BYTES_MAX } });
+  // After the WebSocket plugin's own hook, which arranges for a refused upgrade to be closed.
+  app.addHook('onRequest', async (request) => checkOrigin(request));
   await registerAuth(app, platform);
   registerPermissions(app, policy);
   limitConnections(app);

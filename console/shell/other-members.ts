@@ -22,8 +22,7 @@ export function otherMembers(
       const match = /^(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9.-]+):(\d{1,5})$/.exec(api ?? '');
       if (match === null) return [];
       const [, address = '', port] = match;
-      // The agent does not serve TLS itself, and the address of a TLS proxy in front of it is not known here.
-      return [isLoopback(address) ? { name, port: Number(port) } : { name, url: `http://${address}:${port}/${hash}` }];
+      return [isLoopback(address) ? { name, port: Number(port) } : { name, url: `https://${address}:${port}/${hash}` }];
     });
   return [...others.filter((other) => 'url' in other), ...others.filter((other) => 'port' in other)];
 }

@@ -16,6 +16,7 @@ interface Schemas {
   Cluster: Static<typeof import('../schemas/cluster.ts').Cluster>;
   ClusterChange: Static<typeof import('../schemas/cluster.ts').ClusterChange>;
   CollectRequest: Static<typeof import('../schemas/image-requests.ts').CollectRequest>;
+  ConsoleSettings: Static<typeof import('../schemas/certificate.ts').ConsoleSettings>;
   Container: Static<typeof import('../schemas/host.ts').Container>;
   CreatedCredential: Static<typeof import('../schemas/credential.ts').CreatedCredential>;
   CreatedToken: Static<typeof import('../schemas/join-token.ts').CreatedToken>;
@@ -345,6 +346,10 @@ export interface RouteTypes {
   getCluster: {
     request: { params: { cluster: string | number }; query?: never; body?: never };
     response: Schemas['Cluster'];
+  };
+  getConsole: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['ConsoleSettings'];
   };
   getContainer: {
     request: { params: { container: string | number }; query?: never; body?: never };
@@ -749,6 +754,10 @@ export interface RouteTypes {
     request: { params: { host: string | number }; query?: { force?: boolean }; body?: never };
     response: { hostId: string };
   };
+  replaceCa: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['MeshAuthority'];
+  };
   resetVolume: {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['VolumeResetRequest'] };
     response: Schemas['Operation'];
@@ -788,6 +797,10 @@ export interface RouteTypes {
   setAcme: {
     request: { params?: never; query?: never; body: Schemas['AcmeChange'] };
     response: Schemas['AcmeSettings'];
+  };
+  setConsole: {
+    request: { params?: never; query?: never; body?: Schemas['ConsoleSettings'] };
+    response: Schemas['ConsoleSettings'];
   };
   setGrant: {
     request: { params: { team: string | number; cluster: string | number }; query?: never; body: Schemas['GrantChange'] };
@@ -917,6 +930,7 @@ export const routes = {
   getCapacity: { method: 'GET', path: '/v1/capacity' },
   getCertificate: { method: 'GET', path: '/v1/certificates/{certificate}' },
   getCluster: { method: 'GET', path: '/v1/clusters/{cluster}' },
+  getConsole: { method: 'GET', path: '/v1/console' },
   getContainer: { method: 'GET', path: '/v1/containers/{container}' },
   getContainerMetrics: { method: 'GET', path: '/v1/containers/{container}/metrics' },
   getFile: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/files/{sha256}' },
@@ -1009,6 +1023,7 @@ export const routes = {
   removeClusterHost: { method: 'DELETE', path: '/v1/clusters/{cluster}/hosts/{host}' },
   removeContainer: { method: 'DELETE', path: '/v1/containers/{container}' },
   removeHost: { method: 'DELETE', path: '/v1/hosts/{host}' },
+  replaceCa: { method: 'POST', path: '/v1/ca/replacements', hasIdempotencyKey: true },
   resetVolume: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/reset', hasBody: true, hasIdempotencyKey: true },
   restartApp: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/restarts', hasBody: true, hasIdempotencyKey: true },
   restartContainer: { method: 'POST', path: '/v1/containers/{container}/restart', hasBody: true, hasIdempotencyKey: true },
@@ -1019,6 +1034,7 @@ export const routes = {
   rollbackStack: { method: 'POST', path: '/v1/stacks/{group}/rollback', hasBody: true, hasIdempotencyKey: true },
   scale: { method: 'PATCH', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}', hasBody: true },
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
+  setConsole: { method: 'PUT', path: '/v1/console', hasBody: true },
   setGrant: { method: 'PUT', path: '/v1/teams/{team}/grants/{cluster}', hasBody: true },
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
   setOwner: { method: 'PUT', path: '/v1/owners/{kind}/{name}', hasBody: true },

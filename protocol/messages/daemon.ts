@@ -18,7 +18,7 @@ export const daemon = {
   'daemon.expected-loopback':
     'expected a loopback address such as 127.0.0.1:5000, or "off". To serve other machines, set SHOAL_REGISTRY_TLS_LISTEN',
   'daemon.expected-tls-files':
-    'also requires SHOAL_REGISTRY_TLS_CERT and SHOAL_REGISTRY_TLS_KEY, the paths of PEM files',
+    'set both SHOAL_REGISTRY_TLS_CERT and SHOAL_REGISTRY_TLS_KEY, the paths of PEM files, or neither',
   'daemon.expected-proxy': 'expected http://HOST:PORT',
   'daemon.expected-size': 'expected a size such as 512m or 4g',
   'daemon.expected-cores': 'expected a number of cores such as 4 or 0.5',

@@ -33,6 +33,7 @@ import { snapshots } from './snapshots.ts';
 import { stacks } from './stacks.ts';
 import { teams } from './teams.ts';
 import { terminal } from './terminal.ts';
+import { trust } from './trust.ts';
 import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
 
@@ -71,6 +72,7 @@ export const english = {
   ...jobs,
   ...teams,
   ...terminal,
+  ...trust,
   ...metrics,
   ...autoscaling,
   ...mapping,

@@ -22,7 +22,6 @@ export const terminal = {
     'The ticket is not valid. A ticket can be used once, within {seconds} s. Request a new one.',
   'terminal.token-revoked': 'The API token was revoked.',
   'terminal.upgrade-required': 'This endpoint requires a WebSocket connection.',
-  'terminal.cross-origin': 'Shells cannot be opened from a page on another origin.',
   // Why a shell ended
   'terminal.container-removed': 'Container {container} was removed.',
   'terminal.container-exited': 'Container {container} exited with code {exitCode}.',

@@ -43,8 +43,14 @@ const StoredCertificate = Type.Object({
 });
 export type StoredCertificate = Type.Static<typeof StoredCertificate>;
 
-/** The certificate authority (CA) of the mesh. After a partition there may be several, and the oldest is used. */
-export const AuthorityRecord = Type.Object({ id: AuthorityId, ...StoredCertificate.properties, createdAt: Timestamp });
+/** The certificate authority (CA) of the mesh. After a partition there may be several, and the oldest of the last generation is used. */
+export const AuthorityRecord = Type.Object({
+  id: AuthorityId,
+  ...StoredCertificate.properties,
+  createdAt: Timestamp,
+  /** How many times the CA has been replaced. */
+  generation: Type.Optional(Type.Integer({ minimum: 1 })),
+});
 export type AuthorityRecord = Type.Static<typeof AuthorityRecord>;
 
 /** A certificate that Shoal obtained for one name. */
@@ -129,7 +135,13 @@ export const CertificateUpload = requestBody('CertificateUpload', {
 export type CertificateUpload = Type.Static<typeof CertificateUpload>;
 
 export const MeshAuthority = Type.Object(
-  { certPem: Pem, subject: Issuer, createdAt: Timestamp, notAfter: Timestamp },
+  {
+    certPem: Pem,
+    fingerprint: Type.String({ description: 'The SHA-256 of the certificate, as `sha256:HEX`.' }),
+    subject: Issuer,
+    createdAt: Timestamp,
+    notAfter: Timestamp,
+  },
   { $id: 'MeshAuthority' },
 );
 export type MeshAuthority = Type.Static<typeof MeshAuthority>;
@@ -158,7 +170,20 @@ export const AcmeChange = requestBody(
   `${PARTIAL_UPDATE} Changing \`directory\` also removes the previous \`caPem\`. \`email\` is required the first time.`,
 );
 
+export const ConsoleSettings = requestBody('ConsoleSettings', {
+  name: Type.Optional(
+    Type.String({
+      pattern: '^[a-z0-9][a-z0-9-]*(\\.[a-z0-9-]+)+$',
+      maxLength: 253,
+      description: 'A DNS name of the console, API and registry. Omit it to use only the addresses of the hosts.',
+    }),
+  ),
+});
+export type ConsoleSettings = Type.Static<typeof ConsoleSettings>;
+
 export const certificateCommands = [
+  command('console.set', ConsoleSettings.properties),
+  command('ca.replace', { id: AuthorityId, stored: StoredCertificate, newAccount: AcmeAccount }),
   command('certificate.put', { certificate: Name, names: Names, stored: StoredCertificate }),
   command('certificate.delete', { certificate: Name }),
   /** `newAccount` is used only if the mesh has no account yet. */

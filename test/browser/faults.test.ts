@@ -38,7 +38,7 @@ it('shows a banner and keeps its data while the serving agent is down, then reco
   await cluster.script('kill', 'h1', 'agent');
   await page.getByText('reconnecting').waitFor();
   await page.getByText('h1 is not responding.').waitFor();
-  await page.getByText(/ssh -N -L \d+:127\.0\.0\.1:7420 h[23]/).waitFor();
+  await page.locator('.banner a[href^="https://"][href$=":7443/#/apps"]').first().waitFor();
   await row('shop/web').waitFor();
   await page.getByText(/stale for/).waitFor();
   await cluster.script('start', 'h1', 'agent');

@@ -2,14 +2,14 @@ import type { CertificatesApi } from '../../agent/certificates/api.ts';
 import { listCertificates } from '../../agent/certificates/core/certificate-list.ts';
 import { readInventory } from '../../agent/certificates/core/inventory.ts';
 import { encryptKey, parseCertificate } from '../../agent/certificates/pem.ts';
-import { acmeRecord, issuedRecords, orderRecords } from '../../agent/certificates/records.ts';
+import { acmeRecord, consoleRecord, issuedRecords, orderRecords } from '../../agent/certificates/records.ts';
 import type { IngressReader } from '../../agent/ingress/api.ts';
 import { servedNames } from '../../agent/ingress/core/desired-proxy.ts';
 import { LATENCY_BUCKETS_MS } from '../../agent/ingress/core/proxy-state.ts';
 import { readRouteTable } from '../../agent/ingress/core/route-table.ts';
 import { createIngressReader, type IngressReaderDeps } from '../../agent/ingress/ingress-reader.ts';
 import { serviceAddressRecords } from '../../agent/network/records.ts';
-import { type AcmeRecord, LETS_ENCRYPT_DIRECTORY } from '../../protocol/schemas/certificate.ts';
+import { type AcmeRecord, type ConsoleSettings, LETS_ENCRYPT_DIRECTORY } from '../../protocol/schemas/certificate.ts';
 import type { SyntheticMesh } from './synthetic-mesh.ts';
 
 const DAY_MS = 86_400_000;
@@ -66,11 +66,28 @@ export const syntheticCertificates = ({ world }: SyntheticMesh): CertificatesApi
     const certificate = parseCertificate(upload, Date.now());
     return { names: certificate.names, stored: encryptKey(certificate, { encrypt: () => account.encryptedKey }, name) };
   },
-  authority: async () => ({ certPem: SYNTHETIC_CA_PEM, subject: 'CA', createdAt: inDays(-1), notAfter: inDays(3_650) }),
+  authority: async () => ({
+    certPem: SYNTHETIC_CA_PEM,
+    fingerprint: `sha256:${'5e'.repeat(32)}`,
+    subject: 'CA',
+    createdAt: inDays(-1),
+    notAfter: inDays(3_650),
+  }),
   acme() {
     const { account: _account, ...settings } = world.get<AcmeRecord>(acmeRecord.key()) ?? { account };
     return { isEnabled: false, directory: LETS_ENCRYPT_DIRECTORY, ...settings };
   },
+  newAuthority: async () => ({
+    id: '0'.repeat(16),
+    stored: {
+      certPem: SYNTHETIC_CA_PEM,
+      encryptedKey: account.encryptedKey,
+      issuer: 'CA',
+      notBefore: inDays(-1),
+      notAfter: inDays(3_650),
+    },
+  }),
+  console: () => world.get<ConsoleSettings>(consoleRecord.key()) ?? {},
   newAcmeAccount: () => account,
 });
 

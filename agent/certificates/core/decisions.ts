@@ -8,7 +8,7 @@ import {
 } from '../../../protocol/schemas/certificate.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
-import { acmeRecord, authorityRecords, uploadRecords } from '../records.ts';
+import { acmeRecord, authorityRecords, consoleRecord, uploadRecords } from '../records.ts';
 import { authoritiesOf } from './inventory.ts';
 
 /** The body is empty because it is stored for retries, and these records contain keys. */
@@ -66,3 +66,21 @@ export function createAuthority(command: CommandOf<'ca.create'>, view: CatalogVi
   const { id, stored } = command;
   return write(authorityRecords.key(id), { id, ...stored, createdAt: timestamp(context) } satisfies AuthorityRecord);
 }
+
+/** Replaces the CA, and the ACME account key, whose holder could order certificates for every name that the ingress serves. */
+export function replaceAuthority(command: CommandOf<'ca.replace'>, view: CatalogView, context: DecideContext): Verdict {
+  const { id, stored, newAccount } = command;
+  const old = authoritiesOf(view);
+  const generation = (old[0]?.generation ?? 0) + 1;
+  const acme = view.get(acmeRecord.key());
+  const primaryKey = authorityRecords.key(id);
+  const writes = [
+    ...old.map((authority) => ({ key: authorityRecords.key(authority.id), value: undefined })),
+    { key: primaryKey, value: { id, ...stored, generation, createdAt: timestamp(context) } satisfies AuthorityRecord },
+    ...(acme === undefined ? [] : [{ key: acmeRecord.key(), value: { ...acme, account: newAccount } }]),
+  ];
+  return { ok: true, writes, body: {}, primaryKey };
+}
+
+export const setConsole = ({ name }: CommandOf<'console.set'>): Verdict =>
+  write(consoleRecord.key(), name === undefined ? {} : { name });

@@ -24,7 +24,7 @@ export const keyPurposes = {
 export interface Inventory {
   readonly view: CatalogView;
   readonly nowMs: number;
-  /** The names that routes serve. */
+  /** The names that routes serve, and the console's name. */
   readonly names: ReadonlySet<string>;
   readonly authority: AuthorityRecord | undefined;
   /** Undefined unless ACME is enabled. */
@@ -53,12 +53,15 @@ export function readInventory(view: CatalogView, names: ReadonlySet<string>, now
   };
 }
 
-/** Returns the CAs, oldest first. The first is the mesh's CA, and the others were created during a partition. */
+/** Returns the CAs, by last generation and then oldest first. The first is the mesh's CA, and the others were created during a partition. */
 export const authoritiesOf = (view: CatalogView): readonly AuthorityRecord[] =>
   view
     .list(authorityRecords.prefix())
     .map(({ value }) => value)
-    .sort((a, b) => compareText(a.createdAt, b.createdAt) || compareText(a.id, b.id));
+    .sort(
+      (a, b) =>
+        (b.generation ?? 0) - (a.generation ?? 0) || compareText(a.createdAt, b.createdAt) || compareText(a.id, b.id),
+    );
 
 export const isExpired = ({ notAfter }: Pick<StoredCertificate, 'notAfter'>, nowMs: number): boolean =>
   Date.parse(notAfter) - EXPIRY_MARGIN_MS <= nowMs;

@@ -5,7 +5,7 @@ const PRIVATE_SUFFIXES = ['.internal', '.local', '.test'];
 
 export const isServerName = (name: string): boolean => name.length <= 253 && serverName.test(name);
 
-export const isIpAddress = (name: string): boolean => /^\d+(\.\d+){3}$/.test(name);
+const isIpAddress = (name: string): boolean => /^\d+(\.\d+){3}$/.test(name);
 
 /** Checks whether an ACME server can validate a name with an HTTP-01 challenge. */
 export const isPublicName = (name: string): boolean =>

@@ -6,6 +6,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { ConnectionLimit } from '../../lib/connection-limit.ts';
 import type { Log } from '../../lib/log.ts';
+import { type TlsKeyPair, type TlsSource, withTlsSource } from '../../lib/tls-source.ts';
 import { RegistryError } from './registry-error.ts';
 
 /** Each connection can buffer a blob chunk of up to 1 MiB for a slow client. */
@@ -30,8 +31,8 @@ export interface Listener {
 }
 
 export interface Binding extends ListenAddress {
-  /** In PEM format. Without it the listener uses plain HTTP, which Docker accepts only on loopback addresses. */
-  readonly tls: { readonly cert: string; readonly key: string } | undefined;
+  /** Without it the listener uses plain HTTP, which Docker accepts only on loopback addresses. */
+  readonly tls: TlsKeyPair | TlsSource | undefined;
 }
 
 export type Handle = (request: IncomingMessage, response: ServerResponse) => void;
@@ -43,7 +44,7 @@ export type Handle = (request: IncomingMessage, response: ServerResponse) => voi
  * @throws ShoalError conflict if the port is in use, invalid-request for an unusable address or certificate
  */
 export async function openListener({ address, port, tls }: Binding, handle: Handle, log: Log): Promise<Listener> {
-  const server = newServer(tls);
+  const server = newServer(tls, log);
   const current = new WeakMap<Socket, ServerResponse>();
   const connections = new ConnectionLimit(server, CONNECTIONS_MAX);
   server.on('request', (request: IncomingMessage, response: ServerResponse) => {
@@ -78,7 +79,7 @@ export async function openListener({ address, port, tls }: Binding, handle: Hand
   };
 }
 
-function newServer(tls: Binding['tls']): Server {
+function newServer(tls: Binding['tls'], log: Log): Server {
   const options = {
     maxHeaderSize: HEADER_BYTES_MAX,
     headersTimeout: HEADERS_MS,
@@ -87,6 +88,7 @@ function newServer(tls: Binding['tls']): Server {
     connectionsCheckingInterval: CHECK_INTERVAL_MS,
   };
   if (tls === undefined) return createServer(options);
+  if ('certificates' in tls) return withTlsSource((more) => createTlsServer({ ...options, ...more }), tls, log);
   try {
     return createTlsServer({ ...options, ...tls, handshakeTimeout: HANDSHAKE_MS });
   } catch (cause) {

@@ -23,7 +23,7 @@ export interface ImageThreadSettings {
   /** The address of the local registry. Undefined disables it. */
   readonly registry: ListenAt | undefined;
   /** The address of the TLS registry for other machines, which requires a login. Undefined disables it. */
-  readonly secure: (ListenAt & { readonly cert: string; readonly key: string }) | undefined;
+  readonly secure: ListenAt | undefined;
   /** The address of the Docker Hub mirror for Docker's `registry-mirrors`. Undefined disables it. */
   readonly mirror: ListenAt | undefined;
   /** Proxy settings for upstream registries: HTTP_PROXY, HTTPS_PROXY, NO_PROXY. */
@@ -56,6 +56,7 @@ export interface ImageThreadPorts {
   readonly blobs: MessagePort;
   readonly upstream: MessagePort;
   readonly backend: MessagePort;
+  readonly tls: MessagePort;
   readonly log: MessagePort;
 }
 

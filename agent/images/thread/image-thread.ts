@@ -2,6 +2,7 @@ import { getPriority, setPriority } from 'node:os';
 import { workerData } from 'node:worker_threads';
 import type { Log } from '../../lib/log.ts';
 import { systemClock } from '../../lib/system-clock.ts';
+import type { TlsSource } from '../../lib/tls-source.ts';
 import { TokenBucket } from '../../lib/token-bucket.ts';
 import { DiskStore } from '../blob-store/disk-store.ts';
 import { BufferPool } from '../pieces/buffer-pool.ts';
@@ -102,10 +103,10 @@ class ImageThread implements ImageThreadControl {
 
     const { secure } = settings;
     if (secure !== undefined) {
-      const { cert, key, ...address } = secure;
+      const tls = callerOf<TlsSource>(ports.tls, ['certificates']);
       const authenticate = (username: string, password: string) => backend.authenticate(username, password);
-      await listeningAs('SHOAL_REGISTRY_TLS_LISTEN', address, (at) =>
-        registry.listen({ ...at, role: 'registry', tls: { cert, key }, authenticate }),
+      await listeningAs('SHOAL_REGISTRY_TLS_LISTEN', secure, (at) =>
+        registry.listen({ ...at, role: 'registry', tls, authenticate }),
       );
     }
 

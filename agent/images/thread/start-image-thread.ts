@@ -3,6 +3,7 @@ import { MessageChannel, Worker } from 'node:worker_threads';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Log } from '../../lib/log.ts';
+import type { TlsSource } from '../../lib/tls-source.ts';
 import type { Blobs } from '../blobs.ts';
 import type { RegistryBackend } from '../registry-backend.ts';
 import { callerOf } from './caller.ts';
@@ -50,6 +51,8 @@ export interface ImageThread {
   readonly mirrorAddress: ImageThreadAddresses['mirror'];
   /** Connects the registry to its backend. Registry requests wait until then. Call it only once. */
   serveBackend(backend: RegistryBackend): void;
+  /** Supplies the certificates of the TLS listener. Handshakes wait until then. Call it only once. */
+  serveTls(source: TlsSource): void;
   /** Stops accepting registry requests. */
   stopServing(): Promise<void>;
   /** Stops the registry, the transfers, the store and the thread, in that order. */
@@ -101,6 +104,7 @@ export async function startImageThread(options: ImageThreadOptions): Promise<Ima
     registryAddress: addresses.registry,
     mirrorAddress: addresses.mirror,
     serveBackend: (backend) => serve(here.backend, backend, backendMethods, log),
+    serveTls: (source) => serve(here.tls, source, ['certificates'], log),
     stopServing: () => control.stopServing(),
     stop: () => {
       stopping ??= within(STOP_MS, control.stop())
@@ -113,14 +117,22 @@ export async function startImageThread(options: ImageThreadOptions): Promise<Ima
 
 function makePorts(): { readonly here: ImageThreadPorts; readonly there: ImageThreadPorts } {
   const channel = () => new MessageChannel();
-  const pairs = { control: channel(), blobs: channel(), upstream: channel(), backend: channel(), log: channel() };
-  const { control, blobs, upstream, backend, log } = pairs;
+  const pairs = {
+    control: channel(),
+    blobs: channel(),
+    upstream: channel(),
+    backend: channel(),
+    tls: channel(),
+    log: channel(),
+  };
+  const { control, blobs, upstream, backend, tls, log } = pairs;
   return {
     here: {
       control: control.port1,
       blobs: blobs.port1,
       upstream: upstream.port1,
       backend: backend.port1,
+      tls: tls.port1,
       log: log.port1,
     },
     there: {
@@ -128,6 +140,7 @@ function makePorts(): { readonly here: ImageThreadPorts; readonly there: ImageTh
       blobs: blobs.port2,
       upstream: upstream.port2,
       backend: backend.port2,
+      tls: tls.port2,
       log: log.port2,
     },
   };

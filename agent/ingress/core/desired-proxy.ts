@@ -8,7 +8,7 @@ export interface DesiredProxyInput {
   readonly table: RouteTable;
   /** By `group/app`. */
   readonly services: ReadonlyMap<string, NetworkService>;
-  readonly tls: Pick<ProxyState, 'certificates' | 'acmeThumbprint'>;
+  readonly tls: Pick<ProxyState, 'certificates' | 'acmeThumbprint'> & { readonly isChallengePortNeeded?: boolean };
   /** This host's address on the container network. */
   readonly gateway: string;
   /** Whether the selector matches this host. Other hosts serve only internal routes. */
@@ -44,11 +44,14 @@ export function desiredProxy(input: DesiredProxyInput): ProxyState {
   const routes = byId(table.served)
     .filter(({ protocol, internal }) => protocol === 'http' && (isSelected || internal === true))
     .map((route) => proxyRouteOf(route, input));
+  const { isChallengePortNeeded = false, ...certificates } = tls;
   // Ports 80 and 443 are left to other programs until they are needed.
   const servesNames =
     isSelected &&
-    (table.settings.domain !== undefined || routes.some(({ host, isDefault }) => host !== undefined || isDefault));
-  return { servesNames, routes, ...(servesNames ? tls : { certificates: [] }) };
+    (isChallengePortNeeded ||
+      table.settings.domain !== undefined ||
+      routes.some(({ host, isDefault }) => host !== undefined || isDefault));
+  return { servesNames, routes, ...(servesNames ? certificates : { certificates: [] }) };
 }
 
 function proxyRouteOf(route: RouteRecord, { table, services, gateway }: DesiredProxyInput): ProxyRoute {

@@ -114,7 +114,6 @@ export const shellRoutes: Routes<TerminalPlatform> = (app, { platform }) => {
     },
     // Attach before the upgrade, so that an error can be returned as a problem document.
     preHandler: async (request, reply) => {
-      checkOrigin(request);
       if (!request.ws) throw new ShoalError('invalid-request', msg('terminal.upgrade-required'));
       const { container, session } = request.params;
       const { ticket, offset = 0, client } = request.query;
@@ -136,10 +135,3 @@ export const shellRoutes: Routes<TerminalPlatform> = (app, { platform }) => {
     },
   });
 };
-
-/** Rejects cross-origin requests, so that another site cannot use a leaked ticket. Only browsers send an Origin header. */
-function checkOrigin({ headers }: FastifyRequest): void {
-  const { origin, host } = headers;
-  if (origin === undefined || URL.parse(origin)?.host === host) return;
-  throw new ShoalError('forbidden', msg('terminal.cross-origin'));
-}

@@ -24,6 +24,8 @@ const configOf = (name: string, machine: number, peers = '') =>
       SHOAL_MESH_LISTEN: `${ip(machine)}:17421`,
       SHOAL_PIECES_LISTEN: `${ip(machine)}:0`,
       SHOAL_REGISTRY_LISTEN: 'off',
+      SHOAL_HTTPS_LISTEN: `${ip(machine)}:17443`,
+      SHOAL_REGISTRY_TLS_LISTEN: `${ip(machine)}:15443`,
       SHOAL_MIRROR_LISTEN: 'off',
       SHOAL_NETWORK: 'off',
       SHOAL_DOCKER_SOCKET: join(root, 'no-engine.sock'),
@@ -55,7 +57,7 @@ async function send(machine: number, path: string, method = 'GET', body = {}): P
 const call = async (...request: Parameters<typeof send>) => (await send(...request)).text();
 
 const seesAddress = (machine: number, other: number) =>
-  waitFor('the new address', async () => (await call(machine, 'hosts')).includes(`${ip(other)}:17420`), TEST_MS);
+  waitFor('the new address', async () => (await call(machine, 'hosts')).includes(`${ip(other)}:17443`), TEST_MS);
 
 beforeAll(async () => {
   root = await mkdtemp(join(tmpdir(), 'shoal-recovery-'));

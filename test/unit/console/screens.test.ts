@@ -321,8 +321,8 @@ it('lists the other alive members with a link or a tunnel port, and rejects unsa
     at('h8', '[::1]:7420'),
   ];
   expect(otherMembers(hosts, 'h1', '#/apps')).toEqual([
-    { name: 'h3', url: 'http://[fd00::3]:7420/#/apps' },
-    { name: 'h4', url: 'http://h4.test:80/#/apps' },
+    { name: 'h3', url: 'https://[fd00::3]:7420/#/apps' },
+    { name: 'h4', url: 'https://h4.test:80/#/apps' },
     { name: 'h2', port: 7421 },
     { name: 'h8', port: 7420 },
   ]);

@@ -120,6 +120,7 @@ describe('readConfig', () => {
   it.each([
     ['SHOAL_NAME', '...'],
     ['SHOAL_API_LISTEN', '7420'],
+    ['SHOAL_API_LISTEN', '0.0.0.0:7420'],
     ['SHOAL_API_LISTEN', '::1:7420'],
     ['SHOAL_MESH_LISTEN', '0.0.0.0:70000'],
     ['SHOAL_MEMORY', 'lots'],

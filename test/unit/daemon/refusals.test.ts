@@ -26,6 +26,7 @@ describe('shoal agent fails', () => {
     vi.stubEnv('SHOAL_API_LISTEN', '127.0.0.1:0');
     vi.stubEnv('SHOAL_MESH_LISTEN', '127.0.0.1:0');
     vi.stubEnv('SHOAL_DOCKER_SOCKET', join(directory, 'no-engine.sock'));
+    vi.stubEnv('SHOAL_REGISTRY_TLS_LISTEN', 'off');
     vi.stubEnv('SHOAL_LOG_LEVEL', 'silent');
   });
   afterEach(async () => {

@@ -110,7 +110,7 @@ describe('the socket of a shell', () => {
 
   it.each([
     ['an invalid ticket', streamUrl, {}, 403],
-    ['a page from another origin', streamUrl, { origin: 'https://evil.example', host: 'h1:7420' }, 403],
+    ['a page from another origin', streamUrl, { origin: 'https://evil.example', host: 'localhost:7420' }, 403],
     ['no ticket', streamUrl.replace(/\?.*/, ''), {}, 400],
   ])('is not opened for %s', async (_, url, headers, status) => {
     const { app, platform } = await opened();

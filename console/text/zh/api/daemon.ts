@@ -15,7 +15,8 @@ export const daemon: Record<keyof typeof english, string> = {
   'daemon.expected-address': '应为 ADDRESS:PORT',
   'daemon.expected-loopback':
     '应为 127.0.0.1:5000 之类的回环地址，或 "off"。如需供其他机器访问，请设置 SHOAL_REGISTRY_TLS_LISTEN',
-  'daemon.expected-tls-files': '还需要设置 SHOAL_REGISTRY_TLS_CERT 和 SHOAL_REGISTRY_TLS_KEY（PEM 文件的路径）',
+  'daemon.expected-tls-files':
+    '需要同时设置或同时不设置 SHOAL_REGISTRY_TLS_CERT 和 SHOAL_REGISTRY_TLS_KEY（PEM 文件的路径）',
   'daemon.expected-proxy': '应为 http://HOST:PORT',
   'daemon.expected-size': '应为 512m 或 4g 之类的大小',
   'daemon.expected-cores': '应为 4 或 0.5 之类的核数',

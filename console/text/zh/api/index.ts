@@ -34,6 +34,7 @@ import { snapshots } from './snapshots.ts';
 import { stacks } from './stacks.ts';
 import { teams } from './teams.ts';
 import { terminal } from './terminal.ts';
+import { trust } from './trust.ts';
 import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
 
@@ -72,6 +73,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...jobs,
   ...teams,
   ...terminal,
+  ...trust,
   ...metrics,
   ...autoscaling,
   ...mapping,

@@ -20,7 +20,6 @@ export const terminal: Record<keyof typeof english, string> = {
   'terminal.ticket-invalid': '票据无效。票据只能在 {seconds} 秒内使用一次。请重新申请。',
   'terminal.token-revoked': 'API 令牌已被吊销。',
   'terminal.upgrade-required': '此端点需要 WebSocket 连接。',
-  'terminal.cross-origin': '不能从其他来源的页面打开终端。',
   'terminal.container-removed': '容器 {container} 已被移除。',
   'terminal.container-exited': '容器 {container} 已退出，退出码 {exitCode}。',
   'terminal.engine-unavailable': '{container} 所在主机上的 Docker 没有响应。',

@@ -1,0 +1,12 @@
+/** English templates for the messages about HTTPS and key rotation. */
+export const trust = {
+  'trust.host-not-local': 'Plain HTTP is served only for localhost. Use HTTPS for any other name.',
+  'trust.cross-origin': 'Requests from a page on another origin are not allowed.',
+  'trust.expected-loopback':
+    'expected a loopback address such as 127.0.0.1:7420. Other machines use HTTPS: see SHOAL_HTTPS_LISTEN',
+  'trust.listen-failed':
+    'Cannot start the HTTPS server: {reason}. Set SHOAL_HTTPS_LISTEN to another address, or to "off".',
+  'trust.console-name-set': "The console's name was set to {name}",
+  'trust.console-name-removed': "The console's name was removed",
+  'trust.ca-replaced': "The mesh's CA was replaced. Clients must trust the new one",
+} as const;

@@ -1,0 +1,108 @@
+import { once } from 'node:events';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { get as getPlain, type IncomingMessage } from 'node:http';
+import { get, type RequestOptions } from 'node:https';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { x509Signer } from '../../../agent/certificates/x509-signer.ts';
+import { readConfig } from '../../../agent/daemon/config.ts';
+import { initMesh } from '../../../agent/daemon/enrol.ts';
+import { type Agent, startAgent } from '../../../agent/daemon/start.ts';
+import type { MeshAuthority } from '../../../protocol/schemas/certificate.ts';
+import { waitFor } from '../../framework/wait.ts';
+
+// One real agent without Docker. The tests run in order.
+vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
+const ip = `127.42.${process.pid % 250}.1`;
+const [plain, api, registry] = [`http://${ip}:17420`, `https://${ip}:17443`, `https://${ip}:15443`];
+let root: string;
+let agent: Agent;
+let token: string;
+let authority: MeshAuthority;
+
+async function call<T>(method: string, path: string, body?: object): Promise<T> {
+  const headers = { authorization: `Bearer ${token}`, connection: 'close', 'content-type': 'application/json' };
+  const response = await fetch(`${plain}/v1/${path}`, { method, headers, body: body ? JSON.stringify(body) : null });
+  if (!response.ok) throw new Error(await response.text());
+  return (await response.json()) as T;
+}
+
+/** Returns the status of a GET request, or the error of its connection. */
+const status = (url: string, options: RequestOptions = {}) =>
+  once(
+    (url.startsWith('https') ? get : getPlain)(url, { agent: false, ca: authority.certPem, ...options }),
+    'response',
+  ).then(([response]: IncomingMessage[]) => response?.resume().statusCode, String);
+
+async function bothServe(options: RequestOptions = {}): Promise<void> {
+  await waitFor('the API', async () => (await status(`${api}/livez`, options)) === 200);
+  expect(await status(`${registry}/v2/`, options)).toBe(401);
+}
+
+beforeAll(async () => {
+  root = await mkdtemp(join(tmpdir(), 'shoal-https-'));
+  const config = readConfig(
+    {
+      SHOAL_API_LISTEN: `${ip}:17420`,
+      SHOAL_HTTPS_LISTEN: `${ip}:17443`,
+      SHOAL_REGISTRY_TLS_LISTEN: `${ip}:15443`,
+      SHOAL_MESH_LISTEN: `${ip}:17421`,
+      SHOAL_PIECES_LISTEN: `${ip}:0`,
+      SHOAL_REGISTRY_LISTEN: 'off',
+      SHOAL_MIRROR_LISTEN: 'off',
+      SHOAL_NETWORK: 'off',
+      SHOAL_DOCKER_SOCKET: join(root, 'no-engine.sock'),
+      SHOAL_SECRETS_DIR: join(root, 'secrets'),
+      SHOAL_LOG_LEVEL: 'silent',
+    },
+    { name: 'h1', dataDir: root },
+  );
+  await initMesh(config);
+  agent = await startAgent(config);
+  token = (await readFile(join(root, 'admin.token'), 'utf8')).trim();
+  authority = await call('GET', 'ca');
+});
+
+afterAll(async () => {
+  await agent?.stop();
+  await rm(root, { recursive: true, force: true });
+});
+
+it("the API and the registry have a certificate for the host's address and name", async () => {
+  await bothServe();
+  await bothServe({ servername: 'h1' });
+  expect(await status(`${api}/livez`, { servername: 'h2' })).toContain('does not match');
+  expect(await status(`http://${ip}:17443/livez`)).toContain('Error');
+});
+
+it.each([
+  ['HTTP', { host: 'localhost:9000', origin: 'http://localhost:9000' }, 200],
+  ['HTTP', { host: '127.0.0.1.evil.example' }, 403],
+  ['HTTP', { host: 'localhost:9000', origin: 'http://localhost:9001' }, 403],
+  ['HTTP', { origin: 'null' }, 403],
+  ['HTTPS', { host: 'h1:7443', origin: 'https://h1:7443' }, 200],
+  ['HTTPS', { host: 'h1:7443', origin: 'https://h1' }, 403],
+  ['HTTPS', { host: 'h1', origin: 'http://h1' }, 403],
+])('%s with %j returns %d', async (scheme, headers, expected) => {
+  expect(await status(`${scheme === 'HTTP' ? plain : api}/livez`, { headers })).toBe(expected);
+});
+
+it("the console's name is served with the mesh's CA, and then with an uploaded certificate", async () => {
+  const servername = 'shoal.example.com';
+  await call('PUT', 'console', { name: servername });
+  await bothServe({ servername });
+  const validity = { notBeforeMs: Date.now() - 60_000, notAfterMs: Date.now() + 86_400_000 };
+  const other = await x509Signer.createAuthority('Other CA', validity);
+  const { certPem, keyPem } = await x509Signer.issue(other, '*.example.com', validity);
+  await call('PUT', 'certificates/wildcard', { certPem, keyPem });
+  await bothServe({ servername, ca: other.certPem });
+  await bothServe();
+});
+
+it('a new CA is served without a restart', async () => {
+  const old = authority;
+  authority = await call('POST', 'ca/replacements');
+  await bothServe();
+  expect(await status(`${api}/livez`, { ca: old.certPem })).toContain('self-signed');
+});
