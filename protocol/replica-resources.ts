@@ -10,7 +10,7 @@ interface ReplicaResources extends Resources {
 }
 
 /** Adds up the main container and the sidecars. Init containers run alone, so one counts only if it needs more than that sum. */
-function peakOf(spec: ReplicaResources, amountOf: (container: Resources) => number): number {
+export function peakOf(spec: ReplicaResources, amountOf: (container: Resources) => number): number {
   const { initContainers = [], sidecars = [] } = spec;
   const together = sidecars.reduce((sum, sidecar) => sum + amountOf(sidecar), amountOf(spec));
   return Math.max(together, ...initContainers.map(amountOf));

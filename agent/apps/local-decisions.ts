@@ -5,7 +5,8 @@ import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { AnyCommand, CommandTable } from '../catalog/core/command.ts';
 import { overlay } from '../catalog/core/overlay.ts';
 import type { Actor } from '../catalog/core/permission.ts';
-import type { Accepted, CatalogView, DecideContext } from '../catalog/core/verdict.ts';
+import type { Accepted, CatalogView, DecideContext, Verdict } from '../catalog/core/verdict.ts';
+import type { Steward } from '../catalog/steward.ts';
 import type { Clock } from '../lib/clock.ts';
 import { readGroup } from './core/groups.ts';
 
@@ -13,6 +14,7 @@ export interface LocalDecisionDeps {
   readonly hostId: HostId;
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly commandTable: CommandTable;
+  readonly steward: Pick<Steward, 'refusalOf'>;
   readonly clock: Clock;
 }
 
@@ -25,6 +27,17 @@ export const localContext = ({ hostId, clock }: LocalDecisionDeps, actor: Actor)
   hash: (content) => createHash('sha256').update(content).digest('hex'),
 });
 
+/** Decides a command as its steward would, including the check of quotas. */
+export function predictVerdict(
+  deps: LocalDecisionDeps,
+  command: AnyCommand,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const verdict = deps.commandTable.decide(command, view, context);
+  return (verdict.ok && deps.steward.refusalOf(verdict.writes, view)) || verdict;
+}
+
 /**
  * Decides a command on this member's catalog, as if its group existed. Nothing is written.
  *
@@ -36,10 +49,10 @@ export function decideLocally(
   command: AnyCommand & { readonly group: string },
   actor: Actor,
 ): { readonly before: CatalogView; readonly verdict: Accepted } {
-  const { catalog, commandTable } = deps;
+  const { catalog } = deps;
   const context = localContext(deps, actor);
   const decide = (one: AnyCommand, view: CatalogView): Accepted => {
-    const verdict = commandTable.decide(one, view, context);
+    const verdict = predictVerdict(deps, one, view, context);
     if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
     return verdict;
   };

@@ -4,6 +4,7 @@ import { LastTick } from '../../protocol/schemas/cron.ts';
 import { FileRecord } from '../../protocol/schemas/file.ts';
 import { Group, GroupDefaults } from '../../protocol/schemas/group.ts';
 import { StuckRecord } from '../../protocol/schemas/move.ts';
+import { Quota } from '../../protocol/schemas/quota.ts';
 import { Run } from '../../protocol/schemas/run.ts';
 import { Version } from '../../protocol/schemas/version.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
@@ -83,4 +84,13 @@ export const stuckRecords = defineRecordKind({
   path: (containerId: ContainerId) => containerId,
   idOf: (stuck) => [stuck.containerId] as const,
   topics: ['operations'],
+});
+
+/** The quotas of teams. New versions take their default limits from here; the `quotas` module sets and enforces them. */
+export const quotaRecords = defineRecordKind({
+  name: 'quotas',
+  schema: Quota,
+  path: (team: string) => team,
+  idOf: (quota) => [quota.team] as const,
+  topics: ['members'],
 });

@@ -5,6 +5,7 @@ import { type CapacityDeps, capacityOf } from '../apps/capacity.ts';
 import { ReadyTimes } from '../apps/controller/ready-times.ts';
 import { activeSchedule } from '../apps/core/autoscale-policy.ts';
 import { runningOperation } from '../apps/core/operations.ts';
+import { replicaCap } from '../apps/core/team-quota.ts';
 import { appRecords } from '../apps/records.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { Steward } from '../catalog/steward.ts';
@@ -27,7 +28,7 @@ const REPORTED_STATES: readonly AutoscaleStatus['state'][] = ['at-max', 'no-capa
 export interface DeploymentScalerDeps extends CapacityDeps {
   readonly catalog: Catalog;
   readonly view: CapacityDeps['view'] & Pick<MeshView, 'containersOf' | 'conditions'>;
-  readonly steward: Pick<Steward, 'change'>;
+  readonly steward: Pick<Steward, 'change' | 'refusalOf'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
 }
@@ -61,14 +62,18 @@ export class DeploymentScaler {
     };
     let decision: { readonly from: number; readonly to: number; readonly reasons: readonly Message[] } | undefined;
     try {
-      await steward.change(key, () => {
-        const { app, deployment } = read();
-        if (app === undefined || deployment?.autoscale === undefined) return [];
-        const { replicas, reasons } = this.#evaluate(app, deployment, deployment.autoscale, load);
-        if (replicas === deployment.replicas) return [];
-        decision = { from: deployment.replicas, to: replicas, reasons };
-        return scaleWrites(catalogViewOf(catalog), app, deployment, replicas, clock.nowMs());
-      });
+      await steward.change(
+        key,
+        () => {
+          const { app, deployment } = read();
+          if (app === undefined || deployment?.autoscale === undefined) return [];
+          const { replicas, reasons } = this.#evaluate(app, deployment, deployment.autoscale, load);
+          if (replicas === deployment.replicas) return [];
+          decision = { from: deployment.replicas, to: replicas, reasons };
+          return scaleWrites(catalogViewOf(catalog), app, deployment, replicas, clock.nowMs());
+        },
+        { isGuarded: true },
+      );
     } finally {
       // A write also takes effect if only its second copy failed.
       if (decision !== undefined && read().deployment?.replicas !== decision.from)
@@ -77,7 +82,7 @@ export class DeploymentScaler {
   }
 
   #evaluate(app: App, deployment: Deployment, policy: AutoscalePolicy, load: Load): Evaluation {
-    const { catalog, view, clock } = this.#deps;
+    const { catalog, view, clock, steward } = this.#deps;
     const containers = view.containersOf(app.group, app.name).filter(({ appUid }) => appUid === app.uid);
     const conditions = view.conditions();
     this.#readyTimes.observe(containers);
@@ -94,6 +99,10 @@ export class DeploymentScaler {
       schedule: activeSchedule(policy, clock.nowMs()),
       restriction: restrictionOf(app, deployment, isBusy, conditions),
       capacity: () => this.#capacity(deployment, containers),
+      quotaCap: (wanted) =>
+        replicaCap(deployment.replicas, wanted, (replicas) =>
+          steward.refusalOf(scaleWrites(catalogViewOf(catalog), app, deployment, replicas, clock.nowMs())),
+        ),
     });
     this.#history = evaluation.history;
     const metrics = measurements.flatMap(({ metric, total, count }) =>

@@ -8,12 +8,20 @@ import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import { type Catalog, catalogViewOf } from './catalog.ts';
 import type { CommandTable } from './core/command.ts';
 import type { RecordKey } from './core/record-kind.ts';
-import type { DecideContext, Verdict, Write } from './core/verdict.ts';
+import type { CatalogView, DecideContext, Refused, Verdict, Write } from './core/verdict.ts';
 import { type IdempotencyRecord, operationRecords } from './records.ts';
 import type { CommitOptions, Replicator } from './replicator.ts';
 import { type CommandOutcome, type CommandRequest, responseKeyOf } from './request.ts';
 
 const MAX_WAITING_PER_KEY = 256;
+
+/** A rule over the records of several stewards, such as a team's quota. */
+export interface WriteGuard {
+  /** Predicts from a view of the catalog whether `admit` would refuse the writes. */
+  refusalOf(writes: readonly Write[], view: CatalogView): Refused | undefined;
+  /** Runs before the drafted records are stored, and may store them itself. @throws ShoalError with the reason for a refusal */
+  admit(writes: readonly Write[], records: readonly CatalogRecord[]): Promise<void>;
+}
 
 export interface StewardDeps {
   readonly catalog: Catalog;
@@ -32,9 +40,20 @@ export interface StewardDeps {
 export class Steward {
   readonly #deps: StewardDeps;
   readonly #queue = new KeyedQueue(MAX_WAITING_PER_KEY);
+  #guard: WriteGuard | undefined;
 
   constructor(deps: StewardDeps) {
     this.#deps = deps;
+  }
+
+  /** Sets the guard that all commands and guarded changes must pass. */
+  guardWith(guard: WriteGuard): void {
+    this.#guard = guard;
+  }
+
+  /** Predicts whether the guard would refuse these writes. */
+  refusalOf(writes: readonly Write[], view = catalogViewOf(this.#deps.catalog)): Refused | undefined {
+    return this.#guard?.refusalOf(writes, view);
   }
 
   /**
@@ -49,7 +68,7 @@ export class Steward {
     if (rules === undefined) throw new ShoalError('invalid-request', msg('catalog.no-steward', { kind: command.kind }));
     return this.#queue.run(rules.stewardKey(command), async () => {
       if (!this.#deps.isReady()) throw new ShoalError('not-ready', msg('catalog.not-synced'));
-      await this.#mergeKnown(request.known);
+      await this.merge(request.known);
       const copies = copiesOf(request, options.isForwarded, rules.excludedMember?.(command));
       return (await this.#replay(request, copies)) ?? this.#decideAndStore(request, copies);
     });
@@ -60,16 +79,20 @@ export class Steward {
    * marked as a follow-up, so it never overrides a user's edit.
    *
    * @param computeWrites reads the current records and returns the writes, or none if there is nothing to do
+   * @param options set `isGuarded` for a change that may add containers
    */
-  change(stewardKey: string, computeWrites: () => readonly Write[]): Promise<void> {
+  change(stewardKey: string, computeWrites: () => readonly Write[], { isGuarded = false } = {}): Promise<void> {
     return this.#queue.run(stewardKey, async () => {
       const writes = computeWrites().map((write) => ({ ...write, isFollowUp: write.key === stewardKey }));
-      if (writes.length > 0) await this.#deps.replicator.commit(this.#deps.catalog.draft(writes));
+      if (writes.length === 0) return;
+      const records = this.#deps.catalog.draft(writes);
+      if (isGuarded) await this.#guard?.admit(writes, records);
+      await this.#deps.replicator.commit(records);
     });
   }
 
-  /** Merges the sender's records. A local disk failure is ignored, because the sender has them on its own disk. */
-  async #mergeKnown(records: readonly CatalogRecord[]): Promise<void> {
+  /** Merges another member's records. A local disk failure is ignored, because that member stores them too. */
+  async merge(records: readonly CatalogRecord[]): Promise<void> {
     try {
       await this.#deps.catalog.commit(records);
     } catch (error) {
@@ -123,6 +146,7 @@ export class Steward {
       keys: [...drafts, ...others].map((record) => record.key),
     };
     const records = [...drafts, ...others, ...catalog.draft([{ key: responseKeyOf(request), value: response }])];
+    await this.#guard?.admit(verdict.writes, records);
     await replicator.commit(records, copies);
     return { result, records };
   }

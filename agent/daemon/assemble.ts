@@ -22,6 +22,7 @@ import { createMetricsModule, type MetricsAdapters } from '../metrics/index.ts';
 import { createNetworkModule, type NetworkAdapters } from '../network/index.ts';
 import { createOperationsModule } from '../operations/index.ts';
 import type { PortKey } from '../placement/core/ports.ts';
+import { createQuotasModule } from '../quotas/index.ts';
 import type { ContainerVolumes } from '../runtime/container-volumes.ts';
 import { createRuntimeModule, type RuntimeAdapters, type RuntimeModuleDeps } from '../runtime/index.ts';
 import { createSecretsModule, type SecretsAdapters } from '../secrets/index.ts';
@@ -107,6 +108,7 @@ export function assemble(adapters: Adapters): Services {
       createMetricsModule({ ...deps, moduleMetrics: earlier.flatMap(({ metrics = [] }) => metrics) }),
     )
     .add(createAutoscalingModule)
+    .add(createQuotasModule)
     .add((deps, _earlier, platform) => createStacksModule({ ...deps, platform }))
     .add(createIntegrityModule)
     .add(createTeamsModule);

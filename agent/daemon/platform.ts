@@ -13,6 +13,7 @@ import type { LogsApi } from '../logs/api.ts';
 import type { MetricsApi } from '../metrics/api.ts';
 import type { NetworkApi } from '../network/api.ts';
 import type { OperationsApi } from '../operations/api.ts';
+import type { QuotasApi } from '../quotas/api.ts';
 import type { SecretsApi } from '../secrets/api.ts';
 import type { SnapshotsApi } from '../snapshots/api.ts';
 import type { StacksApi } from '../stacks/api.ts';
@@ -41,5 +42,6 @@ export interface Platform
     LogsApi,
     JobsApi,
     TerminalApi,
+    QuotasApi,
     MetricsApi,
     AutoscalingApi {}

@@ -4,7 +4,7 @@ import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { StackPlan, StackRequest } from '../../protocol/schemas/stack.ts';
 import type { StackNotice } from '../../protocol/schemas/stack-document.ts';
 import type { PlanContext } from '../apps/api.ts';
-import { localContext } from '../apps/local-decisions.ts';
+import { localContext, predictVerdict } from '../apps/local-decisions.ts';
 import type { PinnedDocument } from './core/change-set.ts';
 import { Draft, notice } from './core/draft.ts';
 import { inventoryOf } from './core/inventory.ts';
@@ -94,23 +94,14 @@ export class StackPlanner {
   }
 
   async #draft(group: string, document: PinnedDocument, request: StackRequest, { actor }: PlanContext) {
-    const {
-      records,
-      commandTable,
-      runner,
-      platform,
-      view,
-      secretValues,
-      usedPorts: findUsedPorts,
-      volumePlacement,
-    } = this.#deps;
+    const { records, runner, platform, view, secretValues, usedPorts: findUsedPorts, volumePlacement } = this.#deps;
     const usedPorts = await findUsedPorts(
       document.services.flatMap((service) => wantedRoutes(group, service)).flatMap(choicesOf),
     );
     const context = localContext(this.#deps, actor);
     const draft = new Draft(records, (command, drafted) => {
       runner.authorize(command, actor);
-      return commandTable.decide(command, drafted, context);
+      return predictVerdict(this.#deps, command, drafted, context);
     });
     const planned = planStack(draft, {
       ...request,

@@ -14,6 +14,7 @@ const screens = [
   'network',
   'volumes',
   'images',
+  'quotas',
   'operations',
   'events',
   'access',

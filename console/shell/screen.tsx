@@ -19,6 +19,7 @@ const ImagesScreen = lazy(async () => (await import('../screens/images/images.ts
 const NetworkScreen = lazy(async () => (await import('../screens/network/network.tsx')).NetworkScreen);
 const OperationScreen = lazy(async () => (await import('../screens/operations/operation.tsx')).OperationScreen);
 const OperationsScreen = lazy(async () => (await import('../screens/operations/operations.tsx')).OperationsScreen);
+const QuotasScreen = lazy(async () => (await import('../screens/quotas/quotas.tsx')).QuotasScreen);
 const RepositoryScreen = lazy(async () => (await import('../screens/images/repository.tsx')).RepositoryScreen);
 const RouteScreen = lazy(async () => (await import('../screens/network/route.tsx')).RouteScreen);
 const StackForm = lazy(async () => (await import('../screens/stacks/stack-form.tsx')).StackForm);
@@ -68,6 +69,8 @@ export function Screen() {
       if (first === undefined) return <ImagesScreen />;
       if (second === undefined) return <RepositoryScreen key={first} name={first} />;
       return <ImageScreen key={`${first} ${second}`} repository={first} reference={second} />;
+    case 'quotas':
+      return <QuotasScreen />;
     case 'operations':
       return first === undefined ? <OperationsScreen /> : <OperationScreen key={first} id={first} />;
     case 'events':

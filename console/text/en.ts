@@ -841,6 +841,7 @@ export const en = {
   'nav.network': 'Network',
   'nav.operations': 'Operations',
   'nav.overview': 'Overview',
+  'nav.quotas': 'Quotas',
   'nav.stacks': 'Stacks',
   'nav.topology': 'Topology',
   'nav.volumes': 'Volumes',

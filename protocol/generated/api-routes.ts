@@ -67,6 +67,11 @@ interface Schemas {
   OwnerChange: Static<typeof import('../schemas/team-requests.ts').OwnerChange>;
   Ownership: Static<typeof import('../schemas/team.ts').Ownership>;
   PreheatRequest: Static<typeof import('../schemas/image-requests.ts').PreheatRequest>;
+  Prices: Static<typeof import('../schemas/quota.ts').Prices>;
+  PricesChange: Static<typeof import('../schemas/quota.ts').PricesChange>;
+  Quota: Static<typeof import('../schemas/quota.ts').Quota>;
+  QuotaChange: Static<typeof import('../schemas/quota.ts').QuotaChange>;
+  QuotaStatus: Static<typeof import('../schemas/quota.ts').QuotaStatus>;
   RebalanceRequest: Static<typeof import('../schemas/move.ts').RebalanceRequest>;
   Recording: Static<typeof import('../schemas/recording.ts').Recording>;
   Repository: Static<typeof import('../schemas/image.ts').Repository>;
@@ -109,6 +114,7 @@ interface Schemas {
   UpstreamChange: Static<typeof import('../schemas/image-requests.ts').UpstreamChange>;
   Usage: Static<typeof import('../schemas/usage.ts').Usage>;
   UsageHistory: Static<typeof import('../schemas/usage.ts').UsageHistory>;
+  UsageReport: Static<typeof import('../schemas/quota.ts').UsageReport>;
   VerifyRequest: Static<typeof import('../schemas/image-requests.ts').VerifyRequest>;
   Version: Static<typeof import('../schemas/version.ts').Version>;
   VersionDiff: Static<typeof import('../schemas/version-diff.ts').VersionDiff>;
@@ -319,6 +325,9 @@ export interface RouteTypes {
   exportSnapshot: {
     request: { params: { group: string | number; snapshot: string | number }; query?: never; body?: never };
   };
+  exportUsageReport: {
+    request: { params?: never; query?: { month?: string; team?: string; by?: 'team' | 'app' | 'day' }; body?: never };
+  };
   getAcme: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['AcmeSettings'];
@@ -417,6 +426,14 @@ export interface RouteTypes {
     request: { params: { operation: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
   };
+  getPrices: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['Prices'];
+  };
+  getQuota: {
+    request: { params: { team: string | number }; query?: never; body?: never };
+    response: Schemas['QuotaStatus'];
+  };
   getRepository: {
     request: { params: { repository: string | number }; query?: never; body?: never };
     response: Schemas['Repository'];
@@ -452,6 +469,10 @@ export interface RouteTypes {
   getUsage: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['Usage'];
+  };
+  getUsageReport: {
+    request: { params?: never; query?: { month?: string; team?: string; by?: 'team' | 'app' | 'day' }; body?: never };
+    response: Schemas['UsageReport'];
   };
   getVersion: {
     request: { params: { group: string | number; app: string | number; number: string | number }; query?: never; body?: never };
@@ -571,6 +592,11 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
+  };
+  listQuotas: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['QuotaStatus']>; nextCursor?: string };
+    item: Schemas['QuotaStatus'];
   };
   listRecordings: {
     request: { params?: never; query?: { limit?: number; cursor?: string; id?: string; group?: string; app?: string; container?: string; host?: string }; body?: never };
@@ -707,6 +733,14 @@ export interface RouteTypes {
   putNamespace: {
     request: { params: { namespace: string | number }; query?: never; body: Schemas['NamespaceChange'] };
     response: Schemas['Namespace'];
+  };
+  putPrices: {
+    request: { params?: never; query?: never; body?: Schemas['PricesChange'] };
+    response: Schemas['Prices'];
+  };
+  putQuota: {
+    request: { params: { team: string | number }; query?: never; body?: Schemas['QuotaChange'] };
+    response: Schemas['Quota'];
   };
   putTeam: {
     request: { params: { team: string | number }; query?: never; body?: Schemas['TeamChange'] };
@@ -923,6 +957,7 @@ export const routes = {
   drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
   evictMember: { method: 'DELETE', path: '/v1/members/{member}', hasBody: true },
   exportSnapshot: { method: 'GET', path: '/v1/groups/{group}/snapshots/{snapshot}/archive' },
+  exportUsageReport: { method: 'GET', path: '/v1/usage-report/csv' },
   getAcme: { method: 'GET', path: '/v1/acme' },
   getApp: { method: 'GET', path: '/v1/groups/{group}/apps/{app}' },
   getAutoscaler: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
@@ -948,6 +983,8 @@ export const routes = {
   getNetwork: { method: 'GET', path: '/v1/networks/{network}' },
   getOpenApi: { method: 'GET', path: '/v1/openapi.json' },
   getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
+  getPrices: { method: 'GET', path: '/v1/prices' },
+  getQuota: { method: 'GET', path: '/v1/teams/{team}/quota' },
   getRepository: { method: 'GET', path: '/v1/repositories/{repository}' },
   getRoute: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
   getRun: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/runs/{run}' },
@@ -957,6 +994,7 @@ export const routes = {
   getStack: { method: 'GET', path: '/v1/stacks/{group}' },
   getTeam: { method: 'GET', path: '/v1/teams/{team}' },
   getUsage: { method: 'GET', path: '/v1/usage' },
+  getUsageReport: { method: 'GET', path: '/v1/usage-report' },
   getVersion: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
   getVolume: { method: 'GET', path: '/v1/groups/{group}/volumes/{volume}' },
   importSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/import' },
@@ -982,6 +1020,7 @@ export const routes = {
   listNamespaces: { method: 'GET', path: '/v1/namespaces' },
   listNetworks: { method: 'GET', path: '/v1/networks' },
   listOperations: { method: 'GET', path: '/v1/operations' },
+  listQuotas: { method: 'GET', path: '/v1/quotas' },
   listRecordings: { method: 'GET', path: '/v1/recordings' },
   listRepositories: { method: 'GET', path: '/v1/repositories' },
   listRoutes: { method: 'GET', path: '/v1/routes' },
@@ -1012,6 +1051,8 @@ export const routes = {
   putGroup: { method: 'PUT', path: '/v1/groups/{group}', hasBody: true },
   putLogForward: { method: 'PUT', path: '/v1/log-forwards/{forward}', hasBody: true },
   putNamespace: { method: 'PUT', path: '/v1/namespaces/{namespace}', hasBody: true },
+  putPrices: { method: 'PUT', path: '/v1/prices', hasBody: true },
+  putQuota: { method: 'PUT', path: '/v1/teams/{team}/quota', hasBody: true },
   putTeam: { method: 'PUT', path: '/v1/teams/{team}', hasBody: true },
   putTeamMember: { method: 'PUT', path: '/v1/teams/{team}/members/{user}', hasBody: true },
   putUpstream: { method: 'PUT', path: '/v1/upstreams/{host}', hasBody: true },

@@ -12,6 +12,7 @@ import { logForwardCommands } from './log-forward.ts';
 import { memberCommands } from './member.ts';
 import { moveCommands } from './move.ts';
 import { networkCommands } from './network.ts';
+import { quotaCommands } from './quota.ts';
 import { shellCommands } from './recording.ts';
 import { routeCommands } from './route.ts';
 import { runCommands } from './run-request.ts';
@@ -43,6 +44,7 @@ export const Command = Type.Union([
   ...routeCommands,
   ...logForwardCommands,
   ...shellCommands,
+  ...quotaCommands,
   ...autoscaleCommands,
 ]);
 export type Command = Type.Static<typeof Command>;

@@ -41,6 +41,7 @@ export const RefusalRule = Type.Union([
   Type.Literal('too-many-containers'),
   Type.Literal('no-answer'),
   Type.Literal('lower-score'),
+  Type.Literal('quota'),
 ]);
 export type RefusalRule = Type.Static<typeof RefusalRule>;
 

@@ -29,6 +29,7 @@ const moduleOrder = [
   'terminal',
   'metrics',
   'autoscaling',
+  'quotas',
   'stacks',
   'integrity',
   'teams',

@@ -197,6 +197,27 @@ export class FakePlatform implements Platform {
   }
 
   autoscalers = () => this.apps().flatMap(({ item }) => autoscalersOf(item));
+  quotas: Platform['quotas'] = {
+    teams: () => ['blue', 'red'],
+    statusOf: async (teams) =>
+      teams.map((team) => ({
+        ...{ team, memoryBytes: 2 ** 30, containers: 10 },
+        used: {
+          memoryBytes: 2 ** 29,
+          cpuMilli: 500,
+          containers: 2,
+          imageBytes: 0,
+          withoutMemoryLimit: 0,
+          withoutCpuLimit: 0,
+        },
+      })),
+    prices: () => ({ currency: 'EUR', cpuHour: 0.5 }),
+    today: () => '2027-01-02',
+    usageOn: (day, teams = ['blue', 'red']) =>
+      day === '2027-01-01'
+        ? teams.map((team) => ({ day, name: `${team}/shop/web`, amounts: [1_024 * 3_600, 2_000 * 3_600, 0] }))
+        : [],
+  };
   withAutoscaleStatus: Platform['withAutoscaleStatus'] = async (autoscalers) => autoscalers;
   groups = () => this.#list<Group>('groups/');
   group = (name: string) => this.groups().find(({ item }) => item.name === name);

@@ -1,3 +1,4 @@
+import { ShoalError } from '../../../protocol/errors.ts';
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
@@ -263,8 +264,13 @@ export class DeploymentDriver {
     const reason = probationFailure(deployment, containers, clock.nowMs());
     const previous = reason && deployment.probation && this.#version(app, deployment.probation.previous);
     if (reason === undefined || previous === undefined || view.conditions().isolated) return false;
-    await operations.rollBackCrashed(app, deployment, previous.number, reason);
-    return true;
+    try {
+      await operations.rollBackCrashed(app, deployment, previous.number, reason);
+      return true;
+    } catch (error) {
+      if (error instanceof ShoalError && error.code === 'quota-exceeded') return false;
+      throw error;
+    }
   }
 
   async #keepStopped({ containers }: DeploymentState): Promise<void> {

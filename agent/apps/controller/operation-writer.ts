@@ -22,7 +22,8 @@ import { withDeployment } from '../core/deployments.ts';
 import { appOperationName, operationEnded } from '../core/messages.ts';
 import { newOperation, supersede } from '../core/operations.ts';
 import { failProbation } from '../core/rollout/probation.ts';
-import { isRolling, type Rolling } from '../core/rollout/rollout.ts';
+import { isRolling, type Rolling, rescale } from '../core/rollout/rollout.ts';
+import { type ReplicaCap, replicaCap } from '../core/team-quota.ts';
 import { appRecords, fileRecords, lastTickRecords, runRecords, versionRecords } from '../records.ts';
 
 const MAX_DECISIONS = 16;
@@ -34,7 +35,7 @@ const MAX_OFFERS = 64;
 
 export interface OperationWriterDeps {
   readonly catalog: Catalog;
-  readonly steward: Pick<Steward, 'change'>;
+  readonly steward: Pick<Steward, 'change' | 'refusalOf'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
 }
@@ -91,12 +92,25 @@ export class OperationWriter {
     });
   }
 
-  /** Starts the rollback of a version that crashed soon after its rollout, unless the deployment has changed since `seen` was read. */
+  /** Returns how far the team's quota lets a deployment grow, or undefined if it allows `wanted` replicas. */
+  replicaCap(app: App, deployment: Deployment, wanted: number): ReplicaCap | undefined {
+    const { steward, clock } = this.#deps;
+    return replicaCap(deployment.replicas, wanted, (replicas) => {
+      const scaled = isRolling(deployment) ? rescale(deployment, replicas) : { ...deployment, replicas };
+      return steward.refusalOf([withDeployment(app, scaled, { nowMs: clock.nowMs() })]);
+    });
+  }
+
+  /**
+   * Starts the rollback of a version that crashed soon after its rollout, unless the deployment has changed since `seen` was read.
+   *
+   * @throws ShoalError quota-exceeded if the previous version no longer fits
+   */
   async rollBackCrashed(app: App, seen: Deployment, previous: number, reason: Message): Promise<void> {
-    const { catalog, steward, clock } = this.#deps;
+    const { catalog, clock } = this.#deps;
     const id = newId<OperationId>('operation', clock.nowMs(), () => clock.random());
     let started: AppOperationRecord | undefined;
-    await steward.change(appKey(app), () => {
+    await this.#changeGuarded(app, () => {
       const current = catalog.get(appKey(app))?.value;
       const deployment = current?.deployments.find((d) => d.operationId === seen.operationId);
       const last = catalog.get(operationRecords.key(seen.operationId as OperationId))?.value;
@@ -155,9 +169,9 @@ export class OperationWriter {
     seen: Deployment,
     change: (current: Deployment) => Deployment | undefined,
   ): Promise<boolean> {
-    const { catalog, steward } = this.#deps;
+    const { catalog } = this.#deps;
     let isDone = false;
-    await steward.change(appKey(app), () => {
+    await this.#changeGuarded(app, () => {
       const current = catalog.get(appKey(app))?.value;
       const deployment = current?.deployments.find(
         (d) => d.cluster === seen.cluster && d.operationId === seen.operationId,
@@ -169,6 +183,10 @@ export class OperationWriter {
       return [{ key: appKey(app), value: { ...current, deployments, updatedAt: this.#now() } }];
     });
     return isDone;
+  }
+
+  #changeGuarded(app: App, computeWrites: () => readonly Write[]): Promise<void> {
+    return this.#deps.steward.change(appKey(app), computeWrites, { isGuarded: true });
   }
 
   /** Updates a rollout, unless it has changed since `seen` was read. */

@@ -51,6 +51,7 @@ export class RosterDriver {
     const { replicas, skipped = [] } = roster.deployment;
     // An isolated member cannot know which hosts are lost.
     if (view.conditions().isolated) return true;
+    if (await this.#skipOverQuota(state, roster)) return true;
     if (operation !== undefined) {
       if (replicas === 0 && (await this.#failWithoutHosts(state, roster, operation))) return true;
       await operations.setHosts(operation, { replicas, skipped: skipped.slice(0, SKIPPED_DETAILS_MAX) });
@@ -99,6 +100,19 @@ export class RosterDriver {
     return true;
   }
 
+  /** Skips the hosts that the team's quota does not cover, starting with those without a container. Returns true if it did. */
+  async #skipOverQuota(state: DeploymentState, { hosts, containers }: Roster): Promise<boolean> {
+    const { operations, view } = this.#deps;
+    const cap = operations.replicaCap(state.app, state.deployment, hosts.size);
+    if (cap === undefined) return false;
+    const surplus = [...new Set([...containers.map(({ hostId }) => hostId), ...hosts.values()])].slice(cap.replicas);
+    await this.skip(
+      state,
+      surplus.map((id) => refusal({ id, name: view.nameOf(id) }, 'quota', cap.reason)),
+    );
+    return true;
+  }
+
   /** Fails an operation whose version runs on no host. Returns false for a rollout that is not waiting for that version. */
   async #failWithoutHosts(state: DeploymentState, roster: Roster, operation: AppOperationRecord): Promise<boolean> {
     const { operations, rollout } = this.#deps;
@@ -120,6 +134,7 @@ export class RosterDriver {
     if (hosts.length === 0 || version === undefined || selector === undefined) return false;
     if (clock.monotonicMs() < this.#retryAtMs) return false;
     this.#retryAtMs = clock.monotonicMs() + RETRY_MS;
+    if (this.#deps.operations.replicaCap(app, deployment, deployment.replicas + 1) !== undefined) return false;
     const request = { app, deployment, version, selector, hosts, replicas: [...hosts.keys()], allOrNothing: false };
     const removed = allContainers.map(({ hostId, id }) => ({ hostId, containerId: id }));
     const { placed } = await auctioneer.dryRun(request, signal, removed);

@@ -22,6 +22,7 @@ import { storeSpec } from './extra-containers.ts';
 import { fitsAppFileLimits } from './files.ts';
 import { readGroup, readGroupDefaults } from './groups.ts';
 import { resolveMemory } from './memory.ts';
+import { quotaOfOwner, withQuotaLimits } from './team-quota.ts';
 import { validateSpec } from './validate-spec.ts';
 
 /** The length of a spec hash in hex digits. 64 bits are enough to distinguish the versions of one app. */
@@ -78,10 +79,11 @@ export interface VersionRequest {
 export function nextVersion(
   view: CatalogView,
   app: App,
-  { spec, resolvedImage, platforms, extraImages, extraPlatforms, cluster }: VersionRequest,
+  { spec: requested, resolvedImage, platforms, extraImages, extraPlatforms, cluster }: VersionRequest,
   context: DecideContext,
 ): ChosenVersion | Refused {
   const group = readGroup(view, app.group);
+  const spec = withQuotaLimits(requested, group, quotaOfOwner(view, 'group', app.group));
   const { stored: kept, writes: contents, fieldErrors: fileErrors } = storeSpec(view, app, spec, context);
   const fieldErrors = [...validateSpec(spec, group?.defaultMemoryBytes), ...fileErrors];
   if (fieldErrors.length > 0) {

@@ -14,7 +14,7 @@ const RETRY_MS = 2_000;
 
 export interface CronSchedulerDeps {
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
-  readonly steward: Pick<Steward, 'change'>;
+  readonly steward: Pick<Steward, 'change' | 'refusalOf'>;
   readonly claims: Pick<TickClaims, 'claim'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
@@ -36,21 +36,28 @@ export class CronScheduler {
     if (!(await claims.claim(app, claimed.startsTickMs, signal)) || signal.aborted) return RETRY_MS;
     const key = appRecords.key(app.group, app.name);
     let recorded: readonly Run[] = [];
-    await steward.change(key, () => {
-      // The cron job may have been changed, or its run may have ended, during the claim.
-      const current = catalog.get(key)?.value;
-      const plan = current && this.#plan(current);
-      if (plan === undefined || plan.startsTickMs !== claimed.startsTickMs) return [];
-      recorded = plan.runs;
-      return plan.writes;
-    });
+    await steward.change(
+      key,
+      () => {
+        // The cron job may have been changed, or its run may have ended, during the claim.
+        const current = catalog.get(key)?.value;
+        const plan = current && this.#plan(current);
+        if (plan === undefined || plan.startsTickMs !== claimed.startsTickMs) return [];
+        recorded = plan.runs;
+        return plan.writes;
+      },
+      { isGuarded: true },
+    );
     for (const run of recorded) this.#report(run);
     return 0;
   }
 
   #plan(app: App): TickPlan {
-    const { catalog, clock } = this.#deps;
-    return planTicks(catalogViewOf(catalog), app, { nowMs: clock.nowMs(), rng: () => clock.random() });
+    const { catalog, clock, steward } = this.#deps;
+    const context = { nowMs: clock.nowMs(), rng: () => clock.random() };
+    const plan = planTicks(catalogViewOf(catalog), app, context);
+    const refusal = steward.refusalOf(plan.writes);
+    return refusal === undefined ? plan : planTicks(catalogViewOf(catalog), app, context, refusal.codedDetail);
   }
 
   /** A tick that starts a run needs no event, because the run has its own. */

@@ -2,6 +2,7 @@ import { formatMetric, settingOf } from '../../../protocol/autoscale-settings.ts
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { AutoscalePolicy, AutoscaleSchedule, AutoscaleStatus } from '../../../protocol/schemas/autoscale.ts';
 import { writeDuration } from '../../../protocol/units.ts';
+import type { ReplicaCap } from '../../apps/core/team-quota.ts';
 import {
   type Measurement,
   type Recommendation,
@@ -33,6 +34,8 @@ export interface EvaluateInput {
   readonly restriction: Restriction | undefined;
   /** Returns how many replicas fit in total. It is costly, and only called before a scale-up. */
   readonly capacity: () => number;
+  /** Returns the limit that the team's quota sets, if it does not allow that many replicas. */
+  readonly quotaCap?: (wanted: number) => ReplicaCap | undefined;
   /** Undefined on a new steward. */
   readonly history: History | undefined;
   /** On the monotonic clock. */
@@ -69,9 +72,11 @@ export function evaluate(input: EvaluateInput): Evaluation {
 
   const isAllowed = restriction === undefined || (restriction.canScaleUp && wanted >= current);
   const fitting = isAllowed && wanted > current ? Math.min(wanted, Math.max(current, input.capacity())) : wanted;
-  const replicas = isAllowed ? fitting : current;
+  const cap = isAllowed ? input.quotaCap?.(fitting) : undefined;
+  const replicas = isAllowed ? (cap?.replicas ?? fitting) : current;
 
   const status = (): readonly [Evaluation['state'], Message] => {
+    if (cap !== undefined) return ['no-capacity', cap.reason];
     if (fitting < wanted) return ['no-capacity', msg('autoscaling.no-capacity', { wanted, replicas })];
     if (restriction !== undefined) return ['paused', restriction.reason];
     if (byLoad > max && replicas === max) return ['at-max', msg('autoscaling.at-max', { wanted: byLoad, max })];

@@ -26,6 +26,7 @@ import { memberCommands } from './member.ts';
 import { namespaceCommands } from './namespace.ts';
 import { networkCommands } from './network.ts';
 import { operationCommands } from './operation.ts';
+import { quotaCommands } from './quota.ts';
 import { recordingCommands } from './recording.ts';
 import { rolloutCommands } from './rollout.ts';
 import { routeCommands } from './route.ts';
@@ -74,6 +75,7 @@ export const commandModules: readonly CommandModule[] = [
   upstreamCommands,
   hostCommands,
   capacityCommands,
+  quotaCommands,
   clusterCommands,
   memberCommands,
   tokenCommands,

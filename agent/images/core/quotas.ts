@@ -12,7 +12,7 @@ import {
   type Verdict,
 } from '../../catalog/core/verdict.ts';
 import { manifestRecords, namespaceRecords } from '../records.ts';
-import { blobsOf, uniqueSizeBytes } from './sizes.ts';
+import { blobsOf, type SizedBlob, uniqueSizeBytes } from './sizes.ts';
 
 const NAMESPACES_MAX = 1_000;
 
@@ -54,10 +54,7 @@ export function checkQuota(repository: string, manifest: ManifestFacts, view: Ca
   const namespace = namespaceOf(repository);
   const quotaBytes = view.get(namespaceRecords.key(namespace))?.quotaBytes;
   if (quotaBytes === undefined) return undefined;
-  // Repositories without a slash belong to the default namespace, so its keys have no common prefix.
-  const prefix = namespace === namespaceOf('') ? manifestRecords.prefix() : manifestRecords.prefix(namespace);
-  const manifests = view.list(prefix).map(({ value }) => value);
-  const blobs = countedIn(namespace, manifests).flatMap(blobsOf);
+  const blobs = countedBlobs(view, namespace);
   const beforeBytes = uniqueSizeBytes(blobs);
   const afterBytes = uniqueSizeBytes([...blobs, ...blobsOf(manifest)]);
   if (afterBytes <= quotaBytes || afterBytes <= beforeBytes) return undefined;
@@ -67,4 +64,12 @@ export function checkQuota(repository: string, manifest: ManifestFacts, view: Ca
     after: formatBytesRoundedDown(afterBytes),
   };
   return refuse('quota-exceeded', msg('images.quota-image-too-large', { namespace, ...sizes }));
+}
+
+/** Returns the blobs that count towards the quotas of a namespace and its team. */
+export function countedBlobs(view: CatalogView, namespace: string): readonly SizedBlob[] {
+  // Repositories without a slash belong to the default namespace, so its keys have no common prefix.
+  const prefix = namespace === namespaceOf('') ? manifestRecords.prefix() : manifestRecords.prefix(namespace);
+  const manifests = view.list(prefix).map(({ value }) => value);
+  return countedIn(namespace, manifests).flatMap(blobsOf);
 }

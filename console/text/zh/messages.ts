@@ -823,6 +823,7 @@ export const zh: Messages = {
   'nav.network': '网络',
   'nav.operations': '操作',
   'nav.overview': '概览',
+  'nav.quotas': '配额',
   'nav.stacks': '堆栈',
   'nav.topology': '拓扑',
   'nav.volumes': '卷',

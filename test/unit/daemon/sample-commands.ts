@@ -124,6 +124,8 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'log-forward.put', forward: 'siem' },
   { kind: 'log-forward.delete', forward: 'siem' },
   { kind: 'group-defaults.set', memoryReservationBytes: null },
+  { kind: 'quota.set', team: 'red', containers: 3 },
+  { kind: 'prices.set', cpuHour: 0.02 },
   { kind: 'shells.set', recordShells: 'on' },
   { kind: 'autoscale.set', group: 'web', app: 'shop', cluster: 'eu', policy: { max: 4 } },
   { kind: 'autoscale.delete', group: 'web', app: 'shop', cluster: 'eu' },

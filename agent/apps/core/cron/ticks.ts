@@ -32,8 +32,12 @@ export interface TickPlan {
 export const lastTickMs = (view: Pick<CatalogView, 'get'>, group: string, app: string): number =>
   view.get(lastTickRecords.key(group, app))?.tickMs ?? 0;
 
-/** Decides what the due ticks of a cron job do. Only the newest one can start a run, so an outage causes no burst of runs. */
-export function planTicks(view: CatalogView, app: App, context: Context): TickPlan {
+/**
+ * Decides what the due ticks of a cron job do. Only the newest one can start a run, so an outage causes no burst of runs.
+ *
+ * @param refusal why no run may start now, such as a quota
+ */
+export function planTicks(view: CatalogView, app: App, context: Context, refusal?: Message): TickPlan {
   const { cron, deployments } = app;
   const [deployment] = deployments;
   const { nowMs } = context;
@@ -51,7 +55,9 @@ export function planTicks(view: CatalogView, app: App, context: Context): TickPl
   for (const tickMs of due) {
     const scheduledAt = new Date(tickMs).toISOString();
     const run = newRun(app, { ...deployment, id: runIdOf(scheduledAt), createdBy: 'schedule', scheduledAt }, context);
-    const unused = whyNoRun(cron, { lateMs: nowMs - tickMs, isNewest: tickMs === due.at(-1), active });
+    const unused =
+      whyNoRun(cron, { lateMs: nowMs - tickMs, isNewest: tickMs === due.at(-1), active }) ??
+      (refusal && { state: 'skipped' as const, why: refusal });
     // With an id of its own, this record cannot overwrite a run that a lost steward started for the same tick.
     if (unused !== undefined)
       runs.push(endRun({ ...run, id: `${run.id}-${unused.state}` }, unused.state, unused.why, context));

@@ -26,6 +26,7 @@ import { network } from './network.ts';
 import { operations } from './operations.ts';
 import { placement } from './placement.ts';
 import { proxy } from './proxy.ts';
+import { quotas } from './quotas.ts';
 import { recovery } from './recovery.ts';
 import { registry } from './registry.ts';
 import { runtime } from './runtime.ts';
@@ -76,6 +77,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...trust,
   ...metrics,
   ...autoscaling,
+  ...quotas,
   ...mapping,
   ...daemon,
 };

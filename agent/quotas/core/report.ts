@@ -1,0 +1,49 @@
+import type { Prices, UsageDetail, UsageReport, UsageRow } from '../../../protocol/schemas/quota.ts';
+import { compareText } from '../../lib/core/order.ts';
+import { type Amounts, mergeRow } from './usage-days.ts';
+
+/** What one row of a usage record holds. */
+export interface DailyUsage {
+  readonly day: string;
+  /** `team/group/app` or `team`. */
+  readonly name: string;
+  readonly amounts: Amounts;
+}
+
+export const teamIn = (name: string): string => name.split('/')[0] ?? '';
+
+const rounded = (value: number): number => Math.round(value * 1e6) / 1e6;
+
+/** Adds up usage to the requested detail, and prices it. */
+export function reportRows(usage: readonly DailyUsage[], by: UsageDetail, prices: Prices): UsageRow[] {
+  const sums = new Map<string, Amounts>();
+  for (const { day, name, amounts } of usage)
+    mergeRow(sums, `${by === 'day' ? day : ''}/${by === 'team' ? teamIn(name) : name}`, amounts, (a, b) => a + b);
+  const hasPrice = (prices.memoryGibHour ?? prices.cpuHour ?? prices.storageGibDay) !== undefined;
+  const { memoryGibHour = 0, cpuHour = 0, storageGibDay = 0 } = prices;
+  return [...sums]
+    .sort(([a], [b]) => compareText(a, b))
+    .map(([key, [memory, cpu, storage]]) => {
+      const [day, team = '', group, app] = key.split('/');
+      const memoryGibHours = rounded(memory / 1_024 / 3_600);
+      const cpuHours = rounded(cpu / 1_000 / 3_600);
+      const storageGibDays = rounded(storage / 1_024 / 86_400);
+      const cost = rounded(memoryGibHours * memoryGibHour + cpuHours * cpuHour + storageGibDays * storageGibDay);
+      const names = { ...(day && { day }), team, ...(group && app && { group, app }) };
+      return { ...names, memoryGibHours, cpuHours, storageGibDays, ...(hasPrice && { cost }) };
+    });
+}
+
+/** Writes a cell as RFC 4180 says. Text that a spreadsheet would run as a formula gets a leading apostrophe (OWASP, CSV Injection). */
+function csvCell(value: string | number = ''): string {
+  const text = String(value).replace(/^[\s=+\-@]/, "'$&");
+  return /[",;\s]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
+
+export function reportCsv({ month, prices, rows }: UsageReport): string {
+  const header = 'period,team,group,app,memory_gib_hours,cpu_hours,storage_gib_days,cost,currency';
+  const lines = rows.map(({ day = month, team, group, app, memoryGibHours, cpuHours, storageGibDays, cost }) =>
+    [day, team, group, app, memoryGibHours, cpuHours, storageGibDays, cost, prices.currency].map(csvCell).join(','),
+  );
+  return `${[header, ...lines].join('\r\n')}\r\n`;
+}

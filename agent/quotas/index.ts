@@ -1,0 +1,66 @@
+import { teamRecords } from '../access/records.ts';
+import { quotaRecords } from '../apps/records.ts';
+import { catalogViewOf } from '../catalog/catalog.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { Log } from '../lib/log.ts';
+import { ReconcileLoop } from '../lib/reconcile-loop.ts';
+import type { QuotasApi } from './api.ts';
+import { quotaCommands } from './commands.ts';
+import { namesByTeam } from './core/admission.ts';
+import { groupsDemand } from './core/demand.ts';
+import { teamIn } from './core/report.ts';
+import { quotaDeletions } from './core/settings.ts';
+import { allShards, dayOf, readUsage, shardOf } from './core/usage-days.ts';
+import { createImageStorage, type ImageStorage } from './image-storage.ts';
+import { QuotaGuard, type QuotaGuardDeps } from './quota-guard.ts';
+import { pricesRecord, usageRecords } from './records.ts';
+import { quotaRoutes, usageReportRoutes } from './routes.ts';
+import { UsageRecorder, type UsageRecorderDeps } from './usage-recorder.ts';
+
+const SAMPLE_MS = 5_000;
+
+export const quotasModule = {
+  records: [quotaRecords, pricesRecord, usageRecords],
+  commands: quotaCommands,
+  routes: [quotaRoutes, usageReportRoutes],
+};
+
+export type QuotasModuleDeps = CatalogServices &
+  QuotaGuardDeps &
+  Omit<UsageRecorderDeps, 'imageStorage'> & { readonly log: Log };
+
+/** Enforces the quotas of teams, and records what the teams use. */
+export function createQuotasModule(deps: QuotasModuleDeps) {
+  const { catalog, steward, clock, log } = deps;
+  const imageStorage = createImageStorage(catalog, clock);
+  const recorder = new UsageRecorder({ ...deps, imageStorage });
+  const intervals = { soonMs: SAMPLE_MS, everyMs: SAMPLE_MS, retryMs: SAMPLE_MS };
+  const loop = new ReconcileLoop({ clock, log, ...intervals, what: 'recording usage', round: () => recorder.step() });
+  steward.guardWith(new QuotaGuard(deps));
+  catalog.extendWrites((writes) => quotaDeletions(catalogViewOf(catalog), writes));
+  return { api: { quotas: createApi(deps, imageStorage) }, start: () => loop.start(), stop: () => loop.stop() };
+}
+
+function createApi({ catalog, clock }: QuotasModuleDeps, imageStorage: ImageStorage): QuotasApi['quotas'] {
+  const view = catalogViewOf(catalog);
+  return {
+    teams: () => view.list(teamRecords.prefix()).map(({ value }) => value.name),
+    async statusOf(teams) {
+      const [groups, namespaces] = [namesByTeam(view, 'group'), namesByTeam(view, 'namespace')];
+      const statuses = [];
+      for (const team of teams) {
+        const imageBytes = await imageStorage(namespaces.get(team) ?? []);
+        const used = { ...groupsDemand(view, groups.get(team) ?? []), imageBytes };
+        statuses.push({ team, ...view.get(quotaRecords.key(team)), used });
+      }
+      return statuses;
+    },
+    prices: () => view.get(pricesRecord.key()) ?? {},
+    today: () => dayOf(clock.nowMs()),
+    usageOn: (day, teams) =>
+      [...new Set(teams?.map(shardOf) ?? allShards)]
+        .flatMap((shard) => [...readUsage(view, day, shard).rows])
+        .filter(([name]) => teams?.includes(teamIn(name)) ?? true)
+        .map(([name, amounts]) => ({ day, name, amounts })),
+  };
+}

@@ -1,0 +1,48 @@
+import { language } from './text.ts';
+
+const texts = {
+  title: { en: 'Quotas and usage', zh: '配额与用量' },
+  team: { en: 'Team', zh: '团队' },
+  noTeams: { en: 'No teams yet', zh: '还没有团队' },
+  noTeamsHint: { en: 'Quotas and usage apply to what teams own.', zh: '配额和用量针对团队拥有的资源。' },
+  memoryBytes: { en: 'Memory', zh: '内存' },
+  cpuMilli: { en: 'CPU cores', zh: 'CPU 核心' },
+  containers: { en: 'Containers', zh: '容器' },
+  imageBytes: { en: 'Image storage', zh: '镜像存储' },
+  defaultMemoryBytes: { en: 'Default memory limit of a container', zh: '容器的默认内存上限' },
+  defaultCpuMilli: { en: 'Default CPU limit of a container', zh: '容器的默认 CPU 上限' },
+  withoutLimits: { en: 'Some apps have no limits. Deploy them again.', zh: '部分应用没有资源上限，请重新部署。' },
+  setQuotas: { en: 'Set quotas', zh: '设置配额' },
+  quotasHint: {
+    en: 'Write sizes with a unit, such as 16g. An empty quota is unlimited. Lowering a quota stops nothing.',
+    zh: '大小需带单位，例如 16g。留空表示不限制。降低配额不会停止任何容器。',
+  },
+  usage: { en: 'Usage', zh: '用量' },
+  month: { en: 'Month', zh: '月份' },
+  thisMonth: { en: 'This month', zh: '本月' },
+  allTeams: { en: 'All teams', zh: '所有团队' },
+  detail: { en: 'Detail', zh: '明细' },
+  byTeam: { en: 'By team', zh: '按团队' },
+  byApp: { en: 'By app', zh: '按应用' },
+  byDay: { en: 'By app and day', zh: '按应用和日期' },
+  day: { en: 'Day (UTC)', zh: '日期（UTC）' },
+  other: { en: 'Images and other', zh: '镜像及其他' },
+  memoryGibHours: { en: 'Memory (GiB-hours)', zh: '内存（GiB·小时）' },
+  cpuHours: { en: 'CPU (core-hours)', zh: 'CPU（核·小时）' },
+  storageGibDays: { en: 'Images (GiB-days)', zh: '镜像（GiB·天）' },
+  cost: { en: 'Cost', zh: '费用' },
+  noUsage: { en: 'No usage in this month', zh: '该月没有用量' },
+  noUsageHint: { en: 'Usage appears within 5 minutes.', zh: '用量会在 5 分钟内显示。' },
+  download: { en: 'Download CSV', zh: '下载 CSV' },
+  setPrices: { en: 'Set prices', zh: '设置价格' },
+  pricesHint: { en: 'Prices also apply to past months.', zh: '价格也适用于过去的月份。' },
+  currency: { en: 'Currency', zh: '货币' },
+  memoryGibHour: { en: 'Memory, per GiB-hour', zh: '内存，每 GiB·小时' },
+  cpuHour: { en: 'CPU, per core-hour', zh: 'CPU，每核·小时' },
+  storageGibDay: { en: 'Images, per GiB-day', zh: '镜像，每 GiB·天' },
+};
+
+export type QuotaTextKey = keyof typeof texts;
+
+/** Works like `t`, for the messages of the quotas screen. */
+export const quotaText = (key: QuotaTextKey): string => texts[key][language.value];

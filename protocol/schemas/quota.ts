@@ -1,0 +1,123 @@
+import Type from 'typebox';
+import { AppName, Bytes, memoryLimit, Name } from './common.ts';
+import { command, NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
+
+const total = (description: string) => Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER, description });
+const optional = <P extends Type.TProperties>(properties: P) => Type.Partial(Type.Object(properties)).properties;
+const removable = <S extends Type.TSchema>(schema: S) => Type.Optional(orNull(schema));
+
+const totals = {
+  memoryBytes: total('The sum of the memory limits of all containers.'),
+  cpuMilli: total('The sum of the CPU limits of all containers, in thousandths of a core.'),
+  containers: total('The number of containers, including sidecars.'),
+  imageBytes: total("The size of the images in all of the team's namespaces."),
+};
+const defaults = {
+  defaultMemoryBytes: memoryLimit('Under a memory quota, the limit of a container that has none. Default: 256 MiB.'),
+  defaultCpuMilli: Type.Integer({
+    minimum: 10,
+    maximum: 4_096_000,
+    description: 'Under a CPU quota, the limit of a container that has none. Default: 250.',
+  }),
+};
+
+/** The quotas of one team. An absent total is unlimited. */
+export const Quota = Type.Object({ team: Name, ...optional({ ...totals, ...defaults }) }, { $id: 'Quota' });
+export type Quota = Type.Static<typeof Quota>;
+
+/** A team's quotas, and what counts towards them now. */
+export const QuotaStatus = Type.Object(
+  {
+    ...Quota.properties,
+    used: Type.Object({
+      ...totals,
+      withoutMemoryLimit: total('Containers without a memory limit. Their reservation counts instead.'),
+      withoutCpuLimit: total('Containers without a CPU limit.'),
+    }),
+  },
+  { $id: 'QuotaStatus' },
+);
+export type QuotaStatus = Type.Static<typeof QuotaStatus>;
+
+export const QuotaChange = requestBody(
+  'QuotaChange',
+  {
+    memoryBytes: removable(totals.memoryBytes),
+    cpuMilli: removable(totals.cpuMilli),
+    containers: removable(totals.containers),
+    imageBytes: removable(totals.imageBytes),
+    defaultMemoryBytes: removable(defaults.defaultMemoryBytes),
+    defaultCpuMilli: removable(defaults.defaultCpuMilli),
+  },
+  NULLABLE_UPDATE,
+);
+
+const Price = Type.Number({ minimum: 0, maximum: 1e9 });
+const Currency = Type.String({ pattern: '^[A-Z]{3}$', description: 'An ISO 4217 code, such as EUR.' });
+
+export const Prices = Type.Object(
+  optional({ currency: Currency, memoryGibHour: Price, cpuHour: Price, storageGibDay: Price }),
+  { $id: 'Prices' },
+);
+export type Prices = Type.Static<typeof Prices>;
+
+export const PricesChange = requestBody(
+  'PricesChange',
+  {
+    currency: removable(Currency),
+    memoryGibHour: removable(Price),
+    cpuHour: removable(Price),
+    storageGibDay: removable(Price),
+  },
+  NULLABLE_UPDATE,
+);
+
+const Day = Type.String({ pattern: '^[0-9]{4}-[0-9]{2}-[0-9]{2}$', description: 'A day in UTC.' });
+const Amount = Type.Number({ minimum: 0 });
+
+/** What some of the teams used on one day. */
+export const UsageDay = Type.Object({
+  day: Day,
+  shard: Type.Integer({ minimum: 0 }),
+  /** The time up to which usage is included, since the Unix epoch. */
+  untilMs: Type.Integer({ minimum: 0 }),
+  /** By `team/group/app` or `team`: MiB-seconds of memory, millicore-seconds, and MiB-seconds of image storage. */
+  rows: Type.Record(Type.String({ maxLength: 191 }), Type.Tuple([Bytes, Bytes, Bytes])),
+});
+export type UsageDay = Type.Static<typeof UsageDay>;
+
+export const UsageRow = Type.Object(
+  {
+    day: Type.Optional(Day),
+    team: Name,
+    group: Type.Optional(Name),
+    app: Type.Optional(AppName),
+    memoryGibHours: Amount,
+    cpuHours: Amount,
+    storageGibDays: Amount,
+    cost: Type.Optional(Type.Number({ description: 'At the current prices. Absent if no price is set.' })),
+  },
+  { $id: 'UsageRow' },
+);
+export type UsageRow = Type.Static<typeof UsageRow>;
+
+export const Month = Type.String({
+  pattern: '^[0-9]{4}-(0[1-9]|1[0-2])$',
+  description: 'A month in UTC, such as 2027-01. Default: the current month.',
+});
+
+export const UsageDetail = Type.Union([Type.Literal('team'), Type.Literal('app'), Type.Literal('day')], {
+  description: 'One row per `team`, per `app`, or per app and `day`. Default: day.',
+});
+export type UsageDetail = Type.Static<typeof UsageDetail>;
+
+export const UsageReport = Type.Object(
+  { month: Month, prices: Prices, rows: Type.Array(UsageRow) },
+  { $id: 'UsageReport' },
+);
+export type UsageReport = Type.Static<typeof UsageReport>;
+
+export const quotaCommands = [
+  command('quota.set', { team: Name, ...QuotaChange.properties }),
+  command('prices.set', PricesChange.properties),
+] as const;
