@@ -60,6 +60,7 @@ const screens: Readonly<Record<string, string>> = {
   upkeep: '#/images?tab=upkeep',
   repository: '#/images/shop%2Fweb',
   image: '#/images/shop%2Fweb/1.4.0',
+  quotas: '#/quotas',
   operations: '#/operations',
   events: '#/events',
   access: '#/access',

@@ -18,6 +18,7 @@ import { deadlineAfter } from '../lib/deadline-after.ts';
 import type { Log } from '../lib/log.ts';
 import { hashLike } from './blob-store/hash-like.ts';
 import type { Blobs } from './blobs.ts';
+import { checkTeamStorage } from './check-team-storage.ts';
 import { artifactTypeOf, platformText, revisionOfConfig } from './core/manifest-facts.ts';
 import { isImageConfig } from './core/media-types.ts';
 import { blobsOf } from './core/sizes.ts';
@@ -45,7 +46,7 @@ const CONFIG_TIMEOUT_MS = 3_000;
 
 export interface MeshRegistryDeps {
   readonly blobs: Blobs;
-  readonly catalog: Pick<Catalog, 'get'>;
+  readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly log: Log;
   readonly images: ImageCatalog;
   readonly upstreams: UpstreamImages;
@@ -240,10 +241,13 @@ export class MeshRegistry implements RegistryBackend {
     if (sizeBytes === 0) return;
     const { catalog, images, localIndex } = this.#deps;
     const namespace = namespaceOf(repository);
+    const pendingIn = (name: string) =>
+      this.#pending.of(name).filter(({ digest }) => localIndex.sizeOf(digest) !== undefined);
+    const usedBytesIn = (name: string) => images.usedBytes(name, pendingIn(name));
+    checkTeamStorage(catalog, namespace, sizeBytes, usedBytesIn);
     const quotaBytes = catalog.get(namespaceRecords.key(namespace))?.value.quotaBytes;
     if (quotaBytes === undefined) return;
-    const pending = this.#pending.of(namespace).filter(({ digest }) => localIndex.sizeOf(digest) !== undefined);
-    const usedBytes = images.usedBytes(namespace, pending);
+    const usedBytes = usedBytesIn(namespace);
     if (usedBytes + sizeBytes <= quotaBytes) return;
     const usage = { namespace, used: formatBytesRoundedDown(usedBytes), quota: formatBytesRoundedDown(quotaBytes) };
     const message =

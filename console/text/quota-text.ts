@@ -33,6 +33,10 @@ const texts = {
   cost: { en: 'Cost', zh: '费用' },
   noUsage: { en: 'No usage in this month', zh: '该月没有用量' },
   noUsageHint: { en: 'Usage appears within 5 minutes.', zh: '用量会在 5 分钟内显示。' },
+  truncated: {
+    en: 'Only the first rows are shown. The CSV file has all of them.',
+    zh: '仅显示前面的部分行，CSV 文件包含全部数据。',
+  },
   download: { en: 'Download CSV', zh: '下载 CSV' },
   setPrices: { en: 'Set prices', zh: '设置价格' },
   pricesHint: { en: 'Prices also apply to past months.', zh: '价格也适用于过去的月份。' },

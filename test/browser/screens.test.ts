@@ -55,6 +55,7 @@ const screens = [
   'images/shop%2Fweb',
   'images/shop%2Fweb/1.4.0',
   `images/shop%2Fweb/${digestOf(100)}`,
+  'quotas',
   'operations',
   'operations/OPERATION',
   'events',

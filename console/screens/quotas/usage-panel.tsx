@@ -3,7 +3,7 @@ import type { Problem } from '../../../protocol/schemas/common.ts';
 import type { UsageDetail, UsageReport, UsageRow } from '../../../protocol/schemas/quota.ts';
 import { open } from '../../api/client.ts';
 import { saveFile } from '../../api/files.ts';
-import { toProblem } from '../../api/problem.ts';
+import { problemOf } from '../../api/problem.ts';
 import { useItem } from '../../store/resource.ts';
 import { route, setQuery } from '../../store/router.ts';
 import { quotaText } from '../../text/quota-text.ts';
@@ -16,6 +16,8 @@ import { ResourceView } from '../../ui/resource-view.tsx';
 import { SearchChoice } from '../../ui/search-field.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { PricesDialog } from './dialogs.tsx';
+
+const SHOWN_ROWS_MAX = 500;
 
 function pastMonths(): string[] {
   const now = new Date();
@@ -39,7 +41,7 @@ export function UsagePanel({ teams }: { readonly teams: readonly string[] }) {
     try {
       saveFile(await (await open('exportUsageReport', { query })).blob(), `usage-${report.month}.csv`);
     } catch (error) {
-      setProblem(toProblem(error));
+      setProblem(problemOf(error));
     }
   };
   const loaded = result.value;
@@ -86,6 +88,7 @@ export function UsagePanel({ teams }: { readonly teams: readonly string[] }) {
   return (
     <Panel title={quotaText('usage')} isFlush actions={actions}>
       {problem !== undefined && <ProblemBox problem={problem} />}
+      {(loaded?.rows.length ?? 0) > SHOWN_ROWS_MAX && <p class="panel-body muted">{quotaText('truncated')}</p>}
       <ResourceView of={result}>
         {(report) =>
           report.rows.length === 0 ? (
@@ -94,7 +97,7 @@ export function UsagePanel({ teams }: { readonly teams: readonly string[] }) {
             <Table
               caption={quotaText('usage')}
               columns={columns(report, by)}
-              items={report.rows}
+              items={report.rows.slice(0, SHOWN_ROWS_MAX)}
               keyOf={(row) => [row.day, row.team, row.group, row.app].join('/')}
             />
           )

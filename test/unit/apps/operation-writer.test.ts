@@ -78,6 +78,7 @@ async function world(change: { app?: Partial<App>; operation?: Partial<AppOperat
     clock: member.clock,
     events: { record: (happening) => events.push(happening) },
     steward: {
+      refusalOf: () => undefined,
       change: async (_, draw) => {
         for (const { key, value } of draw()) await member.put(key, value);
       },
