@@ -16,7 +16,7 @@ import { refuseRoute } from './check-route.ts';
 import { refuseSpec } from './check-spec.ts';
 import { claimantsOf, namedBy } from './claims.ts';
 import { refuseUngranted } from './grants.ts';
-import { domainOf, ownerWrite } from './names.ts';
+import { domainOf, isFree, ownerWrite } from './names.ts';
 import { refuseWithHosts } from './transfers.ts';
 
 /** How many grants are sent to the steward with a command that names no cluster. */
@@ -62,6 +62,12 @@ export const isolationGuard: CommandGuard = {
       return [...view.list(grantRecords.prefix()), ...view.list(hostRequestRecords.prefix(command.cluster))].flatMap(
         ({ key, value }) => (value.cluster === command.cluster ? { key, value: undefined } : []),
       );
+    }
+    if (command.kind === 'group.put' && ownerOf(view, 'group', command.group) === undefined) {
+      // A dry run has not claimed its new group, but the team's quota must apply to it.
+      const [team] = claimantsOf(context.actor, 'group');
+      if (team !== undefined && isFree(view, 'group', command.group, team))
+        return [ownerWrite({ kind: 'group', name: command.group, team, createdAt: timestamp(context) })];
     }
     if (command.kind !== 'network.create' || ownerOf(view, 'network', command.network) !== undefined) return [];
     // Only the plan of a stack gets here, because a real command has claimed the name. Its services must be able to join.

@@ -107,7 +107,7 @@ describe('a quota', () => {
       await mesh.advance(25_000);
       await deployed(mesh, 1, { kind: 'app.restart', ...web });
       expect(mesh.host(1).platform.app('team', 'web')).toMatchObject({
-        value: { deployments: [{ skipped: [{ hostName: 'h3', rule: 'quota' }] }] },
+        item: { deployments: [{ skipped: [{ hostName: 'h3', rule: 'quota' }] }] },
       });
       expect(onEngines(mesh, 'web')).toHaveLength(2);
       await setQuota(mesh, { containers: 3 });
@@ -165,6 +165,25 @@ describe('a quota', () => {
   );
 
   it(
+    'applies to a group that a member is only about to claim',
+    under({ containers: 1 }, async (mesh) => {
+      const actor = { id: 'ann', role: 'member', teams: [{ team: 'red', role: 'developer' }] } as const;
+      const context = { actor, signal: new AbortController().signal };
+      const { platform } = mesh.host(2);
+      const deploy = { ...deployOf('web', 2), group: 'fresh' };
+      const document = { services: [{ name: 'web', spec: bare.spec, replicas: 2 }] };
+      await refused(mesh.settle(platform.plan(deploy, context)));
+      await expect(mesh.settle(platform.stacks.deployCommand('fresh', { document }, context))).rejects.toThrow(
+        'quota is 1',
+      );
+      await refused(mesh.run(2, deploy, context));
+      await expect(mesh.run(2, { kind: 'quota.set', team: 'red', containers: 2 }, context)).rejects.toMatchObject({
+        code: 'forbidden',
+      });
+    }),
+  );
+
+  it(
     'is deleted with its team',
     under({}, async (mesh) => {
       await mesh.run(1, { kind: 'team.put', team: 'blue' });
@@ -183,7 +202,11 @@ it(
     const { quotas } = mesh.host(other).platform;
     await mesh.run(1, give('namespace', 'n1'));
     await push(mesh, 1, testImage('i1', MiB), 'n1/web', '1');
-    await deployed(mesh, other, deployOf('web', 1, { constraints: [{ key: 'name', op: '==', value: `h${other}` }] }));
+    await deployed(
+      mesh,
+      other,
+      deployOf('web', 1, { constraints: [{ label: 'host', op: '==', values: [`h${other}`] }] }),
+    );
     await mesh.advance(100_000);
     mesh.kill(recorder);
     await mesh.advance(40_000);
