@@ -3,6 +3,7 @@ import { exitCodes } from '../../protocol/errors.ts';
 import type { Handle } from './command-module.ts';
 import { commandModules } from './commands/index.ts';
 import { option } from './flags/option.ts';
+import { addTeamFlags } from './flags/team.ts';
 import type { Io } from './io.ts';
 import { parseDuration } from './parse/values.ts';
 
@@ -12,6 +13,7 @@ export const ENVIRONMENT_VARIABLES: HelpTable = [
   ['SHOAL_API', 'Comma-separated API addresses of members'],
   ['SHOAL_TOKEN_FILE', 'File that contains the API token'],
   ['SHOAL_CONTEXT', 'Context to use'],
+  ['SHOAL_TEAM', 'Team that owns new groups, clusters and networks'],
   ['SHOAL_REGISTRY', "Default for --registry of 'stack deploy' and 'up'"],
   ['NO_COLOR', 'Disable colored output'],
 ];
@@ -53,6 +55,7 @@ export function buildProgram(io: Pick<Io, 'out' | 'err'>, handle: Handle): Comma
     .addHelpText('after', helpSection('Exit codes', EXIT_CODES));
   for (const flag of globalOptions()) program.addOption(flag);
   for (const module of commandModules) module.add(program, handle);
+  addTeamFlags(program);
   return program;
 }
 

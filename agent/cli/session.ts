@@ -1,11 +1,13 @@
 import picocolors from 'picocolors';
 import { exitCodes } from '../../protocol/errors.ts';
+import { TEAM_HEADER } from '../../protocol/team-values.ts';
 import { type CliError, usageError } from './cli-error.ts';
 import { Api } from './client/api.ts';
 import { resolveTarget } from './client/target.ts';
 import { Transport } from './client/transport.ts';
 import type { Io } from './io.ts';
 import type { Listing } from './listing.ts';
+import { parseName } from './parse/values.ts';
 import { printable, printableJson } from './view/format.ts';
 import { type Paint, paintWith } from './view/paint.ts';
 import { type Column, tableLines } from './view/table.ts';
@@ -15,6 +17,8 @@ export interface GlobalOptions {
   readonly context?: string;
   readonly api?: string;
   readonly tokenFile?: string;
+  /** Only some commands have this flag. */
+  readonly team?: string;
   readonly json?: boolean;
   readonly quiet?: boolean;
   /** `--no-color` sets this to false. */
@@ -139,13 +143,14 @@ export class Session {
   }
 
   async #connect(): Promise<Api> {
-    const { debug } = this.options;
+    const { debug, team = this.io.env.SHOAL_TEAM } = this.options;
     const transport = new Transport(await resolveTarget(this.options, this.io.env), {
       requestTimeoutMs: REQUEST_TIMEOUT_MS,
       trace: (line) => debug === true && this.io.err.write(`debug: ${printable(line)}\n`),
       warn: (line) => this.io.err.write(`warning: ${printable(line)}\n`),
       signal: this.signal,
       listings: this.listings,
+      headers: team ? { [TEAM_HEADER]: parseName(team, 'team') } : {},
     });
     return new Api(transport);
   }

@@ -1,5 +1,6 @@
 import type { Ingress, Route, RoutePlanRequest, RouteRecord } from '../../protocol/schemas/route.ts';
 import type { CatalogApi } from '../catalog/api.ts';
+import type { Actor } from '../catalog/core/permission.ts';
 
 /** Reads routes and the state of the ingress. */
 export interface IngressReader {
@@ -9,7 +10,7 @@ export interface IngressReader {
   /** Adds the recent traffic and the breaker states, from the hosts that respond. */
   withStats(routes: readonly Route[]): Promise<readonly Route[]>;
   /** Returns the routes as they would be added, and changes nothing. @throws ShoalError as the command would */
-  plan(group: string, app: string, request: RoutePlanRequest): Promise<readonly Route[]>;
+  plan(group: string, app: string, request: RoutePlanRequest, actor: Actor): Promise<readonly Route[]>;
   /** Returns the settings, and the state of every host. */
   status(): Promise<Ingress>;
 }

@@ -1,6 +1,7 @@
 import type { HostId } from '../../protocol/ids.ts';
 import { appRecords } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
+import type { CommandTable } from '../catalog/core/command.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { CertificatesServices } from '../certificates/index.ts';
 import type { EventsServices } from '../events/index.ts';
@@ -40,7 +41,7 @@ export type IngressModuleDeps = IngressAdapters &
   EventsServices &
   HostsServices &
   NetworkServices &
-  CertificatesServices & { readonly hostId: HostId };
+  CertificatesServices & { readonly hostId: HostId; readonly commandTable: CommandTable };
 
 const MAINTENANCE_EVERY_MS = 10_000;
 

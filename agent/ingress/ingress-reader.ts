@@ -2,6 +2,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { toDetail } from '../../protocol/messages/message.ts';
 import type { Route, RouteRecord } from '../../protocol/schemas/route.ts';
+import type { CommandTable } from '../catalog/core/command.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -15,6 +16,7 @@ import type { HostQueries } from './host-queries.ts';
 
 export interface IngressReaderDeps {
   readonly catalog: CatalogView;
+  readonly commandTable: CommandTable;
   readonly table: () => RouteTable;
   readonly view: Pick<MeshView, 'addressesOf' | 'nameOf'> & {
     hosts(): readonly Pick<ReturnType<MeshView['hosts']>[number], 'hostId' | 'name' | 'status' | 'labels'>[];
@@ -26,6 +28,7 @@ export interface IngressReaderDeps {
 
 /** Creates the API's view of the routes from the catalog, the services and the reports of the hosts. */
 export function createIngressReader({
+  commandTable,
   catalog,
   table,
   view,
@@ -87,7 +90,16 @@ export function createIngressReader({
       });
     },
 
-    async plan(group, app, request) {
+    async plan(group, app, request, actor) {
+      for (const [index, route] of request.routes.entries()) {
+        const refused = commandTable.refusalOf({ kind: 'route.put', group, app, ...route }, catalog, actor);
+        if (refused === undefined) continue;
+        const fieldErrors = refused.fieldErrors.map((error) => ({
+          ...error,
+          pointer: `/routes/${index}${error.pointer}`,
+        }));
+        throw new ShoalError(refused.code, refused.codedDetail, { fieldErrors });
+      }
       const usedPorts = await queries.usedPorts(request.routes);
       const context = { nowMs: clock.nowMs(), rng: () => clock.random() };
       const plan = planRoutes({ ...request, group, app, usedPorts }, catalog, context);

@@ -12,7 +12,7 @@ import {
   type RouteRecord,
   RouteRequest,
 } from '../../protocol/schemas/route.ts';
-import { run } from '../http/command.ts';
+import { actorOf, run } from '../http/command.ts';
 import { pageOfItems } from '../http/pages.ts';
 import { inReadableGroups, requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
@@ -110,7 +110,9 @@ export const ingressRoutes: Routes<IngressPlatform> = (app, { platform }) => {
         response: responses({ 200: ref(RoutePlan) }),
       },
     },
-    async ({ params, body }) => ({ routes: await platform.ingress.plan(params.group, params.app, body) }),
+    async (request) => ({
+      routes: await platform.ingress.plan(request.params.group, request.params.app, request.body, actorOf(request)),
+    }),
   );
 
   app.delete(

@@ -17,6 +17,7 @@ const screens = [
   'quotas',
   'operations',
   'events',
+  'teams',
   'access',
 ] as const satisfies readonly IconName[];
 

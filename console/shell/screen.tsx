@@ -25,6 +25,8 @@ const RouteScreen = lazy(async () => (await import('../screens/network/route.tsx
 const StackForm = lazy(async () => (await import('../screens/stacks/stack-form.tsx')).StackForm);
 const StackScreen = lazy(async () => (await import('../screens/stacks/stack.tsx')).StackScreen);
 const StacksScreen = lazy(async () => (await import('../screens/stacks/stacks.tsx')).StacksScreen);
+const TeamScreen = lazy(async () => (await import('../screens/teams/team.tsx')).TeamScreen);
+const TeamsScreen = lazy(async () => (await import('../screens/teams/teams.tsx')).TeamsScreen);
 const TopologyScreen = lazy(async () => (await import('../screens/topology/topology.tsx')).TopologyScreen);
 const VolumeScreen = lazy(async () => (await import('../screens/volumes/volume.tsx')).VolumeScreen);
 const VolumesScreen = lazy(async () => (await import('../screens/volumes/volumes.tsx')).VolumesScreen);
@@ -53,6 +55,8 @@ export function Screen() {
       );
     case 'stacks':
       return first === undefined ? <StacksScreen /> : <StackScreen key={first} name={first} />;
+    case 'teams':
+      return first === undefined ? <TeamsScreen /> : <TeamScreen key={first} name={first} />;
     case 'deploy-stack':
       return (
         <IfAllowed permission="stack.deploy" fallback={<NotFound />}>

@@ -843,6 +843,7 @@ export const en = {
   'nav.overview': 'Overview',
   'nav.quotas': 'Quotas',
   'nav.stacks': 'Stacks',
+  'nav.teams': 'Teams',
   'nav.topology': 'Topology',
   'nav.volumes': 'Volumes',
   'network.create': 'New network',

@@ -3,6 +3,7 @@ import { listCertificates } from '../../agent/certificates/core/certificate-list
 import { readInventory } from '../../agent/certificates/core/inventory.ts';
 import { encryptKey, parseCertificate } from '../../agent/certificates/pem.ts';
 import { acmeRecord, consoleRecord, issuedRecords, orderRecords } from '../../agent/certificates/records.ts';
+import { commandTable } from '../../agent/daemon/modules.ts';
 import type { IngressReader } from '../../agent/ingress/api.ts';
 import { servedNames } from '../../agent/ingress/core/desired-proxy.ts';
 import { LATENCY_BUCKETS_MS } from '../../agent/ingress/core/proxy-state.ts';
@@ -56,7 +57,7 @@ export function syntheticIngress(mesh: SyntheticMesh): IngressReader {
     },
     clock: { nowMs: Date.now, random: () => 0.5 },
   };
-  return createIngressReader(deps);
+  return createIngressReader({ ...deps, commandTable });
 }
 
 /** Lists and parses certificates with the real functions. Nothing is issued or encrypted. */

@@ -23,6 +23,8 @@ export interface TransportOptions {
   /** Receives one line per attempt, for --debug. */
   readonly trace: (line: string) => void;
   readonly warn: (line: string) => void;
+  /** Sent with every request. */
+  readonly headers?: Readonly<Record<string, string>>;
   /** Aborts all requests in flight. */
   readonly signal: AbortSignal;
   /** The commands that errors may suggest. */
@@ -123,7 +125,7 @@ export class Transport {
       const response = await sendRequest(url, {
         method,
         body,
-        headers: { ...headers, ...auth, 'user-agent': 'shoal-cli' },
+        headers: { ...this.#options.headers, ...headers, ...auth, 'user-agent': 'shoal-cli' },
         signal: AbortSignal.any([signal, deadline.signal]),
         connectTimeoutMs: Math.min(requestTimeoutMs, this.target.urls.length > 1 ? 2_000 : 10_000),
       });

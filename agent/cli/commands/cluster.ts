@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { fitsConstraint } from '../../../protocol/fits-constraint.ts';
+import { isInCluster } from '../../../protocol/private-cluster.ts';
 import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
@@ -42,6 +42,10 @@ function addCluster(program: Command, handle: Handle): void {
     createCluster,
   );
   handle(cluster.command('show').description('Show a cluster and its hosts').argument('<cluster>'), showCluster);
+  const onHost = (name: string, description: string) =>
+    cluster.command(name).description(description).argument('<cluster>').argument('<host>');
+  handle(onHost('add-host', 'Request a host for a private cluster; as a mesh admin, add it'), addHost);
+  handle(onHost('rm-host', 'Remove a host, or the request for it, from a private cluster'), removeHost);
   handle(
     withConfirmFlags(
       cluster.command('rm').description('Remove a cluster; its hosts are not affected').argument('<cluster>'),
@@ -86,9 +90,7 @@ async function showCluster(session: Session, _flags: object, args: readonly stri
   const api = await session.api();
   const [name] = positionals(args);
   const cluster = name === 'default' ? ALL_HOSTS : await api.call('getCluster', { params: { cluster: name } });
-  const hosts = (await api.list('listHosts')).filter((host) =>
-    cluster.selector.every((rule) => fitsConstraint(host.labels, rule)),
-  );
+  const hosts = (await api.list('listHosts')).filter((host) => isInCluster(host.labels, cluster));
   if (session.options.json === true) return session.json({ ...cluster, hosts: hosts.map((host) => host.name) });
   const fields = [
     ['cluster', cluster.name],
@@ -111,4 +113,17 @@ async function removeCluster(session: Session, flags: ConfirmFlags, args: readon
   const api = await session.api();
   await api.call('deleteCluster', { params: { cluster: name } });
   session.done(`cluster ${name} removed`);
+}
+
+async function addHost(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const [cluster, host] = positionals(args);
+  const result = await (await session.api()).call('addClusterHost', { params: { cluster, host } });
+  const requested = `host ${host} requested; a mesh admin approves it with: shoal cluster add-host ${cluster} ${host}`;
+  session.done(result.isApproved ? `host ${host} added to cluster ${cluster}` : requested, result);
+}
+
+async function removeHost(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const [cluster, host] = positionals(args);
+  await (await session.api()).call('removeClusterHost', { params: { cluster, host } });
+  session.done(`host ${host} removed from cluster ${cluster}`);
 }

@@ -35,6 +35,7 @@ import { secretCommands } from './secret.ts';
 import { shellCommands } from './shell.ts';
 import { stackCommands } from './stack.ts';
 import { statusCommands } from './status.ts';
+import { teamCommands } from './team.ts';
 import { tokenCommands } from './token.ts';
 import { topCommands } from './top.ts';
 import { upstreamCommands } from './upstream.ts';
@@ -77,6 +78,7 @@ export const commandModules: readonly CommandModule[] = [
   capacityCommands,
   quotaCommands,
   clusterCommands,
+  teamCommands,
   memberCommands,
   tokenCommands,
   credentialCommands,

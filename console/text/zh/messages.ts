@@ -825,6 +825,7 @@ export const zh: Messages = {
   'nav.overview': '概览',
   'nav.quotas': '配额',
   'nav.stacks': '堆栈',
+  'nav.teams': '团队',
   'nav.topology': '拓扑',
   'nav.volumes': '卷',
   'network.create': '新建网络',

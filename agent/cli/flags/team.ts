@@ -1,0 +1,23 @@
+import type { Command } from 'commander';
+
+/** The commands that can create a group, cluster or network. */
+const claimingCommands = new Set([
+  'deploy',
+  'up',
+  'run',
+  'stack deploy',
+  'group create',
+  'cluster create',
+  'network create',
+  'volume create',
+]);
+
+/** Adds --team to the commands that claim names. It is not a global flag, because other commands have a --team of their own. */
+export function addTeamFlags(parent: Command, prefix = ''): void {
+  for (const command of parent.commands) {
+    const path = `${prefix}${command.name()}`;
+    if (claimingCommands.has(path))
+      command.option('--team <name>', 'Team that owns a new group, cluster or network (default: your only team)');
+    addTeamFlags(command, `${path} `);
+  }
+}

@@ -1,0 +1,51 @@
+import type { Team } from '../../../protocol/schemas/team-requests.ts';
+import { linkTo } from '../../store/link.ts';
+import { teamText } from '../../text/team-text.ts';
+import { t } from '../../text/text.ts';
+import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
+import { Badge } from '../../ui/status.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+import { DialogButton, isMeshAdmin, useTeams } from './parts.tsx';
+import { TeamDialog } from './team-dialog.tsx';
+
+/** Lists the teams that the user may see. */
+export function TeamsScreen() {
+  return (
+    <>
+      <PageHead
+        title={t('nav.teams')}
+        actions={
+          isMeshAdmin() && (
+            <DialogButton label={teamText('create')}>
+              <TeamDialog />
+            </DialogButton>
+          )
+        }
+      />
+      <ResourceView of={useTeams()}>
+        {(teams) => (
+          <Panel title={teamText('all')} isFlush>
+            {teams.length === 0 ? (
+              <Empty title={teamText('none')}>{teamText('noneDescription')}</Empty>
+            ) : (
+              <Table caption={t('nav.teams')} columns={columns()} items={teams} keyOf={({ name }) => name} />
+            )}
+          </Panel>
+        )}
+      </ResourceView>
+    </>
+  );
+}
+
+const columns = (): readonly Column<Team>[] => [
+  { label: t('form.name'), cell: ({ name }) => <a href={linkTo(['teams', name])}>{name}</a> },
+  { label: teamText('owner'), cell: ({ owner }) => owner },
+  { label: teamText('members'), cell: ({ members }) => members.length },
+  {
+    label: teamText('hosts'),
+    cell: ({ hosts }) =>
+      hosts.every(({ isApproved }) => isApproved) ? hosts.length : <Badge tone="busy">{teamText('requested')}</Badge>,
+  },
+  { label: t('column.description'), cell: ({ description }) => <span class="wrap">{description}</span> },
+];
