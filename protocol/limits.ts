@@ -86,6 +86,21 @@ export const limits = {
   clusters: 256,
   joinTokens: 1_000,
   credentials: 1_000,
+  users: 10_000,
+  passwordLengthMin: 10,
+  sessionMs: 7 * 86_400_000,
+  /** A further sign-in ends the user's oldest session. */
+  sessionsPerUser: 20,
+  /** Applies separately to personal tokens and to robots. */
+  accessTokens: 10_000,
+  accessTokensPerOwner: 50,
+  accessTokenMaxMs: 366 * 86_400_000,
+  invitationsPerTeam: 100,
+  invitationMaxMs: 30 * 86_400_000,
+  /** The sign-in limits are per member and minute. One address alone cannot lock a user out. */
+  signInsPerAddress: 60,
+  signInFailuresPerAddress: 10,
+  signInFailuresPerUser: 25,
   secretsPerGroup: 500,
   /** The value of a secret. */
   secretBytes: 64 * KiB,

@@ -4,7 +4,8 @@ import type { OwnedKind, RoleInTeam } from '../../protocol/schemas/team.ts';
 import type { Actor, Resource } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import { may, ownerOf } from './core/access.ts';
-import { membershipRecords, ownerRecords } from './records.ts';
+import { teamsOf } from './core/users.ts';
+import { ownerRecords } from './records.ts';
 
 type ClaimRule = (actor: Actor, action: AccessAction, resource: Resource) => boolean;
 
@@ -46,6 +47,6 @@ export class AccessControl {
 
   /** Returns a user's teams, with the role in each. */
   teamsOf(user: string): readonly RoleInTeam[] {
-    return this.#records.list(membershipRecords.prefix(user)).map(({ value: { team, role } }) => ({ team, role }));
+    return teamsOf(this.#records, user);
   }
 }

@@ -9,3 +9,12 @@ export function newApiToken(): { readonly token: string; readonly secretHash: st
 }
 
 export const hashOf = (token: string): Buffer => createHash('sha256').update(token).digest();
+
+/** Works like `newApiToken`, and appends the time, by which a member recognizes a token that it may not have received yet. */
+export function newAccessToken(nowMs: number): ReturnType<typeof newApiToken> {
+  const token = `${newApiToken().token}.${Math.floor(nowMs).toString(36)}`;
+  return { token, secretHash: hashOf(token).toString('hex') };
+}
+
+/** Returns the unverified time at which a token was issued, or NaN. */
+export const claimedIssueTimeMs = (token: string): number => Number.parseInt(token.split('.')[1] ?? '', 36);

@@ -1,5 +1,6 @@
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import type { Clock } from '../lib/clock.ts';
 import { AccessControl } from './access-control.ts';
 import type { AccessApi } from './api.ts';
 import { accessCommands } from './commands.ts';
@@ -14,14 +15,14 @@ export const accessModule = {
 };
 
 /** Creates the service that issues and checks API tokens. */
-export function createAccessModule({ catalog, runner }: CatalogServices) {
+export function createAccessModule({ catalog, runner, clock }: CatalogServices & { readonly clock: Clock }) {
   const access = new AccessControl(catalogViewOf(catalog));
-  const credentials = new Credentials({ catalog, runner });
+  const credentials = new Credentials({ catalog, runner, clock });
   runner.handle('credential.create', (command, context) => credentials.create(command, context));
   const api: AccessApi = {
     access,
-    authenticate: async (token) => credentials.authenticate(token),
-    isRevoked: (actor) => credentials.isRevoked(actor),
+    authenticate: (token) => credentials.authenticateWhenKnown(token),
+    isRevoked: (actor) => credentials.isOutdated(actor),
     credentials: () => credentials.list(),
   };
   return { services: { access, credentials }, api };

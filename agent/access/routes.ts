@@ -1,36 +1,18 @@
 import Type from 'typebox';
-import { CreatedCredential, Credential, CredentialRequest, Me } from '../../protocol/schemas/credential.ts';
+import { CreatedCredential, Credential, CredentialRequest } from '../../protocol/schemas/credential.ts';
 import type { CatalogApi } from '../catalog/api.ts';
-import { actorOf, run } from '../http/command.ts';
+import { run } from '../http/command.ts';
 import { pageOfItems } from '../http/pages.ts';
 import { requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
 import type { AccessApi } from './api.ts';
-import { actionsOf } from './core/access.ts';
 
 const params = Type.Object({ credential: CredentialRequest.properties.id });
 const tags = ['credentials'];
 
-/** Routes that manage API tokens and identify the caller. */
+/** Routes that manage mesh-wide API tokens. */
 export const credentialRoutes: Routes<AccessApi & CatalogApi> = (app, { platform }) => {
-  app.get(
-    '/v1/me',
-    {
-      config: requires('read', 'mesh'),
-      schema: {
-        operationId: 'getMe',
-        description: "Returns the identity and role of the request's token, and the actions that it allows.",
-        tags,
-        response: responses({ 200: ref(Me) }),
-      },
-    },
-    (request): Me => {
-      const { id, role } = actorOf(request);
-      return { id, role, actions: [...actionsOf({ id, role })] };
-    },
-  );
-
   app.get(
     '/v1/credentials',
     {

@@ -30,6 +30,7 @@ import { createSnapshotsModule } from '../snapshots/index.ts';
 import { createStacksModule } from '../stacks/index.ts';
 import { createTeamsModule } from '../teams/index.ts';
 import { createTerminalModule } from '../terminal/index.ts';
+import { createUsersModule } from '../users/index.ts';
 import { createVolumesModule, type VolumesAdapters } from '../volumes/index.ts';
 import { ModuleChain } from './module-chain.ts';
 import { commandTable, recordKinds } from './modules.ts';
@@ -89,6 +90,7 @@ export function assemble(adapters: Adapters): Services {
     .add(createMeshModule)
     .add((deps) => createCatalogModule({ ...deps, ...upcalls }))
     .add(createAccessModule)
+    .add(createUsersModule)
     .add(createEventsModule)
     .add(createHostsModule)
     .add(createOperationsModule)

@@ -24,6 +24,7 @@ import { stacksModule } from '../stacks/index.ts';
 import { isolationGuard } from '../teams/core/isolation-guard.ts';
 import { teamsModule } from '../teams/index.ts';
 import { terminalModule } from '../terminal/index.ts';
+import { usersModule } from '../users/index.ts';
 import { volumesModule } from '../volumes/index.ts';
 import type { Platform } from './platform.ts';
 
@@ -37,6 +38,7 @@ interface ModuleDeclaration {
 const modules: readonly ModuleDeclaration[] = [
   catalogModule,
   accessModule,
+  usersModule,
   eventsModule,
   hostsModule,
   operationsModule,

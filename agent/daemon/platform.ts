@@ -19,12 +19,14 @@ import type { SnapshotsApi } from '../snapshots/api.ts';
 import type { StacksApi } from '../stacks/api.ts';
 import type { TeamsApi } from '../teams/api.ts';
 import type { TerminalApi } from '../terminal/api.ts';
+import type { UsersApi } from '../users/api.ts';
 import type { VolumesApi } from '../volumes/api.ts';
 
 /** Everything that the HTTP API serves: the APIs of all modules, merged into one object. */
 export interface Platform
   extends CatalogApi,
     AccessApi,
+    UsersApi,
     EventsApi,
     HostsApi,
     OperationsApi,

@@ -21,7 +21,7 @@ declare module 'fastify' {
 export interface Authenticator {
   /** Returns the actor that a bearer token belongs to, or undefined. Takes constant time with respect to the secret. */
   authenticate(token: string): Promise<Actor | undefined>;
-  /** Checks whether the token that authenticated an actor has been revoked since. */
+  /** Checks whether the token that authenticated an actor has since been revoked, expired or changed its permissions. */
   isRevoked(actor: Actor): boolean;
 }
 

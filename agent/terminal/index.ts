@@ -1,6 +1,7 @@
 import type { HostId } from '../../protocol/ids.ts';
 import type { AccessServices } from '../access/index.ts';
-import { credentialRecords } from '../access/records.ts';
+import { credentialRecords, membershipRecords, ownerRecords } from '../access/records.ts';
+import { accessTokenRecords, userRecords } from '../access/user-records.ts';
 import { groupRecords } from '../apps/records.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
@@ -20,6 +21,8 @@ import { recordingRoutes } from './routes/recordings.ts';
 import { shellRoutes } from './routes/shells.ts';
 import { ShellCalls } from './shell-calls.ts';
 import { Shells } from './shells.ts';
+
+const permissionKinds = [credentialRecords, accessTokenRecords, userRecords, membershipRecords, ownerRecords];
 
 export const terminalModule = {
   records: [shellSettingsRecord],
@@ -48,11 +51,12 @@ export function createTerminalModule(deps: TerminalModuleDeps) {
     ...local,
     execTracker,
     recordings,
-    isRevoked: (holder) => credentials.isRevoked(holder),
+    isRevoked: (holder, group) =>
+      credentials.isRevoked(holder, (actor) => deps.access.may(actor, 'shell.open', { type: 'group', group })),
     isRecorded: (group) => isRecorded(catalog.get(groupRecords.key(group))?.value, settings()),
   });
   catalog.onChange((keys) => {
-    if (keys.some(credentialRecords.owns)) shells.endRevoked();
+    if (shells.count > 0 && keys.some((key) => permissionKinds.some((kind) => kind.owns(key)))) shells.endRevoked();
   });
   const api: TerminalApi = {
     shells: new MeshShells(new ShellCalls(transport, shells, losses), (id) => hostsApi.container(id), deps.access),

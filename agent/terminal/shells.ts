@@ -45,7 +45,7 @@ export interface ShellsDeps {
   readonly hostName: string;
   readonly find: (containerId: string) => ContainerState | undefined;
   /** Returns whether a user's API token has been revoked. */
-  readonly isRevoked: (holder: Holder) => boolean;
+  readonly isRevoked: (holder: Holder, group: string) => boolean;
 }
 
 export interface OpenShell extends ShellRequest {
@@ -76,7 +76,7 @@ export class Shells {
   readonly #entries = new Map<string, Entry>();
   readonly #tickets: Tickets;
   /** The open connections, and the user of each. */
-  readonly #viewers = new Map<Duplex, Holder>();
+  readonly #viewers = new Map<Duplex, { readonly holder: Holder; readonly group: string }>();
   #opening = 0;
   readonly #starting = new Limiter(START_CONCURRENCY);
   readonly #stopSweeping: () => void;
@@ -182,7 +182,7 @@ export class Shells {
       await Promise.all([recorder?.end(code), execTracker.untrack(exec.id)]);
     });
     // The token may have been revoked while the shell was starting.
-    if (this.#deps.isRevoked(holderOf(request))) void session.close();
+    if (this.#deps.isRevoked(holderOf(request), container.group)) void session.close();
     return this.#view(id, entry);
   }
 
@@ -200,7 +200,8 @@ export class Shells {
    */
   redeem(sessionId: string, ticket: string): (stream: Duplex, offset: number, client?: string) => void {
     const holder = this.#tickets.redeem(sessionId, ticket);
-    if (this.#deps.isRevoked(holder)) throw new ShoalError('forbidden', msg('terminal.token-revoked'));
+    if (this.#deps.isRevoked(holder, this.#get(sessionId).container.group))
+      throw new ShoalError('forbidden', msg('terminal.token-revoked'));
     const entry = this.#get(sessionId);
     const { session, container, request } = entry;
     if (holder.id !== request.actor && !entry.joined.has(holder.id)) {
@@ -209,7 +210,7 @@ export class Shells {
       this.#recordEvent('shell.joined', entry, message, holder.id);
     }
     return (stream, offset, client) => {
-      this.#viewers.set(stream, holder);
+      this.#viewers.set(stream, { holder, group: container.group });
       stream.once('close', () => this.#viewers.delete(stream));
       session.attach(stream, offset, client);
     };
@@ -228,13 +229,13 @@ export class Shells {
     return this.#view(sessionId, entry);
   }
 
-  /** Closes the shells and connections of all users whose token has been revoked. */
+  /** Closes the shells and connections of all users who may no longer open them. */
   endRevoked(): void {
     const { isRevoked } = this.#deps;
-    for (const { session, request, endedAtMs } of this.#entries.values()) {
-      if (endedAtMs === undefined && isRevoked(holderOf(request))) void session.close();
+    for (const { session, request, container, endedAtMs } of this.#entries.values()) {
+      if (endedAtMs === undefined && isRevoked(holderOf(request), container.group)) void session.close();
     }
-    for (const [stream, holder] of this.#viewers) if (isRevoked(holder)) stream.destroy();
+    for (const [stream, { holder, group }] of this.#viewers) if (isRevoked(holder, group)) stream.destroy();
   }
 
   /** Closes all shells. Otherwise their processes would keep running after the agent has stopped. */
@@ -271,6 +272,7 @@ export class Shells {
     const { clock } = this.#deps;
     const nowMs = clock.monotonicMs();
     this.#tickets.expire();
+    this.endRevoked();
     for (const [id, { session, endedAtMs }] of this.#entries) {
       if (endedAtMs !== undefined) {
         if (nowMs - endedAtMs > ENDED_RETENTION_MS && session.viewers === 0) this.#entries.delete(id);

@@ -2,6 +2,7 @@
 import type { Static } from 'typebox';
 
 interface Schemas {
+  AccessToken: Static<typeof import('../schemas/user.ts').AccessToken>;
   AcmeChange: Static<typeof import('../schemas/certificate.ts').AcmeChange>;
   AcmeSettings: Static<typeof import('../schemas/certificate.ts').AcmeSettings>;
   App: Static<typeof import('../schemas/app.ts').App>;
@@ -18,7 +19,9 @@ interface Schemas {
   CollectRequest: Static<typeof import('../schemas/image-requests.ts').CollectRequest>;
   ConsoleSettings: Static<typeof import('../schemas/certificate.ts').ConsoleSettings>;
   Container: Static<typeof import('../schemas/host.ts').Container>;
+  CreatedAccessToken: Static<typeof import('../schemas/user.ts').CreatedAccessToken>;
   CreatedCredential: Static<typeof import('../schemas/credential.ts').CreatedCredential>;
+  CreatedInvitation: Static<typeof import('../schemas/user.ts').CreatedInvitation>;
   CreatedToken: Static<typeof import('../schemas/join-token.ts').CreatedToken>;
   Credential: Static<typeof import('../schemas/credential.ts').Credential>;
   CredentialRequest: Static<typeof import('../schemas/credential.ts').CredentialRequest>;
@@ -44,6 +47,9 @@ interface Schemas {
   ImageSettingsChange: Static<typeof import('../schemas/image-requests.ts').ImageSettingsChange>;
   Ingress: Static<typeof import('../schemas/route.ts').Ingress>;
   IngressChange: Static<typeof import('../schemas/route.ts').IngressChange>;
+  Invitation: Static<typeof import('../schemas/user.ts').Invitation>;
+  InvitationAcceptance: Static<typeof import('../schemas/user.ts').InvitationAcceptance>;
+  InvitationRequest: Static<typeof import('../schemas/user.ts').InvitationRequest>;
   KillRequest: Static<typeof import('../schemas/app.ts').KillRequest>;
   LogEntry: Static<typeof import('../schemas/logs.ts').LogEntry>;
   LogForward: Static<typeof import('../schemas/log-forward.ts').LogForward>;
@@ -63,9 +69,16 @@ interface Schemas {
   NetworkCheck: Static<typeof import('../schemas/network.ts').NetworkCheck>;
   NetworkRequest: Static<typeof import('../schemas/network.ts').NetworkRequest>;
   NoRequest: Static<typeof import('../schemas/request.ts').NoRequest>;
+  OidcCallback: Static<typeof import('../schemas/user.ts').OidcCallback>;
+  OidcRedirect: Static<typeof import('../schemas/user.ts').OidcRedirect>;
+  OidcRequest: Static<typeof import('../schemas/user.ts').OidcRequest>;
+  OidcSettings: Static<typeof import('../schemas/user.ts').OidcSettings>;
+  OidcStart: Static<typeof import('../schemas/user.ts').OidcStart>;
   Operation: Static<typeof import('../schemas/operation.ts').Operation>;
   OwnerChange: Static<typeof import('../schemas/team-requests.ts').OwnerChange>;
   Ownership: Static<typeof import('../schemas/team.ts').Ownership>;
+  PasswordChange: Static<typeof import('../schemas/user.ts').PasswordChange>;
+  PersonalTokenRequest: Static<typeof import('../schemas/user.ts').PersonalTokenRequest>;
   PreheatRequest: Static<typeof import('../schemas/image-requests.ts').PreheatRequest>;
   Prices: Static<typeof import('../schemas/quota.ts').Prices>;
   PricesChange: Static<typeof import('../schemas/quota.ts').PricesChange>;
@@ -78,6 +91,7 @@ interface Schemas {
   RepositoryChange: Static<typeof import('../schemas/image-requests.ts').RepositoryChange>;
   RestartRequest: Static<typeof import('../schemas/app.ts').RestartRequest>;
   RestoreRequest: Static<typeof import('../schemas/snapshot.ts').RestoreRequest>;
+  RobotRequest: Static<typeof import('../schemas/user.ts').RobotRequest>;
   RollbackRequest: Static<typeof import('../schemas/app.ts').RollbackRequest>;
   RolloutRequest: Static<typeof import('../schemas/app.ts').RolloutRequest>;
   Route: Static<typeof import('../schemas/route.ts').Route>;
@@ -91,6 +105,7 @@ interface Schemas {
   SecretChange: Static<typeof import('../schemas/secret.ts').SecretChange>;
   SecretUpdate: Static<typeof import('../schemas/secret.ts').SecretUpdate>;
   Service: Static<typeof import('../schemas/network.ts').Service>;
+  SessionRequest: Static<typeof import('../schemas/user.ts').SessionRequest>;
   ShellRequest: Static<typeof import('../schemas/shell.ts').ShellRequest>;
   ShellSession: Static<typeof import('../schemas/shell.ts').ShellSession>;
   ShellSettings: Static<typeof import('../schemas/recording.ts').ShellSettings>;
@@ -115,6 +130,9 @@ interface Schemas {
   Usage: Static<typeof import('../schemas/usage.ts').Usage>;
   UsageHistory: Static<typeof import('../schemas/usage.ts').UsageHistory>;
   UsageReport: Static<typeof import('../schemas/quota.ts').UsageReport>;
+  User: Static<typeof import('../schemas/user.ts').User>;
+  UserSession: Static<typeof import('../schemas/user.ts').UserSession>;
+  UserUpdate: Static<typeof import('../schemas/user.ts').UserUpdate>;
   VerifyRequest: Static<typeof import('../schemas/image-requests.ts').VerifyRequest>;
   Version: Static<typeof import('../schemas/version.ts').Version>;
   VersionDiff: Static<typeof import('../schemas/version-diff.ts').VersionDiff>;
@@ -127,6 +145,10 @@ interface Schemas {
 }
 
 export interface RouteTypes {
+  acceptInvitation: {
+    request: { params?: never; query?: never; body: Schemas['InvitationAcceptance'] };
+    response: Schemas['UserSession'];
+  };
   actOnRollout: {
     request: { params: { group: string | number; app: string | number; action: 'continue' | 'pause' | 'resume' | 'abort' }; query?: never; body?: Schemas['RolloutRequest'] };
     response: Schemas['Operation'];
@@ -162,6 +184,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: Schemas['ImageSettingsChange'] };
     response: Schemas['ImageSettings'];
   };
+  changePassword: {
+    request: { params?: never; query?: never; body: Schemas['PasswordChange'] };
+    response: undefined;
+  };
   changeRepository: {
     request: { params: { repository: string | number }; query?: never; body?: Schemas['RepositoryChange'] };
     response: Schemas['Repository'];
@@ -190,13 +216,29 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: Schemas['CollectRequest'] };
     response: Schemas['Operation'];
   };
+  createAccessToken: {
+    request: { params?: never; query?: never; body: Schemas['PersonalTokenRequest'] };
+    response: Schemas['CreatedAccessToken'];
+  };
   createCredential: {
     request: { params?: never; query?: never; body: Schemas['CredentialRequest'] };
     response: Schemas['CreatedCredential'];
   };
+  createInvitation: {
+    request: { params?: never; query?: never; body?: Schemas['InvitationRequest'] };
+    response: Schemas['CreatedInvitation'];
+  };
   createNetwork: {
     request: { params?: never; query?: never; body: Schemas['NetworkRequest'] };
     response: Schemas['Network'];
+  };
+  createRobot: {
+    request: { params: { team: string | number }; query?: never; body: Schemas['RobotRequest'] };
+    response: Schemas['CreatedAccessToken'];
+  };
+  createSession: {
+    request: { params?: never; query?: never; body: Schemas['SessionRequest'] };
+    response: Schemas['UserSession'];
   };
   createShellTicket: {
     request: { params: { container: string | number; session: string | number }; query?: never; body?: Schemas['NoRequest'] };
@@ -250,6 +292,10 @@ export interface RouteTypes {
     request: { params: { network: string | number }; query?: never; body?: never };
     response: undefined;
   };
+  deleteOidc: {
+    request: { params?: never; query?: never; body?: never };
+    response: undefined;
+  };
   deleteOwner: {
     request: { params: { kind: 'group' | 'namespace' | 'cluster' | 'network' | 'domain'; name: string | number }; query?: never; body?: never };
     response: undefined;
@@ -268,6 +314,10 @@ export interface RouteTypes {
   };
   deleteSecret: {
     request: { params: { group: string | number; secret: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteSession: {
+    request: { params?: never; query?: never; body?: never };
     response: undefined;
   };
   deleteSnapshot: {
@@ -292,6 +342,10 @@ export interface RouteTypes {
   };
   deleteUpstream: {
     request: { params: { host: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteUser: {
+    request: { params: { user: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteVersion: {
@@ -327,6 +381,10 @@ export interface RouteTypes {
   };
   exportUsageReport: {
     request: { params?: never; query?: { month?: string; team?: string; by?: 'team' | 'app' | 'day' }; body?: never };
+  };
+  finishOidcSignIn: {
+    request: { params?: never; query?: never; body: Schemas['OidcCallback'] };
+    response: Schemas['UserSession'];
   };
   getAcme: {
     request: { params?: never; query?: never; body?: never };
@@ -418,6 +476,10 @@ export interface RouteTypes {
     request: { params: { network: string | number }; query?: { group?: string }; body?: never };
     response: Schemas['Network'];
   };
+  getOidc: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['OidcSettings'];
+  };
   getOpenApi: {
     request: { params?: never; query?: never; body?: never };
     response: unknown;
@@ -458,6 +520,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['ShellSettings'];
   };
+  getSignInMethods: {
+    request: { params?: never; query?: never; body?: never };
+    response: { hasOidc: boolean };
+  };
   getStack: {
     request: { params: { group: string | number }; query?: never; body?: never };
     response: Schemas['Stack'];
@@ -497,6 +563,11 @@ export interface RouteTypes {
   killContainer: {
     request: { params: { container: string | number }; query?: never; body?: Schemas['KillRequest'] };
     response: Schemas['Container'];
+  };
+  listAccessTokens: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['AccessToken']>; nextCursor?: string };
+    item: Schemas['AccessToken'];
   };
   listApps: {
     request: { params?: never; query?: { limit?: number; cursor?: string; group?: string }; body?: never };
@@ -567,6 +638,11 @@ export interface RouteTypes {
     request: { params: { repository: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Image']>; nextCursor?: string };
     item: Schemas['Image'];
+  };
+  listInvitations: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Invitation']>; nextCursor?: string };
+    item: Schemas['Invitation'];
   };
   listLogForwards: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
@@ -667,6 +743,11 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Upstream']>; nextCursor?: string };
     item: Schemas['Upstream'];
+  };
+  listUsers: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['User']>; nextCursor?: string };
+    item: Schemas['User'];
   };
   listVersions: {
     request: { params: { group: string | number; app: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
@@ -792,6 +873,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['MeshAuthority'];
   };
+  resetPassword: {
+    request: { params: { user: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['CreatedInvitation'];
+  };
   resetVolume: {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['VolumeResetRequest'] };
     response: Schemas['Operation'];
@@ -808,8 +893,16 @@ export interface RouteTypes {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['RestoreRequest'] };
     response: Schemas['Operation'];
   };
+  revokeAccessToken: {
+    request: { params: { accessToken: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
   revokeCredential: {
     request: { params: { credential: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  revokeInvitation: {
+    request: { params: { invitation: string | number }; query?: never; body?: never };
     response: undefined;
   };
   revokeToken: {
@@ -844,6 +937,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: Schemas['IngressChange'] };
     response: Schemas['Ingress'];
   };
+  setOidc: {
+    request: { params?: never; query?: never; body: Schemas['OidcRequest'] };
+    response: Schemas['OidcSettings'];
+  };
   setOwner: {
     request: { params: { kind: 'group' | 'namespace' | 'cluster' | 'network' | 'domain'; name: string | number }; query?: never; body: Schemas['OwnerChange'] };
     response: Schemas['Ownership'];
@@ -864,6 +961,10 @@ export interface RouteTypes {
     request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Container'];
   };
+  startOidcSignIn: {
+    request: { params?: never; query?: never; body: Schemas['OidcStart'] };
+    response: Schemas['OidcRedirect'];
+  };
   startRun: {
     request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['RunRequest'] };
     response: Schemas['Run'];
@@ -879,6 +980,10 @@ export interface RouteTypes {
   undeploy: {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
+  };
+  updateUser: {
+    request: { params: { user: string | number }; query?: never; body: Schemas['UserUpdate'] };
+    response: Schemas['User'];
   };
   updateVolume: {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['VolumeChange'] };
@@ -907,6 +1012,7 @@ export interface RouteTypes {
 }
 
 export const routes = {
+  acceptInvitation: { method: 'POST', path: '/v1/sessions/invitation', hasBody: true },
   actOnRollout: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollout/{action}', hasBody: true, hasIdempotencyKey: true },
   addClusterHost: { method: 'PUT', path: '/v1/clusters/{cluster}/hosts/{host}' },
   addRoute: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes', hasBody: true, hasIdempotencyKey: true },
@@ -916,6 +1022,7 @@ export const routes = {
   changeGroupDefaults: { method: 'PATCH', path: '/v1/group-defaults', hasBody: true },
   changeHost: { method: 'PATCH', path: '/v1/hosts/{host}', hasBody: true },
   changeImageSettings: { method: 'PATCH', path: '/v1/image-settings', hasBody: true },
+  changePassword: { method: 'PUT', path: '/v1/me/password', hasBody: true },
   changeRepository: { method: 'PATCH', path: '/v1/repositories/{repository}', hasBody: true },
   changeShellSettings: { method: 'PATCH', path: '/v1/shell-settings', hasBody: true },
   checkNetwork: { method: 'GET', path: '/v1/network-checks' },
@@ -923,8 +1030,12 @@ export const routes = {
   claimName: { method: 'POST', path: '/v1/teams/{team}/claims', hasBody: true, hasIdempotencyKey: true },
   closeShell: { method: 'DELETE', path: '/v1/containers/{container}/shells/{session}' },
   collectImages: { method: 'POST', path: '/v1/images/collect', hasBody: true, hasIdempotencyKey: true },
+  createAccessToken: { method: 'POST', path: '/v1/access-tokens', hasBody: true },
   createCredential: { method: 'POST', path: '/v1/credentials', hasBody: true, hasIdempotencyKey: true },
+  createInvitation: { method: 'POST', path: '/v1/invitations', hasBody: true },
   createNetwork: { method: 'POST', path: '/v1/networks', hasBody: true, hasIdempotencyKey: true },
+  createRobot: { method: 'POST', path: '/v1/teams/{team}/robots', hasBody: true },
+  createSession: { method: 'POST', path: '/v1/sessions', hasBody: true },
   createShellTicket: { method: 'POST', path: '/v1/containers/{container}/shells/{session}/tickets', hasBody: true },
   createSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/snapshots', hasBody: true, hasIdempotencyKey: true },
   createToken: { method: 'POST', path: '/v1/tokens', hasBody: true, hasIdempotencyKey: true },
@@ -938,17 +1049,20 @@ export const routes = {
   deleteImage: { method: 'DELETE', path: '/v1/repositories/{repository}/images/{reference}' },
   deleteLogForward: { method: 'DELETE', path: '/v1/log-forwards/{forward}' },
   deleteNetwork: { method: 'DELETE', path: '/v1/networks/{network}' },
+  deleteOidc: { method: 'DELETE', path: '/v1/oidc' },
   deleteOwner: { method: 'DELETE', path: '/v1/owners/{kind}/{name}' },
   deleteRecording: { method: 'DELETE', path: '/v1/recordings/{recording}' },
   deleteRepository: { method: 'DELETE', path: '/v1/repositories/{repository}' },
   deleteRoute: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
   deleteSecret: { method: 'DELETE', path: '/v1/groups/{group}/secrets/{secret}' },
+  deleteSession: { method: 'DELETE', path: '/v1/sessions/current' },
   deleteSnapshot: { method: 'DELETE', path: '/v1/groups/{group}/snapshots/{snapshot}' },
   deleteSnapshotSchedule: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}/schedule' },
   deleteStack: { method: 'DELETE', path: '/v1/stacks/{group}' },
   deleteTeam: { method: 'DELETE', path: '/v1/teams/{team}' },
   deleteTeamMember: { method: 'DELETE', path: '/v1/teams/{team}/members/{user}' },
   deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{host}' },
+  deleteUser: { method: 'DELETE', path: '/v1/users/{user}' },
   deleteVersion: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
   deleteVolume: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}' },
   deploy: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
@@ -958,6 +1072,7 @@ export const routes = {
   evictMember: { method: 'DELETE', path: '/v1/members/{member}', hasBody: true },
   exportSnapshot: { method: 'GET', path: '/v1/groups/{group}/snapshots/{snapshot}/archive' },
   exportUsageReport: { method: 'GET', path: '/v1/usage-report/csv' },
+  finishOidcSignIn: { method: 'POST', path: '/v1/sessions/oidc', hasBody: true },
   getAcme: { method: 'GET', path: '/v1/acme' },
   getApp: { method: 'GET', path: '/v1/groups/{group}/apps/{app}' },
   getAutoscaler: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
@@ -981,6 +1096,7 @@ export const routes = {
   getMesh: { method: 'GET', path: '/v1' },
   getMetrics: { method: 'GET', path: '/metrics' },
   getNetwork: { method: 'GET', path: '/v1/networks/{network}' },
+  getOidc: { method: 'GET', path: '/v1/oidc' },
   getOpenApi: { method: 'GET', path: '/v1/openapi.json' },
   getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
   getPrices: { method: 'GET', path: '/v1/prices' },
@@ -991,6 +1107,7 @@ export const routes = {
   getSecret: { method: 'GET', path: '/v1/groups/{group}/secrets/{secret}' },
   getService: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/service' },
   getShellSettings: { method: 'GET', path: '/v1/shell-settings' },
+  getSignInMethods: { method: 'GET', path: '/v1/sign-in' },
   getStack: { method: 'GET', path: '/v1/stacks/{group}' },
   getTeam: { method: 'GET', path: '/v1/teams/{team}' },
   getUsage: { method: 'GET', path: '/v1/usage' },
@@ -1001,6 +1118,7 @@ export const routes = {
   isLive: { method: 'GET', path: '/livez' },
   isReady: { method: 'GET', path: '/readyz' },
   killContainer: { method: 'POST', path: '/v1/containers/{container}/kill', hasBody: true, hasIdempotencyKey: true },
+  listAccessTokens: { method: 'GET', path: '/v1/access-tokens' },
   listApps: { method: 'GET', path: '/v1/apps' },
   listAutoscalers: { method: 'GET', path: '/v1/autoscalers' },
   listCertificates: { method: 'GET', path: '/v1/certificates' },
@@ -1015,6 +1133,7 @@ export const routes = {
   listImageLocations: { method: 'GET', path: '/v1/repositories/{repository}/images/{reference}/locations' },
   listImageUsage: { method: 'GET', path: '/v1/image-usage' },
   listImages: { method: 'GET', path: '/v1/repositories/{repository}/images' },
+  listInvitations: { method: 'GET', path: '/v1/invitations' },
   listLogForwards: { method: 'GET', path: '/v1/log-forwards' },
   listMembers: { method: 'GET', path: '/v1/members' },
   listNamespaces: { method: 'GET', path: '/v1/namespaces' },
@@ -1035,6 +1154,7 @@ export const routes = {
   listTokens: { method: 'GET', path: '/v1/tokens' },
   listTransfers: { method: 'GET', path: '/v1/transfers' },
   listUpstreams: { method: 'GET', path: '/v1/upstreams' },
+  listUsers: { method: 'GET', path: '/v1/users' },
   listVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions' },
   listVolumes: { method: 'GET', path: '/v1/volumes' },
   moveVolume: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/move', hasBody: true, hasIdempotencyKey: true },
@@ -1065,11 +1185,14 @@ export const routes = {
   removeContainer: { method: 'DELETE', path: '/v1/containers/{container}' },
   removeHost: { method: 'DELETE', path: '/v1/hosts/{host}' },
   replaceCa: { method: 'POST', path: '/v1/ca/replacements', hasIdempotencyKey: true },
+  resetPassword: { method: 'POST', path: '/v1/users/{user}/password-reset', hasBody: true },
   resetVolume: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/reset', hasBody: true, hasIdempotencyKey: true },
   restartApp: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/restarts', hasBody: true, hasIdempotencyKey: true },
   restartContainer: { method: 'POST', path: '/v1/containers/{container}/restart', hasBody: true, hasIdempotencyKey: true },
   restoreSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/restore', hasBody: true, hasIdempotencyKey: true },
+  revokeAccessToken: { method: 'DELETE', path: '/v1/access-tokens/{accessToken}' },
   revokeCredential: { method: 'DELETE', path: '/v1/credentials/{credential}' },
+  revokeInvitation: { method: 'DELETE', path: '/v1/invitations/{invitation}' },
   revokeToken: { method: 'DELETE', path: '/v1/tokens/{token}' },
   rollBack: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollbacks', hasBody: true, hasIdempotencyKey: true },
   rollbackStack: { method: 'POST', path: '/v1/stacks/{group}/rollback', hasBody: true, hasIdempotencyKey: true },
@@ -1078,15 +1201,18 @@ export const routes = {
   setConsole: { method: 'PUT', path: '/v1/console', hasBody: true },
   setGrant: { method: 'PUT', path: '/v1/teams/{team}/grants/{cluster}', hasBody: true },
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
+  setOidc: { method: 'PUT', path: '/v1/oidc', hasBody: true },
   setOwner: { method: 'PUT', path: '/v1/owners/{kind}/{name}', hasBody: true },
   setRolloutTraffic: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/rollout/traffic', hasBody: true },
   setSecret: { method: 'PUT', path: '/v1/groups/{group}/secrets/{secret}', hasBody: true },
   setSnapshotSchedule: { method: 'PUT', path: '/v1/groups/{group}/volumes/{volume}/schedule', hasBody: true },
   startContainer: { method: 'POST', path: '/v1/containers/{container}/start', hasBody: true, hasIdempotencyKey: true },
+  startOidcSignIn: { method: 'POST', path: '/v1/sign-in/oidc', hasBody: true },
   startRun: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/runs', hasBody: true, hasIdempotencyKey: true },
   stopContainer: { method: 'POST', path: '/v1/containers/{container}/stop', hasBody: true, hasIdempotencyKey: true },
   stopRun: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/runs/{run}/stop', hasBody: true, hasIdempotencyKey: true },
   undeploy: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}' },
+  updateUser: { method: 'PATCH', path: '/v1/users/{user}', hasBody: true },
   updateVolume: { method: 'PATCH', path: '/v1/groups/{group}/volumes/{volume}', hasBody: true },
   verifyImages: { method: 'POST', path: '/v1/images/verify', hasBody: true, hasIdempotencyKey: true },
   watchChanges: { method: 'GET', path: '/v1/changes' },

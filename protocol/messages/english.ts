@@ -35,6 +35,7 @@ import { stacks } from './stacks.ts';
 import { teams } from './teams.ts';
 import { terminal } from './terminal.ts';
 import { trust } from './trust.ts';
+import { users } from './users.ts';
 import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
 
@@ -47,6 +48,7 @@ export const english = {
   ...catalog,
   ...http,
   ...access,
+  ...users,
   ...events,
   ...hosts,
   ...recovery,

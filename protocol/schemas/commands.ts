@@ -20,6 +20,7 @@ import { secretCommands } from './secret.ts';
 import { snapshotCommands } from './snapshot.ts';
 import { stackCommands } from './stack.ts';
 import { teamCommands } from './team-requests.ts';
+import { userCommands } from './user.ts';
 import { volumeCommands } from './volume.ts';
 
 /** A change to the desired state. The API turns each write request into one command, and the record's steward accepts or refuses it. */
@@ -38,6 +39,7 @@ export const Command = Type.Union([
   ...memberCommands,
   ...joinTokenCommands,
   ...credentialCommands,
+  ...userCommands,
   ...imageCommands,
   ...networkCommands,
   ...certificateCommands,

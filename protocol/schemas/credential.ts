@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { Description, Name, Timestamp } from './common.ts';
 import { command, requestBody } from './request.ts';
+import { RoleInTeam } from './team.ts';
 
 /** A mesh-wide role. An admin may do everything, a guest may read everything and pull images, and a member has only its team roles. */
 export const Role = Type.Union([Type.Literal('admin'), Type.Literal('guest'), Type.Literal('member')], {
@@ -37,8 +38,12 @@ export const Me = Type.Object(
   {
     id: Type.String(),
     role: Role,
+    teams: Type.Optional(Type.Array(RoleInTeam)),
+    signedInWith: Type.Optional(
+      Type.Union([Type.Literal('password'), Type.Literal('oidc')], { description: 'Present only for a session.' }),
+    ),
     actions: Type.Array(Type.String(), {
-      description: 'All actions that the role allows, such as `read` or `app.deploy`.',
+      description: 'All actions that are allowed mesh-wide or in at least one team, such as `read` or `app.deploy`.',
     }),
   },
   { $id: 'Me' },

@@ -21,7 +21,14 @@ export const TeamRecord = Type.Object(
 export type TeamRecord = Type.Static<typeof TeamRecord>;
 
 export const Membership = Type.Object(
-  { user: UserName, ...RoleInTeam.properties, createdAt: Timestamp },
+  {
+    user: UserName,
+    userId: Type.Optional(
+      Type.String({ maxLength: 32, description: 'A later user with the same name is not a member.' }),
+    ),
+    ...RoleInTeam.properties,
+    createdAt: Timestamp,
+  },
   { $id: 'Membership' },
 );
 export type Membership = Type.Static<typeof Membership>;

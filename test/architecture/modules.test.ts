@@ -11,6 +11,7 @@ const moduleOrder = [
   'catalog',
   'http',
   'access',
+  'users',
   'events',
   'hosts',
   'operations',

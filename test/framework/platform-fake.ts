@@ -10,17 +10,20 @@ import { autoscalersOf } from '../../agent/autoscaling/core/writes.ts';
 import type { CommandContext, CommandResult } from '../../agent/catalog/api.ts';
 import type { Actor } from '../../agent/catalog/core/permission.ts';
 import type { Topic } from '../../agent/catalog/core/topics.ts';
+import { SecretCipher } from '../../agent/catalog/secret-cipher.ts';
 import { commandTable } from '../../agent/daemon/modules.ts';
 import type { Platform } from '../../agent/daemon/platform.ts';
 import { type EventFilter, matchesEvent } from '../../agent/events/event-filter.ts';
 import type { ReadinessStatus } from '../../agent/hosts/api.ts';
 import { tokenView } from '../../agent/hosts/core/tokens.ts';
 import { composeImageOperation, type ObservedHost } from '../../agent/images/core/image-operation-view.ts';
+import { systemClock } from '../../agent/lib/system-clock.ts';
 import type { NetworkService } from '../../agent/network/core/network-state.ts';
 import { createNetworkApi } from '../../agent/network/create-api.ts';
 import { listSecrets } from '../../agent/secrets/core/secrets.ts';
 import { listTeams } from '../../agent/teams/core/list-teams.ts';
 import type { ShellPlatform } from '../../agent/terminal/api.ts';
+import { createUsersApi } from '../../agent/users/api.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { msg, verbatim } from '../../protocol/messages/message.ts';
@@ -79,6 +82,14 @@ export class FakePlatform implements Platform {
   readonly world: World = worldWithCredentials();
   readonly access = new AccessControl(this.world);
   readonly images = new FakeImages(this.world);
+  readonly users = createUsersApi({
+    records: this.world,
+    clock: systemClock,
+    cipher: new SecretCipher(new Uint8Array(32)),
+    runner: {
+      submit: (command, context) => this.run(command, { ...context, actor: { ...context.actor, role: 'admin' } }),
+    },
+  });
   readonly allHosts: Host[] = [];
   readonly allContainers: Container[] = [];
   readonly allEvents: Event[] = [];

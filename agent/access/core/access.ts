@@ -4,7 +4,7 @@ import type { OwnedKind, TeamRole } from '../../../protocol/schemas/team.ts';
 import type { Actor, Resource } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { ownerRecords } from '../records.ts';
-import { isRegistryAction, roleAllows, roleNeededFor } from './roles.ts';
+import { isIssuingAction, isRegistryAction, roleAllows, roleNeededFor } from './roles.ts';
 
 /** The result of an access check. What the actor may not even see is `not-found`, whether or not it exists. */
 export type AccessVerdict =
@@ -19,6 +19,7 @@ const forbidden = (reason: Message): AccessVerdict => ({ ok: false, code: 'forbi
 /** Decides whether an actor may perform an action. All access checks go through this function. */
 export function may(actor: Actor, action: AccessAction, resource: Resource, records: Records): AccessVerdict {
   if (actor.scope === 'registry' && !isRegistryAction(action)) return forbidden(msg('access.registry-only'));
+  if (actor.isDelegated && isIssuingAction(action)) return forbidden(msg('users.session-required'));
   if (actor.role === 'admin' || resource.type === 'self') return allowed;
   if (actor.role === 'guest') {
     if (roleAllows('guest', action)) return allowed;

@@ -4,6 +4,7 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Credential, CredentialRecord } from '../../../protocol/schemas/credential.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { credentialRecords } from '../records.ts';
+import { findUser } from './users.ts';
 
 /** Returns a credential as the API shows it, without the hash of its token. */
 export const credentialView = ({ secretHash: _hidden, ...credential }: CredentialRecord): Credential => credential;
@@ -21,6 +22,7 @@ export function createCredential(
     const detail = msg('access.credential-exists', { id });
     return refuse('already-exists', detail, [{ pointer: '/id', detail: msg('access.name-taken') }]);
   }
+  if (findUser(view, id) !== undefined) return refuse('already-exists', msg('users.name-taken', { name: id }));
   if (view.list(credentialRecords.prefix()).length >= limits.credentials) {
     return refuse('conflict', msg('access.too-many-credentials', { max: limits.credentials }));
   }

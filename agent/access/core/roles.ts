@@ -52,6 +52,9 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'stack-operation.cancel',
   ],
   admin: [
+    'invitation.create',
+    'invitation.revoke',
+    'robot.create',
     'team.put',
     'membership.put',
     'membership.delete',
@@ -87,3 +90,16 @@ const registryActions = new Set<AccessAction>(['image.pull', 'image.push', 'imag
 
 /** Checks whether an action is within the token scope `registry`. */
 export const isRegistryAction = (action: AccessAction): boolean => registryActions.has(action);
+
+const issuingActions = new Set<AccessAction>([
+  'access-token.create',
+  'robot.create',
+  'credential.create',
+  'invitation.create',
+  'user.reset-password',
+  'user.update',
+  'oidc.set',
+]);
+
+/** Checks whether an action hands out access. A token may not, or it could obtain a wider or longer-lived one. */
+export const isIssuingAction = (action: AccessAction): boolean => issuingActions.has(action);

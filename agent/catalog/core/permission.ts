@@ -11,7 +11,9 @@ export interface Actor {
   readonly chosenTeam?: string;
   /** Restricts a token to pulling, pushing and deleting images. */
   readonly scope?: 'registry';
-  /** Revision of the actor's credential. A credential that is recreated under the same name has a different one. */
+  /** Marks a personal token or a robot. */
+  readonly isDelegated?: boolean;
+  /** Identifies the token that authenticated the actor, so that any member can check whether it is still valid. */
   readonly revision?: string;
 }
 

@@ -18,7 +18,7 @@ export const credentialCommands: CommandModule = {
 };
 
 function addCredential(program: Command, handle: Handle): void {
-  const credential = program.command('credential').description('Manage API tokens for users and programs');
+  const credential = program.command('credential').description('Manage mesh-wide API tokens');
   const create = credential
     .command('create')
     .description('Create an API token; it is shown only once')
@@ -39,7 +39,7 @@ function addCredential(program: Command, handle: Handle): void {
     withConfirmFlags(credential.command('revoke').description('Revoke an API token').argument('<name>')),
     revokeCredential,
   );
-  handle(program.command('whoami').description('Show the name and role of your API token'), whoAmI);
+  handle(program.command('whoami').description('Show your name, role and teams'), whoAmI);
 }
 
 async function createCredential(session: Session, flags: CreateFlags, args: readonly string[]): Promise<void> {
@@ -84,5 +84,5 @@ async function whoAmI(session: Session): Promise<void> {
   const api = await session.api();
   const me = await api.call('getMe');
   if (session.options.json === true) session.json(me);
-  else session.print(`${me.id} (${me.role})`);
+  else session.lines([`${me.id} (${me.role})`, ...(me.teams ?? []).map(({ team, role }) => `team ${team}: ${role}`)]);
 }

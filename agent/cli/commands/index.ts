@@ -1,4 +1,5 @@
 import type { CommandModule } from '../command-module.ts';
+import { accessTokenCommands } from './access-token.ts';
 import { agentCommands } from './agent.ts';
 import { appCommands } from './app.ts';
 import { autoscaleCommands } from './autoscale.ts';
@@ -25,6 +26,7 @@ import { logsCommands } from './logs.ts';
 import { memberCommands } from './member.ts';
 import { namespaceCommands } from './namespace.ts';
 import { networkCommands } from './network.ts';
+import { oidcCommands } from './oidc.ts';
 import { operationCommands } from './operation.ts';
 import { quotaCommands } from './quota.ts';
 import { recordingCommands } from './recording.ts';
@@ -39,6 +41,7 @@ import { teamCommands } from './team.ts';
 import { tokenCommands } from './token.ts';
 import { topCommands } from './top.ts';
 import { upstreamCommands } from './upstream.ts';
+import { userCommands } from './user.ts';
 import { versionCommands } from './version.ts';
 import { volumeCommands } from './volume.ts';
 
@@ -81,6 +84,9 @@ export const commandModules: readonly CommandModule[] = [
   teamCommands,
   memberCommands,
   tokenCommands,
+  userCommands,
+  accessTokenCommands,
+  oidcCommands,
   credentialCommands,
   contextCommands,
   agentCommands,

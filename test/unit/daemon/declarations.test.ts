@@ -27,6 +27,7 @@ describe('commands', () => {
     const definition = commandTable.definitionOf(command);
     expect(accessActions).toContain(definition.action);
     expect(Object.values(definition.resource(command))).not.toContain(undefined);
+    if (definition.resource(command).type === 'self') return;
     expect(() =>
       new FakePlatform().access.authorize(
         { id: 'ann', role: 'guest' },
@@ -58,6 +59,12 @@ describe('record kinds', () => {
 });
 
 describe('routes', () => {
+  const signInRoutes = [
+    'POST /v1/sessions',
+    'POST /v1/sessions/invitation',
+    'POST /v1/sessions/oidc',
+    'POST /v1/sign-in/oidc',
+  ];
   const serve = (...routes: Routes<Platform>[]) =>
     createServer({ platform: new FakePlatform(), log: silentLog, policy: accessPolicyOf(new FakePlatform()), routes });
 
@@ -78,18 +85,22 @@ describe('routes', () => {
     );
   });
 
-  it('are public only if they are health checks, console files, or authenticated by a ticket', async () => {
+  it('are public only if they are health checks, console files, for signing in, or authenticated by a ticket', async () => {
     const open = (await permissions()).flatMap(([route, permission]) => (permission === 'public' ? route : []));
     expect(open.sort()).toEqual([
       'GET /',
       'GET /livez',
       'GET /readyz',
       'GET /v1/containers/:container/shells/:session/stream',
+      'GET /v1/sign-in',
+      ...signInRoutes,
     ]);
   });
 
   it('need more than read permission unless they are a GET', async () => {
-    const changes = (await permissions()).filter(([route]) => !route.startsWith('GET '));
+    const changes = (await permissions()).filter(
+      ([route]) => !route.startsWith('GET ') && !signInRoutes.includes(route),
+    );
     expect(changes.length).toBeGreaterThan(40);
     expect(changes.filter(([, permission]) => permission === 'public' || permission?.action === 'read')).toEqual([]);
   });

@@ -4,7 +4,7 @@ import type { Hlc } from './record.ts';
 const KEY_LENGTH_MAX = 336;
 /** A history key is longer, because it appends a timestamp to another key. */
 const HISTORY_KEY_LENGTH_MAX = 512;
-const PATTERN = /^[a-z]+(\/[A-Za-z0-9._:@-]{1,255})+$/;
+const PATTERN = /^[a-z]+(\/[A-Za-z0-9._:@+-]{1,255})+$/;
 
 /** Prefix of the records that lost a conflict. */
 export const HISTORY_PREFIX = 'history/';

@@ -36,6 +36,7 @@ import { stacks } from './stacks.ts';
 import { teams } from './teams.ts';
 import { terminal } from './terminal.ts';
 import { trust } from './trust.ts';
+import { users } from './users.ts';
 import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
 
@@ -48,6 +49,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...catalog,
   ...http,
   ...access,
+  ...users,
   ...events,
   ...hosts,
   ...recovery,
