@@ -8,6 +8,7 @@ import { decideLocally } from '../apps/local-decisions.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import { operationRecords } from '../catalog/records.ts';
 import { pause } from '../lib/pause.ts';
+import { operationActor } from './core/stack-actor.ts';
 import { operationWrite, runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { stackRecords } from './records.ts';
@@ -45,7 +46,6 @@ export class Execution {
   readonly signal: AbortSignal;
   readonly group: string;
   readonly #started: StackOperationRecord;
-  readonly #actor: Actor;
   readonly #abort = new AbortController();
 
   constructor(deps: StacksDeps, operation: StackOperationRecord) {
@@ -53,7 +53,10 @@ export class Execution {
     this.signal = this.#abort.signal;
     this.group = operation.group;
     this.#started = operation;
-    this.#actor = { id: operation.actor, role: operation.actorRole };
+  }
+
+  get #actor(): Actor {
+    return operationActor(this.deps.records, this.#started, this.deps.clock.nowMs());
   }
 
   interrupt(): void {
@@ -126,6 +129,9 @@ export class Execution {
     } catch (cause) {
       if (!(cause instanceof ShoalError)) throw cause;
       if (transient.has(cause.code) || this.signal.aborted) throw new Interrupted(cause.message, { cause });
+      // An actor who has lost access gets `not-found` for things that still exist.
+      if (this.#actor.teams?.length === 0)
+        throw new ShoalError('forbidden', msg('teams.access-lost', { actor: this.#started.actor }));
       if (cause.code === (command.kind.endsWith('.delete') ? 'not-found' : 'already-exists')) return undefined;
       throw cause;
     }
@@ -157,6 +163,7 @@ export class Execution {
   async deleteIfUnused(name: string, command: Command): Promise<ShoalError | undefined> {
     const { runner, clock } = this.deps;
     const check = async () => {
+      runner.authorize(command, this.#actor);
       runner.validate(command);
       decideLocally(this.deps, { group: this.group, ...command }, this.#actor);
     };

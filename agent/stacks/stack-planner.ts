@@ -10,6 +10,7 @@ import { Draft, notice } from './core/draft.ts';
 import { inventoryOf } from './core/inventory.ts';
 import { choicesOf, wantedRoutes } from './core/plan-routes.ts';
 import { planStack } from './core/plan-stack.ts';
+import { actingFor } from './core/stack-actor.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { describeService } from './present.ts';
@@ -93,11 +94,12 @@ export class StackPlanner {
     return { ...command, content: encodeChanges(this.#deps, group, changes), services: steps, inventory };
   }
 
-  async #draft(group: string, document: PinnedDocument, request: StackRequest, { actor }: PlanContext) {
+  async #draft(group: string, document: PinnedDocument, request: StackRequest, sender: PlanContext) {
     const { records, runner, platform, view, secretValues, usedPorts: findUsedPorts, volumePlacement } = this.#deps;
     const usedPorts = await findUsedPorts(
       document.services.flatMap((service) => wantedRoutes(group, service)).flatMap(choicesOf),
     );
+    const actor = actingFor(records, group, sender.actor);
     const context = localContext(this.#deps, actor);
     const draft = new Draft(records, (command, drafted) => {
       runner.authorize(command, actor);

@@ -2,6 +2,7 @@ import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { OwnedKind } from '../../protocol/schemas/team.ts';
 import { membershipRecords, ownerRecords, teamRecords } from '../access/records.ts';
+import { userRecords } from '../access/user-records.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource, type Resource } from '../catalog/core/permission.ts';
 import { onCluster, onHost } from '../hosts/commands.ts';
@@ -38,6 +39,7 @@ const onMember = {
   references: ({ team, user }: OnTeam & { readonly user: string }) => [
     teamRecords.key(team),
     membershipRecords.key(user, team),
+    userRecords.key(user),
   ],
 };
 const onName = {
@@ -58,7 +60,11 @@ export const teamCommands = [
   defineCommand('team.put', {
     ...onTeam,
     action: 'team.put',
-    references: ({ team }) => [teamRecords.key(team), ...keysOfName({ type: 'group', name: team })],
+    references: ({ team, owner }) => [
+      teamRecords.key(team),
+      ...(owner ? [userRecords.key(owner)] : []),
+      ...keysOfName({ type: 'group', name: team }),
+    ],
     decide: putTeam,
     event: ({ team }) => ({ kind: 'team.set', message: msg('teams.event-set', { team }) }),
   }),

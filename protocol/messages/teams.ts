@@ -8,6 +8,8 @@ export const teams = {
   'teams.owner-required': "Only the team's owner or a mesh admin can choose a new owner.",
   'teams.is-owner': '{user} owns team {team} and must stay its admin. Choose a new owner first.',
   'teams.not-a-member': '{user} is not a member of team {team}.',
+  'teams.access-lost':
+    '{actor} started this operation, but may no longer deploy this stack. Another member must run it again.',
   'teams.not-empty': 'Team {team} still owns {names}. Delete or transfer them first.',
   'teams.name-taken':
     'The name {kind}/{name} is not available. Choose another name, or ask a mesh admin to transfer it.',

@@ -2,6 +2,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/private-cluster.ts';
 import type { Team } from '../../../protocol/schemas/team-requests.ts';
 import { ownerOf } from '../../access/core/access.ts';
+import { isCurrentMembership } from '../../access/core/users.ts';
 import { membershipRecords, ownerRecords, teamRecords } from '../../access/records.ts';
 import type { KeyPrefix } from '../../catalog/core/record-kind.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
@@ -23,11 +24,12 @@ export function listTeams(view: CatalogView, isSelected: (team: string) => boole
     .filter(({ name }) => isSelected(name))
     .map((record) => {
       const { owner: _recorded, ...team } = record;
-      const owner = teamOwnerOf(record, members.get(team.name) ?? []);
+      const current = (members.get(team.name) ?? []).filter((member) => isCurrentMembership(view, member));
+      const owner = teamOwnerOf(record, current);
       return {
         ...team,
         ...(owner && { owner }),
-        members: members.get(team.name) ?? [],
+        members: current,
         owned: owned.get(team.name) ?? [],
         grants: grants.get(team.name) ?? [],
         hosts: hosts.get(team.name) ?? [],

@@ -1,3 +1,4 @@
+import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { isName } from '../../../protocol/names.ts';
 import { isDnsName } from '../../../protocol/route-syntax.ts';
 import type { OwnedKind, Ownership } from '../../../protocol/schemas/team.ts';
@@ -39,7 +40,8 @@ export const keyOfNamed = (kind: ClaimableKind, name: string): RecordKey<unknown
 /** Checks whether a mesh admin may give a name to a team. */
 export function isOwnable(kind: OwnedKind, name: string): boolean {
   if (kind === 'domain') return isDnsName(name);
-  return kind === 'namespace' || (isName(name) && (kind === 'group' || !reservedNames[kind].includes(name)));
+  if (kind === 'namespace') return upstreamOf(`${name}/`) === undefined;
+  return isName(name) && (kind === 'group' || !reservedNames[kind].includes(name));
 }
 
 const hasAny = (view: CatalogView, prefix: KeyPrefix<unknown>): boolean => view.list(prefix).length > 0;

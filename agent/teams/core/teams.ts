@@ -2,6 +2,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Membership, TeamRecord } from '../../../protocol/schemas/team.ts';
 import { teamLimits } from '../../../protocol/schemas/team-requests.ts';
+import { findUser, isCurrentMembership } from '../../access/core/users.ts';
 import { membershipRecords, teamRecords } from '../../access/records.ts';
 import { overlay } from '../../catalog/core/overlay.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
@@ -33,7 +34,9 @@ export const accept = (first: Write, ...others: readonly Write[]): Verdict => ({
 });
 
 const membersOf = (view: CatalogView, team: string): Membership[] =>
-  view.list(membershipRecords.prefix()).flatMap(({ value }) => (value.team === team ? value : []));
+  view
+    .list(membershipRecords.prefix())
+    .flatMap(({ value }) => (value.team === team && isCurrentMembership(view, value) ? value : []));
 
 /** Returns a team's owner. If the recorded one is no longer its admin, the admin who joined first takes over. */
 export function teamOwnerOf({ owner }: TeamRecord, members: readonly Membership[]): string | undefined {
@@ -103,6 +106,8 @@ export function putMember(
 ): Verdict {
   const record = view.get(teamRecords.key(team));
   if (record === undefined) return noSuchTeam(team);
+  const userId = findUser(view, user)?.id;
+  if (userId === undefined) return refuse('not-found', msg('users.not-found', { name: user }));
   const key = membershipRecords.key(user, team);
   const before = view.get(key);
   const { membersPerTeam, teamsPerUser } = teamLimits;
@@ -110,12 +115,29 @@ export function putMember(
   const isFull = members.length >= membersPerTeam || view.list(membershipRecords.prefix(user)).length >= teamsPerUser;
   if (before === undefined && isFull)
     return refuse('conflict', msg('teams.too-many-members', { membersPerTeam, teamsPerUser }));
-  const write = { key, value: { user, team, createdAt: timestamp(context), ...before, role }, isFollowUp: true };
-  if (role !== 'admin') return refuseLosingOwner(view, record, user, context.actor) ?? accept(write);
-  // The current owner is recorded, or promoting a member who joined earlier would replace them.
-  const owner = record.owner === user ? user : (teamOwnerOf(record, members) ?? user);
-  if (owner === record.owner) return accept(write);
-  return accept(write, { key: teamRecords.key(team), value: { ...record, owner }, isFollowUp: true });
+  const write = {
+    key,
+    value: { user, team, createdAt: timestamp(context), ...before, userId, role },
+    isFollowUp: true,
+  };
+  const refused = role === 'admin' ? undefined : refuseLosingOwner(view, record, user, context.actor);
+  return refused ?? acceptMemberChange(view, record, write);
+}
+
+/** Accepts a change of a membership, and records who owns the team afterwards. */
+function acceptMemberChange(view: CatalogView, record: TeamRecord, write: Write): Verdict {
+  const { owner: recorded, ...team } = record;
+  const before = recorded ?? teamOwnerOf(record, membersOf(view, team.name));
+  const owner = teamOwnerOf(
+    { ...team, ...(before && { owner: before }) },
+    membersOf(overlay(view, [write]), team.name),
+  );
+  if (owner === recorded) return accept(write);
+  return accept(write, {
+    key: teamRecords.key(team.name),
+    value: { ...team, ...(owner && { owner }) },
+    isFollowUp: true,
+  });
 }
 
 export function deleteMember(
@@ -127,5 +149,5 @@ export function deleteMember(
   if (record === undefined) return noSuchTeam(team);
   const key = membershipRecords.key(user, team);
   if (view.get(key) === undefined) return refuse('not-found', msg('teams.not-a-member', { user, team }));
-  return refuseLosingOwner(view, record, user, actor) ?? accept({ key, value: undefined });
+  return refuseLosingOwner(view, record, user, actor) ?? acceptMemberChange(view, record, { key, value: undefined });
 }

@@ -7,6 +7,7 @@ export const teams: Record<keyof typeof english, string> = {
   'teams.owner-required': '只有团队所有者或网格管理员可以指定新的所有者。',
   'teams.is-owner': '{user} 是团队 {team} 的所有者，必须保持管理员身份。请先指定新的所有者。',
   'teams.not-a-member': '{user} 不是团队 {team} 的成员。',
+  'teams.access-lost': '{actor} 发起了此操作，但已无权部署该堆栈。请由其他成员重新执行。',
   'teams.not-empty': '团队 {team} 仍拥有 {names}。请先删除或转移。',
   'teams.name-taken': '名称 {kind}/{name} 不可用。请换一个名称，或请网格管理员转移。',
   'teams.choose-team':
@@ -19,13 +20,13 @@ export const teams: Record<keyof typeof english, string> = {
   'teams.grant-required':
     '团队 {team} 需要 {privilege} 授权。请让网格管理员运行：shoal team grant {team} {privilege} --cluster {cluster}',
   'teams.field-grant': '需要 {privilege} 授权',
-  'teams.field-foreign-group': '团队 {team} 没有分组 {group}',
+  'teams.field-foreign-group': '团队 {team} 没有组 {group}',
   'teams.default-route': '默认路由会收到发往所有团队域名的请求，因此仅限网格管理员设置。',
   'teams.address-taken': '{address} 已被你的团队之外的路由占用。请换一个名称或端口。',
   'teams.domain-required': '{name} 不属于团队 {team}。请让网格管理员运行：shoal team transfer domain {name} {team}',
   'teams.recording-setting': '只有团队管理员可以更改是否录制终端会话。',
   'teams.cluster-public': '集群 {cluster} 是公共集群，其主机由选择器决定。',
-  'teams.cluster-private': '集群 {cluster} 是团队 {team} 的私有集群，而分组 {group} 不属于该团队。',
+  'teams.cluster-private': '集群 {cluster} 是团队 {team} 的私有集群，而组 {group} 不属于该团队。',
   'teams.cluster-has-hosts': '集群 {cluster} 仍有主机。请先移除：shoal cluster rm-host {cluster} {host}',
   'teams.private-selector': '私有集群不能设置选择器。请逐台申请主机：shoal cluster add-host {cluster} HOST',
   'teams.private-label': '标签 private-cluster 由 Shoal 管理。请使用 shoal cluster add-host 或 shoal cluster rm-host。',

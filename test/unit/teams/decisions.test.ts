@@ -1,0 +1,181 @@
+import { describe, expect, it } from 'vitest';
+import { ownerOf } from '../../../agent/access/core/access.ts';
+import { teamsOf } from '../../../agent/access/core/users.ts';
+import { commandTable } from '../../../agent/daemon/modules.ts';
+import { listTeams } from '../../../agent/teams/core/list-teams.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import type { RouteRequest } from '../../../protocol/schemas/route.ts';
+import type { OwnedKind } from '../../../protocol/schemas/team.ts';
+import { teamLimits } from '../../../protocol/schemas/team-requests.ts';
+import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import type { ClaimableKind, Privilege } from '../../../protocol/team-values.ts';
+import { hostB, newWorld, type World } from '../../framework/model-world.ts';
+
+const web = { group: 'red', app: 'web' };
+const deploy = (spec: Partial<VersionSpec> = {}, cluster = 'default') =>
+  ({ kind: 'app.deploy', ...web, cluster, spec: { image: 'nginx', ...spec } }) as const;
+const route = (request: Partial<RouteRequest>, group = 'red'): Command => ({
+  kind: 'route.put',
+  group,
+  app: 'web',
+  targetPort: 80,
+  ...request,
+});
+const give = (type: OwnedKind, name: string, team: string, from: string | null = null): Command => ({
+  kind: 'owner.set',
+  type,
+  name,
+  team,
+  from,
+});
+const claim = (type: ClaimableKind, name: string): Command => ({ kind: 'owner.claim', type, name, team: 'red' });
+const grant = (cluster: string, ...privileges: Privilege[]): Command => ({
+  kind: 'grant.set',
+  team: 'red',
+  cluster,
+  privileges,
+});
+const nfs = { server: 'nas', path: '/' };
+const macvlan = { parent: 'eth0', subnet: '192.168.1.0/24', range: '192.168.1.128/25' };
+
+/** Ann owns team red, where Bob is a developer. Team blue has a network, a private cluster with a host, and routes. */
+function twoTeams(): World {
+  const world = newWorld();
+  world.apply(['ann', 'bob'].map((name) => ({ key: `users/${name}`, value: { name, id: name, role: 'member' } })));
+  const commands: Command[] = [
+    { kind: 'team.put', team: 'red', owner: 'ann' },
+    { kind: 'team.put', team: 'blue' },
+    { kind: 'membership.put', team: 'red', user: 'bob', role: 'developer' },
+    ...['red', 'blue'].flatMap((group): Command[] => [
+      { kind: 'group.put', group },
+      { ...deploy(), group },
+    ]),
+    give('network', 'blue', 'blue'),
+    give('cluster', 'blue', 'blue'),
+    give('domain', 'example.com', 'red'),
+    give('domain', 'blue.example.com', 'blue'),
+    { kind: 'network.create', network: 'blue' },
+    { kind: 'network.create', network: 'admins' },
+    { kind: 'network.create', network: 'lan', macvlan },
+    { kind: 'volume.create', group: 'red', volume: 'share', nfs },
+    { kind: 'cluster.put', cluster: 'blue', selector: [] },
+    { kind: 'cluster.put', cluster: 'edge', selector: [] },
+    { kind: 'cluster.add-host', cluster: 'blue', hostId: hostB },
+    route({ protocol: 'tcp', port: 5432 }, 'blue'),
+    route({ host: 'old.example.com' }, 'blue'),
+  ];
+  for (const command of commands) world.do(command);
+  return world;
+}
+
+const ask = (world: World, id: string, command: Command) =>
+  commandTable.decide(command, world, { ...world.context(), actor: { id, role: 'member', teams: teamsOf(world, id) } });
+function outcome(...args: Parameters<typeof ask>): string {
+  const verdict = ask(...args);
+  return verdict.ok ? 'ok' : verdict.code;
+}
+
+describe("a developer's command", () => {
+  it.each<[Command, string]>([
+    [deploy({ ports: [{ container: 80, host: 1024 }], affinity: [{ app: 'red/db', rule: 'with' }] }, 'edge'), 'ok'],
+    [deploy({}, 'blue'), 'not-found'],
+    [deploy({ networks: [{ name: 'blue' }] }), 'invalid-request'],
+    [deploy({ networks: [{ name: 'admins' }] }), 'invalid-request'],
+    [deploy({ affinity: [{ app: 'blue/web', rule: 'with' }] }), 'invalid-request'],
+    [route({}), 'ok'],
+    [route({ host: '*.Shop.example.com.' }), 'ok'],
+    [route({ host: 'notexample.com' }), 'forbidden'],
+    [route({ host: 'a.BLUE.example.com' }), 'forbidden'],
+    [route({ host: '*.example.com' }), 'conflict'],
+    [route({ host: 'old.example.com', path: '/login' }), 'conflict'],
+    [route({ default: true }), 'conflict'],
+    [route({ protocol: 'tcp', port: 5432 }), 'conflict'],
+    [{ kind: 'volume.create', group: 'red', volume: 'data', hostId: hostB }, 'conflict'],
+    [{ kind: 'volume.create', group: 'red', volume: 'data', nfs }, 'forbidden'],
+    [{ kind: 'snapshot.restore', group: 'red', volume: 'data', toHostId: hostB }, 'conflict'],
+    [{ kind: 'network.create', network: 'new', macvlan }, 'forbidden'],
+    [{ kind: 'group.put', group: 'red', recordShells: 'off' }, 'forbidden'],
+    [claim('group', 'new'), 'ok'],
+    [claim('group', 'web'), 'conflict'],
+    [claim('namespace', 'library'), 'conflict'],
+    [claim('namespace', 'docker.io'), 'conflict'],
+    [claim('cluster', 'new'), 'forbidden'],
+  ])('%j is %s, and reveals no app of another team', (command, expected) => {
+    const world = twoTeams();
+    expect(outcome(world, 'bob', command)).toBe(expected);
+    expect(JSON.stringify(ask(world, 'bob', command))).not.toContain('blue/web');
+  });
+
+  it.each<[Privilege, Command]>([
+    ['host-access', deploy({ privileged: true })],
+    ['low-ports', deploy({ ports: [{ container: 80, host: 1023 }] })],
+    ['low-ports', route({ protocol: 'tcp', port: 25 })],
+    ['macvlan', deploy({ networks: [{ name: 'lan' }] })],
+    ['nfs', deploy({ sidecars: [{ name: 'a', image: 'a', volumes: [{ name: 'share', target: '/a' }] }] })],
+  ])('needs the grant %s in its own cluster', (privilege, command) => {
+    const world = twoTeams();
+    world.do(grant('edge', privilege));
+    expect(outcome(world, 'bob', command)).toBe('forbidden');
+    world.do(grant('default', privilege));
+    expect(outcome(world, 'bob', command)).toBe('ok');
+  });
+
+  it('cannot reuse a stored version to get host access', () => {
+    const world = twoTeams();
+    world.do(deploy({ privileged: true }, 'edge'));
+    const commands: Command[] = [
+      { kind: 'app.deploy', ...web, cluster: 'default', version: 2 },
+      { kind: 'app.rollback', ...web, cluster: 'default', to: 2 },
+      { kind: 'app.deploy', ...web, cluster: 'edge', image: 'evil' },
+      { kind: 'app.scale', ...web, cluster: 'edge', replicas: 2 },
+      { kind: 'app.restart', ...web, cluster: 'edge' },
+    ];
+    for (const command of commands) expect(outcome(world, 'bob', command)).toBe('forbidden');
+    expect(outcome(world, 'bob', { kind: 'app.scale', ...web, cluster: 'edge', replicas: 0 })).toBe('ok');
+  });
+});
+
+describe('a team', () => {
+  it('keeps its owner as an admin until it has a new one', () => {
+    const world = twoTeams();
+    const leave = { kind: 'membership.delete', team: 'red', user: 'ann' } as const;
+    const handOver = { kind: 'team.put', team: 'red', owner: 'bob' } as const;
+    expect(outcome(world, 'ann', leave)).toBe('conflict');
+    expect(outcome(world, 'bob', handOver)).toBe('forbidden');
+    world.do(handOver);
+    expect(outcome(world, 'ann', leave)).toBe('ok');
+    world.do({ ...leave, user: 'bob' });
+    expect(listTeams(world, (name) => name === 'red')).toMatchObject([{ owner: 'ann', members: [{ user: 'ann' }] }]);
+  });
+
+  it('does not get an existing group of its name, and is deleted only when it has nothing', () => {
+    const world = twoTeams();
+    const before = [...world.records.keys()];
+    world.do({ kind: 'team.put', team: 'web', owner: 'ann' });
+    expect([ownerOf(world, 'group', 'web'), ownerOf(world, 'namespace', 'web')]).toEqual([undefined, 'web']);
+    world.do({ kind: 'team.delete', team: 'web' });
+    expect([...world.records.keys()]).toEqual(before);
+    expect(world.ask({ kind: 'team.delete', team: 'red' })).toMatchObject({ code: 'conflict' });
+  });
+
+  it('has a limited number of claims, of which old unused ones are replaced', () => {
+    const world = twoTeams();
+    for (let index = 0; index < teamLimits.claims.cluster; index++) world.do(claim('cluster', `c${index}`));
+    expect(outcome(world, 'ann', claim('cluster', 'more'))).toBe('quota-exceeded');
+    world.change('owners/cluster/c3', { claimedAt: '2029-01-01T00:00:00.000Z' });
+    world.do(claim('cluster', 'more'));
+    expect(ownerOf(world, 'cluster', 'c3')).toBeUndefined();
+  });
+
+  it("transfers a group with its own networks, but not out of the team's private cluster", () => {
+    const world = twoTeams();
+    world.do({ ...deploy({ networks: [{ name: 'blue' }] }), group: 'blue', app: 'db' });
+    expect(outcome(world, 'ann', give('group', 'red', 'blue', 'red'))).toBe('not-found');
+    expect(outcome(world, 'ann', give('group', 'blue', 'red', 'blue'))).toBe('not-found');
+    world.do(give('group', 'blue', 'red', 'blue'));
+    expect(ownerOf(world, 'network', 'blue')).toBe('red');
+    world.do(give('group', 'blue', 'blue', 'red'));
+    world.do({ ...deploy({}, 'blue'), group: 'blue' });
+    expect(world.ask(give('group', 'blue', 'red', 'blue'))).toMatchObject({ code: 'conflict' });
+  });
+});
