@@ -162,6 +162,7 @@ install_all() {
   install_network
   service_install shoal
   start_agent
+  registry_login
   print_summary
 }
 
@@ -199,7 +200,7 @@ DONE
 main() {
   SOURCE=$(cd "$(dirname "$0")" && pwd -P)
   parse "$@"
-  for part in requirements version settings services network agent uninstall; do
+  for part in requirements version settings services network agent registry uninstall; do
     # shellcheck source=/dev/null
     . "$SOURCE/scripts/install.d/$part.sh"
   done

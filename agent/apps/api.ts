@@ -47,6 +47,14 @@ export interface ResolvedImage {
   readonly platforms?: string[];
 }
 
+/** Says on whose behalf an image is resolved. */
+export interface ImageUser {
+  readonly actor: Actor;
+  /** The group that will run the image. Its team decides which repositories and upstream logins apply. */
+  readonly group?: string;
+  readonly signal: AbortSignal;
+}
+
 /** Pins image references. The `images` module provides it. */
 export interface ImageResolution {
   /**
@@ -54,7 +62,7 @@ export interface ImageResolution {
    *
    * @throws ShoalError image-not-found, upstream-denied, upstream-unavailable
    */
-  resolve(image: string, signal: AbortSignal): Promise<ResolvedImage | undefined>;
+  resolve(image: string, user: ImageUser): Promise<ResolvedImage | undefined>;
 }
 
 /** What the routes of this module need. */

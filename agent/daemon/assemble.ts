@@ -11,7 +11,7 @@ import {
 import { createEventsModule } from '../events/index.ts';
 import { createHostsModule } from '../hosts/index.ts';
 import type { RecoveryService } from '../hosts/recovery-service.ts';
-import { createImagesModule, type ImagesAdapters } from '../images/index.ts';
+import { createImagesModule, type ImagesAdapters, type ImagesModuleDeps } from '../images/index.ts';
 import type { RegistryBackend } from '../images/registry-backend.ts';
 import { createIngressModule, type IngressAdapters } from '../ingress/index.ts';
 import { createIntegrityModule } from '../integrity/index.ts';
@@ -65,6 +65,7 @@ export interface Services {
 export function assemble(adapters: Adapters): Services {
   // What earlier modules need from later ones. These functions are called only after all modules exist.
   const upcalls: Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'recordEvent'> &
+    Pick<ImagesModuleDeps, 'claimNamespace'> &
     Pick<
       RuntimeModuleDeps,
       'contentOf' | 'images' | 'containerNetwork' | 'containerSecrets' | 'containerVolumes' | 'routePorts'
@@ -73,6 +74,7 @@ export function assemble(adapters: Adapters): Services {
     membership: () => services.view,
     recordEvent: (event) => services.events.record(event),
     contentOf: (file, signal) => services.files.fetch(file, signal),
+    claimNamespace: (name, context): Promise<void> => services.ownership.claim('namespace', name, context),
     images: () => services.images,
     containerNetwork: () => services.containerNetwork,
     containerSecrets: () => services.containerSecrets,
@@ -97,7 +99,7 @@ export function assemble(adapters: Adapters): Services {
     .add((deps) => createRuntimeModule({ ...deps, ...upcalls }))
     .add(createAppsModule)
     .add(createSecretsModule)
-    .add(createImagesModule)
+    .add((deps) => createImagesModule({ ...deps, ...upcalls }))
     .add(createVolumesModule)
     .add(createSnapshotsModule)
     .add(createNetworkModule)

@@ -261,6 +261,7 @@ export interface Engine {
     onProgress: (progress: PullProgress) => void,
     signal: AbortSignal,
     arrivedBytes?: () => number | undefined,
+    login?: RegistryLogin,
   ): Promise<void>;
   /** Creates an image with one layer from a tar archive, as `docker import` does. @throws ShoalError create-failed */
   importImage(reference: string, archive: Uint8Array, signal: AbortSignal): Promise<void>;
@@ -313,4 +314,11 @@ export interface Engine {
   endExec(execId: string, signal: AbortSignal): Promise<void>;
   /** Returns the last lines of the container's log: at most 8 KiB, without control characters. */
   logsTail(engineId: string, lines: number, signal: AbortSignal): Promise<string>;
+}
+
+/** The credentials for one pull. Docker does not store them. */
+export interface RegistryLogin {
+  readonly host: string;
+  readonly username: string;
+  readonly password: string;
 }

@@ -1,8 +1,11 @@
 import { namespaceOf } from '../../protocol/image-reference.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import type { UpstreamRecord } from '../../protocol/schemas/image.ts';
+import { teamRecords } from '../access/records.ts';
 import { defineCommand } from '../catalog/core/command.ts';
-import { meshResource, type Resource } from '../catalog/core/permission.ts';
+import { meshResource } from '../catalog/core/permission.ts';
 import { operationRecords } from '../catalog/records.ts';
+import { repositoryResource, upstreamResource } from './core/image-access.ts';
 import { cancelImageOperation, collect, preheat, verify } from './core/image-operations.ts';
 import { setImages } from './core/image-settings.ts';
 import { deleteImage, pushImage } from './core/images.ts';
@@ -25,7 +28,7 @@ interface OnRepository {
 
 /** The tags and manifests of a repository share its steward. */
 const onRepository = {
-  resource: ({ repository }: OnRepository): Resource => ({ type: 'namespace', namespace: namespaceOf(repository) }),
+  resource: ({ repository }: OnRepository) => repositoryResource(repository),
   stewardKey: ({ repository }: OnRepository) => repositoryRecords.key(repository),
   references: ({ repository }: OnRepository) => [repositoryRecords.key(repository)],
 };
@@ -33,10 +36,15 @@ const onRepository = {
 /** All image operations share one steward, because each host works through them as one queue. */
 const onAllImages = { resource: meshResource, stewardKey: () => imageSettingsRecord.key(), references: () => [] };
 
+type OnUpstream = Pick<UpstreamRecord, 'host' | 'team'>;
+
 const onUpstream = {
-  resource: meshResource,
-  stewardKey: ({ host }: { readonly host: string }) => upstreamRecords.key(host),
-  references: ({ host }: { readonly host: string }) => [upstreamRecords.key(host)],
+  resource: upstreamResource,
+  stewardKey: ({ host, team }: OnUpstream) => upstreamRecords.key(host, team),
+  references: ({ host, team }: OnUpstream) => [
+    upstreamRecords.key(host, team),
+    ...(team ? [teamRecords.key(team)] : []),
+  ],
 };
 
 export const imageCommands = [
@@ -91,7 +99,9 @@ export const imageCommands = [
   }),
   defineCommand('namespace.put', {
     action: 'namespace.put',
-    resource: ({ namespace }) => ({ type: 'namespace', namespace }),
+    // A team must not raise its own quota.
+    resource: ({ namespace, quotaBytes }) =>
+      quotaBytes === undefined ? { type: 'namespace', namespace } : meshResource(),
     stewardKey: ({ namespace }) => namespaceRecords.key(namespace),
     references: ({ namespace }) => [namespaceRecords.key(namespace)],
     decide: putNamespace,

@@ -1,9 +1,19 @@
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
-import { DOCKER_HUB, fullName, parseImageReference, upstreamOf } from '../../protocol/image-reference.ts';
+import {
+  DOCKER_HUB,
+  fullName,
+  type ImageReference,
+  isRepository,
+  parseImageReference,
+  upstreamOf,
+} from '../../protocol/image-reference.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
 import type { ManifestRecord } from '../../protocol/schemas/image.ts';
-import type { ResolvedImage } from '../apps/api.ts';
+import type { ImageUser, ResolvedImage } from '../apps/api.ts';
+import type { Actor } from '../catalog/core/permission.ts';
+import type { CatalogView } from '../catalog/core/verdict.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
+import { actingIn, isOwnName, mayPull, mayUseLocalImage, repositoryFor } from './core/image-access.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import type { UpstreamImages } from './upstream-images.ts';
 
@@ -13,6 +23,7 @@ const FALLBACK_ERRORS: readonly ErrorCode[] = ['image-not-found', 'upstream-unav
 
 export interface ImageResolverDeps {
   readonly images: ImageCatalog;
+  readonly records: Pick<CatalogView, 'get'>;
   readonly upstreams: Pick<UpstreamImages, 'resolve' | 'resolvePushed'>;
   readonly view: Pick<MeshView, 'hosts'>;
   readonly platformsOf: (record: ManifestRecord, signal: AbortSignal) => Promise<string[]>;
@@ -20,6 +31,18 @@ export interface ImageResolverDeps {
   readonly ownHosts: readonly string[];
   /** Whether this host's Docker engine has an image with this name. */
   readonly isOnOwnEngine: (reference: string, signal: AbortSignal) => Promise<boolean>;
+}
+
+interface Lookup {
+  /** The reference as the user wrote it. */
+  readonly image: string;
+  readonly parsed: ImageReference;
+  /** The name without the address of the mesh's registry. */
+  readonly name: string;
+  /** The digest or the tag. */
+  readonly reference: string;
+  readonly actor: Actor;
+  readonly signal: AbortSignal;
 }
 
 /** Resolves an image reference to a digest when a request is made, so that every host runs the same image. */
@@ -31,45 +54,65 @@ export class ImageResolver {
   }
 
   /** Implements `ImagePlatform.resolve`. */
-  async resolve(image: string, signal: AbortSignal): Promise<ResolvedImage | undefined> {
+  async resolve(image: string, user: ImageUser): Promise<ResolvedImage | undefined> {
     const parsed = parseImageReference(image);
     if (parsed === undefined) {
       throw new ShoalError('invalid-request', msg('images.invalid-reference', { image: image.slice(0, 200) }), {
         fieldErrors: [{ pointer: '/spec/image', detail: msg('images.field-reference-format') }],
       });
     }
+    const { images, upstreams, records } = this.#deps;
+    const { signal } = user;
+    const actor = actingIn(user.actor, user.group, records);
     const name = this.#withoutOwnHost(parsed.name);
-    const tag = parsed.tag ?? DEFAULT_TAG;
-    const { images, upstreams } = this.#deps;
-    if (upstreamOf(name) === undefined) {
-      const own = await upstreams.resolvePushed(name, parsed.digest ?? tag, signal);
-      if (own !== undefined) return this.#resolved(own, signal);
+    const reference = parsed.digest ?? parsed.tag ?? DEFAULT_TAG;
+    const lookup = { image, parsed, name, reference, actor, signal };
+    if (upstreamOf(name) !== undefined) return this.#outsideMesh(lookup);
+    const isExplicit = name !== parsed.name;
+    const isOwn = isOwnName(actor, name, records);
+    // A digest means the same content in every registry.
+    if (isOwn || ((isExplicit || parsed.digest !== undefined) && mayPull(actor, name, records))) {
+      const pushed = await upstreams.resolvePushed(name, reference, signal);
+      if (pushed !== undefined) return this.#resolved(pushed, signal);
     }
-    if (upstreamOf(name) === undefined && (images.has(name) || name !== parsed.name)) {
-      throw notFound(msg('images.not-in-repository', { image, repository: name, reference: parsed.digest ?? tag }));
-    }
+    if (isExplicit || (isOwn && images.has(name)))
+      throw notFound(msg('images.not-in-repository', { image, repository: name, reference }));
+    return this.#outsideMesh(lookup);
+  }
+
+  /** Resolves an image at its upstream registry. Returns undefined if a Docker engine's own image is used instead. */
+  async #outsideMesh(lookup: Lookup): Promise<ResolvedImage | undefined> {
+    const { parsed, name, reference, actor, signal } = lookup;
     const isBare = upstreamOf(name) === undefined;
-    if (isBare && parsed.digest === undefined && this.#isLocalOnly(parsed.name, tag)) return undefined;
-    const repository = fullName(name);
+    const canBeLocal = parsed.digest === undefined && mayUseLocalImage(actor, parsed.name, this.#deps.records);
+    if (isBare && canBeLocal && this.#isLocalOnly(parsed.name, reference)) return undefined;
     try {
-      return await this.#upstream(image, repository, parsed.digest ?? tag, signal);
+      return await this.#upstream(lookup);
     } catch (error) {
-      if (!canFallBack(error, repository) || parsed.digest !== undefined) throw error;
-      const written = `${parsed.name}:${tag}`;
+      if (!canFallBack(error, fullName(name)) || parsed.digest !== undefined) throw error;
+      const written = `${parsed.name}:${reference}`;
       // Host records list new images with a delay, so also ask this host's engine about an image that was just built or loaded.
-      if (this.#isOnEngine(written) || (await this.#deps.isOnOwnEngine(written, signal))) return undefined;
-      // The user may have meant a pushed image. Docker Hub's error alone would be confusing.
-      if (!isBare) throw error;
-      throw new ShoalError(
-        error.code,
-        msg('images.not-in-mesh', { image: written, reason: error.codedMessage }),
-        error,
-      );
+      if (canBeLocal && (this.#isOnEngine(written) || (await this.#deps.isOnOwnEngine(written, signal))))
+        return undefined;
+      throw isBare ? new ShoalError(error.code, this.#explain(lookup, error.codedMessage), error) : error;
     }
   }
 
-  async #upstream(image: string, repository: string, reference: string, signal: AbortSignal): Promise<ResolvedImage> {
-    const found = await this.#deps.upstreams.resolve(repository, reference, signal);
+  /** The user may have meant a pushed image. Docker Hub's error alone would be confusing. */
+  #explain({ name, reference, actor }: Lookup, reason: Message): Message {
+    const { images, records, ownHosts } = this.#deps;
+    const image = `${name}:${reference}`;
+    return ownHosts.length > 0 && images.has(name) && mayPull(actor, name, records)
+      ? msg('image-access.other-team', { image: `${ownHosts[0]}/${image}`, reason })
+      : msg('images.not-in-mesh', { image, reason });
+  }
+
+  async #upstream({ image, name, reference, actor, signal }: Lookup): Promise<ResolvedImage> {
+    const { upstreams, records } = this.#deps;
+    const repository = fullName(name);
+    const cached = repositoryFor(actor, repository, records);
+    const isAllowed = isRepository(cached) && mayPull(actor, cached, records);
+    const found = isAllowed ? await upstreams.resolve(cached, reference, signal) : undefined;
     if (found !== undefined) return this.#resolved(found.record, signal);
     const host = upstreamOf(repository)?.host ?? '';
     throw notFound(msg('images.not-in-upstream', { image, host, repository, reference }));

@@ -16,7 +16,9 @@ import type {
   Transfer,
   Upstream,
 } from '../../protocol/schemas/image.ts';
-import type { ResolvedImage } from '../apps/api.ts';
+import { parseCachedName } from '../../protocol/upstream-cache.ts';
+import { ownerRecords } from '../access/records.ts';
+import type { ImageUser, ResolvedImage } from '../apps/api.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { SecretCipher } from '../catalog/secret-cipher.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
@@ -157,14 +159,18 @@ export class ImageViews implements ImagePlatform {
     const own = images.repositories().filter((repository) => upstreamOf(repository) === undefined);
     const byName = Map.groupBy(own, namespaceOf);
     const records = catalog.list(namespaceRecords.prefix()).map(({ value }) => value);
-    const names = new Set([...byName.keys(), ...records.map(({ name }) => name)]);
+    const owners = new Map(catalog.list(ownerRecords.prefix('namespace')).map(({ value }) => [value.name, value.team]));
+    const names = new Set([...byName.keys(), ...owners.keys(), ...records.map(({ name }) => name)]);
     return [...names].sort(compareText).map((name) => {
       const usedBytes = this.#namespaceBytes.get(name) ?? images.usedBytes(name);
       this.#namespaceBytes.set(name, usedBytes);
-      const quotaBytes = records.find((record) => record.name === name)?.quotaBytes;
+      const { quotaBytes, isPublic } = catalog.get(namespaceRecords.key(name))?.value ?? {};
+      const team = owners.get(name);
       return {
         name,
         ...(quotaBytes === undefined ? {} : { quotaBytes }),
+        ...(isPublic && { isPublic }),
+        ...(team && { team }),
         usedBytes,
         repositories: byName.get(name)?.length ?? 0,
       };
@@ -182,8 +188,8 @@ export class ImageViews implements ImagePlatform {
     return this.#deps.catalog.get(imageSettingsRecord.key())?.value ?? {};
   }
 
-  resolve(image: string, signal: AbortSignal): Promise<ResolvedImage | undefined> {
-    return this.#deps.resolver.resolve(image, signal);
+  resolve(image: string, user: ImageUser): Promise<ResolvedImage | undefined> {
+    return this.#deps.resolver.resolve(image, user);
   }
 
   encrypt(password: string, host: string): string {
@@ -216,7 +222,7 @@ export class ImageViews implements ImagePlatform {
       .at(-1);
     return {
       name,
-      origin: upstreamOf(name)?.host ?? 'mesh',
+      origin: upstreamOf(parseCachedName(name)?.source ?? name)?.host ?? 'mesh',
       ...(settings?.description === undefined ? {} : { description: settings.description }),
       ...(settings?.retention === undefined ? {} : { retention: settings.retention }),
       tags,

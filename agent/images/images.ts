@@ -4,14 +4,13 @@ import type { HostId } from '../../protocol/ids.ts';
 import { nameInPath, parseResolvedImage, resolvedImage } from '../../protocol/image-reference.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { HostBlobs, HostTask, PullProgress } from '../../protocol/schemas/host.ts';
-import type { Catalog } from '../catalog/catalog.ts';
+import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { CommandService } from '../catalog/command-service.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
-import type { Actor } from '../catalog/core/permission.ts';
 import { operationRecords } from '../catalog/records.ts';
 import type { SecretCipher } from '../catalog/secret-cipher.ts';
 import type { Steward } from '../catalog/steward.ts';
-import type { Engine } from '../docker/engine.ts';
+import type { Engine, RegistryLogin } from '../docker/engine.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { hostIntentRecords } from '../hosts/records.ts';
@@ -36,6 +35,7 @@ import { LayerProgress } from './layer-progress.ts';
 import { MeshRegistry } from './mesh-registry.ts';
 import { PrivateBlobs } from './private-blobs.ts';
 import { imageSettingsRecord, manifestRecords } from './records.ts';
+import { type RegistryAccounts, RegistryGate } from './registry-gate.ts';
 import { GarbageCollector } from './replication/garbage-collector.ts';
 import { LocalBlobIndex } from './replication/local-blob-index.ts';
 import { ReplicaReconciler } from './replication/replica-reconciler.ts';
@@ -75,8 +75,7 @@ export interface ImagesDeps {
   readonly isReady: () => boolean;
   /** Whether this member is certain to be in the majority, so that it may delete records for the whole mesh. */
   readonly isInMajority: () => boolean;
-  /** Returns the actor that an API token belongs to. */
-  readonly actorOf: (token: string) => Actor | undefined;
+  readonly accounts: RegistryAccounts;
   /** Called when the host record must be published again. */
   readonly changed: () => void;
 }
@@ -87,6 +86,7 @@ export class Images implements HostImages {
   readonly platform: ImagePlatform;
   readonly privateBlobs: PrivateBlobs;
   readonly #deps: ImagesDeps;
+  readonly #gate: RegistryGate;
   readonly #localIndex: LocalBlobIndex;
   readonly #swarm: Swarm;
   readonly #trackerService: TrackerService;
@@ -112,7 +112,9 @@ export class Images implements HostImages {
     const images = new ImageCatalog(catalog);
     const peers = new ImagePeers({ hostId: identity.hostId, view, clock });
     const calls = new ImageCalls(transport, clock);
-    const common = { ...deps, log, images, peers, calls };
+    const records = catalogViewOf(catalog);
+    const common = { ...deps, log, images, records, peers, calls };
+    this.#gate = new RegistryGate(common);
     const upstreamConfigs = new UpstreamConfigs(catalog, cipher);
     const localIndex = new LocalBlobIndex(common);
     const swarm = new Swarm({
@@ -131,6 +133,7 @@ export class Images implements HostImages {
     const ownHosts = deps.registryHost === undefined ? [] : namesOf(deps.registryHost);
     const resolver = new ImageResolver({
       images,
+      records,
       upstreams,
       view,
       ownHosts,
@@ -155,6 +158,7 @@ export class Images implements HostImages {
     this.#prefetch = new Prefetch({ ...common, swarm, localIndex });
     this.registry = new MeshRegistry({
       ...common,
+      gate: this.#gate,
       prefetch: this.#prefetch,
       upstreams,
       localIndex,
@@ -226,6 +230,12 @@ export class Images implements HostImages {
   engineReference(resolved: string): string | undefined {
     const { registryHost } = this.#deps;
     return registryHost === undefined ? undefined : `${registryHost}/${nameInPath(resolved)}`;
+  }
+
+  /** Implements `HostImages.engineLogin`. */
+  engineLogin(): RegistryLogin | undefined {
+    const { registryHost: host } = this.#deps;
+    return host === undefined ? undefined : { host, username: 'engine', password: this.#gate.engineToken };
   }
 
   /** Implements `HostImages.progressOf`. */
@@ -309,6 +319,7 @@ export class Images implements HostImages {
       (progress) => onProgress(arrived() ?? { ...progress, peers: 0 }),
       signal,
       () => arrived()?.bytes,
+      this.engineLogin(),
     );
   }
 

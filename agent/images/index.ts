@@ -23,6 +23,7 @@ import {
   tagRecords,
   upstreamRecords,
 } from './records.ts';
+import type { RegistryAccounts } from './registry-gate.ts';
 import { imageOperationRoutes } from './routes/image-operations.ts';
 import { imageSettingsRoutes } from './routes/image-settings.ts';
 import { imageRoutes } from './routes/images.ts';
@@ -64,7 +65,7 @@ export type ImagesModuleDeps = ImagesAdapters &
   EventsServices &
   HostsServices &
   OperationsServices &
-  RuntimeServices & { readonly commandTable: CommandTable };
+  RuntimeServices & { readonly commandTable: CommandTable; readonly claimNamespace: RegistryAccounts['claim'] };
 
 const transferCounters: readonly (readonly [name: string, help: string, field: keyof TransferStats])[] = [
   ['shoal_images_uploaded_bytes_total', 'Layer bytes sent to other hosts', 'uploadedBytes'],
@@ -82,7 +83,10 @@ export function createImagesModule(deps: ImagesModuleDeps) {
       const { isolated, majority, unseenMs } = view.conditions();
       return majority && !isolated && unseenMs === undefined && mesh.hasEveryRecord();
     },
-    actorOf: (token) => credentials.authenticate(token),
+    accounts: {
+      actorOf: (token) => credentials.authenticate(token),
+      claim: deps.claimNamespace,
+    },
     changed: deps.hostRecordChanged,
   });
   subscribe(images, deps);

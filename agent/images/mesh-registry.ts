@@ -6,11 +6,11 @@ import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { ManifestFacts, ManifestRecord } from '../../protocol/schemas/image.ts';
 import { formatBytesRoundedDown } from '../../protocol/units.ts';
-import { may } from '../access/core/access.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { CommandService } from '../catalog/command-service.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
 import type { Actor } from '../catalog/core/permission.ts';
+import type { CatalogView } from '../catalog/core/verdict.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
 import { compareNames, compareText } from '../lib/core/order.ts';
@@ -19,13 +19,24 @@ import type { Log } from '../lib/log.ts';
 import { hashLike } from './blob-store/hash-like.ts';
 import type { Blobs } from './blobs.ts';
 import { checkTeamStorage } from './check-team-storage.ts';
+import { mayPull } from './core/image-access.ts';
 import { artifactTypeOf, platformText, revisionOfConfig } from './core/manifest-facts.ts';
 import { isImageConfig } from './core/media-types.ts';
 import { blobsOf } from './core/sizes.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import { readManifest } from './read-manifest.ts';
 import { namespaceRecords } from './records.ts';
-import type { PutManifest, Referrer, RegistryAccess, RegistryBackend, ResolvedManifest } from './registry-backend.ts';
+import type {
+  Caller,
+  Permit,
+  PutManifest,
+  Referrer,
+  RegistryAction,
+  RegistryBackend,
+  RegistryClient,
+  ResolvedManifest,
+} from './registry-backend.ts';
+import type { RegistryGate } from './registry-gate.ts';
 import type { LocalBlobIndex } from './replication/local-blob-index.ts';
 import { PENDING_KEPT_MS, PendingBlobs } from './replication/pending-blobs.ts';
 import type { Replication } from './replication/replication.ts';
@@ -34,8 +45,6 @@ import type { Swarm } from './swarm/swarm.ts';
 import type { ListPath, UpstreamList } from './upstream/upstream.ts';
 import type { UpstreamImages } from './upstream-images.ts';
 
-/** The actor for all registry requests. Clients on the loopback address do not authenticate. */
-const REGISTRY_ACTOR: Actor = { id: 'registry', role: 'admin' };
 const SERVED_MAX = 64;
 const RENEW_MS = 60_000;
 /** How long to wait for members to provide an upstream manifest. Its only holder may be unreachable from this host. */
@@ -57,8 +66,8 @@ export interface MeshRegistryDeps {
   readonly commands: Pick<CommandService, 'run'>;
   readonly commandTable: CommandTable;
   readonly events: Pick<EventRecorder, 'record'>;
-  /** Returns the actor that an API token belongs to. */
-  readonly actorOf: (token: string) => Actor | undefined;
+  readonly gate: RegistryGate;
+  readonly records: Pick<CatalogView, 'get'>;
   readonly clock: Clock;
 }
 
@@ -82,11 +91,16 @@ export class MeshRegistry implements RegistryBackend {
     for (const { digest } of recent) this.#pending.found(undefined, digest);
   }
 
-  async authenticate(_username: string, password: string): Promise<RegistryAccess | undefined> {
-    const actor = this.#deps.actorOf(password);
-    if (actor === undefined) return undefined;
-    if (may(actor, 'image.push', { type: 'mesh' }, { get: () => undefined }).ok) return 'push';
-    return may(actor, 'image.pull', { type: 'mesh' }, { get: () => undefined }).ok ? 'pull' : undefined;
+  login(username: string, password: string, address: string): Promise<string> {
+    return this.#deps.gate.login(username, password, address);
+  }
+
+  async authenticate(client: RegistryClient): Promise<Actor> {
+    return this.#deps.gate.authenticate(client);
+  }
+
+  authorize(client: RegistryClient, action: RegistryAction, name: string): Promise<Permit> {
+    return this.#deps.gate.authorize(client, action, name);
   }
 
   async resolve(repository: string, reference: string, signal: AbortSignal): Promise<ResolvedManifest | undefined> {
@@ -115,7 +129,7 @@ export class MeshRegistry implements RegistryBackend {
     }
   }
 
-  async putManifest(put: PutManifest): Promise<{ digest: Digest; subject: Digest | undefined }> {
+  async putManifest(put: PutManifest, caller: Caller): Promise<{ digest: Digest; subject: Digest | undefined }> {
     const { repository, tag, mediaType, bytes } = put;
     this.#refuseUpstream(repository);
     const digest = hashLike(put.digest, bytes);
@@ -131,13 +145,13 @@ export class MeshRegistry implements RegistryBackend {
     // Non-distributable layers are always the base layers of an image.
     const layers = [...read.optionalLayers.filter((layer) => pushed.has(layer.digest)), ...read.facts.layers];
     const facts = { ...read.facts, layers };
-    await this.#ensureReferences(repository, facts);
+    await this.#ensureReferences(repository, facts, caller.actor);
     await blobs.write(bytes, digest);
     await replication.replicate({ digest, sizeBytes: bytes.length });
     const config = await this.#readConfig(facts);
     const [revision, platform] = [facts.revision ?? revisionOfConfig(config), platformText(config)];
     const manifest = { ...facts, ...(revision && { revision }), ...(platform && { platform }) };
-    await this.#run({ kind: 'image.push', repository, manifest, ...(tag === undefined ? {} : { tag }) });
+    await this.#run({ kind: 'image.push', repository, manifest, ...(tag === undefined ? {} : { tag }) }, caller);
     this.#pending.referenced(
       repository,
       blobsOf(manifest).map((blob) => blob.digest),
@@ -145,12 +159,12 @@ export class MeshRegistry implements RegistryBackend {
     return { digest, subject: facts.subject };
   }
 
-  async deleteTag(repository: string, tag: string): Promise<void> {
-    await this.#run({ kind: 'image.untag', repository, tag });
+  async deleteTag(repository: string, tag: string, caller: Caller): Promise<void> {
+    await this.#run({ kind: 'image.untag', repository, tag }, caller);
   }
 
-  async deleteManifest(repository: string, digest: Digest): Promise<void> {
-    await this.#run({ kind: 'image.delete', repository, digest });
+  async deleteManifest(repository: string, digest: Digest, caller: Caller): Promise<void> {
+    await this.#run({ kind: 'image.delete', repository, digest }, caller);
   }
 
   async tags(repository: string, { count, last }: { count: number; last: string | undefined }) {
@@ -183,20 +197,16 @@ export class MeshRegistry implements RegistryBackend {
     return this.#deps.upstreams.list(repository, path, query, signal);
   }
 
-  async repositories({ count, last, access }: { count: number; last: string | undefined; access: RegistryAccess }) {
+  async repositories({ count, last, actor }: { count: number; last: string | undefined; actor: Actor }) {
     const after = this.#deps.images
       .repositories()
       .filter((name) => last === undefined || compareText(name, last) > 0)
-      .filter((name) => access === 'push' || upstreamOf(name) === undefined);
+      .filter((name) => mayPull(actor, name, this.#deps.records));
     return { repositories: after.slice(0, count), hasMore: after.length > count };
   }
 
-  async isReferenced(repository: string, digest: Digest): Promise<boolean> {
-    return this.#sizeInRecords(repository, digest) !== undefined;
-  }
-
-  async blobSize(repository: string, digest: Digest): Promise<number | undefined> {
-    if (this.#deps.images.isPrivate(digest)) return undefined;
+  async blobSize(repository: string, digest: Digest, from = repository): Promise<number | undefined> {
+    if (!this.#has(from, digest)) return undefined;
     const { localIndex, replication, blobs } = this.#deps;
     const isUpstream = upstreamOf(repository) !== undefined;
     const own = localIndex.sizeOf(digest);
@@ -212,7 +222,7 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   async wantBlob(repository: string, digest: Digest, signal: AbortSignal): Promise<number | undefined> {
-    if (this.#deps.images.isPrivate(digest)) return undefined;
+    if (!this.#has(repository, digest)) return undefined;
     const { localIndex, swarm, blobs, replication, prefetch } = this.#deps;
     const own = localIndex.sizeOf(digest);
     if (own !== undefined) {
@@ -331,11 +341,14 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   /** Ensures that everything a manifest references exists and is replicated, before the manifest is stored. */
-  async #ensureReferences(repository: string, facts: ManifestFacts) {
+  async #ensureReferences(repository: string, facts: ManifestFacts, actor: Actor) {
     const { images, replication } = this.#deps;
     const blobs = [...(facts.config === undefined ? [] : [facts.config]), ...facts.layers];
     const missingManifests = facts.manifests.filter(({ digest }) => images.manifest(repository, digest) === undefined);
-    const hidden = blobs.filter(({ digest }) => images.isPrivate(digest));
+    // After a restart, the repository of an uploaded blob is unknown. Only a mesh admin's push may continue with it.
+    const isResumed = (digest: Digest) =>
+      actor.role === 'admin' && this.#pending.has(undefined, digest) && !images.isPrivate(digest);
+    const hidden = blobs.filter(({ digest }) => !this.#has(repository, digest) && !isResumed(digest));
     const absent = await replication.ensureReplicated(blobs.filter((blob) => !hidden.includes(blob)));
     const missing = [...[...missingManifests, ...hidden].map(({ digest }) => digest), ...absent];
     if (missing.length === 0) return;
@@ -360,6 +373,12 @@ export class MeshRegistry implements RegistryBackend {
     }
   }
 
+  /** Whether an image in the repository references a blob, or a push in progress has uploaded or mounted it there. */
+  #has(repository: string, digest: Digest): boolean {
+    if (this.#deps.images.isPrivate(digest)) return false;
+    return this.#pending.has(repository, digest) || this.#sizeInRecords(repository, digest) !== undefined;
+  }
+
   #sizeInRecords(repository: string, digest: Digest): number | undefined {
     const known = this.#deps.images.sizeOf(repository, digest);
     if (known !== undefined) return known;
@@ -381,10 +400,10 @@ export class MeshRegistry implements RegistryBackend {
     throw new ShoalError('forbidden', msg('images.push-to-upstream', { repository }));
   }
 
-  async #run(command: CommandOf<'image.push' | 'image.untag' | 'image.delete'>): Promise<void> {
+  async #run(command: CommandOf<'image.push' | 'image.untag' | 'image.delete'>, { actor }: Caller): Promise<void> {
     const { commands, commandTable, events } = this.#deps;
-    await commands.run(command, { actor: REGISTRY_ACTOR, signal: deadlineAfter(limits.apiCommandMs) });
-    events.record({ ...commandTable.eventOf(command, (hostId) => hostId), actor: REGISTRY_ACTOR.id });
+    await commands.run(command, { actor, signal: deadlineAfter(limits.apiCommandMs) });
+    events.record({ ...commandTable.eventOf(command, (hostId) => hostId), actor: actor.id });
   }
 }
 

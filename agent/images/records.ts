@@ -20,7 +20,7 @@ export const repositoryRecords = defineRecordKind({
   topics: ['images'],
 });
 
-/** Quotas of namespaces. */
+/** Quotas and visibility of namespaces. */
 export const namespaceRecords = defineRecordKind({
   name: 'namespaces',
   schema: NamespaceRecord,
@@ -49,12 +49,12 @@ export const manifestRecords = defineRecordKind({
   retention: { isBulk: true, isOnDisk: true },
 });
 
-/** Addresses and logins of upstream registries, by host name with an optional port. */
+/** Addresses and logins of upstream registries, by host name with an optional port, and by team. */
 export const upstreamRecords = defineRecordKind({
   name: 'upstreams',
   schema: UpstreamRecord,
-  path: (host: string) => host,
-  idOf: (upstream) => [upstream.host] as const,
+  path: (host: string, team?: string) => (team === undefined ? host : `${host}/${team}`),
+  idOf: (upstream) => [upstream.host, upstream.team] as const,
   topics: ['images'],
 });
 

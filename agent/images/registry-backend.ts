@@ -1,4 +1,5 @@
 import type { Digest } from '../../protocol/digest.ts';
+import type { Actor } from '../catalog/core/permission.ts';
 import type { ListPath, UpstreamList } from './upstream/upstream.ts';
 
 export interface ResolvedManifest {
@@ -25,8 +26,28 @@ export interface PutManifest {
   readonly bytes: Uint8Array;
 }
 
-/** The access level of a client. `pull` can read only images that were pushed to the mesh. */
-export type RegistryAccess = 'push' | 'pull';
+/** The sender of a registry request. */
+export interface RegistryClient {
+  /** Undefined if the client has not logged in. */
+  readonly token: string | undefined;
+  readonly address: string;
+  /** Whether a local Docker engine uses the registry as a mirror. It may then read upstream images without a login. */
+  readonly isMirrored: boolean;
+}
+
+export type RegistryAction = 'image.pull' | 'image.push' | 'image.delete';
+
+/** An authenticated client. */
+export interface Caller {
+  readonly actor: Actor;
+  readonly address: string;
+}
+
+/** The permission for one request. */
+export interface Permit extends Caller {
+  /** The repository to use. For an upstream name, it is the one in the caller's cache. */
+  readonly repository: string;
+}
 
 /**
  * The interface between the registry's HTTP server (in the image worker thread) and the mesh (in the main thread).
@@ -36,8 +57,12 @@ export type RegistryAccess = 'push' | 'pull';
  * `upstream-unavailable`, `not-replicated`, `not-stored`, `not-ready`, `timeout`.
  */
 export interface RegistryBackend {
-  /** Authenticates a remote client. The password is an API token. Returns undefined if the client has no access. */
-  authenticate(username: string, password: string): Promise<RegistryAccess | undefined>;
+  /** Exchanges an API token or a user's password for a bearer token. @throws unauthenticated, rate-limited */
+  login(username: string, password: string, address: string): Promise<string>;
+  /** Identifies a client that must be logged in. @throws unauthenticated */
+  authenticate(client: RegistryClient): Promise<Actor>;
+  /** Checks a request. The other methods check no permissions. @throws unauthenticated, forbidden, not-found */
+  authorize(client: RegistryClient, action: RegistryAction, name: string): Promise<Permit>;
   /** Resolves a tag or digest to a manifest. Returns undefined if neither the mesh nor the upstream has it. */
   resolve(repository: string, reference: string, signal: AbortSignal): Promise<ResolvedManifest | undefined>;
   /**
@@ -50,13 +75,16 @@ export interface RegistryBackend {
   /**
    * Stores a manifest. Resolves once its content and its record are on two hosts.
    *
-   * @throws invalid-request (with field errors), blob-unknown if it references blobs that the mesh does not have
+   * @throws invalid-request (with field errors), blob-unknown if it references blobs that the repository does not have
    */
-  putManifest(manifest: PutManifest): Promise<{ readonly digest: Digest; readonly subject: Digest | undefined }>;
+  putManifest(
+    manifest: PutManifest,
+    caller: Caller,
+  ): Promise<{ readonly digest: Digest; readonly subject: Digest | undefined }>;
   /** @throws not-found */
-  deleteTag(repository: string, tag: string): Promise<void>;
+  deleteTag(repository: string, tag: string, caller: Caller): Promise<void>;
   /** Deletes a manifest and all its tags. @throws not-found */
-  deleteManifest(repository: string, digest: Digest): Promise<void>;
+  deleteManifest(repository: string, digest: Digest, caller: Caller): Promise<void>;
   /** Lists up to `count` tags after `last`, in lexical order. Returns undefined if the repository does not exist. */
   tags(
     repository: string,
@@ -65,17 +93,19 @@ export interface RegistryBackend {
   referrers(repository: string, digest: Digest): Promise<readonly Referrer[]>;
   /** Fetches the current tag list or referrers list of a repository from its upstream registry. @throws not-found */
   upstreamList(repository: string, path: ListPath, query: string, signal: AbortSignal): Promise<UpstreamList>;
-  /** Lists up to `count` repositories after `last`, in lexical order. Pull-only clients do not see upstream repositories. */
+  /** Lists up to `count` repositories after `last`, in lexical order. It omits those that the actor may not pull. */
   repositories(page: {
     readonly count: number;
     readonly last: string | undefined;
-    readonly access: RegistryAccess;
+    readonly actor: Actor;
   }): Promise<{ readonly repositories: readonly string[]; readonly hasMore: boolean }>;
 
-  /** Whether an image in the repository references the blob. The other methods serve a blob under any repository name, which pushes rely on. */
-  isReferenced(repository: string, digest: Digest): Promise<boolean>;
-  /** Returns the size of a blob if the mesh has it, without downloading it. Leases the blob, because a manifest may be about to reference it. */
-  blobSize(repository: string, digest: Digest): Promise<number | undefined>;
+  /**
+   * Returns the size of a blob if the repository has it, without downloading it. Leases the blob, because a manifest may be about to reference it.
+   *
+   * @param from mounts the blob from this repository
+   */
+  blobSize(repository: string, digest: Digest, from?: string): Promise<number | undefined>;
   /**
    * Starts downloading a blob to this host. Resolves with its size as soon as `BlobStore.read` can stream it, or with undefined
    * if the blob is not available. The download continues until the blob is complete or the signal aborts.

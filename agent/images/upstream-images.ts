@@ -2,14 +2,16 @@ import type { Digest } from '../../protocol/digest.ts';
 import { isDigest } from '../../protocol/digest.ts';
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
-import { upstreamOf } from '../../protocol/image-reference.ts';
+import { namespaceOf, upstreamOf } from '../../protocol/image-reference.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import type { ManifestRecord } from '../../protocol/schemas/image.ts';
+import type { ManifestFacts, ManifestRecord } from '../../protocol/schemas/image.ts';
+import { parseCachedName } from '../../protocol/upstream-cache.ts';
 import type { CommandService } from '../catalog/command-service.ts';
 import type { Clock } from '../lib/clock.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
 import type { Blobs } from './blobs.ts';
 import { isRenewalDue } from './core/reachable.ts';
+import { blobsOf } from './core/sizes.ts';
 import type { ImageCalls, RequestOf } from './image-calls.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import type { ImagePeers } from './image-peers.ts';
@@ -209,7 +211,7 @@ export class UpstreamImages {
 
   async #resolveUpstream(repository: string, reference: string, refetch: boolean): Promise<ManifestRecord | undefined> {
     const { clock, log } = this.#deps;
-    const host = upstreamOf(repository)?.host ?? '';
+    const host = registryOf(repository);
     const last = refetch ? undefined : this.#known(repository, reference);
     if (last === undefined) return this.#lookUp(repository, reference, refetch);
     if ((this.#downUntilMs.get(host) ?? 0) > clock.monotonicMs()) return last;
@@ -255,7 +257,8 @@ export class UpstreamImages {
       return await blobs.upstream.resolve(access, name.repository, tag, new AbortController().signal);
     } catch (error) {
       const hasFallback = this.#known(repository, tag) !== undefined;
-      if (isTransient(error) && hasFallback) this.#downUntilMs.set(name.host, clock.monotonicMs() + DOWN_MS);
+      if (isTransient(error) && hasFallback)
+        this.#downUntilMs.set(registryOf(repository), clock.monotonicMs() + DOWN_MS);
       throw error;
     }
   }
@@ -264,7 +267,8 @@ export class UpstreamImages {
     const { blobs, upstreamConfigs, peers, clock } = this.#deps;
     const { access, name } = upstreamConfigs.of(repository);
     const manifest = await blobs.upstream.manifest(access, name.repository, digest, new AbortController().signal);
-    const facts = factsOf(manifest, repository);
+    const { facts, optionalLayers } = contentOf(manifest, repository);
+    if (access.isUntrusted) await this.#prove(repository, { ...facts, layers: [...optionalLayers, ...facts.layers] });
     await blobs.write(manifest.bytes, manifest.digest);
     const record: ManifestRecord = {
       ...facts,
@@ -275,6 +279,24 @@ export class UpstreamImages {
     };
     await this.#write(record, tag);
     return record;
+  }
+
+  /**
+   * Makes an untrusted registry send the blobs and child manifests that the mesh so far has only for others. Blobs are stored by
+   * digest, so a forged manifest would otherwise give access to them.
+   */
+  async #prove(repository: string, facts: ManifestFacts): Promise<void> {
+    const { blobs, images, upstreamConfigs } = this.#deps;
+    const { access, name } = upstreamConfigs.of(repository);
+    const isOfOthers = (digest: Digest) => {
+      const holders = images.candidatesFor(digest).filter((holder) => images.sizeOf(holder, digest) !== undefined);
+      return holders.length > 0 && !holders.map(namespaceOf).includes(namespaceOf(repository));
+    };
+    for (const { digest, sizeBytes } of blobsOf(facts)) {
+      if (digest !== facts.digest && isOfOthers(digest))
+        await blobs.upstream.proveBlob(access, name.repository, { digest, sizeBytes }, new AbortController().signal);
+    }
+    for (const { digest } of facts.manifests) if (isOfOthers(digest)) await this.#fetch(repository, digest, undefined);
   }
 
   async #write(record: ManifestRecord, tag: string | undefined): Promise<void> {
@@ -305,9 +327,12 @@ export class UpstreamImages {
 
 const isTransient = (error: unknown): boolean => error instanceof ShoalError && TRANSIENT_ERRORS.includes(error.code);
 
-function factsOf(manifest: UpstreamManifest, repository: string) {
+/** Returns the registry of a repository, with the prefix of its cache. Each team can have its own URL and rate limit. */
+const registryOf = (repository: string): string => repository.split('/', parseCachedName(repository) ? 2 : 1).join('/');
+
+function contentOf(manifest: UpstreamManifest, repository: string) {
   const read = readManifest(manifest.bytes, manifest.mediaType, manifest.digest);
-  if (read.ok) return read.facts;
+  if (read.ok) return read;
   const image = `${repository}@${manifest.digest}`;
   throw new ShoalError(
     'upstream-unavailable',

@@ -9,7 +9,7 @@ import type { AppOperationRecord } from '../../protocol/schemas/operation.ts';
 import { NoRequest } from '../../protocol/schemas/request.ts';
 import { Run, RunId } from '../../protocol/schemas/run.ts';
 import { RunRequest } from '../../protocol/schemas/run-request.ts';
-import { run as runCommand } from '../http/command.ts';
+import { actorOf, run as runCommand } from '../http/command.ts';
 import { pageOfItems } from '../http/pages.ts';
 import { inReadableGroups, requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
@@ -66,7 +66,7 @@ export const runRoutes: Routes<JobsPlatform> = (app, { platform, streams }) => {
       },
     },
     async (request, reply) => {
-      const command = await startCommand(platform, request.params, request.body, request.signal);
+      const command = await startCommand(platform, request.params, request.body, actorOf(request), request.signal);
       const { body } = await runCommand(platform, request, reply, command);
       const run = find({ ...request.params, run: (body as AppOperationRecord).runId ?? '' });
       reply.removeHeader('etag');

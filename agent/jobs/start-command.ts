@@ -5,6 +5,7 @@ import type { RunRequest } from '../../protocol/schemas/run-request.ts';
 import type { Version, VersionSpec } from '../../protocol/schemas/version.ts';
 import type { AppsPlatform } from '../apps/api.ts';
 import { resolveSpec } from '../apps/routes/resolve-image.ts';
+import type { Actor } from '../catalog/core/permission.ts';
 import { borrowSpec } from './core/borrow-spec.ts';
 
 /**
@@ -16,6 +17,7 @@ export async function startCommand(
   platform: AppsPlatform,
   { group, app }: { readonly group: string; readonly app: string },
   request: RunRequest,
+  actor: Actor,
   signal: AbortSignal,
 ): Promise<CommandOf<'app.deploy'>> {
   const job = platform.app(group, app)?.item;
@@ -28,7 +30,7 @@ export async function startCommand(
   // A cron job can be run early, but only a deploy changes it.
   if (spec === undefined) return job?.mode === 'cron' ? command : { ...command, mode: 'job' };
   const kept = request.spec?.image === undefined ? lender : undefined;
-  return { ...command, mode: 'job', spec, ...(await resolveSpec(platform, { spec }, signal, kept)) };
+  return { ...command, mode: 'job', spec, ...(await resolveSpec(platform, { spec }, { actor, group, signal }, kept)) };
 }
 
 function completeSpec(spec: RunRequest['spec']): VersionSpec | undefined {

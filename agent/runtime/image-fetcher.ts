@@ -2,7 +2,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { PullProgress } from '../../protocol/schemas/host.ts';
 import type { ResolvedSpec } from '../../protocol/schemas/version.ts';
-import type { Engine, EngineImage } from '../docker/engine.ts';
+import type { Engine, EngineImage, RegistryLogin } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { HostImages } from './options.ts';
 
@@ -15,6 +15,8 @@ const LOOKUP_CACHE_MS = 2_000;
 
 export type WantedImage = Pick<ResolvedSpec, 'image' | 'resolvedImage'>;
 
+type MeshImages = Pick<HostImages, 'engineReference' | 'engineLogin' | 'progressOf'>;
+
 interface Waiter {
   readonly onProgress: (progress: PullProgress) => void;
   readonly end: PromiseWithResolvers<EngineImage>;
@@ -23,6 +25,8 @@ interface Waiter {
 interface Fetch {
   /** Returns the progress of the image's mesh transfer, or undefined if there is none. */
   readonly arrived: () => PullProgress | undefined;
+  /** Set only for a resolved image, because access was checked when it was resolved. */
+  readonly login: RegistryLogin | undefined;
   readonly waiters: Set<Waiter>;
   readonly cancel: AbortController;
   lastProgressMs: number;
@@ -32,13 +36,13 @@ interface Fetch {
 export class ImageFetcher {
   readonly #engine: Engine;
   readonly #clock: Clock;
-  readonly #mesh: Pick<HostImages, 'engineReference' | 'progressOf'> | undefined;
+  readonly #mesh: MeshImages | undefined;
   readonly #fetches = new Map<string, Fetch>();
   readonly #lookups = new Map<string, Promise<boolean | undefined>>();
   #lastSeen: { readonly reference: string; readonly atMs: number; readonly image: EngineImage } | undefined;
 
   /** @param mesh provides images through the mesh. Without it, Docker pulls directly from the image's registry. */
-  constructor(engine: Engine, clock: Clock, mesh?: Pick<HostImages, 'engineReference' | 'progressOf'>) {
+  constructor(engine: Engine, clock: Clock, mesh?: MeshImages) {
     this.#engine = engine;
     this.#clock = clock;
     this.#mesh = mesh;
@@ -117,6 +121,7 @@ export class ImageFetcher {
   #begin(reference: string, { resolvedImage }: WantedImage): Fetch {
     const fetch: Fetch = {
       arrived: () => (resolvedImage === undefined ? undefined : this.#mesh?.progressOf(resolvedImage)),
+      login: resolvedImage === undefined ? undefined : this.#mesh?.engineLogin(),
       waiters: new Set(),
       cancel: new AbortController(),
       lastProgressMs: Number.NEGATIVE_INFINITY,
@@ -139,6 +144,7 @@ export class ImageFetcher {
       (reported) => this.#reportProgress(fetch, reported),
       signal,
       () => fetch.arrived()?.bytes,
+      fetch.login,
     );
     const pulled = await this.#engine.findImage(reference, signal);
     if (pulled === undefined) throw new ShoalError('image-not-found', msg('runtime.image-vanished', { reference }));

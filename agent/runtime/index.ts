@@ -119,6 +119,7 @@ export type RuntimeServices = ReturnType<typeof createRuntimeModule>['services']
 function lateBound(images: () => HostImages): HostImages {
   return {
     engineReference: (resolved) => images().engineReference(resolved),
+    engineLogin: () => images().engineLogin(),
     progressOf: (resolved) => images().progressOf(resolved),
     needed: () => images().needed(),
     blobs: () => images().blobs(),

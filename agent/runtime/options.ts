@@ -2,7 +2,7 @@ import type { Digest } from '../../protocol/digest.ts';
 import type { ContainerId, HostId, MeshId } from '../../protocol/ids.ts';
 import type { Message } from '../../protocol/messages/message.ts';
 import type { HostBlobs, HostTask, PullProgress } from '../../protocol/schemas/host.ts';
-import type { Engine } from '../docker/engine.ts';
+import type { Engine, RegistryLogin } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import type { Store } from '../mesh/store.ts';
@@ -84,6 +84,8 @@ export interface HostAgentOptions {
 export interface HostImages {
   /** Returns the reference by which Docker pulls `repository@digest` through the mesh, or undefined if it cannot. */
   engineReference(resolved: string): string | undefined;
+  /** Returns the login with which Docker pulls an `engineReference`. */
+  engineLogin(): RegistryLogin | undefined;
   /** Returns the bytes received and the number of source peers, or undefined if the image is not being transferred. */
   progressOf(resolved: string): PullProgress | undefined;
   /** Returns the digests of the images that apps may need, or undefined while this member's catalog is incomplete. */

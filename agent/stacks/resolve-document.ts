@@ -10,6 +10,7 @@ import {
   type StackNotice,
   type StackService,
 } from '../../protocol/schemas/stack-document.ts';
+import type { ImageUser } from '../apps/api.ts';
 import { readApp } from '../apps/core/apps.ts';
 import { readVersion } from '../apps/core/versions.ts';
 import { resolveSpec } from '../apps/routes/resolve-image.ts';
@@ -109,7 +110,7 @@ export async function resolveDocument(
   deps: StacksDeps,
   group: string,
   request: StackRequest,
-  signal: AbortSignal,
+  { actor, signal }: ImageUser,
 ): Promise<{ document?: PinnedDocument; notices: StackNotice[] }> {
   if ((request.document === undefined) === (request.compose === undefined))
     throw new ShoalError('invalid-request', msg('stacks.one-source'));
@@ -121,7 +122,7 @@ export async function resolveDocument(
   const resolve = async (service: StackService) => {
     const kept = request.pull || service.pull ? undefined : versionToKeep(deps, group, service);
     const images = await limiter
-      .run(() => resolveSpec(deps.platform, service, signal, kept))
+      .run(() => resolveSpec(deps.platform, service, { actor, group, signal }, kept))
       .catch((error: unknown) => {
         if (!(error instanceof ShoalError)) throw error;
         notices.push(...errorsOf(error.codedMessage, error.fieldErrors, service));

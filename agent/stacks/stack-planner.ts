@@ -29,7 +29,7 @@ export class StackPlanner {
   }
 
   async plan(group: string, request: StackRequest, context: PlanContext): Promise<StackPlan> {
-    const { document, notices } = await resolveDocument(this.#deps, group, request, context.signal);
+    const { document, notices } = await resolveDocument(this.#deps, group, request, context);
     if (document === undefined) return { services: [], seeds: [], notices };
     const { draft, steps, seeds } = await this.#draft(group, document, request, context);
     const services = steps.flatMap(({ name, change }) => {
@@ -44,7 +44,7 @@ export class StackPlanner {
   }
 
   async deployCommand(group: string, request: StackRequest, context: PlanContext): Promise<CommandOf<'stack.deploy'>> {
-    const { document, notices } = await resolveDocument(this.#deps, group, request, context.signal);
+    const { document, notices } = await resolveDocument(this.#deps, group, request, context);
     if (document === undefined || notices.some(isError)) throw invalid(notices);
     return this.#command(group, document, request, context);
   }

@@ -341,7 +341,7 @@ export interface RouteTypes {
     response: undefined;
   };
   deleteUpstream: {
-    request: { params: { host: string | number }; query?: never; body?: never };
+    request: { params: { host: string | number }; query?: { team?: string }; body?: never };
     response: undefined;
   };
   deleteUser: {
@@ -812,7 +812,7 @@ export interface RouteTypes {
     response: Schemas['LogForward'];
   };
   putNamespace: {
-    request: { params: { namespace: string | number }; query?: never; body: Schemas['NamespaceChange'] };
+    request: { params: { namespace: string | number }; query?: never; body?: Schemas['NamespaceChange'] };
     response: Schemas['Namespace'];
   };
   putPrices: {
@@ -832,7 +832,7 @@ export interface RouteTypes {
     response: Schemas['Membership'];
   };
   putUpstream: {
-    request: { params: { host: string | number }; query?: never; body?: Schemas['UpstreamChange'] };
+    request: { params: { host: string | number }; query?: { team?: string }; body?: Schemas['UpstreamChange'] };
     response: Schemas['Upstream'];
   };
   readAppLogs: {

@@ -11,6 +11,7 @@ import { docker } from './docker.ts';
 import { events } from './events.ts';
 import { hosts } from './hosts.ts';
 import { http } from './http.ts';
+import { imageAccess } from './image-access.ts';
 import { images } from './images.ts';
 import { ingress } from './ingress.ts';
 import { integrity } from './integrity.ts';
@@ -65,6 +66,7 @@ export const english = {
   ...volumes,
   ...images,
   ...registry,
+  ...imageAccess,
   ...network,
   ...dataplane,
   ...certificates,

@@ -6,10 +6,12 @@ import {
   imageRates,
   ManifestFacts,
   NamespaceName,
+  NamespaceRecord,
   RegistryHost,
   RepositoryName,
   Retention,
   TagName,
+  UpstreamRecord,
   UpstreamUrl,
   UpstreamUser,
 } from './image.ts';
@@ -22,11 +24,16 @@ export const RepositoryChange = requestBody(
   NULLABLE_UPDATE,
 );
 
-export const NamespaceChange = requestBody('NamespaceChange', { quotaBytes: orNull(Bytes) }, 'Null removes the quota.');
+export const NamespaceChange = requestBody(
+  'NamespaceChange',
+  { quotaBytes: Type.Optional(orNull(Bytes)), isPublic: NamespaceRecord.properties.isPublic },
+  NULLABLE_UPDATE,
+);
 
 export const UpstreamChange = requestBody(
   'UpstreamChange',
   {
+    isShared: UpstreamRecord.properties.isShared,
     url: Type.Optional(orNull(UpstreamUrl)),
     username: Type.Optional(orNull(UpstreamUser)),
     password: Type.Optional(orNull(Type.String({ minLength: 1, maxLength: 4_096 }))),
@@ -95,9 +102,10 @@ export const imageCommands = [
   command('namespace.put', { namespace: NamespaceName, ...NamespaceChange.properties }),
   command('upstream.put', {
     host: RegistryHost,
+    team: Type.Optional(Name),
     ...upstreamChange,
     sealedPassword: Type.Optional(orNull(EncryptedSecret)),
   }),
-  command('upstream.delete', { host: RegistryHost }),
+  command('upstream.delete', { host: RegistryHost, team: Type.Optional(Name) }),
   command('images.set', ImageSettingsChange.properties),
 ] as const;

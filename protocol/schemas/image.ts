@@ -142,6 +142,7 @@ export const NamespaceRecord = Type.Object(
     name: NamespaceName,
     /** The limit on the total size of the distinct blobs that its repositories reference. If absent, there is no limit. */
     quotaBytes: Type.Optional(Bytes),
+    isPublic: Type.Optional(Type.Boolean({ description: 'Anyone may pull, without a login.' })),
     updatedAt: Timestamp,
   },
   { $id: 'NamespaceRecord' },
@@ -161,6 +162,9 @@ export const UpstreamUser = Type.String({ minLength: 1, maxLength: 256 });
 export const UpstreamRecord = Type.Object(
   {
     host: RegistryHost,
+    /** If absent, the login belongs to the mesh admins. */
+    team: Type.Optional(Name),
+    isShared: Type.Optional(Type.Boolean({ description: 'Teams without a login of their own use this one.' })),
     /** For example `http://10.0.0.5:5000`. If absent, `host` is reached over HTTPS. */
     url: Type.Optional(UpstreamUrl),
     username: Type.Optional(UpstreamUser),
@@ -306,6 +310,9 @@ export const Namespace = Type.Object(
     name: NamespaceName,
     /** If absent, there is no limit. */
     quotaBytes: Type.Optional(Bytes),
+    isPublic: NamespaceRecord.properties.isPublic,
+    /** If absent, the namespace belongs to the mesh admins. */
+    team: Type.Optional(Name),
     usedBytes: Bytes,
     repositories: Type.Integer({ minimum: 0 }),
   },

@@ -3,7 +3,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { dataFiles } from '../../agent/daemon/data-dir.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../test/framework/real-host.ts';
-import { RegistryClient } from '../../test/framework/registry-client.ts';
 import { Upstream } from '../../test/framework/upstream.ts';
 import { waitFor } from '../../test/framework/wait.ts';
 import { age, isAged } from './lib/aged-mesh.ts';
@@ -136,7 +135,7 @@ try {
   if (isAged) await age(cluster);
   await waitUntilAllAlive(cluster.hosts);
   await upstream.introduceTo(cluster.host(1));
-  const nodes = await Promise.all(cluster.hosts.map(async (host) => new RegistryClient(await host.tunnel(5000))));
+  const nodes = await Promise.all(cluster.hosts.map((host) => host.registry()));
   const churn = new Churn(nodes, upstream);
   const { samples, failed, grown } = await soak(cluster, churn);
   await collect(cluster.host(1), 0);

@@ -21,6 +21,7 @@ agent_build() {
 # Prints the environment of `exec`, which puts shoal and docker on the PATH and points them at this host.
 host_environment() { # HOST
   cat <<ENV
+DOCKER_CONFIG=$DATA/$1/docker-client
 DOCKER_HOST=unix://$(host_socket "$1")
 PATH=$(dirname "$SHOAL"):$STATE/bin:$PATH
 SHOAL_API=http://127.0.0.1:7420
@@ -62,8 +63,17 @@ agent_enrol() { # HOST init|join [OPTION...]
   : >"$DATA/$host/member"
 }
 
+# Logs the host's docker and skopeo in to the registry. Writing the file also works on a host without an engine.
+agent_registry_login() { # HOST
+  local directory=$DATA/$1/docker-client
+  install -d -m 700 "$directory"
+  jq --raw-input '{auths: {"127.0.0.1:5000": {auth: ("root:" + . | @base64)}}}' "$STATE/admin.token" >"$directory/new.json"
+  mv "$directory/new.json" "$directory/config.json"
+}
+
 agent_start() { # HOST
   local host=$1 environment
+  agent_registry_login "$host"
   if ! process_is_running "$STATE/$host/agent"; then
     cgroup_kill_all "$(cgroup_of "$host")/agent" # child processes of a killed agent
     mapfile -t environment < <(agent_environment "$host")

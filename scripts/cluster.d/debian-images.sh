@@ -33,7 +33,7 @@ debian_image_build() { # NAME
 }
 
 debian_image_push() { # NAME HOST
-  host_net "$2" skopeo copy --quiet --dest-tls-verify=false \
+  host_net "$2" skopeo copy --quiet --dest-tls-verify=false --dest-authfile "$DATA/$2/docker-client/config.json" \
     "docker-archive:$(debian_image_archive "$1")" "docker://127.0.0.1:5000/test/$1:1" ||
     die "cannot push test/$1:1 to $2" "$(self logs "$2" agent)"
 }

@@ -37,6 +37,7 @@ purge() {
     if change "remove the Docker network $network"; then quietly docker -H "unix://$(engine_socket)" network rm "$network"; fi
   done
   purge_network
+  registry_logout
   for path in "$STATE" "$ETC" /var/log/shoal /run/shoal-network /run/shoal-ingress /run/shoal-secrets; do
     if [ -e "$path" ] && change "remove $path"; then rm -rf "$path"; fi
   done

@@ -5,7 +5,6 @@ import { openApiProxy } from '../framework/api-proxy.ts';
 import { openBrowser, openPage, signIn } from '../framework/browser.ts';
 import { imageOf, randomLayer } from '../framework/random-image.ts';
 import { RealCluster } from '../framework/real-cluster.ts';
-import { RegistryClient } from '../framework/registry-client.ts';
 
 /** Tests a new user's first tasks in the console, on two real hosts. The tests depend on each other. */
 
@@ -97,7 +96,7 @@ it('shows the progress of a layer transfer, and removes it when it completes', a
   await cluster.script('limit', 'h2', '16mbit');
   await page.goto(`${proxy.url}/#/images`);
   // The push completes only when the second host has the layer.
-  const pushing = new RegistryClient(await cluster.host(1).tunnel(5_000)).push('team/seen', '1', image);
+  const pushing = (await cluster.host(1).registry()).push('team/seen', '1', image);
   const row = page.getByRole('row').filter({ hasText: digest.slice(0, 19) });
   await row.getByRole('link', { name: 'h2' }).waitFor();
   await row.getByText(/^h1 \d/).waitFor();

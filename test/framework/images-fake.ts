@@ -1,4 +1,4 @@
-import type { ResolvedImage } from '../../agent/apps/api.ts';
+import type { ImageUser, ResolvedImage } from '../../agent/apps/api.ts';
 import type { ImagePlatform } from '../../agent/images/api.ts';
 import { manifestsOf, tagsOf } from '../../agent/images/core/repository-contents.ts';
 import { blobsOf, uniqueSizeBytes } from '../../agent/images/core/sizes.ts';
@@ -112,7 +112,7 @@ export class FakeImages implements ImagePlatform {
     return this.#world.get<ImageSettings>(imageSettingsRecord.key()) ?? { updatedAt: '1970-01-01T00:00:00.000Z' };
   }
 
-  async resolve(image: string, signal: AbortSignal): Promise<ResolvedImage | undefined> {
+  async resolve(image: string, { signal }: ImageUser): Promise<ResolvedImage | undefined> {
     signal.throwIfAborted();
     const found = this.known.get(image);
     if (found instanceof Error) throw found;

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import Docker from 'dockerode';
 import { parseSse, type SseMessage } from '../../agent/cli/client/sse.ts';
+import { RegistryClient } from './registry-client.ts';
 import { waitFor } from './wait.ts';
 
 export interface ApiResponse<T> {
@@ -125,6 +126,16 @@ export class RealHost {
     } finally {
       response.destroy();
     }
+  }
+
+  /** Returns a client of this host's registry that is logged in as an admin. */
+  async registry(): Promise<RegistryClient> {
+    return new RegistryClient(await this.tunnel(5_000), `root:${await this.token()}`);
+  }
+
+  /** Returns the options with which `docker` pushes to and pulls from this host's registry. */
+  async registryAuth() {
+    return { authconfig: { serveraddress: '127.0.0.1:5000', username: 'root', password: await this.token() } };
   }
 
   /** Returns the admin token. */

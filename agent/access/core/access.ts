@@ -1,6 +1,8 @@
 import { type AccessAction, accessActions } from '../../../protocol/actions.ts';
+import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { OwnedKind, TeamRole } from '../../../protocol/schemas/team.ts';
+import { parseCachedName } from '../../../protocol/upstream-cache.ts';
 import type { Actor, Resource } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { ownerRecords } from '../records.ts';
@@ -56,8 +58,11 @@ function decideByTeams(actor: Actor, action: AccessAction, resource: Resource, r
 }
 
 /** Returns the team that owns something. A cluster without an owner is public. Anything else then belongs to the mesh admins. */
-export const ownerOf = (records: Records, kind: OwnedKind, name: string): string | undefined =>
-  records.get(ownerRecords.key(kind, name))?.team;
+export function ownerOf(records: Records, kind: OwnedKind, name: string): string | undefined {
+  // A cache of upstream images cannot be claimed or transferred.
+  if (kind === 'namespace' && upstreamOf(`${name}/`) !== undefined) return parseCachedName(`${name}/`)?.team;
+  return records.get(ownerRecords.key(kind, name))?.team;
+}
 
 const roleIn = (actor: Actor, team: string | undefined): TeamRole | undefined =>
   actor.teams?.find((each) => each.team === team)?.role;

@@ -68,6 +68,8 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'repository.put',
     'repository.delete',
     'namespace.put',
+    'upstream.put',
+    'upstream.delete',
     'recording.read',
   ],
 };

@@ -7,6 +7,7 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { AppName, Name } from '../../../protocol/schemas/common.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
 import { DeploymentPlan } from '../../../protocol/schemas/plan.ts';
+import type { Actor } from '../../catalog/core/permission.ts';
 import { actorOf } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
@@ -62,7 +63,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       },
     },
     async (request, reply) => {
-      const command = await commandOf(platform, request, request.signal);
+      const command = await commandOf(platform, request, actorOf(request), request.signal);
       return runOperation(platform, request, reply, command);
     },
   );
@@ -89,7 +90,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     },
     async (request) => {
       const signal = AbortSignal.any([request.signal, deadlineAfter(limits.apiCommandMs)]);
-      const command = await commandOf(platform, request, signal);
+      const command = await commandOf(platform, request, actorOf(request), signal);
       return platform.plan(command, { actor: actorOf(request), signal });
     },
   );
@@ -128,10 +129,12 @@ async function commandOf(
     readonly query: { readonly keepImageOf?: string };
     readonly body: Type.Static<typeof DeployRequest>;
   },
+  actor: Actor,
   signal: AbortSignal,
 ): Promise<CommandOf<'app.deploy'>> {
   const app = request.params;
   const { cluster = 'default', ...wanted } = request.body;
-  const resolved = await resolveSpec(platform, wanted, signal, versionToKeep(platform, app, request.query.keepImageOf));
+  const kept = versionToKeep(platform, app, request.query.keepImageOf);
+  const resolved = await resolveSpec(platform, wanted, { actor, group: app.group, signal }, kept);
   return { kind: 'app.deploy', ...app, cluster, ...wanted, ...resolved };
 }

@@ -5,7 +5,7 @@ import { resolvedImage } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { ExtraSpec, Version, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
-import type { AppsPlatform, ResolvedImage } from '../api.ts';
+import type { AppsPlatform, ImageUser, ResolvedImage } from '../api.ts';
 
 /** The timeout for resolving an image at an upstream registry, below the CLI's 30 s. The command that follows has its own timeout. */
 const RESOLVE_MS = 25_000;
@@ -46,13 +46,13 @@ type KeptImage = Pin & { readonly image: string };
 export async function resolveSpec(
   platform: Pick<AppsPlatform, 'images'>,
   { spec, image }: { readonly spec?: VersionSpec; readonly image?: string },
-  signal: AbortSignal,
+  user: Required<ImageUser>,
   kept?: Version,
 ): Promise<Pin & Pick<Version, 'extraImages' | 'extraPlatforms'>> {
   const pin = async (wanted: string | undefined, pointer: string, old: KeptImage | undefined): Promise<Pin> => {
     if (old?.resolvedImage !== undefined && old.image === wanted)
       return { resolvedImage: old.resolvedImage, ...platformsOf(old) };
-    const found = wanted === undefined ? undefined : await resolveImage(platform, wanted, pointer, signal);
+    const found = wanted === undefined ? undefined : await resolveImage(platform, wanted, pointer, user);
     return found === undefined
       ? {}
       : { resolvedImage: resolvedImage(found.repository, found.digest), ...platformsOf(found) };
@@ -97,11 +97,11 @@ export async function resolveImage(
   platform: Pick<AppsPlatform, 'images'>,
   image: string,
   pointer: string,
-  signal: AbortSignal,
+  user: ImageUser,
 ): Promise<ResolvedImage | undefined> {
   const deadline = deadlineAfter(RESOLVE_MS);
   try {
-    return await platform.images.resolve(image, AbortSignal.any([signal, deadline]));
+    return await platform.images.resolve(image, { ...user, signal: AbortSignal.any([user.signal, deadline]) });
   } catch (error) {
     const isLate = deadline.aborted || (error instanceof ShoalError && error.code === 'timeout');
     if (!isLate) throw error instanceof ShoalError ? refusal(error, pointer) : error;

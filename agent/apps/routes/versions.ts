@@ -6,7 +6,7 @@ import { VersionRequest } from '../../../protocol/schemas/app.ts';
 import { AppName, Name } from '../../../protocol/schemas/common.ts';
 import { Version } from '../../../protocol/schemas/version.ts';
 import { VersionDiff } from '../../../protocol/schemas/version-diff.ts';
-import { run } from '../../http/command.ts';
+import { actorOf, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
@@ -125,7 +125,8 @@ export const versionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       const { group, app: name } = request.params;
       const { spec } = request.body;
       const kept = versionToKeep(platform, request.params, request.query.keepImageOf);
-      const resolved = await resolveSpec(platform, { spec }, request.signal, kept);
+      const user = { actor: actorOf(request), group, signal: request.signal };
+      const resolved = await resolveSpec(platform, { spec }, user, kept);
       const command = { kind: 'version.create', group, app: name, spec, ...resolved } as const;
       const { body } = await run(platform, request, reply, command);
       const location = `/v1/groups/${group}/apps/${name}/versions/${numberOf(body)}`;

@@ -7,7 +7,12 @@ import { readText } from '../local-file.ts';
 import type { Session } from '../session.ts';
 import { formatAge } from '../view/format.ts';
 
-interface UpstreamFlags {
+interface TeamFlag {
+  readonly team?: string;
+}
+
+interface UpstreamFlags extends TeamFlag {
+  readonly shared?: boolean;
   /** `--no-url` sets this to false. */
   readonly url?: string | false;
   readonly username?: string;
@@ -16,6 +21,7 @@ interface UpstreamFlags {
   readonly login: boolean;
 }
 
+const TEAM_HELP = 'Team that owns the login (default: the mesh admins)';
 const PASSWORD_MAX_BYTES = 4_096;
 
 export const upstreamCommands: CommandModule = {
@@ -32,6 +38,9 @@ function addUpstream(program: Command, handle: Handle): void {
   handle(
     set
       .argument('<host>', 'Registry host as it appears in image names, such as docker.io or registry.example:5000')
+      .option('--team <team>', TEAM_HELP)
+      .option('--shared', "Let all teams pull with the mesh admins' login")
+      .option('--no-shared', 'Stop sharing the login')
       .option('--url <url>', 'Registry URL, such as http://10.0.0.5:5000 (default: https://HOST)')
       .option('--no-url', 'Reset the URL to https://HOST')
       .option('--username <user>', 'User name to log in with')
@@ -41,7 +50,11 @@ function addUpstream(program: Command, handle: Handle): void {
   );
   handle(
     withConfirmFlags(
-      upstream.command('rm').description("Remove an upstream registry's URL and credentials").argument('<host>'),
+      upstream
+        .command('rm')
+        .description("Remove an upstream registry's URL and credentials")
+        .argument('<host>')
+        .option('--team <team>', TEAM_HELP),
     ),
     removeUpstream,
   );
@@ -55,6 +68,7 @@ async function listUpstreams(session: Session): Promise<void> {
       { title: 'REGISTRY', cell: (upstream) => upstream.host },
       { title: 'URL', cell: (upstream) => upstream.url ?? `https://${upstream.host}` },
       { title: 'LOGIN', cell: (upstream) => (upstream.hasLogin ? (upstream.username ?? 'yes') : 'none') },
+      { title: 'TEAM', cell: ({ team, isShared }) => team ?? (isShared ? '(shared)' : '-') },
       { title: 'UPDATED', cell: (upstream) => formatAge(upstream.updatedAt, nowMs), isNumber: true },
       { title: 'BY', cell: (upstream) => upstream.updatedBy },
     ],
@@ -66,11 +80,16 @@ async function listUpstreams(session: Session): Promise<void> {
 
 async function setUpstream(session: Session, flags: UpstreamFlags, args: readonly string[]): Promise<void> {
   const [host] = positionals(args);
-  const change = { ...urlOf(flags), ...(await loginOf(session, flags)) };
+  const { team, shared } = flags;
+  const change = {
+    ...(shared !== undefined && { isShared: shared }),
+    ...urlOf(flags),
+    ...(await loginOf(session, flags)),
+  };
   if (Object.keys(change).length === 0)
-    throw usageError('specify --url, --no-url, --no-login, or --username with --password-file');
+    throw usageError('specify --url, --no-url, --shared, --no-shared, --no-login, or --username with --password-file');
   const api = await session.api();
-  const { status, body } = await api.send('putUpstream', { params: { host }, body: change });
+  const { status, body } = await api.send('putUpstream', { params: { host }, query: { team }, body: change });
   session.done(`registry ${host} ${status === 201 ? 'added' : 'updated'}`, body);
 }
 
@@ -106,10 +125,14 @@ async function readPassword(session: Session, file: string): Promise<string> {
   return password;
 }
 
-async function removeUpstream(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
+async function removeUpstream(
+  session: Session,
+  flags: ConfirmFlags & TeamFlag,
+  args: readonly string[],
+): Promise<void> {
   const [host] = positionals(args);
   await confirm(session, flags, host, `This removes the URL and credentials of ${host}.`);
   const api = await session.api();
-  await api.call('deleteUpstream', { params: { host } });
+  await api.call('deleteUpstream', { params: { host }, query: { team: flags.team } });
   session.done(`registry ${host} removed`);
 }

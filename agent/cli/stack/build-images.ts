@@ -11,6 +11,7 @@ import { runProgram } from './run-program.ts';
 const TAG = 'compose-build';
 /** The port that the docs suggest for `SHOAL_REGISTRY_TLS_LISTEN`. */
 const TLS_PORT = 5_443;
+const LOOPBACK = /^(127(\.\d+){3}|localhost|\[::1\])$/;
 /** Variables that would configure the Docker client, or a program that it starts. */
 const CLIENT_VARIABLE =
   /^(DOCKER|BUILDX|BUILDKIT|LD|DYLD|GIT|XDG|OTEL|BASH|SSL_CERT)_|^(PATH|HOME|ENV|TMPDIR|GODEBUG|SSH_ASKPASS|SSH_AUTH_SOCK)$|_PROXY$/i;
@@ -24,6 +25,7 @@ export async function buildImages(
 ): Promise<StackDocument> {
   if (builds.length === 0) return document;
   const registry = givenRegistry ?? (await defaultRegistry(session));
+  await logIn(session, registry);
   const pushed = new Map<string, string>();
   for (const build of builds) {
     const tag = `${registry}/${build.image}:${TAG}`;
@@ -50,9 +52,21 @@ async function defaultRegistry(session: Session): Promise<string> {
   const { env } = session.io;
   if (env.SHOAL_REGISTRY) return env.SHOAL_REGISTRY;
   const { hostname } = (await session.api()).transport.socketUrl('/');
-  if (!/^(127(\.\d+){3}|localhost|\[::1\])$/.test(hostname)) return `${hostname}:${TLS_PORT}`;
+  if (!LOOPBACK.test(hostname)) return `${hostname}:${TLS_PORT}`;
   const { SHOAL_REGISTRY_LISTEN: listen = '127.0.0.1:5000' } = hostSettings(env);
   return listen === 'off' ? `${hostname}:${TLS_PORT}` : listen;
+}
+
+/** Logs Docker in with the CLI's token. The token goes only to the host that already receives it for the API. */
+async function logIn(session: Session, registry: string): Promise<void> {
+  const { transport } = await session.api();
+  const hosts = [transport.socketUrl('/').hostname, registry.replace(/:\d+$/, '')];
+  if (hosts[0] !== hosts[1] && !hosts.every((host) => LOOPBACK.test(host))) return;
+  await runProgram(session, 'docker', ['login', '--username=shoal', '--password-stdin', '--', registry], {
+    failure: `cannot log in to the mesh's registry at ${registry}`,
+    next: `make sure that Docker reaches it and trusts its certificate (/etc/docker/certs.d/${registry}/ca.crt), or pass --registry HOST:PORT`,
+    input: transport.target.token,
+  });
 }
 
 async function buildImage(session: Session, build: Build, tag: string): Promise<void> {

@@ -23,6 +23,7 @@ import {
   type LogMessage,
   type LogRange,
   type PullProgress,
+  type RegistryLogin,
   SUBSCRIBED,
   type VolumeUser,
 } from '../engine.ts';
@@ -172,12 +173,13 @@ export class DockerEngine implements Engine {
     onProgress: (progress: PullProgress) => void,
     signal: AbortSignal,
     arrivedBytes: () => number | undefined = () => undefined,
+    login?: RegistryLogin,
   ): Promise<void> {
     try {
-      await this.#pull(reference, onProgress, signal, arrivedBytes);
+      await this.#pull(reference, onProgress, signal, arrivedBytes, login);
     } catch (error) {
       if (!isCorruptLayer(error)) throw error;
-      await this.#pull(reference, onProgress, signal, arrivedBytes);
+      await this.#pull(reference, onProgress, signal, arrivedBytes, login);
     }
   }
 
@@ -186,6 +188,7 @@ export class DockerEngine implements Engine {
     onProgress: (progress: PullProgress) => void,
     signal: AbortSignal,
     arrivedBytes: () => number | undefined,
+    login: RegistryLogin | undefined,
   ): Promise<void> {
     if (signal.aborted) throw cancelled();
     const abort = new AbortController();
@@ -200,7 +203,10 @@ export class DockerEngine implements Engine {
       if (stalls === (lastArrivedBytes === undefined ? 1 : MESH_STALL_FACTOR)) end();
     }, PULL_STALL_MS);
     try {
-      const stream = (await this.#docker.pull(reference, { abortSignal: abort.signal })) as Readable;
+      const auth = login && {
+        authconfig: { serveraddress: login.host, username: login.username, password: login.password },
+      };
+      const stream = (await this.#docker.pull(reference, { ...auth, abortSignal: abort.signal })) as Readable;
       abort.signal.addEventListener('abort', () => stream.destroy(), { once: true });
       const meter = new PullMeter();
       for await (const event of jsonLines(stream)) {

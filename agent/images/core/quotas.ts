@@ -16,7 +16,7 @@ import { blobsOf, type SizedBlob, uniqueSizeBytes } from './sizes.ts';
 
 const NAMESPACES_MAX = 1_000;
 
-/** Sets or removes the quota of a namespace. */
+/** Sets the quota or the visibility of a namespace. Omitted fields are unchanged. */
 export function putNamespace(command: CommandOf<'namespace.put'>, view: CatalogView, context: DecideContext): Verdict {
   const key = namespaceRecords.key(command.namespace);
   if (upstreamOf(`${command.namespace}/any`) !== undefined) {
@@ -26,9 +26,11 @@ export function putNamespace(command: CommandOf<'namespace.put'>, view: CatalogV
   if (view.get(key) === undefined && view.list(namespaceRecords.prefix()).length >= NAMESPACES_MAX) {
     return refuse('conflict', msg('images.too-many-namespaces', { max: NAMESPACES_MAX }));
   }
+  const { quotaBytes = null, isPublic } = { ...view.get(key), ...command };
   const namespace: NamespaceRecord = {
     name: command.namespace,
-    ...(command.quotaBytes === null ? {} : { quotaBytes: command.quotaBytes }),
+    ...(quotaBytes === null ? {} : { quotaBytes }),
+    ...(isPublic && { isPublic }),
     updatedAt: timestamp(context),
   };
   return { ok: true, writes: [{ key, value: namespace }], body: namespace, primaryKey: key };

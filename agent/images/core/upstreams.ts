@@ -3,6 +3,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Upstream, UpstreamRecord } from '../../../protocol/schemas/image.ts';
+import { teamRecords } from '../../access/records.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { upstreamRecords } from '../records.ts';
 
@@ -14,7 +15,7 @@ export const upstreamView = ({ sealedPassword, ...shown }: UpstreamRecord): Upst
 
 /** Sets the URL and login of an upstream registry. Omitted fields are unchanged, and null removes a field. */
 export function putUpstream(command: CommandOf<'upstream.put'>, view: CatalogView, context: DecideContext): Verdict {
-  const { host } = command;
+  const { host, team } = command;
   const known = upstreamOf(`${host}/image`)?.host;
   if (known !== host) {
     const reason =
@@ -23,11 +24,10 @@ export function putUpstream(command: CommandOf<'upstream.put'>, view: CatalogVie
       { pointer: '/host', detail: reason },
     ]);
   }
-  const key = upstreamRecords.key(host);
+  const key = upstreamRecords.key(host, team);
   const before = view.get(key);
-  if (before === undefined && view.list(upstreamRecords.prefix()).length >= limits.upstreams) {
-    return refuse('conflict', msg('images.too-many-upstreams', { max: limits.upstreams }));
-  }
+  const refusal = checkOwner(command, view);
+  if (refusal !== undefined) return refusal;
   const url = next(command.url, before?.url);
   const username = next(command.username, before?.username);
   const sealedPassword = next(command.sealedPassword, before?.sealedPassword);
@@ -39,6 +39,8 @@ export function putUpstream(command: CommandOf<'upstream.put'>, view: CatalogVie
   }
   const upstream: UpstreamRecord = {
     host,
+    ...(team && { team }),
+    ...((command.isShared ?? before?.isShared) && { isShared: true }),
     ...(url === undefined ? {} : { url }),
     ...(username === undefined ? {} : { username }),
     ...(sealedPassword === undefined ? {} : { sealedPassword }),
@@ -48,12 +50,21 @@ export function putUpstream(command: CommandOf<'upstream.put'>, view: CatalogVie
   return { ok: true, writes: [{ key, value: upstream }], body: upstreamView(upstream), primaryKey: key };
 }
 
+function checkOwner({ host, team, isShared }: CommandOf<'upstream.put'>, view: CatalogView): Verdict | undefined {
+  if (team !== undefined && view.get(teamRecords.key(team)) === undefined)
+    return refuse('not-found', msg('access.not-found', { kind: 'team', name: team }));
+  if (team !== undefined && isShared) return refuse('invalid-request', msg('image-access.team-login-shared'));
+  const others = view.list(upstreamRecords.prefix()).filter(({ value }) => value.team === team && value.host !== host);
+  if (others.length < limits.upstreams) return undefined;
+  return refuse('conflict', msg('images.too-many-upstreams', { max: limits.upstreams }));
+}
+
 const next = <T>(change: T | null | undefined, before: T | undefined): T | undefined =>
   change === undefined ? before : (change ?? undefined);
 
 /** Deletes the URL and login of an upstream registry. Its images can still be pulled if it needs neither. */
 export function deleteUpstream(command: CommandOf<'upstream.delete'>, view: CatalogView): Verdict {
-  const key = upstreamRecords.key(command.host);
+  const key = upstreamRecords.key(command.host, command.team);
   const upstream = view.get(key);
   if (upstream === undefined) {
     return refuse('not-found', msg('images.upstream-not-found', { host: command.host }), [

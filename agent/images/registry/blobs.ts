@@ -1,6 +1,5 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { upstreamOf } from '../../../protocol/image-reference.ts';
 import type { HandlerDeps } from './handler-deps.ts';
 import { parseRange } from './range.ts';
 import { notAllowed, RegistryError } from './registry-error.ts';
@@ -34,12 +33,9 @@ const headersOf = (digest: Digest): Headers => ({
   'Accept-Ranges': 'bytes',
 });
 
-/** Clients send HEAD before a push, so it does not wait for data. Only a missing upstream blob is looked up as for a GET. */
+/** Clients send HEAD before a push, so it does not wait for data. */
 async function headBlob(context: RequestContext, { name, digest }: BlobRoute, { backend }: HandlerDeps): Promise<void> {
-  let size = await backend.blobSize(name.repository, digest);
-  if (size === undefined && upstreamOf(name.repository) !== undefined) {
-    size = await backend.wantBlob(name.repository, digest, context.signal);
-  }
+  const size = await backend.blobSize(name.repository, digest);
   if (size === undefined) throw unknown();
   context.send(200, { ...headersOf(digest), 'Content-Length': size });
 }

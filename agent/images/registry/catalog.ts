@@ -1,4 +1,4 @@
-import type { RegistryAccess } from '../registry-backend.ts';
+import type { Actor } from '../../catalog/core/permission.ts';
 import type { HandlerDeps } from './handler-deps.ts';
 import { linkTo, pageOf } from './pages.ts';
 import { notAllowed } from './registry-error.ts';
@@ -8,12 +8,12 @@ import type { RequestContext } from './request-context.ts';
 export async function serveCatalog(
   context: RequestContext,
   query: URLSearchParams,
-  access: RegistryAccess,
+  actor: Actor,
   deps: HandlerDeps,
 ): Promise<void> {
   if (!context.isRead) throw notAllowed('GET, HEAD');
   const page = pageOf(query);
-  const found = await deps.backend.repositories({ ...page, access });
+  const found = await deps.backend.repositories({ ...page, actor });
   const repositories = found.repositories.slice(0, page.count);
   const last = repositories.at(-1);
   const next = new URLSearchParams({ n: String(page.count), last: last ?? '' });

@@ -1,97 +1,63 @@
-import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import { limits } from '../../../protocol/limits.ts';
-import type { Clock } from '../../lib/clock.ts';
-import type { RegistryAccess } from '../registry-backend.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { RegistryBackend } from '../registry-backend.ts';
 import { RegistryError } from './registry-error.ts';
+import type { RequestContext } from './request-context.ts';
 
-/** Returns the access that a username and password grant, or undefined if they are wrong. */
-export type Authenticate = (username: string, password: string) => Promise<RegistryAccess | undefined>;
+// Clients follow the Docker registry token spec. With a Basic challenge, Docker could not pull a public image without a login.
 
-const WINDOW_MS = 60_000;
-/** Above these limits, the least recently seen entries are forgotten. */
-const ADDRESSES_MAX = 5_000;
-const LOGINS_MAX = 1_000;
+export const TOKEN_PATH = '/v2/_token';
+/** The token of a client that has no credentials. Clients refuse an empty one. */
+const ANONYMOUS_TOKEN = 'anonymous';
+/** Clients request a new token after this time. */
+const EXPIRES_IN_S = 300;
 const HEADER_MAX = 2_048;
+const HOST = /^([a-z0-9._-]+|\[[0-9a-f:.]+\])(:\d{1,5})?$/i;
+const LOCAL_HOST = /^(localhost|127(\.\d{1,3}){3}|\[::1\])(:\d{1,5})?$/i;
 
-interface Failures {
-  count: number;
-  readonly untilMs: number;
+export const isTls = ({ socket }: IncomingMessage): boolean => 'encrypted' in socket;
+
+const originOf = (request: IncomingMessage): string => `${isTls(request) ? 'https' : 'http'}://${request.headers.host}`;
+
+/** Refuses what a browser sends for another site: after DNS rebinding, or as a cross-site request. @throws RegistryError 403 */
+export function checkOrigin(request: IncomingMessage): void {
+  const { host = '', origin } = request.headers;
+  if (!(isTls(request) ? HOST : LOCAL_HOST).test(host))
+    throw new RegistryError(403, 'DENIED', 'Invalid Host header. Over plain HTTP, use localhost or 127.0.0.1.');
+  if (origin !== undefined && origin !== originOf(request))
+    throw new RegistryError(403, 'DENIED', 'Cross-origin requests are not allowed.');
 }
 
 /**
- * Enforces Basic authentication (RFC 7617). An address with too many failures in one minute is rejected without a check.
- * Credentials that were valid before are exempt, so an attacker cannot lock out other clients behind the same address.
+ * Returns the token of a request, or undefined if it has no credentials. Basic credentials (RFC 7617) are exchanged for a token.
+ *
+ * @throws ShoalError unauthenticated, RegistryError 429
  */
-export class Login {
-  readonly #authenticate: Authenticate;
-  readonly #clock: Clock;
-  readonly #failures = new Map<string, Failures>();
-  /** Hashes of credentials that were valid before. They are still checked on every request. */
-  readonly #known = new Set<string>();
-
-  constructor(authenticate: Authenticate, clock: Clock) {
-    this.#authenticate = authenticate;
-    this.#clock = clock;
-  }
-
-  /** @throws RegistryError 401, 429 */
-  async check(request: IncomingMessage): Promise<RegistryAccess> {
-    const header = request.headers.authorization;
-    const credentials = credentialsOf(header);
-    if (header === undefined || credentials === undefined) throw denied();
-    const key = createHash('sha256').update(header).digest('base64');
-    const failures = this.#failuresOf(request.socket.remoteAddress ?? '');
-    if (failures.count >= limits.apiFailedLogins && !this.#known.has(key)) throw this.#tooMany(failures);
-    // Count the attempt before checking it, so that concurrent attempts are limited too.
-    failures.count++;
-    const access = await this.#authenticate(credentials.username, credentials.password);
-    if (access === undefined) {
-      this.#known.delete(key);
-      throw denied();
-    }
-    failures.count--;
-    remember(this.#known, key);
-    return access;
-  }
-
-  #failuresOf(address: string): Failures {
-    const nowMs = this.#clock.monotonicMs();
-    const found = this.#failures.get(address);
-    this.#failures.delete(address);
-    const current = found !== undefined && found.untilMs > nowMs ? found : { count: 0, untilMs: nowMs + WINDOW_MS };
-    this.#failures.set(address, current);
-    const [oldest] = this.#failures.keys();
-    if (this.#failures.size > ADDRESSES_MAX && oldest !== undefined) this.#failures.delete(oldest);
-    return current;
-  }
-
-  #tooMany({ untilMs }: Failures): RegistryError {
-    const waitS = Math.ceil((untilMs - this.#clock.monotonicMs()) / 1000);
-    return new RegistryError(429, 'TOOMANYREQUESTS', `Too many failed logins. Wait ${waitS} s.`, {
-      headers: { 'Retry-After': String(waitS) },
-    });
+export async function tokenOf(request: IncomingMessage, backend: RegistryBackend): Promise<string | undefined> {
+  const header = request.headers.authorization?.slice(0, HEADER_MAX) ?? '';
+  const [, scheme = '', value = ''] = /^(basic|bearer) +(\S+)$/i.exec(header) ?? [];
+  if (scheme.toLowerCase() === 'bearer') return value === ANONYMOUS_TOKEN ? undefined : value;
+  const [, username = '', password] = /^([^:]*):(.+)$/s.exec(Buffer.from(value, 'base64').toString()) ?? [];
+  if (password === undefined) return undefined;
+  try {
+    return await backend.login(username, password, request.socket.remoteAddress ?? '');
+  } catch (error) {
+    const isLimited = error instanceof ShoalError && error.code === 'rate-limited';
+    throw isLimited ? new RegistryError(429, 'TOOMANYREQUESTS', error.message) : error;
   }
 }
 
-function remember(known: Set<string>, key: string): void {
-  known.delete(key);
-  known.add(key);
-  const [oldest] = known;
-  if (known.size > LOGINS_MAX && oldest !== undefined) known.delete(oldest);
+/** Handles `GET /v2/_token`. The token only identifies the client, so the requested scope is ignored. */
+export function serveToken(context: RequestContext, token = ANONYMOUS_TOKEN): void {
+  // containerd tries OAuth with POST first, and falls back to GET after a 404.
+  if (!context.isRead) throw new RegistryError(404, 'UNSUPPORTED', 'Request a token with GET.');
+  context.sendJson({ token, expires_in: EXPIRES_IN_S }, { 'Cache-Control': 'no-store' });
 }
 
-function credentialsOf(
-  header: string | undefined,
-): { readonly username: string; readonly password: string } | undefined {
-  if (header === undefined || header.length > HEADER_MAX) return undefined;
-  const encoded = /^basic +([A-Za-z0-9+/]+={0,2})$/i.exec(header)?.[1];
-  const text = encoded === undefined ? '' : Buffer.from(encoded, 'base64').toString();
-  const colon = text.indexOf(':');
-  return colon < 0 ? undefined : { username: text.slice(0, colon), password: text.slice(colon + 1) };
-}
-
-const denied = () =>
-  new RegistryError(401, 'UNAUTHORIZED', 'Log in to this registry.', {
-    headers: { 'WWW-Authenticate': 'Basic realm="shoal"' },
+/** Returns the response that asks a client to log in. containerd replaces its token only if the challenge names an error. */
+export function challenge(request: IncomingMessage, message: string): RegistryError {
+  const error = request.headers.authorization === undefined ? '' : ',error="invalid_token"';
+  return new RegistryError(401, 'UNAUTHORIZED', message, {
+    headers: { 'WWW-Authenticate': `Bearer realm="${originOf(request)}${TOKEN_PATH}",service="shoal"${error}` },
   });
+}

@@ -2,6 +2,7 @@ import { isDigest } from '../../../protocol/digest.ts';
 import { isTag } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { hasDigest } from '../blob-store/has-digest.ts';
+import type { Caller } from '../registry-backend.ts';
 import type { HandlerDeps } from './handler-deps.ts';
 import { notAllowed, RegistryError } from './registry-error.ts';
 import type { RequestContext } from './request-context.ts';
@@ -10,6 +11,7 @@ import { digestOf, type Name, pathIn } from './route.ts';
 interface ManifestRoute {
   readonly name: Name;
   readonly reference: string;
+  readonly caller: Caller;
 }
 
 /** RFC 6838, 4.2: type and subtype have at most 127 characters each. */
@@ -56,7 +58,7 @@ async function getManifest(
 
 async function putManifest(
   context: RequestContext,
-  { name, reference }: ManifestRoute,
+  { name, reference, caller }: ManifestRoute,
   { backend }: HandlerDeps,
 ): Promise<void> {
   const isByDigest = reference.includes(':');
@@ -71,7 +73,7 @@ async function putManifest(
     throw new RegistryError(400, 'DIGEST_INVALID', 'The manifest does not match the digest in the URL.');
   }
   const tag = isByDigest ? undefined : reference;
-  const put = await backend.putManifest({ repository: name.repository, tag, digest, mediaType, bytes });
+  const put = await backend.putManifest({ repository: name.repository, tag, digest, mediaType, bytes }, caller);
   context.send(201, {
     Location: pathIn(name, `manifests/${put.digest}`),
     'Docker-Content-Digest': put.digest,
@@ -81,12 +83,12 @@ async function putManifest(
 
 async function deleteManifest(
   context: RequestContext,
-  { name, reference }: ManifestRoute,
+  { name, reference, caller }: ManifestRoute,
   deps: HandlerDeps,
 ): Promise<void> {
   const known = knownReference(reference);
-  if (isDigest(known)) await deps.backend.deleteManifest(name.repository, known);
-  else await deps.backend.deleteTag(name.repository, known);
+  if (isDigest(known)) await deps.backend.deleteManifest(name.repository, known, caller);
+  else await deps.backend.deleteTag(name.repository, known, caller);
   context.send(202, {});
 }
 

@@ -66,7 +66,6 @@ export const notAllowed = (allow: string): RegistryError =>
 
 /** Mappings that apply to every route. Temporary errors are 503, because Docker does not retry after a 429. */
 const everywhere: Partial<Record<ErrorCode, readonly [status: number, code: OciCode]>> = {
-  unauthenticated: [403, 'DENIED'],
   forbidden: [403, 'DENIED'],
   'quota-exceeded': [403, 'DENIED'],
   'catalog-full': [403, 'DENIED'],
@@ -95,6 +94,7 @@ const nameCodes: RouteCodes = { notFound: 'NAME_UNKNOWN', invalid: 'NAME_INVALID
 const uploadCodes: RouteCodes = { notFound: 'BLOB_UPLOAD_UNKNOWN', invalid: 'DIGEST_INVALID' };
 const byRoute = {
   ping: nameCodes,
+  token: nameCodes,
   catalog: nameCodes,
   tags: nameCodes,
   referrers: nameCodes,

@@ -1,22 +1,21 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { upstreamOf } from '../../../protocol/image-reference.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { assertNever } from '../../lib/core/context.ts';
 import type { Log } from '../../lib/log.ts';
 import type { BlobStore } from '../blob-store/blob-store.ts';
-import type { RegistryAccess, RegistryBackend } from '../registry-backend.ts';
+import type { RegistryAction, RegistryBackend, RegistryClient } from '../registry-backend.ts';
 import { serveBlob } from './blobs.ts';
 import { serveCatalog } from './catalog.ts';
 import type { HandlerDeps } from './handler-deps.ts';
 import { type Binding, type ListenAddress, type Listener, openListener } from './listener.ts';
-import { type Authenticate, Login } from './login.ts';
+import { challenge, checkOrigin, isTls, serveToken, tokenOf } from './login.ts';
 import { serveManifest } from './manifests.ts';
 import { servePing } from './ping.ts';
 import { serveReferrers } from './referrers.ts';
 import { asRegistryError, notAllowed, RegistryError } from './registry-error.ts';
 import { RequestContext } from './request-context.ts';
-import { parseTarget, type Role, type Route, type Target } from './route.ts';
+import { type Name, parseTarget, type Role, type Route, type Target } from './route.ts';
 import { SentBlobs } from './sent-blobs.ts';
 import { serveTags } from './tags.ts';
 import { UploadSessions } from './upload-sessions.ts';
@@ -38,8 +37,6 @@ export interface ListenOptions {
   readonly port: number;
   readonly role: Role;
   readonly tls?: Binding['tls'];
-  /** If set, every request must authenticate. */
-  readonly authenticate?: Authenticate;
 }
 
 /** The OCI distribution API of one member. */
@@ -63,18 +60,17 @@ export function createRegistry({ backend, store, clock, log }: RegistryOptions):
   const listeners: Listener[] = [];
   let inFlight = 0;
 
-  const handle = async (context: RequestContext, role: Role, login: Login | undefined): Promise<void> => {
+  const handle = async (context: RequestContext, role: Role): Promise<void> => {
     let routeKind: Route['kind'] = 'ping';
     inFlight++;
     try {
       if (inFlight > REQUESTS_MAX)
         throw new RegistryError(503, 'UNKNOWN', 'Too many concurrent requests. Try again later.');
-      const access = await login?.check(context.request);
+      checkOrigin(context.request);
       const target = parseTarget(context.request.url ?? '', role);
       routeKind = target.route.kind;
-      if (access === 'pull') await checkPull(context, target, backend);
       if (role === 'hub-mirror' && !context.isRead) throw notAllowed('GET, HEAD');
-      await serve(context, target, access ?? 'push', deps);
+      await serve(context, target, role, deps);
     } catch (error) {
       sendError(context, error, routeKind, log);
     } finally {
@@ -84,10 +80,9 @@ export function createRegistry({ backend, store, clock, log }: RegistryOptions):
   };
 
   return {
-    async listen({ address, port, role, tls, authenticate }) {
-      const login = authenticate && new Login(authenticate, clock);
+    async listen({ address, port, role, tls }) {
       const onRequest = (request: IncomingMessage, response: ServerResponse): void =>
-        void handle(new RequestContext(request, response, clock), role, login);
+        void handle(new RequestContext(request, response, clock), role);
       const listener = await openListener({ address, port, tls }, onRequest, log);
       listeners.push(listener);
       return listener.at;
@@ -99,39 +94,53 @@ export function createRegistry({ backend, store, clock, log }: RegistryOptions):
   };
 }
 
-/**
- * Enforces pull-only access. Such a client cannot write, and it cannot read upstream content, which the mesh fetches with
- * its own credentials. That also rules out requesting an upstream layer through one of the mesh's repositories.
- */
-async function checkPull(context: RequestContext, { route }: Target, backend: RegistryBackend): Promise<void> {
-  if (!context.isRead) throw new RegistryError(403, 'DENIED', 'These credentials allow only pulling.');
-  if ('name' in route && upstreamOf(route.name.repository) !== undefined) {
-    throw new RegistryError(403, 'DENIED', 'These credentials allow only pulling images that were pushed to the mesh.');
-  }
-  if (route.kind === 'blob' && !(await backend.isReferenced(route.name.repository, route.digest))) {
-    throw new RegistryError(404, 'BLOB_UNKNOWN', 'No image in this repository references this blob.');
+async function serve(context: RequestContext, { route, query }: Target, role: Role, deps: HandlerDeps): Promise<void> {
+  const { request } = context;
+  const isHubMirror = role === 'hub-mirror';
+  const client: RegistryClient = {
+    // Docker may send its Docker Hub login to a mirror.
+    token: isHubMirror ? undefined : await tokenOf(request, deps.backend),
+    address: request.socket.remoteAddress ?? '',
+    isMirrored: isHubMirror || (query.has('ns') && !isTls(request)),
+  };
+  switch (route.kind) {
+    case 'token':
+      return serveToken(context, client.token);
+    case 'ping':
+      if (!isHubMirror) await deps.backend.authenticate(client);
+      return servePing(context);
+    case 'catalog':
+      return await serveCatalog(context, query, await deps.backend.authenticate(client), deps);
+    default:
+      return await serveRepository(context, route, query, client, deps);
   }
 }
 
-async function serve(
+function actionOf({ isRead, request }: RequestContext, { kind }: Route): RegistryAction {
+  if (kind === 'uploads' || kind === 'upload') return 'image.push';
+  if (isRead) return 'image.pull';
+  return request.method === 'DELETE' ? 'image.delete' : 'image.push';
+}
+
+async function serveRepository(
   context: RequestContext,
-  { route, query }: Target,
-  access: RegistryAccess,
+  requested: Extract<Route, { readonly name: Name }>,
+  query: URLSearchParams,
+  client: RegistryClient,
   deps: HandlerDeps,
 ): Promise<void> {
+  const action = actionOf(context, requested);
+  const { repository, ...caller } = await deps.backend.authorize(client, action, requested.name.repository);
+  const route = { ...requested, name: { ...requested.name, repository } };
   switch (route.kind) {
-    case 'ping':
-      return servePing(context);
-    case 'catalog':
-      return await serveCatalog(context, query, access, deps);
     case 'tags':
       return await serveTags(context, route.name, query, deps);
     case 'manifest':
-      return await serveManifest(context, route, deps);
+      return await serveManifest(context, { ...route, caller }, deps);
     case 'blob':
       return await serveBlob(context, route, deps);
     case 'uploads':
-      return await serveUploads(context, route.name, query, deps);
+      return await serveUploads(context, route.name, query, client, deps);
     case 'upload':
       return await serveUpload(context, route, query, deps);
     case 'referrers':
@@ -142,7 +151,8 @@ async function serve(
 }
 
 function sendError(context: RequestContext, thrown: unknown, routeKind: Route['kind'], log: Log): void {
-  const known = asRegistryError(thrown, routeKind);
+  const needsLogin = thrown instanceof ShoalError && thrown.code === 'unauthenticated';
+  const known = needsLogin ? challenge(context.request, thrown.message) : asRegistryError(thrown, routeKind);
   // A disconnected client needs no response, and an error caused by the disconnect is not a bug.
   if (known === undefined && context.isGone) {
     if (context.hasStalled) log.warn({ routeKind }, 'Aborted a stalled registry request');

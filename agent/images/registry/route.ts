@@ -1,6 +1,7 @@
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import { DOCKER_HUB, isRepository, nameOfUpstream, upstreamOf } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { TOKEN_PATH } from './login.ts';
 import { RegistryError } from './registry-error.ts';
 
 /**
@@ -20,6 +21,7 @@ export interface Name {
 /** An endpoint of the OCI distribution spec. */
 export type Route =
   | { readonly kind: 'ping' }
+  | { readonly kind: 'token' }
   | { readonly kind: 'catalog' }
   | { readonly kind: 'tags'; readonly name: Name }
   /** The reference is not validated yet, because the error for an invalid one depends on the HTTP method. */
@@ -46,6 +48,7 @@ export function parseTarget(target: string, role: Role): Target {
   const path = mark < 0 ? target : target.slice(0, mark);
   const query = new URLSearchParams(mark < 0 ? '' : target.slice(mark + 1));
   if (path === '/v2' || path === '/v2/') return { route: { kind: 'ping' }, query };
+  if (path === TOKEN_PATH) return { route: { kind: 'token' }, query };
   if (!path.startsWith('/v2/')) throw unknownPath();
   return { route: routeOf(path.slice('/v2/'.length).split('/').map(decode), query, role), query };
 }
@@ -93,7 +96,7 @@ function nameOf(requested: string, query: URLSearchParams, role: Role): Name {
 }
 
 /** Returns the canonical repository name, which is the same for every spelling of a registry's host. */
-function repositoryOf(requested: string, ns: string | undefined): string {
+export function repositoryOf(requested: string, ns: string | undefined): string {
   const full = ns === undefined ? requested : `${ns}/${requested}`;
   if (!isRepository(full)) throw invalidName();
   const upstream = upstreamOf(full.replace(/^[^/]+/, (host) => host.toLowerCase()));

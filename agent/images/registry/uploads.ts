@@ -1,12 +1,12 @@
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import { errors, ShoalError } from '../../../protocol/errors.ts';
-import { isRepository } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
+import type { RegistryClient } from '../registry-backend.ts';
 import type { HandlerDeps } from './handler-deps.ts';
 import { type ByteRange, parseContentRange, uploadedRange } from './range.ts';
 import { notAllowed, RegistryError } from './registry-error.ts';
 import type { Headers, RequestContext } from './request-context.ts';
-import { digestOf, type Name, pathIn } from './route.ts';
+import { digestOf, type Name, pathIn, repositoryOf } from './route.ts';
 import type { UploadSession } from './upload-sessions.ts';
 
 /** The quota is checked again after this many bytes of a body of unknown length, and after `ADMIT_MS` for any body. */
@@ -18,12 +18,14 @@ export async function serveUploads(
   context: RequestContext,
   name: Name,
   query: URLSearchParams,
+  client: RegistryClient,
   deps: HandlerDeps,
 ): Promise<void> {
   if (context.request.method !== 'POST') throw notAllowed('POST');
   const digest = query.has('digest') ? digestOf(query.get('digest')) : undefined;
   const mounted = query.get('mount');
-  if (mounted !== null && (await mount(context, name, mounted, query.get('from'), deps))) return;
+  const from = await mountSource(query.get('from'), client, deps);
+  if (mounted !== null && from !== undefined && (await mount(context, name, mounted, from, deps))) return;
   await admit(context, name, 0, deps);
   const session = await deps.uploads.begin(name.repository);
   if (digest === undefined) {
@@ -69,16 +71,31 @@ export async function serveUpload(
   }
 }
 
-/** Mounts a blob that the mesh already has, from any repository if `from` is missing. Returns false if it must be uploaded. */
+/** Returns the repository to mount from, or undefined if the client may not pull from it. The client then uploads the blob. */
+async function mountSource(
+  from: string | null,
+  client: RegistryClient,
+  { backend }: HandlerDeps,
+): Promise<string | undefined> {
+  if (from === null) return undefined;
+  try {
+    return (await backend.authorize(client, 'image.pull', repositoryOf(from, undefined))).repository;
+  } catch (error) {
+    if (error instanceof ShoalError || error instanceof RegistryError) return undefined;
+    throw error;
+  }
+}
+
+/** Mounts a blob of another repository. Returns false if it must be uploaded. */
 async function mount(
   context: RequestContext,
   name: Name,
   digest: string,
-  from: string | null,
+  from: string,
   { backend }: HandlerDeps,
 ): Promise<boolean> {
-  if (!isDigest(digest) || (from !== null && !isRepository(from))) return false;
-  const size = await backend.blobSize(name.repository, digest);
+  if (!isDigest(digest)) return false;
+  const size = await backend.blobSize(name.repository, digest, from);
   if (size === undefined) return false;
   await backend.admitUpload(name.repository, from === name.repository ? 0 : size);
   context.send(201, { Location: pathIn(name, `blobs/${digest}`), 'Docker-Content-Digest': digest });

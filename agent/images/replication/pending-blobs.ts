@@ -41,6 +41,12 @@ export class PendingBlobs {
     this.#add(repository, { digest, sizeBytes: this.#blobs.get(keyOf(repository, digest))?.sizeBytes ?? 0 });
   }
 
+  /** Whether a recent push uploaded or found the blob in this repository. */
+  has(repository: string | undefined, digest: Digest): boolean {
+    const blob = this.#blobs.get(keyOf(repository, digest));
+    return blob !== undefined && blob.sinceMs > this.#clock.monotonicMs() - PUSH_MS;
+  }
+
   /** Stops tracking blobs, because a manifest in the repository now references them. */
   referenced(repository: string, digests: readonly Digest[]): void {
     for (const digest of digests) this.#blobs.delete(keyOf(repository, digest));

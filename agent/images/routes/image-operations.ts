@@ -3,6 +3,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { CollectRequest, PreheatRequest, VerifyRequest } from '../../../protocol/schemas/image-requests.ts';
 import { Operation } from '../../../protocol/schemas/operation.ts';
 import { resolveImage } from '../../apps/routes/resolve-image.ts';
+import { actorOf } from '../../http/command.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { ref, responses } from '../../http/schemas.ts';
@@ -28,8 +29,8 @@ export const imageOperationRoutes: Routes<ImagesPlatform> = (app, { platform }) 
     },
     async (request, reply) => {
       const { image } = request.body;
-      const hosts = selectHosts(platform, request.body);
-      const found = await resolveImage(platform, image, '/image', request.signal);
+      const hosts = selectHosts(platform, request);
+      const found = await resolveImage(platform, image, '/image', { actor: actorOf(request), signal: request.signal });
       if (found === undefined) {
         throw new ShoalError('image-not-found', msg('images.local-only', { image }), {
           fieldErrors: [{ pointer: '/image', detail: msg('images.field-not-in-registry') }],
@@ -53,7 +54,7 @@ export const imageOperationRoutes: Routes<ImagesPlatform> = (app, { platform }) 
       },
     },
     (request, reply) => {
-      const hosts = selectHosts(platform, request.body);
+      const hosts = selectHosts(platform, request);
       return runOperation(platform, request, reply, { kind: 'image.verify', hosts });
     },
   );
@@ -71,7 +72,7 @@ export const imageOperationRoutes: Routes<ImagesPlatform> = (app, { platform }) 
     },
     (request, reply) => {
       const { graceMs } = request.body;
-      const hosts = selectHosts(platform, request.body);
+      const hosts = selectHosts(platform, request);
       const grace = graceMs === undefined ? {} : { graceMs };
       return runOperation(platform, request, reply, { kind: 'image.gc', hosts, ...grace });
     },

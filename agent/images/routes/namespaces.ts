@@ -26,7 +26,10 @@ export const namespaceRoutes: Routes<ImagesPlatform> = (app, context) => {
         response: responses({ 200: pageOf(Namespace) }),
       },
     },
-    (request) => pageOfItems(platform.images.namespaces(), ({ name }) => name, request.query),
+    (request) => {
+      const isVisible = ({ name }: Namespace) => request.may('read', { type: 'namespace', namespace: name });
+      return pageOfItems(platform.images.namespaces().filter(isVisible), ({ name }) => name, request.query);
+    },
   );
 
   app.put(
@@ -35,6 +38,7 @@ export const namespaceRoutes: Routes<ImagesPlatform> = (app, context) => {
       config: requires('namespace.put', 'namespace'),
       schema: {
         operationId: 'putNamespace',
+        description: 'Makes a namespace public or private, or sets its quota. Only mesh admins can set the quota.',
         tags,
         params,
         body: ref(NamespaceChange),

@@ -10,6 +10,7 @@ import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
 import { force, pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { ImagesPlatform } from '../api.ts';
+import { repositoryResource } from '../core/image-access.ts';
 
 const params = Type.Object({ repository: RepositoryName });
 const tags = ['images'];
@@ -40,7 +41,9 @@ export const repositoryRoutes: Routes<ImagesPlatform> = (app, context) => {
     },
     (request) => {
       const { prefix = '' } = request.query;
-      const found = platform.images.repositories().filter(({ name }) => name.startsWith(prefix));
+      const found = platform.images
+        .repositories()
+        .filter(({ name }) => name.startsWith(prefix) && request.may('read', repositoryResource(name)));
       return pageOfItems(found, ({ name }) => name, request.query);
     },
   );

@@ -1,3 +1,4 @@
+import type { FastifyRequest } from 'fastify';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
@@ -5,6 +6,8 @@ import type { Host } from '../../../protocol/schemas/host.ts';
 import { match } from '../../hosts/core/constraints.ts';
 import { compareText } from '../../lib/core/order.ts';
 import type { ImagesPlatform } from '../api.ts';
+
+type Sender = Pick<FastifyRequest, 'may'>;
 
 /** The hosts that a request targets. If neither field is set, it targets all hosts. */
 export interface HostSelection {
@@ -19,20 +22,21 @@ export interface HostSelection {
  *
  * @throws ShoalError invalid-request, not-found or conflict, with a field error
  */
-export function selectHosts(platform: ImagesPlatform, { hosts, cluster }: HostSelection): HostId[] {
+export function selectHosts(platform: ImagesPlatform, request: Sender & { readonly body: HostSelection }): HostId[] {
+  const { hosts, cluster } = request.body;
   if (hosts !== undefined && cluster !== undefined) {
     throw new ShoalError('invalid-request', msg('images.hosts-and-cluster'), {
       fieldErrors: [{ pointer: '/cluster', detail: msg('images.field-conflicts-with-hosts') }],
     });
   }
-  const found = hosts === undefined ? upHosts(platform, cluster) : namedHosts(platform, hosts);
+  const found = hosts === undefined ? upHosts(platform, request, cluster) : namedHosts(platform, request, hosts);
   return [...new Set(found.map(({ id }) => id))].sort(compareText);
 }
 
-function namedHosts(platform: ImagesPlatform, names: readonly string[]): Host[] {
+function namedHosts(platform: ImagesPlatform, sender: Sender, names: readonly string[]): Host[] {
   const found = names.map((name, index) => {
     const host = platform.host(name);
-    if (host !== undefined) return host;
+    if (host !== undefined && isVisible(sender, host)) return host;
     const fieldErrors = [{ pointer: `/hosts/${index}`, detail: msg('images.field-host-not-found') }];
     throw new ShoalError('not-found', msg('images.host-not-found', { name }), { fieldErrors });
   });
@@ -46,9 +50,11 @@ function namedHosts(platform: ImagesPlatform, names: readonly string[]): Host[] 
   });
 }
 
-function upHosts(platform: ImagesPlatform, cluster: string | undefined): Host[] {
-  const selector = cluster === undefined || cluster === 'default' ? [] : selectorOf(platform, cluster);
-  const found = platform.hosts().filter((host) => isUp(host) && match(host.labels, selector).ok);
+function upHosts(platform: ImagesPlatform, sender: Sender, cluster: string | undefined): Host[] {
+  const selector = cluster === undefined || cluster === 'default' ? [] : selectorOf(platform, sender, cluster);
+  const found = platform
+    .hosts()
+    .filter((host) => isUp(host) && isVisible(sender, host) && match(host.labels, selector).ok);
   if (found.length > 0) return found;
   const message = cluster === undefined ? msg('images.no-hosts-up') : msg('images.no-cluster-hosts-up', { cluster });
   const pointer = cluster === undefined ? '/hosts' : '/cluster';
@@ -57,13 +63,15 @@ function upHosts(platform: ImagesPlatform, cluster: string | undefined): Host[] 
   });
 }
 
-function selectorOf(platform: ImagesPlatform, name: string) {
+function selectorOf(platform: ImagesPlatform, sender: Sender, name: string) {
   const cluster = platform.clusters().find(({ item }) => item.name === name);
-  if (cluster !== undefined) return cluster.item.selector;
+  if (cluster !== undefined && sender.may('read', { type: 'cluster', cluster: name })) return cluster.item.selector;
   throw new ShoalError('not-found', msg('images.cluster-not-found', { name }), {
     fieldErrors: [{ pointer: '/cluster', detail: msg('images.field-cluster-not-found') }],
   });
 }
+
+const isVisible = (sender: Sender, { id }: Host): boolean => sender.may('read', { type: 'host', host: id });
 
 /** A suspect host counts as up, because it is probably just slow. */
 const isUp = ({ status }: Host): boolean => status === 'alive' || status === 'suspect';

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { Name } from '../../../protocol/schemas/common.ts';
 import { RegistryHost, Upstream } from '../../../protocol/schemas/image.ts';
 import { UpstreamChange } from '../../../protocol/schemas/image-requests.ts';
 import { run } from '../../http/command.ts';
@@ -7,8 +8,10 @@ import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { ImagesPlatform } from '../api.ts';
+import { upstreamResource } from '../core/image-access.ts';
 
 const params = Type.Object({ host: RegistryHost });
+const querystring = query({ team: Type.Optional(Name) });
 const tags = ['images'];
 
 /** Routes for upstream registries. Passwords can be set but are never returned. */
@@ -16,7 +19,7 @@ export const upstreamRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
   app.get(
     '/v1/upstreams',
     {
-      config: requires('read', 'mesh'),
+      config: requires('read', 'team'),
       schema: {
         operationId: 'listUpstreams',
         description:
@@ -26,19 +29,25 @@ export const upstreamRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
         response: responses({ 200: pageOf(Upstream) }),
       },
     },
-    (request) => pageOfItems(platform.images.upstreams(), ({ host }) => host, request.query),
+    (request) => {
+      const visible = platform.images
+        .upstreams()
+        .filter((each) => each.isShared || request.may('read', upstreamResource(each)));
+      return pageOfItems(visible, ({ host, team = '' }) => `${host} ${team}`, request.query);
+    },
   );
 
   app.put(
     '/v1/upstreams/:host',
     {
-      config: requires('upstream.put', 'mesh'),
+      config: requires('upstream.put', 'team'),
       schema: {
         operationId: 'putUpstream',
         description:
-          'Sets the URL and login of an upstream registry. The password is stored encrypted and is never returned.',
+          'Sets the URL and login of an upstream registry, for one `team` or for the mesh admins. The password is stored encrypted and is never returned.',
         tags,
         params,
+        querystring,
         body: ref(UpstreamChange),
         response: responses({ 200: ref(Upstream), 201: ref(Upstream) }),
       },
@@ -50,6 +59,7 @@ export const upstreamRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
       const { body, isNew } = await run(platform, request, reply, {
         kind: 'upstream.put',
         host,
+        ...request.query,
         ...change,
         ...encrypted,
       });
@@ -60,17 +70,18 @@ export const upstreamRoutes: Routes<ImagesPlatform> = (app, { platform }) => {
   app.delete(
     '/v1/upstreams/:host',
     {
-      config: requires('upstream.delete', 'mesh'),
+      config: requires('upstream.delete', 'team'),
       schema: {
         operationId: 'deleteUpstream',
         description: 'Deletes the URL and login of an upstream registry. Images that were already pulled are kept.',
         tags,
         params,
+        querystring,
         response: responses({ 204: Type.Null() }),
       },
     },
     async (request, reply) => {
-      await run(platform, request, reply, { kind: 'upstream.delete', host: request.params.host });
+      await run(platform, request, reply, { kind: 'upstream.delete', ...request.params, ...request.query });
       return reply.code(204).removeHeader('etag').send();
     },
   );

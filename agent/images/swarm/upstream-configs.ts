@@ -1,6 +1,8 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { DOCKER_HUB, type UpstreamName, upstreamOf } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { UpstreamRecord } from '../../../protocol/schemas/image.ts';
+import { parseCachedName } from '../../../protocol/upstream-cache.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { SecretCipher } from '../../catalog/secret-cipher.ts';
 import { upstreamRecords } from '../records.ts';
@@ -20,18 +22,27 @@ export class UpstreamConfigs {
   }
 
   /**
-   * @param repository the repository name, starting with the upstream's host
+   * @param repository the repository name, starting with the upstream's host or with the prefix of a cache
    * @throws ShoalError not-found if it is not an upstream repository, not-ready if this host cannot decrypt the password
    */
   of(repository: string): { readonly access: UpstreamAccess; readonly name: UpstreamName } {
-    const name = upstreamOf(repository);
+    const cached = parseCachedName(repository);
+    const name = upstreamOf(cached?.source ?? repository);
     if (name === undefined) throw new ShoalError('not-found', msg('images.not-an-upstream-repository', { repository }));
-    const record = this.#catalog.get(upstreamRecords.key(name.host))?.value;
-    const url = record?.url ?? (name.host === DOCKER_HUB ? HUB_URL : `https://${name.host}`);
-    if (record?.username === undefined || record.sealedPassword === undefined) {
-      return { access: { url, login: undefined }, name };
-    }
-    const password = this.#cipher.decrypt(record.sealedPassword, name.host);
-    return { access: { url, login: { username: record.username, password } }, name };
+    const team = cached?.team;
+    const ofMesh = this.#catalog.get(upstreamRecords.key(name.host))?.value;
+    const ofTeam = team === undefined ? undefined : this.#catalog.get(upstreamRecords.key(name.host, team))?.value;
+    const isHub = name.host === DOCKER_HUB;
+    const meshUrl = ofMesh?.url ?? (isHub ? HUB_URL : `https://${name.host}`);
+    if (cached === undefined) return { access: { url: meshUrl, login: this.#loginOf(ofMesh) }, name };
+    const url = ofTeam?.url ?? meshUrl;
+    const shared = team !== undefined && ofMesh?.isShared ? ofMesh : undefined;
+    const isUntrusted = url !== meshUrl || (ofMesh === undefined && !isHub);
+    return { access: { url, login: this.#loginOf(ofTeam ?? shared), isUntrusted }, name };
+  }
+
+  #loginOf(record: UpstreamRecord | undefined): UpstreamAccess['login'] {
+    if (record?.username === undefined || record.sealedPassword === undefined) return undefined;
+    return { username: record.username, password: this.#cipher.decrypt(record.sealedPassword, record.host) };
   }
 }

@@ -34,4 +34,9 @@ export const blobMethods = [
   'watch',
 ] as const satisfies readonly MethodOf<BlobCalls>[];
 
-export const upstreamMethods = ['resolve', 'manifest', 'list'] as const satisfies readonly MethodOf<Upstream>[];
+export const upstreamMethods = [
+  'resolve',
+  'manifest',
+  'proveBlob',
+  'list',
+] as const satisfies readonly MethodOf<Upstream>[];

@@ -73,7 +73,9 @@ export const threadMethods = [
 ] as const satisfies readonly MethodOf<ImageThreadControl>[];
 
 export const backendMethods = [
+  'login',
   'authenticate',
+  'authorize',
   'resolve',
   'manifest',
   'putManifest',
@@ -83,7 +85,6 @@ export const backendMethods = [
   'referrers',
   'upstreamList',
   'repositories',
-  'isReferenced',
   'blobSize',
   'wantBlob',
   'admitUpload',

@@ -104,10 +104,7 @@ class ImageThread implements ImageThreadControl {
     const { secure } = settings;
     if (secure !== undefined) {
       const tls = callerOf<TlsSource>(ports.tls, ['certificates']);
-      const authenticate = (username: string, password: string) => backend.authenticate(username, password);
-      await listeningAs('SHOAL_REGISTRY_TLS_LISTEN', secure, (at) =>
-        registry.listen({ ...at, role: 'registry', tls, authenticate }),
-      );
+      await listeningAs('SHOAL_REGISTRY_TLS_LISTEN', secure, (at) => registry.listen({ ...at, role: 'registry', tls }));
     }
 
     serve(ports.blobs, new LocalBlobs({ store, server, client, origin, caps }), blobMethods, log);

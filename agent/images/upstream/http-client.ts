@@ -3,6 +3,7 @@ import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { cancelled, connectionFailure, invalidResponse, statusFailure, timedOut } from './failures.ts';
+import { publicLookup } from './public-lookup.ts';
 
 const HEADER_BYTES = 32 * 1_024;
 /** More than the 24 blobs that a tracker downloads at once, so that tag lookups never wait behind blob downloads. */
@@ -35,6 +36,8 @@ interface ConnectOptions {
   readonly ca?: string;
   /** HTTP_PROXY, HTTPS_PROXY, NO_PROXY. */
   readonly proxies?: Readonly<Record<string, string>>;
+  /** Refuses private addresses, also in redirects. */
+  readonly isPublicOnly?: boolean;
 }
 
 /** An HTTP client with keep-alive, redirects and timeouts. It throws the errors that `Upstream` documents. */
@@ -42,10 +45,12 @@ export class HttpClient {
   readonly #clock: Clock;
   readonly #http: HttpAgent;
   readonly #https: HttpsAgent;
+  readonly #isPublicOnly: boolean;
   #isClosed = false;
 
-  constructor(clock: Clock, { ca, proxies = {} }: ConnectOptions = {}) {
+  constructor(clock: Clock, { ca, proxies = {}, isPublicOnly = false }: ConnectOptions = {}) {
     this.#clock = clock;
+    this.#isPublicOnly = isPublicOnly;
     const socketLimits = { maxSockets: SOCKETS_PER_ORIGIN, maxTotalSockets: SOCKETS, timeout: IDLE_MS };
     const options = { keepAlive: true, proxyEnv: { ...proxies }, ...socketLimits };
     this.#http = new HttpAgent(options);
@@ -127,9 +132,10 @@ export class HttpClient {
     return cancel;
   }
 
-  #request({ method, url, headers, authorization }: HttpRequest, isSameOrigin: boolean): ClientRequest {
+  #request({ method, url, headers, authorization, resource }: HttpRequest, isSameOrigin: boolean): ClientRequest {
     const options = {
       method,
+      ...(this.#isPublicOnly && { lookup: publicLookup(url, resource) }),
       maxHeaderSize: HEADER_BYTES,
       headers: {
         'user-agent': 'shoal',

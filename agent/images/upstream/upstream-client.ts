@@ -1,19 +1,22 @@
+import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import { type Digest, isDigest } from '../../../protocol/digest.ts';
+import { type Digest, digestParts, isDigest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { isRepository, isTag } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { hashLike } from '../blob-store/hash-like.ts';
+import type { SizedBlob } from '../core/sizes.ts';
 import { AuthCache } from './auth-cache.ts';
-import { invalidResponse, statusFailure } from './failures.ts';
+import { connectionFailure, invalidResponse, statusFailure, timedOut } from './failures.ts';
 import { HttpClient, readBody } from './http-client.ts';
 import type { ListPath, Upstream, UpstreamAccess, UpstreamList, UpstreamManifest } from './upstream.ts';
 
 /** On a cache miss, a caching proxy responds only after its own download. */
 const HEADERS_MS = 60_000;
 const MANIFEST_MS = 60_000;
+const PROOF_MS = 30 * 60_000;
 const MEDIA_TYPE = /^[a-z0-9][a-z0-9.+-]{0,126}\/[a-z0-9][a-z0-9.+-]{0,126}$/;
 const MANIFEST_TYPES = [
   'application/vnd.oci.image.index.v1+json',
@@ -45,6 +48,11 @@ interface RegistryRequest {
   readonly headers: Readonly<Record<string, string>>;
 }
 
+interface Connections {
+  readonly http: HttpClient;
+  readonly auth: AuthCache;
+}
+
 export interface UpstreamClientOptions {
   readonly clock: Clock;
   /** Certificate authorities (PEM) that replace the system's. */
@@ -56,17 +64,23 @@ export interface UpstreamClientOptions {
 /** Implements `Upstream` over HTTP, following the OCI distribution spec and the Docker registry token spec. */
 export class UpstreamClient implements Upstream {
   readonly #clock: Clock;
-  readonly #http: HttpClient;
-  readonly #auth: AuthCache;
+  readonly #trusted: Connections;
+  /** Separate, so that an untrusted registry can neither reuse nor exhaust the connections of the others. */
+  readonly #untrusted: Connections;
 
   constructor({ clock, ...connectOptions }: UpstreamClientOptions) {
     this.#clock = clock;
-    this.#http = new HttpClient(clock, connectOptions);
-    this.#auth = new AuthCache(this.#http, clock);
+    const connect = (isPublicOnly: boolean): Connections => {
+      const http = new HttpClient(clock, { ...connectOptions, isPublicOnly });
+      return { http, auth: new AuthCache(http, clock) };
+    };
+    this.#trusted = connect(false);
+    this.#untrusted = connect(true);
   }
 
   close(): void {
-    this.#http.close();
+    this.#trusted.http.close();
+    this.#untrusted.http.close();
   }
 
   async resolve(access: UpstreamAccess, repository: string, reference: string, signal: AbortSignal): Promise<Digest> {
@@ -103,6 +117,28 @@ export class UpstreamClient implements Upstream {
     if (declared.some((digest) => hashLike(digest, bytes) !== digest))
       throw invalidResponse(msg('registry.upstream-manifest-mismatch', { resource }));
     return { digest: declared[0] ?? hashLike(undefined, bytes), mediaType, bytes };
+  }
+
+  async proveBlob(access: UpstreamAccess, repository: string, blob: SizedBlob, signal: AbortSignal): Promise<void> {
+    const resource = resourceOf(access, repository, blob.digest);
+    const { algorithm } = digestParts(blob.digest);
+    const { body } = await this.openBlob(access, repository, { ...blob, start: 0, end: blob.sizeBytes }, signal);
+    const cancel = this.#clock.after(PROOF_MS, () => body.destroy(timedOut(resource, PROOF_MS)));
+    const hash = createHash(algorithm);
+    let leftBytes = blob.sizeBytes;
+    try {
+      for await (const chunk of body as AsyncIterable<Buffer>) {
+        hash.update(chunk);
+        leftBytes -= chunk.length;
+        if (leftBytes < 0) break;
+      }
+    } catch (error) {
+      throw connectionFailure(error, resource);
+    } finally {
+      cancel();
+    }
+    if (`${algorithm}:${hash.digest('hex')}` !== blob.digest)
+      throw invalidResponse(msg('image-access.blob-not-proven', { resource }));
   }
 
   async list(
@@ -180,9 +216,10 @@ export class UpstreamClient implements Upstream {
       throw new ShoalError('invalid-request', msg('registry.upstream-invalid-url', { resource }));
     url.search = query;
     const scope = `repository:${repository}:pull`;
+    const { http, auth } = access.isUntrusted ? this.#untrusted : this.#trusted;
     const send = (authorization: string | undefined) =>
-      this.#http.send({ method, url, headers, authorization, resource, timeoutMs: HEADERS_MS }, signal);
-    const cached = this.#auth.cached(access, scope);
+      http.send({ method, url, headers, authorization, resource, timeoutMs: HEADERS_MS }, signal);
+    const cached = auth.cached(access, scope);
     const response = await send(cached);
     const status = response.statusCode;
     // Some registries hide private repositories from anonymous clients instead of challenging them.
@@ -190,13 +227,13 @@ export class UpstreamClient implements Upstream {
     if (status !== 401 && !canBeHidden) return response;
     response.destroy();
     const own = status === 401 ? response.headers['www-authenticate'] : undefined;
-    const challenge = own ?? (await this.#challengeAt(new URL(root), resource, signal));
+    const challenge = own ?? (await this.#challengeAt(http, new URL(root), resource, signal));
     if (challenge === undefined) return response;
-    return send(await this.#auth.obtain(access, scope, challenge, resource, signal));
+    return send(await auth.obtain(access, scope, challenge, resource, signal));
   }
 
   /** Returns the challenge of `/v2/`. Docker reads it only there, so some registries send it nowhere else. */
-  async #challengeAt(url: URL, resource: string, signal: AbortSignal): Promise<string | undefined> {
+  async #challengeAt(http: HttpClient, url: URL, resource: string, signal: AbortSignal): Promise<string | undefined> {
     const request = {
       method: 'GET',
       url,
@@ -205,7 +242,7 @@ export class UpstreamClient implements Upstream {
       resource,
       timeoutMs: HEADERS_MS,
     } as const;
-    const response = await this.#http.send(request, signal);
+    const response = await http.send(request, signal);
     response.destroy();
     return response.statusCode === 401 ? response.headers['www-authenticate'] : undefined;
   }

@@ -4,6 +4,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { pause } from '../../lib/pause.ts';
+import type { SizedBlob } from '../core/sizes.ts';
 import type { ListPath, Upstream, UpstreamAccess, UpstreamList, UpstreamManifest } from './upstream.ts';
 
 export interface FakeUpstreamOptions {
@@ -85,6 +86,17 @@ export class FakeUpstream implements Upstream {
     signal: AbortSignal,
   ): Promise<UpstreamManifest> {
     return this.#find('manifest', access, repository, reference, signal);
+  }
+
+  async proveBlob(
+    access: UpstreamAccess,
+    repository: string,
+    { digest }: SizedBlob,
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (sha256(await this.openBlob(access, repository, digest, signal)) === digest) return;
+    const resource = nameOf(access.url, repository, digest);
+    throw new ShoalError('upstream-unavailable', msg('image-access.blob-not-proven', { resource }));
   }
 
   /** Returns all tags on one page. Referrers are not supported. */

@@ -1,10 +1,13 @@
 import type { Digest } from '../../../protocol/digest.ts';
+import type { SizedBlob } from '../core/sizes.ts';
 
 /** The address of an upstream registry and the credentials for it. */
 export interface UpstreamAccess {
   /** The URL that `/v2/` is appended to, such as `https://registry-1.docker.io` or `https://mirror.corp/hub`. */
   readonly url: string;
   readonly login: { readonly username: string; readonly password: string } | undefined;
+  /** Set if a mesh admin did not choose the registry. It must have a public address, and its manifests may be forged. */
+  readonly isUntrusted?: boolean;
 }
 
 export interface UpstreamManifest {
@@ -39,6 +42,8 @@ export interface Upstream {
     reference: string,
     signal: AbortSignal,
   ): Promise<UpstreamManifest>;
+  /** Downloads and discards a blob, to prove that the registry has its content. */
+  proveBlob(access: UpstreamAccess, repository: string, blob: SizedBlob, signal: AbortSignal): Promise<void>;
   /** Returns one page of a list. @param query a query string such as `n=100&last=1.27`, or an empty string */
   list(
     access: UpstreamAccess,

@@ -2,6 +2,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Membership, TeamRecord } from '../../../protocol/schemas/team.ts';
 import { teamLimits } from '../../../protocol/schemas/team-requests.ts';
+import { cacheNamespace } from '../../../protocol/upstream-cache.ts';
 import { findUser, isCurrentMembership } from '../../access/core/users.ts';
 import { membershipRecords, teamRecords } from '../../access/records.ts';
 import { overlay } from '../../catalog/core/overlay.ts';
@@ -15,6 +16,7 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
+import { upstreamRecords } from '../../images/records.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { grantRecords } from '../records.ts';
 import { hasUnrecordedHistory, isFree, isInUse, ownedBy, ownerWrite, releaseWrites } from './names.ts';
@@ -56,6 +58,9 @@ export function putTeam(
   if (before === undefined && actor.role !== 'admin') return noSuchTeam(name);
   if (before === undefined && view.list(teamRecords.prefix()).length >= teamLimits.teams)
     return refuse('conflict', msg('teams.too-many-teams', { max: teamLimits.teams }));
+  const cache = cacheNamespace(name);
+  if (before === undefined && isInUse(view, 'namespace', cache))
+    return refuse('conflict', msg('image-access.cache-left', { cache }));
   const createdAt = timestamp(context);
   const write = { key, value: { name, createdAt, ...before, ...change }, isFollowUp: true };
   const names = (['group', 'namespace'] as const)
@@ -74,7 +79,7 @@ export function putTeam(
   return joined.ok ? accept(write, ...names, ...joined.writes) : joined;
 }
 
-/** Deletes a team with its memberships and grants, unless something that it owns is in use. */
+/** Deletes a team with its memberships, grants and upstream logins, unless something that it owns is in use. */
 export function deleteTeam({ team }: CommandOf<'team.delete'>, view: CatalogView, { nowMs }: DecideContext): Verdict {
   const key = teamRecords.key(team);
   if (view.get(key) === undefined) return noSuchTeam(team);
@@ -84,6 +89,7 @@ export function deleteTeam({ team }: CommandOf<'team.delete'>, view: CatalogView
   const dependents = [
     ...membersOf(view, team).map(({ user }) => membershipRecords.key(user, team)),
     ...view.list(grantRecords.prefix(team)).map((grant) => grant.key),
+    ...view.list(upstreamRecords.prefix()).flatMap((login) => (login.value.team === team ? login.key : [])),
   ];
   return accept(
     { key, value: undefined },

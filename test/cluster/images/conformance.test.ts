@@ -10,6 +10,7 @@ registryConformance("an agent's registry on a mesh of three hosts", async () => 
     const { baseUrl, close } = await forwardIntoHost(cluster.host(1), REGISTRY_PORT);
     return {
       baseUrl,
+      headers: { Authorization: `Bearer ${await cluster.host(1).token()}` },
       dispose: async () => {
         await close();
         await cluster.down();

@@ -17,11 +17,10 @@ import {
 import { type Image, randomLayer } from '../../framework/random-image.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
-import { RegistryClient } from '../../framework/registry-client.ts';
 import { runnableImage, Upstream } from '../../framework/upstream.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { makeGroup, replicasOn, request, waitForReplicas } from '../faults/fleet.ts';
-import { MB, MESH_REGISTRY, REGISTRY_PORT, reachable } from './engines.ts';
+import { MB, MESH_REGISTRY, reachable } from './engines.ts';
 
 let cluster: RealCluster;
 let all: readonly RealHost[];
@@ -46,7 +45,7 @@ afterAll(async () => {
 
 /** Pushes to the mesh's registry through a host. */
 async function push(host: RealHost, name: string, tag: string, image: Image): Promise<void> {
-  await new RegistryClient(await host.tunnel(REGISTRY_PORT)).push(name, tag, image);
+  await (await host.registry()).push(name, tag, image);
 }
 
 /** Returns the distinct image references of an app's containers, as their engines report them. */

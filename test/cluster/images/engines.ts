@@ -9,7 +9,6 @@ import { waitFor } from '../../framework/wait.ts';
 
 /** The address of the mesh's registry, as seen from a host's Docker engine. */
 export const MESH_REGISTRY = '127.0.0.1:5000';
-export const REGISTRY_PORT = 5_000;
 export const MB = 1_000_000;
 
 /** Runs the docker client in a host. Does not throw on a non-zero exit code. */

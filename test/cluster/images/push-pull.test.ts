@@ -95,7 +95,7 @@ describe('docker', () => {
     await dockerOutput(cluster, h1, 'commit', 'half', name);
     await collectGarbage();
     const before = await blobsOnDisk(h1);
-    const push = await h1.docker.getImage(name).push({ authconfig: {} });
+    const push = await h1.docker.getImage(name).push(await h1.registryAuth());
     // The small layer has been uploaded by then.
     for await (const chunk of push) if (/"current":[2-9]\d{7}/.test(String(chunk))) break;
     expect(await blobsOnDisk(h1)).not.toEqual(before);

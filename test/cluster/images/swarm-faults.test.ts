@@ -126,7 +126,7 @@ describe('while all hosts pull one layer at the same time', () => {
   it('a cancelled pull releases its transfer, and the next pull works', async () => {
     const { image, reference, layer } = await put('given-up');
     const host = cluster.host(3);
-    const pull = await host.docker.pull(reference);
+    const pull = await host.docker.pull(reference, await host.registryAuth());
     await transferTo(host, 'it to begin', layer, ({ hostName, doneBytes }) => hostName === host.name && doneBytes > 0);
     (pull as NodeJS.ReadableStream & { destroy(): void }).destroy();
     await waitFor(

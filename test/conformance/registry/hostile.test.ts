@@ -140,14 +140,14 @@ describe('a request body', () => {
 
   it('with malformed chunks is rejected and leaves nothing behind', async () => {
     const path = await world.client.startUpload('team/app');
-    const head = `PATCH ${path} HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n`;
+    const head = `PATCH ${path} HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n`;
     for (const body of ['zz\r\nabc\r\n', '5\r\nabcdefgh\r\n', '-1\r\n', 'ffffffffffffffffff\r\na']) {
       expect((await world.client.raw(`${head}${body}`)).text, body).toMatch(/^HTTP\/1\.1 400 [\s\S]*"UNSUPPORTED"/);
     }
   });
 
   it('with two Content-Length headers is rejected', async () => {
-    const head = 'POST /v2/a/blobs/uploads/ HTTP/1.1\r\nHost: a\r\n';
+    const head = 'POST /v2/a/blobs/uploads/ HTTP/1.1\r\nHost: localhost\r\n';
     const lengths = ['Content-Length: 3\r\nTransfer-Encoding: chunked', 'Content-Length: 3\r\nContent-Length: 4'];
     for (const length of [...lengths, 'Content-Length: -1', 'Content-Length: 1e9']) {
       expect((await world.client.raw(`${head}${length}\r\n\r\n0\r\n\r\n`)).text, length).toMatch(/^HTTP\/1\.1 400 /);
@@ -159,20 +159,20 @@ describe('a request body', () => {
 describe('a connection', () => {
   it('that does not speak HTTP is closed with an error', async () => {
     expect((await world.client.raw('\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03')).text).toMatch(/^HTTP\/1\.1 400 /);
-    const headers = `GET /v2/ HTTP/1.1\r\nHost: a\r\nX-Long: ${'x'.repeat(20_000)}\r\n\r\n`;
+    const headers = `GET /v2/ HTTP/1.1\r\nHost: localhost\r\nX-Long: ${'x'.repeat(20_000)}\r\n\r\n`;
     expect((await world.client.raw(headers)).text).toMatch(/^HTTP\/1\.1 431 [\s\S]*"UNSUPPORTED"/);
   });
 
   it('never receives an error in the middle of a blob, whatever it sends', async () => {
     const digest = await world.store.write(new Uint8Array(8_000_000).fill(120));
-    const get = `GET /v2/a/blobs/${digest} HTTP/1.1\r\nHost: a\r\n\r\n`;
+    const get = `GET /v2/a/blobs/${digest} HTTP/1.1\r\nHost: localhost\r\n\r\n`;
     const { text } = await world.client.raw(`${get}\x00garbage\r\n\r\n`);
     expect(text.match(/HTTP\/1\.1/g) ?? []).not.toHaveLength(2);
   });
 
   it('may pipeline requests, up to the concurrency limit', async () => {
     world.backend.hangAt('wantBlob');
-    const get = `GET /v2/a/blobs/${DIGEST} HTTP/1.1\r\nHost: a\r\n`;
+    const get = `GET /v2/a/blobs/${DIGEST} HTTP/1.1\r\nHost: localhost\r\n`;
     let isOver = false;
     void world.client.raw(`${get}\r\n`.repeat(3_000)).then(() => {
       isOver = true;

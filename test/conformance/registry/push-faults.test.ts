@@ -167,7 +167,7 @@ describe('a push', () => {
   it('that was rejected can read the error after sending its whole body', async () => {
     world.backend.quotaBytes = 100;
     const length = 30_000_000;
-    const head = `POST /v2/a/blobs/uploads/?digest=${digestOf('x')} HTTP/1.1\r\nHost: a\r\nConnection: close`;
+    const head = `POST /v2/a/blobs/uploads/?digest=${digestOf('x')} HTTP/1.1\r\nHost: localhost\r\nConnection: close`;
     const { text, wasReset } = await world.client.raw(
       `${head}\r\nContent-Length: ${length}\r\n\r\n${'x'.repeat(length)}`,
     );
@@ -179,8 +179,8 @@ describe('a push', () => {
     world.backend.quotaBytes = 100;
     const { port } = new URL(world.baseUrl);
     const body = 'x'.repeat(200);
-    const post = `POST /v2/a/blobs/uploads/?digest=${digestOf('x')} HTTP/1.1\r\nHost: a:${port}\r\nContent-Length: 200\r\n\r\n`;
-    const get = 'GET /v2/ HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n';
+    const post = `POST /v2/a/blobs/uploads/?digest=${digestOf('x')} HTTP/1.1\r\nHost: localhost:${port}\r\nContent-Length: 200\r\n\r\n`;
+    const get = 'GET /v2/ HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n';
     const { text } = await world.client.raw(`${post}${body}${get}`);
     expect(text.match(/HTTP\/1\.1 \d+/g)).toEqual(['HTTP/1.1 403', 'HTTP/1.1 200']);
   });

@@ -188,7 +188,7 @@ export function pushSuite(clientOf: () => RegistryClient): void {
   });
 
   describe('a mount', () => {
-    it('links a blob from the named repository, or from any if none is named', async () => {
+    it('links a blob from the named repository, and starts an upload if none is named', async () => {
       const client = clientOf();
       const [from, to, anonymous, bytes] = [newRepository(), newRepository(), newRepository(), randomBlob()];
       const digest = await client.pushBlob(from, bytes);
@@ -196,7 +196,7 @@ export function pushSuite(clientOf: () => RegistryClient): void {
       expect([mounted.status, mounted.headers['docker-content-digest']]).toEqual([201, digest]);
       expect((await client.ask('GET', locationOf(mounted))).body.equals(bytes)).toBe(true);
       const free = await client.ask('POST', `/v2/${anonymous}/blobs/uploads/?mount=${digest}`);
-      expect([201, 202]).toContain(free.status);
+      expect(free.status).toBe(202);
     });
 
     it('of a missing blob starts an upload', async () => {

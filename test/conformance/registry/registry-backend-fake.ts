@@ -1,12 +1,15 @@
 import { createHash } from 'node:crypto';
+import type { Actor } from '../../../agent/catalog/core/permission.ts';
 import type { BlobStore } from '../../../agent/images/blob-store/blob-store.ts';
 import type {
   PutManifest,
   Referrer,
-  RegistryAccess,
+  RegistryAction,
   RegistryBackend,
+  RegistryClient,
   ResolvedManifest,
 } from '../../../agent/images/registry-backend.ts';
+import type { RegistryGate } from '../../../agent/images/registry-gate.ts';
 import type { ListPath, UpstreamList } from '../../../agent/images/upstream/upstream.ts';
 import { compareNames } from '../../../agent/lib/core/order.ts';
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
@@ -34,8 +37,8 @@ export class FakeRegistryBackend implements RegistryBackend {
   readonly #repositories = new Map<string, Repository>();
   readonly #faults = new Map<Method, unknown>();
   readonly #waits = new Set<Method>();
-  /** Checks the credentials of remote clients. */
-  password = 'let me in';
+  /** Without a gate, every client is an admin. */
+  gate: RegistryGate | undefined;
   /** The quota of a namespace. */
   quotaBytes = Number.POSITIVE_INFINITY;
   /** The calls so far, with the repository of each. */
@@ -49,8 +52,16 @@ export class FakeRegistryBackend implements RegistryBackend {
     this.#store = store;
   }
 
-  async authenticate(_username: string, password: string): Promise<RegistryAccess | undefined> {
-    return password === this.password ? 'push' : undefined;
+  async login(username: string, password: string, address: string): Promise<string> {
+    return this.gate?.login(username, password, address) ?? password;
+  }
+
+  async authenticate(client: RegistryClient): Promise<Actor> {
+    return this.gate?.authenticate(client) ?? admin;
+  }
+
+  async authorize(client: RegistryClient, action: RegistryAction, name: string) {
+    return this.gate?.authorize(client, action, name) ?? { actor: admin, address: client.address, repository: name };
   }
 
   /** Makes every call of the method fail with this error. Pass undefined to reset. */
@@ -135,22 +146,11 @@ export class FakeRegistryBackend implements RegistryBackend {
     return { bytes, next: at + 1 < tags.length ? `token=${at + 1}` : undefined };
   }
 
-  async repositories(page: {
-    readonly count: number;
-    readonly last: string | undefined;
-    readonly access: RegistryAccess;
-  }) {
+  async repositories(page: { readonly count: number; readonly last: string | undefined }) {
     await this.#enter('repositories', '');
     const names = [...this.#repositories.keys()];
-    const given = names.filter((name) => page.access === 'push' || upstreamOf(name) === undefined);
-    const { items, hasMore } = pageOf(given, page);
+    const { items, hasMore } = pageOf(names, page);
     return { repositories: items, hasMore };
-  }
-
-  async isReferenced(repository: string, digest: Digest): Promise<boolean> {
-    await this.#enter('isReferenced', repository);
-    const manifests = [...(this.#repositories.get(repository)?.manifests.values() ?? [])];
-    return manifests.some((manifest) => manifest.digest === digest || namedBlobs(manifest.bytes).includes(digest));
   }
 
   async blobSize(repository: string, digest: Digest): Promise<number | undefined> {
@@ -209,6 +209,7 @@ export class FakeRegistryBackend implements RegistryBackend {
   }
 }
 
+const admin: Actor = { id: 'admin', role: 'admin' };
 const none = '' as Digest;
 const notFound = () => new ShoalError('not-found', verbatim('It is not there.'));
 

@@ -8,6 +8,7 @@ import { pushSuite } from './push.suite.ts';
 export interface RegistryWorld {
   /** Such as `http://127.0.0.1:5000`. */
   readonly baseUrl: string;
+  readonly headers?: Readonly<Record<string, string>>;
   readonly dispose: () => Promise<void>;
 }
 
@@ -19,7 +20,7 @@ export function registryConformance(name: string, makeWorld: () => Promise<Regis
       world = await makeWorld();
     });
     afterAll(() => world.dispose());
-    const client = () => new RegistryClient(world.baseUrl);
+    const client = () => new RegistryClient(world.baseUrl, world.headers);
 
     it('identifies itself as a registry at /v2/', async () => {
       const reply = await client().ask('GET', '/v2/');

@@ -1,31 +1,11 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { makeCertificate } from '../../../agent/images/pieces/certificate.ts';
 import { newIdentity } from '../../../agent/mesh/libp2p/identity.ts';
-import { limits } from '../../../protocol/limits.ts';
-import {
-  digestOf,
-  errorCode,
-  jsonOf,
-  layerOf,
-  locationOf,
-  manifestOf,
-  newImage,
-  OCI_MANIFEST,
-  RegistryClient,
-  randomBlob,
-} from './client.ts';
+import { errorCode, jsonOf, locationOf, newImage, OCI_MANIFEST, RegistryClient, randomBlob } from './client.ts';
 import { type MemoryWorld, memoryWorld } from './world.ts';
 
 let world: MemoryWorld;
 afterEach(() => world.dispose());
-
-const basic = (username: string, password: string) => ({
-  Authorization: `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`,
-});
-const authenticate = async (username: string, password: string) => {
-  if (username === 'guest' && password === 'looks') return 'pull';
-  return username === 'ann' && password === 'right:one' ? 'push' : undefined;
-};
 
 describe('the Docker Hub mirror', () => {
   it("serves Docker Hub's images and none of the mesh's", async () => {
@@ -106,113 +86,6 @@ describe('an upstream list', () => {
   });
 });
 
-describe('a listener with a login', () => {
-  it('requires valid credentials', async () => {
-    world = await memoryWorld({ authenticate });
-    for (const path of ['/v2/', '/v2/_catalog', '/v2/team/app/tags/list', '/nowhere']) {
-      for (const headers of [
-        {},
-        basic('ann', 'wrong'),
-        basic('', ''),
-        { Authorization: 'Basic ?' },
-        { Authorization: 'Bearer x' },
-      ]) {
-        const reply = await world.client.ask('GET', path, { headers });
-        expect([reply.status, errorCode(reply)]).toEqual([401, 'UNAUTHORIZED']);
-        expect(reply.headers['www-authenticate']).toBe('Basic realm="shoal"');
-      }
-    }
-    expect(world.backend.calls).toEqual([]);
-    const client = new RegistryClient(world.baseUrl, basic('ann', 'right:one'));
-    expect((await client.ask('GET', '/v2/')).status).toBe(200);
-    const image = await newImage(client, 'team/app');
-    expect((await client.pushManifest('team/app', 'v1', image)).status).toBe(201);
-  });
-
-  it('lets a pull-only client pull but not write', async () => {
-    world = await memoryWorld({ authenticate });
-    const image = await newImage(new RegistryClient(world.baseUrl, basic('ann', 'right:one')), 'team/app');
-    await new RegistryClient(world.baseUrl, basic('ann', 'right:one')).pushManifest('team/app', 'v1', image);
-    const headers = basic('guest', 'looks');
-    for (const path of ['/v2/', '/v2/team/app/manifests/v1', '/v2/team/app/tags/list', '/v2/_catalog'])
-      expect((await world.client.ask('GET', path, { headers })).status, path).toBe(200);
-    const before = world.backend.calls.length;
-    for (const [method, path] of [
-      ['POST', '/v2/team/app/blobs/uploads/'],
-      ['PUT', '/v2/team/app/manifests/v2'],
-      ['DELETE', '/v2/team/app/manifests/v1'],
-      ['PATCH', '/v2/team/app/blobs/uploads/x'],
-    ] as const) {
-      const reply = await world.client.ask(method, path, { headers });
-      expect([reply.status, errorCode(reply)], `${method} ${path}`).toEqual([403, 'DENIED']);
-    }
-    for (const path of ['/v2/docker.io/library/nginx/manifests/1', '/v2/10.0.0.7:8443/x/manifests/y']) {
-      const reply = await world.client.ask('GET', path, { headers });
-      expect([reply.status, errorCode(reply)], path).toEqual([403, 'DENIED']);
-    }
-    expect(world.backend.calls.length).toBe(before);
-  });
-
-  it('hides upstream content from a pull-only client', async () => {
-    world = await memoryWorld({ authenticate });
-    for (const name of ['docker.io/library/nginx', 'team/app'])
-      world.backend.addUpstream(name, '1', OCI_MANIFEST, manifestOf({}).bytes);
-    const listed = async (headers: object) =>
-      Object(jsonOf(await world.client.ask('GET', '/v2/_catalog', { headers: { ...headers } }))).repositories;
-    expect(await listed(basic('guest', 'looks'))).toEqual(['team/app']);
-    expect(await listed(basic('ann', 'right:one'))).toEqual(['docker.io/library/nginx', 'team/app']);
-  });
-
-  it('gives a pull-only client only the blobs that the repository references', async () => {
-    world = await memoryWorld({ authenticate });
-    const ann = new RegistryClient(world.baseUrl, basic('ann', 'right:one'));
-    const layer = randomBlob();
-    await ann.pushBlob('team/app', layer);
-    await ann.pushManifest('team/app', 'v1', manifestOf({ layers: [layerOf(layer)] }));
-    const own = digestOf(layer);
-    const theirs = await world.store.write(randomBlob());
-    const statusOf = async (method: string, name: string, digest: string) =>
-      (await world.client.ask(method, `/v2/${name}/blobs/${digest}`, { headers: basic('guest', 'looks') })).status;
-    for (const method of ['GET', 'HEAD']) {
-      expect(await statusOf(method, 'team/app', own)).toBe(200);
-      expect(await statusOf(method, 'any/name', own)).toBe(404);
-      expect(await statusOf(method, 'team/app', theirs)).toBe(404);
-    }
-    expect((await ann.ask('GET', `/v2/any/name/blobs/${theirs}`)).status).toBe(200);
-  });
-
-  it('rate-limits failed logins per address, except for credentials that were valid before', async () => {
-    world = await memoryWorld({ authenticate });
-    const right = { headers: basic('ann', 'right:one') };
-    expect((await world.client.ask('GET', '/v2/', right)).status).toBe(200);
-    const guesses = Array.from({ length: limits.apiFailedLogins + 5 }, (_, i) => ({
-      headers: basic('ann', String(i)),
-    }));
-    const statuses = await Promise.all(
-      guesses.map(async (guess) => (await world.client.ask('GET', '/v2/', guess)).status),
-    );
-    expect(statuses.filter((status) => status === 401)).toHaveLength(limits.apiFailedLogins);
-    expect(statuses.filter((status) => status === 429)).toHaveLength(5);
-    expect((await world.client.ask('GET', '/v2/', right)).status).toBe(200);
-    // New credentials are rejected even if they are valid, and accepted again after a minute.
-    const alike = { headers: { Authorization: basic('ann', 'right:one').Authorization.replace('Basic', 'basic') } };
-    const refused = await world.client.ask('GET', '/v2/', alike);
-    expect([refused.status, errorCode(refused), refused.headers['retry-after']]).toEqual([
-      429,
-      'TOOMANYREQUESTS',
-      '60',
-    ]);
-    await world.clock.advance(60_000);
-    expect((await world.client.ask('GET', '/v2/', alike)).status).toBe(200);
-  });
-
-  it('does not count a request without credentials as a failed login', async () => {
-    world = await memoryWorld({ authenticate });
-    for (let i = 0; i < limits.apiFailedLogins + 5; i++) await world.client.ask('GET', '/v2/');
-    expect((await world.client.ask('GET', '/v2/', { headers: basic('ann', 'right:one') })).status).toBe(200);
-  });
-});
-
 describe('a listener with TLS', () => {
   it('supports push and pull, and survives clients that do not use TLS', async () => {
     const { privateKey } = await newIdentity();
@@ -221,7 +94,7 @@ describe('a listener with TLS', () => {
     const image = await newImage(world.client, 'team/app');
     const put = await world.client.pushManifest('team/app', 'v1', image);
     expect((await world.client.ask('GET', locationOf(put))).body.equals(image.bytes)).toBe(true);
-    expect((await world.client.raw('GET /v2/ HTTP/1.1\r\nHost: a\r\n\r\n')).text).not.toContain('200');
+    expect((await world.client.raw('GET /v2/ HTTP/1.1\r\nHost: localhost\r\n\r\n')).text).not.toContain('200');
     expect((await world.client.ask('GET', '/v2/')).status).toBe(200);
   });
 

@@ -62,8 +62,11 @@ function backendOf(known: Partial<RegistryBackend>): RegistryBackend {
   const refuse = async () => {
     throw new ShoalError('forbidden', verbatim('Nothing can be changed here.'));
   };
+  const actor = { id: 'admin', role: 'admin' } as const;
   return {
-    authenticate: async () => undefined,
+    login: refuse,
+    authenticate: async () => actor,
+    authorize: async ({ address }, _action, repository) => ({ actor, address, repository }),
     resolve: unknown,
     manifest: refuse,
     putManifest: refuse,
@@ -73,7 +76,6 @@ function backendOf(known: Partial<RegistryBackend>): RegistryBackend {
     referrers: async () => [],
     upstreamList: refuse,
     repositories: async () => ({ repositories: [], hasMore: false }),
-    isReferenced: async () => false,
     blobSize: unknown,
     wantBlob: unknown,
     admitUpload: refuse,

@@ -4,7 +4,7 @@ import { verbatim } from '../../../protocol/messages/message.ts';
 import type { AppOperation } from '../../../protocol/schemas/operation.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, MiB, onEngines, onMesh, planOf } from '../framework/agent-scenario.ts';
-import { descriptorOf, MANIFEST_TYPE, namedBy, push, putUpstream } from '../images/image-scenario.ts';
+import { asAdmin, descriptorOf, MANIFEST_TYPE, namedBy, push, putUpstream } from '../images/image-scenario.ts';
 
 // Placement routes around hosts that cannot run a version, and names the real cause.
 
@@ -28,8 +28,7 @@ describe('an image for another CPU', () => {
       };
       await push(mesh, 1, imageFor('arm64'), 'team/web', '1');
       putUpstream(mesh, imageFor('riscv64'), 'team/web', '1');
-      const resolve = (image: string) =>
-        mesh.settle(mesh.host(2).platform.images.resolve(image, new AbortController().signal));
+      const resolve = (image: string) => mesh.settle(mesh.host(2).platform.images.resolve(image, asAdmin));
       expect(await resolve('team/web:1')).toMatchObject({ platforms });
       expect(await resolve('registry.test/team/web:1')).toMatchObject({ platforms: ['linux/riscv64'] });
     });

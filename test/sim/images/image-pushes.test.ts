@@ -1,8 +1,10 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import type { Digest } from '../../../protocol/digest.ts';
+import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { MiB, onMesh, seeds } from '../framework/agent-scenario.ts';
 import {
+  asAdmin,
   descriptorOf,
   holdersOf,
   MANIFEST_TYPE,
@@ -19,12 +21,24 @@ import {
 const image = testImage('one', 3 * MiB, 5 * MiB);
 const [base = new Uint8Array()] = image.layers;
 
-/** The other host has the base layer cached from an earlier pull. */
+const BASE_REPOSITORY = 'registry.test/library/base';
+
+/** Gives the second host the base layer, as an earlier pull would. */
+async function cacheBase(mesh: MemoryMesh): Promise<void> {
+  putUpstream(mesh, image, 'library/base', '1');
+  await mesh.settle(mesh.host(1).services.registry.resolve(BASE_REPOSITORY, '1', asAdmin.signal));
+  await mesh.host(2).layers.write(base);
+  await mesh.advance(500);
+}
+
+const mountBase = (mesh: MemoryMesh) =>
+  mesh.settle(mesh.host(1).services.registry.blobSize('team/app', sha256(base), BASE_REPOSITORY));
+
 describe('a push of an image whose base layer only another host has', () => {
   it.each(seeds(3))('succeeds once this host also has the layer (seed %i)', async (seed) => {
     await onMesh({ hosts: 2, seed }, async (mesh) => {
-      await mesh.host(2).layers.write(base);
-      await mesh.advance(500);
+      await cacheBase(mesh);
+      await mountBase(mesh);
       await push(mesh, 1, image, 'team/app', '1');
       mesh.kill(2);
       await mesh.settle(pulling(mesh.host(1), 'team/app', '1'));
@@ -34,8 +48,8 @@ describe('a push of an image whose base layer only another host has', () => {
   it.each(seeds(3))('succeeds even if a third host has no space for it (seed %i)', async (seed) => {
     await onMesh({ hosts: 3, seed }, async (mesh) => {
       mesh.host(3).layers.setQuota(0);
-      await mesh.host(2).layers.write(base);
-      await mesh.advance(500);
+      await cacheBase(mesh);
+      await mountBase(mesh);
       await push(mesh, 1, image, 'team/app', '1');
       expect(holdersOf(mesh, image)).toEqual([1, 2]);
     });
@@ -43,9 +57,9 @@ describe('a push of an image whose base layer only another host has', () => {
 
   it('fails in time if the layer cannot be copied to this host', async () => {
     await onMesh({ hosts: 2 }, async (mesh) => {
-      await mesh.host(2).layers.write(base);
-      await mesh.advance(500);
+      await cacheBase(mesh);
       mesh.pieces.cut(mesh.host(1).id, mesh.host(2).id);
+      await mountBase(mesh);
       const bare = namedBy(MANIFEST_TYPE, { config: descriptorOf(base), layers: [] }, { config: base, layers: [] });
       const refused = mesh.settle(pushing(mesh.host(1), bare, 'team/app', '1'));
       await expect(refused).rejects.toMatchObject({ code: 'not-replicated' });
@@ -54,10 +68,9 @@ describe('a push of an image whose base layer only another host has', () => {
 
   it('learns immediately that it can skip the layer, however long replication takes', async () => {
     await onMesh({ hosts: 3, linkBytesPerS: MiB / 2 }, async (mesh) => {
-      await mesh.host(2).layers.write(base);
-      await mesh.advance(500);
+      await cacheBase(mesh);
       const holders = () => mesh.hosts.filter(({ layers }) => layers.stat(sha256(base))?.isComplete).length;
-      expect(await mesh.settle(mesh.host(1).services.registry.blobSize('team/app', sha256(base)))).toBe(base.length);
+      expect(await mountBase(mesh)).toBe(base.length);
       expect(holders()).toBe(1);
       await mesh.until('copies of it', () => holders() === 3);
     });

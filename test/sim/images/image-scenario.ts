@@ -9,6 +9,9 @@ export const MANIFEST_TYPE = 'application/vnd.oci.image.manifest.v1+json';
 const ENGINE_DOWNLOADS = 3;
 const { signal } = new AbortController();
 
+/** A mesh admin, as the caller of the registry and as the user of an image. */
+export const asAdmin = { actor: { id: 'admin', role: 'admin' }, address: '127.0.0.1', signal } as const;
+
 /** The content of a test image, as a client would push it. */
 export interface TestImage {
   readonly mediaType: string;
@@ -59,7 +62,7 @@ export async function pushing(host: MemoryHost, image: TestImage, repository: st
     if ((await registry.blobSize(repository, sha256(bytes))) === undefined) await pushingBlob(host, repository, bytes);
   }
   const { manifest: bytes, digest, mediaType } = image;
-  await registry.putManifest({ repository, tag, digest, mediaType, bytes });
+  await registry.putManifest({ repository, tag, digest, mediaType, bytes }, asAdmin);
 }
 
 export async function pushingBlob({ services, layers }: MemoryHost, repository: string, bytes: Uint8Array) {

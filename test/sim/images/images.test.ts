@@ -4,6 +4,7 @@ import type { TagRecord } from '../../../protocol/schemas/image.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { MiB, onMesh, seeds } from '../framework/agent-scenario.ts';
 import {
+  asAdmin,
   blobsOf,
   holdersOf,
   MANIFEST_TYPE,
@@ -169,7 +170,7 @@ describe('a pushed image', () => {
   it('is refused if its manifest references a missing blob, and nothing is written', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       const put = { repository: 'team/app', tag: '1', digest: image.digest, mediaType: '', bytes: image.manifest };
-      const refused = mesh.settle(mesh.host(1).services.registry.putManifest(put));
+      const refused = mesh.settle(mesh.host(1).services.registry.putManifest(put, asAdmin));
       await expect(refused).rejects.toMatchObject({ code: 'blob-unknown' });
       expect(mesh.host(1).platform.images.repositories()).toEqual([]);
     });
@@ -296,8 +297,8 @@ describe('an upstream image', () => {
       await mesh.settle(pulling(mesh.host(1), name, '1'));
       const { registry } = mesh.host(1).services;
       const [layer = new Uint8Array()] = image.layers;
-      expect(await registry.isReferenced(name, sha256(layer))).toBe(true);
-      expect(await registry.isReferenced('team/app', sha256(layer))).toBe(false);
+      expect(await mesh.settle(registry.blobSize(name, sha256(layer)))).toBe(layer.length);
+      expect(await registry.blobSize('team/app', sha256(layer))).toBeUndefined();
       const { signal } = new AbortController();
       const list = await mesh.settle(registry.upstreamList(name, 'tags/list', '', signal));
       expect(JSON.parse(new TextDecoder().decode(list.bytes))).toMatchObject({ tags: ['1', '2'] });
@@ -344,8 +345,7 @@ describe('an upstream image', () => {
       await mesh.settle(mesh.host(2).engine.pull(`${name}:1`, () => {}, new AbortController().signal));
       await mesh.advance(10_000);
       putUpstream(mesh, image, 'library/thing', '1');
-      const resolving = () =>
-        mesh.settle(mesh.host(1).platform.images.resolve(`${name}:1`, new AbortController().signal));
+      const resolving = () => mesh.settle(mesh.host(1).platform.images.resolve(`${name}:1`, asAdmin));
       expect(await resolving()).toEqual({ repository: name, digest: image.digest });
       await mesh.advance(60_000);
       mesh.upstream.requireLogin('https://registry.test', { username: 'bot', password: 'secret-7' });
@@ -480,13 +480,13 @@ describe('garbage collection', () => {
   });
 
   it.each([
-    { name: 'uploaded', first: 1 },
-    { name: 'skipped', first: 2 },
-  ])('keeps a layer that a client $name while its push continues for half an hour', async ({ first }) => {
+    { name: 'uploaded', from: 'team/app' },
+    { name: 'mounted', from: 'team/base' },
+  ])('keeps a layer that a client $name while its push continues for half an hour', async ({ from }) => {
     await onMesh({ hosts: 3 }, async (mesh) => {
-      await mesh.settle(pushingBlob(mesh.host(first), 'team/app', layer));
+      await mesh.settle(pushingBlob(mesh.host(1), from, layer));
       const { registry } = mesh.host(1).services;
-      expect(await mesh.settle(registry.blobSize('team/app', sha256(layer)))).toBe(layer.length);
+      expect(await mesh.settle(registry.blobSize('team/app', sha256(layer), from))).toBe(layer.length);
       for (let minutes = 0; minutes < 30; minutes++) {
         await mesh.settle(registry.admitUpload('team/app', minutes));
         await mesh.advance(60_000);

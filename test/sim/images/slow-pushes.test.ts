@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { MiB, onMesh } from '../framework/agent-scenario.ts';
 import {
+  asAdmin,
   blobsOf,
   descriptorOf,
   MANIFEST_TYPE,
@@ -37,7 +38,7 @@ async function ended(mesh: MemoryMesh, task: Promise<unknown>): Promise<void> {
 }
 
 const putManifest = (mesh: MemoryMesh, { manifest: bytes, digest, mediaType }: TestImage) =>
-  mesh.host(1).services.registry.putManifest({ repository: 'team/app', tag: '1', digest, mediaType, bytes });
+  mesh.host(1).services.registry.putManifest({ repository: 'team/app', tag: '1', digest, mediaType, bytes }, asAdmin);
 
 describe('a push over slow links', () => {
   it('keeps all its blobs when the last layer takes longer to replicate than unreferenced blobs are kept', async () => {
@@ -55,6 +56,9 @@ describe('a push over slow links', () => {
       const base = testImage('base', MiB / 4, LARGE_BYTES);
       putUpstream(mesh, base, 'library/base', '1');
       await ended(mesh, pulling(mesh.host(1), 'registry.test/library/base', '1'));
+      const { registry } = mesh.host(1).services;
+      for (const bytes of base.layers)
+        await mesh.settle(registry.blobSize('team/app', sha256(bytes), 'registry.test/library/base'));
       const own = testImage('own', MiB / 4);
       const layers = [...base.layers, ...own.layers];
       const content = { config: descriptorOf(own.config), layers: layers.map((bytes) => descriptorOf(bytes)) };
@@ -89,7 +93,7 @@ it('a layer that a push skipped is kept, even if the image that referenced it is
     await push(mesh, 1, image, 'team/app', '1');
     const { registry } = mesh.host(1).services;
     expect(await mesh.settle(registry.blobSize('team/app', layer))).toBe(MiB);
-    await mesh.settle(registry.deleteManifest('team/app', image.digest));
+    await mesh.settle(registry.deleteManifest('team/app', image.digest, asAdmin));
     for (let minute = 0; minute < 25; minute++) {
       await mesh.advance(minutes(1));
       await mesh.settle(registry.admitUpload('team/app', 1));

@@ -115,10 +115,11 @@ test('a built image is deployed by digest, and build arguments stay off the comm
   expect(bodies(DEPLOY)).toMatchObject([{ document: { services: [{ spec: { image: `shop/web@${DIGEST}` } }] } }]);
   const calls = readFileSync(join(directory, 'docker.log'), 'utf8');
   expect(calls).toContain('push -- h1:5443/shop/web:');
-  expect(calls).not.toContain('hunter2');
+  expect(calls).not.toMatch(/hunter2|login/);
 
-  write('docker', '#!/bin/sh\n[ "$1" = build ] || { echo connection refused; exit 1; }');
+  write('docker', '#!/bin/sh\necho "$@" >>"$0.log"; [ "$1" != push ] || { echo connection refused; exit 1; }');
   expect((await compose('stack deploy shop')).stderr).toMatch(/cannot push.*connection refused.*docker login/s);
+  expect(readFileSync(join(directory, 'docker.log'), 'utf8')).toContain('--password-stdin -- 127.0.0.1:5000');
   expect(bodies(DEPLOY)).toHaveLength(1);
 });
 

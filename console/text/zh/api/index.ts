@@ -12,6 +12,7 @@ import { docker } from './docker.ts';
 import { events } from './events.ts';
 import { hosts } from './hosts.ts';
 import { http } from './http.ts';
+import { imageAccess } from './image-access.ts';
 import { images } from './images.ts';
 import { ingress } from './ingress.ts';
 import { integrity } from './integrity.ts';
@@ -66,6 +67,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...volumes,
   ...images,
   ...registry,
+  ...imageAccess,
   ...network,
   ...dataplane,
   ...certificates,

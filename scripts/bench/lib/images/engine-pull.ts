@@ -18,11 +18,14 @@ export interface PullTimes {
 }
 
 /** Pulls an image with a host's engine. @throws Error with the engine's message if the pull fails */
-export async function pullWithEngine({ docker, name }: RealHost, reference: string): Promise<PullTimes> {
+export async function pullWithEngine(host: RealHost, reference: string): Promise<PullTimes> {
+  const { docker, name } = host;
+  const auth = await host.registryAuth();
+  const options = reference.startsWith(auth.authconfig.serveraddress) ? auth : {};
   const startedMs = performance.now();
   let downloadedMs = startedMs;
   let rest = '';
-  for await (const chunk of await docker.pull(reference)) {
+  for await (const chunk of await docker.pull(reference, options)) {
     const nowMs = performance.now();
     const lines = (rest + chunk.toString()).split('\n');
     rest = lines.pop() ?? '';

@@ -74,7 +74,9 @@ async function get(pid: number, path: string, into = 'cat'): Promise<Reply> {
 
 /** Runs curl in the host's network namespace, which is cheaper than a Node.js process per host. The body is piped to the command `into`. */
 async function getOnce(pid: number, path: string, into: string) {
-  const url = `http://127.0.0.1:5000/v2/${path}`;
+  // A mirror request, as containerd sends it, needs no login.
+  const [upstream, ...rest] = path.split('/');
+  const url = `http://127.0.0.1:5000/v2/${rest.join('/')}?ns=${upstream}`;
   const options = ['--silent', '--show-error', '--fail', '--speed-limit', '1', '--speed-time', String(SILENT_S)];
   const report = [
     '--write-out',

@@ -222,7 +222,7 @@ describe('bad input', () => {
     ['rules given as a string', patch({ retention: 'all' }), 400, '/retention'],
     ['a quota given as a string', namespace('team', { quotaBytes: '10g' }), 400, '/quotaBytes'],
     ['a negative quota', namespace('team', { quotaBytes: -1 }), 400, '/quotaBytes'],
-    ['no quota at all', namespace('team', {}), 400, '/quotaBytes'],
+    ['a visibility given as a string', namespace('team', { isPublic: 'yes' }), 400, '/isPublic'],
     ['a namespace with a slash', namespace('team%2Fapp', { quotaBytes: 1 }), 400, '/namespace'],
     ['a registry with a path', upstream({}, 'ghcr.io%2Fx'), 400, '/host'],
     ['a registry with a login in its name', upstream({}, 'a%40ghcr.io'), 400, '/host'],

@@ -1,0 +1,90 @@
+import { randomBytes, timingSafeEqual } from 'node:crypto';
+import { ShoalError } from '../../protocol/errors.ts';
+import { isRepository, namespaceOf, upstreamOf } from '../../protocol/image-reference.ts';
+import { limits } from '../../protocol/limits.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import { hashOf } from '../access/api-token.ts';
+import { may } from '../access/core/access.ts';
+import type { CommandContext } from '../catalog/api.ts';
+import type { Actor } from '../catalog/core/permission.ts';
+import type { CatalogView } from '../catalog/core/verdict.ts';
+import { deadlineAfter } from '../lib/deadline-after.ts';
+import { anonymous, mayPull, repositoryFor, repositoryResource } from './core/image-access.ts';
+import type { Caller, Permit, RegistryAction, RegistryClient } from './registry-backend.ts';
+
+/** This host's Docker engine. It pulls whatever the host must run, and can do nothing else. */
+const engine: Actor = { id: 'engine', role: 'member' };
+
+/** What the registry needs to know about users and teams. */
+export interface RegistryAccounts {
+  /** Returns the actor that an API token belongs to. */
+  actorOf(token: string): Actor | undefined;
+  /** Gives a namespace to the actor's team, if the name is free and the actor may push. */
+  claim(namespace: string, context: CommandContext): Promise<void>;
+}
+
+export interface RegistryGateDeps {
+  readonly accounts: RegistryAccounts;
+  readonly records: Pick<CatalogView, 'get'>;
+}
+
+/** Authenticates and authorizes every registry request, so a revoked token or membership stops working immediately. */
+export class RegistryGate {
+  /** The password that the agent passes to Docker with each pull. It is valid only on this host, until the agent stops. */
+  readonly engineToken = randomBytes(32).toString('hex');
+  readonly #engineHash = hashOf(this.engineToken);
+  readonly #deps: RegistryGateDeps;
+
+  constructor(deps: RegistryGateDeps) {
+    this.#deps = deps;
+  }
+
+  /** Implements `RegistryBackend.login`. */
+  async login(_username: string, password: string, _address: string): Promise<string> {
+    if (this.#actorOf(password) !== undefined) return password;
+    throw loginRequired();
+  }
+
+  /** Implements `RegistryBackend.authenticate`. */
+  authenticate({ token }: RegistryClient): Actor {
+    const actor = token === undefined ? undefined : this.#actorOf(token);
+    if (actor === undefined) throw loginRequired();
+    return actor;
+  }
+
+  /** Implements `RegistryBackend.authorize`. */
+  async authorize(client: RegistryClient, action: RegistryAction, name: string): Promise<Permit> {
+    const isAnonymous = client.token === undefined && action === 'image.pull';
+    const caller = { actor: isAnonymous ? anonymous : this.authenticate(client), address: client.address };
+    if (action === 'image.pull') return { ...caller, repository: this.#readable(caller.actor, name, client) };
+    await this.#checkWrite(caller, action, name);
+    return { ...caller, repository: name };
+  }
+
+  #readable(actor: Actor, name: string, { isMirrored }: RegistryClient): string {
+    if (actor === engine) return name;
+    if (actor === anonymous && upstreamOf(name) !== undefined && !isMirrored) throw loginRequired();
+    const { records } = this.#deps;
+    const repository = repositoryFor(actor, name, records);
+    if (isRepository(repository) && mayPull(actor, repository, records)) return repository;
+    if (actor === anonymous) throw loginRequired();
+    throw new ShoalError('not-found', msg('images.repository-not-found', { repository: name }));
+  }
+
+  async #checkWrite(caller: Caller, action: RegistryAction, repository: string): Promise<void> {
+    const namespace = namespaceOf(repository);
+    const decide = () => may(caller.actor, action, repositoryResource(repository), this.#deps.records);
+    if (action === 'image.push' && !decide().ok)
+      await this.#deps.accounts.claim(namespace, { ...caller, signal: deadlineAfter(limits.apiCommandMs) });
+    const verdict = decide();
+    if (verdict.ok) return;
+    const isHidden = verdict.code === 'not-found';
+    throw new ShoalError('forbidden', isHidden ? msg('image-access.write-denied', { namespace }) : verdict.reason);
+  }
+
+  #actorOf(token: string): Actor | undefined {
+    return timingSafeEqual(hashOf(token), this.#engineHash) ? engine : this.#deps.accounts.actorOf(token);
+  }
+}
+
+const loginRequired = () => new ShoalError('unauthenticated', msg('image-access.login-required'));

@@ -1,0 +1,14 @@
+/** English templates for the messages about access to images. */
+export const imageAccess = {
+  'image-access.login-required': 'Log in to this registry with an API token or your password.',
+  'image-access.write-denied':
+    'You cannot change images in namespace "{namespace}". Use a namespace of your team, or ask a mesh admin.',
+  'image-access.cache-left':
+    'A deleted team of this name left cached images. Delete the repositories under {cache}/, or choose another name.',
+  'image-access.private-address':
+    '{resource}: the registry has a private address. Ask a mesh admin to add it with "shoal upstream set".',
+  'image-access.blob-not-proven': '{resource}: the registry did not send the content that its manifest names.',
+  'image-access.team-login-shared':
+    "A team's login cannot be shared. Ask a mesh admin to add a login for the whole mesh.",
+  'image-access.other-team': '{reason} To use the image that another team pushed to the mesh, write {image}.',
+} as const;

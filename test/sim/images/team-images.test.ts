@@ -1,0 +1,135 @@
+import { describe, expect, it } from 'vitest';
+import type { Actor } from '../../../agent/catalog/core/permission.ts';
+import type { MemoryMesh } from '../../framework/memory-mesh.ts';
+import { onMesh } from '../framework/agent-scenario.ts';
+import { asAdmin, descriptorOf, namedBy, pulling, push, putUpstream, sha256, testImage } from './image-scenario.ts';
+
+const { signal, actor: admin } = asAdmin;
+const image = testImage('secret', 1_000);
+const layer = sha256(image.layers[0] ?? new Uint8Array());
+/** A developer in both teams. The group decides which team's images apply. */
+const developer: Actor = {
+  id: 'dev',
+  role: 'member',
+  teams: ['red', 'blue'].map((team) => ({ team, role: 'developer' })),
+};
+
+const withTeams = (play: (mesh: MemoryMesh) => Promise<void>) => () =>
+  onMesh({ hosts: 1 }, async (mesh) => {
+    for (const team of ['red', 'blue']) await mesh.run(1, { kind: 'team.put', team });
+    await play(mesh);
+  });
+
+/** Returns the repository that a spec's image resolves to, `local`, or the error code. */
+const resolved = (mesh: MemoryMesh, group: string, name: string, actor = developer): Promise<string> =>
+  mesh.settle(mesh.host(1).platform.images.resolve(name, { actor, group, signal })).then(
+    (found) => found?.repository ?? 'local',
+    (error) => error.code,
+  );
+
+describe("a team's pushed image", () => {
+  it(
+    'is out of reach for other teams until its namespace is public, and never hides Docker Hub',
+    withTeams(async (mesh) => {
+      await push(mesh, 1, image, 'red/app', '1');
+      putUpstream(mesh, testImage('hub', 10), 'red/app', '1', 'https://registry-1.docker.io');
+      const names = ['127.0.0.1:5000/red/app:1', `red/app@${image.digest}`];
+      for (const name of [...names, `blue/app@${image.digest}`])
+        expect(await resolved(mesh, 'blue', name)).toBe('image-not-found');
+      await mesh.run(1, { kind: 'namespace.put', namespace: 'red', isPublic: true });
+      for (const name of names) expect(await resolved(mesh, 'blue', name)).toBe('red/app');
+      expect(await resolved(mesh, 'red', 'red/app:1')).toBe('red/app');
+      expect(await resolved(mesh, 'blue', 'red/app:1')).toBe('blue.team.shoal/docker.io/red/app');
+      expect(await resolved(mesh, 'ownerless', 'red/app:1', admin)).toBe('docker.io/red/app');
+    }),
+  );
+
+  it(
+    'has blobs that another repository can neither serve nor name',
+    withTeams(async (mesh) => {
+      await push(mesh, 1, image, 'red/app', '1');
+      const { registry } = mesh.host(1).services;
+      for (const name of ['blue/app', 'anonymous.shoal/docker.io/library/any']) {
+        expect(await registry.blobSize(name, layer)).toBeUndefined();
+        expect(await registry.wantBlob(name, layer, signal)).toBeUndefined();
+      }
+      expect(await registry.blobSize('blue/app', layer, 'blue/other')).toBeUndefined();
+      const put = registry.putManifest({ ...image, repository: 'blue/app', tag: '1', bytes: image.manifest }, asAdmin);
+      await expect(mesh.settle(put)).rejects.toMatchObject({ code: 'blob-unknown' });
+      const listed = await registry.repositories({ count: 9, last: undefined, actor: { id: 'x', role: 'member' } });
+      expect(listed.repositories).toEqual([]);
+    }),
+  );
+
+  it(
+    "cannot be obtained through a forged manifest in another team's registry",
+    withTeams(async (mesh) => {
+      await push(mesh, 1, image, 'red/app', '1');
+      const index = namedBy(
+        'application/vnd.oci.image.index.v1+json',
+        { manifests: [descriptorOf(image.manifest, image.mediaType)] },
+        image,
+      );
+      for (const [tag, { manifest, mediaType }] of Object.entries({ image, index })) {
+        mesh.upstream.addManifest('https://registry.test', 'app', tag, manifest, mediaType);
+        expect(await resolved(mesh, 'blue', `registry.test/app:${tag}`)).toBe('image-not-found');
+      }
+      putUpstream(mesh, image, 'app', 'real');
+      expect(await resolved(mesh, 'blue', 'registry.test/app:real')).toBe('blue.team.shoal/registry.test/app');
+    }),
+  );
+});
+
+describe('an upstream login', () => {
+  const [host, name] = ['registry.test', 'registry.test/app:1'];
+
+  async function addLogin(mesh: MemoryMesh, owner: { readonly team?: string }): Promise<void> {
+    putUpstream(mesh, image, 'app', '1');
+    mesh.upstream.requireLogin(`https://${host}`, { username: 'bot', password: 'secret' });
+    const sealedPassword = mesh.host(1).platform.images.encrypt('secret', host);
+    await mesh.run(1, { kind: 'upstream.put', host, ...owner, username: 'bot', sealedPassword });
+  }
+
+  it(
+    'of a team, and what it cached, serves neither another team nor a later team of that name',
+    withTeams(async (mesh) => {
+      await addLogin(mesh, { team: 'red' });
+      const cached = await resolved(mesh, 'red', name);
+      await mesh.settle(pulling(mesh.host(1), cached, '1'));
+      expect(await resolved(mesh, 'blue', name)).toBe('upstream-denied');
+      expect(await resolved(mesh, 'blue', `${host}/app@${image.digest}`)).toBe('upstream-denied');
+      expect(await resolved(mesh, 'blue', `${cached}:1`)).toBe('image-not-found');
+      await mesh.run(1, { kind: 'team.delete', team: 'red' });
+      expect(mesh.host(1).platform.images.upstreams()).toEqual([]);
+      await expect(mesh.run(1, { kind: 'team.put', team: 'red' })).rejects.toThrow('left cached images');
+    }),
+  );
+
+  it(
+    'of the mesh admins serves teams only when shared, and never the mirror or a URL of a team',
+    withTeams(async (mesh) => {
+      await addLogin(mesh, {});
+      expect(await resolved(mesh, 'ownerless', name, admin)).toBe(`${host}/app`);
+      expect(await resolved(mesh, 'red', name)).toBe('upstream-denied');
+      await mesh.run(1, { kind: 'upstream.put', host, isShared: true });
+      expect(await resolved(mesh, 'red', name)).toBe(`red.team.shoal/${host}/app`);
+      expect(await resolved(mesh, 'red', `anonymous.shoal/${name}`)).toBe('upstream-denied');
+      await mesh.run(1, { kind: 'upstream.put', host, team: 'blue', url: `https://${host}` });
+      expect(await resolved(mesh, 'blue', name)).toBe('upstream-denied');
+    }),
+  );
+});
+
+it(
+  'an image in a Docker engine is for mesh admins, unless they make its namespace public',
+  withTeams(async (mesh) => {
+    const others = ['red/built:1', 'h1:5443/blue/app:1', 'sha256:abc123'];
+    for (const name of ['built:1', ...others])
+      await mesh.settle(mesh.host(1).engine.importImage(name, new Uint8Array(), signal));
+    expect(await resolved(mesh, 'red', 'built:1', admin)).toBe('local');
+    expect(await resolved(mesh, 'red', 'built:1')).toBe('image-not-found');
+    for (const namespace of ['default', 'red']) await mesh.run(1, { kind: 'namespace.put', namespace, isPublic: true });
+    expect(await resolved(mesh, 'red', 'built:1')).toBe('local');
+    for (const name of others) expect(await resolved(mesh, 'red', name)).toBe('image-not-found');
+  }),
+);
