@@ -88,11 +88,13 @@ async function measureFlood(token: string) {
 const cluster = await RealCluster.up({ purpose: 'x', hosts: 2, engines: false, network: false });
 try {
   await waitUntilAllAlive(cluster.hosts);
+  const startMs = performance.now();
   const token = await createTeams();
+  const setupMs = round(performance.now() - startMs);
   await waitForIdle();
   const reads = await measureReads(token);
   const flood = await measureFlood(token);
-  writeResults('access', { teams: TEAMS, ...reads, floodMs: FLOOD_MS, flood });
+  writeResults('access', { teams: TEAMS, setupMs, ...reads, floodMs: FLOOD_MS, flood });
   table(`latency in ms among ${TEAMS} teams; access control adds at most ${reads.overheadMs} ms`, reads.latencyMs);
   table('a flood of sign-ins, with the count of each status', { flood });
 } finally {

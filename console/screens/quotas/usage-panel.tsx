@@ -46,7 +46,7 @@ export function UsagePanel({ teams }: { readonly teams: readonly string[] }) {
   };
   const loaded = result.value;
   const actions = (
-    <div class="row">
+    <div class="row panel-filters">
       <SearchChoice
         label={quotaText('month')}
         value={month}
