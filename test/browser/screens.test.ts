@@ -8,6 +8,7 @@ import { brokenRules, openBrowser, openPage, signIn, type Theme } from '../frame
 import { ADMIN_TOKEN } from '../framework/platform-fake.ts';
 import { addSampleData, anOperation, aRoute } from '../framework/synthetic-data.ts';
 import { SyntheticMesh } from '../framework/synthetic-mesh.ts';
+import { addSampleTeam } from '../framework/synthetic-teams.ts';
 import { digestOf, factsOf } from '../unit/images/fixtures.ts';
 
 const screens = [
@@ -46,6 +47,8 @@ const screens = [
   'network?tab=certificates',
   'network?tab=ingress',
   'ROUTE',
+  'teams',
+  'teams/retail',
   'volumes',
   'volumes/shop/uploads',
   'images',
@@ -71,6 +74,7 @@ let url: string;
 beforeAll(async () => {
   mesh = new SyntheticMesh({ hosts: 5, containersPerHost: 4, apps: 4 });
   addSampleData(mesh);
+  addSampleTeam(mesh.world);
   api = await createApi({ platform: mesh, log: silentLog, console: await readConsoleFiles() });
   url = await api.listen({ host: '127.0.0.1', port: 0 });
   browser = await openBrowser();

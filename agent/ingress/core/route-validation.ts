@@ -4,7 +4,7 @@ import type { RouteRequest } from '../../../protocol/schemas/route.ts';
 import { type Refused, refuse } from '../../catalog/core/verdict.ts';
 
 /** The default ports of the registry, the mirror, the API, the mesh, image transfers and the tunnel. */
-const SHOAL_PORTS = [5000, 5001, 5443, 7420, 7421, 7422, 7423, 7424, 7443];
+export const SHOAL_PORTS = [5000, 5001, 5443, 7420, 7421, 7422, 7423, 7424, 7443];
 
 /** Refuses a request because of one field. */
 export const refuseField = (code: Refused['code'], pointer: string, message: Message): Refused =>

@@ -3,6 +3,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import { type CatalogView, type Refused, refuse } from '../../catalog/core/verdict.ts';
+import { SHOAL_PORTS } from '../../ingress/core/route-validation.ts';
 import { labelled } from '../../network/core/networks.ts';
 import { networkRecords } from '../../network/records.ts';
 import { volumeRecords } from '../../volumes/records.ts';
@@ -50,7 +51,7 @@ export function refuseSpec(view: CatalogView, spec: VersionSpec, target: SpecTar
   const lowPorts = pointersWhere(
     spec.ports,
     '/spec/ports',
-    ({ host }) => host !== undefined && host < FIRST_UNPRIVILEGED_PORT,
+    ({ host }) => host !== undefined && (host < FIRST_UNPRIVILEGED_PORT || SHOAL_PORTS.includes(host)),
   );
   const macvlans = pointersWhere(spec.networks, '/spec/networks', ({ name }) => isMacvlan(view, name));
   const shares = containers.flatMap(({ extra, pointer }) =>

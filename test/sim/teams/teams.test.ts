@@ -158,6 +158,9 @@ it(
     await mesh.run(1, { kind: 'membership.delete', team: 'red', user: 'bob' });
     await mesh.advance(500);
     const { operationId = '' } = await mesh.run(1, await up(), bob);
-    expect(await mesh.finished(1, operationId)).toMatchObject({ state: 'failed', problem: { code: 'forbidden' } });
+    expect(await mesh.finished(1, operationId)).toMatchObject({
+      state: 'failed',
+      problem: { detail: expect.stringContaining('may no longer deploy') },
+    });
   }),
 );

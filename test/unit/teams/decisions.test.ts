@@ -110,6 +110,7 @@ describe("a developer's command", () => {
     ['host-access', deploy({ privileged: true })],
     ['low-ports', deploy({ ports: [{ container: 80, host: 1023 }] })],
     ['low-ports', route({ protocol: 'tcp', port: 25 })],
+    ['low-ports', deploy({ ports: [{ container: 80, host: 7420 }] })],
     ['macvlan', deploy({ networks: [{ name: 'lan' }] })],
     ['nfs', deploy({ sidecars: [{ name: 'a', image: 'a', volumes: [{ name: 'share', target: '/a' }] }] })],
   ])('needs the grant %s in its own cluster', (privilege, command) => {
