@@ -9,6 +9,7 @@ import { counter } from '../lib/module.ts';
 import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
 import type { OperationsServices } from '../operations/index.ts';
 import type { RuntimeServices } from '../runtime/index.ts';
+import type { UsersServices } from '../users/index.ts';
 import type { ImagesApi } from './api.ts';
 import type { TransferStats } from './blobs.ts';
 import { imageCommands } from './commands.ts';
@@ -62,6 +63,7 @@ export type ImagesModuleDeps = ImagesAdapters &
   MeshServices &
   CatalogServices &
   AccessServices &
+  UsersServices &
   EventsServices &
   HostsServices &
   OperationsServices &
@@ -85,6 +87,7 @@ export function createImagesModule(deps: ImagesModuleDeps) {
     },
     accounts: {
       actorOf: (token) => credentials.authenticate(token),
+      signIn: async (...login) => (await deps.signIn.withPassword(...login)).token,
       claim: deps.claimNamespace,
     },
     changed: deps.hostRecordChanged,

@@ -1,9 +1,9 @@
-import { randomBytes, timingSafeEqual } from 'node:crypto';
+import { timingSafeEqual } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
 import { isRepository, namespaceOf, upstreamOf } from '../../protocol/image-reference.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { hashOf } from '../access/api-token.ts';
+import { hashOf, newApiToken } from '../access/api-token.ts';
 import { may } from '../access/core/access.ts';
 import type { CommandContext } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
@@ -12,6 +12,10 @@ import { deadlineAfter } from '../lib/deadline-after.ts';
 import { anonymous, mayPull, repositoryFor, repositoryResource } from './core/image-access.ts';
 import type { Caller, Permit, RegistryAction, RegistryClient } from './registry-backend.ts';
 
+const SESSIONS_MAX = 1_000;
+/** An expired token is not tried as a password, so a forgotten CI job cannot lock a user out. */
+const API_TOKEN = /^shoal_[\w-]{43}/;
+
 /** This host's Docker engine. It pulls whatever the host must run, and can do nothing else. */
 const engine: Actor = { id: 'engine', role: 'member' };
 
@@ -19,6 +23,8 @@ const engine: Actor = { id: 'engine', role: 'member' };
 export interface RegistryAccounts {
   /** Returns the actor that an API token belongs to. */
   actorOf(token: string): Actor | undefined;
+  /** Verifies a user's password and returns the token of a new session. @throws ShoalError unauthenticated, rate-limited */
+  signIn(user: string, password: string, address: string): Promise<string>;
   /** Gives a namespace to the actor's team, if the name is free and the actor may push. */
   claim(namespace: string, context: CommandContext): Promise<void>;
 }
@@ -31,8 +37,10 @@ export interface RegistryGateDeps {
 /** Authenticates and authorizes every registry request, so a revoked token or membership stops working immediately. */
 export class RegistryGate {
   /** The password that the agent passes to Docker with each pull. It is valid only on this host, until the agent stops. */
-  readonly engineToken = randomBytes(32).toString('hex');
+  readonly engineToken = newApiToken().token;
   readonly #engineHash = hashOf(this.engineToken);
+  /** By address and user. Docker sends the password several times for each command, so its session is reused. */
+  readonly #sessions = new Map<string, { readonly passwordHash: Buffer; readonly token: Promise<string> }>();
   readonly #deps: RegistryGateDeps;
 
   constructor(deps: RegistryGateDeps) {
@@ -40,9 +48,22 @@ export class RegistryGate {
   }
 
   /** Implements `RegistryBackend.login`. */
-  async login(_username: string, password: string, _address: string): Promise<string> {
+  async login(username: string, password: string, address: string): Promise<string> {
     if (this.#actorOf(password) !== undefined) return password;
-    throw loginRequired();
+    if (API_TOKEN.test(password)) throw loginRequired();
+    const key = `${address} ${username}`;
+    const passwordHash = hashOf(this.engineToken + password);
+    const known = this.#sessions.get(key);
+    if (known !== undefined && timingSafeEqual(known.passwordHash, passwordHash)) {
+      const token = await known.token.catch(() => undefined);
+      if (token !== undefined && this.#actorOf(token) !== undefined) return token;
+    }
+    // A wrong password replaces the entry too. Otherwise guesses could be tested against it without a rate limit.
+    const token = this.#deps.accounts.signIn(username, password, address);
+    this.#sessions.set(key, { passwordHash, token });
+    const [oldest] = this.#sessions.size > SESSIONS_MAX ? this.#sessions.keys() : [];
+    if (oldest !== undefined) this.#sessions.delete(oldest);
+    return token;
   }
 
   /** Implements `RegistryBackend.authenticate`. */

@@ -18,5 +18,8 @@ export const usersModule = {
 
 /** Creates the services that sign users in. */
 export function createUsersModule({ catalog, runner, cipher, clock }: CatalogServices & { readonly clock: Clock }) {
-  return { api: { users: createUsersApi({ records: catalogViewOf(catalog), runner, cipher, clock }) } };
+  const users = createUsersApi({ records: catalogViewOf(catalog), runner, cipher, clock });
+  return { services: { signIn: users.signIn }, api: { users } };
 }
+
+export type UsersServices = ReturnType<typeof createUsersModule>['services'];

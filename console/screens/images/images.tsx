@@ -1,6 +1,7 @@
 import type { Repository } from '../../../protocol/schemas/image.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import { linkTo } from '../../store/link.ts';
+import { canReadMesh } from '../../store/permissions.ts';
 import { useList } from '../../store/resource.ts';
 import { route, setQuery } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
@@ -36,15 +37,17 @@ export function ImagesScreen() {
       <Tabs
         label={t('nav.images')}
         current={tab}
-        tabs={tabs.map((id) => ({
-          id,
-          label: t(`images.tab.${id}`),
-          href: linkTo(['images'], { tab: id === 'repositories' ? undefined : id }),
-        }))}
+        tabs={tabs
+          .filter((id) => id !== 'upkeep' || canReadMesh())
+          .map((id) => ({
+            id,
+            label: t(`images.tab.${id}`),
+            href: linkTo(['images'], { tab: id === 'repositories' ? undefined : id }),
+          }))}
       />
       {tab === 'repositories' && (
         <div class="stack">
-          <TransfersPanel />
+          {canReadMesh() && <TransfersPanel />}
           <RepositoryList search={search.toLowerCase()} />
         </div>
       )}

@@ -2,9 +2,12 @@ import { useState } from 'preact/hooks';
 import type { Namespace } from '../../../protocol/schemas/image.ts';
 import { formatBytes, parseBytes, writeBytes } from '../../../protocol/units.ts';
 import { call } from '../../api/client.ts';
+import { changesOf } from '../../api/edit.ts';
 import { linkTo } from '../../store/link.ts';
+import { me } from '../../store/permissions.ts';
 import { refresh, useList } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
+import { CheckField } from '../../ui/check-field.tsx';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Meter } from '../../ui/meter.tsx';
@@ -25,11 +28,11 @@ export function NamespacesTab() {
           title={t('namespace.many')}
           isFlush
           actions={
-            <IfAllowed permission="namespace.put">
-              <button type="button" onClick={() => openDialog(() => <Quota />)}>
+            me.value?.role === 'admin' && (
+              <button type="button" onClick={() => openDialog(() => <EditNamespace />)}>
                 {t('namespace.setQuota')}
               </button>
-            </IfAllowed>
+            )
           }
         >
           {namespaces.length === 0 ? (
@@ -45,6 +48,8 @@ export function NamespacesTab() {
 
 const columns = (): readonly Column<Namespace>[] => [
   { label: t('namespace.one'), cell: ({ name }) => <a href={linkTo(['images'], { q: `${name}/` })}>{name}</a> },
+  { label: t('images.owner'), cell: ({ team }) => team ?? t('images.meshAdmins') },
+  { label: t('namespace.access'), cell: ({ isPublic }) => t(isPublic ? 'namespace.public' : 'namespace.private') },
   { label: t('images.repositories'), isNumber: true, cell: ({ repositories }) => repositories },
   {
     label: t('namespace.used'),
@@ -67,25 +72,31 @@ const columns = (): readonly Column<Namespace>[] => [
     isActions: true,
     cell: (namespace) => (
       <IfAllowed permission="namespace.put">
-        <button type="button" onClick={() => openDialog(() => <Quota namespace={namespace} />)}>
-          {t('namespace.setQuota')}
+        <button type="button" onClick={() => openDialog(() => <EditNamespace namespace={namespace} />)}>
+          {t('action.edit')}
         </button>
       </IfAllowed>
     ),
   },
 ];
 
-function Quota({ namespace }: { readonly namespace?: Namespace }) {
+function EditNamespace({ namespace }: { readonly namespace?: Namespace }) {
   const [name, setName] = useState(namespace?.name ?? '');
   const [quota, setQuota] = useState(namespace?.quotaBytes === undefined ? '' : writeBytes(namespace.quotaBytes));
+  const [isPublic, setPublic] = useState(namespace?.isPublic === true);
+  const canSetQuota = me.value?.role === 'admin';
   const bytes = quota.trim() === '' ? null : parseBytes(quota);
   return (
     <ActionDialog
-      title={t('namespace.setQuota')}
+      title={namespace?.name ?? t('namespace.setQuota')}
       action={t('action.save')}
       canSubmit={NAMESPACE.test(name) && bytes !== undefined}
       onSubmit={async () => {
-        await call('putNamespace', { params: { namespace: name }, body: { quotaBytes: bytes ?? null } });
+        const body = {
+          ...(canSetQuota && { quotaBytes: bytes ?? null }),
+          ...changesOf({ isPublic: namespace?.isPublic === true }, { isPublic }),
+        };
+        await call('putNamespace', { params: { namespace: name }, body });
         refresh('listNamespaces');
       }}
     >
@@ -96,8 +107,10 @@ function Quota({ namespace }: { readonly namespace?: Namespace }) {
         error={bytes === undefined ? t('form.invalid') : undefined}
         placeholder="20g"
         value={quota}
+        isReadOnly={!canSetQuota}
         onText={setQuota}
       />
+      <CheckField label={t('namespace.makePublic')} isChecked={isPublic} onCheck={setPublic} />
     </ActionDialog>
   );
 }

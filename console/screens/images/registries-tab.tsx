@@ -2,9 +2,11 @@ import { useState } from 'preact/hooks';
 import type { Upstream } from '../../../protocol/schemas/image.ts';
 import { call } from '../../api/client.ts';
 import { changesOf } from '../../api/edit.ts';
+import { me } from '../../store/permissions.ts';
 import { refresh, useList } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
+import { CheckField } from '../../ui/check-field.tsx';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { EditAndDelete } from '../../ui/edit-and-delete.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
@@ -16,9 +18,17 @@ import { TextField } from '../../ui/text-field.tsx';
 const HOST = /^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?(?::[0-9]{1,5})?$/;
 const URL = /^https?:\/\/[^/?#@]+(\/[A-Za-z0-9._~%/-]*)?$/;
 
+const keyOf = ({ host, team = '' }: Upstream): string => `${host} ${team}`;
+
+/** Returns the teams in which the user is an admin. The empty name stands for the mesh admins. */
+const managedOwners = (): readonly string[] => [
+  ...(me.value?.role === 'admin' ? [''] : []),
+  ...(me.value?.teams ?? []).flatMap(({ team, role }) => (role === 'admin' ? team : [])),
+];
+
 /** Lists the upstream registries that have a custom URL or credentials. Passwords are write-only. */
 export function RegistriesTab() {
-  const result = useList('listUpstreams', { topics: ['images'], keyOf: ({ host }) => host });
+  const result = useList('listUpstreams', { topics: ['images'], keyOf });
   return (
     <ResourceView of={result}>
       {(upstreams) => (
@@ -36,7 +46,7 @@ export function RegistriesTab() {
           {upstreams.length === 0 ? (
             <Empty title={t('upstream.none')}>{t('upstream.noneDescription')}</Empty>
           ) : (
-            <Table caption={t('upstream.many')} columns={columns()} items={upstreams} keyOf={({ host }) => host} />
+            <Table caption={t('upstream.many')} columns={columns()} items={upstreams} keyOf={keyOf} />
           )}
         </Panel>
       )}
@@ -51,24 +61,29 @@ const columns = (): readonly Column<Upstream>[] => [
     label: t('upstream.login'),
     cell: ({ hasLogin, username }) => (hasLogin ? (username ?? t('upstream.hasLogin')) : t('upstream.anonymous')),
   },
+  {
+    label: t('images.owner'),
+    cell: ({ team, isShared }) => team ?? t(isShared ? 'upstream.shared' : 'images.meshAdmins'),
+  },
   { label: t('column.changed'), cell: ({ updatedAt }) => <Age at={updatedAt} /> },
   { label: t('column.by'), cell: ({ updatedBy }) => updatedBy },
   {
     label: t('column.actions'),
     isActions: true,
-    cell: (upstream) => (
-      <EditAndDelete
-        edits="upstream.put"
-        deletes="upstream.delete"
-        edit={() => <EditUpstream upstream={upstream} />}
-        title={t('upstream.deleteTitle', { host: upstream.host })}
-        description={t('upstream.deleteDescription')}
-        onDelete={async () => {
-          await call('deleteUpstream', { params: { host: upstream.host } });
-          refresh('listUpstreams');
-        }}
-      />
-    ),
+    cell: (upstream) =>
+      managedOwners().some((owner) => owner === '' || owner === upstream.team) && (
+        <EditAndDelete
+          edits="upstream.put"
+          deletes="upstream.delete"
+          edit={() => <EditUpstream upstream={upstream} />}
+          title={t('upstream.deleteTitle', { host: upstream.host })}
+          description={t('upstream.deleteDescription')}
+          onDelete={async () => {
+            await call('deleteUpstream', { params: { host: upstream.host }, query: { team: upstream.team } });
+            refresh('listUpstreams');
+          }}
+        />
+      ),
   },
 ];
 
@@ -77,6 +92,8 @@ function EditUpstream({ upstream }: { readonly upstream?: Upstream }) {
   const [url, setUrl] = useState(upstream?.url ?? '');
   const [username, setUsername] = useState(upstream?.username ?? '');
   const [password, setPassword] = useState('');
+  const [team, setTeam] = useState((upstream === undefined ? managedOwners()[0] : upstream.team) ?? '');
+  const [isShared, setShared] = useState(upstream?.isShared === true);
   const isHost = HOST.test(host);
   const isUrl = url.trim() === '' || URL.test(url.trim());
   return (
@@ -88,10 +105,11 @@ function EditUpstream({ upstream }: { readonly upstream?: Upstream }) {
         const typed = { url: url.trim() || null, username: username.trim() || null };
         const body = {
           ...changesOf({ url: upstream?.url ?? null, username: upstream?.username ?? null }, typed),
+          ...(team === '' && changesOf({ isShared: upstream?.isShared === true }, { isShared })),
           // An empty password keeps the stored one, unless the username is cleared too.
           ...(password === '' ? (username.trim() === '' ? { password: null } : {}) : { password }),
         };
-        await call('putUpstream', { params: { host }, body });
+        await call('putUpstream', { params: { host }, query: { team: team || undefined }, body });
         refresh('listUpstreams');
       }}
     >
@@ -120,6 +138,14 @@ function EditUpstream({ upstream }: { readonly upstream?: Upstream }) {
         value={password}
         onText={setPassword}
       />
+      <TextField
+        label={t('images.owner')}
+        hint={t('upstream.teamHint')}
+        value={team}
+        isReadOnly={upstream !== undefined}
+        onText={setTeam}
+      />
+      {team === '' && <CheckField label={t('upstream.share')} isChecked={isShared} onCheck={setShared} />}
     </ActionDialog>
   );
 }

@@ -141,6 +141,31 @@ describe('skopeo', () => {
   });
 });
 
+describe("a team's robot", () => {
+  it('claims a free namespace by pushing, and anyone can pull once that is public', async () => {
+    const name = `${MESH_REGISTRY}/claimed/app:1`;
+    const config = `DOCKER_CONFIG=${join(cluster.dataDirOf(h2), '..', 'robot')}`;
+    const run = (line: string, input?: string) =>
+      runInCluster(cluster, h2.name, ['env', config, ...line.split(' ')], input);
+    await request(h2, 'PUT', '/v1/teams/red', 201, {});
+    const { token } = JSON.parse(
+      (await run('shoal access-token create ci --robot --team red --role developer --registry-only --json')).out,
+    );
+    await run(`docker login --username ci --password-stdin ${MESH_REGISTRY}`, token);
+    await makeImage(h2, name, MB);
+    expect(await run(`docker push ${name}`)).toMatchObject({ exitCode: 0 });
+    expect(await itemsOf(h2, '/v1/namespaces')).toContainEqual(
+      expect.objectContaining({ name: 'claimed', team: 'red' }),
+    );
+    expect((await run(`docker pull ${MESH_REGISTRY}/team/app:1`)).err).toMatch(/not found/i);
+    await run(`docker logout ${MESH_REGISTRY}`);
+    expect((await run(`docker pull ${name}`)).exitCode).toBe(1);
+    await request(h2, 'PUT', '/v1/namespaces/claimed', 201, { isPublic: true });
+    for (const line of [`docker pull ${name}`, `skopeo inspect --tls-verify=false docker://${name}`])
+      expect(await run(line)).toMatchObject({ exitCode: 0 });
+  });
+});
+
 describe('an acknowledged push', () => {
   it('survives the loss of the host that received it: all other hosts pull it by tag and by digest', async () => {
     const name = `${MESH_REGISTRY}/team/safe:1`;

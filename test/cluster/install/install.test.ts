@@ -105,6 +105,10 @@ describe('install.sh', () => {
     expect(await first.networkTraces()).toContainEqual(expect.stringMatching(/^10\.32\.0\.0\/12 dev shoalwg/));
   });
 
+  it('logs root in to the registry', async () => {
+    expect(await first.sh('docker login 127.0.0.1:5000 </dev/null')).toContain('Login Succeeded');
+  });
+
   it('changes nothing and restarts nothing when run again', async () => {
     const before = await first.running();
     expect(await first.run('./install.sh')).toBe(NOTHING_TO_CHANGE);

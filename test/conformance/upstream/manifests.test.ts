@@ -431,3 +431,19 @@ it('a registry that never completes the TLS handshake times out early', async ()
   await expect(client(clock).resolve(at({ url }), 'a', 'b', never)).rejects.toMatchObject({ code: 'timeout' });
   await new Promise((resolve) => mute.close(resolve));
 });
+
+describe('an untrusted registry', () => {
+  it.each(['127.0.0.1', 'localhost', '[::ffff:127.0.0.1]', '0.0.0.0'])('cannot be at %s', async (host) => {
+    const { url } = await registry((_request, response) => sendManifest(response));
+    const access = { url: `http://${host}:${new URL(url).port}`, login: undefined, isUntrusted: true };
+    await expect(client().manifest(access, 'app', '1', never)).rejects.toThrow('private address');
+  });
+
+  it('proves that it has a blob only by sending its content', async () => {
+    const access = at(await registry((_request, response) => response.end('abc')));
+    const prove = (text: string) =>
+      client().proveBlob(access, 'app', { digest: digestOf(Buffer.from(text)), sizeBytes: 3 }, never);
+    await prove('abc');
+    await expect(prove('xyz')).rejects.toThrow('did not send the content');
+  });
+});
