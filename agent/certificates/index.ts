@@ -101,6 +101,7 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
     served.refresh();
     wake();
   });
+  deps.cipher.keyAdded.on(() => isStarted && served.refresh());
   deps.hostChanges.liveness.on(wake);
   deps.hostChanges.members.on(wake);
 

@@ -16,6 +16,7 @@ import type { RegistryBackend } from '../images/registry-backend.ts';
 import { createIngressModule, type IngressAdapters } from '../ingress/index.ts';
 import { createIntegrityModule } from '../integrity/index.ts';
 import { createJobsModule } from '../jobs/index.ts';
+import { createKeysModule } from '../keys/index.ts';
 import { createLogsModule, type LogsAdapters } from '../logs/index.ts';
 import { createMeshModule, type MeshModuleDeps } from '../mesh/index.ts';
 import { createMetricsModule, type MetricsAdapters } from '../metrics/index.ts';
@@ -96,6 +97,7 @@ export function assemble(adapters: Adapters): Services {
     .add(createEventsModule)
     .add(createHostsModule)
     .add(createOperationsModule)
+    .add(createKeysModule)
     .add((deps) => createRuntimeModule({ ...deps, ...upcalls }))
     .add(createAppsModule)
     .add(createSecretsModule)

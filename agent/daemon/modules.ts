@@ -12,6 +12,7 @@ import { imagesModule } from '../images/index.ts';
 import { ingressModule } from '../ingress/index.ts';
 import { integrityModule } from '../integrity/index.ts';
 import { jobsModule } from '../jobs/index.ts';
+import { keysModule } from '../keys/index.ts';
 import { logsModule } from '../logs/index.ts';
 import { metricsModule } from '../metrics/index.ts';
 import { networkModule } from '../network/index.ts';
@@ -42,6 +43,7 @@ const modules: readonly ModuleDeclaration[] = [
   eventsModule,
   hostsModule,
   operationsModule,
+  keysModule,
   runtimeModule,
   appsModule,
   secretsModule,

@@ -9,6 +9,7 @@ import type { ImagesApi } from '../images/api.ts';
 import type { IngressApi } from '../ingress/api.ts';
 import type { IntegrityApi } from '../integrity/api.ts';
 import type { JobsApi } from '../jobs/api.ts';
+import type { KeysApi } from '../keys/api.ts';
 import type { LogsApi } from '../logs/api.ts';
 import type { MetricsApi } from '../metrics/api.ts';
 import type { NetworkApi } from '../network/api.ts';
@@ -30,6 +31,7 @@ export interface Platform
     EventsApi,
     HostsApi,
     OperationsApi,
+    KeysApi,
     AppsApi,
     SecretsApi,
     ImagesApi,

@@ -1,5 +1,6 @@
 import type { HostId } from '../../protocol/ids.ts';
 import { formatMessage, msg } from '../../protocol/messages/message.ts';
+import { isSameButForKeys } from '../catalog/secret-cipher.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Log } from '../lib/log.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
@@ -52,6 +53,7 @@ export function recordMeshTimeline({
   });
 
   meshEvents.conflict.on(({ winner, loser }) => {
+    if (isSameButForKeys(winner.value, loser.value)) return;
     // Only the two authors are certain to see the conflict, so one of them records it.
     if ((view.aliveIds().includes(winner.author) ? winner.author : loser.author) !== self) return;
     events.record({

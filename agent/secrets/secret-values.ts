@@ -16,7 +16,7 @@ import type { Transport } from '../mesh/transport.ts';
 import { secretVersionRecords, stewardKeyOf } from './records.ts';
 
 const CALL_MS = 2_000;
-/** A missing secret may still be replicating, so it is looked up several times. */
+/** A missing secret, or its mesh key, may still be replicating, so it is looked up several times. */
 const ROUNDS = 3;
 const PAUSE_MS = 1_000;
 
@@ -77,7 +77,9 @@ export class SecretValues {
         ({ name, id }) => this.#deps.catalog.record(secretVersionRecords.key(group, name, id))?.deleted !== true,
       );
       const found = new Map([...local, ...newer.map((one) => [one.name, one] as const)]);
-      const missing = names.find((name) => !found.has(name));
+      const missing = names.find(
+        (name) => !found.has(name) || this.#deps.cipher.lacksKeyFor(found.get(name)?.encrypted ?? ''),
+      );
       if (missing === undefined) return found;
       if (round === ROUNDS || signal.aborted)
         throw new ShoalError('create-failed', msg('secrets.unavailable', { secret: `${group}/${missing}` }));

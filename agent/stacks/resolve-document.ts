@@ -26,9 +26,9 @@ const SECRETS_LABEL = 'stack.shoal.secrets';
 const DEPENDENCIES_LABEL = 'stack.shoal.dependencies';
 const RESOLVES_AT_ONCE = 8;
 
-/** Hashes a value with the mesh key, so that the result gives no way to guess a secret in it. */
+/** Hashes a value with a key, so that users cannot guess a secret in it. A rotated key would redeploy unchanged services. */
 export const keyedHash = ({ cipher }: StacksDeps, value: unknown): string =>
-  createHmac('sha256', cipher.key ?? '')
+  createHmac('sha256', cipher.firstKey ?? '')
     .update(canonicalJson(value))
     .digest('hex')
     .slice(0, 32);

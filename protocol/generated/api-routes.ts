@@ -62,6 +62,7 @@ interface Schemas {
   MembershipChange: Static<typeof import('../schemas/team-requests.ts').MembershipChange>;
   Mesh: Static<typeof import('../schemas/member.ts').Mesh>;
   MeshAuthority: Static<typeof import('../schemas/certificate.ts').MeshAuthority>;
+  MeshKeyStatus: Static<typeof import('../schemas/mesh-key.ts').MeshKeyStatus>;
   Move: Static<typeof import('../schemas/operation.ts').Move>;
   Namespace: Static<typeof import('../schemas/image.ts').Namespace>;
   NamespaceChange: Static<typeof import('../schemas/image-requests.ts').NamespaceChange>;
@@ -468,6 +469,10 @@ export interface RouteTypes {
   getMesh: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['Mesh'];
+  };
+  getMeshKey: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['MeshKeyStatus'];
   };
   getMetrics: {
     request: { params?: never; query?: never; body?: never };
@@ -917,6 +922,10 @@ export interface RouteTypes {
     request: { params: { group: string | number }; query?: never; body?: Schemas['StackRollbackRequest'] };
     response: Schemas['Operation'];
   };
+  rotateMeshKey: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['MeshKeyStatus'];
+  };
   scale: {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['ScaleRequest'] };
     response: Schemas['Operation'];
@@ -1094,6 +1103,7 @@ export const routes = {
   getLogForward: { method: 'GET', path: '/v1/log-forwards/{forward}' },
   getMe: { method: 'GET', path: '/v1/me' },
   getMesh: { method: 'GET', path: '/v1' },
+  getMeshKey: { method: 'GET', path: '/v1/key' },
   getMetrics: { method: 'GET', path: '/metrics' },
   getNetwork: { method: 'GET', path: '/v1/networks/{network}' },
   getOidc: { method: 'GET', path: '/v1/oidc' },
@@ -1196,6 +1206,7 @@ export const routes = {
   revokeToken: { method: 'DELETE', path: '/v1/tokens/{token}' },
   rollBack: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollbacks', hasBody: true, hasIdempotencyKey: true },
   rollbackStack: { method: 'POST', path: '/v1/stacks/{group}/rollback', hasBody: true, hasIdempotencyKey: true },
+  rotateMeshKey: { method: 'POST', path: '/v1/key/rotations' },
   scale: { method: 'PATCH', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}', hasBody: true },
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
   setConsole: { method: 'PUT', path: '/v1/console', hasBody: true },

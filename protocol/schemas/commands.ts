@@ -10,6 +10,7 @@ import { imageCommands } from './image-requests.ts';
 import { joinTokenCommands } from './join-token.ts';
 import { logForwardCommands } from './log-forward.ts';
 import { memberCommands } from './member.ts';
+import { meshKeyCommands } from './mesh-key.ts';
 import { moveCommands } from './move.ts';
 import { networkCommands } from './network.ts';
 import { quotaCommands } from './quota.ts';
@@ -43,6 +44,7 @@ export const Command = Type.Union([
   ...imageCommands,
   ...networkCommands,
   ...certificateCommands,
+  ...meshKeyCommands,
   ...routeCommands,
   ...logForwardCommands,
   ...shellCommands,

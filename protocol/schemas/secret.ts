@@ -6,8 +6,8 @@ import { SecretName } from './secret-ref.ts';
 
 const base64Length = (bytes: number): number => 4 * Math.ceil(bytes / 3);
 const VALUE_BASE64_LENGTH = base64Length(limits.secretBytes);
-/** The value in base64, encrypted with the mesh key. Encryption adds a nonce and a tag of 28 bytes. */
-const encrypted = Type.String({ minLength: 1, maxLength: base64Length(VALUE_BASE64_LENGTH + 28) });
+/** The value in base64, encrypted with the mesh key. Encryption adds a nonce and a tag of 28 bytes, and a header of 100 characters. */
+const encrypted = Type.String({ minLength: 1, maxLength: base64Length(VALUE_BASE64_LENGTH + 28) + 100 });
 const number = Type.Integer({ minimum: 1, maximum: 1_000_000_000 });
 const named = { group: Name, name: SecretName };
 const versionFields = { number, createdAt: Timestamp, createdBy: Type.String({ maxLength: 128 }) };

@@ -15,6 +15,7 @@ const moduleOrder = [
   'events',
   'hosts',
   'operations',
+  'keys',
   'placement',
   'runtime',
   'apps',

@@ -115,6 +115,12 @@ export class FakePlatform implements Platform {
   /** Shell tests replace this. */
   shells = {} as ShellPlatform;
   recordings = {} as Platform['recordings'];
+  meshKeyStatus: Platform['meshKeyStatus'] = async () => ({
+    id: '3f9a1c0e7b2d4a65',
+    isRotationSuggested: false,
+    pendingRecords: 0,
+    pendingHosts: [],
+  });
   certificates = {} as Platform['certificates'];
   secrets: Platform['secrets'] = { list: (group) => listSecrets(this.world, group), encrypt: () => 'encrypted' };
   snapshots: Platform['snapshots'] = {

@@ -31,6 +31,7 @@ export const certificateCommands: CommandModule = {
         .option('-o, --output <file>', 'Write the certificate to a local file'),
       exportCa,
     );
+    handle(ca.command('fingerprint').description("Print the CA's fingerprint, for shoal login"), printFingerprint);
   },
   listings: [{ command: 'cert ls', collections: ['certificates'], completes: ['certificate'] }],
 };
@@ -185,4 +186,10 @@ async function exportCa(session: Session, { output }: { readonly output?: string
     session.done(`CA certificate written to ${output}`, authority);
   } else if (session.options.json === true) session.json(authority);
   else session.print(printable(authority.certPem).trimEnd());
+}
+
+async function printFingerprint(session: Session): Promise<void> {
+  const { fingerprint } = await (await session.api()).call('getCa');
+  if (session.options.json === true) session.json({ fingerprint });
+  else session.print(printable(fingerprint));
 }

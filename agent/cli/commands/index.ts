@@ -8,6 +8,7 @@ import { certificateCommands } from './certificate.ts';
 import { changesCommands } from './changes.ts';
 import { clusterCommands } from './cluster.ts';
 import { completionCommands } from './completion.ts';
+import { consoleCommands } from './console.ts';
 import { containerCommands } from './container.ts';
 import { contextCommands } from './context.ts';
 import { credentialCommands } from './credential.ts';
@@ -21,6 +22,7 @@ import { hostCommands } from './host.ts';
 import { imageCommands } from './image.ts';
 import { ingressCommands } from './ingress.ts';
 import { jobCommands } from './job.ts';
+import { keyCommands } from './key.ts';
 import { logForwardCommands } from './log-forward.ts';
 import { logsCommands } from './logs.ts';
 import { memberCommands } from './member.ts';
@@ -71,6 +73,8 @@ export const commandModules: readonly CommandModule[] = [
   volumeCommands,
   networkCommands,
   certificateCommands,
+  consoleCommands,
+  keyCommands,
   operationCommands,
   eventCommands,
   changesCommands,

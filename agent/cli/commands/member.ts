@@ -63,4 +63,5 @@ async function evictMember(
   await confirm(session, flags, member.name, `This permanently evicts ${member.name} from the mesh.${volumes}`);
   await api.call('evictMember', { params: { member: member.hostId }, body: { reason: flags.reason } });
   session.done(`member ${member.name} evicted; ${nextStep('evicted')}`);
+  session.suggest(`shoal key rotate --ca   (${member.name} still knows the mesh key and the key of the CA)`);
 }

@@ -129,6 +129,7 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'certificate.put', certificate: 'shop', names: ['shop.example.com'], stored },
   { kind: 'certificate.delete', certificate: 'shop' },
   { kind: 'acme.set', isEnabled: true, newAccount: { encryptedKey: 'key', thumbprint: 'thumbprint' } },
+  { kind: 'key.rotate' },
   { kind: 'console.set' },
   { kind: 'ca.replace', id: '0123456789abcdef', stored, newAccount: { encryptedKey: 'key', thumbprint: 't' } },
   { kind: 'ca.create', id: '0123456789abcdef', stored },
