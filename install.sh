@@ -12,7 +12,7 @@ readonly READY_SECONDS=90
 readonly SETTINGS='SHOAL_NAME SHOAL_ADVERTISE SHOAL_PEERS SHOAL_API_LISTEN SHOAL_MESH_LISTEN SHOAL_REGISTRY_LISTEN SHOAL_MIRROR_LISTEN
   SHOAL_PIECES_LISTEN SHOAL_VOLUMES_LISTEN SHOAL_IMAGES_QUOTA SHOAL_REGISTRY_TLS_LISTEN SHOAL_REGISTRY_TLS_CERT SHOAL_REGISTRY_TLS_KEY
   SHOAL_DOCKER_SOCKET SHOAL_MEMORY SHOAL_CPU SHOAL_RESERVE_MEMORY SHOAL_LABELS SHOAL_ZONE SHOAL_HOST_PORTS SHOAL_LOG_LEVEL
-  SHOAL_NETWORK SHOAL_NETWORK_PORT SHOAL_INGRESS_WORKERS HTTPS_PROXY HTTP_PROXY NO_PROXY'
+  SHOAL_HTTPS_LISTEN SHOAL_NETWORK SHOAL_NETWORK_PORT SHOAL_INGRESS_WORKERS HTTPS_PROXY HTTP_PROXY NO_PROXY'
 
 help() {
   cat <<'HELP'
@@ -46,7 +46,8 @@ If you edit that file, run: systemctl restart shoal. For SHOAL_NETWORK and SHOAL
   SHOAL_RESERVE_MEMORY        Memory reserved for the system
   SHOAL_HOST_PORTS            Range for automatically assigned host ports: FIRST-LAST
   SHOAL_LOG_LEVEL             Log level, such as info or debug
-  SHOAL_API_LISTEN            Address of the API. Default: 127.0.0.1:7420
+  SHOAL_API_LISTEN            Loopback address of the API, for plain HTTP. Default: 127.0.0.1:7420
+  SHOAL_HTTPS_LISTEN          Address of the API and console for other machines, or "off". Default: 0.0.0.0:7443
   SHOAL_MESH_LISTEN           Address for mesh traffic. Default: 0.0.0.0:7421, or [::]:7421 on an IPv6 host
   SHOAL_PEERS                 Addresses of other members, to reunite a mesh whose addresses have all changed
   SHOAL_NETWORK               Set to "off" to run this host without the container network and the ingress
@@ -58,8 +59,8 @@ If you edit that file, run: systemctl restart shoal. For SHOAL_NETWORK and SHOAL
   SHOAL_PIECES_LISTEN         Address for layer transfers between hosts. Default: 0.0.0.0:7422
   SHOAL_VOLUMES_LISTEN        Address for volume transfers between hosts. Default: 0.0.0.0:7424
   SHOAL_IMAGES_QUOTA          Disk space for image layers, such as 50g. Default: a quarter of the disk
-  SHOAL_REGISTRY_TLS_LISTEN   Address of the registry for other machines, such as 0.0.0.0:5443. Default: disabled
-  SHOAL_REGISTRY_TLS_CERT     Certificate file (PEM) for that address
+  SHOAL_REGISTRY_TLS_LISTEN   Address of the registry for other machines, or "off". Default: 0.0.0.0:5443
+  SHOAL_REGISTRY_TLS_CERT     Certificate file (PEM) for that address. Default: the same certificate as the API
   SHOAL_REGISTRY_TLS_KEY      Private key file (PEM) for that address
   HTTPS_PROXY, HTTP_PROXY, NO_PROXY
                               Proxy settings for upstream registries
@@ -179,13 +180,10 @@ print_summary() {
 
 This host is '$(setting SHOAL_NAME '')' in the mesh, at $ADVERTISE.
   API          $(api_url)   (the shoal command on this host uses it by default)
-  firewall     allow $(peer_ports) from the other hosts$(! has_network || echo ', and TCP 80 and 443 from clients')
+  firewall     allow $(peer_ports) from the other hosts$(client_ports)
 DONE
-  if [ -e "$STATE/admin.token" ]; then
-    say "  admin token  $STATE/admin.token   (keep it safe: it grants full access)"
-  else
-    say "  admin token  stored on the first host. To use the shoal command here, copy it to $STATE/admin.token (mode 0600)"
-  fi
+  say "  admin token  $STATE/admin.token   (keep it safe: it grants full access)"
+  print_sign_in
   cat <<DONE
 
 Next steps. Use a root shell (sudo -s), because only root can read the admin token:

@@ -3,7 +3,7 @@ import { exitCodes } from '../../protocol/errors.ts';
 import { TEAM_HEADER } from '../../protocol/team-values.ts';
 import { type CliError, usageError } from './cli-error.ts';
 import { Api } from './client/api.ts';
-import { resolveTarget } from './client/target.ts';
+import { resolveTarget, type Target } from './client/target.ts';
 import { Transport } from './client/transport.ts';
 import type { Io } from './io.ts';
 import type { Listing } from './listing.ts';
@@ -86,7 +86,7 @@ export class Session {
 
   /** Returns the API client. The configuration is read on the first call. */
   api(): Promise<Api> {
-    this.#api ??= this.#connect();
+    this.#api ??= resolveTarget(this.options, this.io.env).then((target) => this.connect(target));
     return this.#api;
   }
 
@@ -142,9 +142,10 @@ export class Session {
     if (this.options.debug === true) err.write(`${failure.stack ?? ''}\n${String(failure.cause ?? '')}\n`);
   }
 
-  async #connect(): Promise<Api> {
+  /** Returns a client for a target other than the configured one. */
+  connect(target: Target): Api {
     const { debug, team = this.io.env.SHOAL_TEAM } = this.options;
-    const transport = new Transport(await resolveTarget(this.options, this.io.env), {
+    const transport = new Transport(target, {
       requestTimeoutMs: REQUEST_TIMEOUT_MS,
       trace: (line) => debug === true && this.io.err.write(`debug: ${printable(line)}\n`),
       warn: (line) => this.io.err.write(`warning: ${printable(line)}\n`),

@@ -2,6 +2,7 @@ import { createAccessModule } from '../access/index.ts';
 import type { VolumePlacement } from '../apps/core/deploy/version-volumes.ts';
 import { createAppsModule } from '../apps/index.ts';
 import { createAutoscalingModule } from '../autoscaling/index.ts';
+import type { Catalog } from '../catalog/catalog.ts';
 import { type CatalogModuleDeps, createCatalogModule } from '../catalog/index.ts';
 import {
   type CertificatesAdapters,
@@ -55,6 +56,7 @@ export interface Services {
   readonly platform: Platform;
   /** The backend of the OCI registry, whose HTTP server runs in the image thread. */
   readonly registry: RegistryBackend;
+  readonly catalog: Catalog;
   readonly recovery: RecoveryService;
   readonly hostCertificates: CertificatesServices['hostCertificates'];
   start(): Promise<void>;
@@ -122,6 +124,7 @@ export function assemble(adapters: Adapters): Services {
   return {
     platform: api,
     registry: services.images.registry,
+    catalog: services.catalog,
     recovery: services.recovery,
     hostCertificates: services.hostCertificates,
     async start() {

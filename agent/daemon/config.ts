@@ -59,6 +59,8 @@ export interface AgentConfig {
   readonly peers: readonly string[];
   /** The range of the container network. It is used only when a mesh is created. */
   readonly networkRange: string;
+  /** Whether the first admin token outlives the eviction of its host. It is used only when a mesh is created. */
+  readonly isAdminTokenShared: boolean;
   /** Overrides of the detected capacity. `cpuMilli` is in thousandths of a core. */
   readonly capacity: { readonly memoryBytes?: number; readonly cpuMilli?: number; readonly reserveBytes?: number };
   readonly labels: Readonly<Record<string, string>>;
@@ -116,6 +118,7 @@ export function readConfig(
     advertise,
     peers: readPeers(env.SHOAL_PEERS ?? ''),
     networkRange: readNetworkRange(env, flags.networkRange),
+    isAdminTokenShared: env.SHOAL_SHARED_ADMIN_TOKEN === 'on',
     capacity: {
       ...present('memoryBytes', readSize(env, 'SHOAL_MEMORY')),
       ...present('cpuMilli', readCpu(env, 'SHOAL_CPU')),

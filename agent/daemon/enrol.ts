@@ -47,6 +47,7 @@ export async function initMesh(config: AgentConfig): Promise<MeshId> {
   const admin: CredentialRecord = {
     id: 'admin',
     role: 'admin',
+    ...(config.isAdminTokenShared ? {} : { hostId }),
     createdAt: at,
     ...(await writeAdminToken(config.dataDir)),
   };

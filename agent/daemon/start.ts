@@ -39,6 +39,7 @@ import { dataFiles, readMeshFile, readMeshKey } from './data-dir.ts';
 import { maintainPeers } from './known-peers.ts';
 import { openStore } from './open-store.ts';
 import { refuseDuplicate } from './refuse-duplicate.ts';
+import { ensureRootToken } from './root-token.ts';
 import { startWatchdog } from './watchdog.ts';
 
 /** A running agent. */
@@ -110,6 +111,9 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     await services.start();
     started.defer(() => services.stop());
     started.defer(maintainPeers(config, services.recovery, log));
+    await ensureRootToken(config.dataDir, { hostId: identity.hostId, name }, services).catch((error) =>
+      log.warn({ error }, 'cannot create admin.token. Restart the agent to try again'),
+    );
     const tls = services.hostCertificates(() => serverNames(name, transport.addresses()));
     thread.serveTls(await registryTls(config, tls));
     thread.serveBackend(services.registry);

@@ -16,6 +16,9 @@ export const CredentialRecord = Type.Object(
     secretHash: Type.String({ maxLength: 64 }),
     role: Role,
     description: Type.Optional(Description),
+    hostId: Type.Optional(
+      Type.String({ maxLength: 128, description: "Set for root's token on a host. Evicting that host revokes it." }),
+    ),
     createdAt: Timestamp,
   },
   { $id: 'CredentialRecord' },

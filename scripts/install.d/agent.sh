@@ -66,12 +66,33 @@ start_agent() {
     'check journalctl -u shoal or /var/log/shoal/shoal.log, then run shoal doctor'
 }
 
-api_url() {
-  listen=$(setting SHOAL_API_LISTEN 127.0.0.1:7420)
+api_url() { printf 'http://%s' "$(setting SHOAL_API_LISTEN 127.0.0.1:7420)"; }
+
+console_url() {
+  listen=$(setting SHOAL_HTTPS_LISTEN 0.0.0.0:7443)
+  case $ADVERTISE in *:*) address="[$ADVERTISE]" ;; *) address=$ADVERTISE ;; esac
   case $listen in
-    0.0.0.0:* | '[::]:'*) listen=127.0.0.1:${listen##*:} ;;
+    off) api_url ;;
+    0.0.0.0:* | '[::]:'*) printf 'https://%s:%s' "$address" "${listen##*:}" ;;
+    *) printf 'https://%s' "$listen" ;;
   esac
-  printf 'http://%s' "$listen"
+}
+
+# The flags override root's contexts, and SHOAL_TOKEN_FILE, which names the join token here.
+local_shoal() { "$LINK" "$@" --api "$(api_url)" --token-file "$STATE/admin.token" 2>/dev/null; }
+
+# Prints how to reach the console, with a one-time link while the mesh has no admin user.
+print_sign_in() {
+  say "  console      $(console_url)/"
+  ! skips_start || return 0
+  if fingerprint=$(local_shoal ca fingerprint); then
+    say "  CA           $fingerprint   (compare it in your browser, and in shoal login)"
+  fi
+  users=$(local_shoal user ls --json) || return 0
+  # The indentation tells a user's own role from a role in a team.
+  ! printf '%s\n' "$users" | grep -q '^    "role": "admin"' || return 0
+  link=$(local_shoal user invite --admin --url "$(console_url)") || return 0
+  say "  first admin  $link   (works once; for another link: shoal user invite --admin --url $(console_url))"
 }
 
 # Bypass any proxy, because it cannot reach this machine's loopback address.

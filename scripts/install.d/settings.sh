@@ -51,6 +51,7 @@ choose_address() {
 check_ports() {
   if service_is_running shoal || ! has ss; then return 0; fi
   for default in SHOAL_API_LISTEN=127.0.0.1:7420 SHOAL_MESH_LISTEN=0.0.0.0:7421 SHOAL_PIECES_LISTEN=0.0.0.0:7422 \
+    SHOAL_HTTPS_LISTEN=0.0.0.0:7443 SHOAL_REGISTRY_TLS_LISTEN=0.0.0.0:5443 \
     SHOAL_VOLUMES_LISTEN=0.0.0.0:7424 SHOAL_REGISTRY_LISTEN=127.0.0.1:5000 SHOAL_MIRROR_LISTEN=127.0.0.1:5001; do
     name=${default%%=*}
     listen=$(setting "$name" "${default#*=}")
@@ -66,6 +67,10 @@ check_ports() {
 }
 
 check_network_settings() {
+  case $(setting SHOAL_API_LISTEN 127.0.0.1:7420) in
+    127.* | localhost:* | '[::1]:'*) ;;
+    *) usage_error 'SHOAL_API_LISTEN must be a loopback address such as 127.0.0.1:7420. Other machines use SHOAL_HTTPS_LISTEN' ;;
+  esac
   case $(setting SHOAL_NETWORK on) in
     on) ;;
     off) return 0 ;;
@@ -84,6 +89,15 @@ peer_ports() {
   mesh=$(setting SHOAL_MESH_LISTEN :7421) pieces=$(setting SHOAL_PIECES_LISTEN :7422) volumes=$(setting SHOAL_VOLUMES_LISTEN :7424)
   printf 'TCP %s, %s and %s' "${mesh##*:}" "${pieces##*:}" "${volumes##*:}"
   ! has_network || printf ', UDP %s' "$(tunnel_port)"
+}
+
+# Prints the end of the firewall advice: the ports that clients connect to.
+client_ports() {
+  ports=$(! has_network || echo '80, 443')
+  for listen in "$(setting SHOAL_REGISTRY_TLS_LISTEN :5443)" "$(setting SHOAL_HTTPS_LISTEN :7443)"; do
+    [ "$listen" = off ] || ports=${ports:+$ports, }${listen##*:}
+  done
+  printf '%s' "${ports:+, and TCP $ports from clients}"
 }
 
 host_name() { setting SHOAL_NAME "$(hostname)" | sed 's/\..*//' | tr 'A-Z_' 'a-z-'; }

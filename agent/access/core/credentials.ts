@@ -23,7 +23,9 @@ export function createCredential(
     return refuse('already-exists', detail, [{ pointer: '/id', detail: msg('access.name-taken') }]);
   }
   if (findUser(view, id) !== undefined) return refuse('already-exists', msg('users.name-taken', { name: id }));
-  if (view.list(credentialRecords.prefix()).length >= limits.credentials) {
+  if (
+    view.list(credentialRecords.prefix()).filter(({ value }) => value.hostId === undefined).length >= limits.credentials
+  ) {
     return refuse('conflict', msg('access.too-many-credentials', { max: limits.credentials }));
   }
   const record: CredentialRecord = {

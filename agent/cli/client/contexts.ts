@@ -9,6 +9,8 @@ import { parseName } from '../parse/values.ts';
 export interface Context {
   readonly api: readonly string[];
   readonly tokenFile?: string;
+  /** The only CA that is trusted for these addresses. Default: the CAs that Node.js trusts. */
+  readonly caFile?: string;
 }
 
 /** The user's saved contexts and the name of the default one. */
@@ -52,7 +54,11 @@ function validate(document: unknown): Contexts {
   for (const [name, value] of Object.entries(isMapping(document.contexts) ? document.contexts : {})) {
     const api = isMapping(value) && Array.isArray(value.api) ? value.api.map(String) : [];
     if (!isMapping(value) || api.length === 0) throw new TypeError(`context ${name} has no api addresses`);
-    contexts[name] = { api, ...(typeof value.tokenFile === 'string' ? { tokenFile: value.tokenFile } : {}) };
+    contexts[name] = {
+      api,
+      ...(typeof value.tokenFile === 'string' ? { tokenFile: value.tokenFile } : {}),
+      ...(typeof value.caFile === 'string' ? { caFile: value.caFile } : {}),
+    };
   }
   const current = document.current;
   return { contexts, ...(typeof current === 'string' ? { current } : {}) };
@@ -66,9 +72,18 @@ export async function writeContexts(env: Env, contexts: Contexts): Promise<void>
   writePrivate(contextsPath(env), stringify(contexts));
 }
 
+/** Returns the paths at which the CLI saves a context's token and CA. */
+export function savedFiles(env: Env, context: string): { readonly tokenFile: string; readonly caFile: string } {
+  const name = parseName(context, 'context');
+  return {
+    tokenFile: join(configDirectory(env), 'tokens', name),
+    caFile: join(configDirectory(env), 'ca', `${name}.crt`),
+  };
+}
+
 /** Saves a token in a private file and returns the file's path. */
 export function saveToken(env: Env, context: string, token: string): string {
-  const path = join(configDirectory(env), 'tokens', parseName(context, 'context'));
+  const path = savedFiles(env, context).tokenFile;
   writePrivate(path, `${token}\n`);
   return path;
 }

@@ -1,4 +1,5 @@
-import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
+import type { ClientRequest, IncomingMessage } from 'node:http';
+import type { RequestOptions } from 'node:https';
 import type { Readable } from 'node:stream';
 
 /** Opens a streamed request body. It is called again for each attempt. */
@@ -9,6 +10,7 @@ export interface SendOptions {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | Upload | undefined;
   readonly signal: AbortSignal;
+  readonly ca?: string | undefined;
   readonly connectTimeoutMs: number;
 }
 
@@ -31,7 +33,7 @@ export async function sendRequest(url: URL, options: SendOptions): Promise<Incom
   // Node.js frames the body only for POST and PUT. Without a length, a DELETE body would be read as the next request.
   const length = typeof options.body === 'string' ? { 'content-length': Buffer.byteLength(options.body) } : {};
   const headers = { ...options.headers, ...length };
-  const settings: RequestOptions = { method: options.method, headers, signal: options.signal };
+  const settings: RequestOptions = { method: options.method, headers, signal: options.signal, ca: options.ca };
   return new Promise((resolve, reject) => {
     const outgoing: ClientRequest = request(url, settings);
     const tooSlow = () => outgoing.destroy(Object.assign(new Error('connection timed out'), { code: 'ETIMEDOUT' }));
@@ -41,7 +43,8 @@ export async function sendRequest(url: URL, options: SendOptions): Promise<Incom
       isConnected = true;
       clearTimeout(timer);
     };
-    outgoing.on('socket', (socket) => (socket.connecting ? socket.once('connect', connected) : connected()));
+    const ready = url.protocol === 'https:' ? 'secureConnect' : 'connect';
+    outgoing.on('socket', (socket) => (socket.connecting ? socket.once(ready, connected) : connected()));
     outgoing.on('error', (error) => {
       clearTimeout(timer);
       reject(isConnected ? error : new NotConnectedError(error));

@@ -9,6 +9,8 @@ import { hostSettings, localApiUrl } from './host-settings.ts';
 export interface Target {
   readonly urls: readonly URL[];
   readonly token: string | undefined;
+  /** The pinned CA, in PEM. */
+  readonly ca?: string | undefined;
   /** Where the addresses came from, for `shoal doctor` and error messages. */
   readonly source: string;
 }
@@ -36,6 +38,7 @@ export async function resolveTarget(flags: TargetFlags, env: Env): Promise<Targe
   return {
     urls: parseApiUrls(urls),
     token: readToken(tokenFile ?? chosen?.context.tokenFile),
+    ca: readCa(chosen?.context.caFile),
     source:
       addresses === undefined ? (chosen === undefined ? 'this host' : `context ${chosen.name}`) : 'SHOAL_API or --api',
   };
@@ -63,8 +66,20 @@ export function parseApiUrls(texts: readonly string[]): URL[] {
   });
 }
 
+function readCa(path: string | undefined): string | undefined {
+  if (path === undefined) return undefined;
+  try {
+    const pem = readFileSync(path, 'utf8');
+    // Node.js would fall back to its public CAs.
+    if (pem === '') throw new Error('the file is empty');
+    return pem;
+  } catch (cause) {
+    throw usageError(`cannot read the CA file ${path}: ${systemReason(cause)}`, 'shoal login URL');
+  }
+}
+
 /** Reads the token. A file that the user named must exist, but the default file may be missing. */
-function readToken(file: string | undefined): string | undefined {
+export function readToken(file: string | undefined): string | undefined {
   const path = file ?? DEFAULT_TOKEN_FILE;
   try {
     const token = readFileSync(path, 'utf8').trim();

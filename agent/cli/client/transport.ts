@@ -15,7 +15,6 @@ export const BODY_MAX_BYTES = 64 * 1024 * 1024;
 /** How many times every address is tried before a request fails. */
 const ROUNDS = 3;
 const BACKOFF_MS = 150;
-const SSH_TUNNEL = 'ssh -L 7420:127.0.0.1:7420 HOST';
 
 export interface TransportOptions {
   /** The time limit for one request to one member. For a stream, it covers only the response headers. */
@@ -102,6 +101,8 @@ export class Transport {
     const member = urls[this.#current % urls.length];
     if (member === undefined) throw new CliError(exitCodes.unreachable, 'no API address is configured');
     const url = resolve(member, path);
+    // The WebSocket class has no option for a CA.
+    if (this.target.ca !== undefined) process.getBuiltinModule('node:tls').setDefaultCACertificates([this.target.ca]);
     url.protocol = member.protocol === 'https:' ? 'wss:' : 'ws:';
     return url;
   }
@@ -127,6 +128,7 @@ export class Transport {
         body,
         headers: { ...this.#options.headers, ...headers, ...auth, 'user-agent': 'shoal-cli' },
         signal: AbortSignal.any([signal, deadline.signal]),
+        ca: this.target.ca,
         connectTimeoutMs: Math.min(requestTimeoutMs, this.target.urls.length > 1 ? 2_000 : 10_000),
       });
       trace(`${method} ${url.href} -> ${response.statusCode}`);
@@ -180,8 +182,8 @@ function unreachable(reasons: ReadonlyMap<string, string>, target: Target): CliE
   const lines = [...reasons].map(([origin, reason]) => `${origin}: ${reason}`);
   const next =
     target.source === 'this host'
-      ? `check that the agent is running (systemctl status shoal), or tunnel to another host: ${SSH_TUNNEL}`
-      : `shoal context ls   (agents listen on localhost unless SHOAL_API_LISTEN is set; to tunnel: ${SSH_TUNNEL})`;
+      ? 'check that the agent is running (systemctl status shoal), or use another host: shoal login https://HOST:7443'
+      : 'shoal context ls   (to add a mesh, or to trust its new CA: shoal login https://HOST:7443)';
   const message = 'cannot connect to any member of the mesh';
   const problem = problemOf('host-unreachable', verbatim(`${message}: ${lines.join('; ')}`));
   return new CliError(exitCodes.unreachable, message, { lines, next, problem });

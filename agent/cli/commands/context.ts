@@ -1,7 +1,6 @@
 import { resolve } from 'node:path';
-import { createInterface } from 'node:readline/promises';
-import { Writable } from 'node:stream';
 import type { Command } from 'commander';
+import { ask, canAsk } from '../ask.ts';
 import { usageError } from '../cli-error.ts';
 import { contextNotFound, contextsPath, readContexts, saveToken, writeContexts } from '../client/contexts.ts';
 import { parseApiUrls } from '../client/target.ts';
@@ -57,7 +56,7 @@ async function saveContext(session: Session, flags: AddFlags, args: readonly str
   const name = parseName(positionals(args)[0], 'context');
   const { api, tokenFile } = session.options;
   const { env } = session.io;
-  if (api === undefined) throw usageError('--api is required, for example --api http://HOST:7420,http://HOST2:7420');
+  if (api === undefined) throw usageError('--api is required, for example --api https://HOST:7443,https://HOST2:7443');
   const urls = parseApiUrls(api.split(','));
   const token = tokenFile === undefined ? await askToken(session, flags) : undefined;
   const file = token === undefined ? tokenFile && resolve(tokenFile) : saveToken(env, name, token);
@@ -74,21 +73,16 @@ async function saveContext(session: Session, flags: AddFlags, args: readonly str
   session.done(`context ${name} written to ${contextsPath(env)}`);
   const insecure = urls.find((url) => url.protocol === 'http:' && !/^(127\.|localhost$|\[::1\]$)/.test(url.hostname));
   if (insecure !== undefined)
-    session.info(`warning: the token is sent unencrypted to ${insecure.host}; use a tunnel or a trusted network`);
+    session.info(`warning: the token is sent unencrypted to ${insecure.host}; use shoal login https://HOST:7443`);
   session.suggest('shoal status');
 }
 
 /** Reads the token from stdin or a hidden prompt. It is never an argument, because other users can see those. */
-async function askToken(session: Session, flags: AddFlags): Promise<string | undefined> {
+export async function askToken(session: Session, flags: AddFlags): Promise<string> {
   const { io } = session;
   if (flags.tokenStdin === true) return parseToken(await readInput(io.in, TOKEN_MAX_BYTES));
-  if (io.in.isTTY !== true || !io.err.isTty) throw usageError('--token-file or --token-stdin is required');
-  io.err.write('Token: ');
-  const silent = new Writable({ write: (_chunk, _encoding, done) => done() });
-  const lines = createInterface({ input: io.in, output: silent, terminal: true });
-  const response = await lines.question('', { signal: session.signal }).finally(() => lines.close());
-  io.err.write('\n');
-  return parseToken(response);
+  if (!canAsk(session)) throw usageError('--token-file or --token-stdin is required');
+  return parseToken(await ask(session, 'Token: ', { isHidden: true }));
 }
 
 function parseToken(text: string): string {

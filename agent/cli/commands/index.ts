@@ -24,6 +24,7 @@ import { ingressCommands } from './ingress.ts';
 import { jobCommands } from './job.ts';
 import { keyCommands } from './key.ts';
 import { logForwardCommands } from './log-forward.ts';
+import { loginCommands } from './login.ts';
 import { logsCommands } from './logs.ts';
 import { memberCommands } from './member.ts';
 import { namespaceCommands } from './namespace.ts';
@@ -93,6 +94,7 @@ export const commandModules: readonly CommandModule[] = [
   oidcCommands,
   credentialCommands,
   contextCommands,
+  loginCommands,
   agentCommands,
   doctorCommands,
   completionCommands,

@@ -9,7 +9,7 @@ import { runProgram } from './run-program.ts';
 
 /** Not `latest`, so that a build never replaces an image that a user pushed to the same repository. */
 const TAG = 'compose-build';
-/** The port that the docs suggest for `SHOAL_REGISTRY_TLS_LISTEN`. */
+/** The default port of `SHOAL_REGISTRY_TLS_LISTEN`. */
 const TLS_PORT = 5_443;
 const LOOPBACK = /^(127(\.\d+){3}|localhost|\[::1\])$/;
 /** Variables that would configure the Docker client, or a program that it starts. */
@@ -110,7 +110,7 @@ async function pushImage(session: Session, tag: string, registry: string): Promi
   session.info(`pushing ${tag}`);
   const output = await runProgram(session, 'docker', ['push', '--', tag], {
     failure: `cannot push to the mesh's registry at ${registry}`,
-    next: 'if this machine is not a member: set SHOAL_REGISTRY_TLS_LISTEN on a member, run docker login HOST:PORT with an API token as the password, and pass --registry HOST:PORT',
+    next: 'if this machine is not a member: let Docker trust the CA (shoal login shows how), and run docker login HOST:5443 with an API token as the password',
   });
   const digest = /digest: (sha256:[0-9a-f]{64})/.exec(output)?.[1];
   if (digest === undefined) throw new CliError(exitCodes.failed, `docker push did not report the digest of ${tag}`);

@@ -2,6 +2,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Eviction, MemberRecord } from '../../../protocol/schemas/member.ts';
+import { revokeRootTokens } from '../../access/core/root-tokens.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -47,5 +48,10 @@ export function evictMember(
     at: timestamp(context),
     by: context.actor.id,
   };
-  return { ok: true, writes: [{ key, value: eviction }], body: eviction, primaryKey: key };
+  return {
+    ok: true,
+    writes: [{ key, value: eviction }, ...revokeRootTokens(view, command.hostId)],
+    body: eviction,
+    primaryKey: key,
+  };
 }

@@ -19,6 +19,7 @@ import { TextField } from '../../ui/text-field.tsx';
 import { LostVolumes } from '../volumes/related-volumes.tsx';
 import { CredentialsPanel } from './credentials-panel.tsx';
 import { showSecret } from './show-secret.tsx';
+import { TrustPanels } from './trust-panels.tsx';
 
 const HOUR_MS = 3_600_000;
 const HOURS_MAX = 8_760;
@@ -60,6 +61,7 @@ export function AccessScreen() {
             </Panel>
           )}
         </ResourceView>
+        <TrustPanels />
       </div>
     </>
   );

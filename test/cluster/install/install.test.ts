@@ -85,6 +85,9 @@ describe('install.sh', () => {
     output = await first.run('./install.sh', '--network-range', '10.32.0.0/12');
     expect(printed(output, 'firewall')).toContain('TCP 7421, 7422 and 7424, UDP 7423');
     expect(printed(output, 'API')).toBe('http://127.0.0.1:7420');
+    expect(printed(output, 'console')).toMatch(/^https:\/\/[\d.]+:7443\/$/);
+    expect(printed(output, 'CA')).toMatch(/^sha256:[0-9a-f]{64}$/);
+    expect(printed(output, 'first admin')).toContain(`${printed(output, 'console')}#`);
     expect(printed(output, 'admin token')).toBe(ADMIN_TOKEN);
     expect(await membersSeenBy(first)).toEqual(['h1 alive']);
     for (const secret of [ADMIN_TOKEN, '/etc/shoal/env'])
@@ -191,8 +194,7 @@ describe('install.sh', () => {
     const refusal = await second.fails(`echo ${SECRET} | ./install.sh --join`);
     expect(refusal).toMatchObject({ code: 1, stderr: expect.stringContaining('cannot join the mesh') });
 
-    expect(await second.sh(printed(output, 'there:'))).toContain(`copy it to ${ADMIN_TOKEN}`);
-    await copyFile(first.path(ADMIN_TOKEN), second.path(ADMIN_TOKEN));
+    expect(printed(await second.sh(printed(output, 'there:')), 'CA')).toBe(printed(output, 'CA'));
     for (const machine of [first, second]) {
       await waitFor(
         'both to see each other',
@@ -209,7 +211,6 @@ describe('install.sh', () => {
     await copyFile(first.path('/srv/shoal/rejoin.token'), second.path('/srv/shoal/rejoin.token'));
     await second.sh('./install.sh uninstall --yes && rm -r /var/lib/shoal');
     await second.sh('SHOAL_TOKEN_FILE=rejoin.token ./install.sh --join');
-    await copyFile(first.path(ADMIN_TOKEN), second.path(ADMIN_TOKEN));
     await waitFor('both to see each other', async () => {
       const members = await membersSeenBy(first);
       return members.includes('h1 alive') && members.includes('h2 alive');

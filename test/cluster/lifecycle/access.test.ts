@@ -104,11 +104,7 @@ describe('an API token in a mesh of three hosts', () => {
     own.close();
   });
 
-  it('of the last admin cannot be deleted, and tokens survive a restart of all agents', async () => {
-    for (const host of hosts) {
-      const { status, body } = await host.api('DELETE', '/v1/credentials/admin');
-      expect([status, body]).toMatchObject([409, { code: 'conflict' }]);
-    }
+  it('survives a restart of all agents', async () => {
     const token = await newToken(3, 'late', 'guest');
     for (const { name } of hosts) await cluster.script('kill', name, 'agent');
     for (const { name } of hosts) await cluster.script('start', name, 'agent');
@@ -116,7 +112,7 @@ describe('an API token in a mesh of three hosts', () => {
       const responses = await Promise.allSettled([statuses(token), itemsOf(cluster.host(2), '/v1/credentials')]);
       const [allowed, listed] = responses;
       if (allowed.status === 'rejected' || listed.status === 'rejected') return false;
-      return allowed.value.every((one) => one === 200) && listed.value.length === 3;
+      return allowed.value.every((one) => one === 200) && listed.value.length === 2 + hosts.length; // root has one on each host
     });
   });
 });

@@ -11,6 +11,7 @@ import { initMesh } from '../../../agent/daemon/enrol.ts';
 import { type Agent, startAgent } from '../../../agent/daemon/start.ts';
 import type { MeshAuthority } from '../../../protocol/schemas/certificate.ts';
 import { waitFor } from '../../framework/wait.ts';
+import { shoal } from '../../unit/cli/io-fake.ts';
 
 // One real agent without Docker. The tests run in order.
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
@@ -100,9 +101,26 @@ it("the console's name is served with the mesh's CA, and then with an uploaded c
   await bothServe();
 });
 
-it('a new CA is served without a restart', async () => {
-  const old = authority;
-  authority = await call('POST', 'ca/replacements');
+const cli = (line: string, input = '') => shoal('', line.split(' '), { env: { HOME: root }, input });
+
+it('shoal login needs the right fingerprint, and pins the CA', async () => {
+  const login = `login ${api} --token-stdin`;
+  expect(await cli(login, token)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining(authority.fingerprint),
+  });
+  expect((await cli(`${login} --ca-fingerprint sha256:00`, token)).stderr).toContain('does not match');
+  expect((await cli('login http://h1:7420')).stderr).toContain('only for localhost');
+  expect((await cli(`${login} --ca-fingerprint ${authority.fingerprint}`, token)).stderr).toContain(
+    'signed in as admin',
+  );
+  expect((await cli('whoami')).stdout).toContain('admin');
+});
+
+it('a new CA is served without a restart, and a client must confirm it', async () => {
+  authority = JSON.parse((await cli('key rotate --ca --yes --json')).stdout).ca;
   await bothServe();
-  expect(await status(`${api}/livez`, { ca: old.certPem })).toContain('self-signed');
+  expect((await cli(`login ${api} --token-stdin`, token)).stderr).toContain('not the pinned one');
+  expect((await cli('logout')).stderr).toContain('signed out');
+  expect(JSON.parse((await cli('context ls --json')).stdout)).toEqual([]);
 });

@@ -44,8 +44,8 @@ async function stop(...names: string[]): Promise<void> {
   for (const name of names) await agents.get(name)?.stop();
 }
 
-async function send(machine: number, path: string, method = 'GET', body = {}): Promise<Response> {
-  const token = (await readFile(join(root, 'a/admin.token'), 'utf8')).trim();
+async function send(machine: number, path: string, method = 'GET', body = {}, as = 'a'): Promise<Response> {
+  const token = (await readFile(join(root, as, 'admin.token'), 'utf8')).trim();
   const headers = { authorization: `Bearer ${token}`, connection: 'close', 'content-type': 'application/json' };
   return fetch(`http://${ip(machine)}:17420/v1/${path}`, {
     method,
@@ -132,6 +132,28 @@ it('without a reachable peer, a damaged database stops the agent and stays in pl
   await rm(join(root, 'a/store/CURRENT'));
   await expect(start('a', 11)).rejects.toThrow(new RegExp(`damaged.*${ip(12)}:17421.*SHOAL_PEERS`));
   expect(existsSync(join(root, 'a/store'))).toBe(true);
+});
+
+it('root has its own token on every host, until that host is evicted', { timeout: TEST_MS }, async () => {
+  await initMesh(configOf('c', 21));
+  await start('c', 21);
+  const invited = await call(21, 'tokens', 'POST', { maxUses: 1, expiresInMs: 600_000 }, 'c');
+  await joinMesh(configOf('d', 22), JSON.parse(invited).token);
+  await start('d', 22);
+  await waitFor(
+    'the token to replicate',
+    async () => (await call(21, 'me', 'GET', {}, 'd')).includes('root-d'),
+    TEST_MS,
+  );
+  await waitFor(
+    'the eviction',
+    async () => {
+      await call(22, `members/${agents.get('c')?.hostId}`, 'DELETE', {}, 'd');
+      return !(await send(22, 'me', 'GET', {}, 'c')).ok;
+    },
+    TEST_MS,
+  );
+  expect(await call(22, 'me', 'GET', {}, 'd')).toContain('root-d');
 });
 
 it('a failed join names the address and port, and does not blame the token', async () => {

@@ -375,7 +375,7 @@ describe('exit codes', () => {
     const { exitCode, stderr } = await shoal(`http://127.0.0.1:${port}`, ['ps']);
     expect(exitCode).toBe(5);
     expect(stderr).toContain(`127.0.0.1:${port}: connection refused`);
-    expect(stderr).toMatch(/next: .*SHOAL_API_LISTEN.*ssh -L/);
+    expect(stderr).toMatch(/next: .*shoal login https/);
     const { stdout } = await shoal(`http://127.0.0.1:${port}`, ['ps', '--json']);
     expect(JSON.parse(stdout)).toMatchObject({ code: 'host-unreachable', detail: expect.stringContaining('refused') });
   });
