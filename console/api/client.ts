@@ -10,7 +10,7 @@ import {
 import { noteServerTime } from '../store/clock.ts';
 import { forgetToken, token } from '../store/session.ts';
 import { t } from '../text/text.ts';
-import { ApiProblem, isProblem, unexpectedResponse, unreachable } from './problem.ts';
+import { ApiProblem, isProblem, problemOf, unexpectedResponse, unreachable } from './problem.ts';
 
 /** Default request timeout. It is longer than the 30 s after which the agent itself times out a command. */
 const TIMEOUT_MS = 40_000;
@@ -40,6 +40,7 @@ export async function send(name: RouteName, request: UntypedRequest & RequestOpt
   const { signal, headers, timeoutMs = TIMEOUT_MS } = request;
   const http = buildRequest(name, request);
   const timeout = AbortSignal.timeout(timeoutMs);
+  const sentToken = token.peek();
   let response: Response;
   try {
     response = await fetch(http.path, {
@@ -56,7 +57,10 @@ export async function send(name: RouteName, request: UntypedRequest & RequestOpt
   }
   noteServerTime(response.headers.get('date'));
   if (response.ok) return response;
-  throw await problemIn(response);
+  const problem = await problemIn(response);
+  // A late response to an earlier session must not end the current one.
+  if (problemOf(problem).code === 'unauthenticated' && token.peek() === sentToken) forgetToken();
+  throw problem;
 }
 
 function headersOf({ body, hasIdempotencyKey }: HttpRequest): Record<string, string> {
@@ -77,6 +81,5 @@ export function newKey(): string {
 async function problemIn(response: Response): Promise<ApiProblem> {
   const body: unknown = await response.json().catch(() => undefined);
   if (!isProblem(body)) return unexpectedResponse(response.status);
-  if (response.status === 401) forgetToken();
   return new ApiProblem(body);
 }

@@ -4,6 +4,7 @@ import { route } from '../store/router.ts';
 import { token } from '../store/session.ts';
 import { t } from '../text/text.ts';
 import { closeDialog, DialogOutlet } from '../ui/dialog.tsx';
+import { lazy } from '../ui/lazy.tsx';
 import { closeMenu, MenuOutlet } from '../ui/menu.tsx';
 import { Banners } from './banners.tsx';
 import { Header } from './header.tsx';
@@ -12,8 +13,12 @@ import { Screen } from './screen.tsx';
 import { registerShortcuts } from './shortcuts.tsx';
 import { SignIn } from './sign-in.tsx';
 
+const AcceptInvitation = lazy(async () => (await import('../screens/users/accept-invitation.tsx')).AcceptInvitation);
+
 /** The root component. It shows the sign-in form, or the layout with the screen that the URL selects. */
 export function Console() {
+  const [noun] = route.value.parts;
+  if (noun === 'invite' || noun === 'reset') return <AcceptInvitation />;
   return token.value === undefined ? <SignIn /> : <Layout />;
 }
 

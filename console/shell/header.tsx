@@ -1,8 +1,8 @@
+import { endSession } from '../api/sign-in.ts';
 import { formatElapsed } from '../format/time.ts';
 import { liveness, servedBy } from '../store/changes.ts';
 import { nowMs } from '../store/clock.ts';
 import { me } from '../store/permissions.ts';
-import { signOut } from '../store/session.ts';
 import { t } from '../text/text.ts';
 import { Icon } from '../ui/icon.tsx';
 import { Badge } from '../ui/status.tsx';
@@ -63,7 +63,7 @@ export function Header() {
         class="quiet icon-only"
         title={t('shell.signOut')}
         aria-label={t('shell.signOut')}
-        onClick={signOut}
+        onClick={endSession}
       >
         <Icon name="leave" />
       </button>

@@ -18,7 +18,9 @@ const screens = [
   'operations',
   'events',
   'teams',
+  'users',
   'access',
+  'account',
 ] as const satisfies readonly IconName[];
 
 /** The main navigation, with a count of the running operations. */

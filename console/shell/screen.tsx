@@ -7,6 +7,7 @@ import { Empty } from '../ui/panel.tsx';
 
 // These screens are loaded on first use, to keep the first load within its size budget.
 const AccessScreen = lazy(async () => (await import('../screens/access/access.tsx')).AccessScreen);
+const AccountScreen = lazy(async () => (await import('../screens/users/account.tsx')).AccountScreen);
 const AppScreen = lazy(async () => (await import('../screens/apps/app.tsx')).AppScreen);
 const AppsScreen = lazy(async () => (await import('../screens/apps/apps.tsx')).AppsScreen);
 const ContainerScreen = lazy(async () => (await import('../screens/containers/container.tsx')).ContainerScreen);
@@ -28,6 +29,7 @@ const StacksScreen = lazy(async () => (await import('../screens/stacks/stacks.ts
 const TeamScreen = lazy(async () => (await import('../screens/teams/team.tsx')).TeamScreen);
 const TeamsScreen = lazy(async () => (await import('../screens/teams/teams.tsx')).TeamsScreen);
 const TopologyScreen = lazy(async () => (await import('../screens/topology/topology.tsx')).TopologyScreen);
+const UsersScreen = lazy(async () => (await import('../screens/users/users.tsx')).UsersScreen);
 const VolumeScreen = lazy(async () => (await import('../screens/volumes/volume.tsx')).VolumeScreen);
 const VolumesScreen = lazy(async () => (await import('../screens/volumes/volumes.tsx')).VolumesScreen);
 
@@ -79,6 +81,10 @@ export function Screen() {
       return first === undefined ? <OperationsScreen /> : <OperationScreen key={first} id={first} />;
     case 'events':
       return <EventsScreen />;
+    case 'users':
+      return <UsersScreen />;
+    case 'account':
+      return <AccountScreen />;
     case 'access':
       return <AccessScreen />;
     default:

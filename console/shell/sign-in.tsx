@@ -1,67 +1,67 @@
-import { useState } from 'preact/hooks';
-import type { Problem } from '../../protocol/schemas/common.ts';
-import { problemOf } from '../api/problem.ts';
-import { signInWith } from '../api/sign-in.ts';
+import { useEffect, useState } from 'preact/hooks';
+import { call } from '../api/client.ts';
+import { finishOidc, isOidcCallback, signInWith, signInWithPassword, startOidc } from '../api/sign-in.ts';
 import { wasRefused } from '../store/session.ts';
 import { t } from '../text/text.ts';
-import { Field } from '../ui/field.tsx';
-import { ProblemBox } from '../ui/problem-box.tsx';
-import { LanguageChoice, ThemeChoice } from './preferences.tsx';
+import { TextField } from '../ui/text-field.tsx';
+import { SignInForm, useAttempt } from './sign-in-form.tsx';
 
-/** The sign-in form, which asks for an API token. */
+const METHOD_KEY = 'shoal-sign-in-method';
+
+/** The sign-in form. It asks for a password or an API token, whichever was chosen last, and offers single sign-on. */
 export function SignIn() {
-  const [value, setValue] = useState('');
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<Problem>();
-  const submit = async (event: Event): Promise<void> => {
-    event.preventDefault();
-    setBusy(true);
-    setProblem(undefined);
-    try {
-      await signInWith(value.trim());
-    } catch (error) {
-      setProblem(problemOf(error));
-    } finally {
-      setBusy(false);
-    }
+  const [isToken, setIsToken] = useState(localStorage.getItem(METHOD_KEY) === 'token');
+  const [hasOidc, setHasOidc] = useState(false);
+  const [user, setUser] = useState('');
+  const [secret, setSecret] = useState('');
+  const attempt = useAttempt();
+  useEffect(() => {
+    if (isOidcCallback()) attempt.run(finishOidc);
+    call('getSignInMethods').then(
+      (methods) => setHasOidc(methods.hasOidc),
+      () => setHasOidc(false),
+    );
+  }, []);
+  const switchMethod = (): void => {
+    localStorage.setItem(METHOD_KEY, isToken ? 'password' : 'token');
+    setIsToken(!isToken);
+    setSecret('');
   };
   return (
-    <main class="sign-in">
-      <form class="stack" onSubmit={(event) => void submit(event)}>
-        <div class="row spread">
-          <span class="brand">
-            <img src="./icon.svg" alt="" />
-            Shoal
-          </span>
-          <span class="row">
-            <LanguageChoice />
-            <ThemeChoice />
-          </span>
-        </div>
-        <h1>{t('signIn.title')}</h1>
-        {wasRefused.value && problem === undefined && <p class="note">{t('signIn.again')}</p>}
-        <Field label={t('signIn.token')} hint={t('signIn.hint')}>
-          {(inputProps) => (
-            <input
-              {...inputProps}
-              type="password"
-              autocomplete="current-password"
-              name="token"
-              spellcheck={false}
-              value={value}
-              required
-              onInput={({ currentTarget }) => setValue(currentTarget.value)}
-            />
+    <SignInForm
+      title={t('signIn.title')}
+      action={t('signIn.action')}
+      attempt={attempt}
+      canSubmit={secret !== '' && (isToken || user !== '')}
+      onSubmit={() => (isToken ? signInWith(secret.trim()) : signInWithPassword(user.trim(), secret))}
+      footer={
+        <>
+          {hasOidc && (
+            <button type="button" disabled={attempt.isBusy} onClick={() => attempt.run(startOidc)}>
+              {t('signIn.oidc')}
+            </button>
           )}
-        </Field>
-        {problem !== undefined && <ProblemBox problem={problem} />}
-        <button type="submit" class="primary" disabled={isBusy || value.trim() === ''}>
-          {isBusy ? t('state.working') : t('signIn.action')}
-        </button>
-        <p class="muted small">
-          {t('signIn.where')} <code>/var/lib/shoal/admin.token</code>
-        </p>
-      </form>
-    </main>
+          <button type="button" class="quiet" onClick={switchMethod}>
+            {t(isToken ? 'signIn.usePassword' : 'signIn.useToken')}
+          </button>
+          <p class="muted small">
+            {t('signIn.where')} <code>sudo shoal user invite</code>
+          </p>
+        </>
+      }
+    >
+      {wasRefused.value && attempt.problem === undefined && (
+        <p class="note">{t(isToken ? 'signIn.again' : 'signIn.ended')}</p>
+      )}
+      {!isToken && <TextField label={t('signIn.user')} autocomplete="username" value={user} onText={setUser} />}
+      <TextField
+        label={t(isToken ? 'signIn.token' : 'signIn.password')}
+        hint={isToken ? t('signIn.hint') : undefined}
+        isSecret
+        autocomplete="current-password"
+        value={secret}
+        onText={setSecret}
+      />
+    </SignInForm>
   );
 }

@@ -10,13 +10,15 @@ interface TextFieldProps {
   /** With more than one row, the field is a text area. */
   readonly rows?: number;
   readonly isSecret?: boolean;
+  /** Lets a password manager fill in the field. */
+  readonly autocomplete?: 'username' | 'current-password';
   readonly isReadOnly?: boolean;
   readonly isWide?: boolean;
 }
 
 /** A labelled text input or text area. */
 export function TextField({ label, hint, error, value, onText, isWide = false, ...more }: TextFieldProps) {
-  const { placeholder, rows = 1, isSecret, isReadOnly } = more;
+  const { placeholder, rows = 1, isSecret, isReadOnly, autocomplete = isSecret ? 'new-password' : 'off' } = more;
   return (
     <Field label={label} hint={hint} error={error} isWide={isWide}>
       {(inputProps) =>
@@ -32,7 +34,7 @@ export function TextField({ label, hint, error, value, onText, isWide = false, .
         ) : (
           <input
             {...inputProps}
-            {...(isSecret ? ({ type: 'password', autocomplete: 'new-password' } as const) : { autocomplete: 'off' })}
+            {...(isSecret ? ({ type: 'password', autocomplete } as const) : { autocomplete })}
             value={value}
             placeholder={placeholder}
             readOnly={isReadOnly}

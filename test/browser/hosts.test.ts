@@ -29,6 +29,7 @@ afterAll(async () => {
 
 it('rejects a wrong token with a reason, and signs in with the right one', async () => {
   await page.goto(proxy.url);
+  await page.getByText('Use an API token').click();
   await page.getByLabel('API token').fill('shoal_wrong');
   await page.getByRole('button', { name: 'Sign in' }).click();
   await page.getByRole('alert').getByText('unauthenticated').waitFor();

@@ -35,6 +35,8 @@ export async function openPage(
 /** Signs in through the login form. */
 export async function signIn(page: Page, url: string, token: string): Promise<void> {
   await page.goto(url);
+  await page.getByRole('button', { name: 'Sign in' }).waitFor();
+  if (await page.getByLabel('API token').isHidden()) await page.getByText('Use an API token').click();
   await page.getByLabel('API token').fill(token);
   await page.getByRole('button', { name: 'Sign in' }).click();
   await page.getByText('live', { exact: true }).waitFor();

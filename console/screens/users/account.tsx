@@ -1,0 +1,67 @@
+import { useState } from 'preact/hooks';
+import { call } from '../../api/client.ts';
+import { me } from '../../store/permissions.ts';
+import { t } from '../../text/text.ts';
+import { userText } from '../../text/user-text.ts';
+import { ActionDialog } from '../../ui/dialog.tsx';
+import { Empty, Facts, PageHead, Panel } from '../../ui/panel.tsx';
+import { TextField } from '../../ui/text-field.tsx';
+import { DialogButton, useNewPassword } from './parts.tsx';
+import { TokensPanel } from './tokens-panel.tsx';
+
+/** Shows who is signed in, with their password and tokens. */
+export function AccountScreen() {
+  if (me.value === undefined) return <Empty title={t('state.loading')} />;
+  const { id, role, teams = [], signedInWith } = me.value;
+  return (
+    <>
+      <PageHead
+        title={t('nav.account')}
+        actions={
+          signedInWith === 'password' && (
+            <DialogButton label={userText('changePassword')}>
+              <ChangePassword />
+            </DialogButton>
+          )
+        }
+      />
+      <div class="stack">
+        <Panel title={id}>
+          <Facts
+            facts={[
+              [userText('meshRole'), userText(role)],
+              [
+                userText('teams'),
+                teams.map((each) => `${each.team} (${userText(each.role)})`).join(', ') || userText('none'),
+              ],
+            ]}
+          />
+        </Panel>
+        <TokensPanel />
+      </div>
+    </>
+  );
+}
+
+function ChangePassword() {
+  const [currentPassword, setCurrentPassword] = useState('');
+  const { password, fields, isValid } = useNewPassword();
+  return (
+    <ActionDialog
+      title={userText('changePassword')}
+      action={t('action.save')}
+      canSubmit={isValid}
+      onSubmit={() => call('changePassword', { body: { currentPassword, password } })}
+    >
+      <p>{userText('changePasswordDescription')}</p>
+      <TextField
+        label={userText('currentPassword')}
+        isSecret
+        autocomplete="current-password"
+        value={currentPassword}
+        onText={setCurrentPassword}
+      />
+      {fields}
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,101 @@
+import { useState } from 'preact/hooks';
+import type { Role } from '../../../protocol/schemas/credential.ts';
+import type { TeamRole } from '../../../protocol/schemas/team.ts';
+import type { CreatedInvitation, Invitation } from '../../../protocol/schemas/user.ts';
+import { call } from '../../api/client.ts';
+import { formatDateTime } from '../../format/time.ts';
+import { can, me } from '../../store/permissions.ts';
+import { useList } from '../../store/resource.ts';
+import { language, t } from '../../text/text.ts';
+import { userText } from '../../text/user-text.ts';
+import { ConfirmDialog } from '../../ui/confirm-dialog.tsx';
+import { ActionDialog } from '../../ui/dialog.tsx';
+import { Empty, Panel } from '../../ui/panel.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+import { ChoiceField, TextField } from '../../ui/text-field.tsx';
+import { showSecret } from '../access/show-secret.tsx';
+import { DialogButton, meshRoles, RoleField, teamRoles, useTeamChoices } from './parts.tsx';
+
+/** Shows a new one-time link. */
+export function showLink({ path, expiresAt }: CreatedInvitation): void {
+  const description = userText('linkDescription', { until: formatDateTime(expiresAt, language.value) });
+  showSecret(userText('link'), description, `${location.origin}${path}`);
+}
+
+/** Lists the unused one-time links. */
+export function InvitationsPanel() {
+  const invitations = useList('listInvitations', { topics: ['members'], keyOf: ({ id }) => id });
+  const actions = can('invitation.create') && (
+    <DialogButton label={userText('invite')} tone="primary">
+      <Invite />
+    </DialogButton>
+  );
+  return (
+    <Panel title={userText('invitations')} actions={actions} isFlush>
+      <ResourceView of={invitations}>
+        {(all) =>
+          all.length === 0 ? (
+            <Empty title={userText('noInvitations')} />
+          ) : (
+            <Table caption={userText('invitations')} columns={columns()} items={all} keyOf={({ id }) => id} />
+          )
+        }
+      </ResourceView>
+    </Panel>
+  );
+}
+
+const columns = (): readonly Column<Invitation>[] => [
+  { label: userText('user'), cell: ({ user }) => user ?? userText('anyName') },
+  { label: userText('meshRole'), cell: ({ role }) => userText(role ?? 'resetPassword') },
+  { label: userText('team'), cell: ({ team, teamRole }) => teamRole && `${team} (${userText(teamRole)})` },
+  { label: t('column.by'), cell: ({ createdBy }) => createdBy },
+  { label: userText('expires'), cell: ({ expiresAt }) => formatDateTime(expiresAt, language.value) },
+  {
+    label: t('column.actions'),
+    isActions: true,
+    cell: ({ id }) => (
+      <DialogButton label={t('token.revoke')} tone="danger">
+        <ConfirmDialog
+          title={userText('revokeLinkTitle')}
+          action={t('token.revoke')}
+          description={userText('revokeLinkDescription')}
+          onSubmit={() => call('revokeInvitation', { params: { invitation: id } })}
+        />
+      </DialogButton>
+    ),
+  },
+];
+
+function Invite() {
+  const isMeshAdmin = me.value?.role === 'admin';
+  const teams = [...(isMeshAdmin ? [{ value: '', label: userText('none') }] : []), ...useTeamChoices(true)];
+  const [name, setName] = useState('');
+  const [role, setRole] = useState<Role>('member');
+  const [team = teams[0]?.value ?? '', setTeam] = useState<string>();
+  const [teamRole, setTeamRole] = useState<TeamRole>('developer');
+  const body = { user: name.trim().toLowerCase() || undefined, role, ...(team === '' ? {} : { team, teamRole }) };
+  return (
+    <ActionDialog
+      title={userText('invite')}
+      action={userText('createLink')}
+      onSubmit={() => call('createInvitation', { body }).then(showLink)}
+    >
+      <TextField label={t('signIn.user')} hint={userText('nameHint')} value={name} onText={setName} />
+      {isMeshAdmin && (
+        <RoleField
+          label={userText('meshRole')}
+          hint={userText('meshRoleHint')}
+          roles={meshRoles}
+          value={role}
+          onRole={setRole}
+        />
+      )}
+      <ChoiceField label={userText('team')} choices={teams} value={team} onChoice={setTeam} />
+      {team !== '' && (
+        <RoleField label={userText('teamRole')} roles={teamRoles} value={teamRole} onRole={setTeamRole} />
+      )}
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,135 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import Provider from 'oidc-provider';
+import type { Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { createApi } from '../../agent/daemon/api.ts';
+import { readConsoleFiles } from '../../agent/daemon/console-files.ts';
+import { silentLog } from '../../agent/lib/log.ts';
+import { brokenRules, openBrowser, openPage } from '../framework/browser.ts';
+import { MemoryMesh } from '../framework/memory-mesh.ts';
+
+const ANN = 'ann@example.com';
+const cleanup = new AsyncDisposableStack();
+let mesh: MemoryMesh;
+let url: string;
+let issuer: string;
+let page: Page;
+let errors: string[];
+/** The user who is signed in at the provider. */
+let account = { sub: 'one', email: ANN, email_verified: true };
+
+const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
+const visit = (name: string) => page.getByRole('link', { name, exact: true }).click();
+const checkRules = async (where: string) => expect(await brokenRules(page, where)).toEqual([]);
+
+async function submit(fields: Record<string, string>, button: string): Promise<void> {
+  for (const [label, value] of Object.entries(fields)) await page.getByLabel(label, { exact: true }).fill(value);
+  await checkRules(button);
+  await click(button);
+}
+
+/** Starts a provider that signs `account` in without asking. */
+async function startProvider(): Promise<void> {
+  const server = createServer().listen(0, '127.0.0.1');
+  cleanup.defer(() => server.close().closeAllConnections());
+  await once(server, 'listening');
+  issuer = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const provider = new Provider(issuer, {
+    clients: [{ client_id: 'shoal', client_secret: 'client-secret', redirect_uris: [`${url}/`] }],
+    claims: { email: ['email', 'email_verified'] },
+    pkce: { required: () => true },
+    features: { devInteractions: { enabled: false } },
+    findAccount: (_context, accountId) => ({ accountId, claims: () => account }),
+  });
+  server.on('request', async (request, response) => {
+    if (!request.url?.startsWith('/interaction/')) return provider.callback()(request, response);
+    const login = { accountId: account.sub };
+    const grant = new provider.Grant({ ...login, clientId: 'shoal' });
+    grant.addOIDCScope('openid email');
+    return provider.interactionFinished(request, response, { login, consent: { grantId: await grant.save() } });
+  });
+}
+
+beforeAll(async () => {
+  mesh = await MemoryMesh.start({ hosts: 1 });
+  cleanup.defer(() => mesh.stop());
+  const ticks = setInterval(() => void mesh.clock.advance(20), 20);
+  cleanup.defer(() => clearInterval(ticks));
+  const api = await createApi({ platform: mesh.host(1).platform, log: silentLog, console: await readConsoleFiles() });
+  cleanup.defer(() => api.close());
+  url = await api.listen({ port: 0, host: '127.0.0.1' });
+  await startProvider();
+  ({ page, errors } = await openPage(cleanup.use(await openBrowser())));
+});
+
+afterAll(() => cleanup.disposeAsync());
+
+it('creates an account from a link, changes its password, and signs in with it', async () => {
+  const { token, secretHash } = mesh.host(1).platform.users.newSecret();
+  await mesh.begin(1, { kind: 'invitation.create', role: 'admin', secretHash });
+  const twice = (password: string) => ({ 'New password': password, 'Repeat the password': password });
+  await page.goto(`${url}/#/invite/${token}`);
+  await submit({ 'User name or e-mail': ANN, ...twice('first password') }, 'Create your account');
+  await visit('Account');
+  await click('Change password');
+  await submit({ 'Current password': 'first password', ...twice('second password') }, 'Save');
+  await click('Sign out');
+  await submit({ 'User name or e-mail': ANN, Password: 'first password' }, 'Sign in');
+  await page.getByText('The user name or password is incorrect').waitFor();
+  await submit({ Password: 'second password' }, 'Sign in');
+  await page.getByRole('heading', { name: ANN }).waitFor();
+});
+
+it('shows a new token and a new invitation once', async () => {
+  await click('Create a personal token');
+  await submit({ Name: 'laptop' }, 'Create');
+  await page.getByText(/^shoal_/).waitFor();
+  await click('Close');
+  await page.getByRole('cell', { name: 'laptop' }).waitFor();
+  await checkRules('account');
+  await visit('Users');
+  await click('Invite a user');
+  await submit({ 'User name or e-mail': 'bob' }, 'Create link');
+  await page.getByText(`${url}/#/invite/`).waitFor();
+  await click('Close');
+});
+
+it('identifies a user of the provider by subject, and never by e-mail address', async () => {
+  await click('Configure');
+  await submit(
+    {
+      'Issuer URL': issuer,
+      'Client ID': 'shoal',
+      'Client secret': 'client-secret',
+      'Allowed e-mail domains': 'example.com',
+    },
+    'Save',
+  );
+  await page.getByText(issuer).waitFor();
+  await checkRules('users');
+  await visit('Account');
+  for (const email of [ANN, 'renamed@example.com']) {
+    account = { ...account, email };
+    await click('Sign out');
+    await click('Use single sign-on');
+    await page.getByRole('heading', { name: `${ANN}-` }).waitFor();
+  }
+  expect(
+    mesh
+      .host(1)
+      .platform.users.list()
+      .map(({ role }) => role),
+  ).toEqual(['admin', 'member']);
+});
+
+it('refuses an unverified address, and a callback that this tab did not start', async () => {
+  account = { ...account, email_verified: false };
+  await click('Sign out');
+  await click('Use single sign-on');
+  await page.getByText('no verified e-mail address').waitFor();
+  await page.goto(`${url}/?code=stolen&state=other`);
+  await page.getByText('This sign-in has expired').waitFor();
+  expect(errors).toEqual([]);
+});
