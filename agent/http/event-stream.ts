@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import type { FastifyReply } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
@@ -9,6 +9,7 @@ import type { Authenticator } from './auth.ts';
 
 /** The interval of heartbeat comments. They keep proxies from closing an idle stream, and let each side detect a dead peer. */
 export const HEARTBEAT_MS = 5_000;
+const EXPIRY_CHECK_MS = 2_000;
 const TEXT_BUFFER_BYTES = 64 * 1024;
 
 /** One server-sent event. `data` is written as JSON, on one line. */
@@ -80,8 +81,8 @@ export class EventStream extends Readable {
 /** Tracks a server's open streams, limits their number, and ends them when the server stops. */
 export class EventStreams {
   readonly #platform: Pick<CatalogApi & Authenticator, 'watch' | 'isRevoked'>;
-  /** The open streams and the actor of each. */
-  readonly #open = new Map<EventStream | Readable, Actor | undefined>();
+  /** The open streams and the request of each. */
+  readonly #open = new Map<EventStream | Readable, FastifyRequest>();
   #unwatch: (() => void) | undefined;
   #isClosed = false;
 
@@ -126,14 +127,11 @@ export class EventStreams {
     for (const stream of this.#open.keys()) end(stream);
   }
 
-  /** Tracks a stream until it closes. Ends it when its response closes (at once for HEAD) or when its API token is revoked. */
+  /** Tracks a stream until it closes. Ends it when its response closes (at once for HEAD) or when its permissions change. */
   #track(stream: EventStream | Readable, { raw, request }: FastifyReply): void {
-    this.#open.set(stream, request.actor);
+    this.#open.set(stream, request);
     raw.once('close', () => stream.destroy());
-    this.#unwatch ??= this.#platform.watch((topics) => {
-      if (!topics.has('members')) return;
-      for (const [each, of] of this.#open) if (of !== undefined && this.#platform.isRevoked(of)) end(each);
-    });
+    this.#unwatch ??= this.#watchPermissions();
     stream.once('close', () => {
       this.#open.delete(stream);
       if (this.#open.size > 0) return;
@@ -142,13 +140,29 @@ export class EventStreams {
     });
   }
 
+  #watchPermissions(): () => void {
+    const check = (): void => {
+      for (const [stream, request] of this.#open) {
+        if (request.actor === undefined) continue;
+        if (this.#platform.isRevoked(request.actor) || !request.isPermitted()) end(stream);
+      }
+    };
+    // A token expires without any change to the catalog.
+    const timer = setInterval(check, EXPIRY_CHECK_MS);
+    const unwatch = this.#platform.watch((topics) => topics.has('members') && check());
+    return () => {
+      clearInterval(timer);
+      unwatch();
+    };
+  }
+
   /** Enforces the stream limit, of which guests may use half. Also catches a token that was revoked after authentication. */
   #checkCanOpen(actor: Actor | undefined): void {
     if (this.#isClosed) throw new ShoalError('not-ready', msg('http.stopping'));
     if (actor !== undefined && this.#platform.isRevoked(actor)) {
       throw new ShoalError('unauthenticated', msg('http.token-revoked'));
     }
-    const guests = () => [...this.#open.values()].filter((other) => other?.role === 'guest').length;
+    const guests = () => [...this.#open.values()].filter((other) => other.actor?.role === 'guest').length;
     const isFull =
       this.#open.size >= limits.apiStreams || (actor?.role === 'guest' && guests() >= limits.apiStreams / 2);
     if (!isFull) return;

@@ -1,4 +1,5 @@
 import { linkTo } from '../store/link.ts';
+import { can, me } from '../store/permissions.ts';
 import { useList } from '../store/resource.ts';
 import { route } from '../store/router.ts';
 import { t } from '../text/text.ts';
@@ -23,6 +24,9 @@ const screens = [
   'account',
 ] as const satisfies readonly IconName[];
 
+const isOffered = (screen: (typeof screens)[number]): boolean =>
+  me.value?.role !== 'member' || (screen === 'users' ? can('invitation.create') : screen !== 'access');
+
 /** The main navigation, with a count of the running operations. */
 export function Nav() {
   const [noun = 'overview'] = route.value.parts;
@@ -36,7 +40,7 @@ export function Nav() {
   return (
     <nav ref={row} class="nav" aria-label={t('nav.label')}>
       <ul>
-        {screens.map((screen) => (
+        {screens.filter(isOffered).map((screen) => (
           <li key={screen}>
             <a href={linkTo([screen])} aria-current={screen === current ? 'page' : undefined}>
               <Icon name={screen} />
