@@ -11,8 +11,7 @@ import type { Clock } from '../lib/clock.ts';
 import { claimedIssueTimeMs, hashOf, newApiToken } from './api-token.ts';
 import { credentialView } from './core/credentials.ts';
 import { accessTokenIdOf, idOfHash, tokenActor } from './core/token-actor.ts';
-import { credentialRecords } from './records.ts';
-import { accessTokenRecords } from './user-records.ts';
+import { accessTokenRecords, credentialRecords } from './records.ts';
 
 /** A token of this age may still be on its way to this member. The margin covers clock skew. */
 const NEW_TOKEN_MS = 60_000;

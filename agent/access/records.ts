@@ -1,5 +1,6 @@
 import { CredentialRecord } from '../../protocol/schemas/credential.ts';
 import { Membership, type OwnedKind, Ownership, TeamRecord } from '../../protocol/schemas/team.ts';
+import { AccessTokenRecord, User, UserRemoval } from '../../protocol/schemas/user.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 /** API tokens. Only the hash of a token is stored. */
@@ -35,4 +36,32 @@ export const ownerRecords = defineRecordKind({
   path: (kind: OwnedKind, name: string) => `${kind}/${name}`,
   idOf: ({ kind, name }) => [kind, name] as const,
   topics: ['members'],
+});
+
+/** Read these with `findUser` or `listUsers`, which skip removed users. */
+export const userRecords = defineRecordKind({
+  name: 'users',
+  schema: User,
+  path: (name: string) => name,
+  idOf: (user) => [user.name] as const,
+  topics: ['members'],
+});
+
+/** Marks a user id as removed, forever. A tombstone alone would lose to a later edit on the other side of a partition. */
+export const userRemovalRecords = defineRecordKind({
+  name: 'removedusers',
+  schema: UserRemoval,
+  path: (id: string) => id,
+  topics: ['members'],
+  retention: { isEssential: true },
+});
+
+/** Sessions, personal tokens and robots. They are essential because an admin must be able to sign in to a full catalog. */
+export const accessTokenRecords = defineRecordKind({
+  name: 'accesstokens',
+  schema: AccessTokenRecord,
+  path: (id: string) => id,
+  idOf: (token) => [token.id] as const,
+  topics: ['members'],
+  retention: { isEssential: true },
 });

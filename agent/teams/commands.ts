@@ -1,8 +1,7 @@
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { OwnedKind } from '../../protocol/schemas/team.ts';
-import { membershipRecords, ownerRecords, teamRecords } from '../access/records.ts';
-import { userRecords } from '../access/user-records.ts';
+import { membershipRecords, ownerRecords, teamRecords, userRecords } from '../access/records.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource, type Resource } from '../catalog/core/permission.ts';
 import { onCluster, onHost } from '../hosts/commands.ts';

@@ -1,7 +1,12 @@
 import type { HostId } from '../../protocol/ids.ts';
 import type { AccessServices } from '../access/index.ts';
-import { credentialRecords, membershipRecords, ownerRecords } from '../access/records.ts';
-import { accessTokenRecords, userRecords } from '../access/user-records.ts';
+import {
+  accessTokenRecords,
+  credentialRecords,
+  membershipRecords,
+  ownerRecords,
+  userRecords,
+} from '../access/records.ts';
 import { groupRecords } from '../apps/records.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';

@@ -1,6 +1,5 @@
 import { msg } from '../../protocol/messages/message.ts';
-import { credentialRecords, teamRecords } from '../access/records.ts';
-import { accessTokenRecords, userRecords } from '../access/user-records.ts';
+import { accessTokenRecords, credentialRecords, teamRecords, userRecords } from '../access/records.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource, type Resource } from '../catalog/core/permission.ts';
 import { createPersonalToken, createRobot } from './core/access-tokens.ts';

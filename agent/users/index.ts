@@ -1,4 +1,4 @@
-import { accessTokenRecords, userRecords, userRemovalRecords } from '../access/user-records.ts';
+import { accessTokenRecords, userRecords, userRemovalRecords } from '../access/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { Clock } from '../lib/clock.ts';

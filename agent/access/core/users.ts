@@ -2,8 +2,7 @@ import type { Membership, RoleInTeam } from '../../../protocol/schemas/team.ts';
 import type { User } from '../../../protocol/schemas/user.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-import { membershipRecords } from '../records.ts';
-import { userRecords, userRemovalRecords } from '../user-records.ts';
+import { membershipRecords, userRecords, userRemovalRecords } from '../records.ts';
 
 /** Returns the user with this name, unless that user was removed. */
 export function findUser(view: CatalogView, name: string): User | undefined {

@@ -2,7 +2,7 @@ import type { StackOperationRecord } from '../../../protocol/schemas/operation.t
 import { may, ownerOf } from '../../access/core/access.ts';
 import { tokenActor } from '../../access/core/token-actor.ts';
 import { findUser, userActor } from '../../access/core/users.ts';
-import { accessTokenRecords } from '../../access/user-records.ts';
+import { accessTokenRecords } from '../../access/records.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 

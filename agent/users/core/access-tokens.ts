@@ -4,7 +4,7 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { AccessToken, AccessTokenRecord } from '../../../protocol/schemas/user.ts';
 import { may } from '../../access/core/access.ts';
 import { accessTokenIdOf, isInEffect } from '../../access/core/token-actor.ts';
-import { accessTokenRecords } from '../../access/user-records.ts';
+import { accessTokenRecords } from '../../access/records.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { expiredTokens } from './sessions.ts';

@@ -5,8 +5,7 @@ import type { Invitation, InvitationRecord, User } from '../../../protocol/schem
 import { may } from '../../access/core/access.ts';
 import { isInEffect } from '../../access/core/token-actor.ts';
 import { findUser, userActor } from '../../access/core/users.ts';
-import { membershipRecords } from '../../access/records.ts';
-import { accessTokenRecords } from '../../access/user-records.ts';
+import { accessTokenRecords, membershipRecords } from '../../access/records.ts';
 import type { Actor, Resource } from '../../catalog/core/permission.ts';
 import { type CatalogView, type DecideContext, refuse, type Verdict, type Write } from '../../catalog/core/verdict.ts';
 import { invitationRecords, passwordRecords } from '../records.ts';

@@ -3,7 +3,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { AccessTokenRecord, User } from '../../../protocol/schemas/user.ts';
 import { findUser, listUsers } from '../../access/core/users.ts';
-import { accessTokenRecords } from '../../access/user-records.ts';
+import { accessTokenRecords } from '../../access/records.ts';
 import { type CatalogView, type DecideContext, refuse, type Verdict, type Write } from '../../catalog/core/verdict.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { invitationRecords, passwordRecords } from '../records.ts';

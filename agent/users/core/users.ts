@@ -4,8 +4,14 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { User } from '../../../protocol/schemas/user.ts';
 import { idOfHash } from '../../access/core/token-actor.ts';
 import { findUser, listUsers } from '../../access/core/users.ts';
-import { credentialRecords, membershipRecords, teamRecords } from '../../access/records.ts';
-import { accessTokenRecords, userRecords, userRemovalRecords } from '../../access/user-records.ts';
+import {
+  accessTokenRecords,
+  credentialRecords,
+  membershipRecords,
+  teamRecords,
+  userRecords,
+  userRemovalRecords,
+} from '../../access/records.ts';
 import {
   type CatalogView,
   type DecideContext,

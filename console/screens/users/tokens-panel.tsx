@@ -87,7 +87,7 @@ function NewToken({ isRobot }: { readonly isRobot: boolean }) {
   const teams = [...(isRobot ? [] : [{ value: '', label: userText('allTeams') }]), ...useTeamChoices(isRobot)];
   const [name, setName] = useState('');
   const [team = teams[0]?.value ?? '', setTeam] = useState<string>();
-  const [role, setRole] = useState<TeamRole>('developer');
+  const [role, setRole] = useState<TeamRole>(isRobot ? 'developer' : 'admin');
   const [isRegistryOnly, setRegistryOnly] = useState(false);
   const [days, setDays] = useState('90');
   const onSubmit = async (): Promise<void> => {
