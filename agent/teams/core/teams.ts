@@ -113,7 +113,10 @@ export function putMember(
   const record = view.get(teamRecords.key(team));
   if (record === undefined) return noSuchTeam(team);
   const userId = findUser(view, user)?.id;
-  if (userId === undefined) return refuse('not-found', msg('users.not-found', { name: user }));
+  if (userId === undefined)
+    return refuse('not-found', msg('users.not-found', { name: user }), [
+      { pointer: '/user', detail: msg('apps.field-not-found') },
+    ]);
   const key = membershipRecords.key(user, team);
   const before = view.get(key);
   const { membersPerTeam, teamsPerUser } = teamLimits;
