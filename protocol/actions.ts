@@ -6,6 +6,8 @@ const plainActions = [
   'config.read',
   'image.pull',
   'shell.open',
+  'audit.read',
+  'audit.verify',
   'recording.read',
   'recording.delete',
   'snapshot.export',

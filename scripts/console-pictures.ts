@@ -63,6 +63,7 @@ const screens: Readonly<Record<string, string>> = {
   quotas: '#/quotas',
   operations: '#/operations',
   events: '#/events',
+  audit: '#/audit',
   access: '#/access',
 };
 

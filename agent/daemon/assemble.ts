@@ -1,6 +1,7 @@
 import { createAccessModule } from '../access/index.ts';
 import type { VolumePlacement } from '../apps/core/deploy/version-volumes.ts';
 import { createAppsModule } from '../apps/index.ts';
+import { createAuditModule } from '../audit/index.ts';
 import { createAutoscalingModule } from '../autoscaling/index.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { type CatalogModuleDeps, createCatalogModule } from '../catalog/index.ts';
@@ -100,6 +101,7 @@ export function assemble(adapters: Adapters): Services {
     .add(createHostsModule)
     .add(createOperationsModule)
     .add(createKeysModule)
+    .add(createAuditModule)
     .add((deps) => createRuntimeModule({ ...deps, ...upcalls }))
     .add(createAppsModule)
     .add(createSecretsModule)

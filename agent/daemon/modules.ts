@@ -1,5 +1,6 @@
 import { accessModule } from '../access/index.ts';
 import { appsModule } from '../apps/index.ts';
+import { auditModule } from '../audit/index.ts';
 import { autoscalingModule } from '../autoscaling/index.ts';
 import { type CommandDefinition, CommandTable } from '../catalog/core/command.ts';
 import { type AnyRecordKind, retentionRulesOf } from '../catalog/core/record-kind.ts';
@@ -44,6 +45,7 @@ const modules: readonly ModuleDeclaration[] = [
   hostsModule,
   operationsModule,
   keysModule,
+  auditModule,
   runtimeModule,
   appsModule,
   secretsModule,

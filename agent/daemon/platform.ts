@@ -1,5 +1,6 @@
 import type { AccessApi } from '../access/api.ts';
 import type { AppsApi } from '../apps/api.ts';
+import type { AuditApi } from '../audit/api.ts';
 import type { AutoscalingApi } from '../autoscaling/api.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { CertificatesApi } from '../certificates/api.ts';
@@ -32,6 +33,7 @@ export interface Platform
     HostsApi,
     OperationsApi,
     KeysApi,
+    AuditApi,
     AppsApi,
     SecretsApi,
     ImagesApi,

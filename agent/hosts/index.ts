@@ -90,6 +90,7 @@ export function createHostsModule(base: HostsModuleDeps) {
       view,
       hostChanges,
       hostsApi: api,
+      joinAttempts: join.attempts,
       recovery: new RecoveryService(deps),
       losses: new HostLoss(base.watchers, view),
     },

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { ShoalError } from '../../protocol/errors.ts';
+import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
@@ -11,6 +11,7 @@ import type { CommandService } from '../catalog/command-service.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
+import { Emitter } from '../lib/emitter.ts';
 import type { Log } from '../lib/log.ts';
 import { joinReplyCodec, joinRequestCodec } from '../mesh/codec/join.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
@@ -33,13 +34,20 @@ export interface JoinServiceDeps {
   readonly meshKey: Uint8Array | undefined;
 }
 
+/** A host's attempt to join through this member. `code` is set if it was refused. */
+interface JoinAttempt extends Pick<AdmitCommand, 'tokenId' | 'hostId' | 'name'> {
+  readonly source: string | undefined;
+  readonly code?: ErrorCode;
+}
+
 /** Admits hosts that present a valid join token. Any member can serve a join, and the token's steward counts its uses. */
 export class JoinService {
+  readonly attempts = new Emitter<[JoinAttempt]>();
   readonly #deps: JoinServiceDeps;
 
   constructor(deps: JoinServiceDeps) {
     this.#deps = deps;
-    deps.transport.handleJoin((from, body, signal) => this.#join(from, body, signal));
+    deps.transport.handleJoin((...request) => this.#join(...request));
   }
 
   /** Returns whether non-members may connect. A used-up token keeps joins open, so that its holder gets a clear error. */
@@ -48,7 +56,7 @@ export class JoinService {
     return catalog.list(tokenRecords.prefix()).some(({ value }) => isTokenValid(value, clock.nowMs()));
   }
 
-  async #join(from: HostId, body: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
+  async #join(from: HostId, body: Uint8Array, signal: AbortSignal, source?: string): Promise<Uint8Array> {
     const { commands, commandTable, meshId, events, log } = this.#deps;
     const request = joinRequestCodec.decode(body);
     if (request.protocolVersion < PROTOCOL_VERSION_MIN || request.protocolVersion > PROTOCOL_VERSION + 1) {
@@ -63,8 +71,15 @@ export class JoinService {
       name: request.name,
       addresses: [...request.addresses],
     };
-    // There is no idempotency key, so that a repeated join is validated again.
-    await commands.run(command, { actor: { id: request.tokenId, role: 'admin' }, signal });
+    const attempt = { tokenId: request.tokenId, hostId: from, name: request.name, source };
+    try {
+      // There is no idempotency key, so that a repeated join is validated again.
+      await commands.run(command, { actor: { id: request.tokenId, role: 'admin' }, signal });
+    } catch (error) {
+      this.attempts.emit({ ...attempt, code: error instanceof ShoalError ? error.code : 'internal' });
+      throw error;
+    }
+    this.attempts.emit(attempt);
     log.info({ hostId: from }, 'a host joined the mesh');
     events.record({ ...commandTable.eventOf(command, () => request.name), actor: request.tokenId });
     return joinReplyCodec.encode({

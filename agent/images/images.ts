@@ -22,6 +22,7 @@ import type { MeshService } from '../mesh/mesh-service.ts';
 import type { Transport } from '../mesh/transport.ts';
 import type { HostImages } from '../runtime/options.ts';
 import type { ImagePlatform } from './api.ts';
+import { AuditedGate, type AuditedGateDeps } from './audited-gate.ts';
 import type { Blobs } from './blobs.ts';
 import { neededOnHosts } from './core/image-use.ts';
 import { ImageCalls } from './image-calls.ts';
@@ -76,6 +77,7 @@ export interface ImagesDeps {
   /** Whether this member is certain to be in the majority, so that it may delete records for the whole mesh. */
   readonly isInMajority: () => boolean;
   readonly accounts: RegistryAccounts;
+  readonly audit: AuditedGateDeps['audit'];
   /** Called when the host record must be published again. */
   readonly changed: () => void;
 }
@@ -158,7 +160,7 @@ export class Images implements HostImages {
     this.#prefetch = new Prefetch({ ...common, swarm, localIndex });
     this.registry = new MeshRegistry({
       ...common,
-      gate: this.#gate,
+      gate: new AuditedGate({ ...common, gate: this.#gate }),
       prefetch: this.#prefetch,
       upstreams,
       localIndex,

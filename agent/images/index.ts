@@ -1,6 +1,7 @@
 import type { Liveness } from '../../protocol/schemas/host.ts';
 import { isImageOperation } from '../../protocol/schemas/operation.ts';
 import type { AccessServices } from '../access/index.ts';
+import type { AuditServices } from '../audit/index.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
@@ -67,6 +68,7 @@ export type ImagesModuleDeps = ImagesAdapters &
   EventsServices &
   HostsServices &
   OperationsServices &
+  AuditServices &
   RuntimeServices & { readonly commandTable: CommandTable; readonly claimNamespace: RegistryAccounts['claim'] };
 
 const transferCounters: readonly (readonly [name: string, help: string, field: keyof TransferStats])[] = [

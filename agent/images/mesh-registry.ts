@@ -16,6 +16,7 @@ import type { Clock } from '../lib/clock.ts';
 import { compareNames, compareText } from '../lib/core/order.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
 import type { Log } from '../lib/log.ts';
+import type { AuditedGate } from './audited-gate.ts';
 import { hashLike } from './blob-store/hash-like.ts';
 import type { Blobs } from './blobs.ts';
 import { checkTeamStorage } from './check-team-storage.ts';
@@ -36,7 +37,6 @@ import type {
   RegistryClient,
   ResolvedManifest,
 } from './registry-backend.ts';
-import type { RegistryGate } from './registry-gate.ts';
 import type { LocalBlobIndex } from './replication/local-blob-index.ts';
 import { PENDING_KEPT_MS, PendingBlobs } from './replication/pending-blobs.ts';
 import type { Replication } from './replication/replication.ts';
@@ -66,7 +66,7 @@ export interface MeshRegistryDeps {
   readonly commands: Pick<CommandService, 'run'>;
   readonly commandTable: CommandTable;
   readonly events: Pick<EventRecorder, 'record'>;
-  readonly gate: RegistryGate;
+  readonly gate: AuditedGate;
   readonly records: Pick<CatalogView, 'get'>;
   readonly clock: Clock;
 }
@@ -400,9 +400,11 @@ export class MeshRegistry implements RegistryBackend {
     throw new ShoalError('forbidden', msg('images.push-to-upstream', { repository }));
   }
 
-  async #run(command: CommandOf<'image.push' | 'image.untag' | 'image.delete'>, { actor }: Caller): Promise<void> {
+  async #run(command: CommandOf<'image.push' | 'image.untag' | 'image.delete'>, caller: Caller): Promise<void> {
+    const { actor } = caller;
     const { commands, commandTable, events } = this.#deps;
-    await commands.run(command, { actor, signal: deadlineAfter(limits.apiCommandMs) });
+    const running = commands.run(command, { actor, signal: deadlineAfter(limits.apiCommandMs) });
+    await this.#deps.gate.recordChange(command, caller, running);
     events.record({ ...commandTable.eventOf(command, (hostId) => hostId), actor: actor.id });
   }
 }

@@ -28,6 +28,9 @@ export interface CallOptions {
 /** Handles one call. A thrown ShoalError is passed on to the caller. Any other error is reported as `internal`. */
 export type CallHandler = (from: HostId, body: Uint8Array, signal: AbortSignal) => Promise<Uint8Array>;
 
+/** Handles a join request. `source` is the IP address that it came from. */
+export type JoinHandler = (...args: [...Parameters<CallHandler>, source?: string | undefined]) => Promise<Uint8Array>;
+
 /**
  * Accepts or rejects a stream based on its header. The returned function receives the stream after the acceptance has
  * been sent to the peer. Errors reach the peer as they do for a call. The signal aborts when the stream closes.
@@ -83,6 +86,6 @@ export interface Transport {
   openStream(to: HostId, method: string, header: Uint8Array, options: CallOptions): Promise<Duplex>;
   handleStream(method: string, handler: StreamHandler): void;
   /** Sets the handler for join requests, the only protocol that non-members may use. */
-  handleJoin(handler: CallHandler): void;
+  handleJoin(handler: JoinHandler): void;
   stats(): TransportStats;
 }

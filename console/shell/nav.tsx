@@ -18,6 +18,7 @@ const screens = [
   'quotas',
   'operations',
   'events',
+  'audit',
   'teams',
   'users',
   'access',
@@ -40,20 +41,23 @@ export function Nav() {
   return (
     <nav ref={row} class="nav" aria-label={t('nav.label')}>
       <ul>
-        {screens.filter(isOffered).map((screen) => (
-          <li key={screen}>
-            <a href={linkTo([screen])} aria-current={screen === current ? 'page' : undefined}>
-              <Icon name={screen} />
-              {t(`nav.${screen}`)}
-              {screen === 'operations' && running !== undefined && running.length > 0 && (
-                <span class="count">
-                  {running.length}
-                  <span class="visually-hidden"> {t('operation.running')}</span>
-                </span>
-              )}
-            </a>
-          </li>
-        ))}
+        {screens
+          .filter(isOffered)
+          .filter((screen) => screen !== 'audit' || can('audit.read'))
+          .map((screen) => (
+            <li key={screen}>
+              <a href={linkTo([screen])} aria-current={screen === current ? 'page' : undefined}>
+                <Icon name={screen} />
+                {t(`nav.${screen}`)}
+                {screen === 'operations' && running !== undefined && running.length > 0 && (
+                  <span class="count">
+                    {running.length}
+                    <span class="visually-hidden"> {t('operation.running')}</span>
+                  </span>
+                )}
+              </a>
+            </li>
+          ))}
       </ul>
     </nav>
   );

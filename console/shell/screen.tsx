@@ -10,6 +10,7 @@ const AccessScreen = lazy(async () => (await import('../screens/access/access.ts
 const AccountScreen = lazy(async () => (await import('../screens/users/account.tsx')).AccountScreen);
 const AppScreen = lazy(async () => (await import('../screens/apps/app.tsx')).AppScreen);
 const AppsScreen = lazy(async () => (await import('../screens/apps/apps.tsx')).AppsScreen);
+const AuditScreen = lazy(async () => (await import('../screens/audit/audit.tsx')).AuditScreen);
 const ContainerScreen = lazy(async () => (await import('../screens/containers/container.tsx')).ContainerScreen);
 const DeployScreen = lazy(async () => (await import('../screens/deploy/deploy.tsx')).DeployScreen);
 const EventsScreen = lazy(async () => (await import('../screens/events/events.tsx')).EventsScreen);
@@ -81,6 +82,12 @@ export function Screen() {
       return first === undefined ? <OperationsScreen /> : <OperationScreen key={first} id={first} />;
     case 'events':
       return <EventsScreen />;
+    case 'audit':
+      return (
+        <IfAllowed permission="audit.read" fallback={<NotFound />}>
+          <AuditScreen />
+        </IfAllowed>
+      );
     case 'users':
       return <UsersScreen />;
     case 'account':

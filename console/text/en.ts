@@ -841,6 +841,7 @@ export const en = {
   'nav.access': 'Access',
   'nav.account': 'Account',
   'nav.apps': 'Apps',
+  'nav.audit': 'Audit log',
   'nav.events': 'Events',
   'nav.hosts': 'Hosts',
   'nav.images': 'Images',

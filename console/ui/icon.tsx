@@ -11,6 +11,7 @@ const paths = {
   quotas: 'M8 1.8a6.2 6.2 0 1 1 0 12.4A6.2 6.2 0 0 1 8 1.8M8 1.8V8l5.4 3',
   operations: 'M13.5 8a5.5 5.5 0 1 1-1.6-3.9M12 1.5v3H9',
   events: 'M3 4h10M3 8h10M3 12h6',
+  audit: 'M3.5 2h9v12h-9zM6 5h4M6 9.5l1.5 1.5L10 8',
   access: 'M5 9.5a3 3 0 1 1 2.6-1.5l6.4 0M11 8v2.5M13.5 8v2',
   plus: 'M8 3v10M3 8h10',
   teams:

@@ -7,6 +7,10 @@ interface Schemas {
   AcmeSettings: Static<typeof import('../schemas/certificate.ts').AcmeSettings>;
   App: Static<typeof import('../schemas/app.ts').App>;
   AppChange: Static<typeof import('../schemas/app.ts').AppChange>;
+  AuditEntry: Static<typeof import('../schemas/audit.ts').AuditEntry>;
+  AuditSettings: Static<typeof import('../schemas/audit.ts').AuditSettings>;
+  AuditSettingsRequest: Static<typeof import('../schemas/audit.ts').AuditSettingsRequest>;
+  AuditVerification: Static<typeof import('../schemas/audit.ts').AuditVerification>;
   AutoscalePolicy: Static<typeof import('../schemas/autoscale.ts').AutoscalePolicy>;
   Autoscaler: Static<typeof import('../schemas/autoscale.ts').Autoscaler>;
   BlobLocation: Static<typeof import('../schemas/image.ts').BlobLocation>;
@@ -377,6 +381,10 @@ export interface RouteTypes {
     request: { params: { member: string | number }; query?: never; body?: Schemas['EvictRequest'] };
     response: undefined;
   };
+  exportAudit: {
+    request: { params?: never; query?: { actor?: string; action?: string; host?: string; source?: string; team?: string; result?: 'succeeded' | 'denied' | 'failed'; text?: string; since?: string; until?: string; format?: 'jsonl' | 'csv' }; body?: never };
+    line: string;
+  };
   exportSnapshot: {
     request: { params: { group: string | number; snapshot: string | number }; query?: never; body?: never };
   };
@@ -394,6 +402,10 @@ export interface RouteTypes {
   getApp: {
     request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
     response: Schemas['App'];
+  };
+  getAuditSettings: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['AuditSettings'];
   };
   getAutoscaler: {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
@@ -578,6 +590,11 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string; group?: string }; body?: never };
     response: { items: Array<Schemas['App']>; nextCursor?: string };
     item: Schemas['App'];
+  };
+  listAudit: {
+    request: { params?: never; query?: { actor?: string; action?: string; host?: string; source?: string; team?: string; result?: 'succeeded' | 'denied' | 'failed'; text?: string; since?: string; until?: string; limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['AuditEntry']>; nextCursor?: string; missing: Array<{ hostId: string; hostName: string; code: string }> };
+    item: Schemas['AuditEntry'];
   };
   listAutoscalers: {
     request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string }; body?: never };
@@ -934,6 +951,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['AcmeChange'] };
     response: Schemas['AcmeSettings'];
   };
+  setAuditSettings: {
+    request: { params?: never; query?: never; body: Schemas['AuditSettingsRequest'] };
+    response: Schemas['AuditSettings'];
+  };
   setConsole: {
     request: { params?: never; query?: never; body?: Schemas['ConsoleSettings'] };
     response: Schemas['ConsoleSettings'];
@@ -997,6 +1018,10 @@ export interface RouteTypes {
   updateVolume: {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['VolumeChange'] };
     response: Schemas['Volume'];
+  };
+  verifyAudit: {
+    request: { params?: never; query?: { host?: string }; body?: never };
+    response: Schemas['AuditVerification'];
   };
   verifyImages: {
     request: { params?: never; query?: never; body?: Schemas['VerifyRequest'] };
@@ -1079,11 +1104,13 @@ export const routes = {
   diffVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{from}/diff/{to}' },
   drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
   evictMember: { method: 'DELETE', path: '/v1/members/{member}', hasBody: true },
+  exportAudit: { method: 'GET', path: '/v1/audit/export' },
   exportSnapshot: { method: 'GET', path: '/v1/groups/{group}/snapshots/{snapshot}/archive' },
   exportUsageReport: { method: 'GET', path: '/v1/usage-report/csv' },
   finishOidcSignIn: { method: 'POST', path: '/v1/sessions/oidc', hasBody: true },
   getAcme: { method: 'GET', path: '/v1/acme' },
   getApp: { method: 'GET', path: '/v1/groups/{group}/apps/{app}' },
+  getAuditSettings: { method: 'GET', path: '/v1/audit/settings' },
   getAutoscaler: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
   getCa: { method: 'GET', path: '/v1/ca' },
   getCapacity: { method: 'GET', path: '/v1/capacity' },
@@ -1130,6 +1157,7 @@ export const routes = {
   killContainer: { method: 'POST', path: '/v1/containers/{container}/kill', hasBody: true, hasIdempotencyKey: true },
   listAccessTokens: { method: 'GET', path: '/v1/access-tokens' },
   listApps: { method: 'GET', path: '/v1/apps' },
+  listAudit: { method: 'GET', path: '/v1/audit' },
   listAutoscalers: { method: 'GET', path: '/v1/autoscalers' },
   listCertificates: { method: 'GET', path: '/v1/certificates' },
   listClusters: { method: 'GET', path: '/v1/clusters' },
@@ -1209,6 +1237,7 @@ export const routes = {
   rotateMeshKey: { method: 'POST', path: '/v1/key/rotations' },
   scale: { method: 'PATCH', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}', hasBody: true },
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
+  setAuditSettings: { method: 'PUT', path: '/v1/audit/settings', hasBody: true },
   setConsole: { method: 'PUT', path: '/v1/console', hasBody: true },
   setGrant: { method: 'PUT', path: '/v1/teams/{team}/grants/{cluster}', hasBody: true },
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
@@ -1225,6 +1254,7 @@ export const routes = {
   undeploy: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}' },
   updateUser: { method: 'PATCH', path: '/v1/users/{user}', hasBody: true },
   updateVolume: { method: 'PATCH', path: '/v1/groups/{group}/volumes/{volume}', hasBody: true },
+  verifyAudit: { method: 'GET', path: '/v1/audit/verification' },
   verifyImages: { method: 'POST', path: '/v1/images/verify', hasBody: true, hasIdempotencyKey: true },
   watchChanges: { method: 'GET', path: '/v1/changes' },
   watchEvents: { method: 'GET', path: '/v1/events/stream' },

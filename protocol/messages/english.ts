@@ -1,5 +1,6 @@
 import { access } from './access.ts';
 import { apps } from './apps.ts';
+import { audit } from './audit.ts';
 import { autoscaling } from './autoscaling.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
@@ -59,6 +60,7 @@ export const english = {
   ...placement,
   ...runtime,
   ...apps,
+  ...audit,
   ...secrets,
   ...stacks,
   ...volumeFiles,

@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { appCommands } from './app.ts';
+import { auditCommands } from './audit.ts';
 import { autoscaleCommands } from './autoscale.ts';
 import { certificateCommands } from './certificate.ts';
 import { clusterCommands } from './cluster.ts';
@@ -48,6 +49,7 @@ export const Command = Type.Union([
   ...routeCommands,
   ...logForwardCommands,
   ...shellCommands,
+  ...auditCommands,
   ...quotaCommands,
   ...autoscaleCommands,
 ]);

@@ -16,6 +16,7 @@ const moduleOrder = [
   'hosts',
   'operations',
   'keys',
+  'audit',
   'placement',
   'runtime',
   'apps',

@@ -62,6 +62,7 @@ const screens = [
   'operations',
   'operations/OPERATION',
   'events',
+  'audit',
   'access',
   'no-such-page',
 ];
@@ -415,6 +416,23 @@ it('filters events by user, time and app, and sends the selected signal to a con
   await page.getByRole('dialog').getByRole('button', { name: 'Kill' }).click();
   await page.getByRole('dialog').waitFor({ state: 'hidden' });
   expect(mesh.commands.at(-1)?.command).toMatchObject({ kind: 'container.power', action: 'kill', signal: 'SIGHUP' });
+  expect(errors).toEqual([]);
+  await page.close();
+});
+
+it('searches, exports and verifies the audit log', async () => {
+  mesh.audit.record({ actor: 'ann', action: 'deleteApp', target: '/old-shop', result: 'succeeded' });
+  mesh.audit.record({ actor: 'mallory', action: 'deleteApp', target: '/old-shop', result: 'denied' });
+  const { page, visit, errors } = await openSignedIn();
+  await visit('audit?text=old-shop');
+  await page.getByRole('combobox', { name: 'Result' }).selectOption('denied');
+  await expect.poll(() => page.locator('tbody tr').allInnerTexts()).toEqual([expect.stringContaining('mallory')]);
+  await page.getByRole('button', { name: 'Export' }).click();
+  const download = page.waitForEvent('download');
+  await page.getByRole('dialog').getByRole('button', { name: 'Export' }).click();
+  expect((await download).suggestedFilename()).toBe('audit.csv');
+  await page.getByRole('button', { name: 'Verify' }).click();
+  await page.getByText('The audit log is intact').waitFor();
   expect(errors).toEqual([]);
   await page.close();
 });

@@ -57,6 +57,7 @@ import type { Snapshot } from '../../protocol/schemas/snapshot.ts';
 import type { Stack } from '../../protocol/schemas/stack.ts';
 import type { Version } from '../../protocol/schemas/version.ts';
 import type { Volume } from '../../protocol/schemas/volume.ts';
+import { fakeAudit } from './audit-fake.ts';
 import { FakeImages } from './images-fake.ts';
 import { hostA, newWorld, type World } from './model-world.ts';
 
@@ -93,6 +94,7 @@ export class FakePlatform implements Platform {
   readonly allHosts: Host[] = [];
   readonly allContainers: Container[] = [];
   readonly allEvents: Event[] = [];
+  readonly audit = fakeAudit(this.hostId, this.hostName);
   readonly allSnapshots: Snapshot[] = [];
   readonly allStacks: Stack[] = [];
   readonly allVolumes: Volume[] = [];

@@ -52,6 +52,7 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'stack-operation.cancel',
   ],
   admin: [
+    'audit.read',
     'invitation.create',
     'invitation.revoke',
     'robot.create',

@@ -2,6 +2,7 @@ import type { CommandModule } from '../command-module.ts';
 import { accessTokenCommands } from './access-token.ts';
 import { agentCommands } from './agent.ts';
 import { appCommands } from './app.ts';
+import { auditCommands } from './audit.ts';
 import { autoscaleCommands } from './autoscale.ts';
 import { capacityCommands } from './capacity.ts';
 import { certificateCommands } from './certificate.ts';
@@ -78,6 +79,7 @@ export const commandModules: readonly CommandModule[] = [
   keyCommands,
   operationCommands,
   eventCommands,
+  auditCommands,
   changesCommands,
   imageCommands,
   namespaceCommands,

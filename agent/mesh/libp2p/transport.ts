@@ -10,8 +10,17 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { TokenBucket } from '../../lib/token-bucket.ts';
+import { hostInAddress } from '../core/host-in-address.ts';
 import type { GossipMessage } from '../core/messages.ts';
-import type { Admission, CallHandler, CallOptions, StreamHandler, Transport, TransportStats } from '../transport.ts';
+import type {
+  Admission,
+  CallHandler,
+  CallOptions,
+  JoinHandler,
+  StreamHandler,
+  Transport,
+  TransportStats,
+} from '../transport.ts';
 import { reachableAddresses, withPort } from './addresses.ts';
 import { CallServer, type CallStreams, makeCall } from './calls.ts';
 import { Connections, endConnection } from './connections.ts';
@@ -79,7 +88,7 @@ class Libp2pTransport implements Transport {
   readonly #streamHandlers = new Map<string, StreamHandler>();
   readonly #messageHandlers: ((from: HostId, message: GossipMessage) => void)[] = [];
   readonly #linkHandlers: ((peer: HostId, state: 'up' | 'down') => void)[] = [];
-  #joinHandler: CallHandler | undefined;
+  #joinHandler: JoinHandler | undefined;
   /** Connections of joining hosts, which serve only the join request. */
   readonly #joining = new WeakSet<Connection>();
   #kept: readonly HostId[] = [];
@@ -187,7 +196,7 @@ class Libp2pTransport implements Transport {
     this.#handlers.set(method, handler);
   }
 
-  handleJoin(handler: CallHandler): void {
+  handleJoin(handler: JoinHandler): void {
     this.#joinHandler = handler;
   }
 
@@ -283,7 +292,14 @@ class Libp2pTransport implements Transport {
       protocolStrings(meshId, 'join'),
       this.#guarded(mayJoin, (stream, connection, peer) => {
         this.#joining.add(connection);
-        return this.#server.serve(stream, peer, limits.joinBodyBytes, () => this.#joinHandler);
+        const handler = this.#joinHandler;
+        const source = hostInAddress(connection.remoteAddr.toString());
+        return this.#server.serve(
+          stream,
+          peer,
+          limits.joinBodyBytes,
+          () => handler && ((...call) => handler(...call, source)),
+        );
       }),
       { maxInboundStreams: 1 },
     );

@@ -823,6 +823,7 @@ export const zh: Messages = {
   'nav.access': '访问',
   'nav.account': '账户',
   'nav.apps': '应用',
+  'nav.audit': '审计日志',
   'nav.events': '事件',
   'nav.hosts': '主机',
   'nav.images': '镜像',

@@ -142,6 +142,7 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'quota.set', team: 'red', containers: 3 },
   { kind: 'prices.set', cpuHour: 0.02 },
   { kind: 'shells.set', recordShells: 'on' },
+  { kind: 'audit.set', retentionDays: 30 },
   { kind: 'autoscale.set', group: 'web', app: 'shop', cluster: 'eu', policy: { max: 4 } },
   { kind: 'autoscale.delete', group: 'web', app: 'shop', cluster: 'eu' },
 ];

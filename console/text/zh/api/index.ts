@@ -1,6 +1,7 @@
 import type { MessageCode } from '../../../../protocol/messages/english.ts';
 import { access } from './access.ts';
 import { apps } from './apps.ts';
+import { audit } from './audit.ts';
 import { autoscaling } from './autoscaling.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
@@ -60,6 +61,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...placement,
   ...runtime,
   ...apps,
+  ...audit,
   ...secrets,
   ...stacks,
   ...volumeFiles,
