@@ -101,7 +101,6 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
     served.refresh();
     wake();
   });
-  deps.cipher.keyAdded.on(() => isStarted && served.refresh());
   deps.hostChanges.liveness.on(wake);
   deps.hostChanges.members.on(wake);
 
@@ -131,7 +130,10 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
     services: { certificates, hostCertificates },
     api: createApi(deps, inventory, meshCa),
     metrics: [expiryGauge(() => listCertificates(inventory()))],
-    init: () => served.refresh(),
+    init() {
+      deps.cipher.keyAdded.on(() => served.refresh());
+      served.refresh();
+    },
     start() {
       isStarted = true;
       const cancelRefresh = clock.every(CHECK_EVERY_MS, () => served.refresh());

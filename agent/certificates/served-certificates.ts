@@ -19,7 +19,7 @@ export class ServedCertificates {
   readonly changed = new Emitter();
   readonly #deps: ServedCertificatesDeps;
   #current: ReturnType<CertificateSource['served']> = { certificates: [] };
-  /** By encrypted key, which is unique because of its nonce. Undefined if the key cannot be decrypted. */
+  /** By certificate, so that a new mesh key does not interrupt it. Undefined if the key cannot be decrypted. */
   #decrypted = new Map<string, ServedCertificate | undefined>();
 
   constructor(deps: ServedCertificatesDeps) {
@@ -35,7 +35,7 @@ export class ServedCertificates {
     const inventory = this.#deps.inventory();
     const issued = issuedFor(inventory, name);
     const record = uploadFor(inventory, name) ?? (issued?.source === 'acme' ? issued : undefined);
-    const found = record && this.#decrypted.get(record.encryptedKey);
+    const found = record && this.#decrypted.get(record.certPem);
     return found && { name, cert: found.certPem, key: found.keyPem };
   }
 
@@ -45,7 +45,7 @@ export class ServedCertificates {
     const known = this.#decrypted;
     this.#decrypted = new Map(
       selectServed(inventory).map((record) => {
-        const id = record.encryptedKey;
+        const id = record.certPem;
         return [id, known.get(id) ?? this.#decrypt(record)];
       }),
     );
