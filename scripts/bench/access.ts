@@ -5,8 +5,10 @@ import type { Event } from '../../protocol/schemas/event.ts';
 import { itemsOf } from '../../test/framework/deploys.ts';
 import { RealCluster } from '../../test/framework/real-cluster.ts';
 import type { ApiOptions } from '../../test/framework/real-host.ts';
+import { restartWith } from './lib/aged-mesh.ts';
 import { waitUntilAllAlive } from './lib/agent-process.ts';
 import { lagOf } from './lib/event-loop.ts';
+import { pastTeams } from './lib/past-records.ts';
 import { isQuick, median, round, spread, table, waitForIdle, writeResults } from './lib/results.ts';
 
 /**
@@ -16,11 +18,10 @@ import { isQuick, median, round, spread, table, waitForIdle, writeResults } from
  * - Listing: the developer's `GET /v1/apps`, which the agent must filter.
  * - Flood: failing sign-ins on one host, while the other one reports whether it looks alive.
  */
-const TEAMS = isQuick ? 50 : 1_000;
+const TEAMS = 1_000;
 const OWN_APPS = 10;
 const REQUESTS = isQuick ? 100 : 500;
 const FLOOD_MS = isQuick ? 3_000 : 20_000;
-const WRITERS = 16;
 
 async function call<T>(method: string, path: string, options: ApiOptions = { body: {} }): Promise<T> {
   const { status, body } = await cluster.host(1).api<T>(method, path, options);
@@ -30,14 +31,11 @@ async function call<T>(method: string, path: string, options: ApiOptions = { bod
 
 /** Returns the session token of a developer in the first team. A team owns the group of its own name. */
 async function createTeams(): Promise<string> {
-  const teams = Array.from({ length: TEAMS }, (_, index) => `t${index}`).values();
-  const write = async () => {
-    for (const team of teams)
-      for (const path of [`teams/${team}`, `groups/${team}`, `groups/${team}/apps/web`])
-        await call('PUT', `/v1/${path}`);
-  };
-  await Promise.all(Array.from({ length: WRITERS }, write));
-  for (let app = 1; app < OWN_APPS; app++) await call('PUT', `/v1/groups/t0/apps/web${app}`);
+  await restartWith(cluster, pastTeams(Date.now(), TEAMS - 1));
+  await waitUntilAllAlive(cluster.hosts);
+  for (const path of ['teams/other0', 'groups/other0/apps/web']) await call('GET', `/v1/${path}`, {});
+  for (const path of ['teams/t0', 'groups/t0']) await call('PUT', `/v1/${path}`);
+  for (let app = 0; app < OWN_APPS; app++) await call('PUT', `/v1/groups/t0/apps/web${app}`);
   const { secret } = await call<{ secret: string }>('POST', '/v1/invitations', { body: { team: 't0' } });
   const body = { secret, user: 'ann', password: randomUUID() };
   const { token } = await call<{ token: string }>('POST', '/v1/sessions/invitation', { body, token: '' });
@@ -68,6 +66,8 @@ async function measureReads(token: string) {
 async function measureFlood(token: string) {
   const [target, observer] = [cluster.host(1), cluster.host(2)];
   await lagOf(target);
+  const deaths = async () => (await itemsOf<Event>(observer, '/v1/events?kind=host.dead')).length;
+  const deathsBefore = await deaths();
   const flood = target.exec(process.execPath, join(import.meta.dirname, 'access-flood.ts'), String(FLOOD_MS));
   const reads: number[] = [];
   let seenNotAlive = 0;
@@ -79,7 +79,7 @@ async function measureFlood(token: string) {
   return {
     ...(JSON.parse(await flood) as Record<string, number>),
     seenNotAlive,
-    takenForDead: (await itemsOf<Event>(observer, '/v1/events?kind=host.dead')).length,
+    takenForDead: (await deaths()) - deathsBefore,
     lagP99Ms: round((await lagOf(target)).p99, 1),
     readP50Ms: round(median(reads), 1),
   };
@@ -88,13 +88,11 @@ async function measureFlood(token: string) {
 const cluster = await RealCluster.up({ purpose: 'x', hosts: 2, engines: false, network: false });
 try {
   await waitUntilAllAlive(cluster.hosts);
-  const startMs = performance.now();
   const token = await createTeams();
-  const setupMs = round(performance.now() - startMs);
   await waitForIdle();
   const reads = await measureReads(token);
   const flood = await measureFlood(token);
-  writeResults('access', { teams: TEAMS, setupMs, ...reads, floodMs: FLOOD_MS, flood });
+  writeResults('access', { teams: TEAMS, ...reads, floodMs: FLOOD_MS, flood });
   table(`latency in ms among ${TEAMS} teams; access control adds at most ${reads.overheadMs} ms`, reads.latencyMs);
   table('a flood of sign-ins, with the count of each status', { flood });
 } finally {

@@ -1,4 +1,5 @@
 import { dataFiles } from '../../../agent/daemon/data-dir.ts';
+import type { CatalogRecord } from '../../../agent/mesh/core/records/record.ts';
 import { LevelStore } from '../../../agent/mesh/level/level-store.ts';
 import { storeRecords } from '../../../agent/mesh/mesh-disk.ts';
 import type { RealCluster } from '../../../test/framework/real-cluster.ts';
@@ -14,7 +15,11 @@ const WRITTEN_AT_ONCE = 1_000;
 /** Restarts all agents with the catalog of a long-running mesh, which holds the maximum number of events and tombstones. */
 export async function age(cluster: RealCluster): Promise<void> {
   const nowMs = Date.now();
-  const records = [...pastTombstones(nowMs), ...pastEvents(nowMs)];
+  await restartWith(cluster, [...pastTombstones(nowMs), ...pastEvents(nowMs)]);
+}
+
+/** Restarts all agents with additional records in their catalogs. */
+export async function restartWith(cluster: RealCluster, records: readonly CatalogRecord[]): Promise<void> {
   for (const host of cluster.hosts) await cluster.script('kill', host.name, 'agent');
   for (const host of cluster.hosts) {
     const path = dataFiles.store(cluster.dataDirOf(host));

@@ -1,4 +1,6 @@
 import { createHash } from 'node:crypto';
+import { ownerRecords, teamRecords } from '../../../agent/access/records.ts';
+import { appRecords, groupRecords } from '../../../agent/apps/records.ts';
 import { eventRecords } from '../../../agent/events/records.ts';
 import { manifestRecords } from '../../../agent/images/records.ts';
 import { formatHlc } from '../../../agent/mesh/core/records/hlc.ts';
@@ -38,4 +40,25 @@ export const pastEvents = (nowMs: number): readonly CatalogRecord[] =>
       value: JSON.stringify(event),
       ancestors: [],
     };
+  });
+
+/** Returns teams that each own a group with one app. */
+export const pastTeams = (nowMs: number, count: number): readonly CatalogRecord[] =>
+  momentsBefore(nowMs, count).flatMap((ms, index) => {
+    const name = `other${index}`;
+    const createdAt = new Date(ms).toISOString();
+    const app = { group: name, name: 'web', uid: name, state: 'active', latestVersion: 0, deployments: [] };
+    return Object.entries({
+      [teamRecords.key(name)]: { name, createdAt },
+      [groupRecords.key(name)]: { name, createdAt },
+      [ownerRecords.key('group', name)]: { kind: 'group', name, team: name, createdAt },
+      [appRecords.key(name, app.name)]: { ...app, createdAt, updatedAt: createdAt },
+    }).map(([key, value]) => ({
+      key,
+      hlc: stamp(ms),
+      author,
+      deleted: false,
+      value: JSON.stringify(value),
+      ancestors: [],
+    }));
   });
