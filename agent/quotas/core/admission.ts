@@ -84,12 +84,7 @@ const refusals = {
 } as const;
 
 /** Refuses a total that grows and ends above its quota. */
-export function refuseTotal(
-  quota: Quota,
-  field: keyof typeof refusals,
-  used: number,
-  after: number,
-): Refused | undefined {
+function refuseTotal(quota: Quota, field: keyof typeof refusals, used: number, after: number): Refused | undefined {
   const limit = quota[field];
   if (limit === undefined || after <= limit || after <= used) return undefined;
   const [code, format] = refusals[field];

@@ -171,7 +171,8 @@ describe('a quota', () => {
       const context = { actor, signal: new AbortController().signal };
       const { platform } = mesh.host(2);
       const deploy = { ...deployOf('web', 2), group: 'fresh' };
-      const document = { services: [{ name: 'web', spec: bare.spec, replicas: 2 }] };
+      await push(mesh, 2, testImage('web', 100), 'red/web', '1');
+      const document = { services: [{ name: 'web', spec: { image: 'red/web:1' }, replicas: 2 }] };
       await refused(mesh.settle(platform.plan(deploy, context)));
       await expect(mesh.settle(platform.stacks.deployCommand('fresh', { document }, context))).rejects.toThrow(
         'quota is 1',
