@@ -31,7 +31,7 @@ export const recordRequests: Routes<Platform> = (app, { platform }) => {
   const notes = new WeakMap<FastifyRequest, Notes>();
   app.addHook('preHandler', async (request) => {
     if (!isAlwaysRecorded(request)) return;
-    const details = detailsOf({ ...validated(request, 'querystring'), ...validated(request, 'body') });
+    const details = detailsOf(fieldsOf(request));
     notes.set(request, { source: request.ip, teams: teamsOf(request, platform), details });
   });
   app.addHook('preSerialization', async (request, reply, response) => {
@@ -54,17 +54,22 @@ export const recordRequests: Routes<Platform> = (app, { platform }) => {
         actor: request.actor?.id ?? user,
         source,
         action: request.routeOptions.schema?.operationId ?? request.method,
-        // The query is left out, because it can contain a ticket.
-        target: request.url.split('?')[0],
+        target: pathOf(request),
         result: isDenied ? 'denied' : isFailed ? 'failed' : 'succeeded',
         code: isFailed ? code : undefined,
-        teams: [...teams, ...teamsOf(request, platform, isFailed ? {} : validated(request, 'body'))],
+        teams: [...teams, ...teamsOf(request, platform, isFailed ? {} : fieldsOf(request))],
         details: [...new Set([...details, ...(typeof id === 'string' ? [`id=${id}`] : [])])],
       });
     }
     done();
   });
 };
+
+/** Returns the path as the router understood it, so that an unusual spelling cannot hide it. The query can contain a ticket. */
+const pathOf = ({ routeOptions, params, url }: FastifyRequest): string | undefined =>
+  routeOptions.url?.replace(/:(\w+)/g, (_, name) => Object(params)[name]) ?? url.split('?')[0];
+
+const fieldsOf = (request: FastifyRequest) => ({ ...validated(request, 'querystring'), ...validated(request, 'body') });
 
 function isAlwaysRecorded({ method, routeOptions: { schema, url } }: FastifyRequest): boolean {
   if (method === 'GET' || method === 'HEAD') return downloads.has(schema?.operationId ?? '');
@@ -80,9 +85,13 @@ function validated(request: FastifyRequest, part: 'body' | 'querystring'): Reado
 /**
  * Returns the teams that a request concerns.
  *
- * @param body the body of a request that succeeded. It names what was created, or the team that received something.
+ * @param fields the input of a request that succeeded. It names what was created, or the team that received something.
  */
-function teamsOf(request: FastifyRequest, platform: Platform, body: Readonly<Record<string, unknown>> = {}): string[] {
+function teamsOf(
+  request: FastifyRequest,
+  platform: Platform,
+  fields: Readonly<Record<string, unknown>> = {},
+): string[] {
   if (request.actor === undefined) return [];
   const params: Readonly<Record<string, string | undefined>> = Object(request.params);
   const resource = permissionOf(request)?.resource;
@@ -90,14 +99,14 @@ function teamsOf(request: FastifyRequest, platform: Platform, body: Readonly<Rec
     ? platform.container(params.container)
     : params.operation && platform.operation(params.operation);
   const names: Readonly<Record<string, unknown>> = {
-    [resource?.type ?? '']: body.name,
+    [resource?.type ?? '']: fields.name,
     [params.kind ?? '']: params.name,
     ...(parent && 'group' in parent && { group: parent.group }),
     ...(params.repository && { namespace: namespaceOf(params.repository) }),
     ...params,
   };
   const kind = OwnedKind.anyOf.find((each) => typeof names[each.const] === 'string')?.const;
-  return [kind && platform.access.ownerOf(kind, String(names[kind])), names.team, body.team].filter(
+  return [kind && platform.access.ownerOf(kind, String(names[kind])), names.team, fields.team].filter(
     (team): team is string => typeof team === 'string' && team.length < 64 && teamName.test(team),
   );
 }

@@ -25,8 +25,10 @@ const screens = [
   'account',
 ] as const satisfies readonly IconName[];
 
-const isOffered = (screen: (typeof screens)[number]): boolean =>
-  me.value?.role !== 'member' || (screen === 'users' ? can('invitation.create') : screen !== 'access');
+function isOffered(screen: (typeof screens)[number]): boolean {
+  if (screen === 'audit') return can('audit.read');
+  return me.value?.role !== 'member' || (screen === 'users' ? can('invitation.create') : screen !== 'access');
+}
 
 /** The main navigation, with a count of the running operations. */
 export function Nav() {
@@ -43,7 +45,7 @@ export function Nav() {
       <ul>
         {screens
           .filter(isOffered)
-          .filter((screen) => screen !== 'audit' || can('audit.read'))
+
           .map((screen) => (
             <li key={screen}>
               <a href={linkTo([screen])} aria-current={screen === current ? 'page' : undefined}>

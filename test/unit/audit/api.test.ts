@@ -43,7 +43,7 @@ const entries = async (query: string, user = 'root'): Promise<AuditEntry[]> =>
 
 it('records changes and denials, but no ordinary reads', async () => {
   await ask('dev', 'PUT', '/v1/groups/shop');
-  await ask('dev', 'PUT', '/v1/groups/shop/secrets/db', { value: 'hunter2' });
+  await ask('dev', 'PUT', '/v1/groups/%73hop/secrets/db', { value: 'hunter2' });
   await ask('dev', 'GET', '/v1/groups/shop');
   await ask('dev', 'GET', '/v1/groups/shop/apps/none');
   await ask('dev', 'DELETE', '/v1/groups/shop/apps/none');
