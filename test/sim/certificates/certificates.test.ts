@@ -160,3 +160,16 @@ describe('an ACME certificate', () => {
       await served(mesh, NAME, by('Shoal CA'));
     }));
 });
+
+it("the API's certificate is renewed, and the console's name gets one from ACME without any route", () =>
+  withApp(async (mesh) => {
+    await mesh.run(1, { kind: 'console.set', name: NAME });
+    await setAcme(mesh, true);
+    await served(mesh, NAME, by('Fake ACME'));
+    const source = mesh.host(2).agent?.services.hostCertificates(() => ['h2']);
+    const first = await source?.certificates();
+    expect(first?.named).toMatchObject({ name: NAME, cert: certPemOn(mesh.host(2)) });
+    skip(mesh, 2 * DAY_MS);
+    await mesh.advance(2_000);
+    expect((await source?.certificates())?.host.cert).not.toBe(first?.host.cert);
+  }));
