@@ -42,6 +42,7 @@ export function syntheticIngress(mesh: SyntheticMesh): IngressReader {
   });
   const failed = { state: 'failed', detail: 'Port 80 is in use by another program.' } as const;
   const deps: IngressReaderDeps = {
+    commandTable,
     catalog: mesh.world,
     table,
     view: {
@@ -57,7 +58,7 @@ export function syntheticIngress(mesh: SyntheticMesh): IngressReader {
     },
     clock: { nowMs: Date.now, random: () => 0.5 },
   };
-  return createIngressReader({ ...deps, commandTable });
+  return createIngressReader(deps);
 }
 
 /** Lists and parses certificates with the real functions. Nothing is issued or encrypted. */
