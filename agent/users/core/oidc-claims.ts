@@ -1,7 +1,7 @@
 type Claims = Readonly<Record<string, unknown>>;
 
 /** Leaves space for the suffix that is added to a name that is taken. */
-const NAME = /^[a-z0-9][a-z0-9._+@-]{0,89}$/;
+const NAME = /^(?!root-)[a-z0-9][a-z0-9._+@-]{0,89}$/;
 
 const verifiedEmail = ({ email, email_verified }: Claims): string | undefined =>
   typeof email === 'string' && email_verified === true ? email.toLowerCase() : undefined;

@@ -24,12 +24,14 @@ import {
 import { passwordRecords } from '../records.ts';
 import { accept, deleteWhere } from './writes.ts';
 
-/** The actor ids that the agents use for their own changes. */
+/** The actor ids that the agents use for their own changes. Each host also has a credential `root-HOST`. */
 const reservedNames = ['root', 'shoal', 'system', 'anonymous', 'autoscaler', 'registry', 'schedule'];
 
 /** Checks a name against users and credentials. Both use their name as their actor id, so they share one namespace. */
 export const isNameTaken = (view: CatalogView, name: string): boolean =>
-  reservedNames.includes(name) || (findUser(view, name) ?? view.get(credentialRecords.key(name))) !== undefined;
+  reservedNames.includes(name) ||
+  name.startsWith('root-') ||
+  (findUser(view, name) ?? view.get(credentialRecords.key(name))) !== undefined;
 
 /** Builds a user, and the writes that store it without any membership. `seed` is a random value from which its id is derived. */
 export function newUser(

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { CreatedCredential, Me } from '../../../protocol/schemas/credential.ts';
 import type { ShellSession, ShellTicket } from '../../../protocol/schemas/shell.ts';
+import type { UserSession } from '../../../protocol/schemas/user.ts';
 import { openApiProxy } from '../../framework/api-proxy.ts';
 import { containersOf, deployed, itemsOf } from '../../framework/deploys.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
@@ -102,6 +103,26 @@ describe('an API token in a mesh of three hosts', () => {
     await waitFor('the connection to end', () => guest.readyState === WebSocket.CLOSED);
     expect(own.readyState).toBe(WebSocket.OPEN);
     own.close();
+  });
+
+  it('of an invited user works at once on all hosts, and loses its shell when the user is demoted', async () => {
+    const shoal = async (line: string) => {
+      const result = await runInCluster(cluster, 'h1', ['shoal', ...line.split(' ')]);
+      expect(result).toMatchObject({ exitCode: 0 });
+      return result.out;
+    };
+    await shoal('team create red');
+    await shoal('team transfer group team red');
+    const [, secret] = /^https:.*#\/invite\/(\S+)/.exec(await shoal('user invite --team red')) ?? [];
+    const body = { secret, user: 'eve@example.com', password: 'correct horse' };
+    const { token } = (await cluster.host(2).api<UserSession>('POST', '/v1/sessions/invitation', { body })).body;
+    expect(await statuses(token)).toEqual([200, 200, 200]);
+    const container = (await containersOf(cluster.host(1), 'team/still')).find(({ hostName }) => hostName === 'h3');
+    const shell = { token, body: { command: ['cat'], tty: false } };
+    const opened = await cluster.host(2).api<ShellTicket>('POST', `/v1/containers/${container?.id}/shells`, shell);
+    const socket = await viewing(cluster.host(2), opened.body.url);
+    await shoal('team add-member red eve@example.com --role guest');
+    await waitFor('the connection to end', () => socket.readyState === WebSocket.CLOSED);
   });
 
   it('survives a restart of all agents', async () => {
