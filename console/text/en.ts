@@ -1012,6 +1012,8 @@ export const en = {
   'role.adminDescription': 'full access',
   'role.guest': 'guest',
   'role.guestDescription': 'can view and pull images',
+  'role.member': 'member',
+  'role.memberDescription': 'has only its team roles',
   'role.one': 'Role',
   'restart.action': 'Rolling restart',
   'restart.description': 'The containers in {cluster} are replaced batch by batch, with the same image and settings.',

@@ -988,6 +988,8 @@ export const zh: Messages = {
   'role.adminDescription': '可执行全部操作',
   'role.guest': '访客',
   'role.guestDescription': '可查看并拉取镜像',
+  'role.member': '成员',
+  'role.memberDescription': '仅拥有其团队角色',
   'role.one': '角色',
   'restart.action': '滚动重启',
   'restart.description': '{cluster} 中的容器将被分批替换，镜像和设置保持不变。',
