@@ -9,7 +9,7 @@ export const AUDIT_DETAILS_MAX = 24;
 
 const text = (description: string) => Type.String({ maxLength: AUDIT_TEXT_MAX, description });
 export const AuditHash = Type.String({ pattern: '^[0-9a-f]{64}$' });
-export const AuditResult = Type.Union([Type.Literal('succeeded'), Type.Literal('denied'), Type.Literal('failed')]);
+const AuditResult = Type.Union([Type.Literal('succeeded'), Type.Literal('denied'), Type.Literal('failed')]);
 
 /** One line of the audit log. */
 export const AuditEntry = Type.Object(
