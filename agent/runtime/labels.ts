@@ -33,6 +33,8 @@ export const labelKeys = {
 } as const;
 
 const RESERVED = 'shoal.';
+/** A container inherits each label of its image that it does not set. An image could then claim another container's address. */
+const UNSET_LABELS = { [labelKeys.address]: '', [labelKeys.lanAddress]: '', [labelKeys.extra]: '' };
 /** The `maxLength` of a container's name in the host record. */
 const NAME_MAX = 200;
 
@@ -86,6 +88,7 @@ export function encodeLabels(
   const own = Object.entries(identity.spec.labels ?? {}).filter(([key]) => !key.startsWith(RESERVED));
   return {
     ...Object.fromEntries(own),
+    ...UNSET_LABELS,
     [labelKeys.mesh]: meshId,
     [labelKeys.container]: identity.containerId,
     [labelKeys.group]: identity.group,
@@ -108,6 +111,7 @@ export const extraLabels = (
   name: string,
   meshId: MeshId,
 ): Record<string, string> => ({
+  ...UNSET_LABELS,
   [labelKeys.mesh]: meshId,
   [labelKeys.container]: containerId,
   [labelKeys.extra]: name,
@@ -116,8 +120,7 @@ export const extraLabels = (
 /** Returns the replica that an extra container belongs to, and its name there. Returns undefined for any other container. */
 export function extraOf({ labels }: Pick<EngineContainer, 'labels'>, meshId: MeshId) {
   const [containerId, name] = [labels[labelKeys.container], labels[labelKeys.extra]];
-  if (labels[labelKeys.mesh] !== meshId || !Check(ContainerIdSchema, containerId) || name === undefined)
-    return undefined;
+  if (labels[labelKeys.mesh] !== meshId || !Check(ContainerIdSchema, containerId) || !name) return undefined;
   return { containerId, name };
 }
 

@@ -34,7 +34,7 @@ const eventKinds = (mesh: MemoryMesh) =>
 function deadEndpoints(mesh: MemoryMesh): string[] {
   const running = new Set(
     mesh.hosts.flatMap(({ engine }) =>
-      engine.containers.flatMap(({ state, labels }) => (state === 'running' ? (labels['shoal.address'] ?? []) : [])),
+      engine.containers.flatMap(({ state, labels }) => (state === 'running' ? labels['shoal.address'] || [] : [])),
     ),
   );
   const routed = mesh.hosts.flatMap(
