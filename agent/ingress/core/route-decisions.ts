@@ -37,12 +37,15 @@ interface Target extends Pick<RouteRecord, 'group' | 'app' | 'appUid'> {
   readonly usedPorts: UsedPorts;
 }
 
-/** Derives the id from the app and the address, so that adding a route again finds the existing one. */
-export function routeIdOf(target: Pick<RouteRecord, 'group' | 'app'>, request: RouteRequest): string {
+function identityOf(target: Pick<RouteRecord, 'group' | 'app'>, request: RouteRequest): string {
   const { protocol, host, path, port, targetPort } = normalizeAddress(request);
   const address = host === undefined ? (port === undefined ? { targetPort } : { port }) : { host, path };
-  return hashHex(JSON.stringify([serviceOf(target), protocol, address])).slice(0, 12);
+  return JSON.stringify([serviceOf(target), protocol, address]);
 }
+
+/** Derives the id from the app and the address, so that adding a route again finds the existing one. */
+export const routeIdOf = (target: Pick<RouteRecord, 'group' | 'app'>, request: RouteRequest): string =>
+  hashHex(identityOf(target, request)).slice(0, 12);
 
 function mergeOptions(before: RouteOptions | undefined, change: RouteRequest['options']): RouteOptions {
   const { fallback, ...options } = { ...defaultRouteOptions, ...before, ...change };
@@ -68,6 +71,9 @@ function decideRoute(
     );
 
   const id = routeIdOf({ group, app }, request);
+  // Ids are short enough to collide on purpose, and a route with a known id skips the checks of domains and conflicts.
+  if (table.all.some((other) => other.id === id && identityOf(other, other) !== identityOf({ group, app }, request)))
+    return refuse('conflict', msg('teams.address-taken', { address: id }));
   const siblings = table.all.filter((route) => serviceOf(route) === service);
   const before = siblings.find((route) => route.id === id);
   if (before === undefined && (table.all.length >= routeLimits.routes || siblings.length >= routeLimits.routesPerApp))

@@ -2,6 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { ownerOf } from '../../../agent/access/core/access.ts';
 import { teamsOf } from '../../../agent/access/core/users.ts';
 import { commandTable } from '../../../agent/daemon/modules.ts';
+import { routeIdOf } from '../../../agent/ingress/core/route-decisions.ts';
+import { routeRecords } from '../../../agent/ingress/records.ts';
 import { listTeams } from '../../../agent/teams/core/list-teams.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { RouteRequest } from '../../../protocol/schemas/route.ts';
@@ -119,6 +121,24 @@ describe("a developer's command", () => {
     expect(outcome(world, 'bob', command)).toBe('forbidden');
     world.do(grant('default', privilege));
     expect(outcome(world, 'bob', command)).toBe('ok');
+  });
+
+  it.each(['red', 'blue'])('cannot take a name with a route id that collides with one of team %s', (group) => {
+    const world = twoTeams();
+    world.do(route({}));
+    const stolen = { host: 'blue.example.com', path: '/login', targetPort: 80 };
+    const id = routeIdOf(web, stolen);
+    world.apply(
+      world.list(routeRecords.prefix(group)).flatMap(({ key, value }) =>
+        value.protocol === 'http'
+          ? [
+              { key, value: undefined },
+              { key: routeRecords.key(group, 'web', id), value: { ...value, id } },
+            ]
+          : [],
+      ),
+    );
+    expect(outcome(world, 'bob', route(stolen))).toBe('conflict');
   });
 
   it('cannot reuse a stored version to get host access', () => {
