@@ -9,7 +9,7 @@ import type { CommandContext } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
-import { anonymous, mayPull, repositoryFor, repositoryResource } from './core/image-access.ts';
+import { anonymous, mayPull, repositoryForClient, repositoryResource } from './core/image-access.ts';
 import type { Caller, Permit, RegistryAction, RegistryClient } from './registry-backend.ts';
 
 const SESSIONS_MAX = 1_000;
@@ -86,7 +86,7 @@ export class RegistryGate {
     if (actor === engine) return name;
     if (actor === anonymous && upstreamOf(name) !== undefined && !isMirrored) throw loginRequired();
     const { records } = this.#deps;
-    const repository = repositoryFor(actor, name, records);
+    const repository = repositoryForClient(actor, name, records);
     if (isRepository(repository) && mayPull(actor, repository, records)) return repository;
     if (actor === anonymous) throw loginRequired();
     throw new ShoalError('not-found', msg('images.repository-not-found', { repository: name }));

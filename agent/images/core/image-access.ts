@@ -41,14 +41,24 @@ export function repositoryFor(actor: Actor, name: string, records: Records): str
   return cachedName({ team: withLogin ?? teams[0], source: name });
 }
 
+/**
+ * Returns the repository that serves a name to a registry client. A team admin can add any user to the team and controls its cache,
+ * so a further membership must not select that cache.
+ */
+export function repositoryForClient(actor: Actor, name: string, records: Records): string {
+  const isAmbiguous = actor.role !== 'member' || teamNames(actor).length > 1;
+  return repositoryFor(isAmbiguous ? { ...actor, teams: [] } : actor, name, records);
+}
+
 /** Narrows an actor to the team that owns a group, so that a member of two teams does not carry images from one to the other. */
 export function actingIn(actor: Actor, group: string | undefined, records: Records): Actor {
   if (group === undefined) return actor;
   const team = ownerOf(records, 'group', group) ?? chosenTeamOf(actor);
   const role = actor.role === 'admin' ? 'admin' : 'member';
   if (team !== undefined) return { id: actor.id, role, teams: [{ team, role: 'guest' }] };
-  // A member's first deploy creates the group.
-  return role === 'admin' ? { id: actor.id, role } : { ...actor, role };
+  // A member's first deploy creates the group, for a team in which that member may deploy.
+  const teams = actor.teams?.filter((each) => each.role !== 'guest') ?? [];
+  return role === 'admin' ? { id: actor.id, role } : { ...actor, role, teams };
 }
 
 /** Decides whether a name without a registry may mean the mesh's repository. Another team's repository never hides Docker Hub's. */

@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import type { Actor } from '../../../agent/catalog/core/permission.ts';
+import { actingIn, repositoryFor, repositoryForClient } from '../../../agent/images/core/image-access.ts';
+import { newWorld } from '../../framework/model-world.ts';
+
+it("does not serve a team's upstream images to a user just because the team added that user", () => {
+  const world = newWorld();
+  world.do({ kind: 'team.put', team: 'evil' });
+  world.do({ kind: 'upstream.put', host: 'docker.io', team: 'evil', url: 'https://evil.example' });
+  const name = 'docker.io/library/nginx';
+  const added = { team: 'evil', role: 'guest' } as const;
+  const bob: Actor = { id: 'bob', role: 'member', teams: [added, { team: 'shop', role: 'developer' }] };
+  expect(repositoryForClient({ id: 'ann', role: 'admin', teams: [added] }, name, world)).toBe(name);
+  expect(repositoryForClient(bob, name, world)).toBe(`anonymous.shoal/${name}`);
+  expect(repositoryForClient(bob, `shop.team.shoal/${name}`, world)).toBe(`shop.team.shoal/${name}`);
+  expect(repositoryFor(actingIn(bob, 'new', world), name, world)).toBe(`shop.team.shoal/${name}`);
+});
