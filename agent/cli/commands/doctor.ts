@@ -201,6 +201,16 @@ function detailIn(text: string): string {
   return text.slice(0, 200);
 }
 
+/** Skips a check that needs a mesh-wide role, so that a team member still gets the others. */
+async function ifPermitted<T>(response: Promise<T>, empty: NoInfer<T>): Promise<T> {
+  try {
+    return await response;
+  } catch (error) {
+    if (error instanceof CliError && error.problem?.code === 'forbidden') return empty;
+    throw error;
+  }
+}
+
 async function meshChecks(api: Api): Promise<Check[]> {
   try {
     const [mesh, hosts] = await Promise.all([api.call('getMesh'), api.list('listHosts')]);
@@ -212,11 +222,14 @@ async function meshChecks(api: Api): Promise<Check[]> {
         next: `shoal host show ${host.name}`,
       })),
       ...catalogChecks(mesh.catalogFullness),
-      ...(await api.list('listImageUsage')).flatMap(storageChecks),
-      ...(await api.call('checkNetwork')).checks.map(({ ok, detail }) => ({ ok, what: detail })),
+      ...(await ifPermitted(api.list('listImageUsage'), [])).flatMap(storageChecks),
+      ...(await ifPermitted(api.call('checkNetwork'), { checks: [] })).checks.map(({ ok, detail }) => ({
+        ok,
+        what: detail,
+      })),
       ...ingressChecks(await api.call('getIngress')),
       ...(await api.list('listVolumes')).flatMap(volumeChecks),
-      ...(await api.call('checkReferences')).dangling.map(referenceCheck),
+      ...(await ifPermitted(api.call('checkReferences'), { dangling: [] })).dangling.map(referenceCheck),
     ];
   } catch (error) {
     if (!(error instanceof CliError)) throw error;

@@ -1,8 +1,10 @@
 import type { Host } from '../../../protocol/schemas/host.ts';
+import type { HostImageUsage } from '../../../protocol/schemas/image.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import { hostState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { useContainersOf, useEvents, useImageUsage, useOperation } from '../../store/lists.ts';
+import { canReadMesh } from '../../store/permissions.ts';
 import { useItem } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
@@ -49,7 +51,7 @@ function HostView({ host }: { readonly host: Host }) {
         {host.drainedBy !== undefined && <DrainPanel id={host.drainedBy} />}
         <div class="grid">
           <HostCapacity host={host} />
-          <HostDetails host={host} />
+          {canReadMesh() ? <HostDetailsWithUsage host={host} /> : <HostDetails host={host} />}
           <LabelsPanel host={host} />
           {host.inventory !== undefined && <InventoryPanel inventory={host.inventory} />}
         </div>
@@ -135,9 +137,12 @@ function HostCapacity({ host }: { readonly host: Host }) {
   );
 }
 
-function HostDetails({ host }: { readonly host: Host }) {
+function HostDetailsWithUsage({ host }: { readonly host: Host }) {
   const { value: usages = [] } = useImageUsage();
-  const usage = usages.find(({ hostId }) => hostId === host.id);
+  return <HostDetails host={host} usage={usages.find(({ hostId }) => hostId === host.id)} />;
+}
+
+function HostDetails({ host, usage }: { readonly host: Host; readonly usage?: HostImageUsage | undefined }) {
   return (
     <Panel title={t('host.about')}>
       <Facts

@@ -6,6 +6,7 @@ import type { ShellSession, ShellTicket } from '../../../protocol/schemas/shell.
 import { splitCommand } from '../../../protocol/split-command.ts';
 import { call } from '../../api/client.ts';
 import { problemOf } from '../../api/problem.ts';
+import { can } from '../../store/permissions.ts';
 import { useList } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
@@ -61,7 +62,7 @@ export function ShellChooser({ container, onOpened, onJoin, onPlay }: ChooserPro
     <div class="columns">
       <div class="stack">
         <SessionsPanel containerId={container.id} onJoin={onJoin} />
-        <RecordingsPanel containerId={container.id} onPlay={onPlay} />
+        {can('recording.read') && <RecordingsPanel containerId={container.id} onPlay={onPlay} />}
       </div>
       <Panel title={t('terminal.new')}>
         <form class="stack" onSubmit={(event) => void open(event)}>

@@ -72,6 +72,14 @@ test('doctor fails if a network check fails or an app refers to a missing networ
   });
 });
 
+test('doctor skips the checks that a team member may not run', async () => {
+  api.json('GET /readyz', {}).json('GET /v1', {}).list('GET /v1/hosts', []).list('GET /v1/volumes', []);
+  api.json('GET /v1/ingress', { hosts: [{ hostName: 'h1', selected: true, state: 'serving' }] });
+  for (const path of ['image-usage', 'network-checks', 'reference-checks'])
+    api.problem(`GET /v1/${path}`, 403, 'forbidden', 'Only a mesh admin may do this');
+  expect((await run('doctor')).stdout).toContain('ok   ingress on h1');
+});
+
 test('doctor warns before the catalog is full', async () => {
   api.json('GET /readyz', {}).json('GET /v1', { catalogFullness: 0.85 });
   api.json('GET /v1/reference-checks', { dangling: [] });
