@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ownerOf } from '../../../agent/access/core/access.ts';
 import { teamsOf } from '../../../agent/access/core/users.ts';
+import type { CatalogView } from '../../../agent/catalog/core/verdict.ts';
 import { commandTable } from '../../../agent/daemon/modules.ts';
 import { routeIdOf } from '../../../agent/ingress/core/route-decisions.ts';
 import { routeRecords } from '../../../agent/ingress/records.ts';
@@ -129,7 +130,7 @@ describe("a developer's command", () => {
     const stolen = { host: 'blue.example.com', path: '/login', targetPort: 80 };
     const id = routeIdOf(web, stolen);
     world.apply(
-      world.list(routeRecords.prefix(group)).flatMap(({ key, value }) =>
+      (world as CatalogView).list(routeRecords.prefix(group)).flatMap(({ key, value }) =>
         value.protocol === 'http'
           ? [
               { key, value: undefined },
