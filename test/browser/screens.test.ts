@@ -270,6 +270,7 @@ it('uses Chinese for a Chinese browser, and switches to English on request', asy
   const { page } = await openPage(browser, { locale: 'zh-CN' });
   await page.goto(url);
   await page.getByRole('heading', { name: '登录' }).waitFor();
+  await page.getByText('使用 API 令牌').click();
   await page.getByLabel('API 令牌').fill('shoal_wrong');
   await page.getByRole('button', { name: '登录' }).click();
   await page.getByText('需要有效的令牌').waitFor();
