@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import manifest from '../../package.json' with { type: 'json' };
 import { ShoalError } from '../../protocol/errors.ts';
+import { FEATURES } from '../../protocol/features.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CredentialRecord } from '../../protocol/schemas/credential.ts';
@@ -86,6 +87,7 @@ export async function joinMesh(config: AgentConfig, tokenText: string): Promise<
     secret: token.secret,
     name: config.name,
     addresses,
+    features: FEATURES,
     protocolVersion: PROTOCOL_VERSION,
     agentVersion: manifest.version,
   });

@@ -8,12 +8,14 @@ import type { Catalog } from '../catalog/catalog.ts';
 import type { MeshService } from '../mesh/mesh-service.ts';
 import type { HostsApi } from './api.ts';
 import { tokenView } from './core/tokens.ts';
+import type { FeatureGate } from './feature-gate.ts';
 import { hostItem } from './host-item.ts';
 import type { MeshView } from './mesh-view.ts';
 import { Readiness } from './readiness.ts';
 import { clusterRecords, memberRecords, tokenRecords } from './records.ts';
 
 export interface HostsApiDeps {
+  readonly features: FeatureGate;
   readonly hostId: HostId;
   /** The name of this host. */
   readonly name: string;
@@ -46,7 +48,12 @@ export function createHostsApi(deps: HostsApiDeps): HostsApi {
       const host = view.hosts().find((each) => each.hostId === idOrName || each.name === idOrName);
       if (host === undefined) return undefined;
       const { images = [], inventory } = host.record ?? {};
-      return { ...hostItem(host, hostId), images, ...(inventory && { inventory }) };
+      return {
+        ...hostItem(host, hostId),
+        images,
+        features: [...deps.features.supportedBy(host.hostId)],
+        ...(inventory && { inventory }),
+      };
     },
     members: () => catalog.list(memberRecords.prefix()).map(({ value }) => memberItem(view, value)),
     clusters: () => catalog.list(clusterRecords.prefix()).map(revisioned),

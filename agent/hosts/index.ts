@@ -1,9 +1,11 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { FEATURES } from '../../protocol/features.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import { formatBytesRoundedDown } from '../../protocol/units.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
+import type { AnyRecordKind } from '../catalog/core/record-kind.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
 import { gauge } from '../lib/module.ts';
@@ -11,18 +13,21 @@ import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
 import type { Store } from '../mesh/store.ts';
 import { hostCommands } from './commands.ts';
 import { createHostsApi, type HostsApiDeps } from './create-api.ts';
+import { FeatureGate } from './feature-gate.ts';
 import { HostChanges } from './host-changes.ts';
 import { HostLoss } from './host-loss.ts';
 import { JoinService } from './join-service.ts';
 import { recordMeshTimeline } from './mesh-timeline.ts';
 import { MeshView } from './mesh-view.ts';
 import {
+  activeFeatureRecords,
   clusterRecords,
   evictionRecords,
   hostIntentRecords,
   memberRecords,
   networkSettingsRecord,
   rebalanceRecord,
+  supportedFeatureRecords,
   tokenRecords,
 } from './records.ts';
 import { RecoveryService } from './recovery-service.ts';
@@ -42,6 +47,8 @@ export const hostsModule = {
     hostIntentRecords,
     clusterRecords,
     rebalanceRecord,
+    supportedFeatureRecords,
+    activeFeatureRecords,
   ],
   commands: hostCommands,
   routes: [meshRoutes, hostRoutes, clusterRoutes, memberRoutes, tokenRoutes],
@@ -51,7 +58,8 @@ export type HostsModuleDeps = MeshModuleDeps &
   MeshServices &
   CatalogServices &
   EventsServices &
-  Omit<HostsApiDeps, 'view' | 'catalog'> & {
+  Omit<HostsApiDeps, 'view' | 'catalog' | 'features'> & {
+    readonly recordKinds: readonly AnyRecordKind[];
     readonly store: Store;
     readonly commandTable: CommandTable;
     /** The key that encrypts the catalog's secrets. It is sent to hosts that join. */
@@ -62,7 +70,8 @@ export type HostsModuleDeps = MeshModuleDeps &
 export function createHostsModule(base: HostsModuleDeps) {
   const { mesh, catalog, runner, transport, disk } = base;
   const view = new MeshView({ ...base, liveness: mesh });
-  const deps = { ...base, view };
+  const features = new FeatureGate({ ...base, view });
+  const deps = { ...base, view, features };
   const hostChanges = new HostChanges(deps);
   const join = new JoinService(deps);
   const tokens = new TokenIssuer({ ...deps, addresses: () => transport.addresses() });
@@ -96,7 +105,9 @@ export function createHostsModule(base: HostsModuleDeps) {
     },
     api,
     metrics: [gauge('shoal_members', 'Members by status, as seen by this member', membersByStatus, ['status'])],
+    start: () => features.publish(),
     async init() {
+      features.checkAgent(base.name, FEATURES);
       hostChanges.applyMembers();
       await transport.start({
         isMember: (peer) => view.isMember(peer),

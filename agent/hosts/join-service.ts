@@ -17,10 +17,12 @@ import { joinReplyCodec, joinRequestCodec } from '../mesh/codec/join.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { Transport } from '../mesh/transport.ts';
 import { isTokenValid } from './core/admission.ts';
+import type { FeatureGate } from './feature-gate.ts';
 import type { MeshView } from './mesh-view.ts';
 import { evictionRecords, hostIntentRecords, memberRecords, networkSettingsRecord, tokenRecords } from './records.ts';
 
 export interface JoinServiceDeps {
+  readonly features: FeatureGate;
   readonly meshId: MeshId;
   readonly transport: Transport;
   readonly commands: CommandService;
@@ -63,6 +65,7 @@ export class JoinService {
       const versions = { meshVersion: PROTOCOL_VERSION, hostVersion: request.protocolVersion };
       throw new ShoalError('conflict', msg('hosts.protocol-mismatch', versions));
     }
+    this.#deps.features.checkAgent(request.name, request.features);
     const command: AdmitCommand = {
       kind: 'member.admit',
       tokenId: request.tokenId,

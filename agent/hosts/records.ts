@@ -63,3 +63,21 @@ export const rebalanceRecord = defineRecordKind({
 
 /** The address range of the container network. A host needs it before it joins. It is written when the mesh is created and never changes. */
 export const networkSettingsRecord = defineRecordKind({ name: 'settings/network', schema: NetworkSettings });
+
+/** The features that each member's agent supports. Only that member writes its record. */
+export const supportedFeatureRecords = defineRecordKind({
+  name: 'features/supported',
+  schema: Type.Object({ features: Type.Array(Type.String()) }),
+  path: (hostId: HostId) => hostId,
+  retention: { isEssential: true },
+  topics: ['hosts'],
+});
+
+/** The features that the catalog has used, and that every agent therefore needs. */
+export const activeFeatureRecords = defineRecordKind({
+  name: 'features/active',
+  schema: Type.Object({ feature: Type.String() }),
+  path: (feature: string) => feature,
+  idOf: ({ feature }) => [feature] as const,
+  retention: { isEssential: true },
+});

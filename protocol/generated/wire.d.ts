@@ -3850,6 +3850,9 @@ export namespace shoal {
             /** JoinRequest agentVersion. */
             agentVersion: string;
 
+            /** JoinRequest features. */
+            features: string[];
+
             /**
              * Encodes the specified JoinRequest message. Does not implicitly {@link shoal.join.JoinRequest.verify|verify} messages.
              * @param message JoinRequest message or plain object to encode
@@ -3891,6 +3894,9 @@ export namespace shoal {
 
                 /** JoinRequest agentVersion */
                 agentVersion?: (string|null);
+
+                /** JoinRequest features */
+                features?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

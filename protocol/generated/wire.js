@@ -6036,6 +6036,7 @@ export const shoal = $root.shoal = (() => {
 
             const JoinRequest = function (properties) {
                 this.addresses = [];
+                this.features = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -6048,6 +6049,7 @@ export const shoal = $root.shoal = (() => {
             JoinRequest.prototype.addresses = $util.emptyArray;
             JoinRequest.prototype.protocolVersion = 0;
             JoinRequest.prototype.agentVersion = "";
+            JoinRequest.prototype.features = $util.emptyArray;
 
             JoinRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -6069,6 +6071,9 @@ export const shoal = $root.shoal = (() => {
                     writer.uint32(40).uint32(message.protocolVersion);
                 if (message.agentVersion != null && $Object.hasOwnProperty.call(message, "agentVersion") && message.agentVersion !== "")
                     writer.uint32(50).string(message.agentVersion);
+                if (message.features != null && message.features.length)
+                    for (let i = 0; i < message.features.length; ++i)
+                        writer.uint32(58).string(message.features[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6153,6 +6158,14 @@ export const shoal = $root.shoal = (() => {
                                 message.agentVersion = value;
                             else
                                 delete message.agentVersion;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.features && message.features.length))
+                                message.features = [];
+                            message.features.push(reader.stringVerify());
                             continue;
                         }
                     }

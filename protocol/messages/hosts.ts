@@ -63,4 +63,8 @@ export const hosts = {
     'Two machines use the identity of {host}, because its data directory was copied. On the copy, stop the agent, delete the data directory and join as a new host',
   'hosts.event-write-conflict':
     'Two hosts wrote {key} concurrently. The later write won, and the other is kept in the history ({revision})',
+  'hosts.feature-unsupported':
+    'This request needs the feature "{feature}", which these hosts do not support: {hosts}. Upgrade them first: shoal mesh upgrade RELEASE',
+  'hosts.agent-too-old':
+    'The agent of {host} is too old for this mesh, which uses the features {features}. Install the release that the other hosts run.',
 } as const;

@@ -254,6 +254,11 @@ export const Host = Type.Object(
     addresses: Type.Array(Type.String()),
     api: Type.Optional(apiAddress),
     agentVersion: Type.String(),
+    features: Type.Optional(
+      Type.Array(Type.String(), {
+        description: 'What the agent supports beyond the first release. Returned only when a single host is requested.',
+      }),
+    ),
     engine: HostRecord.properties.engine,
     capacity: Capacity,
     containers: Type.Integer({ minimum: 0 }),

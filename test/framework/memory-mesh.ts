@@ -202,7 +202,7 @@ export class MemoryMesh {
   }
 
   /** Starts the agent of a host again. */
-  async restart(number: number): Promise<void> {
+  async restart(number: number, build = assemble): Promise<void> {
     const host = this.host(number);
     const { latencyMs } = this.#options;
     const process = new AgentProcess(this.clock);
@@ -211,7 +211,7 @@ export class MemoryMesh {
     const store = process.wrap(host.disk);
     const { layers: layerStore, id: hostId } = host;
     const blobs = new FakeBlobs({ hostId, store: layerStore, network: this.pieces, upstream: this.upstream });
-    const services = assemble({
+    const services = build({
       meshId,
       name: host.name,
       agentVersion: 'test',

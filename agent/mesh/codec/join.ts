@@ -16,6 +16,7 @@ export interface JoinRequest {
   readonly addresses: readonly string[];
   readonly protocolVersion: number;
   readonly agentVersion: string;
+  readonly features: readonly string[];
 }
 
 export interface JoinReply {
@@ -37,6 +38,7 @@ export const joinRequestCodec: BodyCodec<JoinRequest> = sameShape(
     addresses,
     protocolVersion: Type.Integer({ minimum: 1, maximum: 0xffff_ffff }),
     agentVersion: Type.String({ maxLength: 64 }),
+    features: Type.Array(Type.String({ maxLength: 64 }), { maxItems: 1_024 }),
   }),
 );
 

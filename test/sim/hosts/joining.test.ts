@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { memberRecords, networkSettingsRecord } from '../../../agent/hosts/records.ts';
+import { activeFeatureRecords, memberRecords, networkSettingsRecord } from '../../../agent/hosts/records.ts';
 import { joinReplyCodec, joinRequestCodec } from '../../../agent/mesh/codec/join.ts';
 import { FakeIdentity } from '../../../agent/mesh/identity-fake.ts';
 import type { HostId } from '../../../protocol/ids.ts';
@@ -17,7 +17,15 @@ const newcomers = Array.from({ length: 100 }, (_, index) => new FakeIdentity(`ne
 async function join(mesh: MemoryMesh, hostId: HostId, tokenText: string): Promise<readonly string[]> {
   const { tokenId, secret } = parseJoinToken(tokenText);
   const name = `n${newcomers.indexOf(hostId)}`;
-  const request = { tokenId, secret, name, addresses, protocolVersion: PROTOCOL_VERSION, agentVersion: 'test' };
+  const request = {
+    tokenId,
+    secret,
+    name,
+    addresses,
+    protocolVersion: PROTOCOL_VERSION,
+    agentVersion: 'test',
+    features: [],
+  };
   const response = mesh.network.dialJoin(hostId, `/memory/${mesh.host(1).id}`, joinRequestCodec.encode(request));
   return joinReplyCodec.decode(await mesh.settle(response)).records.map(({ key }) => key);
 }
@@ -44,5 +52,18 @@ it("a joining host learns the network's range from the token, and receives its r
     const [first] = newcomers as [HostId];
     expect(parseJoinToken(token).networkRange).toBe('10.9.0.0/16');
     expect(await join(mesh, first, token)).toContain(networkSettingsRecord.key());
+  });
+});
+
+it('a host cannot join without a feature that the mesh uses', async () => {
+  await onMesh({ hosts: 1 }, async (mesh) => {
+    const { catalog } = mesh.host(1).services;
+    await mesh.settle(
+      catalog.commit(catalog.draft([{ key: activeFeatureRecords.key('colours'), value: { feature: 'colours' } }])),
+    );
+    const { body } = await mesh.run(1, { kind: 'token.create', expiresInMs: 3_600_000, maxUses: 1 });
+    const [first] = newcomers as [HostId];
+    await expect(join(mesh, first, (body as CreatedToken).token)).rejects.toThrow(/n0 is too old.*colours/);
+    expect(mesh.host(1).platform.members()).toHaveLength(1);
   });
 });

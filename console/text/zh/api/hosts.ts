@@ -59,4 +59,7 @@ export const hosts: Record<keyof typeof english, string> = {
   'hosts.event-duplicate-identity':
     '由于数据目录被复制，两台机器在使用 {host} 的身份。请在复制出的机器上停止代理、删除数据目录，并作为新主机加入',
   'hosts.event-write-conflict': '两台主机同时写入了 {key}。较晚的写入生效，另一次写入保留在历史记录中（{revision}）',
+  'hosts.feature-unsupported':
+    '此请求需要功能“{feature}”，但以下主机不支持：{hosts}。请先升级它们：shoal mesh upgrade RELEASE',
+  'hosts.agent-too-old': '{host} 的 agent 版本过旧：此 mesh 使用了功能 {features}。请安装其他主机运行的版本。',
 };

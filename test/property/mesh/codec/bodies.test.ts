@@ -127,6 +127,7 @@ const bodies: readonly (readonly [string, BodyCodec<never>, fc.Arbitrary<unknown
       addresses,
       protocolVersion: fc.integer({ min: 1, max: 9 }),
       agentVersion: any.text,
+      features: fc.array(any.text),
     }),
   ],
   [
