@@ -1,13 +1,14 @@
 #!/bin/sh
-# Installs Shoal on this machine: installs missing packages (including Docker), builds Shoal from this checkout, creates or
+# Installs Shoal on this machine from an unpacked release or a checkout: installs missing packages (including Docker), creates or
 # joins a mesh, and runs the agent and the network services. It is safe to run again. See --help.
 # shellcheck disable=SC2034 # the files in scripts/install.d share these variables
 set -eu
 PATH=$PATH:/usr/sbin:/sbin # `su` leaves them out
+umask 022
 
 readonly PREFIX=/opt/shoal ETC=/etc/shoal STATE=/var/lib/shoal LINK=/usr/local/bin/shoal
 readonly UNITS=/etc/systemd/system ENGINE_SOCKET=/var/run/docker.sock
-readonly READY_SECONDS=90
+readonly READY_SECONDS="${INSTALL_SHOAL_READY_SECONDS:-90}"
 # Settings that the agent reads from /etc/shoal/env. Values from the environment or from flags are saved there.
 readonly SETTINGS='SHOAL_NAME SHOAL_ADVERTISE SHOAL_PEERS SHOAL_API_LISTEN SHOAL_MESH_LISTEN SHOAL_REGISTRY_LISTEN SHOAL_MIRROR_LISTEN
   SHOAL_PIECES_LISTEN SHOAL_VOLUMES_LISTEN SHOAL_IMAGES_QUOTA SHOAL_REGISTRY_TLS_LISTEN SHOAL_REGISTRY_TLS_CERT SHOAL_REGISTRY_TLS_KEY
@@ -22,8 +23,8 @@ usage: sh install.sh [install|upgrade] [--join] [--advertise ADDRESS] [--name NA
 Commands:
   install              Create a new mesh on this machine, or join an existing one with --join.
                        Running it again only repairs what is missing
-  upgrade              Build this checkout (run git pull first) and restart the agent. Containers keep running.
-                       The network and ingress services are restarted only if they changed
+  upgrade              Switch to this release or checkout and restart the agent. Containers and the ingress keep running.
+                       If the new agent does not become healthy, the host returns to the previous version
   uninstall            Stop and remove the agent and its services. Containers keep running without DNS and routes,
                        and data stays in /var/lib/shoal
 
@@ -70,6 +71,9 @@ Installer settings:
   SHOAL_TOKEN_FILE            File that contains the join token
   INSTALL_SHOAL_NODE_MODULES  A node_modules directory that npm ci created from the same package-lock.json.
                               Use it to install without access to an npm registry
+  INSTALL_SHOAL_ARCHIVE       The archive that this release was unpacked from. It is kept for hosts that join later.
+                              Default: pack the release again
+  INSTALL_SHOAL_READY_SECONDS How long to wait for the agent to become healthy. Default: 90
   INSTALL_SHOAL_SKIP_START    Set to "true" to install without starting Docker or any service
 
 Requires root, and Debian 12 or a derivative on x86-64. The agent uses the Docker socket, which gives it root access to the machine.
@@ -135,11 +139,23 @@ check_machine() {
   [ "$(id -u)" = 0 ] || die 'install.sh must run as root' "sudo sh $0 $ACTION"
   has apt-get || die "install.sh requires Debian or a derivative, but found $(sed -n 's/^PRETTY_NAME=//p' /etc/os-release 2>/dev/null)" \
     "install Docker and npm yourself, then: cd $SOURCE && scripts/install.d/npm-ci . && npm run build && bin/shoal agent init && bin/shoal agent run"
-  case $(uname -m) in
-    x86_64) ;;
-    *) die "Shoal only supports x86-64, but this machine is $(uname -m)" 'use an x86-64 machine' ;;
+  case $(uname -sm) in
+    'Linux x86_64') PLATFORM=linux-x64 ;;
+    'Linux aarch64') PLATFORM=linux-arm64 ;;
+    *) die "the agent runs on Linux on x86-64 or arm64, but this machine is $(uname -sm)" ;;
   esac
-  [ -d "$SOURCE/agent/cli" ] || die "$SOURCE is not a checkout of Shoal" 'git clone the repository and run its install.sh'
+  [ "$ACTION" != upgrade ] || [ -e "$ETC/member" ] || die 'Shoal is not installed, so there is nothing to upgrade' "sudo sh $0"
+}
+
+# Child processes inherit the lock, so a rerun also waits for a step that outlived a killed installer.
+take_lock() {
+  [ "$DRY_RUN" = no ] && has flock || return 0
+  umask 077
+  exec 9>/run/shoal-install.lock
+  umask 022
+  ! flock -n 9 || return 0
+  note 'waiting for another install.sh to finish'
+  flock -w 300 9 || die 'another install.sh is still running' 'wait until it ends, then run the same command again'
 }
 
 has() { command -v "$1" >/dev/null 2>&1; }
@@ -147,15 +163,16 @@ has_systemd() { [ -d /run/systemd/system ]; }
 
 install_all() {
   check_machine
+  take_lock
   RESTART=no
   check_name
-  TARGET=$PREFIX/$(sed -n 's/^ *"version": "\(.*\)",/\1/p' "$SOURCE/package.json")-$(source_hash)
+  choose_target
   read_token
   check_network_settings
   install_requirements
   check_ports
   if has ip; then choose_address; else ADVERTISE=$(setting SHOAL_ADVERTISE '(to be chosen)'); fi
-  build
+  install_version
   activate
   start_engine
   write_settings
@@ -163,6 +180,7 @@ install_all() {
   install_network
   service_install shoal
   start_agent
+  keep_version
   registry_login
   print_summary
 }
@@ -174,6 +192,10 @@ print_summary() {
   fi
   if [ "$CHANGES" = 0 ]; then
     say 'nothing to change: Shoal is installed and the agent is running'
+    return
+  fi
+  if [ "$ACTION" = upgrade ]; then
+    say "this host now runs version ${TARGET##*/}"
     return
   fi
   cat <<DONE
@@ -202,8 +224,8 @@ main() {
     # shellcheck source=/dev/null
     . "$SOURCE/scripts/install.d/$part.sh"
   done
-  CLEANUP=
-  trap 'rm -rf $CLEANUP' EXIT
+  CLEANUP='' FALLBACK=''
+  trap 'rm -rf $CLEANUP; roll_back' EXIT
   # dash does not run the EXIT trap when a signal terminates it.
   trap 'exit 130' INT HUP TERM
   case $ACTION in

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# shellcheck disable=SC2034,SC2154 # variables are shared with install.sh
+# shellcheck disable=SC2034,SC2153,SC2154 # variables are shared with install.sh
 # Part of install.sh: creates or joins the mesh, and runs the agent as a service.
 
 # A host that lost its data may join again with --join, but never creates a new mesh automatically.
@@ -55,7 +55,7 @@ with_settings() { (
 start_agent() {
   ! skips_start || return 0
   if service_is_running shoal; then
-    [ "$RESTART" = yes ] || return 0
+    [ "$RESTART" = yes ] || [ "$(agent_hash)" != "$(cat "$STARTED/shoal" 2>/dev/null)" ] || return 0
     change 'restart the agent (containers keep running)' || return 0
   else
     change 'start the agent' || return 0
@@ -64,7 +64,14 @@ start_agent() {
   has_systemd || note 'note: this machine has no systemd, so Shoal will not start at boot. Run install.sh again after a reboot'
   wait_for "$READY_SECONDS" agent_ready || die "the agent is not ready after $READY_SECONDS seconds: $(agent_state)" \
     'check journalctl -u shoal or /var/log/shoal/shoal.log, then run shoal doctor'
+  [ -z "$FALLBACK" ] || ! wait_for 3 agent_not_ready || die 'the new agent failed just after it started' \
+    'check journalctl -u shoal or /var/log/shoal/shoal.log'
+  mkdir -p "$STARTED"
+  agent_hash >"$STARTED/shoal"
 }
+
+# Lets a rerun see that an interrupted run changed the version or the settings, but did not restart the agent.
+agent_hash() { { say "$TARGET" && cat "$ETC/env" "$ETC/member" 2>/dev/null; } | sha256sum; }
 
 api_url() { printf 'http://%s' "$(setting SHOAL_API_LISTEN 127.0.0.1:7420)"; }
 
@@ -97,4 +104,5 @@ print_sign_in() {
 
 # Bypass any proxy, because it cannot reach this machine's loopback address.
 agent_ready() { curl -sf --noproxy '*' --max-time 5 "$(api_url)/readyz" >/dev/null 2>&1; }
+agent_not_ready() { ! agent_ready; }
 agent_state() { curl -s --noproxy '*' --max-time 5 "$(api_url)/readyz" 2>/dev/null || echo 'its API does not respond'; }

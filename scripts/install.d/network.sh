@@ -31,9 +31,14 @@ remove_network_services() {
 start_network_service() { # NAME
   if ! service_is_running "$1"; then
     change "start $1" || return 0
-  elif needs_build; then
-    change "restart $1 if the new version changes it" || return 0 # a dry run has built nothing to compare
+  elif ! is_version_installed; then
+    change "restart $1 if the new version changes it" || return 0 # a dry run has installed nothing to compare
   elif [ "$(program_hash "$1")" != "$(cat "$STARTED/$1" 2>/dev/null)" ]; then
+    if [ "$ACTION" = upgrade ] && [ "$1" != shoal-network ]; then
+      note "note: $1 changed, but a restart would interrupt traffic. To restart it, run: sh $PREFIX/current/install.sh"
+      [ "$1" != shoal-ingress ] || reload_ingress
+      return 0
+    fi
     change "restart $1" || return 0
   else
     [ "$1" != shoal-ingress ] || reload_ingress

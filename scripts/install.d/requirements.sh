@@ -89,7 +89,7 @@ start_engine() {
   if has_systemd; then
     systemctl enable --quiet --now docker.service
   else
-    "$PREFIX/current/scripts/install.d/supervise" docker dockerd -H "unix://$(engine_socket)"
+    supervise docker dockerd -H "unix://$(engine_socket)"
   fi
   wait_for 60 engine_responds ||
     die 'the Docker engine does not respond' 'check journalctl -u docker or /var/log/shoal/docker.log'

@@ -2,7 +2,8 @@
 # shellcheck disable=SC2034,SC2154 # variables are shared with install.sh
 # Part of install.sh: runs the program bin/NAME as the service NAME, under systemd or, without it, under ./supervise.
 
-supervise() { "$PREFIX/current/scripts/install.d/supervise" "$@"; }
+# Services must not inherit the installer's lock.
+supervise() { "$PREFIX/current/scripts/install.d/supervise" "$@" 9>&-; }
 
 service_is_running() { # NAME
   if has_systemd; then systemctl is-active --quiet "$1.service"; else [ -e "$PREFIX/current" ] && supervise --status "$1"; fi
@@ -10,8 +11,13 @@ service_is_running() { # NAME
 
 # Starts a service, or restarts it if it is running. Under systemd, the arguments come from the unit.
 service_restart() { # NAME [ARGUMENT...]
+  rm -f "$STARTED/$1"
   if has_systemd; then
-    systemctl restart "$1.service"
+    # An earlier run may have been killed just after it wrote the unit.
+    [ "$(systemctl show --value -p NeedDaemonReload "$1.service")" != yes ] || systemctl daemon-reload
+    # A version that kept crashing may have reached the unit's start limit.
+    systemctl reset-failed "$1.service" 2>/dev/null || :
+    systemctl restart "$1.service" || die "$1 did not start" "check journalctl -u $1, then run the same command again"
     return
   fi
   service=$1

@@ -11,6 +11,7 @@ uninstall_all() {
     read -r reply
     case $reply in y | Y | yes) ;; *) die 'cancelled; nothing was changed' ;; esac
   fi
+  take_lock
   service_remove shoal
   # Without --purge the firewall rules stay, because they isolate the containers that keep running.
   remove_network_services

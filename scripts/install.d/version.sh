@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2034,SC2154 # variables are shared with install.sh
-# Part of install.sh: builds and activates Shoal. Each version has its own directory.
+# Part of install.sh: installs and activates a version. Each has its own directory in /opt/shoal. The link "current" points to the
+# version in use, and "healthy" to the last one whose agent became healthy.
 
 # Prints a hash of all sources. It becomes part of the version's name.
 source_hash() {
@@ -11,15 +12,62 @@ source_hash() {
   )
 }
 
-needs_build() { [ ! -x "$TARGET/bin/shoal" ]; }
+is_release() { [ -e "$SOURCE/release.json" ]; }
+is_version_installed() { [ -x "$TARGET/bin/shoal" ]; }
+needs_build() { ! is_release && ! is_version_installed; }
+json_field() { sed -n "s/^ *\"$2\": *\"\(.*\)\",\{0,1\}\$/\1/p" "$1" | head -n 1; } # FILE KEY
 
-# Builds in a temporary directory, which leaves the checkout unchanged, then moves the result into place atomically.
-build() {
-  needs_build || return 0
-  change "build version ${TARGET##*/} (takes a minute)" || return 0
+# Sets TARGET, the directory of the version to install.
+choose_target() {
+  if is_release; then
+    id=$(json_field "$SOURCE/release.json" id)
+    built_for=$(json_field "$SOURCE/release.json" platform)
+    [ "$built_for" = "$PLATFORM" ] || die "this release is for $built_for, but this machine is $PLATFORM" "use the $PLATFORM archive"
+  elif [ -d "$SOURCE/agent/cli" ]; then
+    id=$(json_field "$SOURCE/package.json" version)-$(source_hash)
+  else
+    die "$SOURCE is neither a release nor a checkout of Shoal" 'unpack a release and run its install.sh'
+  fi
+  case $id in '' | [!0-9]* | *[!0-9A-Za-z.+_-]*) die "the version '$id' is not valid" 'download the release again' ;; esac
+  TARGET=$PREFIX/$id
+}
+
+# Prepares the version in a temporary directory, then moves it into place atomically.
+install_version() {
+  ! is_version_installed || return 0
+  if is_release; then verb=install; else verb=build; fi
+  change "$verb version ${TARGET##*/}" || return 0
   mkdir -p "$PREFIX"
   work=$(mktemp -d "$PREFIX/.build.XXXXXX")
   CLEANUP="$CLEANUP $work"
+  staged=$work/.package
+  if is_release; then copy_release; else build; fi
+  chmod -R go=rX "$staged"
+  "$staged/node/bin/node" --version >/dev/null ||
+    die "this release's Node.js does not run on this machine" "it needs glibc 2.28 or later, libstdc++, and $PREFIX mounted without noexec"
+  # Otherwise a power cut could leave a version with empty files.
+  find "$staged" ! -type l -exec sync {} +
+  rm -rf "$TARGET"
+  mv "$staged" "$TARGET"
+  rm -rf "$work"
+}
+
+# Unlike mv, cp gives the files root as their owner and the SELinux label of /opt.
+copy_release() {
+  quietly cp -R "$SOURCE" "$staged"
+  if [ -n "${INSTALL_SHOAL_ARCHIVE:-}" ]; then
+    quietly cp "$INSTALL_SHOAL_ARCHIVE" "$staged/release.tar.gz"
+  elif [ ! -e "$staged/release.tar.gz" ]; then
+    say '  packing the release for hosts that join later'
+    top=shoal-$(json_field "$SOURCE/release.json" version)-$PLATFORM
+    mv "$staged" "$work/$top"
+    staged=$work/$top
+    quietly tar -czf "$work/release.tar.gz" -C "$work" "$top"
+    mv "$work/release.tar.gz" "$staged/"
+  fi
+}
+
+build() {
   for path in agent protocol console bin scripts install.sh package.json package-lock.json .npmrc tsconfig.json LICENSE README.md; do
     [ ! -e "$SOURCE/$path" ] || cp -R "$SOURCE/$path" "$work/"
   done
@@ -35,23 +83,54 @@ build() {
   node=$work/node_modules/.bin/node
   [ -x "$node" ] || die 'npm ci did not install Node.js for this platform'
   (cd "$work" && quietly "$node" scripts/build.ts && quietly "$node" scripts/package.ts "$work/.package") || exit 1
-  chmod 755 "$work/.package"
-  mv "$work/.package" "$TARGET"
-  rm -rf "$work"
 }
 
-# Switches to the new version. Keeps the previous one for a rollback, and deletes older versions and interrupted builds.
+point_to_target() { # LINK
+  ln -sfn "$TARGET" "$PREFIX/.link.new"
+  mv -T "$PREFIX/.link.new" "$PREFIX/$1"
+}
+
+# Marks the version as healthy. Keeps the one before it for a manual downgrade, and deletes the others.
+keep_version() {
+  FALLBACK=
+  before=$(readlink "$PREFIX/healthy" || :)
+  if [ "$DRY_RUN" = yes ] || [ "$before" = "$TARGET" ] || skips_start; then return 0; fi
+  point_to_target healthy
+  for old in "$PREFIX"/[0-9]*; do
+    [ "$old" = "$TARGET" ] || [ "$old" = "$before" ] || remove_version "$old"
+  done
+}
+
+# Renames first, so that a half-deleted version never counts as installed.
+remove_version() { # DIRECTORY
+  rm -rf "$PREFIX/.build.old"
+  mv "$1" "$PREFIX/.build.old"
+  rm -rf "$PREFIX/.build.old"
+}
+
+# Runs when install.sh exits between activate and keep_version. The old version's own installer restores its units and services.
+roll_back() {
+  [ -n "$FALLBACK" ] || return 0
+  # This must finish even if the terminal is gone.
+  set +e
+  trap '' PIPE
+  note "returning to version ${FALLBACK##*/}"
+  exec 9>&-
+  unset INSTALL_SHOAL_READY_SECONDS
+  if output=$(sh "$FALLBACK/install.sh" upgrade 2>&1 </dev/null); then
+    remove_version "$TARGET"
+    die "version ${TARGET##*/} did not become healthy, so this host returned to ${FALLBACK##*/}"
+  fi
+  note "$output"
+  die "the previous version ${FALLBACK##*/} did not become healthy either" "fix the error above, then run: sh $FALLBACK/install.sh"
+}
+
 activate() {
-  before=$(readlink "$PREFIX/current" || :)
-  if [ "$before" != "$TARGET" ]; then
-    if change "use version ${TARGET##*/}"; then
-      ln -sfn "$TARGET" "$PREFIX/.current.new"
-      mv -T "$PREFIX/.current.new" "$PREFIX/current"
-      RESTART=yes
-      for old in "$PREFIX"/[0-9]* "$PREFIX"/.build.*; do
-        [ "$old" = "$TARGET" ] || [ "$old" = "$before" ] || rm -rf "$old"
-      done
-    fi
+  before=$(readlink "$PREFIX/healthy" || :)
+  [ "$DRY_RUN" = yes ] || [ "$before" = "$TARGET" ] || [ ! -e "$before/release.json" ] || FALLBACK=$before
+  if [ "$(readlink "$PREFIX/current" || :)" != "$TARGET" ] && change "use version ${TARGET##*/}"; then
+    point_to_target current
+    RESTART=yes
   fi
   [ "$(readlink "$LINK" || :)" = "$PREFIX/current/bin/shoal" ] && return
   change "link the shoal command into ${LINK%/*}" || return 0
