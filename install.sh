@@ -13,7 +13,7 @@ readonly READY_SECONDS="${INSTALL_SHOAL_READY_SECONDS:-90}"
 readonly SETTINGS='SHOAL_NAME SHOAL_ADVERTISE SHOAL_PEERS SHOAL_API_LISTEN SHOAL_MESH_LISTEN SHOAL_REGISTRY_LISTEN SHOAL_MIRROR_LISTEN
   SHOAL_PIECES_LISTEN SHOAL_VOLUMES_LISTEN SHOAL_IMAGES_QUOTA SHOAL_REGISTRY_TLS_LISTEN SHOAL_REGISTRY_TLS_CERT SHOAL_REGISTRY_TLS_KEY
   SHOAL_DOCKER_SOCKET SHOAL_MEMORY SHOAL_CPU SHOAL_RESERVE_MEMORY SHOAL_LABELS SHOAL_ZONE SHOAL_HOST_PORTS SHOAL_LOG_LEVEL
-  SHOAL_HTTPS_LISTEN SHOAL_NETWORK SHOAL_NETWORK_PORT SHOAL_INGRESS_WORKERS HTTPS_PROXY HTTP_PROXY NO_PROXY'
+  SHOAL_HTTPS_LISTEN SHOAL_NETWORK SHOAL_NETWORK_PORT SHOAL_INGRESS_WORKERS SHOAL_FIREWALL HTTPS_PROXY HTTP_PROXY NO_PROXY'
 
 help() {
   cat <<'HELP'
@@ -68,15 +68,17 @@ If you edit that file, run: systemctl restart shoal. For SHOAL_NETWORK and SHOAL
 
 Installer settings:
   SHOAL_NETWORK_RANGE         Same as --network-range
+  SHOAL_FIREWALL              Set to "off" to leave ufw and firewalld unchanged. It is saved like an agent setting
   SHOAL_TOKEN_FILE            File that contains the join token
   INSTALL_SHOAL_NODE_MODULES  A node_modules directory that npm ci created from the same package-lock.json.
                               Use it to install without access to an npm registry
   INSTALL_SHOAL_ARCHIVE       The archive that this release was unpacked from. It is kept for hosts that join later.
                               Default: pack the release again
   INSTALL_SHOAL_READY_SECONDS How long to wait for the agent to become healthy. Default: 90
+  INSTALL_SHOAL_SKIP_CGROUP   Set to "true" to install on a machine that cannot limit the memory of containers
   INSTALL_SHOAL_SKIP_START    Set to "true" to install without starting Docker or any service
 
-Requires root, and Debian 12 or a derivative on x86-64. The agent uses the Docker socket, which gives it root access to the machine.
+Requires root, and Linux on x86-64 or arm64. The agent uses the Docker socket, which gives it root access to the machine.
 Exit codes: 0 success, 1 failure, 2 usage error.
 HELP
 }
@@ -137,8 +139,6 @@ parse() {
 
 check_machine() {
   [ "$(id -u)" = 0 ] || die 'install.sh must run as root' "sudo sh $0 $ACTION"
-  has apt-get || die "install.sh requires Debian or a derivative, but found $(sed -n 's/^PRETTY_NAME=//p' /etc/os-release 2>/dev/null)" \
-    "install Docker and npm yourself, then: cd $SOURCE && scripts/install.d/npm-ci . && npm run build && bin/shoal agent init && bin/shoal agent run"
   case $(uname -sm) in
     'Linux x86_64') PLATFORM=linux-x64 ;;
     'Linux aarch64') PLATFORM=linux-arm64 ;;
@@ -169,13 +169,16 @@ install_all() {
   choose_target
   read_token
   check_network_settings
-  install_requirements
+  check_space
+  install_packages
   check_ports
   if has ip; then choose_address; else ADVERTISE=$(setting SHOAL_ADVERTISE '(to be chosen)'); fi
   install_version
   activate
   start_engine
+  check_engine
   write_settings
+  open_firewall
   enrol
   install_network
   service_install shoal
@@ -202,25 +205,25 @@ print_summary() {
 
 This host is '$(setting SHOAL_NAME '')' in the mesh, at $ADVERTISE.
   API          $(api_url)   (the shoal command on this host uses it by default)
-  firewall     allow $(peer_ports) from the other hosts$(client_ports)
+  firewall     allow $(peer_ports) from the other hosts$(client_ports)${FIREWALL:+   (done in $FIREWALL)}
 DONE
   say "  admin token  $STATE/admin.token   (keep it safe: it grants full access)"
-  print_sign_in
   cat <<DONE
 
 Next steps. Use a root shell (sudo -s), because only root can read the admin token:
-  next host    here:  shoal token create --out join.token      copy join.token and this checkout to the next host
-               there: sudo SHOAL_TOKEN_FILE=join.token ./install.sh --join
   first app    shoal deploy demo/hello --image nginx:alpine --replicas 2 -p 80
   status       shoal status
   uninstall    sh $PREFIX/current/install.sh uninstall
+
 DONE
+  print_sign_in
+  say '  next host    shoal host add   (prints one line to paste on the new host)'
 }
 
 main() {
   SOURCE=$(cd "$(dirname "$0")" && pwd -P)
   parse "$@"
-  for part in requirements version settings services network agent registry uninstall; do
+  for part in requirements packages firewall version settings services network agent registry uninstall; do
     # shellcheck source=/dev/null
     . "$SOURCE/scripts/install.d/$part.sh"
   done

@@ -38,9 +38,9 @@ read_token() {
     return 0
   fi
   [ ! -t 0 ] || note 'paste the token, then press Enter:'
-  TOKEN_DIR=$(mktemp -d)
-  CLEANUP="$CLEANUP $TOKEN_DIR"
-  TOKEN_FILE=$TOKEN_DIR/token
+  # /run is in memory, so a killed installer leaves no token on the disk.
+  TOKEN_FILE=$(mktemp /run/shoal-install.token.XXXXXX)
+  CLEANUP="$CLEANUP $TOKEN_FILE"
   (umask 077 && head -n 1 >"$TOKEN_FILE")
   [ -s "$TOKEN_FILE" ] || die '--join needs a token' 'SHOAL_TOKEN_FILE=FILE sh install.sh --join   (on a member: shoal token create)'
 }

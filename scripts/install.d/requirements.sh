@@ -1,70 +1,20 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2034,SC2154 # variables are shared with install.sh
-# Part of install.sh: installs Debian packages and starts the Docker engine.
+# Part of install.sh: checks the disk space, and starts and checks the Docker engine.
 
-readonly POLICY=/usr/sbin/policy-rc.d
-
-install_requirements() {
-  missing=
-  has curl || missing="$missing curl"
-  has ip || missing="$missing iproute2"
-  has rsync || missing="$missing rsync"
-  has socat || missing="$missing socat"
-  has setsid || missing="$missing util-linux"
-  [ -e /etc/ssl/certs/ca-certificates.crt ] || missing="$missing ca-certificates"
-  if needs_build && [ -z "${INSTALL_SHOAL_NODE_MODULES:-}" ]; then
-    has node || missing="$missing nodejs"
-    has npm || missing="$missing npm"
-  fi
-  engine_responds || has dockerd || missing="$missing docker.io"
-  # On a kernel with AppArmor, Docker needs apparmor_parser to start containers, but its package only recommends it.
-  [ "$(cat /sys/module/apparmor/parameters/enabled 2>/dev/null)" != Y ] || has apparmor_parser || missing="$missing apparmor"
-  ! has_network || missing=$missing$(missing_network_packages)
-  [ -n "$missing" ] || return 0
-  change "install$missing from Debian" || return 0
-  export DEBIAN_FRONTEND=noninteractive
-  quietly apt-get update -q
-  # Keep apt from starting Debian's nginx on port 80, and from reloading an nginx that is already running.
-  if [ ! -e "$POLICY" ]; then
-    CLEANUP="$CLEANUP $POLICY"
-    printf '#!/bin/sh\nexit 101\n' >"$POLICY" && chmod 755 "$POLICY"
-  fi
-  status=0
-  # shellcheck disable=SC2086
-  (quietly apt-get install -q -y --no-install-recommends --no-remove -o DPkg::Lock::Timeout=120 $missing) || status=$?
-  case $CLEANUP in *"$POLICY"*) rm "$POLICY" ;; esac
-  undo_nginx_setup "$missing "
-  [ "$status" = 0 ] || exit "$status"
+check_space() {
+  # A killed run may have left these.
+  [ "$DRY_RUN" = yes ] || rm -rf "$PREFIX"/.build.*
+  if needs_build; then need_space "$PREFIX" 1500; elif ! is_version_installed; then need_space "$PREFIX" 250; fi
+  is_member || need_space "$STATE" 50
 }
 
-missing_network_packages() {
-  while read -r file package; do
-    [ -e "$file" ] || printf ' %s' "$package"
-  done <<'PACKAGES'
-/usr/sbin/nft nftables
-/usr/sbin/iptables iptables
-/usr/sbin/conntrack conntrack
-/usr/bin/wg wireguard-tools
-/usr/bin/wireguard-go wireguard-go
-/bin/ping iputils-ping
-/usr/bin/openssl openssl
-/usr/sbin/nginx nginx
-/usr/lib/nginx/modules/ndk_http_module.so libnginx-mod-http-ndk
-/usr/lib/nginx/modules/ngx_http_lua_module.so libnginx-mod-http-lua
-/usr/share/lua/5.1/cjson/util.lua lua-cjson
-PACKAGES
-}
-
-# Shoal only needs nginx's files. It runs its own instance, so the packages that it added must not enable anything.
-undo_nginx_setup() { # PACKAGES, with a space before and after each
-  case $1 in *' nginx '*)
-    ! has_systemd || systemctl stop nginx.service 2>/dev/null || :
-    update-rc.d nginx disable 2>/dev/null || :
-    ;;
-  esac
-  for module in ndk lua; do
-    case $1 in *" libnginx-mod-http-$module "*) rm -f /etc/nginx/modules-enabled/*-mod-http-"$module".conf ;; esac
-  done
+need_space() { # DIRECTORY MEGABYTES
+  existing=$1
+  until [ -d "$existing" ]; do existing=$(dirname "$existing"); done
+  free=$(df -Pm "$existing" | awk 'NR == 2 { print $4 }')
+  [ "$free" -ge "$2" ] || die "not enough disk space: $1 needs $2 MB, but $free MB are free" \
+    'free some space, then run the same command again'
 }
 
 # Shows the output of a command only when it fails.
@@ -95,11 +45,26 @@ start_engine() {
     die 'the Docker engine does not respond' 'check journalctl -u docker or /var/log/shoal/docker.log'
 }
 
+# Runs before the host joins, so that a refusal does not use up the token.
+check_engine() {
+  ! is_member || return 0
+  info=$(curl -sf --noproxy '*' --max-time 10 --unix-socket "$(engine_socket)" http://engine/info 2>/dev/null) || return 0
+  case $info in *'"MemoryLimit":false'*)
+    [ "${INSTALL_SHOAL_SKIP_CGROUP:-}" = true ] || die 'Docker cannot limit memory, because the memory cgroup is not enabled' \
+      'add cgroup_enable=memory to the kernel command line and reboot. To run without memory limits, set INSTALL_SHOAL_SKIP_CGROUP=true'
+    ;;
+  esac
+  case $info in *'"name=selinux"'*)
+    note 'warning: Docker runs with --selinux-enabled, so SELinux may keep containers from reading their secrets, config files and resolv.conf'
+    ;;
+  esac
+}
+
 wait_for() { # SECONDS CONDITION...
   deadline=$(($(date +%s) + $1))
   shift
   until "$@"; do
     [ "$(date +%s)" -lt "$deadline" ] || return 1
-    sleep 0.5
+    sleep 0.2
   done
 }

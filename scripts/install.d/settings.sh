@@ -100,7 +100,7 @@ client_ports() {
   printf '%s' "${ports:+, and TCP $ports from clients}"
 }
 
-host_name() { setting SHOAL_NAME "$(hostname)" | sed 's/\..*//' | tr 'A-Z_' 'a-z-'; }
+host_name() { setting SHOAL_NAME "$(uname -n)" | sed 's/\..*//' | tr 'A-Z_' 'a-z-'; }
 
 # A member cannot be renamed: it keeps the name it joined with.
 check_name() {

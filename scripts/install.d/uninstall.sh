@@ -15,6 +15,8 @@ uninstall_all() {
   service_remove shoal
   # Without --purge the firewall rules stay, because they isolate the containers that keep running.
   remove_network_services
+  close_firewall ''
+  [ "$DRY_RUN" = yes ] || undo_apt_setup
   [ "$PURGE" = no ] || purge
   # Without systemd, our supervise script restarts Docker. Docker keeps running after this, but is no longer restarted.
   if { [ -e "$PREFIX" ] || [ -L "$LINK" ]; } && change "remove $PREFIX and $LINK"; then rm -rf "$PREFIX" "$LINK"; fi

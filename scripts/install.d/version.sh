@@ -47,6 +47,8 @@ install_version() {
     die "this release's Node.js does not run on this machine" "it needs glibc 2.28 or later, libstdc++, and $PREFIX mounted without noexec"
   # Otherwise a power cut could leave a version with empty files.
   find "$staged" ! -type l -exec sync {} +
+  # With SELinux, the label of a program decides in which domain systemd runs it.
+  ! has restorecon || restorecon -R "$staged" || :
   rm -rf "$TARGET"
   mv "$staged" "$TARGET"
   rm -rf "$work"
