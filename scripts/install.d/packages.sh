@@ -57,6 +57,7 @@ find_missing_engine() {
   [ "$MANAGER" != dnf ] || package=$(dnf_engine_package) || die 'no configured dnf repository has Docker Engine' \
     "add Docker's repository (https://docs.docker.com/engine/install/rhel/), then run the same command again"
   need dockerd docker.io "$package"
+  [ "$MANAGER" != dnf ] || return 0
   # On a kernel with AppArmor, Docker needs apparmor_parser to start containers, but its package only recommends it.
   [ "$(cat /sys/module/apparmor/parameters/enabled 2>/dev/null)" != Y ] || need apparmor_parser apparmor
 }

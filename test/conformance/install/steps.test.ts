@@ -1,0 +1,115 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+
+const CHECKOUT = resolve(import.meta.dirname, '../../..');
+const REAL_PROGRAMS = 'awk cat cmp cut dirname find grep gzip rm sed setsid sort tail tar tr wc'.split(' ');
+const PORTS = ['7421/tcp', '7422/tcp', '7424/tcp', '7443/tcp', '5443/tcp', '7423/udp', '80/tcp', '443/tcp'];
+
+/** Runs single steps of install.sh in a temporary directory. Apart from basic tools, only the named fake programs exist. */
+function machineWith(fakes: readonly string[], files: Record<string, string> = {}) {
+  const root = mkdtempSync(join(tmpdir(), 'shoal-install-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  for (const directory of ['bin', 'etc/shoal']) mkdirSync(join(root, directory), { recursive: true });
+  for (const name of REAL_PROGRAMS) symlinkSync(`/usr/bin/${name}`, join(root, 'bin', name));
+  for (const name of fakes) symlinkSync(join(import.meta.dirname, 'program-fake'), join(root, 'bin', name));
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(root, name), text);
+  const script = readFileSync(join(CHECKOUT, 'install.sh'), 'utf8')
+    .replace(/^PATH=.*$/m, '')
+    .replaceAll(/ (PREFIX|ETC|STATE)=/g, ' $1=.')
+    .replace(/^main "\$@"$/m, () => 'install_all() { "$STEP" ""; }; main "$@"');
+  return {
+    lines: (file: string) => readFileSync(join(root, file), 'utf8').split('\n').filter(Boolean),
+    run(step: string, env: Record<string, string> = {}, ...args: string[]) {
+      const { status, stdout, stderr } = spawnSync('/bin/sh', ['-c', script, join(CHECKOUT, 'install.sh'), ...args], {
+        cwd: root,
+        env: { PATH: join(root, 'bin'), STEP: step, ...env },
+        encoding: 'utf8',
+      });
+      return { status, output: stdout + stderr };
+    },
+  };
+}
+
+const SILENT = { status: 0, output: '' };
+const failure = (text: string) => ({ status: 1, output: expect.stringContaining(text) });
+
+describe('packages', () => {
+  it.for(['docker-ce', 'moby-engine'])('installs what is missing with dnf, including %s', (engine) => {
+    const machine = machineWith(['dnf', 'modprobe', 'curl', 'openssl', 'useradd'], { repository: engine });
+    expect(machine.run('install_packages')).toMatchObject({ status: 0 });
+    expect(machine.lines('installed')).toEqual([
+      `rsync socat iproute ${engine} nftables iptables conntrack-tools wireguard-tools iputils`,
+    ]);
+  });
+
+  it('leaves an existing Docker alone', () => {
+    const machine = machineWith(['dnf', 'dockerd', 'curl', 'rsync', 'socat', 'ip']);
+    expect(machine.run('install_packages', { SHOAL_NETWORK: 'off' })).toEqual(SILENT);
+  });
+
+  it("asks for Docker's repository instead of installing Podman", () => {
+    expect(machineWith(['dnf']).run('install_packages')).toEqual(failure("add Docker's repository"));
+  });
+
+  it('does not mistake Podman for Docker', () => {
+    const machine = machineWith(['dnf', 'docker'], { 'docker-version': 'podman version 5.2.2' });
+    expect(machine.run('install_packages')).toEqual(failure('remove the package podman-docker'));
+  });
+
+  it('names the missing programs on other distributions', () => {
+    expect(machineWith(['curl', 'ip']).run('install_packages', { SHOAL_NETWORK: 'off' })).toEqual(
+      failure('these programs are missing: rsync socat dockerd'),
+    );
+  });
+});
+
+describe('firewalls', () => {
+  it("opens ports in ufw once, follows the settings, and never removes the user's rules", () => {
+    const machine = machineWith(['ufw'], { rules: '443/tcp\n' });
+    machine.run('open_firewall');
+    expect(machine.lines('rules').sort()).toEqual(PORTS.toSorted());
+    expect(machine.run('open_firewall')).toEqual(SILENT);
+    machine.run('open_firewall', { SHOAL_NETWORK: 'off', SHOAL_HTTPS_LISTEN: '127.0.0.1:7443' });
+    expect(machine.lines('rules')).toEqual(['443/tcp', '7421/tcp', '7422/tcp', '7424/tcp', '5443/tcp']);
+    machine.run('close_firewall');
+    expect(machine.lines('rules')).toEqual(['443/tcp']);
+  });
+
+  it.for([
+    ['10.0.0.5', 'internal'],
+    ['192.0.2.5', 'public'],
+  ] as const)('opens ports in the firewalld zone of %s, now and permanently', ([ADVERTISE, zone]) => {
+    const machine = machineWith(['firewall-cmd', 'ip'], { rules: '' });
+    machine.run('open_firewall', { ADVERTISE });
+    const rules = [...PORTS.map((port) => `${zone} ${port}`), 'trusted shoalwg'];
+    expect(machine.lines('rules')).toEqual(rules.flatMap((rule) => [`permanent ${rule}`, `runtime ${rule}`]));
+    expect(machine.run('open_firewall', { ADVERTISE })).toEqual(SILENT);
+    machine.run('close_firewall');
+    expect(machine.lines('rules')).toEqual([]);
+  });
+
+  it('changes nothing in an inactive firewall, in a dry run, or when asked not to', () => {
+    expect(machineWith(['ufw', 'firewall-cmd']).run('open_firewall')).toEqual(SILENT);
+    const machine = machineWith(['ufw'], { rules: '' });
+    expect(machine.run('open_firewall', {}, '--dry-run').output).toContain('would: add the firewall rule');
+    expect(machine.run('open_firewall', { SHOAL_FIREWALL: 'off' })).toEqual(SILENT);
+    expect(machine.lines('rules')).toEqual([]);
+  });
+});
+
+describe('checks of the machine', () => {
+  it('refuses a machine without a memory cgroup, unless the user accepts that', () => {
+    const machine = machineWith(['curl'], { 'docker-info': '{"MemoryLimit":false}' });
+    expect(machine.run('check_engine')).toEqual(failure('cgroup_enable=memory'));
+    expect(machine.run('check_engine', { INSTALL_SHOAL_SKIP_CGROUP: 'true' })).toEqual(SILENT);
+  });
+
+  it('says which of two addresses it chose, and asks for one if there is no default route', () => {
+    const routed = machineWith(['ip'], { 'default-route': '192.0.2.1 dev eth0 src 192.0.2.5 uid 0' });
+    expect(routed.run('choose_address').output).toContain('10.0.0.5  on eth1\nusing 192.0.2.5');
+    expect(machineWith(['ip']).run('choose_address')).toEqual(failure('--advertise ADDRESS'));
+  });
+});
