@@ -127,7 +127,7 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
     });
 
   return {
-    services: { certificates, hostCertificates },
+    services: { certificates, hostCertificates, meshCa },
     api: createApi(deps, inventory, meshCa),
     metrics: [expiryGauge(() => listCertificates(inventory()))],
     init() {

@@ -2,6 +2,7 @@ import { accessModule } from '../access/index.ts';
 import { appsModule } from '../apps/index.ts';
 import { auditModule } from '../audit/index.ts';
 import { autoscalingModule } from '../autoscaling/index.ts';
+import { bootstrapModule } from '../bootstrap/index.ts';
 import { type CommandDefinition, CommandTable } from '../catalog/core/command.ts';
 import { type AnyRecordKind, retentionRulesOf } from '../catalog/core/record-kind.ts';
 import { catalogModule } from '../catalog/index.ts';
@@ -64,6 +65,7 @@ const modules: readonly ModuleDeclaration[] = [
   stacksModule,
   integrityModule,
   teamsModule,
+  bootstrapModule,
 ];
 
 export const recordKinds = modules.flatMap(({ records = [] }) => records);

@@ -2,6 +2,7 @@ import type { AccessApi } from '../access/api.ts';
 import type { AppsApi } from '../apps/api.ts';
 import type { AuditApi } from '../audit/api.ts';
 import type { AutoscalingApi } from '../autoscaling/api.ts';
+import type { BootstrapApi } from '../bootstrap/api.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { CertificatesApi } from '../certificates/api.ts';
 import type { EventsApi } from '../events/api.ts';
@@ -31,6 +32,7 @@ export interface Platform
     UsersApi,
     EventsApi,
     HostsApi,
+    BootstrapApi,
     OperationsApi,
     KeysApi,
     AuditApi,

@@ -78,7 +78,7 @@ export const hostCommands = [
     action: 'token.create',
     resource: meshResource,
     stewardKey: () => tokenRecords.key('new'),
-    references: () => [],
+    references: ({ cluster = 'default' }) => (cluster === 'default' ? [] : [clusterRecords.key(cluster)]),
     decide: createToken,
     event: ({ maxUses }) => ({ kind: 'token.created', message: msg('hosts.event-token-created', { count: maxUses }) }),
   }),

@@ -99,6 +99,7 @@ export function createHostsModule(base: HostsModuleDeps) {
       view,
       hostChanges,
       hostsApi: api,
+      joinTokens: tokens,
       joinAttempts: join.attempts,
       recovery: new RecoveryService(deps),
       losses: new HostLoss(base.watchers, view),

@@ -33,7 +33,7 @@ export class TokenIssuer {
   }
 
   async create(command: CommandOf<'token.create'>, context: CommandContext): Promise<CommandResult> {
-    const { catalog, runner, meshId } = this.#deps;
+    const { catalog, runner } = this.#deps;
     const secret = randomBytes(32);
     const tokenSecretHash = createHash('sha256').update(secret).digest('hex');
     const result = await runner.submit(command, { ...context, tokenSecretHash });
@@ -43,7 +43,13 @@ export class TokenIssuer {
     if (result.replayed && stored?.secretHash !== tokenSecretHash) {
       throw new ShoalError('conflict', msg('hosts.token-already-created', { id: record.id }));
     }
-    const token = encodeJoinToken({
+    return { ...result, replayed: false, body: { ...record, token: this.encode(record, secret) } };
+  }
+
+  /** Returns the complete token for a record and its secret, with the current addresses of members. */
+  encode(record: Token, secret: Uint8Array): string {
+    const { catalog, meshId } = this.#deps;
+    return encodeJoinToken({
       meshId,
       tokenId: record.id,
       secret,
@@ -51,7 +57,6 @@ export class TokenIssuer {
       expiresAtMs: Date.parse(record.expiresAt),
       networkRange: catalog.get(networkSettingsRecord.key())?.value.range ?? DEFAULT_NETWORK_RANGE,
     });
-    return { ...result, replayed: false, body: { ...record, token } };
   }
 
   /** Returns this member's addresses, then those of other members, so that the token still works if this one is down. */

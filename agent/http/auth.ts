@@ -56,7 +56,8 @@ export async function registerAuth(app: Api, platform: Authenticator): Promise<v
   });
 }
 
-function bearerToken(request: FastifyRequest): string | undefined {
+/** Returns the token in a request's `Authorization` header. */
+export function bearerToken(request: FastifyRequest): string | undefined {
   const header = request.headers.authorization ?? '';
   return /^bearer +([\x21-\x7e]+)$/i.exec(header.slice(0, TOKEN_MAX))?.[1];
 }

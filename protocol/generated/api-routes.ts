@@ -54,6 +54,7 @@ interface Schemas {
   Invitation: Static<typeof import('../schemas/user.ts').Invitation>;
   InvitationAcceptance: Static<typeof import('../schemas/user.ts').InvitationAcceptance>;
   InvitationRequest: Static<typeof import('../schemas/user.ts').InvitationRequest>;
+  JoinCommand: Static<typeof import('../schemas/join-token.ts').JoinCommand>;
   KillRequest: Static<typeof import('../schemas/app.ts').KillRequest>;
   LogEntry: Static<typeof import('../schemas/logs.ts').LogEntry>;
   LogForward: Static<typeof import('../schemas/log-forward.ts').LogForward>;
@@ -232,6 +233,10 @@ export interface RouteTypes {
   createInvitation: {
     request: { params?: never; query?: never; body?: Schemas['InvitationRequest'] };
     response: Schemas['CreatedInvitation'];
+  };
+  createJoinCommand: {
+    request: { params?: never; query?: never; body: Schemas['TokenRequest'] };
+    response: Schemas['JoinCommand'];
   };
   createNetwork: {
     request: { params?: never; query?: never; body: Schemas['NetworkRequest'] };
@@ -469,6 +474,15 @@ export interface RouteTypes {
   getIngress: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['Ingress'];
+  };
+  getJoinArchive: {
+    request: { params: { sha256: string | number }; query?: never; body?: never };
+  };
+  getJoinScript: {
+    request: { params: { fingerprint: string | number }; query?: never; body?: never };
+  };
+  getJoinToken: {
+    request: { params?: never; query?: { resume?: boolean }; body?: never };
   };
   getLogForward: {
     request: { params: { forward: string | number }; query?: never; body?: never };
@@ -1067,6 +1081,7 @@ export const routes = {
   createAccessToken: { method: 'POST', path: '/v1/access-tokens', hasBody: true },
   createCredential: { method: 'POST', path: '/v1/credentials', hasBody: true, hasIdempotencyKey: true },
   createInvitation: { method: 'POST', path: '/v1/invitations', hasBody: true },
+  createJoinCommand: { method: 'POST', path: '/v1/join/commands', hasBody: true, hasIdempotencyKey: true },
   createNetwork: { method: 'POST', path: '/v1/networks', hasBody: true, hasIdempotencyKey: true },
   createRobot: { method: 'POST', path: '/v1/teams/{team}/robots', hasBody: true },
   createSession: { method: 'POST', path: '/v1/sessions', hasBody: true },
@@ -1127,6 +1142,9 @@ export const routes = {
   getImage: { method: 'GET', path: '/v1/repositories/{repository}/images/{reference}' },
   getImageSettings: { method: 'GET', path: '/v1/image-settings' },
   getIngress: { method: 'GET', path: '/v1/ingress' },
+  getJoinArchive: { method: 'GET', path: '/v1/join/archives/{sha256}' },
+  getJoinScript: { method: 'GET', path: '/v1/join/scripts/{fingerprint}' },
+  getJoinToken: { method: 'GET', path: '/v1/join/token' },
   getLogForward: { method: 'GET', path: '/v1/log-forwards/{forward}' },
   getMe: { method: 'GET', path: '/v1/me' },
   getMesh: { method: 'GET', path: '/v1' },

@@ -2,6 +2,7 @@ import { access } from './access.ts';
 import { apps } from './apps.ts';
 import { audit } from './audit.ts';
 import { autoscaling } from './autoscaling.ts';
+import { bootstrap } from './bootstrap.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
 import { common } from './common.ts';
@@ -53,6 +54,7 @@ export const english = {
   ...users,
   ...events,
   ...hosts,
+  ...bootstrap,
   ...recovery,
   ...operations,
   ...cron,

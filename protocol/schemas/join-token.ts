@@ -1,6 +1,13 @@
 import Type from 'typebox';
-import { Description, Timestamp, TokenIdSchema } from './common.ts';
+import { Description, Labels, Name, Timestamp, TokenIdSchema } from './common.ts';
 import { command, requestBody } from './request.ts';
+
+/** What the mesh sets for each host that joins with a token. It overrides what the host reports. */
+const hostSettings = {
+  labels: Type.Optional(Labels),
+  zone: Type.Optional(Type.String({ minLength: 1, maxLength: 128 })),
+  cluster: Type.Optional(Name),
+};
 
 /** A join token as stored in the catalog. Only the SHA-256 of its secret is stored. */
 export const TokenRecord = Type.Object(
@@ -8,6 +15,7 @@ export const TokenRecord = Type.Object(
     id: Type.String({ maxLength: 64 }),
     secretHash: Type.String({ maxLength: 64 }),
     description: Type.Optional(Description),
+    ...hostSettings,
     createdAt: Timestamp,
     expiresAt: Timestamp,
     maxUses: Type.Integer({ minimum: 1, maximum: 1_000 }),
@@ -30,8 +38,21 @@ export const CreatedToken = Type.Object(
 );
 export type CreatedToken = Type.Static<typeof CreatedToken>;
 
+export const JoinCommand = Type.Object(
+  {
+    ...tokenProperties,
+    command: Type.String({
+      description: 'The line to run on the new host. It contains a secret and is returned only once.',
+    }),
+    platforms: Type.Array(Type.String(), { description: 'The platforms that it can install, such as `linux-x64`.' }),
+  },
+  { $id: 'JoinCommand' },
+);
+export type JoinCommand = Type.Static<typeof JoinCommand>;
+
 export const TokenRequest = requestBody('TokenRequest', {
   description: Type.Optional(Description),
+  ...hostSettings,
   expiresInMs: Type.Integer({ minimum: 1_000, maximum: 365 * 86_400_000 }),
   maxUses: Type.Integer({ minimum: 1, maximum: 1_000 }),
 });

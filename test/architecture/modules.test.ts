@@ -36,6 +36,7 @@ const moduleOrder = [
   'stacks',
   'integrity',
   'teams',
+  'bootstrap',
   'daemon',
 ];
 

@@ -116,6 +116,7 @@ export class FakePlatform implements Platform {
   };
   /** Shell tests replace this. */
   shells = {} as ShellPlatform;
+  bootstrap = {} as Platform['bootstrap'];
   recordings = {} as Platform['recordings'];
   meshKeyStatus: Platform['meshKeyStatus'] = async () => ({
     id: '3f9a1c0e7b2d4a65',

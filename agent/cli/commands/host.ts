@@ -10,6 +10,7 @@ import { inventoryLines } from '../view/host-inventory.ts';
 import { fieldLines } from '../view/table.ts';
 import { containerTable } from './container.ts';
 import { addDrain } from './drain.ts';
+import { addHostAdd } from './host-add.ts';
 import { addUsage } from './usage.ts';
 
 export const hostCommands: CommandModule = {
@@ -19,6 +20,7 @@ export const hostCommands: CommandModule = {
 
 function addHost(program: Command, handle: Handle): void {
   const host = program.command('host').description('Manage hosts');
+  addHostAdd(host, handle);
   handle(host.command('ls').description('List hosts'), listHosts);
   handle(host.command('show').description('Show a host and its containers').argument('<host>'), showHost);
   addUsage(host, handle, 'host');

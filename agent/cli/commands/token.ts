@@ -2,19 +2,13 @@ import type { Command } from 'commander';
 import type { Token } from '../../../protocol/schemas/join-token.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
-import { option } from '../flags/option.ts';
-import { parseDuration, wholeNumber } from '../parse/values.ts';
+import { type TokenFlags, tokenRequestOf, withTokenFlags } from '../flags/join-token.ts';
 import { saveSecret } from '../save-secret.ts';
 import type { Session } from '../session.ts';
 
-interface CreateFlags {
-  readonly expires: number;
-  readonly uses: number;
-  readonly description?: string;
+interface CreateFlags extends TokenFlags {
   readonly out?: string;
 }
-
-const DAY_MS = 86_400_000;
 
 export const tokenCommands: CommandModule = {
   add: addToken,
@@ -25,17 +19,7 @@ function addToken(program: Command, handle: Handle): void {
   const token = program.command('token').description('Manage join tokens, which add hosts to the mesh');
   const create = token.command('create').description('Create a join token; it is shown only once');
   handle(
-    create
-      .addOption(option('--expires <duration>', 'Time until the token expires', parseDuration).default(DAY_MS, '24h'))
-      .addOption(
-        option(
-          '--uses <number>',
-          'Number of hosts that can join with the token',
-          wholeNumber('number of uses', 1, 1_000),
-        ).default(1),
-      )
-      .option('--description <text>', 'Description of the token')
-      .option('-o, --out <file>', 'Write the token to a file that only you can read'),
+    withTokenFlags(create, '24h').option('-o, --out <file>', 'Write the token to a file that only you can read'),
     createToken,
   );
   handle(token.command('ls').description('List join tokens'), listTokens);
@@ -47,8 +31,7 @@ function addToken(program: Command, handle: Handle): void {
 
 async function createToken(session: Session, flags: CreateFlags): Promise<void> {
   const api = await session.api();
-  const body = { expiresInMs: flags.expires, maxUses: flags.uses, description: flags.description };
-  const created = await api.call('createToken', { body });
+  const created = await api.call('createToken', { body: tokenRequestOf(flags) });
   if (flags.out !== undefined) {
     saveSecret(session, flags.out, created.token);
     if (session.options.json === true) session.json({ ...created, token: undefined, file: flags.out });

@@ -4,7 +4,9 @@ import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { TokenRecord } from '../../../protocol/schemas/join-token.ts';
 import type { MemberRecord } from '../../../protocol/schemas/member.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
-import { evictionRecords, memberRecords, tokenRecords } from '../records.ts';
+import { evictionRecords, hostIntentRecords, memberRecords, tokenRecords } from '../records.ts';
+import { intentOf } from './hosts.ts';
+import { joinLabels } from './join-labels.ts';
 
 /** A host's request to join with a token. `secretHash` is the SHA-256 of the secret that it sent. */
 export interface AdmissionRequest {
@@ -38,6 +40,12 @@ export function decideAdmission(request: AdmissionRequest, view: CatalogView, co
   if (others.length >= limits.members) {
     return refuse('conflict', msg('hosts.too-many-members', { max: limits.members }));
   }
+  const intent = intentOf(view, request.hostId);
+  // A repeated join must not undo what operators have changed since the first one.
+  const settings = joinLabels(isRepeat ? {} : token, view, intent.labels);
+  if (!settings.ok) return settings;
+  const { labels } = settings;
+  const hasNewLabels = Object.entries(labels).some(([key, value]) => intent.labels[key] !== value);
   const member: MemberRecord = {
     hostId: request.hostId,
     name: request.name,
@@ -50,6 +58,7 @@ export function decideAdmission(request: AdmissionRequest, view: CatalogView, co
   return {
     ok: true,
     writes: [
+      ...(hasNewLabels ? [{ key: hostIntentRecords.key(request.hostId), value: { ...intent, labels } }] : []),
       { key: primaryKey, value: member },
       { key: tokenRecords.key(token.id), value: used },
     ],
@@ -58,7 +67,8 @@ export function decideAdmission(request: AdmissionRequest, view: CatalogView, co
   };
 }
 
-function validateToken(token: TokenRecord, isRepeat: boolean, nowMs: number): Message | undefined {
+/** Returns why a token admits no host, or undefined if it does. A repeated join needs no remaining use. */
+export function validateToken(token: TokenRecord, isRepeat: boolean, nowMs: number): Message | undefined {
   if (token.revoked) return msg('hosts.token-revoked');
   if (Date.parse(token.expiresAt) <= nowMs) return msg('hosts.token-expired', { at: token.expiresAt });
   if (!isRepeat && token.usedBy.length >= token.maxUses) return msg('hosts.token-used-up', { max: token.maxUses });

@@ -11,7 +11,7 @@ import { hostIntentRecords } from '../records.ts';
 import { activeMember, evictMember } from './members.ts';
 
 /** Labels that a host reports about itself. Overriding one could place containers on a host where they cannot run. */
-const DETECTED_LABELS: ReadonlySet<string> = new Set(
+export const DETECTED_LABELS: ReadonlySet<string> = new Set(
   'host arch os distro kernel cores memory virtual engine'.split(' '),
 );
 

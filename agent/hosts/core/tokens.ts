@@ -12,6 +12,7 @@ import {
   type Write,
 } from '../../catalog/core/verdict.ts';
 import { tokenRecords } from '../records.ts';
+import { joinLabels } from './join-labels.ts';
 
 const DAY_MS = 24 * 3_600_000;
 
@@ -21,6 +22,9 @@ export const tokenView = ({ secretHash: _hidden, ...token }: TokenRecord): Token
 /** Stores a new join token. `TokenIssuer` generates the secret and adds the full token to the response. */
 export function createToken(command: CommandOf<'token.create'>, view: CatalogView, context: DecideContext): Verdict {
   if (context.tokenSecretHash === undefined) throw new Error('token.create needs tokenSecretHash');
+  const checked = joinLabels(command, view);
+  if (!checked.ok) return checked;
+  const { labels, zone, cluster } = command;
   const stale = staleTokens(view, context.nowMs);
   if (view.list(tokenRecords.prefix()).length - stale.length >= limits.joinTokens) {
     const days = limits.operationRetentionMs / DAY_MS;
@@ -30,6 +34,9 @@ export function createToken(command: CommandOf<'token.create'>, view: CatalogVie
     id: newId<string>('token', context.nowMs, context.rng),
     secretHash: context.tokenSecretHash,
     ...(command.description === undefined ? {} : { description: command.description }),
+    ...(labels && { labels }),
+    ...(zone && { zone }),
+    ...(cluster && { cluster }),
     createdAt: timestamp(context),
     expiresAt: new Date(context.nowMs + command.expiresInMs).toISOString(),
     maxUses: command.maxUses,

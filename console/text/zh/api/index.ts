@@ -3,6 +3,7 @@ import { access } from './access.ts';
 import { apps } from './apps.ts';
 import { audit } from './audit.ts';
 import { autoscaling } from './autoscaling.ts';
+import { bootstrap } from './bootstrap.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
 import { common } from './common.ts';
@@ -54,6 +55,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...users,
   ...events,
   ...hosts,
+  ...bootstrap,
   ...recovery,
   ...operations,
   ...cron,

@@ -1,0 +1,109 @@
+import { createHash, type Hash, hash } from 'node:crypto';
+import type { Readable } from 'node:stream';
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId, MeshId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import type { CreatedToken, JoinCommand, TokenRecord } from '../../protocol/schemas/join-token.ts';
+import { parseJoinToken } from '../../protocol/token.ts';
+import type { Catalog } from '../catalog/catalog.ts';
+import { validateToken } from '../hosts/core/admission.ts';
+import { tokenRecords } from '../hosts/records.ts';
+import type { TokenIssuer } from '../hosts/token-issuer.ts';
+import type { Clock } from '../lib/clock.ts';
+import { FINGERPRINT_LENGTH, joinCommand } from './core/join-command.ts';
+import { type JoinScriptFacts, joinScript } from './core/join-script.ts';
+
+type Archive = JoinScriptFacts['archives'][number] & { readonly sizeBytes: number };
+
+export interface BootstrapDeps {
+  readonly meshId: MeshId;
+  readonly hostId: HostId;
+  readonly clock: Pick<Clock, 'nowMs'>;
+  readonly catalog: Pick<Catalog, 'list'>;
+  readonly view: { recordOf(hostId: HostId): { readonly api?: string } | undefined };
+  readonly joinTokens: Pick<TokenIssuer, 'encode'>;
+  readonly meshCa: { authority(signal: AbortSignal): Promise<{ readonly certPem: string }> };
+  readonly releases?: {
+    archives(): Promise<readonly Archive[]> | readonly Archive[];
+    open(sha256: string): Promise<Readable> | Readable;
+  };
+}
+
+/** The last line of a token's script. It makes the fingerprint unguessable, and reveals nothing of the secret or its hash. */
+const lastLineOf = (secretHash: string): string => `# ${hash('sha256', `join script ${secretHash}`)}`;
+
+const fingerprintOf = (script: Hash, lastLine: string): string =>
+  script.copy().update(lastLine).digest('hex').slice(0, FINGERPRINT_LENGTH);
+
+const unknownToken = () => new ShoalError('token-invalid', msg('hosts.token-unknown'));
+
+/** Creates join commands and serves their downloads. It keeps no state, so a command still works after the agent restarts. */
+export class Bootstrap {
+  readonly #deps: BootstrapDeps;
+
+  constructor(deps: BootstrapDeps) {
+    this.#deps = deps;
+  }
+
+  async createCommand(createToken: () => Promise<CreatedToken>, signal: AbortSignal): Promise<JoinCommand> {
+    const facts = await this.#facts(signal);
+    const { token, ...record } = await createToken();
+    const secret = Buffer.from(parseJoinToken(token).secret);
+    const script = createHash('sha256').update(joinScript(facts));
+    const fingerprint = fingerprintOf(script, lastLineOf(hash('sha256', secret)));
+    return {
+      ...record,
+      command: joinCommand(facts.url, fingerprint, secret.toString('base64url')),
+      platforms: facts.archives.map(({ platform }) => platform),
+    };
+  }
+
+  /** An expired or revoked token still has its script, because only the verified script can show the member's reason. */
+  async script(fingerprint: string, signal: AbortSignal): Promise<string> {
+    // The caller is not authenticated yet, and must not learn why this member cannot serve it.
+    const facts = await this.#facts(signal).catch(() => Promise.reject(unknownToken()));
+    const text = joinScript(facts);
+    const script = createHash('sha256').update(text);
+    const lastLine = this.#tokens()
+      .map(({ secretHash }) => lastLineOf(secretHash))
+      .find((line) => fingerprintOf(script, line) === fingerprint);
+    if (lastLine === undefined) throw unknownToken();
+    return text + lastLine;
+  }
+
+  token(secret: string, isResuming: boolean): string {
+    return this.#deps.joinTokens.encode(this.#authenticate(secret, isResuming), Buffer.from(secret, 'base64url'));
+  }
+
+  async archive(secret: string, sha256: string) {
+    const { releases } = this.#deps;
+    this.#authenticate(secret, true);
+    const archive = (await releases?.archives())?.find((each) => each.sha256 === sha256);
+    if (releases === undefined || archive === undefined)
+      throw new ShoalError('not-found', msg('bootstrap.archive-not-found'));
+    return { content: await releases.open(sha256), sizeBytes: archive.sizeBytes };
+  }
+
+  #tokens(): TokenRecord[] {
+    return this.#deps.catalog.list(tokenRecords.prefix()).map(({ value }) => value);
+  }
+
+  #authenticate(secret: string, isResuming: boolean): TokenRecord {
+    const secretHash = hash('sha256', Buffer.from(secret, 'base64url'));
+    const token = this.#tokens().find((each) => each.secretHash === secretHash);
+    if (token === undefined) throw unknownToken();
+    const reason = validateToken(token, isResuming, this.#deps.clock.nowMs());
+    if (reason !== undefined) throw new ShoalError('token-invalid', reason);
+    return token;
+  }
+
+  async #facts(signal: AbortSignal): Promise<JoinScriptFacts> {
+    const { view, hostId, meshId, meshCa, releases } = this.#deps;
+    const address = view.recordOf(hostId)?.api;
+    if (address === undefined || /^(127\.0\.0\.1|\[::1\]|localhost):/.test(address))
+      throw new ShoalError('conflict', msg('bootstrap.https-off'));
+    const archives = (await releases?.archives()) ?? [];
+    if (archives.length === 0) throw new ShoalError('conflict', msg('bootstrap.no-release'));
+    return { url: `https://${address}`, meshId, archives, caPem: (await meshCa.authority(signal)).certPem };
+  }
+}
