@@ -69,7 +69,11 @@ copy_release() {
   fi
 }
 
-build() {
+# Builds in a copy of the checkout. Tools, caches and temporary files are in that copy too, and are deleted with it.
+build() (
+  mkdir "$work/.tmp"
+  export TMPDIR="$work/.tmp" XDG_CACHE_HOME="$work/.tmp" npm_config_cache="$work/.tmp/npm" npm_config_update_notifier=false
+  PATH=$work/.tools/bin:$PATH
   for path in agent protocol console bin scripts install.sh package.json package-lock.json .npmrc tsconfig.json LICENSE README.md; do
     [ ! -e "$SOURCE/$path" ] || cp -R "$SOURCE/$path" "$work/"
   done
@@ -80,12 +84,14 @@ build() {
     esac
     ln -s "$(realpath "$INSTALL_SHOAL_NODE_MODULES")" "$work/node_modules"
   else
-    quietly "$work/scripts/install.d/npm-ci" "$work"
+    say '  downloading Node.js and the dependencies (about a minute)'
+    quietly "$work/scripts/install.d/npm-ci" "$work" "$work/.tools"
   fi
   node=$work/node_modules/.bin/node
   [ -x "$node" ] || die 'npm ci did not install Node.js for this platform'
+  say '  compiling and packing'
   (cd "$work" && quietly "$node" scripts/build.ts && quietly "$node" scripts/package.ts "$work/.package") || exit 1
-}
+)
 
 point_to_target() { # LINK
   ln -sfn "$TARGET" "$PREFIX/.link.new"
