@@ -589,6 +589,7 @@ export const en = {
   'group.reservationHint': 'Used by versions without memory settings, for example 128m',
   'host.about': 'Details',
   'host.addresses': 'Addresses',
+  'host.add': 'Add host',
   'host.agent': 'Agent',
   'host.alive': 'alive',
   'host.api': 'API',

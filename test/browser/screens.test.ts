@@ -125,6 +125,7 @@ const opened: readonly { readonly at: string; readonly button: string | RegExp; 
     { at: 'images/shop%2Fweb', button: 'Settings', opens: 'dialog' },
     { at: 'images/shop%2Fweb', button: 'Delete repository', opens: 'dialog' },
     { at: 'images/shop%2Fweb/1.4.0', button: 'Remove tag', opens: 'dialog' },
+    { at: 'hosts', button: 'Add host', opens: 'dialog' },
     { at: 'access', button: 'Create a join token', opens: 'dialog' },
     { at: 'access', button: 'Create an API token', opens: 'dialog' },
     { at: 'access', button: 'Evict', opens: 'dialog' },

@@ -47,13 +47,12 @@ checksum=$(printf '%s\n' "$checksums" | sed -n "/^$platform /{s///p;q;}")
 [ -n "$checksum" ] || die "the mesh has no release for $platform" \
   "upload one for the version that the mesh runs (shoal mesh release add shoal-VERSION-$platform.tar.gz), then run shoal host add again"
 
-state=/var/lib/shoal
-[ ! -e $state/mesh.json ] || grep -qF "$mesh" $state/mesh.json ||
+state=$SHOAL_TEST_ROOT/var/lib/shoal
+[ ! -e "$state/mesh.json" ] || grep -qF "$mesh" "$state/mesh.json" ||
   die 'this machine is a member of another mesh' "remove it with: sh /opt/shoal/current/install.sh uninstall --purge, $again"
 
 # /tmp is often small or mounted noexec. The name is fixed, so that a rerun removes what a killed run left.
-parent=$INSTALL_SHOAL_DOWNLOAD_DIR
-[ -n "$parent" ] || parent=/opt/shoal
+parent=$SHOAL_TEST_ROOT/opt/shoal
 work=$parent/.join
 umask 022
 mkdir -p "$work"
@@ -66,7 +65,7 @@ rm -rf "$work/release"
 printf %s "$ca" >"$work/ca.pem" || die "cannot write to $work" "free some disk space, $again"
 
 # A machine that has an identity may have used the token itself, in a run that was interrupted.
-if [ -e $state/identity.key ]; then resume=true; else resume=false; fi
+if [ -e "$state/identity.key" ]; then resume=true; else resume=false; fi
 download "token?resume=$resume" token
 echo "- download the release for $platform from $url"
 download "archives/$checksum" release.tar.gz

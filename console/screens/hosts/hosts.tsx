@@ -9,6 +9,8 @@ import { route, setQuery } from '../../store/router.ts';
 import { useBackfill, useRecentUsage } from '../../store/usage.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
+import { openDialog } from '../../ui/dialog.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { lazy } from '../../ui/lazy.tsx';
 import { Meter } from '../../ui/meter.tsx';
 import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
@@ -20,6 +22,7 @@ import { Tabs } from '../../ui/tabs.tsx';
 import { CpuUsed, MemoryUsed } from '../metrics/usage-cells.tsx';
 
 const tabs = ['hosts', 'clusters', 'capacity', 'rebalance'] as const;
+const AddHost = lazy(() => import('./add-host.tsx').then((part) => part.AddHost));
 const ClustersTab = lazy(() => import('./clusters-tab.tsx').then((part) => part.ClustersTab));
 const CapacityTab = lazy(() => import('./capacity-tab.tsx').then((part) => part.CapacityTab));
 const RebalanceTab = lazy(() => import('./rebalance-tab.tsx').then((part) => part.RebalanceTab));
@@ -35,7 +38,14 @@ export function HostsScreen() {
         title={t('nav.hosts')}
         actions={
           tab === 'hosts' && (
-            <SearchField label={t('host.search')} value={search} onText={(text) => setQuery({ q: text })} />
+            <>
+              <SearchField label={t('host.search')} value={search} onText={(text) => setQuery({ q: text })} />
+              <IfAllowed permission="token.create">
+                <button type="button" class="primary" onClick={() => openDialog(() => <AddHost />)}>
+                  {t('host.add')}
+                </button>
+              </IfAllowed>
+            </>
           )
         }
       />

@@ -577,6 +577,7 @@ export const zh: Messages = {
   'group.reservationHint': '用于没有内存设置的版本，例如 128m',
   'host.about': '详情',
   'host.addresses': '地址',
+  'host.add': '添加主机',
   'host.agent': '代理',
   'host.alive': '在线',
   'host.api': 'API',

@@ -67,3 +67,42 @@ it('a host cannot join without a feature that the mesh uses', async () => {
     expect(mesh.host(1).platform.members()).toHaveLength(1);
   });
 });
+
+it("a host has the token's labels, zone and private cluster from its admission, and a repeated join keeps later changes", async () => {
+  await onMesh({ hosts: 1 }, async (mesh) => {
+    await mesh.run(1, { kind: 'team.put', team: 'shop' });
+    await mesh.run(1, { kind: 'cluster.put', cluster: 'own', selector: [] });
+    await mesh.run(1, { kind: 'owner.set', type: 'cluster', name: 'own', team: 'shop', from: null });
+    const settings = { labels: { disk: 'ssd' }, zone: 'b', cluster: 'own' };
+    const { body } = await mesh.run(1, { kind: 'token.create', expiresInMs: 3_600_000, maxUses: 1, ...settings });
+    const { token } = body as CreatedToken;
+    const [hostId] = newcomers as [HostId];
+    await join(mesh, hostId, token);
+    const { platform } = mesh.host(1);
+    expect(platform.host(hostId)?.labels).toEqual({ disk: 'ssd', zone: 'b', 'private-cluster': 'own' });
+    await mesh.run(1, { kind: 'host.set', hostId, labels: { zone: 'c' } });
+    await join(mesh, hostId, token);
+    expect(platform.host(hostId)?.zone).toBe('c');
+  });
+});
+
+it('refuses a token with reserved labels, or whose hosts would not be in its cluster', async () => {
+  await onMesh({ hosts: 1 }, async (mesh) => {
+    await mesh.run(1, {
+      kind: 'cluster.put',
+      cluster: 'near',
+      selector: [{ label: 'zone', op: 'in', values: ['a', 'b'] }],
+    });
+    const create = (settings: object) =>
+      mesh.run(1, { kind: 'token.create', expiresInMs: 60_000, maxUses: 1, ...settings });
+    for (const settings of [
+      { labels: { arch: 'x' } },
+      { labels: { 'private-cluster': 'x' } },
+      { cluster: 'near' },
+      { cluster: 'near', zone: 'c' },
+    ])
+      await expect(create(settings)).rejects.toMatchObject({ code: 'invalid-request' });
+    await expect(create({ cluster: 'missing' })).rejects.toMatchObject({ code: 'not-found' });
+    await create({ cluster: 'near', zone: 'b' });
+  });
+});

@@ -85,13 +85,16 @@ describe('routes', () => {
     );
   });
 
-  it('are public only if they are health checks, console files, for signing in, or authenticated by a ticket', async () => {
+  it('are public only if they are health checks, console files, for signing in, or authenticated by a ticket or a join command', async () => {
     const open = (await permissions()).flatMap(([route, permission]) => (permission === 'public' ? route : []));
     expect(open.sort()).toEqual([
       'GET /',
       'GET /livez',
       'GET /readyz',
       'GET /v1/containers/:container/shells/:session/stream',
+      'GET /v1/join/archives/:sha256',
+      'GET /v1/join/scripts/:fingerprint',
+      'GET /v1/join/token',
       'GET /v1/sign-in',
       ...signInRoutes,
     ]);

@@ -1,0 +1,124 @@
+import { useRef, useState } from 'preact/hooks';
+import type { JoinCommand } from '../../../protocol/schemas/join-token.ts';
+import { call } from '../../api/client.ts';
+import { isCount } from '../../format/name.ts';
+import { nowMs } from '../../store/clock.ts';
+import { useClusters, useHosts } from '../../store/lists.ts';
+import { useList } from '../../store/resource.ts';
+import { addHostText } from '../../text/add-host-text.ts';
+import { t } from '../../text/text.ts';
+import { ActionDialog, closeDialog, openDialog } from '../../ui/dialog.tsx';
+import { Status } from '../../ui/status.tsx';
+import { ChoiceField, TextField } from '../../ui/text-field.tsx';
+import { labelChanges } from './label-changes.ts';
+
+const HOUR_MS = 3_600_000;
+const USES_MAX = 1_000;
+
+/** Creates a join command, and then shows it with the hosts that have used it. */
+export function AddHost() {
+  const [zone, setZone] = useState('');
+  const [cluster, setCluster] = useState('default');
+  const [lines, setLines] = useState('');
+  const [uses, setUses] = useState('1');
+  const clusters = new Set(['default', ...(useClusters().value ?? []).map(({ name }) => name)]);
+  const parsed = labelChanges({}, lines);
+  const onSubmit = async (): Promise<void> => {
+    if (!parsed.ok) return;
+    const labels = Object.fromEntries(Object.entries(parsed.labels).map(([key, value]) => [key, value ?? '']));
+    const created = await call('createJoinCommand', {
+      body: { expiresInMs: HOUR_MS, maxUses: Number(uses), zone: zone.trim() || undefined, cluster, labels },
+    });
+    openDialog(() => <CommandView created={created} />);
+  };
+  return (
+    <ActionDialog
+      title={t('host.add')}
+      action={addHostText('create')}
+      canSubmit={parsed.ok && isCount(uses, USES_MAX)}
+      onSubmit={onSubmit}
+    >
+      <p>{addHostText('intro')}</p>
+      <TextField label={t('column.zone')} value={zone} onText={setZone} />
+      <ChoiceField
+        label={t('cluster.one')}
+        value={cluster}
+        choices={[...clusters].map((value) => ({ value, label: value }))}
+        onChoice={setCluster}
+      />
+      <TextField
+        label={addHostText('labels')}
+        placeholder="disk=ssd"
+        error={parsed.ok ? undefined : addHostText('labelsHint')}
+        rows={2}
+        value={lines}
+        onText={setLines}
+      />
+      <TextField
+        label={addHostText('hosts')}
+        error={isCount(uses, USES_MAX) ? undefined : t('form.wholeNumber', { max: USES_MAX })}
+        value={uses}
+        onText={setUses}
+      />
+    </ActionDialog>
+  );
+}
+
+function CommandView({ created }: { readonly created: JoinCommand }) {
+  const [isCopied, setCopied] = useState(false);
+  const text = useRef<HTMLPreElement>(null);
+  const copy = async (): Promise<void> => {
+    try {
+      await navigator.clipboard.writeText(created.command);
+      setCopied(true);
+    } catch {
+      // The browser denies the clipboard, so the user copies the selection.
+      if (text.current !== null) getSelection()?.selectAllChildren(text.current);
+    }
+  };
+  return (
+    <div>
+      <h2 id="dialog-title">{t('host.add')}</h2>
+      <p>{addHostText('run')}</p>
+      <pre class="note" ref={text}>
+        {created.command}
+      </pre>
+      <p class="muted">
+        {addHostText('platforms')} {created.platforms.join(', ')}
+      </p>
+      <JoinProgress created={created} />
+      <footer>
+        <button type="button" onClick={closeDialog}>
+          {t('action.close')}
+        </button>
+        <button type="button" class="primary" onClick={() => void copy()}>
+          {addHostText(isCopied ? 'copied' : 'copy')}
+        </button>
+      </footer>
+    </div>
+  );
+}
+
+function JoinProgress({ created }: { readonly created: JoinCommand }) {
+  const tokens = useList('listTokens', { topics: ['members', 'events'], keyOf: ({ id }) => id });
+  const { usedBy, maxUses, revoked, expiresAt } = tokens.value?.find(({ id }) => id === created.id) ?? created;
+  const hosts = (useHosts().value ?? []).filter(({ id }) => usedBy.includes(id));
+  const isOver = revoked || Date.parse(expiresAt) <= nowMs.value;
+  return (
+    <div role="status">
+      {hosts.map(({ id, name, status, engine }) => {
+        const isHealthy = status === 'alive' && engine.state === 'ready';
+        return (
+          <p key={id}>
+            <Status
+              tone={isHealthy ? 'ok' : 'warn'}
+            >{`${name} ${addHostText(isHealthy ? 'healthy' : 'starting')}`}</Status>
+          </p>
+        );
+      })}
+      {usedBy.length < maxUses && (
+        <Status tone={isOver ? 'bad' : 'idle'}>{addHostText(isOver ? 'expired' : 'waiting')}</Status>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,26 @@
+import { language } from './text.ts';
+
+const texts = {
+  intro: {
+    en: 'Create a command that installs Shoal on a Linux machine and joins it to this mesh.',
+    zh: '创建一条命令，在 Linux 机器上安装 Shoal 并加入此网格。',
+  },
+  create: { en: 'Create command', zh: '创建命令' },
+  labels: { en: 'Labels', zh: '标签' },
+  labelsHint: { en: 'One key=value per line.', zh: '每行一个 key=value。' },
+  hosts: { en: 'Number of hosts', zh: '主机数量' },
+  run: {
+    en: 'Run this on the new machine, as root or as a user with sudo. Keep it secret. It expires in one hour.',
+    zh: '请以 root 或可使用 sudo 的用户在新机器上运行此命令。请勿泄露，它将在一小时后过期。',
+  },
+  platforms: { en: 'Platforms:', zh: '平台：' },
+  copy: { en: 'Copy', zh: '复制' },
+  copied: { en: 'Copied', zh: '已复制' },
+  waiting: { en: 'Waiting for a host', zh: '正在等待主机' },
+  starting: { en: 'joined and is starting', zh: '已加入，正在启动' },
+  healthy: { en: 'is healthy', zh: '运行正常' },
+  expired: { en: 'The command has expired or was revoked', zh: '命令已过期或已被撤销' },
+};
+
+/** Works like `t`, for the messages of the dialog that adds a host. */
+export const addHostText = (key: keyof typeof texts): string => texts[key][language.value];

@@ -1,0 +1,41 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { FakeApi } from './api-fake.ts';
+import { shoal } from './io-fake.ts';
+
+const token = { id: 'tk_1', maxUses: 1, usedBy: ['id2'], revoked: false, expiresAt: '2999-01-01T00:00:00.000Z' };
+let api: FakeApi;
+
+beforeEach(async () => {
+  api = (await FakeApi.start())
+    .json('POST /v1/join/commands', { ...token, command: 'LINE', platforms: ['linux-x64'] }, 201)
+    .list('GET /v1/tokens', [token])
+    .list('GET /v1/hosts', [{ id: 'id2', name: 'h2', status: 'alive', engine: { state: 'ready' } }]);
+});
+afterEach(() => api.stop());
+
+it('prints only the command on standard output, with quoted options', async () => {
+  const result = await shoal(api.url, ['host', 'add', '--label', 'a=b', '--zone', 'z', '--advertise', "x';y"]);
+  expect(result).toMatchObject({ exitCode: 0, stdout: "LINE --advertise 'x'\\'';y'\n" });
+  expect(api.seen.map(({ body }) => body)).toEqual([
+    { expiresInMs: 3_600_000, maxUses: 1, labels: { a: 'b' }, zone: 'z' },
+  ]);
+});
+
+it('waits in a terminal until the host is healthy or the token is revoked', async () => {
+  const add = () => shoal(api.url, ['host', 'add'], { isTty: true });
+  expect(await add()).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('h2 is healthy') });
+  api.list('GET /v1/tokens', [{ ...token, usedBy: [], revoked: true }]);
+  expect(await add()).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('was revoked') });
+});
+
+it('gives ssh the command on standard input, and revokes the token if it fails', async () => {
+  const bin = mkdtempSync(join(tmpdir(), 'shoal-ssh-'));
+  onTestFinished(() => rmSync(bin, { recursive: true }));
+  writeFileSync(join(bin, 'ssh'), '#!/bin/sh\nread -r line; echo "[$*] $line"; exit 255', { mode: 0o755 });
+  const result = await shoal(api.url, ['host', 'add', 'me@h2'], { env: { PATH: bin } });
+  expect(result).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('[-T -- me@h2 sh] LINE') });
+  expect(api.asked('DELETE /v1/tokens/tk_1')).toHaveLength(1);
+});
