@@ -1,5 +1,5 @@
 import { createHash, type Hash, hash } from 'node:crypto';
-import type { Readable } from 'node:stream';
+import { Readable } from 'node:stream';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
@@ -24,8 +24,8 @@ export interface BootstrapDeps {
   readonly joinTokens: Pick<TokenIssuer, 'encode'>;
   readonly meshCa: { authority(signal: AbortSignal): Promise<{ readonly certPem: string }> };
   readonly releases?: {
-    archives(): Promise<readonly Archive[]> | readonly Archive[];
-    open(sha256: string): Promise<Readable> | Readable;
+    archives(): Promise<readonly Archive[]>;
+    open(sha256: string): Promise<AsyncIterable<Uint8Array> | Iterable<Uint8Array>>;
   };
 }
 
@@ -81,7 +81,7 @@ export class Bootstrap {
     const archive = (await releases?.archives())?.find((each) => each.sha256 === sha256);
     if (releases === undefined || archive === undefined)
       throw new ShoalError('not-found', msg('bootstrap.archive-not-found'));
-    return { content: await releases.open(sha256), sizeBytes: archive.sizeBytes };
+    return { content: Readable.from(await releases.open(sha256), { objectMode: false }), sizeBytes: archive.sizeBytes };
   }
 
   #tokens(): TokenRecord[] {
