@@ -3,7 +3,7 @@ import type { Catalog } from '../catalog/catalog.ts';
 import type { AnyRecordKind } from '../catalog/core/record-kind.ts';
 import { operationRecords } from '../catalog/records.ts';
 import type { HostChanges } from '../hosts/host-changes.ts';
-import { clusterRecords, hostIntentRecords, rebalanceRecord } from '../hosts/records.ts';
+import { clusterRecords, hostIntentRecords, rebalanceRecord, restartRecords } from '../hosts/records.ts';
 import { parseHistoryKey } from '../mesh/core/records/keys.ts';
 import type { MeshEvents } from '../mesh/index.ts';
 import type { FleetController } from './controller/fleet-controller.ts';
@@ -27,7 +27,7 @@ export function wakeControllersOnChange({ catalog, hostChanges, meshEvents, cont
       if (app !== undefined) controller.wake(app);
     }
     // A host that was uncordoned or added to a cluster may take replicas that fit nowhere else.
-    if (hasChanged(hostIntentRecords, clusterRecords, rebalanceRecord)) controller.wakeAll();
+    if (hasChanged(hostIntentRecords, clusterRecords, rebalanceRecord, restartRecords)) controller.wakeAll();
     if (hasChanged(hostIntentRecords, operationRecords, rebalanceRecord, stuckRecords)) moves.wake();
   });
   hostChanges.record.on((_record, apps) => {

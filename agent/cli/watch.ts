@@ -1,5 +1,11 @@
 import { exitCodes } from '../../protocol/errors.ts';
-import { type AppOperation, isAppOperation, type Operation } from '../../protocol/schemas/operation.ts';
+import {
+  type AppOperation,
+  isAppOperation,
+  type MeshUpgrade,
+  type Operation,
+} from '../../protocol/schemas/operation.ts';
+import { releaseLimits } from '../../protocol/schemas/release.ts';
 import { CliError, exitCodeOf, formatProblem, nextStep } from './cli-error.ts';
 import type { Api } from './client/api.ts';
 import { reconnecting } from './client/reconnect.ts';
@@ -71,19 +77,29 @@ async function follow(
   { signal, untilHeld }: Pick<WatchOptions, 'untilHeld'> & { readonly signal: AbortSignal },
 ): Promise<Operation> {
   let mayBeHeld = untilHeld === 'now';
+  let extraWaitMs = 0;
   const open = () => api.stream('watchOperation', { params: { operation: id } });
-  for await (const message of reconnecting(open, signal)) {
+  for await (const message of reconnecting(open, signal, () => extraWaitMs)) {
     if (message.event === 'end') break;
     if (message.event !== 'operation') continue;
     const operation = message.data;
     show(operation);
     if (operation.state !== 'running') return operation;
+    if (operation.kind === 'mesh-upgrade') {
+      extraWaitMs = releaseLimits.restartMs;
+      throwIfPaused(operation);
+    }
     if (mayBeHeld && isHeld(operation)) return operation;
     mayBeHeld ||= untilHeld === 'next' && !isHeld(operation);
   }
   throw new CliError(exitCodes.unreachable, `lost the updates of operation ${id}; it may still be running`, {
     next: `shoal op watch ${id}`,
   });
+}
+
+function throwIfPaused({ paused, cancelRequested, steps }: MeshUpgrade): void {
+  if (paused === undefined || cancelRequested === true || steps.some(({ step }) => step === 'restarting')) return;
+  throw new CliError(exitCodes.failed, paused.detail, { next: 'shoal mesh resume   (or: shoal mesh cancel)' });
 }
 
 const isHeld = (operation: Operation): boolean => isAppOperation(operation) && operation.rollout?.phase === 'holding';

@@ -27,6 +27,7 @@ import { createNetworkModule, type NetworkAdapters } from '../network/index.ts';
 import { createOperationsModule } from '../operations/index.ts';
 import type { PortKey } from '../placement/core/ports.ts';
 import { createQuotasModule } from '../quotas/index.ts';
+import { createReleasesModule, type ReleasesAdapters } from '../releases/index.ts';
 import type { ContainerVolumes } from '../runtime/container-volumes.ts';
 import { createRuntimeModule, type RuntimeAdapters, type RuntimeModuleDeps } from '../runtime/index.ts';
 import { createSecretsModule, type SecretsAdapters } from '../secrets/index.ts';
@@ -47,6 +48,7 @@ export type Adapters = MeshModuleDeps &
   SecretsAdapters &
   ImagesAdapters &
   VolumesAdapters &
+  ReleasesAdapters &
   NetworkAdapters &
   CertificatesAdapters &
   IngressAdapters &
@@ -109,6 +111,7 @@ export function assemble(adapters: Adapters): Services {
     .add((deps) => createImagesModule({ ...deps, ...upcalls }))
     .add(createVolumesModule)
     .add(createSnapshotsModule)
+    .add(createReleasesModule)
     .add(createNetworkModule)
     .add(createCertificatesModule)
     .add(createIngressModule)

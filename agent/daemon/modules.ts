@@ -20,6 +20,7 @@ import { metricsModule } from '../metrics/index.ts';
 import { networkModule } from '../network/index.ts';
 import { operationsModule } from '../operations/index.ts';
 import { quotasModule } from '../quotas/index.ts';
+import { releasesModule } from '../releases/index.ts';
 import { runtimeModule } from '../runtime/index.ts';
 import { secretsModule } from '../secrets/index.ts';
 import { snapshotsModule } from '../snapshots/index.ts';
@@ -53,6 +54,7 @@ const modules: readonly ModuleDeclaration[] = [
   imagesModule,
   volumesModule,
   snapshotsModule,
+  releasesModule,
   networkModule,
   certificatesModule,
   ingressModule,

@@ -17,6 +17,7 @@ import type { MetricsApi } from '../metrics/api.ts';
 import type { NetworkApi } from '../network/api.ts';
 import type { OperationsApi } from '../operations/api.ts';
 import type { QuotasApi } from '../quotas/api.ts';
+import type { ReleasesApi } from '../releases/api.ts';
 import type { SecretsApi } from '../secrets/api.ts';
 import type { SnapshotsApi } from '../snapshots/api.ts';
 import type { StacksApi } from '../stacks/api.ts';
@@ -44,6 +45,7 @@ export interface Platform
     TeamsApi,
     VolumesApi,
     SnapshotsApi,
+    ReleasesApi,
     NetworkApi,
     CertificatesApi,
     IngressApi,

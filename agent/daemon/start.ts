@@ -25,6 +25,7 @@ import { type HostIdentity, loadIdentity } from '../mesh/libp2p/identity.ts';
 import { createLibp2pTransport } from '../mesh/libp2p/transport.ts';
 import { createUsageMeter } from '../metrics/proc/usage-meter.ts';
 import { SocketDataplane } from '../network/socket-dataplane.ts';
+import { openInstallation } from '../releases/disk-installation.ts';
 import { DiskMountFiles } from '../runtime/disk-mount-files.ts';
 import { NetProber } from '../runtime/net-prober.ts';
 import { createMachine } from '../runtime/system-machine.ts';
@@ -89,6 +90,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       secretFiles: new TmpfsSecretFiles(config.secretsDir),
       volumeFiles: new RsyncVolumeFiles(engine, dataFiles.helpers(config.dataDir), config.volumes),
       meter: createUsageMeter(),
+      installation: await openInstallation(join(config.dataDir, 'upgrade')),
       zone: config.zone,
       labels: config.labels,
       capacity: config.capacity,

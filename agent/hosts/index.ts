@@ -27,6 +27,7 @@ import {
   memberRecords,
   networkSettingsRecord,
   rebalanceRecord,
+  restartRecords,
   supportedFeatureRecords,
   tokenRecords,
 } from './records.ts';
@@ -47,6 +48,7 @@ export const hostsModule = {
     hostIntentRecords,
     clusterRecords,
     rebalanceRecord,
+    restartRecords,
     supportedFeatureRecords,
     activeFeatureRecords,
   ],

@@ -6,7 +6,7 @@ import type { Clock } from '../lib/clock.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
 import type { LivenessView } from '../mesh/mesh-service.ts';
 import { effectiveStatusOf, type MeshConditions, type PlacedContainer } from './core/placed-container.ts';
-import { evictionRecords, hostIntentRecords, memberRecords, rebalanceRecord } from './records.ts';
+import { evictionRecords, hostIntentRecords, memberRecords, rebalanceRecord, restartRecords } from './records.ts';
 
 /** The maximum number of keys in the steward cache. */
 const STEWARD_CACHE_MAX = 10_000;
@@ -271,8 +271,14 @@ export class MeshView {
     const engineDownSinceMs = this.#engineDownSinceMs.get(hostId);
     const awaiting = this.#awaitingRecord.get(hostId);
     const isAwaiting = awaiting !== undefined && (engineDownSinceMs !== undefined || statusMs < RECORD_WAIT_MS);
+    if ((status === 'dead' || isAwaiting) && this.#isRestarting(hostId)) return effectiveStatusOf('suspect', 0, 0);
     if (isUp(status) && isAwaiting) return effectiveStatusOf('dead', nowMs - awaiting.sinceMs, 0);
     return effectiveStatusOf(status, statusMs, nowMs - (engineDownSinceMs ?? nowMs));
+  }
+
+  #isRestarting(hostId: HostId): boolean {
+    const restart = this.#catalog.get(restartRecords.key(hostId))?.value;
+    return restart !== undefined && this.#clock.nowMs() < Date.parse(restart.untilAt);
   }
 
   #containersOn({ hostId, name, status, record }: HostView): readonly Container[] {

@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import type { HostId } from '../../protocol/ids.ts';
 import { Cluster } from '../../protocol/schemas/cluster.ts';
+import { Timestamp } from '../../protocol/schemas/common.ts';
 import { HostIntent } from '../../protocol/schemas/host.ts';
 import { TokenRecord } from '../../protocol/schemas/join-token.ts';
 import { MemberRecord } from '../../protocol/schemas/member.ts';
@@ -43,6 +44,13 @@ export const hostIntentRecords = defineRecordKind({
   idOf: (intent) => [intent.hostId as HostId] as const,
   retention: { isEssential: true },
   topics: ['hosts'],
+});
+
+/** Hosts whose agent is restarting for an upgrade. Their containers keep running, and are not replaced before `untilAt`. */
+export const restartRecords = defineRecordKind({
+  name: 'restarts',
+  schema: Type.Object({ untilAt: Timestamp }),
+  path: (hostId: HostId) => hostId,
 });
 
 /** Named sets of hosts. */

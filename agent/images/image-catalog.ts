@@ -11,13 +11,14 @@ import { hiddenBlobRecords, manifestRecords, repositoryRecords, tagRecords } fro
 
 /** The maximum number of repositories whose blob sizes are cached. */
 const SIZES_MAX = 32;
+const NO_BLOBS: ReadonlyMap<Digest, number> = new Map();
 
 type Records = Pick<Catalog, 'get' | 'list' | 'keys' | 'onChange'>;
 
 /** Reads tags, manifests and repository settings from the catalog. Tags and manifests are on disk, so read one repository at a time. */
 export class ImageCatalog {
   /** Returns the private blobs to keep, with their sizes. `PrivateBlobs.keep` sets it. */
-  privateBlobs: () => ReadonlyMap<Digest, number> = () => new Map();
+  privateBlobs: () => ReadonlyMap<Digest, number> = () => NO_BLOBS;
   readonly #catalog: Records;
   /** Blob sizes by repository. */
   readonly #sizes = new Map<string, ReadonlyMap<Digest, number>>();

@@ -37,9 +37,18 @@ export class PrivateBlobs {
     this.#deps = deps;
   }
 
-  /** Sets the function that returns the blobs to keep, with their sizes. Every registry request for a blob calls it. */
+  /** Adds a function that returns blobs to keep, with their sizes. It is called often, and must return the same map until that changes. */
   keep(lookup: () => ReadonlyMap<Digest, number>): void {
-    this.#deps.images.privateBlobs = lookup;
+    const { images } = this.#deps;
+    const lookups = [images.privateBlobs, lookup];
+    let parts: ReadonlyMap<Digest, number>[] = [];
+    let merged = new Map<Digest, number>();
+    images.privateBlobs = () => {
+      const latest = lookups.map((each) => each());
+      if (latest.some((part, index) => part !== parts[index])) merged = new Map(latest.flatMap((part) => [...part]));
+      parts = latest;
+      return merged;
+    };
   }
 
   /** Writes a blob to this host's disk, and protects it from garbage collection until the result is disposed. */

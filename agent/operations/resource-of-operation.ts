@@ -4,7 +4,7 @@ import type { Resource } from '../catalog/core/permission.ts';
 
 /** Returns what an operation belongs to. Whoever may read that may read the operation. */
 export function resourceOfOperation(operation: Operation): Resource {
-  if (isMoveOperation(operation)) return { type: 'mesh' };
+  if (isMoveOperation(operation) || operation.kind === 'mesh-upgrade') return { type: 'mesh' };
   if (!isImageOperation(operation)) return { type: 'group', group: operation.group };
   const namespace = operation.image && namespaceOf(operation.image.repository);
   return namespace === undefined ? { type: 'mesh' } : { type: 'namespace', namespace };

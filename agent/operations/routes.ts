@@ -12,6 +12,7 @@ import {
   isMoveOperation,
   isStackOperation,
   isVolumeOperation,
+  MeshUpgrade,
   MoveOperation,
   Operation,
   OperationState,
@@ -54,6 +55,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
               MoveOperation.properties.kind,
               VolumeOperation.properties.kind,
               StackOperation.properties.kind,
+              MeshUpgrade.properties.kind,
             ]),
           ),
         }),
@@ -140,6 +142,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
 
 function cancellationOf(operation: Operation): Command {
   const { id: operationId } = operation;
+  if (operation.kind === 'mesh-upgrade') return { kind: 'mesh-upgrade.control', operationId, action: 'cancel' };
   if (isImageOperation(operation)) return { kind: 'image-operation.cancel', operationId };
   if (isStackOperation(operation)) return { kind: 'stack-operation.cancel', group: operation.group, operationId };
   if (isVolumeOperation(operation)) return { kind: 'volume-operation.cancel', group: operation.group, operationId };

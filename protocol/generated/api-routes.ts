@@ -93,6 +93,7 @@ interface Schemas {
   QuotaStatus: Static<typeof import('../schemas/quota.ts').QuotaStatus>;
   RebalanceRequest: Static<typeof import('../schemas/move.ts').RebalanceRequest>;
   Recording: Static<typeof import('../schemas/recording.ts').Recording>;
+  ReleaseArchive: Static<typeof import('../schemas/release.ts').ReleaseArchive>;
   Repository: Static<typeof import('../schemas/image.ts').Repository>;
   RepositoryChange: Static<typeof import('../schemas/image-requests.ts').RepositoryChange>;
   RestartRequest: Static<typeof import('../schemas/app.ts').RestartRequest>;
@@ -131,6 +132,7 @@ interface Schemas {
   TokenRequest: Static<typeof import('../schemas/join-token.ts').TokenRequest>;
   TrafficRequest: Static<typeof import('../schemas/app.ts').TrafficRequest>;
   Transfer: Static<typeof import('../schemas/image.ts').Transfer>;
+  UpgradeRequest: Static<typeof import('../schemas/release.ts').UpgradeRequest>;
   Upstream: Static<typeof import('../schemas/image.ts').Upstream>;
   UpstreamChange: Static<typeof import('../schemas/image-requests.ts').UpstreamChange>;
   Usage: Static<typeof import('../schemas/usage.ts').Usage>;
@@ -162,6 +164,10 @@ export interface RouteTypes {
   addClusterHost: {
     request: { params: { cluster: string | number; host: string | number }; query?: never; body?: never };
     response: { isApproved: boolean };
+  };
+  addRelease: {
+    request: { params?: never; query: { sha256: string }; body?: never };
+    response: Schemas['ReleaseArchive'];
   };
   addRoute: {
     request: { params: { group: string | number; app: string | number }; query?: never; body: Schemas['RouteRequest'] };
@@ -701,7 +707,7 @@ export interface RouteTypes {
     item: Schemas['Network'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'mesh-upgrade' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -714,6 +720,11 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string; id?: string; group?: string; app?: string; container?: string; host?: string }; body?: never };
     response: { items: Array<Schemas['Recording']>; nextCursor?: string; missing: Array<{ hostId: string; hostName: string; code: string }> };
     item: Schemas['Recording'];
+  };
+  listReleases: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['ReleaseArchive']>; nextCursor?: string };
+    item: Schemas['ReleaseArchive'];
   };
   listRepositories: {
     request: { params?: never; query?: { limit?: number; cursor?: string; prefix?: string }; body?: never };
@@ -802,6 +813,10 @@ export interface RouteTypes {
   openShell: {
     request: { params: { container: string | number }; query?: never; body?: Schemas['ShellRequest'] };
     response: Schemas['ShellTicket'];
+  };
+  pauseMeshUpgrade: {
+    request: { params: { operation: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Operation'];
   };
   planDeployment: {
     request: { params: { group: string | number; app: string | number }; query?: { keepImageOf?: string; withGroup?: boolean }; body?: Schemas['DeployRequest'] };
@@ -929,6 +944,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['RestoreRequest'] };
     response: Schemas['Operation'];
   };
+  resumeMeshUpgrade: {
+    request: { params: { operation: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Operation'];
+  };
   revokeAccessToken: {
     request: { params: { accessToken: string | number }; query?: never; body?: never };
     response: undefined;
@@ -1033,6 +1052,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['VolumeChange'] };
     response: Schemas['Volume'];
   };
+  upgradeMesh: {
+    request: { params?: never; query?: never; body: Schemas['UpgradeRequest'] };
+    response: Schemas['Operation'];
+  };
   verifyAudit: {
     request: { params?: never; query?: { host?: string }; body?: never };
     response: Schemas['AuditVerification'];
@@ -1063,6 +1086,7 @@ export const routes = {
   acceptInvitation: { method: 'POST', path: '/v1/sessions/invitation', hasBody: true },
   actOnRollout: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollout/{action}', hasBody: true, hasIdempotencyKey: true },
   addClusterHost: { method: 'PUT', path: '/v1/clusters/{cluster}/hosts/{host}' },
+  addRelease: { method: 'POST', path: '/v1/releases' },
   addRoute: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes', hasBody: true, hasIdempotencyKey: true },
   attachShell: { method: 'GET', path: '/v1/containers/{container}/shells/{session}/stream' },
   cancelDrain: { method: 'DELETE', path: '/v1/hosts/{host}/drain' },
@@ -1197,6 +1221,7 @@ export const routes = {
   listOperations: { method: 'GET', path: '/v1/operations' },
   listQuotas: { method: 'GET', path: '/v1/quotas' },
   listRecordings: { method: 'GET', path: '/v1/recordings' },
+  listReleases: { method: 'GET', path: '/v1/releases' },
   listRepositories: { method: 'GET', path: '/v1/repositories' },
   listRoutes: { method: 'GET', path: '/v1/routes' },
   listRuns: { method: 'GET', path: '/v1/runs' },
@@ -1215,6 +1240,7 @@ export const routes = {
   listVolumes: { method: 'GET', path: '/v1/volumes' },
   moveVolume: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/move', hasBody: true, hasIdempotencyKey: true },
   openShell: { method: 'POST', path: '/v1/containers/{container}/shells', hasBody: true },
+  pauseMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operation}/pause', hasBody: true, hasIdempotencyKey: true },
   planDeployment: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments/plan', hasBody: true },
   planRebalance: { method: 'GET', path: '/v1/rebalance' },
   planRoutes: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes/plan', hasBody: true, hasIdempotencyKey: true },
@@ -1246,6 +1272,7 @@ export const routes = {
   restartApp: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/restarts', hasBody: true, hasIdempotencyKey: true },
   restartContainer: { method: 'POST', path: '/v1/containers/{container}/restart', hasBody: true, hasIdempotencyKey: true },
   restoreSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/restore', hasBody: true, hasIdempotencyKey: true },
+  resumeMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operation}/resume', hasBody: true, hasIdempotencyKey: true },
   revokeAccessToken: { method: 'DELETE', path: '/v1/access-tokens/{accessToken}' },
   revokeCredential: { method: 'DELETE', path: '/v1/credentials/{credential}' },
   revokeInvitation: { method: 'DELETE', path: '/v1/invitations/{invitation}' },
@@ -1272,6 +1299,7 @@ export const routes = {
   undeploy: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}' },
   updateUser: { method: 'PATCH', path: '/v1/users/{user}', hasBody: true },
   updateVolume: { method: 'PATCH', path: '/v1/groups/{group}/volumes/{volume}', hasBody: true },
+  upgradeMesh: { method: 'POST', path: '/v1/upgrades', hasBody: true, hasIdempotencyKey: true },
   verifyAudit: { method: 'GET', path: '/v1/audit/verification' },
   verifyImages: { method: 'POST', path: '/v1/images/verify', hasBody: true, hasIdempotencyKey: true },
   watchChanges: { method: 'GET', path: '/v1/changes' },

@@ -16,6 +16,7 @@ import { moveCommands } from './move.ts';
 import { networkCommands } from './network.ts';
 import { quotaCommands } from './quota.ts';
 import { shellCommands } from './recording.ts';
+import { releaseCommands } from './release.ts';
 import { routeCommands } from './route.ts';
 import { runCommands } from './run-request.ts';
 import { secretCommands } from './secret.ts';
@@ -45,6 +46,7 @@ export const Command = Type.Union([
   ...imageCommands,
   ...networkCommands,
   ...certificateCommands,
+  ...releaseCommands,
   ...meshKeyCommands,
   ...routeCommands,
   ...logForwardCommands,

@@ -15,6 +15,7 @@ import { Role } from './credential.ts';
 import { ContainerPhase, PullProgress } from './host.ts';
 import { DigestSchema, RepositoryName } from './image.ts';
 import { CodedMessage, codedDetail } from './message.ts';
+import { ReleaseId, UpgradeStep } from './release.ts';
 import { RolloutView } from './rollout.ts';
 import { RunId } from './run.ts';
 import { SnapshotTask } from './snapshot.ts';
@@ -369,12 +370,27 @@ export const StackOperationRecord = Type.Object({
 });
 export type StackOperationRecord = Type.Static<typeof StackOperationRecord>;
 
+/** An operation that upgrades Shoal itself, one host at a time and in the order of `steps`. */
+export const MeshUpgradeRecord = Type.Object({
+  ...common,
+  kind: Type.Literal('mesh-upgrade'),
+  release: ReleaseId,
+  steps: Type.Array(UpgradeStep, { maxItems: limits.members }),
+  stepStartedAt: Timestamp,
+  /** Increases when the upgrade is resumed, so that a failed host tries again. */
+  attempt: Type.Integer({ minimum: 1 }),
+  /** Why the upgrade is paused. Its state is still `running`. */
+  paused: Type.Optional(Type.Object({ detail: Type.String({ maxLength: 1_024 }), codedDetail })),
+});
+export type MeshUpgradeRecord = Type.Static<typeof MeshUpgradeRecord>;
+
 export const OperationRecord = Type.Union([
   AppOperationRecord,
   ImageOperationRecord,
   MoveOperationRecord,
   VolumeOperationRecord,
   StackOperationRecord,
+  MeshUpgradeRecord,
 ]);
 export type OperationRecord = Type.Static<typeof OperationRecord>;
 
@@ -411,7 +427,8 @@ export const isStackOperation = <T extends Pick<OperationRecord, 'kind'>>(
 /** Checks whether an operation changes one app. */
 export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
-): operation is Exclude<T, { kind: ImageKind | MoveKind | VolumeKind | StackKind }> =>
+): operation is Exclude<T, { kind: ImageKind | MoveKind | VolumeKind | StackKind | 'mesh-upgrade' }> =>
+  operation.kind !== 'mesh-upgrade' &&
   !isImageOperation(operation) &&
   !isMoveOperation(operation) &&
   !isVolumeOperation(operation) &&
@@ -567,7 +584,13 @@ export const StackOperation = Type.Object(
 );
 export type StackOperation = Type.Static<typeof StackOperation>;
 
-export const Operation = Type.Union([AppOperation, ImageOperation, MoveOperation, VolumeOperation, StackOperation], {
-  $id: 'Operation',
-});
+export const MeshUpgrade = Type.Object({ ...MeshUpgradeRecord.properties, ...apiFields }, { $id: 'MeshUpgrade' });
+export type MeshUpgrade = Type.Static<typeof MeshUpgrade>;
+
+export const Operation = Type.Union(
+  [AppOperation, ImageOperation, MoveOperation, VolumeOperation, StackOperation, MeshUpgrade],
+  {
+    $id: 'Operation',
+  },
+);
 export type Operation = Type.Static<typeof Operation>;

@@ -24,6 +24,7 @@ const moduleOrder = [
   'images',
   'volumes',
   'snapshots',
+  'releases',
   'network',
   'certificates',
   'ingress',

@@ -10,6 +10,7 @@ import type { FakeIdentity } from '../../agent/mesh/identity-fake.ts';
 import type { Transport } from '../../agent/mesh/transport.ts';
 import type { FakeUsageMeter } from '../../agent/metrics/usage-meter-fake.ts';
 import type { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
+import { FakeInstallation } from '../../agent/releases/installation-fake.ts';
 import { FakeMachine } from '../../agent/runtime/machine-fake.ts';
 import type { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import type { FakeSecretFiles } from '../../agent/secrets/secret-files-fake.ts';
@@ -35,6 +36,7 @@ export class MemoryHost {
   readonly dataplane: FakeDataplane;
   /** Its HTTP proxy, which also outlives the agent. */
   readonly proxy = new FakeProxy();
+  readonly installation = new FakeInstallation();
   readonly meter: FakeUsageMeter;
   readonly volumeFiles: FakeVolumeFiles;
   readonly machine = new FakeMachine();

@@ -225,6 +225,7 @@ export class MemoryMesh {
       secretFiles: process.wrap(host.secretFiles),
       volumeFiles: process.wrap(host.volumeFiles),
       meter: host.meter,
+      installation: host.installation,
       disk: { ...(await loadMesh(store, clock, silentLog, retentionRules)), hosts: new HostRecordStore(this.#decode) },
       clock,
       log: this.#options.log ?? silentLog,

@@ -126,6 +126,15 @@ export class FakePlatform implements Platform {
   });
   certificates = {} as Platform['certificates'];
   secrets: Platform['secrets'] = { list: (group) => listSecrets(this.world, group), encrypt: () => 'encrypted' };
+  releases: Platform['releases'] = {
+    uploaded: () => [],
+    add: () => Promise.reject(new ShoalError('invalid-request', msg('releases.invalid-archive'))),
+  };
+  planMeshUpgrade: Platform['planMeshUpgrade'] = async ({ release }) => ({
+    kind: 'mesh-upgrade.start',
+    release,
+    steps: [],
+  });
   snapshots: Platform['snapshots'] = {
     list: (group, volume) =>
       this.allSnapshots.filter(
@@ -266,6 +275,7 @@ export class FakePlatform implements Platform {
         if (isAppOperation(item))
           return composeOperation(item, this.allContainers, { deployment: this.#deploymentOf(item) });
         if (isVolumeOperation(item)) return this.#volumeOperation(item);
+        if (item.kind === 'mesh-upgrade') return { ...item, done: 0, total: item.steps.length };
         if (isStackOperation(item)) {
           const done = item.services.filter(({ state }) => state === 'done').length;
           return { ...item, done, total: item.services.length };

@@ -10,13 +10,15 @@ const ATTEMPTS_MAX = 30;
  * `ATTEMPTS_MAX` attempts in a row that brought no event.
  *
  * @param open opens the stream at the position to resume from
+ * @param extraWaitMs returns how much longer to keep trying, if the member is expected to restart
  * @throws ApiError if the API rejects the request, SyntaxError if an event is not JSON, or the reason of `signal`
  */
 export async function* reconnecting<Event>(
   open: () => AsyncIterable<Event>,
   signal: AbortSignal,
+  extraWaitMs = () => 0,
 ): AsyncGenerator<Event> {
-  for (let attempts = 0; attempts < ATTEMPTS_MAX; attempts++) {
+  for (let attempts = 0; attempts < ATTEMPTS_MAX + extraWaitMs() / RETRY_DELAY_MS; attempts++) {
     if (attempts > 0) await sleep(RETRY_DELAY_MS, undefined, { signal });
     try {
       for await (const event of open()) {

@@ -28,6 +28,7 @@ import { logForwardCommands } from './log-forward.ts';
 import { loginCommands } from './login.ts';
 import { logsCommands } from './logs.ts';
 import { memberCommands } from './member.ts';
+import { meshCommands } from './mesh.ts';
 import { namespaceCommands } from './namespace.ts';
 import { networkCommands } from './network.ts';
 import { oidcCommands } from './oidc.ts';
@@ -90,6 +91,7 @@ export const commandModules: readonly CommandModule[] = [
   clusterCommands,
   teamCommands,
   memberCommands,
+  meshCommands,
   tokenCommands,
   userCommands,
   accessTokenCommands,

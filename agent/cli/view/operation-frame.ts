@@ -4,6 +4,7 @@ import {
   isMoveOperation,
   isStackOperation,
   isVolumeOperation,
+  type MeshUpgrade,
   type Operation,
   type OperationStep,
   type StackOperation,
@@ -27,7 +28,7 @@ export interface FrameContext {
 }
 
 type Step = OperationStep['step'];
-type OperationWithSteps = Exclude<Operation, VolumeOperation | StackOperation>;
+type OperationWithSteps = Exclude<Operation, VolumeOperation | StackOperation | MeshUpgrade>;
 
 const MARKS: Readonly<Record<Step, readonly [unicode: string, ascii: string]>> = {
   waiting: ['·', '.'],
@@ -63,6 +64,7 @@ export function operationTitle(operation: Operation): string {
   if (isMoveOperation(operation)) return moveOperationTitle(operation);
   if (isVolumeOperation(operation)) return volumeOperationTitle(operation);
   if (isStackOperation(operation)) return stackOperationTitle(operation);
+  if (operation.kind === 'mesh-upgrade') return `upgrade mesh to ${operation.release}`;
   const version = operation.version === undefined ? '' : ` v${operation.version}`;
   const isJob = operation.runId !== undefined;
   const counted = operation.replicas === undefined || isJob ? '' : `, ${count(operation.replicas, 'replica')}`;
@@ -79,6 +81,7 @@ export function operationFrame(operation: Operation, context: FrameContext): str
   const title = `${paint('strong', operationTitle(operation))}  ${paint('dim', `${operation.id}  ${age}`)}`;
   if (isVolumeOperation(operation)) return [title, `  ${volumeStepText(operation, context)}`];
   if (isStackOperation(operation)) return [title, ...serviceLines(operation, context)];
+  if (operation.kind === 'mesh-upgrade') return [title, ...upgradeLines(operation, context)];
   const moves = ((isMoveOperation(operation) && operation.volumeMoves) || []).map((move) => ({
     move,
     step: move.state,
@@ -95,6 +98,19 @@ export function operationFrame(operation: Operation, context: FrameContext): str
     ...noteLines(operation, paint),
     ...(hidden > 0 ? [paint('dim', `  and ${hidden} more`)] : []),
     `${operation.done}/${operation.total} done${summary(operation)}`,
+  ];
+}
+
+function upgradeLines({ steps, done, total }: MeshUpgrade, { height, paint }: FrameContext): string[] {
+  const shown = mostUrgent(
+    steps,
+    ['failed', 'restarting', 'downloading', 'skipped', 'waiting', 'done'],
+    Math.max(1, height - 2),
+  );
+  const width = Math.max(0, ...shown.map(({ hostName }) => hostName.length));
+  return [
+    ...shown.map(({ hostName, step }) => `  ${printableLine(hostName).padEnd(width)}  ${paint(toneOf(step), step)}`),
+    `${done}/${total} done`,
   ];
 }
 

@@ -37,6 +37,12 @@ export class OperationLines {
 function linesOf(operation: Operation): { readonly of: string; readonly state: string; readonly text: string }[] {
   if (isVolumeOperation(operation))
     return [{ of: operation.id, state: volumeStepKey(operation), text: volumeStepText(operation) }];
+  if (operation.kind === 'mesh-upgrade')
+    return operation.steps.map(({ hostId, hostName, step }) => ({
+      of: hostId,
+      state: step,
+      text: printableLine(`${hostName} ${step}`),
+    }));
   if (isStackOperation(operation)) {
     const active = operation.services.filter(({ state, detail }) => state !== 'waiting' || detail !== undefined);
     return active.map((service) => {

@@ -32,6 +32,7 @@ import { proxy } from './proxy.ts';
 import { quotas } from './quotas.ts';
 import { recovery } from './recovery.ts';
 import { registry } from './registry.ts';
+import { releases } from './releases.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
 import { snapshots } from './snapshots.ts';
@@ -71,6 +72,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...volumes,
   ...images,
   ...registry,
+  ...releases,
   ...imageAccess,
   ...network,
   ...dataplane,

@@ -1,0 +1,28 @@
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { exitCodes } from '../../protocol/errors.ts';
+import { releaseLimits } from '../../protocol/schemas/release.ts';
+import { CliError, usageError } from './cli-error.ts';
+import { readLocal } from './local-file.ts';
+
+const AGENT_ARCHIVE_LINE = /^([0-9a-f]{64}) [ *](shoal-\d[^/\s]*-linux-\w+\.tar\.gz)$/gm;
+const SUMS_BYTES_MAX = 65_536;
+
+/** Returns the agent archives of a release directory, or one archive, after checking them against SHA256SUMS. */
+export function verifiedArchives(source: string): { path: string; sha256: string }[] {
+  const isArchive = source.endsWith('.tar.gz');
+  const directory = isArchive ? dirname(source) : source;
+  const sums = join(directory, 'SHA256SUMS');
+  const archives = [...readLocal(sums, SUMS_BYTES_MAX).toString().matchAll(AGENT_ARCHIVE_LINE)]
+    .map(([, sha256 = '', name = '']) => ({ path: join(directory, name), sha256 }))
+    .filter(({ path }) => (isArchive ? basename(path) === basename(source) : existsSync(path)));
+  if (archives.length === 0) throw usageError(`found no agent archive at ${source} that ${sums} lists`);
+  for (const { path, sha256 } of archives) {
+    if (createHash('sha256').update(readLocal(path, releaseLimits.archiveBytes)).digest('hex') !== sha256)
+      throw new CliError(exitCodes.failed, `${path} does not match its checksum in ${sums}`, {
+        next: 'download or build the release again',
+      });
+  }
+  return archives;
+}

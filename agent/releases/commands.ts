@@ -1,0 +1,34 @@
+import { msg } from '../../protocol/messages/message.ts';
+import { defineCommand } from '../catalog/core/command.ts';
+import { meshResource } from '../catalog/core/permission.ts';
+import { operationRecords } from '../catalog/records.ts';
+import { addArchive, controlUpgrade, startUpgrade } from './core/decisions.ts';
+import { latestUpgradeRecord } from './records.ts';
+
+const common = { resource: meshResource, stewardKey: () => latestUpgradeRecord.key(), references: () => [] };
+
+export const releaseCommands = [
+  defineCommand('release.add', {
+    ...common,
+    action: 'release.add',
+    decide: addArchive,
+    event: ({ archive: { id, platform } }) => ({
+      kind: 'release.added',
+      message: msg('releases.event-added', { release: id, platform }),
+    }),
+  }),
+  defineCommand('mesh-upgrade.start', {
+    ...common,
+    action: 'mesh-upgrade.start',
+    decide: startUpgrade,
+    event: ({ release }) => ({ kind: 'mesh-upgrade.started', message: msg('releases.event-started', { release }) }),
+  }),
+  defineCommand('mesh-upgrade.control', {
+    action: 'mesh-upgrade.control',
+    resource: meshResource,
+    stewardKey: ({ operationId }) => operationRecords.key(operationId),
+    references: ({ operationId }) => [operationRecords.key(operationId), latestUpgradeRecord.key()],
+    decide: controlUpgrade,
+    event: ({ action }) => ({ kind: `mesh-upgrade.${action}`, message: msg(`releases.event-${action}`) }),
+  }),
+];

@@ -1,0 +1,67 @@
+import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
+import { problemOf } from '../../../protocol/problem.ts';
+import type { MeshUpgradeRecord } from '../../../protocol/schemas/operation.ts';
+import { releaseLimits, type UpgradeStep } from '../../../protocol/schemas/release.ts';
+import { timestamp } from '../../catalog/core/verdict.ts';
+
+const OFFLINE_MS = 60_000;
+const DOWNLOAD_MS = 30 * 60_000;
+
+/** What the steward knows about the current host. `removed` means that it is no longer a member. */
+export type HostProgress =
+  | { readonly state: 'busy' | 'staged' | 'done' | 'unreachable' | 'removed' }
+  | { readonly state: 'failed'; readonly reason: Message };
+
+export const isFinished = ({ step }: UpgradeStep): boolean => step === 'done' || step === 'skipped';
+
+/**
+ * Returns the host to work on. The order is fixed, so the two sides of a partition never restart different hosts.
+ * A restart that has begun is followed to its end, even after a pause or a cancellation.
+ */
+export function currentHost({ steps, paused, cancelRequested }: MeshUpgradeRecord): UpgradeStep | undefined {
+  const host = steps.find((each) => !isFinished(each));
+  return host?.step === 'restarting' || (paused === undefined && cancelRequested !== true) ? host : undefined;
+}
+
+/** Returns the next state of an upgrade, or the same object if nothing changes. */
+export function advanceUpgrade(
+  upgrade: MeshUpgradeRecord,
+  progress: HostProgress | undefined,
+  nowMs: number,
+): MeshUpgradeRecord {
+  const current = currentHost(upgrade);
+  if (current === undefined || progress === undefined) return endIfOver(upgrade, nowMs);
+  const moveTo = (step: UpgradeStep['step']): MeshUpgradeRecord => ({
+    ...upgrade,
+    stepStartedAt: timestamp({ nowMs }),
+    steps: upgrade.steps.map((each) => (each === current ? { ...each, step } : each)),
+  });
+  const fail = (reason: Message) => ({
+    ...moveTo('failed'),
+    paused: toDetail(msg('releases.host-failed', { host: current.hostName, reason }), 1_024),
+  });
+  const elapsedMs = nowMs - Date.parse(upgrade.stepStartedAt);
+  if (progress.state === 'failed') return fail(progress.reason);
+  if (progress.state === 'done') return moveTo('done');
+  if (progress.state === 'removed') return moveTo('skipped');
+  if (current.step === 'restarting')
+    return elapsedMs < releaseLimits.restartMs ? upgrade : fail(msg('releases.timed-out'));
+  if (progress.state === 'unreachable') return elapsedMs < OFFLINE_MS ? upgrade : fail(msg('releases.unreachable'));
+  if (progress.state === 'staged') return moveTo('restarting');
+  if (current.step === 'waiting') return moveTo('downloading');
+  return elapsedMs < DOWNLOAD_MS ? upgrade : fail(msg('releases.timed-out'));
+}
+
+function endIfOver(upgrade: MeshUpgradeRecord, nowMs: number): MeshUpgradeRecord {
+  const { paused: _paused, ...ended } = { ...upgrade, finishedAt: timestamp({ nowMs }) };
+  if (upgrade.steps.every(isFinished)) return { ...ended, state: 'succeeded' };
+  if (upgrade.cancelRequested !== true) return upgrade;
+  return {
+    ...ended,
+    state: 'cancelled',
+    steps: upgrade.steps.map((host) =>
+      isFinished(host) || host.step === 'failed' ? host : { ...host, step: 'skipped' },
+    ),
+    problem: problemOf('cancelled', msg('releases.cancelled'), upgrade.id),
+  };
+}

@@ -1,0 +1,46 @@
+import { msg } from '../../../protocol/messages/message.ts';
+import type { ReleaseManifest, UpgradeRequest, UpgradeStep } from '../../../protocol/schemas/release.ts';
+import { type Refused, refuse } from '../../catalog/core/verdict.ts';
+
+interface Candidate extends Omit<UpgradeStep, 'step'> {
+  readonly isOnline: boolean;
+  /** Undefined if the host is offline or was not set up by the installer. */
+  readonly installed: ReleaseManifest | undefined;
+}
+
+const NAMES_MAX = 10;
+const namesOf = (hosts: readonly Candidate[]) => ({
+  hosts:
+    hosts
+      .slice(0, NAMES_MAX)
+      .map(({ hostName }) => hostName)
+      .join(', ') + (hosts.length > NAMES_MAX ? ', ...' : ''),
+});
+
+/** Returns the steps of an upgrade, or the reason why it cannot succeed on every host. */
+export function planUpgrade(
+  { release, force, skipOffline }: UpgradeRequest,
+  uploaded: readonly ReleaseManifest[],
+  hosts: readonly Candidate[],
+): UpgradeStep[] | Refused {
+  const archives = uploaded.filter(({ id }) => id === release);
+  if (archives.length === 0) return refuse('not-found', msg('releases.not-found', { release }));
+  const offline = hosts.filter(({ isOnline }) => !isOnline);
+  if (offline.length > 0 && skipOffline !== true) return refuse('conflict', msg('releases.offline', namesOf(offline)));
+  const manual = hosts.filter(({ isOnline, installed }) => isOnline && installed === undefined);
+  if (manual.length > 0) return refuse('conflict', msg('releases.not-installed', namesOf(manual)));
+  for (const { hostName: host, installed } of hosts) {
+    if (installed === undefined || installed.id === release) continue;
+    const { platform } = installed;
+    const archive = archives.find((each) => each.platform === platform);
+    if (archive === undefined) return refuse('conflict', msg('releases.no-platform', { platform, host }));
+    const features = installed.features.filter((feature) => !archive.features.includes(feature)).join(', ');
+    if (features !== '' && force !== true)
+      return refuse('conflict', msg('releases.lacks-features', { features, host }));
+  }
+  return hosts.map(({ hostId, hostName, installed }) => ({
+    hostId,
+    hostName,
+    step: installed === undefined ? 'skipped' : installed.id === release ? 'done' : 'waiting',
+  }));
+}

@@ -1,0 +1,19 @@
+import Type from 'typebox';
+import { OperationIdSchema } from '../../protocol/schemas/common.ts';
+import { ReleaseArchive } from '../../protocol/schemas/release.ts';
+import { defineRecordKind } from '../catalog/core/record-kind.ts';
+
+/** The uploaded archives. Their content is in private blobs. */
+export const archiveRecords = defineRecordKind({
+  name: 'releases',
+  schema: ReleaseArchive,
+  path: (sha256: string) => sha256,
+  idOf: ({ sha256 }) => [sha256] as const,
+  topics: ['members'],
+});
+
+/** Names the latest upgrade. If both sides of a partition start one, only this one continues. */
+export const latestUpgradeRecord = defineRecordKind({
+  name: 'upgrades/latest',
+  schema: Type.Object({ operationId: OperationIdSchema }),
+});
