@@ -183,7 +183,8 @@ install_all() {
   install_network
   service_install shoal
   start_agent
-  keep_version
+  is_trial || keep_version
+  install_upgrader
   registry_login
   print_summary
 }
@@ -223,7 +224,7 @@ DONE
 main() {
   SOURCE=$(cd "$(dirname "$0")" && pwd -P)
   parse "$@"
-  for part in requirements packages firewall version settings services network agent registry uninstall; do
+  for part in requirements packages firewall version settings services network agent upgrader registry uninstall; do
     # shellcheck source=/dev/null
     . "$SOURCE/scripts/install.d/$part.sh"
   done

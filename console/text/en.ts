@@ -724,6 +724,7 @@ export const en = {
   'kind.restart': 'Restart',
   'kind.rollback': 'Roll back',
   'kind.scale': 'Scale',
+  'kind.mesh-upgrade': 'Upgrade mesh',
   'kind.stack-deploy': 'Deploy stack',
   'kind.stack-remove': 'Remove stack',
   'kind.stack-rollback': 'Roll back stack',

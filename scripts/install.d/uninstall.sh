@@ -12,6 +12,7 @@ uninstall_all() {
     case $reply in y | Y | yes) ;; *) die 'cancelled; nothing was changed' ;; esac
   fi
   take_lock
+  remove_upgrader
   service_remove shoal
   # Without --purge the firewall rules stay, because they isolate the containers that keep running.
   remove_network_services

@@ -118,7 +118,7 @@ remove_version() { # DIRECTORY
 
 # Runs when install.sh exits between activate and keep_version. The old version's own installer restores its units and services.
 roll_back() {
-  [ -n "$FALLBACK" ] || return 0
+  [ -n "$FALLBACK" ] && ! is_trial || return 0
   # This must finish even if the terminal is gone.
   set +e
   trap '' PIPE

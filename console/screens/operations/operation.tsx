@@ -7,6 +7,7 @@ import { linkTo } from '../../store/link.ts';
 import { useOperation } from '../../store/lists.ts';
 import { stackText } from '../../text/stack-text.ts';
 import { t } from '../../text/text.ts';
+import { upgradeText } from '../../text/upgrade-text.ts';
 import { Age } from '../../ui/age.tsx';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
@@ -145,7 +146,12 @@ function Cancel({ operation }: { readonly operation: Operation }) {
       isDanger
       onSubmit={() => call('cancelOperation', { params: { operation: operation.id } })}
     >
-      <p>{isStackOperation(operation) ? stackText('cancelDescription') : t('operation.cancelDescription')}</p>
+      <p>{cancelDescription(operation)}</p>
     </ActionDialog>
   );
+}
+
+function cancelDescription(operation: Operation): string {
+  if (operation.kind === 'mesh-upgrade') return upgradeText('cancelDescription');
+  return isStackOperation(operation) ? stackText('cancelDescription') : t('operation.cancelDescription');
 }

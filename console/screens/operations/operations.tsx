@@ -10,7 +10,7 @@ import { OperationTable } from './operation-table.tsx';
 const kinds = [
   ...(['deploy', 'upgrade', 'restart', 'rollback', 'scale', 'undeploy', 'delete-app'] as const),
   ...(['stack-deploy', 'stack-rollback', 'stack-remove'] as const),
-  ...(['drain', 'rebalance', 'preheat', 'verify', 'collect'] as const),
+  ...(['drain', 'rebalance', 'preheat', 'verify', 'collect', 'mesh-upgrade'] as const),
   ...(['volume-create', 'volume-move', 'volume-reset', 'volume-snapshot', 'volume-restore'] as const),
 ] as const satisfies readonly Operation['kind'][];
 const states = ['running', 'succeeded', 'failed', 'cancelled'] as const;

@@ -1,5 +1,6 @@
 import type {
   ImageOperationStep,
+  MeshUpgrade,
   MoveStep,
   Operation,
   OperationStep,
@@ -17,6 +18,7 @@ import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ServiceSteps } from '../stacks/service-steps.tsx';
 import { isImageOperation, isMoveOperation, isStackOperation, isVolumeOperation, Subject } from './subject.tsx';
+import { UpgradeSteps } from './upgrade-steps.tsx';
 
 const tones: Readonly<Record<OperationStep['step'] | ImageOperationStep['step'] | MoveStep['step'], Tone>> = {
   waiting: 'idle',
@@ -41,6 +43,7 @@ const tones: Readonly<Record<OperationStep['step'] | ImageOperationStep['step'] 
 
 /** Lists an operation's steps per service, replica, container or host. For a drain, it also shows the image data left to hand off. */
 export function Steps({ operation }: { readonly operation: Operation }) {
+  if (operation.kind === 'mesh-upgrade') return <UpgradeSteps operation={operation} />;
   if (isStackOperation(operation)) return <ServiceSteps operation={operation} />;
   if (isVolumeOperation(operation)) return <VolumeSteps operations={[operation]} />;
   const moves = (isMoveOperation(operation) && operation.volumeMoves) || [];
@@ -87,7 +90,11 @@ function VolumeSteps({ operations }: { readonly operations: readonly VolumeOpera
   return <Table caption={t('nav.volumes')} columns={columns} items={operations} keyOf={({ id }) => id} />;
 }
 
-function StepTable({ operation }: { readonly operation: Exclude<Operation, VolumeOperation | StackOperation> }) {
+function StepTable({
+  operation,
+}: {
+  readonly operation: Exclude<Operation, VolumeOperation | StackOperation | MeshUpgrade>;
+}) {
   if (isImageOperation(operation))
     return (
       <Table

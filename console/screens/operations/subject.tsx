@@ -20,6 +20,7 @@ export const isVolumeOperation = (operation: Operation): operation is VolumeOper
 export const isStackOperation = (operation: Operation): operation is StackOperation =>
   operation.kind.startsWith('stack-');
 export const isAppOperation = (operation: Operation): operation is AppOperation =>
+  operation.kind !== 'mesh-upgrade' &&
   !isImageOperation(operation) &&
   !isMoveOperation(operation) &&
   !isVolumeOperation(operation) &&
@@ -30,6 +31,7 @@ export function Subject({ operation }: { readonly operation: Operation }) {
   if (isAppOperation(operation)) {
     return <AppSubject operation={operation} />;
   }
+  if (operation.kind === 'mesh-upgrade') return <span class="wrap">{operation.release}</span>;
   if (isStackOperation(operation)) return <StackSubject name={operation.group} />;
   if (isImageOperation(operation))
     return <span class="wrap">{operation.image?.reference ?? t('operation.allImages')}</span>;

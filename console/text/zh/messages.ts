@@ -708,6 +708,7 @@ export const zh: Messages = {
   'kind.restart': '重启',
   'kind.rollback': '回滚',
   'kind.scale': '扩缩容',
+  'kind.mesh-upgrade': '升级网格',
   'kind.stack-deploy': '部署堆栈',
   'kind.stack-remove': '移除堆栈',
   'kind.stack-rollback': '回滚堆栈',
