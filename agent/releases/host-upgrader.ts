@@ -2,7 +2,7 @@ import Type from 'typebox';
 import { Check } from 'typebox/value';
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../protocol/ids.ts';
-import { msg, verbatim } from '../../protocol/messages/message.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import { OperationIdSchema } from '../../protocol/schemas/common.ts';
 import { CodedMessage } from '../../protocol/schemas/message.ts';
 import { ReleaseManifest } from '../../protocol/schemas/release.ts';
@@ -32,7 +32,7 @@ const decode = <S extends Type.TSchema>(schema: S, body: Uint8Array) =>
 
 const failed = (error: unknown): HostProgress => ({
   state: 'failed',
-  reason: error instanceof ShoalError ? error.codedMessage : verbatim(messageOfError(error).slice(0, REASON_MAX)),
+  reason: messageOfError(error),
 });
 
 export interface HostUpgraderDeps extends ReadinessDeps {

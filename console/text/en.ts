@@ -629,6 +629,7 @@ export const en = {
   'hosts.tab.capacity': 'Capacity',
   'hosts.tab.clusters': 'Clusters',
   'hosts.tab.hosts': 'Hosts',
+  'hosts.tab.releases': 'Releases',
   'hosts.tab.rebalance': 'Rebalance',
   'images.about': 'Details',
   'images.cached': 'cached',

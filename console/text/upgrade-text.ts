@@ -13,6 +13,9 @@ const en = {
   resumeDescription: 'A host that failed is tried again.',
   cancelDescription: 'A host that is restarting finishes first. Upgraded hosts keep the new release.',
   releases: 'Shoal releases',
+  release: 'Release',
+  archive: 'Archive',
+  toUpload: 'To upload a release, run:',
   upgrade: 'Upgrade mesh',
   upgradeDescription:
     'Agents restart one at a time, and containers keep running. If a host fails, it is rolled back and the upgrade pauses.',
@@ -31,6 +34,9 @@ const zh: typeof en = {
   resumeDescription: '将重试失败的主机。',
   cancelDescription: '正在重启的主机会先完成升级。已升级的主机保留新发行版。',
   releases: 'Shoal 发行版',
+  release: '发行版',
+  archive: '归档',
+  toUpload: '要上传发行版，请运行：',
   upgrade: '升级网格',
   upgradeDescription: '代理逐个重启，容器保持运行。如有主机失败，该主机将回滚，升级随即暂停。',
 };

@@ -40,6 +40,7 @@ start_network_service() { # NAME
       return 0
     fi
     change "restart $1" || return 0
+    [ "$1" != shoal-network ] || delay_dns_queries
   else
     [ "$1" != shoal-ingress ] || reload_ingress
     return 0
@@ -47,9 +48,26 @@ start_network_service() { # NAME
   service_restart "$1"
   wait_for 30 network_service_responds "$1" || die "$1 did not start" \
     "check journalctl -u $1 or /var/log/shoal/$1.log. To install without the container network, set SHOAL_NETWORK=off"
+  [ "$1" != shoal-network ] || nft delete table ip shoal_restart 2>/dev/null || :
   mkdir -p "$STARTED"
   program_hash "$1" >"$STARTED/$1"
   [ "$1" != shoal-ingress ] || nginx_files_hash >"$STARTED/nginx-files"
+}
+
+# A query to a closed port fails at once. Without the ICMP error, the client retries after the service has restarted.
+# The set's element expires, so the rule does no harm if the installer is killed.
+delay_dns_queries() {
+  nft -f - <<'RULES' || note 'note: DNS lookups in containers may fail while shoal-network restarts'
+table ip shoal_restart
+delete table ip shoal_restart
+table ip shoal_restart {
+  set ports { type inet_service; flags timeout; elements = { 53 timeout 30s }; }
+  chain output {
+    type filter hook output priority 0;
+    icmp type destination-unreachable ct protocol udp ct original proto-dst @ports drop
+  }
+}
+RULES
 }
 
 reload_ingress() {
@@ -103,7 +121,7 @@ network_removals() {
       s,^-A ((INPUT|FORWARD) -m mark --mark 0x100000/0x100000 -j ACCEPT)$,iptables --wait -D \1,p"
   done
   ! iptables --wait --list-rules SHOAL-FORWARD >/dev/null || echo 'iptables --wait -F SHOAL-FORWARD; iptables --wait -X SHOAL-FORWARD'
-  nft list tables | sed -n 's/^table [a-z0-9]* shoal$/nft delete &/p'
+  nft list tables | sed -n 's/^table [a-z0-9]* shoal\(_restart\)\{0,1\}$/nft delete &/p'
   [ -z "$(ip -4 route show proto 211)" ] || echo 'ip -4 route flush proto 211'
   [ -z "$(ip -4 -oneline address show label lo:shoal)" ] || echo 'ip -4 address flush dev lo label lo:shoal'
   ! ip link show shoalwg >/dev/null || echo 'ip link delete shoalwg'

@@ -21,13 +21,14 @@ import { type Column, Table } from '../../ui/table.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
 import { CpuUsed, MemoryUsed } from '../metrics/usage-cells.tsx';
 
-const tabs = ['hosts', 'clusters', 'capacity', 'rebalance'] as const;
+const tabs = ['hosts', 'clusters', 'capacity', 'rebalance', 'releases'] as const;
 const AddHost = lazy(() => import('./add-host.tsx').then((part) => part.AddHost));
 const ClustersTab = lazy(() => import('./clusters-tab.tsx').then((part) => part.ClustersTab));
 const CapacityTab = lazy(() => import('./capacity-tab.tsx').then((part) => part.CapacityTab));
+const ReleasesTab = lazy(() => import('./releases-tab.tsx').then((part) => part.ReleasesTab));
 const RebalanceTab = lazy(() => import('./rebalance-tab.tsx').then((part) => part.RebalanceTab));
 
-/** Lists the hosts, with tabs for clusters, free capacity and rebalancing. */
+/** Lists the hosts, with tabs for clusters, free capacity, rebalancing and releases. */
 export function HostsScreen() {
   const { query } = route.value;
   const tab = tabs.find((one) => one === query.get('tab')) ?? 'hosts';
@@ -53,7 +54,7 @@ export function HostsScreen() {
         label={t('nav.hosts')}
         current={tab}
         tabs={tabs
-          .filter((id) => id !== 'rebalance' || canReadMesh())
+          .filter((id) => (id !== 'rebalance' && id !== 'releases') || canReadMesh())
           .map((id) => ({
             id,
             label: t(`hosts.tab.${id}`),
@@ -64,6 +65,7 @@ export function HostsScreen() {
       {tab === 'clusters' && <ClustersTab />}
       {tab === 'capacity' && <CapacityTab />}
       {tab === 'rebalance' && <RebalanceTab />}
+      {tab === 'releases' && <ReleasesTab />}
     </>
   );
 }

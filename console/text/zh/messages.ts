@@ -615,6 +615,7 @@ export const zh: Messages = {
   'hosts.tab.capacity': '容量',
   'hosts.tab.clusters': '集群',
   'hosts.tab.hosts': '主机',
+  'hosts.tab.releases': '发行版',
   'hosts.tab.rebalance': '再平衡',
   'images.about': '详情',
   'images.cached': '缓存',
