@@ -18,7 +18,7 @@ cluster_write_hosts() {
   } >"$STATE/hosts"
 }
 
-host_configure() { # HOST MEMORY CPU [live-restore] [no-engine] [no-network] [new-engine]
+host_configure() { # HOST MEMORY CPU [live-restore] [no-engine] [no-network] [new-engine] [systemd]
   local new=$DATA/.new trait
   rm -rf "$new"
   mkdir "$new"

@@ -27,6 +27,7 @@ command_exec() { # HOST -- COMMAND...
   shift
   if [[ ${1-} == -- ]]; then shift; fi
   (($# > 0)) || usage_error "exec $host needs a command"
+  if host_has_systemd "$host"; then systemd_enter "$host" "$@"; fi
   mapfile -t environment < <(host_environment "$host")
   host_enter "$host" exec env "${environment[@]}" "$@"
 }

@@ -82,7 +82,8 @@ host_spawn() { # HOST UNIT COMMAND...
 }
 
 host_boot() { # HOST
-  local host=$1
+  local host=$1 setup=("$PARTS/host-init" "$1" "$STATE" "$DATA/$1")
+  if host_has_systemd "$host"; then setup=("$PARTS/systemd-init" "${setup[@]:1}" "$(systemd_root)" "$(cgroup_of "$host")/init"); fi
   host_is_on "$host" && switch_has_port "$host" && return
   if ! host_is_on "$host"; then
     host_clear "$host"
@@ -93,18 +94,19 @@ host_boot() { # HOST
       process_detach "$STATE/$host/boot.log"
       exec unshare --net --mount --propagation private --pid --uts --ipc -- \
         sh -c "$IN_BACKGROUND" sh \
-        "$PARTS/record" "$STATE/$host/init" "$PARTS/host-init" "$host" "$STATE" "$DATA/$host"
+        "$PARTS/record" "$STATE/$host/init" "${setup[@]}"
     )
     wait_until 30 host_has_init "$host" || die "$host did not boot: $(<"$STATE/$host/boot.log")"
   fi
   (create_and_lock "$STATE/switch" && switch_plug "$host")
   : >"$STATE/$host/booted"
+  if host_has_systemd "$host"; then systemd_wait "$host"; fi
 }
 
-# host-init has finished once it has replaced itself with tini.
+# host-init has finished once it has replaced itself with tini. systemd-init waits for the network first.
 host_has_init() { # HOST
   local pid
-  pid=$(host_pid "$1") && [[ $(<"/proc/$pid/comm") == tini ]]
+  pid=$(host_pid "$1") && { host_has_systemd "$1" || [[ $(<"/proc/$pid/comm") == tini ]]; }
 }
 
 # Simulates a power cut. The link goes first, so that peers do not see the sockets close. Then pid 1 is killed.

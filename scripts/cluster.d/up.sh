@@ -7,6 +7,7 @@ command_up() { # N [OPTION...]
     case $1 in
       --no-agent) agent= ;;
       --live-restore | --no-engine | --no-network) traits+=("${1#--}") ;;
+      --systemd) agent='' traits+=(systemd no-engine) ;; # systemd runs the engine, not this script
       --memory) memory=${2-} && shift ;;
       --cpu) cpu=${2-} && shift ;;
       --mtu) mtu=${2-} && mtu_check "$mtu" && shift ;;
@@ -23,6 +24,7 @@ command_up() { # N [OPTION...]
   esac
   if [[ $agent ]]; then agent_require; fi
   cluster_requirements
+  if [[ ${traits[*]} == *systemd* ]]; then systemd_root_build; fi
 
   create_and_lock "$STATE"
   trap up_interrupted INT TERM

@@ -29,6 +29,8 @@ export interface ClusterOptions {
   readonly engines?: boolean;
   /** Set to false to run without the container network and the ingress. */
   readonly network?: boolean;
+  /** Set to true to boot Debian machines with systemd and without Shoal. */
+  readonly systemd?: boolean;
   /** The MTU of the links between hosts. Default: 1500. */
   readonly mtu?: number;
   /** How many hosts to start at a time. Default: all. On two cores, starting many agents at once makes them time out. */
@@ -55,6 +57,7 @@ export class RealCluster {
       ...(agents ? [] : ['--no-agent']),
       ...(engines ? [] : ['--no-engine']),
       ...(network ? [] : ['--no-network']),
+      ...(options.systemd ? ['--systemd'] : []),
       ...(mtu === undefined ? [] : ['--mtu', String(mtu)]),
       ...(memory === undefined ? [] : ['--memory', memory]),
       ...(cpu === undefined ? [] : ['--cpu', cpu]),
