@@ -1,7 +1,9 @@
 import type { ReleaseArchive } from '../../../protocol/schemas/release.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import { call } from '../../api/client.ts';
+import { linkTo } from '../../store/link.ts';
 import { useList } from '../../store/resource.ts';
+import { goTo } from '../../store/router.ts';
 import { upgradeText as text } from '../../text/upgrade-text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
@@ -46,7 +48,7 @@ const UpgradeDialog = ({ release }: { readonly release: string }) => (
   <ActionDialog
     title={`${text('upgrade')}: ${release}`}
     action={text('upgrade')}
-    onSubmit={() => call('upgradeMesh', { body: { release } })}
+    onSubmit={async () => goTo(linkTo(['operations', (await call('upgradeMesh', { body: { release } })).id]))}
   >
     <p>{text('upgradeDescription')}</p>
   </ActionDialog>
