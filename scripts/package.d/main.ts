@@ -1,0 +1,61 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { Command } from 'commander';
+import manifest from '../../package.json' with { type: 'json' };
+import { checksums } from './files.ts';
+import { buildAgentBase, buildCliBase, packAgent, packCli, packNpm, type ReleaseOptions } from './release.ts';
+
+const AGENT_PLATFORMS = ['linux-x64', 'linux-arm64'] as const;
+const CLI_PLATFORMS = [...AGENT_PLATFORMS, 'darwin-x64', 'darwin-arm64'] as const;
+const TARGETS = [...AGENT_PLATFORMS, ...CLI_PLATFORMS.map((platform) => `cli-${platform}`), 'npm'];
+
+async function buildRelease(targets: readonly string[], options: ReleaseOptions): Promise<void> {
+  const { out } = options;
+  mkdirSync(out, { recursive: true });
+  const agents = AGENT_PLATFORMS.filter((platform) => targets.includes(platform));
+  if (agents.length > 0) {
+    const base = await buildAgentBase(options);
+    for (const platform of agents) packAgent(base, platform, options);
+  }
+  const clis = CLI_PLATFORMS.filter((platform) => targets.includes(`cli-${platform}`));
+  if (clis.length > 0 || targets.includes('npm')) {
+    const base = await buildCliBase(options);
+    if (targets.includes('npm')) packNpm(base, options);
+    for (const platform of clis) packCli(base, platform, options);
+  }
+  const files = readdirSync(out).filter((file) => /^shoal-.*\.(tar\.gz|tgz|cdx\.json)$/.test(file));
+  writeFileSync(join(out, 'SHA256SUMS'), checksums(out, files.sort()));
+}
+
+const command = new Command('scripts/package')
+  .description('Builds the archives of a release, their SBOMs and SHA256SUMS.')
+  .option('--out <directory>', 'where to write the files', 'release')
+  .option('--target <list>', 'what to build, separated by commas', TARGETS.join(','))
+  .option('--version <version>', 'the version that the agent and the CLI report', manifest.version)
+  .option('--no-ingress-image', 'leave out the ingress image, which needs Debian 12 and its mirror')
+  .option('--fast', 'for tests: compress less, and leave out the ingress image', false)
+  .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
+  .parse();
+const flags = command.opts<{ out: string; target: string; version: string; ingressImage: boolean; fast: boolean }>();
+const targets = flags.target.split(',');
+for (const target of targets)
+  if (!TARGETS.includes(target)) command.error(`error: unknown target "${target}". Choose from ${TARGETS.join(', ')}`);
+if (!/^(?=.{1,40}$)\d+\.\d+\.\d+(-[\dA-Za-z.-]+)?$/.test(flags.version))
+  command.error('error: --version must look like 1.2.3 or 1.2.3-rc.1');
+
+const work = mkdtempSync(join(tmpdir(), 'shoal-package-'));
+process.on('exit', () => rmSync(work, { recursive: true, force: true }));
+process.on('SIGINT', () => process.exit(130));
+try {
+  await buildRelease(targets, {
+    out: resolve(flags.out),
+    work,
+    version: flags.version,
+    gzipLevel: flags.fast ? 1 : 6,
+    hasIngressImage: flags.ingressImage && !flags.fast,
+  });
+} catch (error) {
+  console.error(`error: ${error instanceof Error ? error.message : error}`);
+  process.exitCode = 1;
+}

@@ -1,0 +1,126 @@
+import { hash } from 'node:crypto';
+import { renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import manifest from '../../package.json' with { type: 'json' };
+import { FEATURES } from '../../protocol/features.ts';
+import { bundleAgent, bundlePage, ROOT, replaceFile } from './bundle.ts';
+import { bundledComponents, type Component, describeContents, readManifest, SBOM_FILE } from './components.ts';
+import { archive, checksums, copy, listFiles, writeJson } from './files.ts';
+import { addIngressImage } from './ingress-image.ts';
+import { addNativePackages, addNode, type Platform } from './runtime.ts';
+
+export interface ReleaseOptions {
+  readonly out: string;
+  /** An empty temporary directory. */
+  readonly work: string;
+  readonly version: string;
+  readonly gzipLevel: number;
+  readonly hasIngressImage: boolean;
+}
+
+/** The files that all platforms share. */
+export interface Base {
+  readonly directory: string;
+  readonly components: readonly Component[];
+}
+
+const AGENT_FILES = [
+  'bin',
+  'agent/ingress/nginx',
+  'agent/volumes/rsync/helper.sh',
+  'install.sh',
+  'scripts/install.d',
+  'LICENSE',
+];
+const PIN_FILES = ['package-lock.json', 'scripts/package.d/node-pins.json'];
+const NO_AGENT = `import { usageError } from '../cli/cli-error.ts';
+throw usageError('this package has only the CLI. To run an agent, use install.sh from a Linux release, or "shoal host add"');`;
+
+const versionPlugin = (version: string) => replaceFile('package.json', JSON.stringify({ version }));
+
+/** Builds the agent and the console. It does not reuse dist/, which may be stale or have another version. */
+export async function buildAgentBase({ work, version }: ReleaseOptions): Promise<Base> {
+  const directory = join(work, 'agent');
+  for (const file of AGENT_FILES) copy(join(ROOT, file), join(directory, file));
+  writeJson(join(directory, 'package.json'), { name: 'shoal', version, type: 'module' });
+  const sources = await Promise.all([
+    bundleAgent(join(directory, 'dist'), { plugins: [versionPlugin(version)] }),
+    bundlePage(join(directory, 'console/dist')),
+  ]);
+  return { directory, components: bundledComponents(sources.flat()) };
+}
+
+/** Builds the CLI without the agent. */
+export async function buildCliBase({ work, version }: ReleaseOptions): Promise<Base> {
+  const directory = join(work, 'cli');
+  copy(join(ROOT, 'LICENSE'), join(directory, 'LICENSE'));
+  const sources = await bundleAgent(join(directory, 'dist'), {
+    entryPoints: { shoal: join(ROOT, 'agent/cli/main.ts') },
+    target: 'node22',
+    plugins: [versionPlugin(version), replaceFile('agent/daemon/main.ts', NO_AGENT)],
+  });
+  writeJson(join(directory, 'package.json'), { name: 'shoal-cli', version, type: 'module' });
+  return { directory, components: bundledComponents(sources) };
+}
+
+/** Writes the agent's archive for one platform. All platforms of a release have the same ID. */
+export function packAgent(base: Base, platform: Platform, options: ReleaseOptions): void {
+  const { version, work } = options;
+  const contents = checksums(base.directory, listFiles(base.directory)) + checksums(ROOT, PIN_FILES);
+  const release = { version, id: `${version}-${hash('sha256', contents).slice(0, 16)}`, platform, features: FEATURES };
+  // install.sh reads this file with sed, so each key has one line.
+  const lines = Object.entries(release).map(([key, value]) => `  "${key}": ${JSON.stringify(value)}`);
+  const name = `shoal-${version}-${platform}`;
+  pack(base, name, `${name}.tar.gz`, options, (directory) => {
+    writeFileSync(join(directory, 'release.json'), `{\n${lines.join(',\n')}\n}\n`);
+    return [
+      addNode(directory, platform, work),
+      ...addNativePackages(directory, platform),
+      ...(options.hasIngressImage ? addIngressImage(directory, platform, work) : []),
+    ];
+  });
+}
+
+/** Writes the CLI's archive for one platform. */
+export function packCli(base: Base, platform: Platform, options: ReleaseOptions): void {
+  const name = `shoal-cli-${options.version}-${platform}`;
+  pack(base, name, `${name}.tar.gz`, options, (directory) => {
+    for (const file of ['bin/shoal', 'bin/run-node.sh']) copy(join(ROOT, file), join(directory, file));
+    return [addNode(directory, platform, options.work)];
+  });
+}
+
+/** Writes the CLI's npm package, which has no dependencies and no install scripts. */
+export function packNpm(base: Base, options: ReleaseOptions): void {
+  pack(base, 'package', `shoal-cli-${options.version}.tgz`, options, (directory) => {
+    copy(join(import.meta.dirname, 'npm-launcher.js'), join(directory, 'shoal.js'));
+    writeJson(join(directory, 'package.json'), {
+      ...readManifest(directory),
+      description: 'The command-line client for Shoal',
+      license: manifest.license,
+      engines: { node: '^22.19 || >=24.5' },
+      bin: { shoal: 'shoal.js' },
+    });
+    return [];
+  });
+}
+
+/** Writes an archive with one top folder, and its SBOM. `addFiles` completes a copy of the base, and returns what it added. */
+function pack(
+  base: Base,
+  folder: string,
+  file: string,
+  options: ReleaseOptions,
+  addFiles: (directory: string) => Component[],
+): void {
+  const directory = join(options.work, folder);
+  const path = join(options.out, file);
+  copy(base.directory, directory);
+  const { name, version } = readManifest(directory);
+  describeContents(directory, { name, version }, [...base.components, ...addFiles(directory)]);
+  archive(directory, `${path}.partial`, options.gzipLevel);
+  renameSync(`${path}.partial`, path);
+  copy(join(directory, SBOM_FILE), path.replace(/\.(tar\.gz|tgz)$/, '.cdx.json'));
+  rmSync(directory, { recursive: true });
+  console.log(`${path}  ${(statSync(path).size / 1e6).toFixed(1)} MB`);
+}
