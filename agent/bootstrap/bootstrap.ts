@@ -23,7 +23,7 @@ export interface BootstrapDeps {
   readonly view: { recordOf(hostId: HostId): { readonly api?: string } | undefined };
   readonly joinTokens: Pick<TokenIssuer, 'encode'>;
   readonly meshCa: { authority(signal: AbortSignal): Promise<{ readonly certPem: string }> };
-  readonly releases?: {
+  readonly releases: {
     archives(): Promise<readonly Archive[]>;
     open(sha256: string): Promise<AsyncIterable<Uint8Array> | Iterable<Uint8Array>>;
   };
@@ -78,9 +78,8 @@ export class Bootstrap {
   async archive(secret: string, sha256: string) {
     const { releases } = this.#deps;
     this.#authenticate(secret, true);
-    const archive = (await releases?.archives())?.find((each) => each.sha256 === sha256);
-    if (releases === undefined || archive === undefined)
-      throw new ShoalError('not-found', msg('bootstrap.archive-not-found'));
+    const archive = (await releases.archives()).find((each) => each.sha256 === sha256);
+    if (archive === undefined) throw new ShoalError('not-found', msg('bootstrap.archive-not-found'));
     return { content: Readable.from(await releases.open(sha256), { objectMode: false }), sizeBytes: archive.sizeBytes };
   }
 
@@ -102,7 +101,7 @@ export class Bootstrap {
     const address = view.recordOf(hostId)?.api;
     if (address === undefined || /^(127\.0\.0\.1|\[::1\]|localhost):/.test(address))
       throw new ShoalError('conflict', msg('bootstrap.https-off'));
-    const archives = (await releases?.archives()) ?? [];
+    const archives = await releases.archives();
     if (archives.length === 0) throw new ShoalError('conflict', msg('bootstrap.no-release'));
     return { url: `https://${address}`, meshId, archives, caPem: (await meshCa.authority(signal)).certPem };
   }
