@@ -30,6 +30,8 @@ Commands:
 
 Options:
   --join               Join a mesh. Reads the join token from the file in SHOAL_TOKEN_FILE, or from standard input
+  --restore FILE       Create the new mesh from a backup. Reads the passphrase from SHOAL_PASSPHRASE_FILE or standard input
+  --rejoin             Move this host, with its containers and data, into a restored mesh. Reads the token like --join
   --advertise ADDRESS  Address that other hosts use to reach this one. Useful if the machine has several
   --name NAME          Name of this host in the mesh. Default: the hostname. It cannot be changed after joining
   --network-range CIDR Address range of the container network, for a new mesh. Default: 10.208.0.0/12
@@ -104,21 +106,24 @@ change() { # WHAT
 }
 
 parse() {
-  ACTION=install JOIN=no PURGE=no YES=no DRY_RUN=no
+  ACTION=install JOIN=no REJOIN=no RESTORE='' PURGE=no YES=no DRY_RUN=no
   while [ $# -gt 0 ]; do
     case $1 in
       install | upgrade | uninstall) ACTION=$1 ;;
       --join) JOIN=yes ;;
+      --rejoin) REJOIN=yes ;;
+      --restore=*) RESTORE=${1#*=} ;;
       --purge) PURGE=yes ;;
       --yes | -y) YES=yes ;;
       --dry-run) DRY_RUN=yes ;;
       --advertise=*) SHOAL_ADVERTISE=${1#*=} ;;
       --name=*) SHOAL_NAME=${1#*=} ;;
       --network-range=*) SHOAL_NETWORK_RANGE=${1#*=} ;;
-      --advertise | --name | --network-range)
+      --advertise | --name | --network-range | --restore)
         [ $# -gt 1 ] || usage_error "$1 needs a value"
         case $1 in
           --advertise) SHOAL_ADVERTISE=$2 ;;
+          --restore) RESTORE=$2 ;;
           --name) SHOAL_NAME=$2 ;;
           --network-range) SHOAL_NETWORK_RANGE=$2 ;;
         esac
@@ -133,6 +138,7 @@ parse() {
     esac
     shift
   done
+  case $JOIN$REJOIN${RESTORE:+yes} in *yes*yes*) usage_error 'use only one of --join, --rejoin and --restore' ;; esac
   [ "$PURGE" = no ] || [ "$ACTION" = uninstall ] || usage_error '--purge can only be used with uninstall'
   [ "$JOIN" = no ] || [ -z "${SHOAL_NETWORK_RANGE:-}" ] || usage_error '--network-range cannot be used with --join: the first host sets the range'
 }
@@ -167,6 +173,7 @@ install_all() {
   RESTART=no
   check_name
   choose_target
+  check_restore
   read_token
   check_network_settings
   check_space
@@ -179,6 +186,7 @@ install_all() {
   check_engine
   write_settings
   open_firewall
+  rejoin
   enrol
   install_network
   service_install shoal
@@ -224,7 +232,7 @@ DONE
 main() {
   SOURCE=$(cd "$(dirname "$0")" && pwd -P)
   parse "$@"
-  for part in requirements packages firewall version settings services network agent upgrader registry uninstall; do
+  for part in requirements packages firewall version settings services network agent upgrader restore registry uninstall; do
     # shellcheck source=/dev/null
     . "$SOURCE/scripts/install.d/$part.sh"
   done

@@ -6,6 +6,7 @@ const plainActions = [
   'config.read',
   'image.pull',
   'shell.open',
+  'backup.export',
   'audit.read',
   'audit.verify',
   'recording.read',

@@ -18,6 +18,7 @@ import { FleetController } from './controller/fleet-controller.ts';
 import { OperationWriter } from './controller/operation-writer.ts';
 import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
 import { readGroupDefaults } from './core/groups.ts';
+import { isPausedByRestore } from './core/restore-pause.ts';
 import { diffVersions } from './core/version-diff.ts';
 import { CronScheduler } from './cron/cron-scheduler.ts';
 import { TickClaims } from './cron/tick-claims.ts';
@@ -89,8 +90,15 @@ export function createAppsModule(deps: AppsModuleDeps) {
   const files = new FileContents({ ...deps, aliveIds: () => view.aliveIds() });
   const auctioneer = new Auctioneer({ ...deps, hosts: hostCalls });
   const tickClaims = new TickClaims(deps);
+  /** Checks whether controllers must leave `group/app` alone. */
+  const isAppPaused = (name: string): boolean =>
+    isPausedByRestore(catalogViewOf(deps.catalog), () => {
+      const [group = '', app = ''] = name.split('/');
+      return view.containersOf(group, app);
+    });
   const controllerDeps = {
     ...deps,
+    isAppPaused,
     hosts: hostCalls,
     cron: new CronScheduler({ ...deps, claims: tickClaims }),
     selfId: hostId,
@@ -111,6 +119,7 @@ export function createAppsModule(deps: AppsModuleDeps) {
   return {
     services: {
       tickClaims,
+      isAppPaused,
       files,
       auctioneer,
       /** Runs the controllers of a group's apps and of drains, because something that another module owns has changed. */

@@ -1,5 +1,6 @@
 import type { ContainerId } from '../../protocol/ids.ts';
 import { App } from '../../protocol/schemas/app.ts';
+import { AdoptionRecord, RestoreRecord } from '../../protocol/schemas/backup.ts';
 import { LastTick } from '../../protocol/schemas/cron.ts';
 import { FileRecord } from '../../protocol/schemas/file.ts';
 import { Group, GroupDefaults } from '../../protocol/schemas/group.ts';
@@ -93,4 +94,16 @@ export const quotaRecords = defineRecordKind({
   path: (team: string) => team,
   idOf: (quota) => [quota.team] as const,
   topics: ['members'],
+});
+
+/** The state of a restore. Controllers obey this record and the next kind; the `backups` module writes them. */
+export const restoreRecord = defineRecordKind({ name: 'settings/restore', schema: RestoreRecord, topics: ['members'] });
+
+export const adoptionRecords = defineRecordKind({
+  name: 'adoptions',
+  schema: AdoptionRecord,
+  path: (hostId: string) => hostId,
+  idOf: ({ hostId }) => [hostId] as const,
+  topics: ['members'],
+  retention: { isEssential: true },
 });

@@ -12,7 +12,13 @@ import type { AuditApi } from './api.ts';
 import { detailsOf } from './core/attempt.ts';
 
 /** Reads that are recorded like changes, because they download sensitive data. */
-const downloads: ReadonlySet<string> = new Set(['exportSnapshot', 'readRecording', 'getFile', 'exportAudit']);
+const downloads: ReadonlySet<string> = new Set([
+  'exportSnapshot',
+  'readRecording',
+  'getFile',
+  'exportAudit',
+  'exportBackup',
+]);
 const teamName = new RegExp(NAME_PATTERN);
 
 type Platform = AuditApi & AccessApi & HostsApi & OperationsApi;

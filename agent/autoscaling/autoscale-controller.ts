@@ -17,6 +17,7 @@ export interface AutoscaleControllerDeps extends DeploymentScalerDeps {
   readonly collectLoad: CollectLoad;
   /** Checks whether this member has synced enough state to act. */
   readonly isReady: () => boolean;
+  readonly isAppPaused: (app: string) => boolean;
   readonly log: Log;
 }
 
@@ -76,8 +77,10 @@ export class AutoscaleController {
   }
 
   async #round(): Promise<void> {
-    const { view, hostId, isReady, collectLoad, log } = this.#deps;
-    const own = [...this.#byApp].flatMap(([key, all]) => (isReady() && view.stewardOf(key) === hostId ? all : []));
+    const { view, hostId, isReady, isAppPaused, collectLoad, log } = this.#deps;
+    const isOwn = (key: string) =>
+      view.stewardOf(key) === hostId && !isAppPaused(key.slice(appRecords.prefix().length));
+    const own = [...this.#byApp].flatMap(([key, all]) => (isReady() && isOwn(key) ? all : []));
     this.#scalers = new Map(
       own.map((autoscaler) => {
         const id = autoscalerId(autoscaler);

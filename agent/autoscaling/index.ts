@@ -2,6 +2,7 @@ import Type from 'typebox';
 import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { AutoscaleStatus } from '../../protocol/schemas/autoscale.ts';
+import type { AppsServices } from '../apps/index.ts';
 import { appRecords } from '../apps/records.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
@@ -31,7 +32,7 @@ const statusSchemas = {
 };
 
 /** Creates the controller that adjusts replica counts, for the apps that this member is the steward of. */
-export function createAutoscalingModule(deps: AutoscalingModuleDeps) {
+export function createAutoscalingModule(deps: AutoscalingModuleDeps & Pick<AppsServices, 'isAppPaused'>) {
   const { transport, view, mesh } = deps;
   const controller = new AutoscaleController({
     ...deps,

@@ -3,6 +3,7 @@ import type { VolumePlacement } from '../apps/core/deploy/version-volumes.ts';
 import { createAppsModule } from '../apps/index.ts';
 import { createAuditModule } from '../audit/index.ts';
 import { createAutoscalingModule } from '../autoscaling/index.ts';
+import { createBackupsModule } from '../backups/index.ts';
 import { createBootstrapModule } from '../bootstrap/index.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { type CatalogModuleDeps, createCatalogModule } from '../catalog/index.ts';
@@ -126,7 +127,8 @@ export function assemble(adapters: Adapters): Services {
     .add((deps, _earlier, platform) => createStacksModule({ ...deps, platform }))
     .add(createIntegrityModule)
     .add(createTeamsModule)
-    .add(createBootstrapModule);
+    .add(createBootstrapModule)
+    .add(createBackupsModule);
 
   return {
     platform: api,

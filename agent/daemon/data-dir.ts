@@ -26,6 +26,10 @@ export interface MeshFile {
   readonly meshId: MeshId;
   /** The name with which the host joined. */
   readonly name: string;
+  /** Set after a rejoin: the id of the earlier mesh, which stays in the labels of this host's containers. */
+  readonly labelMeshId?: MeshId;
+  /** True while the database may belong to either mesh. */
+  readonly isRejoining?: boolean;
 }
 
 /** Returns whether the directory belongs to a mesh. The mesh file is written last, so it marks a complete directory. */
@@ -48,8 +52,14 @@ export async function readMeshFile(dataDir: string): Promise<MeshFile> {
 
 function parseMeshFile(text: string): MeshFile | undefined {
   try {
-    const { meshId, name }: { meshId?: unknown; name?: unknown } = JSON.parse(text);
-    return typeof meshId === 'string' && typeof name === 'string' ? { meshId: meshId as MeshId, name } : undefined;
+    const { meshId, name, labelMeshId, isRejoining }: Record<string, unknown> = JSON.parse(text);
+    if (typeof meshId !== 'string' || typeof name !== 'string') return undefined;
+    return {
+      meshId: meshId as MeshId,
+      name,
+      ...(typeof labelMeshId === 'string' && { labelMeshId: labelMeshId as MeshId }),
+      ...(isRejoining === true && { isRejoining }),
+    };
   } catch {
     return undefined;
   }

@@ -37,19 +37,12 @@ export async function initMesh(config: AgentConfig): Promise<MeshId> {
   await makePrivateDirectory(config.dataDir);
   const { hostId } = await loadIdentity(dataFiles.identity(config.dataDir));
   const meshId = randomBytes(10).toString('hex') as MeshId;
-  const at = new Date(systemClock.nowMs()).toISOString();
-  const member: MemberRecord = {
-    hostId,
-    name: config.name,
-    addresses: advertised(config),
-    joinedAt: at,
-    joinedWith: 'init',
-  };
+  const member = firstMember(config, hostId);
   const admin: CredentialRecord = {
     id: 'admin',
     role: 'admin',
     ...(config.isAdminTokenShared ? {} : { hostId }),
-    createdAt: at,
+    createdAt: member.joinedAt,
     ...(await writeAdminToken(config.dataDir)),
   };
   const drafted = draft(
@@ -75,6 +68,14 @@ export async function initMesh(config: AgentConfig): Promise<MeshId> {
  * container network, host-unreachable if no member responds
  */
 export async function joinMesh(config: AgentConfig, tokenText: string): Promise<MeshId> {
+  const reply = await requestAdmission(config, tokenText);
+  if (reply.meshKey.length === MESH_KEY_BYTES) await writeMeshKey(config.dataDir, reply.meshKey);
+  await enrol(config, reply.meshId, reply.records);
+  return reply.meshId;
+}
+
+/** Presents the token to a member, and returns its response. Throws like `joinMesh`. */
+export async function requestAdmission(config: AgentConfig, tokenText: string) {
   const token = parseJoinToken(tokenText);
   if (token.expiresAtMs <= systemClock.nowMs()) throw new ShoalError('token-invalid', msg('daemon.token-expired'));
   const addresses = advertised(config);
@@ -103,13 +104,11 @@ export async function joinMesh(config: AgentConfig, tokenText: string): Promise<
   const response = await dialJoin(options);
   const reply = joinReplyCodec.decode(response);
   if (reply.meshId !== meshId) throw new ShoalError('conflict', msg('daemon.join-wrong-mesh'));
-  if (reply.meshKey.length === MESH_KEY_BYTES) await writeMeshKey(config.dataDir, reply.meshKey);
-  await enrol(config, reply.meshId, reply.records);
-  return reply.meshId;
+  return reply;
 }
 
 /** Refuses a host that already routes part of the range, because the container network would cut it off from those addresses. */
-async function checkHostRoutes(
+export async function checkHostRoutes(
   config: AgentConfig,
   range: string,
   code: 'network.range-overlaps-at-init' | 'network.range-overlaps-at-join',
@@ -120,22 +119,30 @@ async function checkHostRoutes(
     throw new ShoalError('conflict', msg(code, { range, route: route.destination, device: route.device }));
 }
 
-async function enrol(config: AgentConfig, meshId: MeshId, records: readonly CatalogRecord[]): Promise<void> {
+export async function enrol(config: AgentConfig, meshId: MeshId, records: readonly CatalogRecord[]): Promise<void> {
   const store = await LevelStore.open(dataFiles.store(config.dataDir));
   try {
     await storeRecords(store, records);
   } finally {
     await store.close();
   }
-  const members = records
-    .filter(({ key, deleted }) => memberRecords.owns(key) && !deleted)
-    .map(({ value }): MemberRecord => JSON.parse(value));
-  await writeKnownPeers(
-    config.dataDir,
-    members.map(({ hostId, addresses }) => ({ hostId: hostId as HostId, addresses })),
-  );
+  await writeKnownPeers(config.dataDir, peersIn(records));
   await writeMeshFile(config.dataDir, { meshId, name: config.name });
 }
+
+export const peersIn = (records: readonly CatalogRecord[]) =>
+  records
+    .filter(({ key, deleted }) => memberRecords.owns(key) && !deleted)
+    .map(({ value }): MemberRecord => JSON.parse(value))
+    .map(({ hostId, addresses }) => ({ hostId: hostId as HostId, addresses }));
+
+export const firstMember = (config: AgentConfig, hostId: HostId): MemberRecord => ({
+  hostId,
+  name: config.name,
+  addresses: advertised(config),
+  joinedAt: new Date(systemClock.nowMs()).toISOString(),
+  joinedWith: 'init',
+});
 
 const advertised = (config: AgentConfig): string[] => {
   const address = config.advertise ?? (/^(0\.0\.0\.0|::)$/.test(config.mesh.address) ? undefined : config.mesh.address);

@@ -25,6 +25,19 @@ export async function joinAgent(config: AgentConfig, readToken: () => Promise<st
   return joinMesh(config, token);
 }
 
+/** Creates a new mesh from a backup file, with this host as its first member. */
+export async function restoreAgent(config: AgentConfig, path: string, passphrase: string) {
+  await refuseIfInitialised(config.dataDir);
+  return (await import('./restore.ts')).restoreMesh(config, path, passphrase);
+}
+
+export const checkBackup = async (path: string, passphrase: string) =>
+  (await import('./restore.ts')).checkBackup(path, passphrase);
+
+/** Moves this host into a mesh that was restored from a backup of its own. */
+export const rejoinAgent = async (config: AgentConfig, token: string, newName: string | undefined) =>
+  (await import('./restore.ts')).rejoinMesh(config, token, newName);
+
 /** Runs the agent until SIGTERM or SIGINT. A second signal ends the process immediately. */
 export async function runAgent(config: AgentConfig): Promise<void> {
   const { startAgent } = await import('./start.ts');

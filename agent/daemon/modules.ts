@@ -2,6 +2,7 @@ import { accessModule } from '../access/index.ts';
 import { appsModule } from '../apps/index.ts';
 import { auditModule } from '../audit/index.ts';
 import { autoscalingModule } from '../autoscaling/index.ts';
+import { backupsModule } from '../backups/index.ts';
 import { bootstrapModule } from '../bootstrap/index.ts';
 import { type CommandDefinition, CommandTable } from '../catalog/core/command.ts';
 import { type AnyRecordKind, retentionRulesOf } from '../catalog/core/record-kind.ts';
@@ -68,6 +69,7 @@ const modules: readonly ModuleDeclaration[] = [
   integrityModule,
   teamsModule,
   bootstrapModule,
+  backupsModule,
 ];
 
 export const recordKinds = modules.flatMap(({ records = [] }) => records);

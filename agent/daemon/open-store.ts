@@ -8,6 +8,7 @@ import { memberRecords } from '../hosts/records.ts';
 import type { Log } from '../lib/log.ts';
 import { systemClock } from '../lib/system-clock.ts';
 import { endpointInAddress } from '../mesh/core/host-in-address.ts';
+import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import { LevelStore } from '../mesh/level/level-store.ts';
 import { detectLostWrites, lostWritesMarker } from '../mesh/level/lost-writes.ts';
 import type { HostIdentity } from '../mesh/libp2p/identity.ts';
@@ -106,6 +107,14 @@ async function download(client: StartupClient, peer: PeerAddresses, path: string
   await rm(path, { recursive: true, force: true });
   await using opened = new AsyncDisposableStack();
   const store = opened.adopt(await LevelStore.open(path), (level) => level.close());
+  for await (const records of catalogPages(client, peer)) await storeRecords(store, records);
+}
+
+/** Downloads a peer's whole catalog. */
+export async function* catalogPages(
+  client: StartupClient,
+  peer: PeerAddresses,
+): AsyncGenerator<readonly CatalogRecord[]> {
   let afterKey = '';
   for (let page = 0; page < PAGES_MAX; page++) {
     const fetchPage = () => client.call(peer, 'recovery.catalog', Buffer.from(afterKey), PAGE_MS);
@@ -113,7 +122,7 @@ async function download(client: StartupClient, peer: PeerAddresses, path: string
     const records = decodeRecords(await fetchPage().catch(fetchPage));
     const last = records.at(-1);
     if (last === undefined) return;
-    await storeRecords(store, records);
+    yield records;
     afterKey = last.key;
   }
   throw new ShoalError('too-large', msg('mesh.response-too-large'));

@@ -2,6 +2,7 @@ import type { AccessApi } from '../access/api.ts';
 import type { AppsApi } from '../apps/api.ts';
 import type { AuditApi } from '../audit/api.ts';
 import type { AutoscalingApi } from '../autoscaling/api.ts';
+import type { BackupsApi } from '../backups/api.ts';
 import type { BootstrapApi } from '../bootstrap/api.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { CertificatesApi } from '../certificates/api.ts';
@@ -36,6 +37,7 @@ export interface Platform
     BootstrapApi,
     OperationsApi,
     KeysApi,
+    BackupsApi,
     AuditApi,
     AppsApi,
     SecretsApi,

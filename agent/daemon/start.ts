@@ -59,7 +59,8 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
   const log = createPinoLog(config.logLevel);
   const started = new AsyncDisposableStack();
   try {
-    const { meshId, name } = await readMeshFile(config.dataDir);
+    const { meshId, name, labelMeshId, isRejoining } = await readMeshFile(config.dataDir);
+    if (isRejoining) throw new ShoalError('conflict', msg('backups.rejoin-interrupted'));
     const identity = await loadIdentity(dataFiles.identity(config.dataDir));
     const { store, disk } = await openStore({ config, identity, meshId, log });
     started.defer(() => store.close());
@@ -78,6 +79,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     const engine = new DockerEngine(config.dockerSocket);
     const services = assemble({
       meshId,
+      labelMeshId,
       name,
       agentVersion: manifest.version,
       identity,

@@ -1,7 +1,6 @@
 import { FleetController } from '../apps/controller/fleet-controller.ts';
 import { OperationWriter } from '../apps/controller/operation-writer.ts';
-import type { TickClaims } from '../apps/cron/tick-claims.ts';
-import type { AppsModuleDeps } from '../apps/index.ts';
+import type { AppsModuleDeps, AppsServices } from '../apps/index.ts';
 import { runRecords } from '../apps/records.ts';
 import { affectedApp } from '../apps/wake-controllers.ts';
 import type { LogsApi } from '../logs/api.ts';
@@ -16,7 +15,9 @@ import { RunWriter } from './run-writer.ts';
 export const jobsModule = { commands: jobCommands, routes: [runRoutes] };
 
 /** Creates the controllers that execute the runs of the jobs that this member is the steward of. */
-export function createJobsModule(deps: AppsModuleDeps & { readonly logs: LogsApi; readonly tickClaims: TickClaims }) {
+export function createJobsModule(
+  deps: AppsModuleDeps & Pick<AppsServices, 'tickClaims' | 'isAppPaused'> & { readonly logs: LogsApi },
+) {
   const { catalog, hostChanges, hostId, mesh } = deps;
   const ownership = new RunOwnership(deps);
   const shared = {

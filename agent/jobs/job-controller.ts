@@ -3,6 +3,7 @@ import { limits } from '../../protocol/limits.ts';
 import { isActive, isJob } from '../../protocol/run-state.ts';
 import type { App } from '../../protocol/schemas/app.ts';
 import type { Run } from '../../protocol/schemas/run.ts';
+import { controlledAmong } from '../apps/core/restore-pause.ts';
 import { cancelRun, runsOf } from '../apps/core/runs.ts';
 import { appRecords, versionRecords } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
@@ -52,7 +53,10 @@ export class JobController {
   }
 
   #containersOf({ group, name, uid }: App): PlacedContainer[] {
-    return this.#deps.view.containersOf(group, name).filter(({ appUid }) => appUid === uid);
+    const { catalog, view } = this.#deps;
+    return controlledAmong(catalogViewOf(catalog), view.containersOf(group, name)).filter(
+      ({ appUid }) => appUid === uid,
+    );
   }
 
   #settingsOf({ group, app, version }: Run): RunSettings | undefined {

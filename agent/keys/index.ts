@@ -41,7 +41,7 @@ export function createKeysModule(deps: KeyRotationDeps & HostsServices) {
   const api: KeysApi = { meshKeyStatus: () => rotation.status() };
 
   return {
-    services: {},
+    services: { rotatedKeys: () => ring.all() },
     api,
     async init() {
       await ring.load();

@@ -20,8 +20,10 @@ const CALL_MS = 3_000;
 const PEERS_PER_FETCH = 3;
 const WAITING_WRITES_MAX = 16;
 
-const MeshKey = Type.Object({ record: MeshKeyRecord, hex: Type.String({ pattern: '^[0-9a-f]{64}$' }) });
-type MeshKey = Type.Static<typeof MeshKey>;
+export const KEYS_FOLDER = 'keys';
+
+export const MeshKey = Type.Object({ record: MeshKeyRecord, hex: Type.String({ pattern: '^[0-9a-f]{64}$' }) });
+export type MeshKey = Type.Static<typeof MeshKey>;
 
 const isKey = (value: unknown) => Check(MeshKey, value) && keyIdOf(Buffer.from(value.hex, 'hex')) === value.record.id;
 const decodeKey = (bytes: Uint8Array) => decodeJson<MeshKey>(bytes, isKey, 'mesh key');
@@ -45,7 +47,7 @@ export class KeyRing {
 
   constructor(deps: KeyRingDeps) {
     this.#deps = deps;
-    this.#folder = deps.openFolder('keys');
+    this.#folder = deps.openFolder(KEYS_FOLDER);
     deps.transport.handle('keys.get', async (from, body) => encodeJson(this.#keyFor(from, decodeId(body))));
     deps.transport.handle('keys.check', async (from, body) => encodeJson(this.#keyFor(from, decodeId(body)).record.id));
     deps.transport.handle('keys.put', (_from, body) => this.store(decodeKey(body)).then(() => new Uint8Array()));
@@ -61,6 +63,10 @@ export class KeyRing {
         this.#deps.log.warn({ name }, 'cannot read a mesh key, so it will be fetched from another member');
       }
     }
+  }
+
+  all(): readonly MeshKey[] {
+    return [...this.#keys.values()];
   }
 
   store(key: MeshKey): Promise<void> {

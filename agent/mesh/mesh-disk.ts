@@ -88,6 +88,21 @@ async function loadCatalog(catalog: CatalogState, store: Store, writer: BatchWri
 export const storeRecords = (store: Store, records: readonly CatalogRecord[]): Promise<void> =>
   store.write(opsOf(records, []));
 
+/** Iterates over the stored catalog, including tombstones and unknown kinds, as it was when the iteration began. */
+export async function* storedRecords(store: Store): AsyncGenerator<CatalogRecord> {
+  for await (const [, bytes] of store.entries(CATALOG)) {
+    const decoded = decodeRecord(bytes);
+    if (decoded.ok) yield decoded.record;
+  }
+}
+
+/** Replaces the stored catalog atomically. The agent must not be running. */
+export async function replaceRecords(store: Store, records: readonly CatalogRecord[]): Promise<void> {
+  const removed = new Set(await Array.fromAsync(store.entries(CATALOG), ([key]) => key.slice(CATALOG.length)));
+  for (const { key } of records) removed.delete(key);
+  await store.write(opsOf(records, [...removed]));
+}
+
 const opsOf = (records: readonly CatalogRecord[], removed: readonly string[]): StoreOp[] => [
   ...records.map((record): StoreOp => ({ type: 'put', key: CATALOG + record.key, value: encodeRecord(record) })),
   ...removed.map((key): StoreOp => ({ type: 'del', key: CATALOG + key })),

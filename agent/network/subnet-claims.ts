@@ -5,7 +5,7 @@ import { DEFAULT_NETWORK_RANGE, type SubnetRecord } from '../../protocol/schemas
 import type { Catalog } from '../catalog/catalog.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
-import { networkSettingsRecord } from '../hosts/records.ts';
+import { evictionRecords, networkSettingsRecord } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
 import { chooseSubnet, winningClaims } from './core/address-plan.ts';
 import { subnetRecords } from './records.ts';
@@ -61,7 +61,12 @@ export class SubnetClaims {
     }
     if (!isReady()) throw new ShoalError('not-ready', msg('network.no-subnet-yet'));
     const range = rangeOf(catalog);
-    const subnet = chooseSubnet(range, hostId, new Set(winners.keys()));
+    // After a restore, hosts that are not members yet have claims too. Their subnets are used last.
+    const claimed = catalog
+      .list(subnetRecords.prefix())
+      .flatMap(({ value }) => (catalog.get(evictionRecords.key(value.hostId)) ? [] : value.subnet));
+    const subnet =
+      chooseSubnet(range, hostId, new Set(claimed)) ?? chooseSubnet(range, hostId, new Set(winners.keys()));
     if (subnet === undefined) throw new ShoalError('quota-exceeded', msg('network.subnets-exhausted', { range }));
     if (winner !== undefined) {
       const names = { host: view.nameOf(hostId), winner: view.nameOf(winner.hostId) };

@@ -36,6 +36,8 @@ export interface RuntimeAdapters
   > {
   readonly name: string;
   readonly meshId: MeshId;
+  /** The mesh id in the labels of this host's containers, if it has rejoined a restored mesh. */
+  readonly labelMeshId?: MeshId | undefined;
   readonly agentVersion: string;
   readonly zone: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -66,7 +68,7 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
   const host = new HostAgent({
     ...deps,
     images: lateBound(deps.images),
-    identity: { ...deps, hostName: deps.name },
+    identity: { ...deps, hostName: deps.name, meshId: deps.labelMeshId ?? deps.meshId },
     addresses: () => transport.addresses(),
     intent: () => {
       const intent = view.intentOf(hostId);

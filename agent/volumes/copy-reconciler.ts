@@ -2,6 +2,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { ContainerId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { VolumeCopy } from '../../protocol/schemas/volume.ts';
+import { controlledAmong } from '../apps/core/restore-pause.ts';
 import { timestamp } from '../catalog/core/verdict.ts';
 import type { VolumesContext } from './context.ts';
 import {
@@ -62,7 +63,7 @@ export class CopyReconciler {
       for (const id of map.keys()) if (!ids.has(id)) map.delete(id);
     const own = all.filter((copy) => copy.hostId === hostId);
     await this.#each(
-      all.filter((copy) => view.isEvicted(copy.hostId) && !this.#dueMs.has(copy.id)),
+      all.filter((copy) => !view.isMember(copy.hostId) && !this.#dueMs.has(copy.id)),
       (copy) => this.#reclaim(copy),
     );
     await this.#each(own, (copy) => this.#reconcile(copy));
@@ -128,10 +129,12 @@ export class CopyReconciler {
   }
 
   async #removeContainers(copy: VolumeCopy, includesCompleted: boolean): Promise<void> {
-    const { stopped, removeLocalContainer } = this.#context;
+    const { stopped, removeLocalContainer, records, view } = this.#context;
     const users = await this.#copies.users([copy], stopped);
     if (users.length === 0 || !(await this.#copies.exists(copy, stopped))) return;
     for (const { replica } of users) {
+      const placed = replica && view.container(replica.id);
+      if (placed !== undefined && controlledAmong(records, [placed]).length === 0) continue;
       if (replica !== undefined && (includesCompleted || replica.phase !== 'completed'))
         removeLocalContainer(replica.id, 'volume replaced');
     }

@@ -98,6 +98,7 @@ interface Schemas {
   RepositoryChange: Static<typeof import('../schemas/image-requests.ts').RepositoryChange>;
   RestartRequest: Static<typeof import('../schemas/app.ts').RestartRequest>;
   RestoreRequest: Static<typeof import('../schemas/snapshot.ts').RestoreRequest>;
+  RestoreStatus: Static<typeof import('../schemas/backup.ts').RestoreStatus>;
   RobotRequest: Static<typeof import('../schemas/user.ts').RobotRequest>;
   RollbackRequest: Static<typeof import('../schemas/app.ts').RollbackRequest>;
   RolloutRequest: Static<typeof import('../schemas/app.ts').RolloutRequest>;
@@ -396,6 +397,9 @@ export interface RouteTypes {
     request: { params?: never; query?: { actor?: string; action?: string; host?: string; source?: string; team?: string; result?: 'succeeded' | 'denied' | 'failed'; text?: string; since?: string; until?: string; format?: 'jsonl' | 'csv' }; body?: never };
     line: string;
   };
+  exportBackup: {
+    request: { params?: never; query?: { images?: boolean; snapshots?: boolean }; body?: never };
+  };
   exportSnapshot: {
     request: { params: { group: string | number; snapshot: string | number }; query?: never; body?: never };
   };
@@ -405,6 +409,10 @@ export interface RouteTypes {
   finishOidcSignIn: {
     request: { params?: never; query?: never; body: Schemas['OidcCallback'] };
     response: Schemas['UserSession'];
+  };
+  finishRestore: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['RestoreStatus'];
   };
   getAcme: {
     request: { params?: never; query?: never; body?: never };
@@ -536,6 +544,10 @@ export interface RouteTypes {
   getRepository: {
     request: { params: { repository: string | number }; query?: never; body?: never };
     response: Schemas['Repository'];
+  };
+  getRestore: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['RestoreStatus'];
   };
   getRoute: {
     request: { params: { group: string | number; app: string | number; route: string | number }; query?: never; body?: never };
@@ -1144,9 +1156,11 @@ export const routes = {
   drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
   evictMember: { method: 'DELETE', path: '/v1/members/{member}', hasBody: true },
   exportAudit: { method: 'GET', path: '/v1/audit/export' },
+  exportBackup: { method: 'GET', path: '/v1/backup' },
   exportSnapshot: { method: 'GET', path: '/v1/groups/{group}/snapshots/{snapshot}/archive' },
   exportUsageReport: { method: 'GET', path: '/v1/usage-report/csv' },
   finishOidcSignIn: { method: 'POST', path: '/v1/sessions/oidc', hasBody: true },
+  finishRestore: { method: 'POST', path: '/v1/restore/finish', hasIdempotencyKey: true },
   getAcme: { method: 'GET', path: '/v1/acme' },
   getApp: { method: 'GET', path: '/v1/groups/{group}/apps/{app}' },
   getAuditSettings: { method: 'GET', path: '/v1/audit/settings' },
@@ -1181,6 +1195,7 @@ export const routes = {
   getPrices: { method: 'GET', path: '/v1/prices' },
   getQuota: { method: 'GET', path: '/v1/teams/{team}/quota' },
   getRepository: { method: 'GET', path: '/v1/repositories/{repository}' },
+  getRestore: { method: 'GET', path: '/v1/restore' },
   getRoute: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
   getRun: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/runs/{run}' },
   getSecret: { method: 'GET', path: '/v1/groups/{group}/secrets/{secret}' },

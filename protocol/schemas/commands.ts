@@ -2,6 +2,7 @@ import Type from 'typebox';
 import { appCommands } from './app.ts';
 import { auditCommands } from './audit.ts';
 import { autoscaleCommands } from './autoscale.ts';
+import { backupCommands } from './backup.ts';
 import { certificateCommands } from './certificate.ts';
 import { clusterCommands } from './cluster.ts';
 import { credentialCommands } from './credential.ts';
@@ -48,6 +49,7 @@ export const Command = Type.Union([
   ...certificateCommands,
   ...releaseCommands,
   ...meshKeyCommands,
+  ...backupCommands,
   ...routeCommands,
   ...logForwardCommands,
   ...shellCommands,

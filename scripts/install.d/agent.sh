@@ -12,12 +12,17 @@ enrol() {
     return 0
   }
   if [ "$JOIN" = yes ]; then what='join the mesh'; else what='start a new mesh'; fi
+  [ -z "$RESTORE" ] || what='restore the backup as a new mesh'
   change "$what" || return 0
   (umask 077 && mkdir -p "$STATE")
   set -- --data-dir "$STATE" --name "$(setting SHOAL_NAME '')" --advertise "$ADVERTISE"
   status=0
   if [ "$JOIN" = yes ]; then
     with_settings "$LINK" agent join "$@" --token-file "$TOKEN_FILE" || status=$?
+  elif [ -n "$RESTORE" ]; then
+    : >"$STATE/restored"
+    with_settings "$LINK" restore from "$RESTORE" "$@" --passphrase-file "$PASSPHRASE_FILE" || status=$?
+    [ -e "$STATE/mesh.json" ] || rm "$STATE/restored"
   else
     [ -z "${SHOAL_NETWORK_RANGE:-}" ] || set -- "$@" --network-range "$SHOAL_NETWORK_RANGE"
     with_settings "$LINK" agent init "$@" || status=$?
@@ -31,7 +36,7 @@ enrol() {
 
 # Reads the join token before anything is installed. It comes from a file or standard input, never from an argument.
 read_token() {
-  [ "$JOIN" = yes ] && ! is_member || return 0
+  [ "$REJOIN" = yes ] || { [ "$JOIN" = yes ] && ! is_member; } || return 0
   TOKEN_FILE=${SHOAL_TOKEN_FILE:-}
   if [ -n "$TOKEN_FILE" ]; then
     [ -s "$TOKEN_FILE" ] || die "cannot read a token from $TOKEN_FILE" 'on a member: shoal token create --out FILE'

@@ -38,6 +38,7 @@ const moduleOrder = [
   'integrity',
   'teams',
   'bootstrap',
+  'backups',
   'daemon',
 ];
 

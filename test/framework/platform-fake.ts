@@ -118,6 +118,8 @@ export class FakePlatform implements Platform {
   shells = {} as ShellPlatform;
   bootstrap = {} as Platform['bootstrap'];
   recordings = {} as Platform['recordings'];
+  exportBackup: Platform['exportBackup'] = async function* () {};
+  restoreStatus: Platform['restoreStatus'] = () => ({ state: 'none', missingHosts: [], adopted: 0, unmatched: [] });
   meshKeyStatus: Platform['meshKeyStatus'] = async () => ({
     id: '3f9a1c0e7b2d4a65',
     isRotationSuggested: false,

@@ -1,5 +1,5 @@
 import { isJob } from '../../../protocol/run-state.ts';
-import type { Catalog } from '../../catalog/catalog.ts';
+import { type Catalog, catalogViewOf } from '../../catalog/catalog.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';
 import { isGone, type PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
@@ -9,6 +9,7 @@ import type { Auctioneer } from '../../placement/auctioneer.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import { planRemoval } from '../core/deploy/plan.ts';
 import type { WithVolumePlacement } from '../core/deploy/version-volumes.ts';
+import { controlledAmong } from '../core/restore-pause.ts';
 import type { CronScheduler } from '../cron/cron-scheduler.ts';
 import { appRecords } from '../records.ts';
 import { DeploymentDriver } from './deployment-driver.ts';
@@ -63,8 +64,10 @@ export class AppController {
   }
 
   async step(): Promise<void> {
-    const { view } = this.#deps;
-    const containers = this.#removals.applied(view.containersOf(this.#group, this.#app));
+    const { view, catalog } = this.#deps;
+    const containers = this.#removals.applied(
+      controlledAmong(catalogViewOf(catalog), view.containersOf(this.#group, this.#app)),
+    );
     this.#readyTimes.observe(containers);
     const stuck = await this.#reconcile(containers);
     const { mustLeave } = view.conditions();

@@ -34,6 +34,7 @@ export interface FleetControllerDeps {
   readonly createController: (group: string, app: string, context: ControllerContext) => Controller;
   /** Checks whether this member has synced enough state to act. */
   readonly isReady: () => boolean;
+  readonly isAppPaused: (app: string) => boolean;
   readonly selfId: HostId;
 }
 
@@ -119,7 +120,7 @@ export class FleetController {
     // Yield first, so that the caller adds the app to `#busy` before the step can finish.
     await Promise.resolve();
     try {
-      await this.#controllerOf(app).step();
+      if (!this.#deps.isAppPaused(app)) await this.#controllerOf(app).step();
       this.#failing.delete(app);
     } catch (error) {
       if (this.#failing.has(app)) this.#log.debug({ app, error }, 'app reconciliation failed again');

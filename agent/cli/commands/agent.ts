@@ -16,6 +16,11 @@ const SUBCOMMANDS = [
     '[--name NAME] [--advertise ADDRESS] [--network-range CIDR]',
   ],
   ['join', 'Join this host to an existing mesh', '--token-file FILE --advertise ADDRESS [--name NAME]'],
+  [
+    'rejoin',
+    'Move this host into a mesh that was restored from a backup',
+    '--token-file FILE --advertise ADDRESS [--name NAME]',
+  ],
   ['run', 'Run the agent in the foreground', '[--advertise ADDRESS]'],
 ] as const;
 
@@ -25,6 +30,7 @@ Commands:
   init                     Create a new mesh with this host as its first member
     --network-range CIDR   Addresses for the container network, /8 to /24 (default: SHOAL_NETWORK_RANGE or 10.208.0.0/12)
   join --token-file FILE   Join this host to the mesh that issued the token ("-" reads it from stdin)
+  rejoin --token-file FILE Move this host, with its containers and data, into a restored mesh (stop the agent first)
   run                      Run the agent in the foreground
 
 "run" reads its settings from these environment variables: SHOAL_DOCKER_SOCKET, SHOAL_API_LISTEN, SHOAL_MESH_LISTEN,
@@ -78,7 +84,7 @@ export async function runAgentCommand(args: readonly string[], io: Io): Promise<
     const networkRange = values['network-range'];
     if (networkRange !== undefined && subcommand !== 'init')
       throw usageError('--network-range works only with "shoal agent init": the first host sets the range');
-    // The daemon takes many times longer to load than the CLI, so only this command imports it.
+    // The daemon takes many times longer to load than the CLI, so it is imported on demand.
     const daemon = await import('../../daemon/main.ts');
     const config = daemon.readConfig(io.env, {
       ...(values['data-dir'] === undefined ? {} : { dataDir: values['data-dir'] }),
@@ -92,6 +98,10 @@ export async function runAgentCommand(args: readonly string[], io: Io): Promise<
     } else if (subcommand === 'join') {
       const meshId = await daemon.joinAgent(config, () => readJoinToken(io, values['token-file']));
       io.out.write(`joined mesh ${meshId} as ${config.name}\n`);
+    } else if (subcommand === 'rejoin') {
+      const token = await readJoinToken(io, values['token-file']);
+      const { meshId, name } = await daemon.rejoinAgent(config, token, values.name && config.name);
+      io.out.write(`rejoined mesh ${meshId} as ${name}\n`);
     } else if (subcommand === 'run') await daemon.runAgent(config);
     else throw usageError(`unknown command "shoal agent ${subcommand}"\n${HELP}`);
     return exitCodes.ok;
@@ -112,7 +122,7 @@ async function readJoinToken(io: Io, path: string | undefined): Promise<string> 
   }
 }
 
-function toCliError(error: unknown): CliError {
+export function toCliError(error: unknown): CliError {
   if (error instanceof CliError) return error;
   if (error instanceof ShoalError) {
     const next = error.code === 'token-invalid' ? nextStep(error.code) : '';

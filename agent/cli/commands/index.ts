@@ -4,6 +4,7 @@ import { agentCommands } from './agent.ts';
 import { appCommands } from './app.ts';
 import { auditCommands } from './audit.ts';
 import { autoscaleCommands } from './autoscale.ts';
+import { backupCommands } from './backup.ts';
 import { capacityCommands } from './capacity.ts';
 import { certificateCommands } from './certificate.ts';
 import { changesCommands } from './changes.ts';
@@ -78,6 +79,7 @@ export const commandModules: readonly CommandModule[] = [
   certificateCommands,
   consoleCommands,
   keyCommands,
+  backupCommands,
   operationCommands,
   eventCommands,
   auditCommands,

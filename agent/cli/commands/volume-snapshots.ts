@@ -201,7 +201,7 @@ async function exportSnapshot(
 }
 
 /** Writes under a temporary name, so that a failed export never replaces an earlier backup. */
-async function saveFile(content: AsyncIterable<Uint8Array>, path: string): Promise<void> {
+export async function saveFile(content: AsyncIterable<Uint8Array>, path: string): Promise<void> {
   if ((await lstat(path).catch(() => undefined))?.isFile() === false) throw new Error('not a regular file');
   const partial = `${path}.${process.pid}.partial`;
   try {

@@ -4,7 +4,7 @@ import { imagesOf } from '../../../protocol/extra-containers.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { ManifestRecord, TagRecord } from '../../../protocol/schemas/image.ts';
-import { versionRecords } from '../../apps/records.ts';
+import { restoreRecord, versionRecords } from '../../apps/records.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { Write } from '../../catalog/core/verdict.ts';
 import type { Steward } from '../../catalog/steward.ts';
@@ -38,7 +38,7 @@ const WRITES_MAX = 1_000;
 
 export interface GarbageCollectorDeps {
   readonly blobs: Blobs;
-  readonly catalog: Pick<Catalog, 'list'>;
+  readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly images: ImageCatalog;
   readonly peers: ImagePeers;
   readonly replication: Pick<Replication, 'isLeased'>;
@@ -107,6 +107,8 @@ export class GarbageCollector {
 
   async #sweep(graceMs: number): Promise<Collected> {
     if (!this.#deps.isReady()) throw new ShoalError('not-ready', msg('images.catalog-not-synced'));
+    if (this.#deps.catalog.get(restoreRecord.key())?.value.isWaiting)
+      throw new ShoalError('conflict', msg('backups.waiting'));
     const written = this.#deps.isInMajority() ? await this.#sweepRecords(graceMs) : 0;
     // Other stewards may be applying retention rules right now. Wait for their writes, so that this sweep frees those layers too.
     if (written > 0 || this.#hasRetention()) await this.#pause(GOSSIP_MS);

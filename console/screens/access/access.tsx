@@ -17,6 +17,7 @@ import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { TextField } from '../../ui/text-field.tsx';
 import { LostVolumes } from '../volumes/related-volumes.tsx';
+import { BackupPanels } from './backup-panels.tsx';
 import { CredentialsPanel } from './credentials-panel.tsx';
 import { showSecret } from './show-secret.tsx';
 import { TrustPanels } from './trust-panels.tsx';
@@ -62,6 +63,7 @@ export function AccessScreen() {
           )}
         </ResourceView>
         <TrustPanels />
+        <BackupPanels />
       </div>
     </>
   );

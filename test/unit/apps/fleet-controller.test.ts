@@ -39,13 +39,15 @@ function world(apps: readonly string[]) {
     clock,
     selfId: self,
     log: { ...silentLog, child: () => ({ ...silentLog, warn: (_, message) => logged.push(message) }) },
+    isAppPaused: () => false,
     isReady: () => state.isReady,
     operations: operations as OperationWriter,
     events: { record: () => {} },
     volumePlacement: () => expect.unreachable(),
     cron: { step: async () => undefined },
     catalog: {
-      get: <T>(key: RecordKey<T>) => ({ key, value: { state: 'deleting' } as T, revision: '' }),
+      get: <T>(key: RecordKey<T>) =>
+        key.startsWith('apps/') ? { key, value: { state: 'deleting' } as T, revision: '' } : undefined,
       list: <T>() => apps.map((app) => ({ key: `apps/${app}` as RecordKey<T>, value: {} as T, revision: '' })),
       record: (key) => ({ key, deleted: true, value: '', hlc: '' as never, author: self, ancestors: [] }),
       keys: () => [],

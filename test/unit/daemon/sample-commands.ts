@@ -144,6 +144,7 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'mesh-upgrade.start', release: '1-a', steps: [] },
   { kind: 'mesh-upgrade.control', operationId, action: 'pause' },
   { kind: 'key.rotate' },
+  { kind: 'restore.finish' },
   { kind: 'console.set' },
   { kind: 'ca.replace', id: '0123456789abcdef', stored, newAccount: { encryptedKey: 'key', thumbprint: 't' } },
   { kind: 'ca.create', id: '0123456789abcdef', stored },

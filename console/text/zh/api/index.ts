@@ -3,6 +3,7 @@ import { access } from './access.ts';
 import { apps } from './apps.ts';
 import { audit } from './audit.ts';
 import { autoscaling } from './autoscaling.ts';
+import { backups } from './backups.ts';
 import { bootstrap } from './bootstrap.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
@@ -85,6 +86,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...teams,
   ...terminal,
   ...trust,
+  ...backups,
   ...metrics,
   ...autoscaling,
   ...quotas,

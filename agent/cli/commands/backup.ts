@@ -1,0 +1,169 @@
+import { type BackupSummary, encryptBackup, PASSPHRASE_LENGTH_MIN } from '../../../protocol/backup-file.ts';
+import { exitCodes } from '../../../protocol/errors.ts';
+import type { BackupOptions } from '../../../protocol/schemas/backup.ts';
+import { ask, canAsk } from '../ask.ts';
+import { CliError, usageError } from '../cli-error.ts';
+import { type CommandModule, positionals } from '../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
+import { readText, systemReason } from '../local-file.ts';
+import type { Session } from '../session.ts';
+import { printable } from '../view/format.ts';
+import { fieldLines } from '../view/table.ts';
+import { toCliError } from './agent.ts';
+import { saveFile } from './volume-snapshots.ts';
+
+const PASSPHRASE_MAX_BYTES = 4_096;
+const passphraseFlag = [
+  '--passphrase-file <file>',
+  "Read the passphrase from a file, or '-' for standard input (default: ask)",
+] as const;
+
+interface PassphraseFlag {
+  readonly passphraseFile?: string;
+}
+
+export const backupCommands: CommandModule = {
+  add(program, handle) {
+    const backup = program
+      .command('backup')
+      .description("Save the mesh's catalog and keys to an encrypted file")
+      .argument('<file>')
+      .option('--images', 'Include pushed images')
+      .option('--snapshots', 'Include volume snapshots')
+      .option(...passphraseFlag);
+    handle(backup, saveBackup);
+    const restore = program.command('restore').description('Restore a backup as a new mesh');
+    const from = restore
+      .command('from', { isDefault: true })
+      .description(
+        "Create a new mesh on this fresh host ('install.sh --restore' does this for you); 'from' is optional",
+      )
+      .argument('<file>')
+      .option(...passphraseFlag)
+      .option('--check', 'Only check the file and the passphrase')
+      .option('--name <name>', 'Name of this host (default: its hostname)')
+      .option('--advertise <address>', 'Address at which other hosts reach this one')
+      .option('--data-dir <dir>', "The agent's data directory (default: /var/lib/shoal)");
+    handle(from, restoreBackup);
+    handle(
+      restore.command('status').description('Show missing hosts and containers that do not match the backup'),
+      showStatus,
+    );
+    handle(
+      withConfirmFlags(restore.command('finish').description('Stop waiting for old hosts and resume scheduling')),
+      finish,
+    );
+  },
+};
+
+async function readPassphrase(
+  session: Session,
+  { passphraseFile }: PassphraseFlag,
+  prompt = 'Passphrase: ',
+): Promise<string> {
+  if (passphraseFile !== undefined)
+    return (await readText(session.io.in, passphraseFile, PASSPHRASE_MAX_BYTES)).replace(/\r?\n$/, '');
+  if (!canAsk(session)) throw usageError('a passphrase is required', 'use --passphrase-file FILE');
+  return ask(session, prompt, { isHidden: true });
+}
+
+async function saveBackup(
+  session: Session,
+  flags: BackupOptions & PassphraseFlag,
+  args: readonly string[],
+): Promise<void> {
+  const [file] = positionals(args);
+  const passphrase = await readPassphrase(session, flags);
+  if (passphrase.length < PASSPHRASE_LENGTH_MIN)
+    throw usageError(`the passphrase must have at least ${PASSPHRASE_LENGTH_MIN} characters`);
+  if (flags.passphraseFile === undefined && passphrase !== (await readPassphrase(session, flags, 'Repeat it: ')))
+    throw usageError('the passphrases do not match');
+  const query = { images: `${flags.images ?? false}`, snapshots: `${flags.snapshots ?? false}` } as const;
+  const response = await (await session.api()).download('exportBackup', { query });
+  let summary: BackupSummary = { records: 0, blobs: 0, missingBlobs: 0 };
+  try {
+    const encrypted = await encryptBackup(ReadableStream.from(response), passphrase, (last) => {
+      summary = last;
+    });
+    await saveFile(encrypted, file);
+  } catch (cause) {
+    response.destroy();
+    if (session.signal.aborted) throw cause;
+    throw new CliError(exitCodes.failed, `cannot back up to ${file}: ${systemReason(cause)}`, { cause });
+  }
+  const { records, blobs, missingBlobs } = summary;
+  if (missingBlobs > 0)
+    throw new CliError(
+      exitCodes.failed,
+      `${file} was saved, but ${missingBlobs} layers or snapshots were unavailable`,
+      {
+        next: "check 'shoal host ls' and the agent's log, then back up again",
+      },
+    );
+  session.done(`saved ${records} records and ${blobs} blobs to ${file}`, { file, ...summary });
+}
+
+interface RestoreFlags extends PassphraseFlag {
+  readonly check?: boolean;
+  readonly name?: string;
+  readonly advertise?: string;
+  readonly dataDir?: string;
+}
+
+async function restoreBackup(session: Session, flags: RestoreFlags, args: readonly string[]): Promise<void> {
+  const [file] = positionals(args);
+  const passphrase = await readPassphrase(session, flags);
+  try {
+    const daemon = await import('../../daemon/main.ts');
+    if (flags.check === true) {
+      const found = await daemon.checkBackup(file, passphrase);
+      return session.done(
+        printable(`intact backup of ${found.backedUpAt}: ${found.records} records, ${found.blobs} blobs`),
+        found,
+      );
+    }
+    const mesh = await daemon.restoreAgent(daemon.readConfig(session.io.env, flags), file, passphrase);
+    session.done(printable(`restored the backup of ${mesh.backedUpAt} as mesh ${mesh.meshId}`), mesh);
+    session.info(printable(`nothing is scheduled until these hosts rejoin: ${mesh.missingHosts.join(', ')}`));
+    session.suggest('shoal restore status   (once the agent runs)');
+  } catch (error) {
+    throw toCliError(error);
+  }
+}
+
+async function showStatus(session: Session): Promise<void> {
+  const status = await (await session.api()).call('getRestore');
+  if (session.options.json === true) return session.json(status);
+  if (status.state === 'none') return session.info('this mesh was not restored from a backup');
+  const fields = [
+    ['state', status.state],
+    ['backup of', status.backedUpAt ?? ''],
+    ['missing hosts', status.missingHosts.join(' ') || 'none'],
+    ['adopted containers', String(status.adopted)],
+  ] as const;
+  session.lines(fieldLines(fields, session.paint));
+  session.table(
+    [
+      { title: 'UNMATCHED CONTAINER', cell: ({ name }) => name },
+      { title: 'HOST', cell: ({ hostName }) => hostName },
+      { title: 'REASON', cell: ({ reason }) => reason },
+      { title: 'APP', cell: ({ group, app, isAppPaused }) => `${group}/${app}${isAppPaused ? ' (paused)' : ''}` },
+    ],
+    status.unmatched,
+    ({ id }) => id,
+    'no unmatched containers',
+  );
+  if (status.state === 'waiting' && status.missingHosts.length > 0) {
+    session.suggest('sudo sh /opt/shoal/current/install.sh --rejoin   (on each old host, with a join token)');
+    session.suggest('shoal restore finish   (to stop waiting)');
+  } else if (status.unmatched.length > 0)
+    session.suggest('deploy these apps again, then: shoal container rm CONTAINER');
+}
+
+async function finish(session: Session, flags: ConfirmFlags): Promise<void> {
+  const api = await session.api();
+  const { state, missingHosts } = await api.call('getRestore');
+  const consequence = `The replicas of ${missingHosts.join(', ')} will start on other hosts, even if they still run there.`;
+  if (state === 'waiting' && missingHosts.length > 0) await confirm(session, flags, 'finish', printable(consequence));
+  session.done('the restore is finished, and scheduling has resumed', await api.call('finishRestore'));
+}

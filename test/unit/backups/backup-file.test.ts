@@ -1,0 +1,86 @@
+import { existsSync } from 'node:fs';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Encrypter } from 'age-encryption';
+import { expect, it, onTestFinished } from 'vitest';
+import { encodeEntry } from '../../../agent/backups/archive.ts';
+import { readConfig, restoreAgent } from '../../../agent/daemon/main.ts';
+import { newCatalog } from '../../../agent/mesh/core/records/catalog.ts';
+import { encodeRecord } from '../../../agent/mesh/core/records/codec.ts';
+import { draft } from '../../../agent/mesh/core/records/draft.ts';
+import { FakeIdentity } from '../../../agent/mesh/identity-fake.ts';
+import { LevelStore } from '../../../agent/mesh/level/level-store.ts';
+import { storedRecords } from '../../../agent/mesh/mesh-disk.ts';
+import { encryptBackup } from '../../../protocol/backup-file.ts';
+
+const PASSPHRASE = 'correct horse battery';
+const { hostId } = new FakeIdentity('old');
+const kept = { 'future/kind': { text: 'x'.repeat(100_000) }, 'accesstokens/robot': { type: 'robot' } };
+const dropped = {
+  [`members/${hostId}`]: { hostId, name: 'old' },
+  'tokens/join': {},
+  'accesstokens/session': { type: 'session' },
+  'credentials/root': { hostId },
+  'runs/team/job/1': { state: 'pending' },
+};
+
+function archive(): Buffer {
+  const values = { ...kept, ...dropped, 'operations/1': { state: 'running' } };
+  const writes = Object.entries(values).map(([key, value]) => ({ key, value: JSON.stringify(value) }));
+  const drafted = draft(newCatalog(), writes, hostId, 1_000);
+  if (!drafted.ok) throw new Error(drafted.reason);
+  return Buffer.concat([
+    encodeEntry({ type: 'shoal-backup', version: 1, createdAt: new Date(0).toISOString(), firstKey: '07'.repeat(32) }),
+    ...drafted.records.map((record) =>
+      encodeEntry({ type: 'record', record: Buffer.from(encodeRecord(record)).toString() }),
+    ),
+    encodeEntry({ type: 'end', records: writes.length, blobs: 0, missingBlobs: 0 }),
+  ]);
+}
+
+function encrypt(content: Uint8Array, passphrase = PASSPHRASE): Promise<Uint8Array> {
+  const encrypter = new Encrypter();
+  encrypter.setPassphrase(passphrase);
+  encrypter.setScryptWorkFactor(2);
+  return encrypter.encrypt(content);
+}
+
+async function hostWith(file: Uint8Array) {
+  const directory = await mkdtemp(join(tmpdir(), 'shoal-backup-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const [path, dataDir] = [join(directory, 'mesh.age'), join(directory, 'data')];
+  await writeFile(path, file);
+  return {
+    dataDir,
+    restore: () => restoreAgent(readConfig({ SHOAL_NETWORK: 'off' }, { dataDir, name: 'new' }), path, PASSPHRASE),
+  };
+}
+
+it('restores unknown kinds, but no members, join tokens, sessions or running work', { timeout: 60_000 }, async () => {
+  const { dataDir, restore } = await hostWith(await encrypt(archive()));
+  expect(await restore()).toMatchObject({ missingHosts: ['old'] });
+  const store = await LevelStore.open(join(dataDir, 'store'));
+  const records = await Array.fromAsync(storedRecords(store)).finally(() => store.close());
+  const values = Object.fromEntries(records.map(({ key, value }) => [key, JSON.parse(value)]));
+  expect(values).toMatchObject({ ...kept, 'operations/1': { state: 'cancelled' } });
+  expect(Object.keys(dropped).filter((key) => key in values)).toEqual([]);
+  await expect(restore()).rejects.toMatchObject({ code: 'already-exists' });
+});
+
+it.each([
+  ['a wrong passphrase', () => encrypt(archive(), 'another one'), 'passphrase is wrong'],
+  ['a truncated file', async () => (await encrypt(archive())).subarray(0, -1), 'truncated'],
+  ['a truncated archive', () => encrypt(archive().subarray(0, -1)), 'truncated'],
+  ['a modified file', async () => (await encrypt(archive())).fill(0, 80_000, 80_032), 'damaged'],
+  ['an empty file', async () => new Uint8Array(), 'not a Shoal backup'],
+])('%s changes nothing', async (_name, file, message) => {
+  const { dataDir, restore } = await hostWith(await file());
+  await expect(restore()).rejects.toThrow(message);
+  expect(existsSync(dataDir)).toBe(false);
+});
+
+it('does not save a download that ended early', { timeout: 60_000 }, async () => {
+  const file = await encryptBackup(ReadableStream.from([archive().subarray(0, -300)]), PASSPHRASE);
+  await expect(Array.fromAsync(file)).rejects.toThrow('ended the download early');
+});
