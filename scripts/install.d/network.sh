@@ -15,7 +15,8 @@ install_network() {
     return
   fi
   if ! id "$INGRESS_USER" >/dev/null 2>&1 && change "create the user $INGRESS_USER for nginx's workers"; then
-    useradd --system --user-group --home-dir /nonexistent --shell /usr/sbin/nologin "$INGRESS_USER"
+    # In its own session, an interrupt cannot leave the user without its group.
+    setsid --wait useradd --system --user-group --home-dir /nonexistent --shell /usr/sbin/nologin "$INGRESS_USER"
   fi
   for each in $NETWORK_SERVICES; do
     service_install "$each"

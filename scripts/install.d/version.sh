@@ -3,11 +3,11 @@
 # Part of install.sh: installs and activates a version. Each has its own directory in /opt/shoal. The link "current" points to the
 # version in use, and "healthy" to the last one whose agent became healthy.
 
-# Prints a hash of all sources. It becomes part of the version's name.
+# Prints a hash of all sources. It shows whether a checkout has been built already.
 source_hash() {
   (
     cd "$SOURCE" || exit 1
-    find agent protocol console bin install.sh package.json package-lock.json scripts/build.ts scripts/package.ts \
+    find agent protocol console bin install.sh package.json package-lock.json scripts/build.ts scripts/package* \
       scripts/install.d -path console/dist -prune -o -type f -print | LC_ALL=C sort | xargs sha256sum | sha256sum | cut -c 1-16
   )
 }
@@ -24,7 +24,10 @@ choose_target() {
     built_for=$(json_field "$SOURCE/release.json" platform)
     [ "$built_for" = "$PLATFORM" ] || die "this release is for $built_for, but this machine is $PLATFORM" "use the $PLATFORM archive"
   elif [ -d "$SOURCE/agent/cli" ]; then
-    id=$(json_field "$SOURCE/package.json" version)-$(source_hash)
+    # The build determines the id. This file then marks the version that was built from these sources.
+    BUILT_MARK=built-from-$(source_hash)
+    id=$(json_field "$SOURCE/package.json" version)
+    for mark in "$PREFIX"/[0-9]*/"$BUILT_MARK"; do [ ! -e "$mark" ] || id=$(basename "${mark%/*}"); done
   else
     die "$SOURCE is neither a release nor a checkout of Shoal" 'unpack a release and run its install.sh'
   fi
@@ -42,6 +45,13 @@ install_version() {
   CLEANUP="$CLEANUP $work"
   staged=$work/.package
   if is_release; then copy_release; else build; fi
+  TARGET=$PREFIX/$(json_field "$staged/release.json" id)
+  is_version_installed || place_version
+  is_release || touch "$TARGET/$BUILT_MARK"
+  rm -rf "$work"
+}
+
+place_version() {
   chmod -R go=rX "$staged"
   "$staged/node/bin/node" --version >/dev/null ||
     die "this release's Node.js does not run on this machine" "it needs glibc 2.28 or later, libstdc++, and $PREFIX mounted without noexec"
@@ -51,7 +61,6 @@ install_version() {
   ! has restorecon || restorecon -R "$staged" || :
   rm -rf "$TARGET"
   mv "$staged" "$TARGET"
-  rm -rf "$work"
 }
 
 # Unlike mv, cp gives the files root as their owner and the SELinux label of /opt.
@@ -90,7 +99,11 @@ build() (
   node=$work/node_modules/.bin/node
   [ -x "$node" ] || die 'npm ci did not install Node.js for this platform'
   say '  compiling and packing'
-  (cd "$work" && quietly "$node" scripts/build.ts && quietly "$node" scripts/package.ts "$work/.package") || exit 1
+  cd "$work" || exit 1
+  quietly scripts/package --out "$work/.release" --target "$PLATFORM"
+  mkdir "$staged"
+  mv .release/shoal-[0-9]*-"$PLATFORM".tar.gz "$staged/release.tar.gz"
+  quietly tar -xzf "$staged/release.tar.gz" -C "$staged" --strip-components 1 --no-same-owner
 )
 
 point_to_target() { # LINK

@@ -1,4 +1,4 @@
-import { appendFile, copyFile, readFile, readlink, stat } from 'node:fs/promises';
+import { appendFile, copyFile, readFile, readlink, stat, writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RealCluster } from '../../framework/real-cluster.ts';
 import { waitFor } from '../../framework/wait.ts';
@@ -25,6 +25,12 @@ async function found(machine: Machine, paths: readonly string[]): Promise<readon
 
 const membersSeenBy = async (machine: Machine) =>
   (await machine.hosts()).map(({ name, status }) => `${name} ${status}`).sort();
+
+/** Gives the machine's unpacked release another id, which makes it a new version. */
+async function setReleaseId(machine: Machine, id: string): Promise<void> {
+  const file = machine.path('/srv/shoal/release.json');
+  await writeFile(file, JSON.stringify({ ...JSON.parse(await readFile(file, 'utf8')), id }, undefined, 2));
+}
 
 /** Covers two machines from install to purge. The tests run in order, and each depends on the previous one. */
 describe('install.sh', () => {
@@ -81,8 +87,20 @@ describe('install.sh', () => {
     expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining('the first host sets the range') });
   });
 
-  it('creates a new mesh on a fresh machine and prints the next steps', async () => {
-    output = await first.run('./install.sh', '--network-range', '10.32.0.0/12');
+  it('says how much space it needs on a full file system', async () => {
+    const { stderr } = await first.fails('mount -t tmpfs -o size=8m small /opt && ./install.sh');
+    expect(await found(first, [...PROGRAM, ...KEPT])).toEqual([]);
+    await first.sh('umount /opt');
+    expect(stderr).toContain('/opt/shoal needs 1500 MB, but 8 MB are free');
+  });
+
+  it('creates a new mesh from a checkout and prints the next steps', async () => {
+    output = await first.sh('/srv/checkout/install.sh --network-range 10.32.0.0/12');
+    expect(printed(output, 'next host')).toBe('shoal host add');
+    expect(await found(first, ['/opt/shoal/.build.*'])).toEqual([]);
+    // The remaining tests install from the release that this one built.
+    const installed = await readlink(first.path('/opt/shoal/current'));
+    for (const machine of [first, second]) await machine.unpack(first.path(`${installed}/release.tar.gz`));
     expect(printed(output, 'firewall')).toContain('TCP 7421, 7422 and 7424, UDP 7423');
     expect(printed(output, 'API')).toBe('http://127.0.0.1:7420');
     expect(printed(output, 'console')).toMatch(/^https:\/\/[\d.]+:7443\/$/);
@@ -114,6 +132,7 @@ describe('install.sh', () => {
 
   it('changes nothing and restarts nothing when run again', async () => {
     const before = await first.running();
+    expect(await first.run('/srv/checkout/install.sh')).toBe(NOTHING_TO_CHANGE);
     expect(await first.run('./install.sh')).toBe(NOTHING_TO_CHANGE);
     expect(await first.running()).toEqual(before);
   });
@@ -149,11 +168,12 @@ describe('install.sh', () => {
     expect(environment.split('\0')).toContain('HTTPS_PROXY=http://proxy.corp:3128');
   });
 
-  it('upgrades to a changed checkout, restarts only what changed, and keeps containers running', async () => {
+  it('upgrades to another release, and keeps containers, the ingress and the tunnel running', async () => {
     const { agents: before, ...others } = await first.running();
     const version = await readlink(first.path('/opt/shoal/current'));
-    await appendFile(first.path('/srv/shoal/agent/cli/main.ts'), '\n// changed\n');
-    await appendFile(first.path('/srv/shoal/agent/network/service/main.ts'), "\nlog.info({}, 'changed');\n");
+    await setReleaseId(first, '9.0.0-new');
+    await appendFile(first.path('/srv/shoal/dist/shoal-network.js'), '\n// changed\n');
+    for (const name of ['ingress', 'wireguard']) await appendFile(first.path(`/srv/shoal/bin/shoal-${name}`), ':\n');
     await appendFile(first.path('/srv/shoal/agent/ingress/nginx/nginx.conf'), '\nworker_priority 1;\n');
     expect(await first.run('./install.sh', 'upgrade')).toContain('reload shoal-ingress');
     expect(await readFile(first.path('/run/shoal-ingress/nginx.conf'), 'utf8')).toContain('worker_priority 1;');
@@ -164,6 +184,18 @@ describe('install.sh', () => {
       services: { ...others.services, network: [expect.not.stringMatching(`^${others.services.network[0]}$`)] },
     });
     expect(await first.run('./install.sh', 'upgrade')).toBe(NOTHING_TO_CHANGE);
+  });
+
+  it('returns to the previous release if the new agent does not become healthy', async () => {
+    const before = await first.running();
+    await setReleaseId(first, '9.0.1-broken');
+    await first.sh('mv dist/shoal.js /srv/ && touch dist/shoal.js');
+    const failure = await first.fails('INSTALL_SHOAL_READY_SECONDS=1 ./install.sh upgrade');
+    await first.sh('mv /srv/shoal.js dist/');
+    expect(failure).toEqual({ code: 1, stderr: expect.stringContaining('this host returned to 9.0.0-new') });
+    expect(await readlink(first.path('/opt/shoal/current'))).toBe('/opt/shoal/9.0.0-new');
+    expect(await membersSeenBy(first)).toEqual(['h1 alive']);
+    expect(await first.running()).toEqual({ ...before, agents: [expect.any(String)] });
   });
 
   it('keeps containers and data on uninstall, and reuses them on reinstall', async () => {
@@ -188,13 +220,16 @@ describe('install.sh', () => {
     });
   });
 
-  it('joins a second host with the printed commands, even after an invalid token', async () => {
-    await first.sh(printed(output, 'next host +here:'));
+  it('joins a second host, even if it is killed at each step', async () => {
+    await first.sh('shoal token create --out join.token');
     await copyFile(first.path('/srv/shoal/join.token'), second.path('/srv/shoal/join.token'));
-    const refusal = await second.fails(`echo ${SECRET} | ./install.sh --join`);
-    expect(refusal).toMatchObject({ code: 1, stderr: expect.stringContaining('cannot join the mesh') });
-
-    expect(printed(await second.sh(printed(output, 'there:')), 'CA')).toBe(printed(output, 'CA'));
+    const last = await second.sh(
+      'SHOAL_TOKEN_FILE=join.token /srv/checkout/test/cluster/install/kill-each-step --join',
+    );
+    expect(last).toMatch(/killed at: install version.*killed at: join the mesh.*killed at: start the agent/s);
+    expect(await second.sh('shoal ca fingerprint')).toContain(printed(output, 'CA'));
+    expect(await found(second, ['/opt/shoal/.build.*'])).toEqual([]);
+    await second.sh('cmp /srv/release.tar.gz /opt/shoal/current/release.tar.gz');
     for (const machine of [first, second]) {
       await waitFor(
         'both to see each other',
@@ -206,10 +241,12 @@ describe('install.sh', () => {
     expect(renamed.stderr).toContain("this host joined its mesh as 'h2' and cannot be renamed");
   });
 
-  it('lets a host that lost its data join again', async () => {
+  it('lets a host that lost its data join again, even after an invalid token', async () => {
     await first.sh('shoal member evict h2 --yes --reason test && shoal token create --out rejoin.token');
     await copyFile(first.path('/srv/shoal/rejoin.token'), second.path('/srv/shoal/rejoin.token'));
     await second.sh('./install.sh uninstall --yes && rm -r /var/lib/shoal');
+    const refusal = await second.fails(`echo ${SECRET} | ./install.sh --join`);
+    expect(refusal).toMatchObject({ code: 1, stderr: expect.stringContaining('cannot join the mesh') });
     await second.sh('SHOAL_TOKEN_FILE=rejoin.token ./install.sh --join');
     await waitFor('both to see each other', async () => {
       const members = await membersSeenBy(first);

@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { copyFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import type { RealCluster } from '../../framework/real-cluster.ts';
@@ -44,7 +45,13 @@ export class Machine {
     return join(this.#root, file);
   }
 
-  /** Runs a command as root in the copy of the checkout, and returns its standard output. */
+  /** Makes /srv/shoal an unpacked release. Until then, it is a link to /srv/checkout. */
+  async unpack(archive: string): Promise<void> {
+    await copyFile(archive, this.path('/srv/release.tar.gz'));
+    await this.sh('cd /srv && rm shoal && mkdir shoal && tar -xzf release.tar.gz -C shoal --strip-components 1');
+  }
+
+  /** Runs a command as root in /srv/shoal, and returns its standard output. */
   run(...command: string[]): Promise<string> {
     return this.#host.exec(script, 'run', ...command);
   }
