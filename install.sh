@@ -73,7 +73,7 @@ Installer settings:
   SHOAL_FIREWALL              Set to "off" to leave ufw and firewalld unchanged. It is saved like an agent setting
   SHOAL_TOKEN_FILE            File that contains the join token
   INSTALL_SHOAL_NODE_MODULES  A node_modules directory that npm ci created from the same package-lock.json.
-                              Use it to install without access to an npm registry
+                              Use it to install without access to an npm registry. The build then has no ingress image
   INSTALL_SHOAL_ARCHIVE       The archive that this release was unpacked from. It is kept for hosts that join later.
                               Default: pack the release again
   INSTALL_SHOAL_READY_SECONDS How long to wait for the agent to become healthy. Default: 90

@@ -82,6 +82,7 @@ copy_release() {
 build() (
   mkdir "$work/.tmp"
   export TMPDIR="$work/.tmp" XDG_CACHE_HOME="$work/.tmp" npm_config_cache="$work/.tmp/npm" npm_config_update_notifier=false
+  export NODE_USE_SYSTEM_CA=1
   PATH=$work/.tools/bin:$PATH
   for path in agent protocol console bin scripts install.sh package.json package-lock.json .npmrc tsconfig.json LICENSE README.md; do
     [ ! -e "$SOURCE/$path" ] || cp -R "$SOURCE/$path" "$work/"
@@ -96,11 +97,13 @@ build() (
     say '  downloading Node.js and the dependencies (about a minute)'
     quietly "$work/scripts/install.d/npm-ci" "$work" "$work/.tools"
   fi
-  node=$work/node_modules/.bin/node
-  [ -x "$node" ] || die 'npm ci did not install Node.js for this platform'
   say '  compiling and packing'
   cd "$work" || exit 1
-  quietly scripts/package --out "$work/.release" --target "$PLATFORM"
+  set -- --out "$work/.release" --target "$PLATFORM"
+  # The ingress image is made of packages from Debian 12's mirror, so an offline build leaves it out too.
+  grep -qsx VERSION_CODENAME=bookworm /etc/os-release || set -- "$@" --no-ingress-image
+  [ -z "${INSTALL_SHOAL_NODE_MODULES:-}" ] || set -- "$@" --fast
+  quietly scripts/package "$@"
   mkdir "$staged"
   mv .release/shoal-[0-9]*-"$PLATFORM".tar.gz "$staged/release.tar.gz"
   quietly tar -xzf "$staged/release.tar.gz" -C "$staged" --strip-components 1 --no-same-owner
