@@ -38,6 +38,7 @@ import { type AgentConfig, multiaddrOf } from './config.ts';
 import { readConsoleFiles } from './console-files.ts';
 import { dataFiles, readMeshFile, readMeshKey } from './data-dir.ts';
 import { maintainPeers } from './known-peers.ts';
+import { notifySystemd } from './notify-systemd.ts';
 import { openStore } from './open-store.ts';
 import { refuseDuplicate } from './refuse-duplicate.ts';
 import { ensureRootToken } from './root-token.ts';
@@ -128,6 +129,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     if (config.https !== undefined)
       started.use(await listenHttps(api.server, config.https, tls, log).catch(httpsFailed));
     started.defer(await startWatchdog());
+    started.defer(notifySystemd(process.env, log));
     log.info({ hostId: identity.hostId, meshId, api: config.api, addresses: transport.addresses() }, 'agent started');
     return {
       hostId: identity.hostId,

@@ -17,7 +17,9 @@ service_restart() { # NAME [ARGUMENT...]
     [ "$(systemctl show --value -p NeedDaemonReload "$1.service")" != yes ] || systemctl daemon-reload
     # A version that kept crashing may have reached the unit's start limit.
     systemctl reset-failed "$1.service" 2>/dev/null || :
-    systemctl restart "$1.service" || die "$1 did not start" "check journalctl -u $1, then run the same command again"
+    # systemd waits for the agent without a limit. The timeout only ends this command, and the agent keeps starting.
+    timeout --foreground "$((READY_SECONDS + 30))" systemctl restart "$1.service" ||
+      die "$1 did not start" "check journalctl -u $1, then run the same command again"
     return
   fi
   service=$1
