@@ -181,6 +181,7 @@ install_all() {
   check_ports
   if has ip; then choose_address; else ADVERTISE=$(setting SHOAL_ADVERTISE '(to be chosen)'); fi
   install_version
+  check_ingress
   activate
   start_engine
   check_engine

@@ -9,6 +9,9 @@ readonly STARTED="$PREFIX/started"
 
 has_network() { [ "$(setting SHOAL_NETWORK on)" != off ]; }
 
+# Runs before the host joins or switches versions, because not every build has the ingress image.
+check_ingress() { [ "$DRY_RUN" = yes ] || ! has_network || "$TARGET/bin/shoal-ingress" check; }
+
 install_network() {
   if ! has_network; then
     remove_network_services
