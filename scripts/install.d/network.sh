@@ -25,6 +25,8 @@ install_network() {
     service_install "$each"
     skips_start || start_network_service "$each"
   done
+  # A host that runs its distribution's nginx does not need the image. Joining hosts get it from release.tar.gz.
+  case $DRY_RUN:$(readlink /run/shoal-ingress/modules) in no:/usr/*) rm -rf "$TARGET/ingress" ;; esac
 }
 
 remove_network_services() {
