@@ -40,7 +40,13 @@ async function measureJoin(first: Machine, machine: Machine, hosts: number) {
 
 using release = mkdtempDisposableSync(join(tmpdir(), 'shoal-bench-'));
 const platform = `linux-${process.arch}`;
-execFileSync('scripts/package', ['--out', release.path, '--target', platform, ...(isQuick ? ['--fast'] : [])]);
+execFileSync(join(import.meta.dirname, '../package'), [
+  '--out',
+  release.path,
+  '--target',
+  platform,
+  ...(isQuick ? ['--fast'] : []),
+]);
 const [archive] = globSync(join(release.path, `shoal-[0-9]*-${platform}.tar.gz`));
 if (archive === undefined) throw new Error('scripts/package built no archive of the agent');
 

@@ -100,6 +100,8 @@ print_sign_in() {
   if fingerprint=$(local_shoal ca fingerprint); then
     say "  CA           $fingerprint   (compare it in your browser, and in shoal login)"
   fi
+  # The output of a join often goes to a log, such as cloud-init's.
+  [ "$JOIN" = no ] || return 0
   users=$(local_shoal user ls --json) || return 0
   # The indentation tells a user's own role from a role in a team.
   ! printf '%s\n' "$users" | grep -q '^    "role": "admin"' || return 0
