@@ -5,6 +5,11 @@ import { operationRecords } from '../catalog/records.ts';
 import { addArchive, controlUpgrade, startUpgrade } from './core/decisions.ts';
 import { latestUpgradeRecord } from './records.ts';
 
+const controlEvents = {
+  pause: 'releases.event-pause',
+  resume: 'releases.event-resume',
+  cancel: 'releases.event-cancel',
+} as const;
 const common = { resource: meshResource, stewardKey: () => latestUpgradeRecord.key(), references: () => [] };
 
 export const releaseCommands = [
@@ -29,6 +34,6 @@ export const releaseCommands = [
     stewardKey: ({ operationId }) => operationRecords.key(operationId),
     references: ({ operationId }) => [operationRecords.key(operationId), latestUpgradeRecord.key()],
     decide: controlUpgrade,
-    event: ({ action }) => ({ kind: `mesh-upgrade.${action}`, message: msg(`releases.event-${action}`) }),
+    event: ({ action }) => ({ kind: `mesh-upgrade.${action}`, message: msg(controlEvents[action]) }),
   }),
 ];
