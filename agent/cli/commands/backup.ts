@@ -78,7 +78,7 @@ async function saveBackup(
     throw usageError(`the passphrase must have at least ${PASSPHRASE_LENGTH_MIN} characters`);
   if (flags.passphraseFile === undefined && passphrase !== (await readPassphrase(session, flags, 'Repeat it: ')))
     throw usageError('the passphrases do not match');
-  const query = { images: `${flags.images ?? false}`, snapshots: `${flags.snapshots ?? false}` } as const;
+  const query = { images: flags.images, snapshots: flags.snapshots };
   const response = await (await session.api()).download('exportBackup', { query });
   let summary: BackupSummary = { records: 0, blobs: 0, missingBlobs: 0 };
   try {
