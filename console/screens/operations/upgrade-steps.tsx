@@ -21,7 +21,7 @@ const tones = {
 /** Shows the progress of each host in a mesh upgrade, and lets an admin pause or resume it. */
 export function UpgradeSteps({ operation: { id, state, steps, paused } }: { readonly operation: MeshUpgrade }) {
   const columns: readonly Column<UpgradeStep>[] = [
-    { label: t('column.host'), cell: ({ hostId, hostName }) => <a href={linkTo(['hosts', hostId])}>{hostName}</a> },
+    { label: t('host.one'), cell: ({ hostId, hostName }) => <a href={linkTo(['hosts', hostId])}>{hostName}</a> },
     { label: t('column.state'), cell: ({ step }) => <Status tone={tones[step]}>{text(step)}</Status> },
   ];
   const action = paused === undefined ? 'pause' : 'resume';
