@@ -1,0 +1,154 @@
+import { execFile } from 'node:child_process';
+import { cp, mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import type { Container } from '../../../protocol/schemas/host.ts';
+import { RealCluster, runInCluster, TEST_IMAGES } from '../../framework/real-cluster.ts';
+import { waitFor } from '../../framework/wait.ts';
+
+// Follows the README on two Debian machines with systemd as pid 1. It is the only test that runs Shoal in the units' sandbox.
+
+const PACKAGE = join(import.meta.dirname, '../../../scripts/package');
+const [OLD, NEW] = ['1.0.0', '1.0.1'];
+const HOSTS = ['h1', 'h2'];
+const UNITS = 'shoal shoal-wireguard shoal-network shoal-ingress';
+const WEB = 'http://shop.localhost/cgi-bin/version';
+const WAIT_MS = 90_000;
+
+let cluster: RealCluster;
+
+/** Types a line into a root shell, and returns its output. The line must succeed. */
+async function on(host: string, line: string): Promise<string> {
+  const { exitCode, out, err } = await runInCluster(cluster, host, ['sh', '-e'], `${line}\n`);
+  if (exitCode !== 0) throw new Error(`${host}: ${line} exited with ${exitCode}\n${out}${err}`);
+  return out.trim();
+}
+
+const onBoth = (line: string) => Promise.all(HOSTS.map((host) => on(host, line)));
+const eventually = (host: string, line: string) =>
+  expect.poll(() => on(host, line), { timeout: WAIT_MS, interval: 500 });
+
+/** Waits until the ingress of each host reaches both replicas, one of which is behind WireGuard. */
+async function waitForRoutes(): Promise<void> {
+  for (const host of HOSTS) await eventually(host, `curl -sf -m 3 '${WEB}?[1-20]' | sort -u | wc -l`).toBe('2');
+}
+
+/** Waits until the app with the volume runs on a host, and returns its container's name. */
+async function notesOn(host: string): Promise<string> {
+  const isIt = ({ app, ready, hostName }: Container) => app === 'notes' && ready && hostName === host;
+  const find = async (): Promise<Container | undefined> => JSON.parse(await on('h1', 'shoal ps --json')).find(isIt);
+  return (await waitFor(`shop/notes on ${host}`, find, WAIT_MS)).name;
+}
+
+async function buildReleases(folder: string): Promise<void> {
+  for (const version of [OLD, NEW]) {
+    const flags = ['--fast', '--target', 'linux-x64', '--version', version, '--out', join(folder, version)];
+    await promisify(execFile)(PACKAGE, flags);
+  }
+}
+
+async function boot(): Promise<void> {
+  cluster = await RealCluster.up({ purpose: 'sd', hosts: 2, systemd: true });
+}
+
+beforeAll(async () => {
+  await using releases = await mkdtempDisposable(join(tmpdir(), 'shoal-releases-'));
+  // Both must end before a failure is reported, or the cluster would be left running.
+  const steps = [boot(), buildReleases(releases.path)];
+  await Promise.allSettled(steps);
+  await Promise.all(steps);
+  const shared = join(cluster.diskOf(cluster.host(1)), '../shared');
+  await cp(releases.path, shared, { recursive: true });
+  // The test registry stands in for Docker Hub.
+  await cluster.script('registry');
+  const image = [`docker-archive:${TEST_IMAGES}:shoal-test:1`, 'docker://127.0.0.1:5000/library/web:1'];
+  await cluster.script('exec', 'registry', '--', 'skopeo', 'copy', '--dest-tls-verify=false', ...image);
+}, 600_000);
+afterAll(() => cluster?.down());
+
+beforeEach(({ onTestFailed }) =>
+  onTestFailed(async () => console.error(...(await onBoth("journalctl -n 25 -u 'shoal*'").catch(() => [])))),
+);
+
+it('installs from a release, and adds a host with the printed command', async () => {
+  const archive = `/mnt/${OLD}/shoal-${OLD}-linux-x64.tar.gz`;
+  // The variable only saves the time to pack the release again.
+  const output = await on('h1', `tar -xf ${archive}; cd shoal*; INSTALL_SHOAL_ARCHIVE=${archive} ./install.sh`);
+  expect(output).toContain(`https://${cluster.host(1).ip}:7443`);
+  await on('h2', await on('h1', 'shoal host add'));
+  await eventually('h2', 'shoal host ls').toMatch(/h1.*alive.*\n.*h2.*alive/);
+  for (const states of await onBoth(`systemctl is-active ${UNITS} | uniq`)) expect(states).toBe('active');
+}, 300_000);
+
+it('deploys an app that the ingress of each host serves', async () => {
+  await on('h1', 'shoal upstream set docker.io --url http://registry.test:5000');
+  await on('h1', 'shoal deploy shop/web --image web:1 --mode global --route shop.localhost:80');
+  await waitForRoutes();
+});
+
+it('gives a container its secret, its config file, DNS and a shell', async () => {
+  await on(
+    'h1',
+    'echo hunter2 | shoal secret set shop/key; echo blue >color; shoal volume create shop/notes --host h1',
+  );
+  const mounts = '--secret key,uid=1000,mode=0400 --config-file color:/etc/color -v notes:/data';
+  await on('h1', `shoal deploy shop/notes --image web:1 ${mounts}`);
+  await eventually('h2', 'shoal exec -t -u 1000 shop/notes -- cat /run/secrets/key /etc/color').toMatch(
+    /hunter2\s*blue/,
+  );
+  await eventually('h1', 'shoal exec shop/notes -- timeout 3 wget -qO- web').toBe('shoal test image');
+});
+
+it("moves a volume and restores its snapshot, with the files' owners and modes", async () => {
+  const inNotes = async (host: string, line: string) => on(host, `docker exec ${await notesOn(host)} sh -ec '${line}'`);
+  const read = 'cat /data/note; stat -c %u:%a /data/note';
+  await inNotes('h1', 'cd /data; echo kept >note; chown 1000 note; chmod 4700 note');
+  await on('h1', 'shoal volume snapshot shop/notes; shoal volume move shop/notes --to h2');
+  expect(await inNotes('h2', `${read}; rm /data/note`)).toBe('kept\n1000:4700');
+  await on('h1', 'shoal volume restore shop/notes --yes');
+  expect(await waitFor('the restored file', () => inNotes('h2', read), WAIT_MS)).toBe('kept\n1000:4700');
+});
+
+it('keeps sending messages to the systemd watchdog', async () => {
+  const lastFed = 'systemctl show --value -p WatchdogTimestampMonotonic shoal';
+  await eventually('h1', lastFed).not.toBe(await on('h1', lastFed));
+});
+
+it('upgrades the mesh without restarting a container or failing a request', async () => {
+  await waitForRoutes();
+  const containers = () =>
+    onBoth("docker inspect -f '{{.Name}} {{.State.StartedAt}}' $(docker ps -qf label=shoal.container) | sort");
+  const before = await containers();
+  // curl exits at its first failed request.
+  await onBoth("systemd-run -u load curl -sSf --fail-early -m 20 --rate 10/s -o /dev/null 'shop.localhost/?[1-99999]'");
+  await on('h1', `shoal mesh upgrade /mnt/${NEW}`);
+  await onBoth('systemctl status load; systemctl stop load');
+  expect(await containers()).toEqual(before);
+  for (const version of await onBoth('shoal --version')) expect(version).toContain(NEW);
+  for (const host of HOSTS)
+    await eventually(host, 'systemctl show --value -p ActiveState shoal-upgrade').toBe('inactive');
+}, 300_000);
+
+it('brings back apps, secrets and volumes after a reboot', async () => {
+  // The shutdown may end the command before it returns.
+  await runInCluster(cluster, 'h2', ['systemctl', 'reboot']);
+  await expect.poll(() => cluster.script('status'), { timeout: 120_000, interval: 500 }).toMatch(/^h2 +\S+ +off/m);
+  await cluster.script('on', 'h2');
+  // The boot has waited for the agent to report readiness.
+  await on('h2', 'curl -sSf http://127.0.0.1:7420/livez');
+  await eventually('h2', 'shoal exec shop/notes -- cat /run/secrets/key /data/note').toMatch(/hunter2\s*kept/);
+  await waitForRoutes();
+  expect(await onBoth(`systemctl show --value -p NRestarts ${UNITS} | sort -u`)).toEqual(['0', '0']);
+});
+
+it('leaves no unit, file, container or interface after an uninstall', async () => {
+  await onBoth('sh /opt/shoal/current/install.sh uninstall --purge --yes');
+  const remains = `systemctl list-units --no-legend 'shoal*'
+    find /etc /opt /run /usr/local/bin /var/lib -maxdepth 1 -name 'shoal*' ! -name '*.lock'
+    find /etc/systemd -name 'shoal*'
+    docker ps -aqf label=shoal.container
+    ip -brief link | sed -n /shoal/p`;
+  expect(await onBoth(remains)).toEqual(['', '']);
+});
