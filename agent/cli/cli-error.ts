@@ -78,7 +78,7 @@ export function exitCodeOf(code: string, status = 0): number {
 
 const NEXT_STEPS: Partial<Record<ErrorCode, string>> = {
   'invalid-request': 'correct the value and try again; see --help for usage',
-  unauthenticated: 'provide a valid token with --token-file FILE, SHOAL_TOKEN_FILE or shoal context add',
+  unauthenticated: 'sign in with shoal login URL, or provide a valid token with --token-file FILE or SHOAL_TOKEN_FILE',
   forbidden: 'use a token with the required permission: --token-file FILE',
   'in-progress': 'shoal op ls   (wait for the running operation, or cancel it)',
   'precondition-failed': 'check the current state and try again',
