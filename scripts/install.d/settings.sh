@@ -97,7 +97,7 @@ client_ports() {
   for listen in "$(setting SHOAL_REGISTRY_TLS_LISTEN :5443)" "$(setting SHOAL_HTTPS_LISTEN :7443)"; do
     [ "$listen" = off ] || ports=${ports:+$ports, }${listen##*:}
   done
-  printf '%s' "${ports:+, and TCP $ports from clients}"
+  printf '%s' "${ports:+, and TCP $ports from clients and joining hosts}"
 }
 
 host_name() { setting SHOAL_NAME "$(uname -n)" | sed 's/\..*//' | tr 'A-Z_' 'a-z-'; }
