@@ -63,9 +63,16 @@ place_version() {
   mv "$staged" "$TARGET"
 }
 
+# Every user and every joining host can read the copy, so it must not include a backup, passphrase or token next to install.sh.
+readonly RELEASE_FILES='LICENSE THIRD-PARTY-NOTICES agent bin console dist ingress install.sh node node_modules package.json
+  release.json release.tar.gz sbom.cdx.json scripts'
+
 # Unlike mv, cp gives the files root as their owner and the SELinux label of /opt.
 copy_release() {
-  quietly cp -R "$SOURCE" "$staged"
+  quietly mkdir "$staged"
+  for path in $RELEASE_FILES; do
+    [ ! -e "$SOURCE/$path" ] || quietly cp -R "$SOURCE/$path" "$staged/"
+  done
   if [ -n "${INSTALL_SHOAL_ARCHIVE:-}" ]; then
     quietly cp "$INSTALL_SHOAL_ARCHIVE" "$staged/release.tar.gz"
   elif [ ! -e "$staged/release.tar.gz" ]; then

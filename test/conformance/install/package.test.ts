@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm, symlink } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -40,6 +40,14 @@ it('builds an agent that runs without the checkout', async () => {
   });
   const flags = ['--data-dir', join(out, 'data'), '--name', 'h1', '--advertise', '127.0.0.1'];
   expect(await run(`${AGENT}/bin/shoal`, 'agent', 'init', ...flags)).toContain('created mesh');
+});
+
+it("installs every file of a release, but none of the user's files next to them", async () => {
+  const files = await readdir(join(out, AGENT));
+  await writeFile(join(out, AGENT, 'passphrase'), 'secret');
+  const step = 'quietly() { "$@"; }; . "$SOURCE/scripts/install.d/version.sh"; copy_release';
+  await run('env', `SOURCE=${AGENT}`, 'staged=installed', `INSTALL_SHOAL_ARCHIVE=${AGENT}.tar.gz`, 'sh', '-ec', step);
+  expect((await readdir(join(out, 'installed'))).sort()).toEqual([...files, 'release.tar.gz'].sort());
 });
 
 it('builds an npm package with only the CLI', async () => {
