@@ -81,11 +81,13 @@ async function saveBackup(
   const query = { images: flags.images, snapshots: flags.snapshots };
   const response = await (await session.api()).download('exportBackup', { query });
   let summary: BackupSummary = { records: 0, blobs: 0, missingBlobs: 0 };
+  // An earlier backup in this file may have the only copy of what is missing now.
+  const finalPath = () => (summary.missingBlobs > 0 ? `${file}.incomplete` : file);
   try {
     const encrypted = await encryptBackup(ReadableStream.from(response), passphrase, (last) => {
       summary = last;
     });
-    await saveFile(encrypted, file);
+    await saveFile(encrypted, file, finalPath);
   } catch (cause) {
     response.destroy();
     if (session.signal.aborted) throw cause;
@@ -95,7 +97,7 @@ async function saveBackup(
   if (missingBlobs > 0)
     throw new CliError(
       exitCodes.failed,
-      `${file} was saved, but ${missingBlobs} layers or snapshots were unavailable`,
+      `${missingBlobs} layers or snapshots were unavailable, so the backup was saved as ${finalPath()}`,
       {
         next: "check 'shoal host ls' and the agent's log, then back up again",
       },

@@ -201,12 +201,16 @@ async function exportSnapshot(
 }
 
 /** Writes under a temporary name, so that a failed export never replaces an earlier backup. */
-export async function saveFile(content: AsyncIterable<Uint8Array>, path: string): Promise<void> {
+export async function saveFile(
+  content: AsyncIterable<Uint8Array>,
+  path: string,
+  finalPath = () => path,
+): Promise<void> {
   if ((await lstat(path).catch(() => undefined))?.isFile() === false) throw new Error('not a regular file');
   const partial = `${path}.${process.pid}.partial`;
   try {
     await writeFile(partial, content, { flag: 'wx', mode: 0o600, flush: true });
-    await rename(partial, path);
+    await rename(partial, finalPath());
   } finally {
     await rm(partial, { force: true });
   }

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Encrypter } from 'age-encryption';
@@ -13,6 +13,8 @@ import { FakeIdentity } from '../../../agent/mesh/identity-fake.ts';
 import { LevelStore } from '../../../agent/mesh/level/level-store.ts';
 import { storedRecords } from '../../../agent/mesh/mesh-disk.ts';
 import { encryptBackup } from '../../../protocol/backup-file.ts';
+import { FakeApi } from '../cli/api-fake.ts';
+import { shoal } from '../cli/io-fake.ts';
 
 const PASSPHRASE = 'correct horse battery';
 const { hostId } = new FakeIdentity('old');
@@ -52,6 +54,7 @@ async function hostWith(file: Uint8Array) {
   const [path, dataDir] = [join(directory, 'mesh.age'), join(directory, 'data')];
   await writeFile(path, file);
   return {
+    path,
     dataDir,
     restore: () => restoreAgent(readConfig({ SHOAL_NETWORK: 'off' }, { dataDir, name: 'new' }), path, PASSPHRASE),
   };
@@ -83,4 +86,16 @@ it.each([
 it('does not save a download that ended early', { timeout: 60_000 }, async () => {
   const file = await encryptBackup(ReadableStream.from([archive().subarray(0, -300)]), PASSPHRASE);
   await expect(Array.fromAsync(file)).rejects.toThrow('ended the download early');
+});
+
+it('does not replace an earlier backup with one that lacks a snapshot', { timeout: 60_000 }, async () => {
+  const { path } = await hostWith(Buffer.from('earlier'));
+  const api = await FakeApi.start();
+  onTestFinished(() => api.stop());
+  api.on('GET /v1/backup', (reply) => reply.end(encodeEntry({ type: 'end', records: 0, blobs: 0, missingBlobs: 1 })));
+  await writeFile(`${path}.key`, PASSPHRASE);
+  const result = await shoal(api.url, ['backup', path, '--snapshots', '--passphrase-file', `${path}.key`]);
+  expect(result).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('mesh.age.incomplete') });
+  expect(await readFile(path, 'utf8')).toBe('earlier');
+  expect(existsSync(`${path}.incomplete`)).toBe(true);
 });
