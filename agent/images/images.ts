@@ -271,10 +271,12 @@ export class Images implements HostImages {
   }
 
   /** Called when a member is alive. If its agent restarted, it has lost its tracker state, so this host announces its blobs again. */
-  alive(hostId: HostId, incarnation: number): void {
+  alive(hostId: HostId, incarnation: number, wasSuspect: boolean): void {
     const before = this.#incarnations.get(hostId);
     this.#incarnations.set(hostId, incarnation);
     if (before !== undefined && isNewRun(before, incarnation)) this.#localIndex.trackerRestarted(hostId);
+    // A suspect that was never seen, such as a host that is still being installed, has counted as down until now.
+    if (before === undefined && wasSuspect) this.membersChanged();
   }
 
   /** Called when other members declared this host dead. They have forgotten its blobs, so it announces them again. */

@@ -128,7 +128,7 @@ function subscribe(images: Images, { catalog, hostChanges, meshEvents, view }: I
   });
   hostChanges.liveness.on((hostId, status, previous) => {
     if (status === 'dead' || status === 'left') images.lost(hostId);
-    if (status === 'alive') images.alive(hostId, view.host(hostId)?.incarnation ?? 0);
+    if (status === 'alive') images.alive(hostId, view.host(hostId)?.incarnation ?? 0, previous === 'suspect');
     if (isUp(status) !== isUp(previous)) images.membersChanged();
   });
   meshEvents.misjudged.on((status) => {

@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { pause } from '../../../agent/lib/pause.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { MiB, onMesh } from '../framework/agent-scenario.ts';
-import { pulling, putUpstream, sha256, testImage } from './image-scenario.ts';
+import { pulling, push, putUpstream, sha256, testImage } from './image-scenario.ts';
 
 /** Tests how a host prefetches and finishes layers while Docker reads them. */
 
@@ -77,3 +77,21 @@ it.each([
     });
   },
 );
+
+it('a member that was suspected before it was first seen can pull a pushed image at once', async () => {
+  await onMesh({ hosts: 2 }, async (mesh) => {
+    mesh.kill(2);
+    await mesh.advance(30_000);
+    await push(mesh, 1, testImage('web', ...new Array<number>(8).fill(100)), 'shop/web', '1');
+    // After a restart, h1 knows h2 only from the catalog, like a host that has joined but is still being installed.
+    mesh.kill(1);
+    await mesh.restart(1);
+    await mesh.advance(2_000);
+    await mesh.restart(2);
+    await mesh.advance(1_000);
+    const startedMs = mesh.clock.monotonicMs();
+    await mesh.settle(pulling(mesh.host(2), 'shop/web', '1'));
+    // A slower pull has waited for h1's periodic announcement.
+    expect(mesh.clock.monotonicMs() - startedMs).toBeLessThan(1_500);
+  });
+});
