@@ -27,7 +27,7 @@ export default defineConfig({
       level('unit', { ...TIMEOUTS, ...SHARED_WORKERS }),
       level('property', { ...TIMEOUTS, ...SHARED_WORKERS }),
       // The timeout is long because scripts/test runs simulations in the background at the lowest priority.
-      level('sim', { testTimeout: 600_000, ...SHARED_WORKERS }),
+      level('sim', { testTimeout: 1_200_000, ...SHARED_WORKERS }),
       // These tests spend most of their time waiting for other programs, peers and timeouts.
       level('conformance', { ...TIMEOUTS, ...SHARED_WORKERS, maxWorkers: 4, sequence: { groupOrder: 1 } }),
       // A cluster is idle a third of the time. Two at once use most of that time, and more would only slow each other down.
