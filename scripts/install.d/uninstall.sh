@@ -20,7 +20,10 @@ uninstall_all() {
   [ "$DRY_RUN" = yes ] || undo_apt_setup
   [ "$PURGE" = no ] || purge
   # Without systemd, our supervise script restarts Docker. Docker keeps running after this, but is no longer restarted.
-  if { [ -e "$PREFIX" ] || [ -L "$LINK" ]; } && change "remove $PREFIX and $LINK"; then rm -rf "$PREFIX" "$LINK"; fi
+  if { [ -e "$PREFIX" ] || [ -L "$LINK" ]; } && change "remove $PREFIX and $LINK"; then
+    rm -rf "$PREFIX"
+    [ "$(readlink "$LINK" || :)" != "$PREFIX/current/bin/shoal" ] || rm "$LINK"
+  fi
   if [ "$CHANGES" = 0 ]; then
     say 'nothing to remove'
   elif [ "$DRY_RUN" = yes ]; then
