@@ -149,17 +149,17 @@ describe('logs, shells and usage', () => {
     const headers = { authorization: `Bearer ${await cluster.host(server).token()}` };
     const path = `/v1/containers/${container?.id}/logs?follow=true`;
     const readers = Array.from({ length: 5 }, () => request({ socketPath, path, headers }, (r) => r.pause()).end());
-    // During this time the container writes far more than the agents may buffer.
-    let looks = 0;
-    const look = async () => {
-      looks += 1;
-      await rssBytes(server);
-      return looks > 100;
+    // Memory grows by over 100 MiB while the buffers fill, depending on garbage collection. Then it must stay level.
+    const samples: number[] = [];
+    const isLevel = async () => {
+      samples.push((await rssBytes(server)) + (await rssBytes(owner)));
+      const recent = samples.slice(-40);
+      return samples.length > 100 && Math.max(...recent) - (recent[0] ?? 0) < 16 * MiB;
     };
-    await waitFor('a while', look, 120_000);
+    await waitFor('memory to stop growing', isLevel, 120_000);
     const after = [await rssBytes(server), await rssBytes(owner)];
     for (const reader of readers) reader.destroy();
-    for (const [at, bytes] of after.entries()) expect(bytes - (before[at] ?? 0)).toBeLessThan(128 * MiB);
+    for (const [at, bytes] of after.entries()) expect(bytes - (before[at] ?? 0)).toBeLessThan(256 * MiB);
     // Docker keeps no more of the log on disk than its configured limit.
     const { LogPath } = await cluster.host(owner).docker.getContainer(String(container?.name)).inspect();
     const kept = [LogPath, `${LogPath}.1`].reduce((sum, path) => sum + (existsSync(path) ? statSync(path).size : 0), 0);
