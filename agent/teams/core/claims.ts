@@ -103,7 +103,7 @@ export function claimName(
   return accept(write, ...releaseWrites(view, unused, context.nowMs, team));
 }
 
-/** Returns the write that gives a name back to whoever had it first, if both sides of a partition took it. */
+/** Returns the write that gives a name back to its first owner, if both sides of a partition took it. */
 export function settleClaim(view: CatalogView, { kind, name, team, claimedAt }: Ownership): Write[] {
   if (claimedAt === undefined) return [];
   const key = ownerRecords.key(kind, name);
