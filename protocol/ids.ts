@@ -39,6 +39,7 @@ export const idPrefix = {
   app: 'ap_',
   run: 'rn_',
   snapshot: 'sn_',
+  build: 'bd_',
 } as const;
 
 /** Creates a prefixed id that sorts by time. */

@@ -1,0 +1,34 @@
+import { Build } from '../../protocol/schemas/build.ts';
+import { BuildDefinition } from '../../protocol/schemas/build-definition.ts';
+import { defineRecordKind } from '../catalog/core/record-kind.ts';
+
+/** Identifies a queue of builds: those of a definition, or a group's uploads. */
+export interface QueueId {
+  readonly group: string;
+  readonly definition?: string | undefined;
+}
+
+/** Takes the place of the definition in the keys of uploads. It is not a valid name. */
+const UPLOADS = '_';
+
+export const definitionRecords = defineRecordKind({
+  name: 'builddefs',
+  schema: BuildDefinition,
+  path: (group: string, name: string) => `${group}/${name}`,
+  idOf: ({ group, name }) => [group, name] as const,
+  topics: ['builds'],
+});
+
+export const buildRecords = defineRecordKind({
+  name: 'builds',
+  schema: Build,
+  path: ({ group, definition = UPLOADS, id }: QueueId & { readonly id: string }) => `${group}/${definition}/${id}`,
+  idOf: (build) => [build] as const,
+  topics: ['builds'],
+});
+
+/** Returns the prefix of a queue's builds. */
+export const queuePrefix = ({ group, definition = UPLOADS }: QueueId) => buildRecords.prefix(group, definition);
+
+/** Returns the key whose steward writes a queue's builds. */
+export const queueKey = ({ group, definition = UPLOADS }: QueueId) => definitionRecords.key(group, definition);

@@ -1,0 +1,122 @@
+import Type from 'typebox';
+import { BuildLimits, BuildRecipe, buildSettingFields, gitRefName, gitRemoteFields } from './build-definition.ts';
+import { AppName, Bytes, ContainerIdSchema, HostIdSchema, id, Name, OperationIdSchema, Timestamp } from './common.ts';
+import { DigestSchema, RepositoryName, ResolvedImageName, TagName } from './image.ts';
+import { codedDetail } from './message.ts';
+import { command, requestBody } from './request.ts';
+
+export const BuildIdSchema = id<string>('^bd_[0-9A-HJKMNP-TV-Z]{26}$', 'Build id.');
+export const GitCommit = Type.String({ pattern: '^([0-9a-f]{40}|[0-9a-f]{64})$' });
+const GitRef = gitRefName('A full name, such as `refs/heads/main` or `refs/tags/v1`.');
+const detailFields = { detail: Type.Optional(Type.String({ maxLength: 4_096 })), codedDetail };
+
+export const BuildState = Type.Union([
+  Type.Literal('queued'),
+  Type.Literal('running'),
+  Type.Literal('succeeded'),
+  Type.Literal('failed'),
+  Type.Literal('cancelled'),
+  Type.Literal('superseded'),
+]);
+export type BuildState = Type.Static<typeof BuildState>;
+
+export const BuildTrigger = Type.Union([
+  Type.Literal('manual'),
+  Type.Literal('rerun'),
+  Type.Literal('webhook'),
+  Type.Literal('poll'),
+  Type.Literal('base-change'),
+]);
+export type BuildTrigger = Type.Static<typeof BuildTrigger>;
+
+const uploadFields = { digest: DigestSchema, sizeBytes: Bytes };
+
+export const BuildSource = Type.Union([
+  Type.Object({ type: Type.Literal('git'), ...gitRemoteFields, ref: GitRef, commit: GitCommit }),
+  Type.Object({ type: Type.Literal('upload'), ...uploadFields }),
+]);
+export type BuildSource = Type.Static<typeof BuildSource>;
+
+/** The image that a build has pushed. */
+export const BuildResult = Type.Object({
+  tag: TagName,
+  digest: DigestSchema,
+  commit: Type.Optional(GitCommit),
+  subject: Type.Optional(Type.String({ maxLength: 256, description: 'The first line of the commit message.' })),
+  committedAt: Type.Optional(Timestamp),
+  baseImages: Type.Array(Type.Object({ image: Type.String({ maxLength: 512 }), resolvedImage: ResolvedImageName }), {
+    maxItems: 64,
+    description: 'The images that the recipe names, and the digests that were used.',
+  }),
+});
+export type BuildResult = Type.Static<typeof BuildResult>;
+
+/** The rollout of a build's image. It is `pending` from the moment that the build succeeds. */
+export const BuildDeploy = Type.Object({
+  app: AppName,
+  state: Type.Union([
+    Type.Literal('pending'),
+    Type.Literal('deploying'),
+    Type.Literal('succeeded'),
+    Type.Literal('failed'),
+    Type.Literal('skipped'),
+  ]),
+  operationId: Type.Optional(OperationIdSchema),
+  ...detailFields,
+});
+export type BuildDeploy = Type.Static<typeof BuildDeploy>;
+
+export const Build = Type.Object(
+  {
+    id: BuildIdSchema,
+    group: Name,
+    definition: Type.Optional(Type.String({ ...Name, description: 'Absent for a build of an uploaded directory.' })),
+    revision: Type.Optional(Type.Integer({ minimum: 1, description: 'The revision of the definition.' })),
+    number: Type.Integer({ minimum: 1, description: "Counts the builds of the definition, or the group's uploads." }),
+    trigger: BuildTrigger,
+    source: BuildSource,
+    recipe: BuildRecipe,
+    repository: RepositoryName,
+    tag: Type.Optional(Type.String({ ...TagName, description: 'The tag that was requested for an upload.' })),
+    limits: BuildLimits,
+    cluster: Name,
+    state: BuildState,
+    /** Why the build waits, or why it did not succeed. */
+    ...detailFields,
+    attempts: Type.Array(
+      Type.Object({ claimId: ContainerIdSchema, hostId: HostIdSchema, hostName: Type.String(), startedAt: Timestamp }),
+      { maxItems: 8, description: 'Oldest first. A build starts again if its host fails.' },
+    ),
+    result: Type.Optional(BuildResult),
+    deploy: Type.Optional(BuildDeploy),
+    createdAt: Timestamp,
+    createdBy: Type.String({ maxLength: 128 }),
+    finishedAt: Type.Optional(Timestamp),
+  },
+  { $id: 'Build' },
+);
+export type Build = Type.Static<typeof Build>;
+
+export const StartBuildRequest = requestBody('StartBuildRequest', {
+  ref: Type.Optional(gitRefName("A branch or tag. Default: the definition's branch, or the last ref that matches.")),
+});
+
+/** A part of a build's log. To follow the log, request `next` until `isComplete` is true. */
+export const BuildLog = Type.Object(
+  {
+    text: Type.String(),
+    next: Type.String({ description: 'Pass this as `after` to get what follows.' }),
+    isComplete: Type.Boolean({ description: 'The build has ended, and nothing follows.' }),
+  },
+  { $id: 'BuildLog' },
+);
+export type BuildLog = Type.Static<typeof BuildLog>;
+
+const onBuild = { group: Name, definition: Type.Optional(Name), id: BuildIdSchema };
+
+export const buildCommands = [
+  command('build.start', { group: Name, definition: Name, trigger: BuildTrigger, ref: GitRef, commit: GitCommit }),
+  command('build.upload', { group: Name, ...uploadFields, ...buildSettingFields, tag: Type.Optional(TagName) }),
+  command('build.cancel', onBuild),
+  command('build.rerun', onBuild),
+] as const;
