@@ -8,7 +8,7 @@ export type ClaimableKind = (typeof claimableKinds)[number];
 export const ownedKinds = [...claimableKinds, 'domain'] as const;
 
 /** What a mesh admin can grant to a team in a cluster. */
-export const privileges = ['host-access', 'low-ports', 'macvlan', 'nfs', 'adopt-volumes'] as const;
+export const privileges = ['host-access', 'low-ports', 'macvlan', 'nfs', 'adopt-volumes', 'unconfined-builds'] as const;
 export type Privilege = (typeof privileges)[number];
 
 /** The request header that chooses the team for which new names are claimed. */

@@ -25,6 +25,7 @@ import type { ImagePlatform } from './api.ts';
 import { AuditedGate, type AuditedGateDeps } from './audited-gate.ts';
 import type { Blobs } from './blobs.ts';
 import { neededOnHosts } from './core/image-use.ts';
+import { EnginePushes } from './engine-pushes.ts';
 import { ImageCalls } from './image-calls.ts';
 import { ImageCatalog } from './image-catalog.ts';
 import { ImageOperations } from './image-operations.ts';
@@ -87,6 +88,7 @@ export class Images implements HostImages {
   readonly registry: MeshRegistry;
   readonly platform: ImagePlatform;
   readonly privateBlobs: PrivateBlobs;
+  readonly pushes: EnginePushes;
   readonly #deps: ImagesDeps;
   readonly #gate: RegistryGate;
   readonly #localIndex: LocalBlobIndex;
@@ -167,6 +169,7 @@ export class Images implements HostImages {
       swarm,
       replication,
     });
+    this.pushes = new EnginePushes(this.#gate, this.registry, deps.registryHost);
     this.privateBlobs = new PrivateBlobs({ ...common, replication, swarm });
     this.platform = new ImageViews({ ...common, replication, resolver });
     calls.handle('images.transfers', async () => ({

@@ -76,6 +76,8 @@ export class MeshRegistry implements RegistryBackend {
   readonly #deps: MeshRegistryDeps;
   /** Recently served manifests, by repository and digest. An engine may request their blobs before the record has replicated to this host. */
   readonly #served = new Map<string, ManifestRecord>();
+  /** See `holdManifest`. By tag. */
+  readonly #held = new Map<string, PutManifest | undefined>();
   readonly #pending: PendingBlobs;
 
   constructor(deps: MeshRegistryDeps) {
@@ -140,6 +142,10 @@ export class MeshRegistry implements RegistryBackend {
     }
     const read = readManifest(bytes, mediaType, digest);
     if (!read.ok) throw new ShoalError('invalid-request', read.message, { fieldErrors: read.fieldErrors });
+    if (tag !== undefined && this.#held.has(tag)) {
+      this.#held.set(tag, put);
+      return { digest, subject: undefined };
+    }
     const { blobs, replication } = this.#deps;
     const pushed = await replication.find(read.optionalLayers.map((layer) => layer.digest));
     // Non-distributable layers are always the base layers of an image.
@@ -157,6 +163,17 @@ export class MeshRegistry implements RegistryBackend {
       blobsOf(manifest).map((blob) => blob.digest),
     );
     return { digest, subject: facts.subject };
+  }
+
+  /** Returns the manifest that is pushed under a unique tag while `push` runs. It is validated, but not stored. */
+  async holdManifest(tag: string, push: () => Promise<void>): Promise<PutManifest | undefined> {
+    this.#held.set(tag, undefined);
+    try {
+      await push();
+      return this.#held.get(tag);
+    } finally {
+      this.#held.delete(tag);
+    }
   }
 
   async deleteTag(repository: string, tag: string, caller: Caller): Promise<void> {

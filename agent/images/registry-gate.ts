@@ -41,10 +41,24 @@ export class RegistryGate {
   readonly #engineHash = hashOf(this.engineToken);
   /** By address and user. Docker sends the password several times for each command, so its session is reused. */
   readonly #sessions = new Map<string, { readonly passwordHash: Buffer; readonly token: Promise<string> }>();
+  /** The actors of temporary tokens, by the token's hash. */
+  readonly #temporary = new Map<string, Actor>();
   readonly #deps: RegistryGateDeps;
 
   constructor(deps: RegistryGateDeps) {
     this.#deps = deps;
+  }
+
+  /** Calls `use` with a token of the actor. It is valid only for this host's registry, until the call ends. */
+  async withToken<T>(actor: Actor, use: (token: string) => Promise<T>): Promise<T> {
+    const { token } = newApiToken();
+    const key = hashOf(token).toString('hex');
+    this.#temporary.set(key, actor);
+    try {
+      return await use(token);
+    } finally {
+      this.#temporary.delete(key);
+    }
   }
 
   /** Implements `RegistryBackend.login`. */
@@ -104,7 +118,9 @@ export class RegistryGate {
   }
 
   #actorOf(token: string): Actor | undefined {
-    return timingSafeEqual(hashOf(token), this.#engineHash) ? engine : this.#deps.accounts.actorOf(token);
+    const hash = hashOf(token);
+    if (timingSafeEqual(hash, this.#engineHash)) return engine;
+    return this.#temporary.get(hash.toString('hex')) ?? this.#deps.accounts.actorOf(token);
   }
 }
 

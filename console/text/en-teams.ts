@@ -30,6 +30,7 @@ export const enTeams = {
   owned: 'Resources',
   owner: 'Owner',
   ownerHint: 'Optional. This user becomes an admin of the team.',
+  'privilege.unconfined-builds': 'Unconfined builds',
   'privilege.adopt-volumes': 'Adopting Docker volumes',
   'privilege.host-access': 'Host access (gives control of the whole mesh)',
   'privilege.low-ports': 'Ports below 1024',

@@ -114,6 +114,7 @@ export const images = {
   'images.operation-already-finished': 'Cannot cancel operation {operationId} because it has already finished.',
   'images.operation-ended': 'The operation has ended.',
   'images.operation-without-image': 'The operation does not specify an image.',
+  'images.nothing-pushed': "Docker did not push the image. Check Docker's log, and try again.",
   'images.registry-disabled':
     'Cannot pull the image because the registry is disabled on this host. Set SHOAL_REGISTRY_LISTEN to enable it.',
   'images.cancelled-on-request': 'Cancelled on request.',

@@ -31,6 +31,7 @@ export const zhTeams: Readonly<Record<keyof typeof enTeams, string>> = {
   owned: '资源',
   owner: '所有者',
   ownerHint: '可选。该用户将成为团队管理员。',
+  'privilege.unconfined-builds': '不受限的构建',
   'privilege.adopt-volumes': '接管 Docker 卷',
   'privilege.host-access': '主机访问（可控制整个网格）',
   'privilege.low-ports': '1024 以下的端口',

@@ -91,6 +91,7 @@ export const images: Record<keyof typeof english, string> = {
   'images.operation-already-finished': '无法取消操作 {operationId}，因为它已经结束。',
   'images.operation-ended': '该操作已结束。',
   'images.operation-without-image': '该操作未指定镜像。',
+  'images.nothing-pushed': 'Docker 没有推送镜像。请查看 Docker 的日志后重试。',
   'images.registry-disabled': '无法拉取镜像，因为此主机上的镜像仓库已禁用。请设置 SHOAL_REGISTRY_LISTEN 以启用它。',
   'images.cancelled-on-request': '已按请求取消。',
   'images.hosts-failed': '{total} 台主机中有 {count} 台失败。',

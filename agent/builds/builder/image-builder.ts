@@ -1,0 +1,41 @@
+import type { BuildLimits, BuildRecipe } from '../../../protocol/schemas/build-definition.ts';
+import type { PushTarget } from '../../images/engine-pushes.ts';
+
+/** What a build consists of, apart from its access to the registry. */
+export interface BuildInput {
+  /** Builds share cached steps and cache mounts only within a scope. */
+  readonly cacheScope: string;
+  readonly recipe: BuildRecipe;
+  /** An uncompressed tar of the recipe's context directory. It includes the Dockerfile. */
+  readonly context: AsyncIterable<Uint8Array>;
+  /** The values of the recipe's secrets, by name. */
+  readonly secrets: ReadonlyMap<string, Uint8Array>;
+  /** The caller enforces the timeout, through `signal`. */
+  readonly limits: Omit<BuildLimits, 'timeoutMs'>;
+  /** Whether the build may use the features that need the grant `unconfined-builds`. */
+  readonly isUnconfined: boolean;
+  /** Receives the log in whole lines, with secrets masked. The caller limits its size. */
+  readonly onLog: (text: string) => void;
+  readonly signal: AbortSignal;
+}
+
+export interface BuildRequest extends BuildInput {
+  readonly target: PushTarget;
+  readonly labels: Readonly<Record<string, string>>;
+  /** Docker's name for an image whose inline cache may be used. */
+  readonly cacheFrom: string | undefined;
+  /** Resolves an image with the build's rights, makes it available to Docker, and returns Docker's name for it. */
+  readonly pinImage: (image: string) => Promise<string>;
+  /** Like `pinImage`, but ignores the team's repositories and upstream settings, which could replace the image. */
+  readonly pinFrontend: (image: string) => Promise<string>;
+}
+
+/** Builds images on this host. Use it through `buildImage`. */
+export interface ImageBuilder {
+  /**
+   * Builds an image and pushes it to the target. Several builds can run at once.
+   *
+   * @throws ShoalError that says why the build failed, or the signal's reason
+   */
+  build(request: BuildRequest): Promise<void>;
+}

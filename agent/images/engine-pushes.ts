@@ -1,0 +1,63 @@
+import { randomUUID } from 'node:crypto';
+import type { Digest } from '../../protocol/digest.ts';
+import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import type { Actor } from '../catalog/core/permission.ts';
+import type { RegistryLogin } from '../docker/engine.ts';
+import { annotateManifest } from './core/annotate-manifest.ts';
+import type { MeshRegistry } from './mesh-registry.ts';
+import type { RegistryGate } from './registry-gate.ts';
+
+/** Starts the temporary tag under which Docker pushes an image. */
+export const STAGING_TAG_PREFIX = 'shoal__staging-';
+
+export interface EnginePush {
+  readonly actor: Actor;
+  readonly repository: string;
+  readonly tag: string;
+  readonly annotations: Readonly<Record<string, string>>;
+}
+
+/** Where Docker must push an image, and a login that has the actor's rights until the push has ended. */
+export interface PushTarget {
+  /** The repository, with the address of this host's registry. */
+  readonly name: string;
+  readonly tag: string;
+  readonly login: RegistryLogin;
+}
+
+/** Lets this host's Docker engine push images on behalf of an actor. */
+export class EnginePushes {
+  readonly #gate: RegistryGate;
+  readonly #registry: MeshRegistry;
+  readonly #host: string | undefined;
+
+  constructor(gate: RegistryGate, registry: MeshRegistry, host: string | undefined) {
+    this.#gate = gate;
+    this.#registry = registry;
+    this.#host = host;
+  }
+
+  /**
+   * Stores the image that `send` pushes, and returns its digest. Docker cannot add annotations, so its manifest is held back
+   * and an annotated one is stored instead.
+   *
+   * @throws ShoalError forbidden (before `send` is called), not-ready, or an error of `RegistryBackend.putManifest`
+   */
+  async push(push: EnginePush, send: (target: PushTarget) => Promise<void>): Promise<Digest> {
+    const { actor, repository, tag, annotations } = push;
+    const host = this.#host;
+    if (host === undefined) throw new ShoalError('not-ready', msg('images.registry-disabled'));
+    return this.#gate.withToken(actor, async (token) => {
+      const authorize = () =>
+        this.#registry.authorize({ token, address: '127.0.0.1', isMirrored: false }, 'image.push', repository);
+      await authorize();
+      const login = { host, username: 'engine', password: token };
+      const target = { name: `${host}/${repository}`, tag: STAGING_TAG_PREFIX + randomUUID(), login };
+      const held = await this.#registry.holdManifest(target.tag, () => send(target));
+      if (held === undefined) throw new ShoalError('engine-unavailable', msg('images.nothing-pushed'));
+      const manifest = { repository, tag, digest: undefined, ...annotateManifest(held, annotations) };
+      return (await this.#registry.putManifest(manifest, await authorize())).digest;
+    });
+  }
+}
