@@ -1,9 +1,11 @@
 import type { Digest } from '../../protocol/digest.ts';
 import type {
+  BaseImage,
   BlobLocation,
   HostImageUsage,
   Image,
   ImageDetail,
+  ImageLineage,
   ImageSettings,
   Namespace,
   Repository,
@@ -11,6 +13,7 @@ import type {
   Upstream,
 } from '../../protocol/schemas/image.ts';
 import type { ImageResolution } from '../apps/api.ts';
+import type { Actor } from '../catalog/core/permission.ts';
 import type { HostsApi } from '../hosts/api.ts';
 import type { OperationsPlatform } from '../operations/api.ts';
 
@@ -22,6 +25,10 @@ export interface ImagePlatform extends ImageResolution {
   images(repository: string): readonly Image[];
   /** Looks up an image by tag or digest. */
   image(repository: string, reference: string): ImageDetail | undefined;
+  /** Lists the tags of the base repositories that an actor may pull. */
+  baseImages(actor: Actor): readonly BaseImage[];
+  /** Finds the bases and the derived images of an image, in the repositories that `isVisible` accepts. */
+  lineage(image: Image, isVisible: (repository: string) => boolean): ImageLineage;
   /** Returns the hosts that hold each blob of an image. For an index, this includes the blobs of its child images. */
   locations(repository: string, digest: Digest): Promise<readonly BlobLocation[]>;
   /** Lists the blob downloads in progress on all hosts. Hosts that do not respond are left out. */

@@ -4,10 +4,12 @@ import { namespaceOf, upstreamOf } from '../../protocol/image-reference.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type {
+  BaseImage,
   BlobLocation,
   HostImageUsage,
   Image,
   ImageDetail,
+  ImageLineage,
   ImageSettings,
   ManifestRecord,
   Namespace,
@@ -20,24 +22,29 @@ import { parseCachedName } from '../../protocol/upstream-cache.ts';
 import { ownerRecords } from '../access/records.ts';
 import type { ImageUser, ResolvedImage } from '../apps/api.ts';
 import type { Catalog } from '../catalog/catalog.ts';
+import type { Actor } from '../catalog/core/permission.ts';
 import type { SecretCipher } from '../catalog/secret-cipher.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { compareText } from '../lib/core/order.ts';
 import type { Log } from '../lib/log.ts';
 import type { ImagePlatform } from './api.ts';
+import { mayPull } from './core/image-access.ts';
 import { blobsOf, reachedFrom, uniqueSizeBytes } from './core/sizes.ts';
+import { findLineage } from './find-lineage.ts';
 import type { ImageCalls } from './image-calls.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import { COPIES, type ImagePeers } from './image-peers.ts';
-import type { ImageResolver } from './image-resolver.ts';
+import type { ImageResolver, ImageResolverDeps } from './image-resolver.ts';
 import { imageSettingsRecord, namespaceRecords, repositoryRecords, upstreamRecords } from './records.ts';
 import type { Replication } from './replication/replication.ts';
 
 const TRANSFERS_CALL_MS = 1_500;
 /** How many hosts are queried in parallel, to avoid a burst of calls in a large mesh. */
 const PARALLEL_CALLS = 32;
+/** How many of a base repository's newest tags are offered. */
+const BASE_TAGS_MAX = 20;
 
-export interface ImageViewsDeps {
+export interface ImageViewsDeps extends Pick<ImageResolverDeps, 'records' | 'ownHosts'> {
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly images: ImageCatalog;
   readonly replication: Pick<Replication, 'locate'>;
@@ -110,6 +117,24 @@ export class ImageViews implements ImagePlatform {
       .map(({ digest, pushedAt, pushedBy }) => ({ digest, pushedAt, pushedBy }));
     if (lost.length === 0) return history;
     return [...history, ...lost].sort((a, b) => compareText(b.pushedAt, a.pushedAt)).slice(0, limits.tagHistory);
+  }
+
+  baseImages(actor: Actor): readonly BaseImage[] {
+    const { catalog, images, records, ownHosts } = this.#deps;
+    return catalog.list(repositoryRecords.prefix()).flatMap(({ value: { name, isBase, description } }) => {
+      if (!isBase || !mayPull(actor, name, records)) return [];
+      // Without the registry's address, another team's repository would resolve to Docker Hub.
+      const source =
+        upstreamOf(name) === undefined
+          ? [...ownHosts.slice(0, 1), name].join('/')
+          : (parseCachedName(name)?.source ?? name);
+      const newest = images.tags(name).toSorted(byPushedAt).slice(-BASE_TAGS_MAX);
+      return newest.map(({ tag }) => ({ image: `${source}:${tag}`, ...(description && { description }) }));
+    });
+  }
+
+  lineage(image: Image, isVisible: (repository: string) => boolean): ImageLineage {
+    return findLineage(image, { catalog: this.#deps.images, imagesOf: (name) => this.images(name), isVisible });
   }
 
   async locations(repository: string, digest: Digest): Promise<readonly BlobLocation[]> {
@@ -224,6 +249,7 @@ export class ImageViews implements ImagePlatform {
       name,
       origin: upstreamOf(parseCachedName(name)?.source ?? name)?.host ?? 'mesh',
       ...(settings?.description === undefined ? {} : { description: settings.description }),
+      ...(settings?.isBase && { isBase: true }),
       ...(settings?.retention === undefined ? {} : { retention: settings.retention }),
       tags,
       manifests: manifests.length,

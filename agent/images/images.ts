@@ -171,7 +171,7 @@ export class Images implements HostImages {
     });
     this.pushes = new EnginePushes(this.#gate, this.registry, deps.registryHost);
     this.privateBlobs = new PrivateBlobs({ ...common, replication, swarm });
-    this.platform = new ImageViews({ ...common, replication, resolver });
+    this.platform = new ImageViews({ ...common, replication, resolver, ownHosts });
     calls.handle('images.transfers', async () => ({
       transfers: swarm
         .transfers()

@@ -13,6 +13,7 @@ interface Schemas {
   AuditVerification: Static<typeof import('../schemas/audit.ts').AuditVerification>;
   AutoscalePolicy: Static<typeof import('../schemas/autoscale.ts').AutoscalePolicy>;
   Autoscaler: Static<typeof import('../schemas/autoscale.ts').Autoscaler>;
+  BaseImage: Static<typeof import('../schemas/image.ts').BaseImage>;
   BlobLocation: Static<typeof import('../schemas/image.ts').BlobLocation>;
   CapacityResponse: Static<typeof import('../schemas/capacity.ts').CapacityResponse>;
   Certificate: Static<typeof import('../schemas/certificate.ts').Certificate>;
@@ -47,6 +48,7 @@ interface Schemas {
   HostImageUsage: Static<typeof import('../schemas/image.ts').HostImageUsage>;
   Image: Static<typeof import('../schemas/image.ts').Image>;
   ImageDetail: Static<typeof import('../schemas/image.ts').ImageDetail>;
+  ImageLineage: Static<typeof import('../schemas/image.ts').ImageLineage>;
   ImageSettings: Static<typeof import('../schemas/image.ts').ImageSettings>;
   ImageSettingsChange: Static<typeof import('../schemas/image-requests.ts').ImageSettingsChange>;
   Ingress: Static<typeof import('../schemas/route.ts').Ingress>;
@@ -481,6 +483,10 @@ export interface RouteTypes {
     request: { params: { repository: string | number; reference: string | number }; query?: never; body?: never };
     response: Schemas['ImageDetail'];
   };
+  getImageLineage: {
+    request: { params: { repository: string | number; reference: string | number }; query?: never; body?: never };
+    response: Schemas['ImageLineage'];
+  };
   getImageSettings: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['ImageSettings'];
@@ -632,6 +638,11 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string }; body?: never };
     response: { items: Array<Schemas['Autoscaler']>; nextCursor?: string };
     item: Schemas['Autoscaler'];
+  };
+  listBaseImages: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['BaseImage']>; nextCursor?: string };
+    item: Schemas['BaseImage'];
   };
   listCertificates: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
@@ -1178,6 +1189,7 @@ export const routes = {
   getHost: { method: 'GET', path: '/v1/hosts/{host}' },
   getHostMetrics: { method: 'GET', path: '/v1/hosts/{host}/metrics' },
   getImage: { method: 'GET', path: '/v1/repositories/{repository}/images/{reference}' },
+  getImageLineage: { method: 'GET', path: '/v1/repositories/{repository}/images/{reference}/lineage' },
   getImageSettings: { method: 'GET', path: '/v1/image-settings' },
   getIngress: { method: 'GET', path: '/v1/ingress' },
   getJoinArchive: { method: 'GET', path: '/v1/join/archives/{sha256}' },
@@ -1216,6 +1228,7 @@ export const routes = {
   listApps: { method: 'GET', path: '/v1/apps' },
   listAudit: { method: 'GET', path: '/v1/audit' },
   listAutoscalers: { method: 'GET', path: '/v1/autoscalers' },
+  listBaseImages: { method: 'GET', path: '/v1/base-images' },
   listCertificates: { method: 'GET', path: '/v1/certificates' },
   listClusters: { method: 'GET', path: '/v1/clusters' },
   listContainers: { method: 'GET', path: '/v1/containers' },

@@ -9,6 +9,7 @@ import {
   NamespaceRecord,
   RegistryHost,
   RepositoryName,
+  RepositoryRecord,
   Retention,
   TagName,
   UpstreamRecord,
@@ -20,7 +21,11 @@ import { VersionSpec } from './version.ts';
 
 export const RepositoryChange = requestBody(
   'RepositoryChange',
-  { description: Type.Optional(Description), retention: Type.Optional(orNull(Retention)) },
+  {
+    description: Type.Optional(Description),
+    isBase: RepositoryRecord.properties.isBase,
+    retention: Type.Optional(orNull(Retention)),
+  },
   NULLABLE_UPDATE,
 );
 

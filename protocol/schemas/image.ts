@@ -128,6 +128,7 @@ export const RepositoryRecord = Type.Object(
   {
     name: RepositoryName,
     description: Type.Optional(Description),
+    isBase: Type.Optional(Type.Boolean({ description: 'Its tags are offered as base images for builds.' })),
     retention: Type.Optional(Retention),
     updatedAt: Timestamp,
   },
@@ -204,6 +205,7 @@ export const Repository = Type.Object(
     /** `mesh`, or the upstream registry that the repository mirrors. */
     origin: Type.String(),
     description: Type.Optional(Description),
+    isBase: RepositoryRecord.properties.isBase,
     retention: Type.Optional(Retention),
     tags: Type.Integer({ minimum: 0 }),
     manifests: Type.Integer({ minimum: 0 }),
@@ -247,6 +249,34 @@ export const ImageDetail = Type.Object(
   { $id: 'ImageDetail' },
 );
 export type ImageDetail = Type.Static<typeof ImageDetail>;
+
+/** A tag of a repository that is marked as a base image. */
+export const BaseImage = Type.Object(
+  {
+    image: Type.String({ description: 'The name to use in a build recipe.' }),
+    description: Type.Optional(Description),
+  },
+  { $id: 'BaseImage' },
+);
+export type BaseImage = Type.Static<typeof BaseImage>;
+
+const RelatedImage = Type.Object({
+  ...Image.properties,
+  isBase: Type.Boolean({ description: 'Its repository is marked as a base image.' }),
+  addedLayers: Type.Integer({ minimum: 1, description: 'How many layers the derived image adds to the base.' }),
+});
+export type RelatedImage = Type.Static<typeof RelatedImage>;
+
+/** The images that an image is built on, and those that are built on it. The nearest ones come first. */
+export const ImageLineage = Type.Object(
+  {
+    bases: Type.Array(RelatedImage),
+    derived: Type.Array(RelatedImage),
+    isTruncated: Type.Boolean({ description: 'There were too many candidates, so the lists may be incomplete.' }),
+  },
+  { $id: 'ImageLineage' },
+);
+export type ImageLineage = Type.Static<typeof ImageLineage>;
 
 /** The hosts that store one blob of an image. */
 export const BlobLocation = Type.Object(

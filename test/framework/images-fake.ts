@@ -78,6 +78,10 @@ export class FakeImages implements ImagePlatform {
     return { ...this.#image(manifest), manifest, children: [], history: tag?.history ?? [] };
   }
 
+  baseImages = () => [];
+
+  lineage = () => ({ bases: [], derived: [], isTruncated: false });
+
   async locations(repository: string, digest: Digest): Promise<readonly BlobLocation[]> {
     const manifest = manifestsOf(this.#world, repository).find((record) => record.digest === digest);
     const holders = [{ hostId: hostA, hostName: 'h1', isPinned: true }];

@@ -19,6 +19,7 @@ interface SettingFlags {
   readonly keepLast?: number;
   readonly keepTags?: readonly string[];
   readonly keepAll?: boolean;
+  readonly base?: boolean;
   readonly description?: string;
 }
 
@@ -41,7 +42,9 @@ export function addImageChanges(image: Command, handle: Handle): void {
     ),
     removeImage,
   );
-  const set = image.command('set').description("Set a repository's description and tag retention rules");
+  const set = image
+    .command('set')
+    .description("Set a repository's description, base image mark and tag retention rules");
   handle(
     set
       .argument('<repository>')
@@ -54,6 +57,8 @@ export function addImageChanges(image: Command, handle: Handle): void {
       )
       .addOption(option('--keep-tags <globs>', "Always keep matching tags, such as 'v*,release-*'", parseTagGlobs))
       .option('--keep-all', 'Remove the retention rules and keep all tags')
+      .option('--base', 'Offer its tags as base images for builds')
+      .option('--no-base', 'Remove the base image mark')
       .option('--description <text>', 'Description of the repository')
       .addHelpText('after', '\nNew retention rules replace all existing ones.'),
     setRepository,
@@ -102,15 +107,18 @@ async function removeImage(session: Session, flags: RemoveFlags, args: readonly 
 
 async function setRepository(session: Session, flags: SettingFlags, args: readonly string[]): Promise<void> {
   const name = stripLocalRegistry(parseRepository(positionals(args)[0]));
-  const { keepLast, keepTags, keepAll, description } = flags;
+  const { keepLast, keepTags, keepAll, description, base: isBase } = flags;
   const hasRules = keepLast !== undefined || keepTags !== undefined;
   if (hasRules && keepAll === true) throw usageError('--keep-all cannot be used with --keep-last or --keep-tags');
-  if (!hasRules && keepAll !== true && description === undefined) {
-    throw usageError('specify at least one of --keep-last, --keep-tags, --keep-all and --description');
+  if (!hasRules && keepAll !== true && description === undefined && isBase === undefined) {
+    throw usageError('specify at least one of --keep-last, --keep-tags, --keep-all, --base and --description');
   }
   const retention = hasRules ? { keepLast, keepTags } : keepAll === true ? null : undefined;
   const api = await session.api();
-  const body = await api.call('changeRepository', { params: { repository: name }, body: { retention, description } });
+  const body = await api.call('changeRepository', {
+    params: { repository: name },
+    body: { retention, description, isBase },
+  });
   session.done(`repository ${name} updated`, body);
 }
 

@@ -3,6 +3,7 @@ import type {
   HostImageUsage,
   Image,
   ImageDetail,
+  RelatedImage,
   Repository,
   Transfer,
 } from '../../../protocol/schemas/image.ts';
@@ -33,6 +34,7 @@ export const repositoryColumns = (nowMs: number): readonly Column<Repository>[] 
   { title: 'SIZE', cell: (repository) => formatBytes(repository.sizeBytes), isNumber: true },
   { title: 'AGE', cell: (repository) => formatAge(repository.pushedAt, nowMs), isNumber: true },
   { title: 'ORIGIN', cell: (repository) => repository.origin },
+  { title: 'BASE', cell: (repository) => (repository.isBase ? 'yes' : '') },
   { title: 'RETENTION', cell: rulesOf },
   { title: 'DESCRIPTION', cell: (repository) => repository.description },
 ];
@@ -46,6 +48,17 @@ export const imageColumns = (nowMs: number): readonly Column<Image>[] => [
   { title: 'COMMIT', cell: (image) => shortHex(image.revision) },
   { title: 'PUSHED BY', cell: (image) => image.pushedBy },
   { title: 'PUSHED TO', cell: (image) => image.pushedTo },
+];
+
+/** Names an image by its first tag, or else by its digest. */
+export const imageName = ({ repository, tags, digest }: Image): string =>
+  tags[0] === undefined ? `${repository}@${digest}` : `${repository}:${tags[0]}`;
+
+export const lineageColumns = (nowMs: number): readonly Column<RelatedImage & { readonly relation: string }>[] => [
+  { title: 'IMAGE', cell: imageName },
+  { title: 'RELATION', cell: (image) => image.relation },
+  { title: 'ADDED LAYERS', cell: (image) => image.addedLayers, isNumber: true },
+  { title: 'AGE', cell: (image) => formatAge(image.pushedAt, nowMs), isNumber: true },
 ];
 
 /** Formats an image's fields, the platform images of an index, the layers and the tag's history. */

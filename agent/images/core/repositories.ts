@@ -26,6 +26,7 @@ export function putRepository(
   const repository: RepositoryRecord = {
     name: command.repository,
     ...(description === undefined ? {} : { description }),
+    ...((command.isBase ?? before?.isBase) && { isBase: true }),
     ...(retention === undefined || retention === null ? {} : { retention }),
     updatedAt: timestamp(context),
   };

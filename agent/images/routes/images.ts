@@ -3,13 +3,21 @@ import { DIGEST_LENGTH_MAX, DIGEST_PATTERN, isDigest } from '../../../protocol/d
 import { ShoalError } from '../../../protocol/errors.ts';
 import { TAG_PATTERN } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { BlobLocation, Image, ImageDetail, RepositoryName } from '../../../protocol/schemas/image.ts';
-import { run } from '../../http/command.ts';
+import {
+  BaseImage,
+  BlobLocation,
+  Image,
+  ImageDetail,
+  ImageLineage,
+  RepositoryName,
+} from '../../../protocol/schemas/image.ts';
+import { actorOf, run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
 import type { RouteContext, Routes } from '../../http/route-context.ts';
 import { force, pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import type { ImagesPlatform } from '../api.ts';
+import { repositoryResource } from '../core/image-access.ts';
 import { findRepository } from './repositories.ts';
 
 const inRepository = Type.Object({ repository: RepositoryName });
@@ -77,6 +85,38 @@ export const imageRoutes: Routes<ImagesPlatform> = (app, context) => {
       const order = new Map(located.map((blob, index) => [blob, String(index).padStart(6, '0')]));
       return pageOfItems(located, (blob) => order.get(blob) ?? '', request.query);
     },
+  );
+
+  app.get(
+    `${path}/:reference/lineage`,
+    {
+      config: requires('read', 'namespace'),
+      schema: {
+        operationId: 'getImageLineage',
+        description:
+          "Returns an image's bases and derived images. An image derives from another if it adds layers to all of that image's layers.",
+        tags,
+        params,
+        response: responses({ 200: ref(ImageLineage) }),
+      },
+    },
+    (request) =>
+      platform.images.lineage(find(context, request.params), (name) => request.may('read', repositoryResource(name))),
+  );
+
+  app.get(
+    '/v1/base-images',
+    {
+      config: requires('read', 'namespace'),
+      schema: {
+        operationId: 'listBaseImages',
+        description: 'Lists the newest tags of the base repositories that the caller may pull, including public ones.',
+        tags,
+        querystring: query(pageQuery),
+        response: responses({ 200: pageOf(BaseImage) }),
+      },
+    },
+    (request) => pageOfItems(platform.images.baseImages(actorOf(request)), ({ image }) => image, request.query),
   );
 
   app.delete(

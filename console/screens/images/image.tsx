@@ -10,6 +10,7 @@ import { ResourceView } from '../../ui/resource-view.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ImageActions } from './image-actions.tsx';
+import { LineagePanels } from './lineage-panels.tsx';
 import { Tags } from './tags.tsx';
 
 interface ImageScreenProps {
@@ -72,6 +73,7 @@ export function ImageScreen({ repository, reference }: ImageScreenProps) {
             </Panel>
           )}
         </ResourceView>
+        {image.value !== undefined && <LineagePanels image={image.value} />}
         {image.value !== undefined && image.value.history.length > 0 && (
           <Panel title={t('images.history')} isFlush>
             <Table

@@ -12,6 +12,7 @@ import { ResourceView } from '../../ui/resource-view.tsx';
 import { SearchField } from '../../ui/search-field.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
+import { BaseBadge } from './base-badge.tsx';
 import { TransfersPanel } from './transfers-panel.tsx';
 
 const tabs = ['repositories', 'namespaces', 'registries', 'upkeep'] as const;
@@ -86,7 +87,15 @@ function RepositoryList({ search }: { readonly search: string }) {
 }
 
 const columns = (): readonly Column<Repository>[] => [
-  { label: t('images.repository'), cell: ({ name }) => <a href={linkTo(['images', name])}>{name}</a> },
+  {
+    label: t('images.repository'),
+    cell: ({ name, isBase }) => (
+      <span class="row">
+        <a href={linkTo(['images', name])}>{name}</a>
+        {isBase && <BaseBadge />}
+      </span>
+    ),
+  },
   { label: t('images.origin'), cell: ({ origin }) => (origin === 'mesh' ? t('images.ofMesh') : origin) },
   { label: t('images.tags'), isNumber: true, cell: ({ tags }) => tags },
   { label: t('column.size'), isNumber: true, cell: ({ sizeBytes }) => formatBytes(sizeBytes) },

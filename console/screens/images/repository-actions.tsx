@@ -6,7 +6,9 @@ import { isCount } from '../../format/name.ts';
 import { linkTo } from '../../store/link.ts';
 import { refresh } from '../../store/resource.ts';
 import { goTo } from '../../store/router.ts';
+import { lineageText } from '../../text/lineage-text.ts';
 import { t } from '../../text/text.ts';
+import { CheckField } from '../../ui/check-field.tsx';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { TextField } from '../../ui/text-field.tsx';
@@ -65,7 +67,9 @@ export function describeRetention({ retention }: Repository): string {
     .join(' · ');
 }
 
-function Settings({ repository: { name, description: before, retention } }: { readonly repository: Repository }) {
+function Settings({ repository }: { readonly repository: Repository }) {
+  const { name, description: before, retention, isBase: wasBase = false } = repository;
+  const [isBase, setBase] = useState(wasBase);
   const [description, setDescription] = useState(before ?? '');
   const [last, setLast] = useState(retention?.keepLast === undefined ? '' : String(retention.keepLast));
   const [tags, setTags] = useState((retention?.keepTags ?? []).join(' '));
@@ -82,13 +86,18 @@ function Settings({ repository: { name, description: before, retention } }: { re
           ...(last.trim() === '' ? {} : { keepLast: Number(last) }),
           ...(globs.length === 0 ? {} : { keepTags: globs }),
         };
-        const typed = { description: description.trim(), retention: Object.keys(rules).length === 0 ? null : rules };
-        const body = changesOf({ description: before ?? '', retention: retention ?? null }, typed);
+        const typed = {
+          description: description.trim(),
+          isBase,
+          retention: Object.keys(rules).length === 0 ? null : rules,
+        };
+        const body = changesOf({ description: before ?? '', isBase: wasBase, retention: retention ?? null }, typed);
         await call('changeRepository', { params: { repository: name }, body });
         refresh('getRepository');
       }}
     >
       <TextField label={t('column.description')} value={description} onText={setDescription} />
+      <CheckField label={lineageText('markAsBase')} isChecked={isBase} onCheck={setBase} />
       <TextField
         label={t('repository.keepLast')}
         hint={t('repository.keepLastHint')}

@@ -2,6 +2,7 @@ import type { Image } from '../../../protocol/schemas/image.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import { linkTo } from '../../store/link.ts';
 import { useItem, useList } from '../../store/resource.ts';
+import { lineageText } from '../../text/lineage-text.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
@@ -26,7 +27,12 @@ export function RepositoryScreen({ name }: { readonly name: string }) {
         <ResourceView of={repository}>
           {(found) => (
             <p class="muted">
-              {[formatBytes(found.sizeBytes), describeRetention(found), found.description ?? '']
+              {[
+                found.isBase ? lineageText('base') : '',
+                formatBytes(found.sizeBytes),
+                describeRetention(found),
+                found.description ?? '',
+              ]
                 .filter((part) => part !== '')
                 .join(' · ')}
             </p>

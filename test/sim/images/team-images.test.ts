@@ -27,6 +27,57 @@ const resolved = (mesh: MemoryMesh, group: string, name: string, actor = develop
     (error) => error.code,
   );
 
+describe('base images', () => {
+  it(
+    'are offered to other teams only when their namespace is public, under a name that resolves',
+    withTeams(async (mesh) => {
+      await push(mesh, 1, image, 'red/base', '1');
+      await push(mesh, 1, image, 'red/app', '1');
+      await mesh.run(1, { kind: 'repository.put', repository: 'red/base', isBase: true });
+      await mesh.run(1, { kind: 'repository.put', repository: 'red/base', description: 'Java' });
+      const blue: Actor = { ...developer, teams: [{ team: 'blue', role: 'developer' }] };
+      const offered = () => mesh.host(1).platform.images.baseImages(blue);
+      expect(offered()).toEqual([]);
+      await mesh.run(1, { kind: 'namespace.put', namespace: 'red', isPublic: true });
+      expect(offered()).toEqual([{ image: '127.0.0.1:5000/red/base:1', description: 'Java' }]);
+      expect(await resolved(mesh, 'blue', offered()[0]?.image ?? '', blue)).toBe('red/base');
+      await mesh.run(1, { kind: 'repository.put', repository: 'red/base', isBase: false });
+      expect(offered()).toEqual([]);
+    }),
+  );
+
+  it(
+    'have a lineage that follows their layers, without siblings, copies or hidden repositories',
+    withTeams(async (mesh) => {
+      const layerSizes = {
+        'red/os': [10],
+        'red/libs': [10, 20],
+        'red/jdk': [10, 20, 30],
+        'red/copy': [10, 20, 30],
+        'red/sibling': [10, 21, 30, 40],
+        'red/app': [10, 20, 30, 40],
+        'blue/app': [10, 20, 30, 41],
+      };
+      for (const [name, sizes] of Object.entries(layerSizes)) {
+        const blobs = testImage('shared', ...sizes);
+        const config = descriptorOf(blobs.config, 'application/vnd.oci.image.config.v1+json');
+        const layers = blobs.layers.map((bytes) => descriptorOf(bytes));
+        await push(mesh, 1, namedBy(blobs.mediaType, { config, layers }, blobs), name, '1');
+      }
+      const { images } = mesh.host(1).platform;
+      const jdk = images.image('red/jdk', '1');
+      expect(jdk && images.lineage(jdk, (name) => name.startsWith('red/'))).toMatchObject({
+        bases: [
+          { repository: 'red/libs', addedLayers: 1 },
+          { repository: 'red/os', addedLayers: 2 },
+        ],
+        derived: [{ repository: 'red/app', addedLayers: 1 }],
+        isTruncated: false,
+      });
+    }),
+  );
+});
+
 describe("a team's pushed image", () => {
   it(
     'is out of reach for other teams until its namespace is public, and never hides Docker Hub',
