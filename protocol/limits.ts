@@ -113,6 +113,10 @@ export const limits = {
   scheduledSnapshots: 365,
   /** The archive of one snapshot, before compression. */
   snapshotBytes: 1 * TiB,
+  /** The files and directories of a build context, or of a commit with its submodules. */
+  buildFiles: 100_000,
+  /** An uploaded build context, before compression. */
+  buildUploadBytes: 2 * 1024 ** 3,
   /** How many of an app's newest versions are kept, by default and at most. */
   keptVersions: 50,
   keptVersionsMax: 500,

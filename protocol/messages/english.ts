@@ -4,6 +4,7 @@ import { audit } from './audit.ts';
 import { autoscaling } from './autoscaling.ts';
 import { backups } from './backups.ts';
 import { bootstrap } from './bootstrap.ts';
+import { buildSource } from './build-source.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
 import { common } from './common.ts';
@@ -68,6 +69,7 @@ export const english = {
   ...secrets,
   ...stacks,
   ...volumeFiles,
+  ...buildSource,
   ...snapshots,
   ...volumes,
   ...images,

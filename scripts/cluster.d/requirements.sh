@@ -17,6 +17,7 @@ curl curl
 jq jq
 socat socat
 rsync rsync
+git git
 docker-registry docker-registry
 skopeo skopeo
 nft nftables

@@ -29,6 +29,9 @@ find_missing() {
   need find findutils
   need ip iproute2 iproute
   need setsid util-linux
+  need prlimit util-linux
+  need git git git-core
+  need ssh openssh-client openssh-clients
   [ "$MANAGER" != apt ] || [ -e /etc/ssl/certs/ca-certificates.crt ] || add_missing ca-certificates
   find_missing_engine
   has_network || return 0

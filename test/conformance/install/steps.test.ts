@@ -5,7 +5,9 @@ import { join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
 const CHECKOUT = resolve(import.meta.dirname, '../../..');
-const REAL_PROGRAMS = 'awk cat cmp cut dirname find grep gzip rm sed setsid sort tail tar tr wc'.split(' ');
+const REAL_PROGRAMS = 'awk cat cmp cut dirname find git grep gzip prlimit rm sed setsid sort ssh tail tar tr wc'.split(
+  ' ',
+);
 const PORTS = ['7421/tcp', '7422/tcp', '7424/tcp', '7443/tcp', '5443/tcp', '7423/udp', '80/tcp', '443/tcp'];
 
 /** Runs single steps of install.sh in a temporary directory. Apart from basic tools, only the named fake programs exist. */

@@ -5,6 +5,7 @@ import { audit } from './audit.ts';
 import { autoscaling } from './autoscaling.ts';
 import { backups } from './backups.ts';
 import { bootstrap } from './bootstrap.ts';
+import { buildSource } from './build-source.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
 import { common } from './common.ts';
@@ -69,6 +70,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...secrets,
   ...stacks,
   ...volumeFiles,
+  ...buildSource,
   ...snapshots,
   ...volumes,
   ...images,

@@ -1,0 +1,41 @@
+/** Messages about git repositories and build contexts. */
+export const buildSource = {
+  'build-source.invalid-url':
+    'The git URL is not valid. Use https://HOST/PATH or git@HOST:PATH. Do not put a login in an HTTP(S) URL: store it as a token.',
+  'build-source.blocked-address':
+    '{host} is a loopback, metadata or container address ({address}), which builds may not use. Use the public or LAN address of the git server.',
+  'build-source.unknown-host': 'Cannot resolve {host}. Check the git URL and the DNS settings of the hosts.',
+  'build-source.wrong-login':
+    'Cannot log in to {url}. Use a deploy key with an SSH URL, and a token or no login with an HTTP(S) URL.',
+  'build-source.redirect':
+    '{url} redirects to another address, which builds do not follow. Use the current clone URL, which usually ends in ".git".',
+  'build-source.host-key':
+    'The SSH host key of {url} has changed or cannot be saved. If you expect a change, remove the old key from {file} on each host.',
+  'build-source.commit-gone':
+    '{url} does not have the commit. Its branch may have been deleted or force-pushed. Build a current branch or tag.',
+  'build-source.denied':
+    '{url} does not exist, or access was denied. Check the URL, and that the token or deploy key can read the repository.',
+  'build-source.fetch-failed': 'Cannot read {url} ({reason}). Check that the hosts can reach the git server.',
+  'build-source.timeout': '{url} did not respond in time. Check that the hosts can reach the git server.',
+  'build-source.git-failed': 'git cannot read the commit ({reason}). Check the repository with "git fsck".',
+  'build-source.git-missing':
+    'Builds need git, ssh and prlimit, and one of them is not installed. Run install.sh on the host again.',
+  'build-source.repository-too-large':
+    'The repository needs more than {max} of disk space. Raise the disk limit of the build, or free up space on the host.',
+  'build-source.too-complex':
+    'The repository has too many files, refs or submodules, or git needs too much memory for it. Upload a checkout with "shoal build DIR" instead.',
+  'build-source.submodule': 'Submodule "{path}": {reason}',
+  'build-source.unsafe-path': 'The commit contains the unsafe path "{path}". Remove it from the repository.',
+  'build-source.bad-link':
+    '"{path}" uses a symbolic link that is broken or leads out of the source. Replace the link with a copy of its target.',
+  'build-source.no-context': 'The context directory "{path}" does not exist. Check the context of the build.',
+  'build-source.no-dockerfile':
+    'The source has no file "{path}". Set the path of the Dockerfile, or build with a base image and scripts.',
+  'build-source.context-too-large': 'The build context is larger than {max}. Exclude files with .dockerignore.',
+  'build-source.too-many-files': 'The build context has more than {max} files. Exclude some with .dockerignore.',
+  'build-source.file-too-large': '"{path}" is larger than {maxBytes} bytes. Shorten it.',
+  'build-source.file-changed': '"{path}" changed while it was read. Try again, or exclude it with .dockerignore.',
+  'build-source.ignore-too-long':
+    'The patterns in .dockerignore have more than {max} characters. Combine them with wildcards.',
+  'build-source.ignore-invalid': 'The pattern "{pattern}" in .dockerignore is not valid. Check its brackets.',
+} as const;
