@@ -5,6 +5,7 @@ import { autoscaling } from './autoscaling.ts';
 import { backups } from './backups.ts';
 import { bootstrap } from './bootstrap.ts';
 import { buildSource } from './build-source.ts';
+import { builder } from './builder.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
 import { common } from './common.ts';
@@ -58,6 +59,7 @@ export const english = {
   ...events,
   ...hosts,
   ...bootstrap,
+  ...builder,
   ...recovery,
   ...operations,
   ...cron,

@@ -1,0 +1,118 @@
+import { readdir, readFile, statfs } from 'node:fs/promises';
+import { join } from 'node:path';
+import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { formatBytes } from '../../../protocol/units.ts';
+import type { BuildInput } from './image-builder.ts';
+import { ignoreMissing, StepCgroup } from './step-cgroup.ts';
+
+export const CHECK_EVERY_MS = 50;
+/** A step has no cgroup while it starts and ends. If that lasts for 30 s, it runs without limits. */
+const MISSES_MAX = 30_000 / CHECK_EVERY_MS;
+/** Builds leave this much space to running apps, or 10% of a small file system. */
+const RESERVE_BYTES = 2 ** 30;
+
+export interface BuildLimiterOptions {
+  readonly limits: BuildInput['limits'];
+  /** Docker's data directory. */
+  readonly dataRoot: string;
+  /** runc's state directory. */
+  readonly runcRoot: string;
+  /** An address that only the steps of this build have in their `/etc/hosts`. */
+  readonly marker: string;
+  readonly disk: () => Promise<{ readonly freeBytes: number; readonly totalBytes: number }>;
+}
+
+interface Step {
+  readonly isOwn: boolean;
+  cgroup?: StepCgroup;
+  misses: number;
+}
+
+export async function diskOf(path: string) {
+  const { bavail, blocks, bsize } = await statfs(path);
+  return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
+}
+
+export const outOfMemory = (memoryBytes: number) =>
+  new ShoalError('container-exited', msg('builder.out-of-memory', { limit: formatBytes(memoryBytes) }));
+
+/**
+ * Enforces a build's limits. BuildKit ignores those in the request, and with the systemd cgroup driver its steps have no parent
+ * cgroup of their own. So each step is found by its runc bundle, and limited in its own cgroup.
+ */
+export class BuildLimiter {
+  readonly #options: BuildLimiterOptions;
+  readonly #steps = new Map<string, Step>();
+  #mostFreeBytes = 0;
+
+  constructor(options: BuildLimiterOptions) {
+    this.#options = options;
+  }
+
+  /** Limits new steps. Call it every `CHECK_EVERY_MS`. @throws ShoalError if the build must be stopped */
+  async check(): Promise<void> {
+    try {
+      await this.#checkDisk();
+      await this.#findSteps();
+      await this.#limitSteps();
+    } catch (error) {
+      if (error instanceof ShoalError) throw error;
+      // cgroup v1 refuses a limit that is below the current usage.
+      if ((error as NodeJS.ErrnoException).code === 'EBUSY') throw outOfMemory(this.#options.limits.memoryBytes);
+      throw new ShoalError('create-failed', msg('builder.limits-unavailable', { reason: messageOfError(error) }));
+    }
+  }
+
+  async #checkDisk(): Promise<void> {
+    const { limits, disk } = this.#options;
+    const { freeBytes, totalBytes } = await disk();
+    this.#mostFreeBytes = Math.max(this.#mostFreeBytes, freeBytes);
+    if (this.#mostFreeBytes - freeBytes > limits.diskBytes)
+      throw new ShoalError('disk-full', msg('builder.disk-limit', { limit: formatBytes(limits.diskBytes) }));
+    if (freeBytes < Math.min(RESERVE_BYTES, totalBytes / 10))
+      throw new ShoalError('disk-full', msg('builder.disk-low', { free: formatBytes(freeBytes) }));
+  }
+
+  async #findSteps(): Promise<void> {
+    const bundles = join(this.#options.dataRoot, 'buildkit', 'executor');
+    const ids = (await readdir(bundles, { withFileTypes: true }))
+      .filter((each) => each.isDirectory())
+      .map(({ name }) => name);
+    for (const id of this.#steps.keys()) if (!ids.includes(id)) this.#steps.delete(id);
+    for (const id of ids.filter((each) => !this.#steps.has(each))) {
+      const config = await readFile(join(bundles, id, 'config.json'), 'utf8').catch(ignoreMissing);
+      // The file ends with a newline once it is complete.
+      if (!config?.endsWith('\n')) continue;
+      const { mounts } = JSON.parse(config) as { mounts: { source?: string }[] };
+      const path = mounts.find(({ source }) => source?.startsWith(join(bundles, 'hosts')))?.source;
+      const hosts = path && (await readFile(path, 'utf8').catch(ignoreMissing));
+      // A step must not avoid its limits by mounting something else over the file.
+      const isOwn = path === undefined || hosts?.split(/\s/).includes(this.#options.marker) === true;
+      this.#steps.set(id, { isOwn, misses: 0 });
+    }
+  }
+
+  async #limitSteps(): Promise<void> {
+    const { memoryBytes, cpuMilli } = this.#options.limits;
+    const own = [...this.#steps].filter(([, { isOwn }]) => isOwn);
+    let usedBytes = 0;
+    for (const [id, step] of own) {
+      try {
+        step.cgroup ??= await this.#cgroupOf(id);
+        await step.cgroup.limit(memoryBytes, cpuMilli / own.length);
+        usedBytes += await step.cgroup.usedBytes();
+      } catch (error) {
+        step.misses += 1;
+        if (step.misses > MISSES_MAX) throw error;
+        ignoreMissing(error as NodeJS.ErrnoException);
+      }
+    }
+    if (usedBytes > memoryBytes) throw outOfMemory(memoryBytes);
+  }
+
+  async #cgroupOf(id: string): Promise<StepCgroup> {
+    const state = await readFile(join(this.#options.runcRoot, id, 'state.json'), 'utf8');
+    return new StepCgroup((JSON.parse(state) as { cgroup_paths: Record<string, string> }).cgroup_paths);
+  }
+}
