@@ -6,12 +6,12 @@ import type { AppsServices } from '../apps/index.ts';
 import { appRecords } from '../apps/records.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
+import { hostQuery } from '../hosts/host-query.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
 import type { AutoscalingApi } from './api.ts';
 import { AutoscaleController, autoscalerId } from './autoscale-controller.ts';
 import { autoscalingCommands } from './commands.ts';
-import { hostQuery } from './host-query.ts';
 import { createLoadCollector, type LoadCollectorDeps } from './load-collector.ts';
 import { autoscalingRoutes } from './routes.ts';
 

@@ -4,10 +4,10 @@ import { limits } from '../../protocol/limits.ts';
 import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
 import { routeLimits } from '../../protocol/schemas/route.ts';
 import type { PlacedContainer } from '../hosts/core/placed-container.ts';
+import { hostQuery } from '../hosts/host-query.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Transport } from '../mesh/transport.ts';
 import type { MeasureInput, Usage } from './core/measure.ts';
-import { hostQuery } from './host-query.ts';
 
 const Amount = Type.Number({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const AppKey = Type.String({ maxLength: 256 });

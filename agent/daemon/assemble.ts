@@ -5,6 +5,8 @@ import { createAuditModule } from '../audit/index.ts';
 import { createAutoscalingModule } from '../autoscaling/index.ts';
 import { createBackupsModule } from '../backups/index.ts';
 import { createBootstrapModule } from '../bootstrap/index.ts';
+import type { BuildsAdapters } from '../builds/deps.ts';
+import { createBuildsModule } from '../builds/index.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { type CatalogModuleDeps, createCatalogModule } from '../catalog/index.ts';
 import {
@@ -34,6 +36,7 @@ import { createRuntimeModule, type RuntimeAdapters, type RuntimeModuleDeps } fro
 import { createSecretsModule, type SecretsAdapters } from '../secrets/index.ts';
 import { createSnapshotsModule } from '../snapshots/index.ts';
 import { createStacksModule } from '../stacks/index.ts';
+import { mayBuildUnconfined } from '../teams/core/grants.ts';
 import { createTeamsModule } from '../teams/index.ts';
 import { createTerminalModule } from '../terminal/index.ts';
 import { createUsersModule } from '../users/index.ts';
@@ -54,6 +57,7 @@ export type Adapters = MeshModuleDeps &
   CertificatesAdapters &
   IngressAdapters &
   LogsAdapters &
+  BuildsAdapters &
   MetricsAdapters;
 
 /** The modules of one agent, connected to each other. */
@@ -125,6 +129,7 @@ export function assemble(adapters: Adapters): Services {
     .add(createAutoscalingModule)
     .add(createQuotasModule)
     .add((deps, _earlier, platform) => createStacksModule({ ...deps, platform }))
+    .add((deps) => createBuildsModule({ ...deps, claimNamespace: upcalls.claimNamespace, mayBuildUnconfined }))
     .add(createIntegrityModule)
     .add(createTeamsModule)
     .add(createBootstrapModule)

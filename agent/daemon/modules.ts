@@ -4,6 +4,7 @@ import { auditModule } from '../audit/index.ts';
 import { autoscalingModule } from '../autoscaling/index.ts';
 import { backupsModule } from '../backups/index.ts';
 import { bootstrapModule } from '../bootstrap/index.ts';
+import { buildsModule } from '../builds/index.ts';
 import { type CommandDefinition, CommandTable } from '../catalog/core/command.ts';
 import { type AnyRecordKind, retentionRulesOf } from '../catalog/core/record-kind.ts';
 import { catalogModule } from '../catalog/index.ts';
@@ -66,6 +67,7 @@ const modules: readonly ModuleDeclaration[] = [
   autoscalingModule,
   quotasModule,
   stacksModule,
+  buildsModule,
   integrityModule,
   teamsModule,
   bootstrapModule,

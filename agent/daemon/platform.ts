@@ -4,6 +4,7 @@ import type { AuditApi } from '../audit/api.ts';
 import type { AutoscalingApi } from '../autoscaling/api.ts';
 import type { BackupsApi } from '../backups/api.ts';
 import type { BootstrapApi } from '../bootstrap/api.ts';
+import type { BuildsApi } from '../builds/api.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { CertificatesApi } from '../certificates/api.ts';
 import type { EventsApi } from '../events/api.ts';
@@ -43,6 +44,7 @@ export interface Platform
     SecretsApi,
     ImagesApi,
     StacksApi,
+    BuildsApi,
     IntegrityApi,
     TeamsApi,
     VolumesApi,

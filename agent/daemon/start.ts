@@ -5,6 +5,7 @@ import manifest from '../../package.json' with { type: 'json' };
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { GitProgram } from '../builds/source/git-program.ts';
 import { httpAcme } from '../certificates/http-acme.ts';
 import { x509Signer } from '../certificates/x509-signer.ts';
 import { DockerEngine } from '../docker/dockerode/docker-engine.ts';
@@ -109,6 +110,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       dataplane: new SocketDataplane(config.network.directory),
       tunnelPort: config.network.tunnelPort,
       proxy: new NginxProxy(config.ingressDir),
+      git: new GitProgram({ directory: join(config.dataDir, 'git') }),
       collectors: new NetCollectors(),
       signer: x509Signer,
       acme: httpAcme,

@@ -31,7 +31,7 @@ export interface Release {
 const shortText = Type.String({ minLength: 1, maxLength: 64 });
 const replicas = Type.Integer({ minimum: 0, maximum: limits.replicas });
 const count = Type.Integer({ minimum: 0, maximum: 0xffff_ffff });
-const reservationId = id<ReservationId>('^rs_[0-9A-HJKMNP-TV-Z]{26}$', 'reservation id');
+export const reservationId = id<ReservationId>('^rs_[0-9A-HJKMNP-TV-Z]{26}$', 'reservation id');
 const app = { group: Name, app: AppName, appUid: shortText, cluster: Name };
 
 const Requirement = Type.Object({

@@ -18,7 +18,7 @@ import { chooseCandidates } from './core/filter.ts';
 import { mergeOutcomes } from './core/merge-outcomes.ts';
 import { requirementOf } from './core/requirement.ts';
 import { healthyDeadlineOf, resolvedSpec } from './core/resolved-spec.ts';
-import type { Ask, Award, Bid } from './core/types.ts';
+import type { Ask, Award, Bid, Requirement } from './core/types.ts';
 
 const TICK_MS = 50;
 /** How many auctions of one request with `hosts` run at a time. */
@@ -48,6 +48,11 @@ export interface PlacementRequest {
   /** If true, nothing is awarded unless every replica fits. */
   readonly allOrNothing: boolean;
 }
+
+/** The result of an auction for work that is not a container. */
+export type ReserveOutcome =
+  | ({ readonly ok: true; readonly reservationId: ReservationId } & Placement)
+  | { readonly ok: false; readonly refusals: readonly Refusal[] };
 
 export interface AuctioneerDeps {
   readonly hostId: HostId;
@@ -97,29 +102,45 @@ export class Auctioneer {
     return this.#runAll(request, bidders, signal);
   }
 
-  async #runAll(request: PlacementRequest, bidders: Bidders, signal?: AbortSignal): Promise<AuctionOutcome> {
+  /** Auctions the capacity for work that is not a container. The winning host must claim the reservation before it expires. */
+  async reserve(
+    request: Pick<PlacementRequest, 'selector' | 'hosts'> & { readonly requirement: Requirement },
+    signal: AbortSignal,
+  ): Promise<ReserveOutcome> {
+    let reservationId: ReservationId | undefined;
+    const bidders = withAward(this.#deps.hosts, async (_hostId, award) => {
+      reservationId = award.reservationId;
+      return { ok: true, claims: award.assignments };
+    });
+    const auction = this.#open({ ...request, replicas: [0], allOrNothing: true }, request.requirement);
+    const { placed, refusals } = await this.#run(auction, bidders, signal);
+    return placed[0] && reservationId ? { ok: true, reservationId, ...placed[0] } : { ok: false, refusals };
+  }
+
+  async #runAll(request: PlacementRequest, hosts: Bidders<Award>, signal?: AbortSignal): Promise<AuctionOutcome> {
     const { volumeRefusal, replicas: missing } = request;
     if (volumeRefusal !== undefined) {
       const nothing = { placed: [], unknown: [], decisions: [] };
       return { kind: 'unplaceable', ...nothing, missing, refusals: [volumeRefusal], isTransient: false };
     }
     const head = headOf(request);
-    if (request.hosts === undefined) return this.#run(this.#open(request), head, bidders, signal);
+    const bidders = withAward(hosts, (hostId, award) => hosts.award(hostId, { ...head, ...award }));
+    const requirement = {
+      ...requirementOf(request.app, request.deployment, request.version, request.selector),
+      ...(request.volumeHost && { hasVolumesHere: true }),
+    };
+    if (request.hosts === undefined) return this.#run(this.#open(request, requirement), bidders, signal);
     const limiter = new Limiter(PINNED_AT_ONCE);
     const outcomes = request.hosts.map((hostId, index) => {
       const one = { ...request, hosts: [hostId], replicas: request.replicas.slice(index, index + 1) };
-      return limiter.run(() => this.#run(this.#open(one), head, bidders, signal));
+      return limiter.run(() => this.#run(this.#open(one, requirement), bidders, signal));
     });
     return mergeOutcomes(await Promise.all(outcomes));
   }
 
-  #open(request: PlacementRequest): Auction {
+  #open(request: Omit<PlacementRequest, 'app' | 'deployment' | 'version'>, requirement: Requirement): Auction {
     const { view, hostId, clock } = this.#deps;
-    const { app, deployment, version, selector } = request;
-    const requirement = {
-      ...requirementOf(app, deployment, version, selector),
-      ...(request.volumeHost && { hasVolumesHere: true }),
-    };
+    const { selector } = request;
     const allowed = view.hosts().filter((host) => request.hosts?.includes(host.hostId) ?? true);
     const hosts = allowed.map((host) => hostItem(host, hostId));
     const limits = { volumeHost: request.volumeHost, avoid: request.avoid ?? [], failedOn: request.failedOn };
@@ -128,7 +149,7 @@ export class Auctioneer {
     );
     const leavingIds = new Set(request.leaving);
     const placed = view
-      .containersOf(app.group, app.name)
+      .containersOf(requirement.group, requirement.app)
       .filter(({ id }) => !leavingIds.has(id))
       .map(({ hostId: at }) => hosts.find((host) => host.id === at));
     const countBy = (of: (host: Host | undefined) => string): ReadonlyMap<string, number> => {
@@ -160,7 +181,7 @@ export class Auctioneer {
     for (const cancel of this.#running) cancel();
   }
 
-  #run(auction: Auction, head: AwardHead, bidders: Bidders, signal?: AbortSignal): Promise<AuctionOutcome> {
+  #run(auction: Auction, bidders: Bidders, signal?: AbortSignal): Promise<AuctionOutcome> {
     const { clock } = this.#deps;
     const { promise, resolve } = Promise.withResolvers<AuctionOutcome>();
     // Start at wall-clock time, for timestamps, and advance monotonically, so that setting the clock back cannot delay
@@ -168,7 +189,7 @@ export class Auctioneer {
     const startMs = clock.nowMs() - clock.monotonicMs();
     const context = (): Context => ({ nowMs: startMs + clock.monotonicMs(), rng: () => clock.random() });
     const apply = (effects: readonly AuctionEffect[]): void => {
-      for (const effect of effects) this.#perform(effect, { auction, head, bidders, context, apply, resolve });
+      for (const effect of effects) this.#perform(effect, { auction, bidders, context, apply, resolve });
     };
     const stopTicks = clock.every(TICK_MS, () => apply(auction.tick(context())));
     const cancel = () => apply(auction.cancel(context()));
@@ -182,7 +203,7 @@ export class Auctioneer {
     });
   }
 
-  #perform(effect: AuctionEffect, { auction, head, bidders, context, apply, resolve }: RunningAuction): void {
+  #perform(effect: AuctionEffect, { auction, bidders, context, apply, resolve }: RunningAuction): void {
     const { log } = this.#deps;
     switch (effect.type) {
       case 'ask':
@@ -196,7 +217,7 @@ export class Auctioneer {
         );
         break;
       case 'award': {
-        const award: Award = { ...head, reservationId: effect.reservationId, assignments: effect.assignments };
+        const award = { reservationId: effect.reservationId, assignments: effect.assignments };
         // A failed call is only logged: the auction sends the award again.
         bidders.award(effect.hostId, award).then(
           (reply) => apply(auction.awardReplied(effect.reservationId, reply, context())),
@@ -219,16 +240,21 @@ export class Auctioneer {
 }
 
 /** The calls that an auction makes to hosts. */
-interface Bidders {
+interface Bidders<A = Pick<Award, 'reservationId' | 'assignments'>> {
   ask(hostId: HostId, ask: Ask): Promise<Bid>;
-  award(hostId: HostId, award: Award): Promise<AwardReply>;
+  award(hostId: HostId, award: A): Promise<AwardReply>;
   release(hostId: HostId, reservationId: ReservationId): Promise<void>;
 }
+
+const withAward = (hosts: Omit<Bidders, 'award'>, award: Bidders['award']): Bidders => ({
+  ask: (...args) => hosts.ask(...args),
+  release: (...args) => hosts.release(...args),
+  award,
+});
 
 /** The state needed to perform the effects of one auction. */
 interface RunningAuction {
   readonly auction: Auction;
-  readonly head: AwardHead;
   readonly bidders: Bidders;
   readonly context: () => Context;
   readonly apply: (effects: readonly AuctionEffect[]) => void;

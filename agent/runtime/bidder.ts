@@ -10,6 +10,7 @@ import {
   type AwardResult,
   adopt,
   award,
+  claimReservation,
   createLedger,
   expire,
   free,
@@ -132,6 +133,16 @@ export class Bidder {
 
   award(request: Award): AwardResult {
     return award(this.ledger, request, this.#deps.clock.nowMs());
+  }
+
+  claimReservation(reservationId: ReservationId, claimId: ContainerId): (() => void) | undefined {
+    const { clock, changed } = this.#deps;
+    if (!claimReservation(this.ledger, reservationId, claimId, clock.nowMs())) return undefined;
+    changed();
+    return () => {
+      free(this.ledger, claimId);
+      changed();
+    };
   }
 
   release(reservationId: ReservationId): void {

@@ -219,6 +219,11 @@ export class HostAgent implements HostService {
     this.#bidder.setMemoryUse(usedBytes);
   }
 
+  /** Claims a reservation for work that is not a container. Returns the function that frees it, or undefined if it has expired. */
+  claimReservation(reservationId: ReservationId, claimId: ContainerId): (() => void) | undefined {
+    return this.#bidder.claimReservation(reservationId, claimId);
+  }
+
   /** Releases an unused reservation. */
   release(reservationId: ReservationId): void {
     this.#bidder.release(reservationId);

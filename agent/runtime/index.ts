@@ -103,6 +103,7 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
       hostRecordChanged: () => host.changed(),
       setMemoryUse: (usedBytes: ReadonlyMap<ContainerId, number>) => host.setMemoryUse(usedBytes),
       setSuspended: host.setSuspended.bind(host),
+      claimReservation: host.claimReservation.bind(host),
       fetchImage: host.fetchImage.bind(host),
       removeLocalContainer: (id: ContainerId, why: string): void => void host.remove(id, why),
       beforeContainerRemoval: (hook: PreRemoveHook): void => void preRemoveHooks.push(hook),

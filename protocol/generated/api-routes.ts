@@ -15,6 +15,10 @@ interface Schemas {
   Autoscaler: Static<typeof import('../schemas/autoscale.ts').Autoscaler>;
   BaseImage: Static<typeof import('../schemas/image.ts').BaseImage>;
   BlobLocation: Static<typeof import('../schemas/image.ts').BlobLocation>;
+  Build: Static<typeof import('../schemas/build.ts').Build>;
+  BuildDefinition: Static<typeof import('../schemas/build-definition.ts').BuildDefinition>;
+  BuildDefinitionSpec: Static<typeof import('../schemas/build-definition.ts').BuildDefinitionSpec>;
+  BuildLog: Static<typeof import('../schemas/build.ts').BuildLog>;
   CapacityResponse: Static<typeof import('../schemas/capacity.ts').CapacityResponse>;
   Certificate: Static<typeof import('../schemas/certificate.ts').Certificate>;
   CertificateUpload: Static<typeof import('../schemas/certificate.ts').CertificateUpload>;
@@ -129,6 +133,7 @@ interface Schemas {
   StackPlan: Static<typeof import('../schemas/stack.ts').StackPlan>;
   StackRequest: Static<typeof import('../schemas/stack.ts').StackRequest>;
   StackRollbackRequest: Static<typeof import('../schemas/stack.ts').StackRollbackRequest>;
+  StartBuildRequest: Static<typeof import('../schemas/build.ts').StartBuildRequest>;
   Team: Static<typeof import('../schemas/team-requests.ts').Team>;
   TeamChange: Static<typeof import('../schemas/team-requests.ts').TeamChange>;
   Token: Static<typeof import('../schemas/join-token.ts').Token>;
@@ -178,6 +183,10 @@ export interface RouteTypes {
   };
   attachShell: {
     request: { params: { container: string | number; session: string | number }; query: { ticket: string; offset?: number; client?: string }; body?: never };
+  };
+  cancelBuild: {
+    request: { params: { group: string | number; build: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Build'];
   };
   cancelDrain: {
     request: { params: { host: string | number }; query?: never; body?: never };
@@ -285,6 +294,10 @@ export interface RouteTypes {
   };
   deleteAutoscaler: {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteBuildDefinition: {
+    request: { params: { group: string | number; definition: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteCertificate: {
@@ -431,6 +444,14 @@ export interface RouteTypes {
   getAutoscaler: {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
     response: Schemas['Autoscaler'];
+  };
+  getBuild: {
+    request: { params: { group: string | number; build: string | number }; query?: never; body?: never };
+    response: Schemas['Build'];
+  };
+  getBuildDefinition: {
+    request: { params: { group: string | number; definition: string | number }; query?: never; body?: never };
+    response: Schemas['BuildDefinition'];
   };
   getCa: {
     request: { params?: never; query?: never; body?: never };
@@ -643,6 +664,16 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['BaseImage']>; nextCursor?: string };
     item: Schemas['BaseImage'];
+  };
+  listBuildDefinitions: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string }; body?: never };
+    response: { items: Array<Schemas['BuildDefinition']>; nextCursor?: string };
+    item: Schemas['BuildDefinition'];
+  };
+  listBuilds: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; definition?: string; repository?: string; digest?: string }; body?: never };
+    response: { items: Array<Schemas['Build']>; nextCursor?: string };
+    item: Schemas['Build'];
   };
   listCertificates: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
@@ -869,6 +900,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['AutoscalePolicy'] };
     response: Schemas['Autoscaler'];
   };
+  putBuildDefinition: {
+    request: { params: { group: string | number; definition: string | number }; query?: never; body: Schemas['BuildDefinitionSpec'] };
+    response: Schemas['BuildDefinition'];
+  };
   putCertificate: {
     request: { params: { certificate: string | number }; query?: never; body: Schemas['CertificateUpload'] };
     response: Schemas['Certificate'];
@@ -914,6 +949,10 @@ export interface RouteTypes {
     event: { event: 'line'; data: Schemas['LogLine'] } | { event: 'missing'; data: Schemas['LogMissing'] } | { event: 'end'; data: {  } };
     line: Schemas['LogEntry'];
   };
+  readBuildLog: {
+    request: { params: { group: string | number; build: string | number }; query?: { after?: string }; body?: never };
+    response: Schemas['BuildLog'];
+  };
   readContainerLogs: {
     request: { params: { container: string | number }; query?: { container?: string; follow?: boolean; since?: string; until?: string; tail?: number; stream?: 'stdout' | 'stderr'; previous?: boolean; grep?: string }; body?: never };
     event: { event: 'line'; data: Schemas['LogLine'] } | { event: 'missing'; data: Schemas['LogMissing'] } | { event: 'end'; data: {  } };
@@ -946,6 +985,10 @@ export interface RouteTypes {
   replaceCa: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['MeshAuthority'];
+  };
+  rerunBuild: {
+    request: { params: { group: string | number; build: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Build'];
   };
   resetPassword: {
     request: { params: { user: string | number }; query?: never; body?: Schemas['NoRequest'] };
@@ -1043,6 +1086,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; volume: string | number }; query?: never; body: Schemas['SnapshotScheduleRequest'] };
     response: Schemas['SnapshotSchedule'];
   };
+  startBuild: {
+    request: { params: { group: string | number; definition: string | number }; query?: never; body?: Schemas['StartBuildRequest'] };
+    response: Schemas['Build'];
+  };
   startContainer: {
     request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Container'];
@@ -1112,6 +1159,7 @@ export const routes = {
   addRelease: { method: 'POST', path: '/v1/releases' },
   addRoute: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes', hasBody: true, hasIdempotencyKey: true },
   attachShell: { method: 'GET', path: '/v1/containers/{container}/shells/{session}/stream' },
+  cancelBuild: { method: 'POST', path: '/v1/groups/{group}/builds/{build}/cancel', hasBody: true, hasIdempotencyKey: true },
   cancelDrain: { method: 'DELETE', path: '/v1/hosts/{host}/drain' },
   cancelOperation: { method: 'POST', path: '/v1/operations/{operation}/cancel', hasBody: true, hasIdempotencyKey: true },
   changeGroupDefaults: { method: 'PATCH', path: '/v1/group-defaults', hasBody: true },
@@ -1139,6 +1187,7 @@ export const routes = {
   createVolume: { method: 'POST', path: '/v1/groups/{group}/volumes', hasBody: true, hasIdempotencyKey: true },
   deleteApp: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}' },
   deleteAutoscaler: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
+  deleteBuildDefinition: { method: 'DELETE', path: '/v1/groups/{group}/build-definitions/{definition}' },
   deleteCertificate: { method: 'DELETE', path: '/v1/certificates/{certificate}' },
   deleteCluster: { method: 'DELETE', path: '/v1/clusters/{cluster}' },
   deleteGroup: { method: 'DELETE', path: '/v1/groups/{group}' },
@@ -1176,6 +1225,8 @@ export const routes = {
   getApp: { method: 'GET', path: '/v1/groups/{group}/apps/{app}' },
   getAuditSettings: { method: 'GET', path: '/v1/audit/settings' },
   getAutoscaler: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
+  getBuild: { method: 'GET', path: '/v1/groups/{group}/builds/{build}' },
+  getBuildDefinition: { method: 'GET', path: '/v1/groups/{group}/build-definitions/{definition}' },
   getCa: { method: 'GET', path: '/v1/ca' },
   getCapacity: { method: 'GET', path: '/v1/capacity' },
   getCertificate: { method: 'GET', path: '/v1/certificates/{certificate}' },
@@ -1229,6 +1280,8 @@ export const routes = {
   listAudit: { method: 'GET', path: '/v1/audit' },
   listAutoscalers: { method: 'GET', path: '/v1/autoscalers' },
   listBaseImages: { method: 'GET', path: '/v1/base-images' },
+  listBuildDefinitions: { method: 'GET', path: '/v1/build-definitions' },
+  listBuilds: { method: 'GET', path: '/v1/builds' },
   listCertificates: { method: 'GET', path: '/v1/certificates' },
   listClusters: { method: 'GET', path: '/v1/clusters' },
   listContainers: { method: 'GET', path: '/v1/containers' },
@@ -1276,6 +1329,7 @@ export const routes = {
   preheatImage: { method: 'POST', path: '/v1/images/preheat', hasBody: true, hasIdempotencyKey: true },
   putApp: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}', hasBody: true },
   putAutoscaler: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler', hasBody: true },
+  putBuildDefinition: { method: 'PUT', path: '/v1/groups/{group}/build-definitions/{definition}', hasBody: true },
   putCertificate: { method: 'PUT', path: '/v1/certificates/{certificate}', hasBody: true },
   putCluster: { method: 'PUT', path: '/v1/clusters/{cluster}', hasBody: true },
   putGroup: { method: 'PUT', path: '/v1/groups/{group}', hasBody: true },
@@ -1287,6 +1341,7 @@ export const routes = {
   putTeamMember: { method: 'PUT', path: '/v1/teams/{team}/members/{user}', hasBody: true },
   putUpstream: { method: 'PUT', path: '/v1/upstreams/{host}', hasBody: true },
   readAppLogs: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/logs' },
+  readBuildLog: { method: 'GET', path: '/v1/groups/{group}/builds/{build}/log' },
   readContainerLogs: { method: 'GET', path: '/v1/containers/{container}/logs' },
   readRecording: { method: 'GET', path: '/v1/recordings/{recording}' },
   readRunLogs: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/runs/{run}/logs' },
@@ -1295,6 +1350,7 @@ export const routes = {
   removeContainer: { method: 'DELETE', path: '/v1/containers/{container}' },
   removeHost: { method: 'DELETE', path: '/v1/hosts/{host}' },
   replaceCa: { method: 'POST', path: '/v1/ca/replacements', hasIdempotencyKey: true },
+  rerunBuild: { method: 'POST', path: '/v1/groups/{group}/builds/{build}/rerun', hasBody: true, hasIdempotencyKey: true },
   resetPassword: { method: 'POST', path: '/v1/users/{user}/password-reset', hasBody: true },
   resetVolume: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/reset', hasBody: true, hasIdempotencyKey: true },
   restartApp: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/restarts', hasBody: true, hasIdempotencyKey: true },
@@ -1319,6 +1375,7 @@ export const routes = {
   setRolloutTraffic: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/rollout/traffic', hasBody: true },
   setSecret: { method: 'PUT', path: '/v1/groups/{group}/secrets/{secret}', hasBody: true },
   setSnapshotSchedule: { method: 'PUT', path: '/v1/groups/{group}/volumes/{volume}/schedule', hasBody: true },
+  startBuild: { method: 'POST', path: '/v1/groups/{group}/build-definitions/{definition}/builds', hasBody: true, hasIdempotencyKey: true },
   startContainer: { method: 'POST', path: '/v1/containers/{container}/start', hasBody: true, hasIdempotencyKey: true },
   startOidcSignIn: { method: 'POST', path: '/v1/sign-in/oidc', hasBody: true },
   startRun: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/runs', hasBody: true, hasIdempotencyKey: true },

@@ -6,6 +6,7 @@ import { backups } from './backups.ts';
 import { bootstrap } from './bootstrap.ts';
 import { buildSource } from './build-source.ts';
 import { builder } from './builder.ts';
+import { builds } from './builds.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
 import { common } from './common.ts';
@@ -86,6 +87,7 @@ export const english = {
   ...logs,
   ...integrity,
   ...jobs,
+  ...builds,
   ...teams,
   ...terminal,
   ...trust,

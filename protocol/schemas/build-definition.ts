@@ -142,6 +142,7 @@ export type BuildDefinitionSpec = Type.Static<typeof BuildDefinitionSpec>;
 export const BuildDefinition = Type.Object(
   {
     group: Name,
+    team: Type.Optional(Type.String({ ...Name, description: 'The owner of the group when the settings were saved.' })),
     name: Name,
     uid: Type.String({ maxLength: 32, description: 'Differs from that of an earlier definition with the same name.' }),
     revision: Type.Integer({ minimum: 1, description: 'Increases with each change that affects the image.' }),

@@ -70,6 +70,7 @@ export const Build = Type.Object(
   {
     id: BuildIdSchema,
     group: Name,
+    team: Type.Optional(Type.String({ ...Name, description: 'The owner of the group when the settings were saved.' })),
     definition: Type.Optional(Type.String({ ...Name, description: 'Absent for a build of an uploaded directory.' })),
     revision: Type.Optional(Type.Integer({ minimum: 1, description: 'The revision of the definition.' })),
     number: Type.Integer({ minimum: 1, description: "Counts the builds of the definition, or the group's uploads." }),

@@ -3,6 +3,8 @@ import { appCommands } from './app.ts';
 import { auditCommands } from './audit.ts';
 import { autoscaleCommands } from './autoscale.ts';
 import { backupCommands } from './backup.ts';
+import { buildCommands } from './build.ts';
+import { buildDefinitionCommands } from './build-definition.ts';
 import { certificateCommands } from './certificate.ts';
 import { clusterCommands } from './cluster.ts';
 import { credentialCommands } from './credential.ts';
@@ -36,6 +38,8 @@ export const Command = Type.Union([
   ...snapshotCommands,
   ...stackCommands,
   ...runCommands,
+  ...buildDefinitionCommands,
+  ...buildCommands,
   ...clusterCommands,
   ...teamCommands,
   ...hostCommands,

@@ -35,6 +35,7 @@ const moduleOrder = [
   'autoscaling',
   'quotas',
   'stacks',
+  'builds',
   'integrity',
   'teams',
   'bootstrap',

@@ -1,3 +1,5 @@
+import { FakeImageBuilder } from '../../agent/builds/builder/image-builder-fake.ts';
+import { FakeGit } from '../../agent/builds/source/git-fake.ts';
 import type { CommandContext, CommandResult } from '../../agent/catalog/api.ts';
 import { FakeAcme } from '../../agent/certificates/acme-fake.ts';
 import { fakeSigner } from '../../agent/certificates/signer-fake.ts';
@@ -27,6 +29,7 @@ import { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import { FakeProber } from '../../agent/runtime/prober-fake.ts';
 import { FakeSecretFiles } from '../../agent/secrets/secret-files-fake.ts';
 import { FakeVolumeFiles } from '../../agent/volumes/volume-files-fake.ts';
+import { packContext } from '../../protocol/build-context/pack-context.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import type { Operation } from '../../protocol/schemas/operation.ts';
@@ -44,6 +47,9 @@ const MESH_KEY = new Uint8Array(32).fill(7);
 const STEP_MS = 50;
 /** Time for a new mesh to connect, exchange host records and sync catalogs. */
 const SETTLED_MS = 3_000;
+
+// Packing loads a library on first use. That takes real time, during which the virtual clock would run on.
+await Array.fromAsync(packContext([]));
 
 export interface MemoryMeshOptions {
   /** Receives the log of every agent. */
@@ -79,6 +85,10 @@ export class MemoryMesh {
   readonly prober = new FakeProber();
   /** The upstream registries. */
   readonly upstream: FakeUpstream;
+  /** The git repositories. */
+  readonly git = new FakeGit();
+  /** Stands for the steps of every build. Replace it to log, wait or fail. */
+  buildSteps: FakeImageBuilder['steps'] = async ({ onLog }) => onLog('#1 DONE\n');
   /** The ACME server. */
   readonly acme: FakeAcme;
   readonly hosts: readonly MemoryHost[];
@@ -211,6 +221,8 @@ export class MemoryMesh {
     const store = process.wrap(host.disk);
     const { layers: layerStore, id: hostId } = host;
     const blobs = new FakeBlobs({ hostId, store: layerStore, network: this.pieces, upstream: this.upstream });
+    const imageBuilder = new FakeImageBuilder(process.wrap(blobs), () => host.services.registry);
+    imageBuilder.steps = (request) => process.wrap(this).buildSteps(request);
     const services = build({
       meshId,
       name: host.name,
@@ -240,6 +252,8 @@ export class MemoryMesh {
       openFolder: (name) => host.folder(name),
       signer: fakeSigner,
       acme: process.wrap(this.acme),
+      git: process.wrap(this.git),
+      imageBuilder,
       collectors: this.collectors,
       dataplane: process.wrap(host.dataplane),
       proxy: process.wrap(host.proxy),

@@ -126,6 +126,12 @@ export class FakePlatform implements Platform {
     pendingRecords: 0,
     pendingHosts: [],
   });
+  builds: Platform['builds'] = {
+    definitions: () => [],
+    list: () => [],
+    resolveRef: async () => ({ ref: 'refs/heads/main', commit: 'a'.repeat(40) }),
+    log: async () => ({ text: '', next: '0-0', isComplete: true }),
+  };
   certificates = {} as Platform['certificates'];
   secrets: Platform['secrets'] = { list: (group) => listSecrets(this.world, group), encrypt: () => 'encrypted' };
   releases: Platform['releases'] = {

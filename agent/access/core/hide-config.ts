@@ -12,8 +12,8 @@ const mapValues = (object: object, change: (key: string, value: unknown) => unkn
   Object.fromEntries(Object.entries(object).map(([key, value]) => [key, change(key, value)]));
 
 /**
- * Hides the values of environment variables, and the hashes with which a guess of a value or a file could be confirmed. It goes by
- * field names at any depth, so that a route that returns a spec is covered without doing anything.
+ * Hides the values of environment variables and build arguments, and the hashes with which a guess of a value or a file could be confirmed.
+ * It goes by field names at any depth, so that a route that returns a spec is covered without doing anything.
  *
  * @param mayRead says whether the configuration of a group may be shown. The nearest enclosing `group` field names the group.
  * @param isReadable applies outside any such field
@@ -27,7 +27,8 @@ export function hideConfig(body: unknown, mayRead: (group: string) => boolean, i
   const isVariableChange = typeof body.path === 'string' && VARIABLE_POINTER.test(body.path);
   return mapValues(body, (key, value) => {
     if (value === undefined) return undefined;
-    if (key === 'env' && isObject(value)) return mapValues(value, () => HIDDEN);
+    if ((key === 'env' || (key === 'args' && !Array.isArray(value))) && isObject(value))
+      return mapValues(value, () => HIDDEN);
     if (key === 'specHash' || (isVariableChange && (key === 'from' || key === 'to'))) return HIDDEN;
     return key === 'sha256' && 'sizeBytes' in body ? HIDDEN_DIGEST : hideConfig(value, mayRead, false);
   });

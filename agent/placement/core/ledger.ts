@@ -119,6 +119,16 @@ export function award(
   return { ok: true, claims };
 }
 
+/** Turns a reservation into one claim for work that is not a container, such as a build. Returns false if it has expired. */
+export function claimReservation(ledger: Ledger, id: ReservationId, claimId: ContainerId, nowMs: number): boolean {
+  const reservation = ledger.reservations.get(id);
+  if (reservation === undefined || hasExpired(reservation, nowMs) || ledger.claims.has(claimId)) return false;
+  const { app, appUid, memoryBytes, cpuMilli } = reservation;
+  ledger.reservations.delete(id);
+  ledger.claims.set(claimId, { containerId: claimId, app, appUid, memoryBytes, cpuMilli, ports: [] });
+  return true;
+}
+
 /** Releases a reservation. Does nothing if the reservation is unknown, expired or already awarded. */
 export function release(ledger: Ledger, reservationId: ReservationId): void {
   ledger.reservations.delete(reservationId);

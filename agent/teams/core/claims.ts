@@ -45,6 +45,8 @@ const claimingActions = new Set<AccessAction>([
   'snapshot.add',
   'secret.set',
   'route.put',
+  'build-definition.put',
+  'build.upload',
 ]);
 
 export interface NamedThing {

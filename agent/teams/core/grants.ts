@@ -31,6 +31,9 @@ export const grantedClusters = (view: CatalogView, team: string, privilege: Priv
     .list(grantRecords.prefix(team))
     .flatMap(({ value }) => (value.privileges.includes(privilege) ? value.cluster : []));
 
+export const mayBuildUnconfined = (view: CatalogView, team: string, cluster: string): boolean =>
+  grantedClusters(view, team, 'unconfined-builds').includes(cluster);
+
 /** Refuses the fields at `pointers` unless the team has a privilege. Without a cluster, a grant in any cluster is enough. */
 export function refuseUngranted(
   view: CatalogView,

@@ -31,7 +31,7 @@ export const isolationGuard: CommandGuard = {
     const cluster = 'cluster' in command ? command.cluster : undefined;
     const keys = [ownerRecords.key(named.kind, named.name), ...(cluster ? [ownerRecords.key('cluster', cluster)] : [])];
     if (team === undefined) return keys;
-    const networks = ('spec' in command && command.spec?.networks) || [];
+    const networks = ('spec' in command && command.kind !== 'build-definition.put' && command.spec?.networks) || [];
     const domain =
       command.kind === 'route.put' && command.host !== undefined ? domainOf(view, command.host) : undefined;
     return [

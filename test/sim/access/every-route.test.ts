@@ -95,9 +95,17 @@ async function createThings(): Promise<Record<string, string | undefined>> {
   await create('PUT', 'groups/*/volumes/*/schedule', { schedule: { expression: '@daily' }, keep: 1 });
   await create('POST', 'groups/*/volumes/*/snapshots');
   await create('POST', 'groups/*/apps/job/runs', { spec: { image: 'test:1' } });
+  const git = { url: 'https://git.test/app.git' };
+  mesh.git.repository(git.url).commit({ Dockerfile: 'FROM scratch' });
+  await create('PUT', 'groups/*/build-definitions/*', {
+    git,
+    recipe: { type: 'dockerfile', args: { NAME: VARIABLE } },
+    repository: `${VICTIM}/app`,
+  });
+  const build = await create('POST', 'groups/*/build-definitions/*/builds');
   const { platform } = mesh.host(1);
   return {
-    ...{ operation, route, host: 'h1', member: platform.hostId, kind: 'group', action: 'pause' },
+    ...{ operation, route, build, host: 'h1', member: platform.hostId, kind: 'group', action: 'pause' },
     ...{ number: '1', from: '1', to: '1', repository: `${VICTIM}%2Fapp` },
     container: platform.containers({ app: VICTIM })[0]?.id,
     snapshot: platform.snapshots.list(VICTIM, undefined)[0]?.id,
@@ -165,7 +173,7 @@ it('shows the things of a team to its members and to no other team', () => {
     routesOf(by(...wanted).filter(({ status, text }) => status < 300 && text.includes(VICTIM)));
   const lists =
     `apps autoscalers clusters containers events events/stream groups networks operations repositories routes runs
-    secrets services snapshot-schedules snapshots stacks teams volumes`.split(/\s+/);
+    build-definitions builds secrets services snapshot-schedules snapshots stacks teams volumes`.split(/\s+/);
   expect(showing('team-guest')).toEqual(expect.arrayContaining(lists.map((list) => `GET /v1/${list}`)));
   expect(showing('anonymous', 'other-developer', 'other-admin')).toEqual([]);
 });

@@ -7,6 +7,7 @@ import { backups } from './backups.ts';
 import { bootstrap } from './bootstrap.ts';
 import { buildSource } from './build-source.ts';
 import { builder } from './builder.ts';
+import { builds } from './builds.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
 import { common } from './common.ts';
@@ -87,6 +88,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...logs,
   ...integrity,
   ...jobs,
+  ...builds,
   ...teams,
   ...terminal,
   ...trust,

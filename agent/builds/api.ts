@@ -1,0 +1,20 @@
+import type { Build, BuildLog } from '../../protocol/schemas/build.ts';
+import type { BuildDefinition } from '../../protocol/schemas/build-definition.ts';
+import type { CatalogApi, Revisioned } from '../catalog/api.ts';
+import type { GitRef } from './source/git.ts';
+
+/** What routes use of the builds module. */
+export interface BuildsApi {
+  readonly builds: {
+    /** Lists the definitions of one group, or of all groups. */
+    definitions(group?: string): readonly Revisioned<BuildDefinition>[];
+    /** Lists the active and kept builds of one group, or of all groups. */
+    list(group?: string): readonly Build[];
+    /** Looks up the commit of a branch or tag in the repository. @throws ShoalError not-found, or the error of git */
+    resolveRef(definition: BuildDefinition, name: string | undefined, signal: AbortSignal): Promise<GitRef>;
+    /** Reads a log. With a cursor, it waits a few seconds for new output. */
+    log(build: Build, after: string | undefined, signal: AbortSignal): Promise<BuildLog>;
+  };
+}
+
+export type BuildsPlatform = BuildsApi & CatalogApi;

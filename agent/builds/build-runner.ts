@@ -1,0 +1,113 @@
+import Type from 'typebox';
+import { messageOfError, ShoalError } from '../../protocol/errors.ts';
+import { msg, toDetail } from '../../protocol/messages/message.ts';
+import { type Build, BuildResult } from '../../protocol/schemas/build.ts';
+import { codedDetail } from '../../protocol/schemas/message.ts';
+import { CatalogRecordSchema } from '../catalog/record-body.ts';
+import { hostQuery } from '../hosts/host-query.ts';
+import { pause } from '../lib/pause.ts';
+import { reservationId } from '../placement/auction-codec.ts';
+import type { BuildLogs } from './build-logs.ts';
+import { type Attempt, currentAttempt, DETAIL_LENGTH_MAX } from './core/progress.ts';
+import type { BuildsDeps } from './deps.ts';
+import { executeBuild } from './execute-build.ts';
+import { buildRecords } from './records.ts';
+
+const WAIT_MS = 5_000;
+
+const AttemptStatus = Type.Union([
+  Type.Object({ state: Type.Literal('running') }),
+  Type.Object({ state: Type.Literal('lost') }),
+  Type.Object({ state: Type.Literal('succeeded'), result: BuildResult }),
+  Type.Object({ state: Type.Literal('failed'), detail: Type.String({ maxLength: DETAIL_LENGTH_MAX }), codedDetail }),
+]);
+export type AttemptStatus = Type.Static<typeof AttemptStatus>;
+
+const followCall = {
+  request: Type.Object({ record: CatalogRecordSchema, reservationId: Type.Optional(reservationId) }),
+  response: AttemptStatus,
+  timeoutMs: 2 * WAIT_MS,
+};
+
+interface LocalAttempt {
+  readonly build: Build;
+  readonly abort: AbortController;
+  readonly outcome: Promise<AttemptStatus>;
+}
+
+/** Runs the builds that this host has won. It keeps each outcome until the steward has recorded it. */
+export class BuildRunner {
+  /** Waits a few seconds for a build on a host to end. With a reservation, the host first starts the build, unless it already has. */
+  readonly follow;
+  readonly #deps: BuildsDeps;
+  readonly #logs: BuildLogs;
+  readonly #attempts = new Map<string, LocalAttempt>();
+  #isStopped = false;
+
+  constructor(deps: BuildsDeps, logs: BuildLogs) {
+    this.#deps = deps;
+    this.#logs = logs;
+    this.follow = hostQuery(deps.transport, 'builds.follow', followCall, (request) => this.#follow(request));
+  }
+
+  /** Stops and forgets the attempts whose builds have ended, were deleted or run elsewhere. */
+  reconcile(): void {
+    for (const [claimId, { build, abort }] of this.#attempts) {
+      if (currentAttempt(this.#deps.records.get(buildRecords.key(build)))?.claimId === claimId) continue;
+      abort.abort(stopped());
+      this.#attempts.delete(claimId);
+    }
+  }
+
+  /** Stops all builds. Their stewards start them again. */
+  stop(): void {
+    this.#isStopped = true;
+    for (const { abort } of this.#attempts.values()) abort.abort(stopped());
+  }
+
+  async #follow({ record, reservationId }: Type.Static<typeof followCall.request>): Promise<AttemptStatus> {
+    const { steward, records, hostId, clock, claimReservation } = this.#deps;
+    await steward.merge([record]);
+    const build = buildRecords.owns(record.key) ? records.get(record.key) : undefined;
+    const attempt = currentAttempt(build);
+    if (build === undefined || attempt?.hostId !== hostId || this.#isStopped) return { state: 'lost' };
+    let local = this.#attempts.get(attempt.claimId);
+    if (local === undefined) {
+      const free = reservationId && claimReservation(reservationId, attempt.claimId);
+      if (free === undefined) return { state: 'lost' };
+      const abort = new AbortController();
+      local = { build, abort, outcome: this.#run(build, attempt, abort).finally(free) };
+      this.#attempts.set(attempt.claimId, local);
+    }
+    const waiting = new AbortController();
+    const running = pause(clock, WAIT_MS, waiting.signal).then(() => ({ state: 'running' }) as const);
+    return Promise.race([local.outcome, running]).finally(() => waiting.abort());
+  }
+
+  async #run(build: Build, attempt: Attempt, abort: AbortController): Promise<AttemptStatus> {
+    const { signal } = abort;
+    const { timeoutMs } = build.limits;
+    await using log = this.#logs.open(attempt);
+    const cancelTimeout = this.#deps.clock.after(timeoutMs, () =>
+      abort.abort(new ShoalError('timeout', msg('builds.timed-out', { seconds: Math.round(timeoutMs / 1_000) }))),
+    );
+    log.append(
+      `Building on ${attempt.hostName}${build.attempts.length > 1 ? ` (attempt ${build.attempts.length})` : ''}\n`,
+    );
+    try {
+      return { state: 'succeeded', result: await executeBuild(this.#deps, build, log.append, signal) };
+    } catch (caught) {
+      const error: unknown = signal.aborted ? signal.reason : caught;
+      if (!(error instanceof ShoalError))
+        this.#deps.log.error({ error, build: build.id }, 'a build failed unexpectedly');
+      const reason = toDetail(messageOfError(error), DETAIL_LENGTH_MAX);
+      log.append(`${reason.detail}\n`);
+      const isHostFailure = error instanceof ShoalError && ['cancelled', 'engine-unavailable'].includes(error.code);
+      return isHostFailure ? { state: 'lost' } : { state: 'failed', ...reason };
+    } finally {
+      cancelTimeout();
+    }
+  }
+}
+
+const stopped = () => new ShoalError('cancelled', msg('builds.stopped'));

@@ -1,0 +1,99 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import { ulid } from '../../protocol/ids.ts';
+import { namespaceOf } from '../../protocol/image-reference.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import type { BuildDefinitionSpec, GitAuth } from '../../protocol/schemas/build-definition.ts';
+import type { CommandOf } from '../../protocol/schemas/commands.ts';
+import { decideLocally } from '../apps/local-decisions.ts';
+import { submitWithGroup } from '../apps/submit-with-group.ts';
+import type { CommandContext } from '../catalog/api.ts';
+import { secretsOf } from './core/definitions.ts';
+import { parseGitUrl } from './core/git-url.ts';
+import { buildActor, ownedNow } from './core/rights.ts';
+import type { BuildsDeps } from './deps.ts';
+import { definitionRecords } from './records.ts';
+
+type Put = CommandOf<'build-definition.put'>;
+type Named = Pick<Put, 'group' | 'name'>;
+
+/** Registers the work around commands that a pure decision cannot do: claiming namespaces, and managing deploy keys. */
+export function registerCommandHandlers(deps: BuildsDeps): void {
+  const { runner, records } = deps;
+  const definitionsOf = (group: string) => records.list(definitionRecords.prefix(group)).map(({ value }) => value);
+  const claimNamespace = (group: string, repository: string, { actor, signal }: CommandContext) =>
+    deps.claimNamespace(namespaceOf(repository), {
+      actor: buildActor(records, ownedNow(records, group), actor.id),
+      signal,
+    });
+
+  runner.handle('build-definition.put', async (command, context) => {
+    const { group, spec } = command;
+    await claimNamespace(group, spec.repository, context);
+    const previous = generatedKeyOf(deps, command);
+    const needsKey = spec.git.auth?.type === 'deploy-key' && spec.git.auth.secret === undefined;
+    const key = needsKey ? (previous ?? (await createDeployKey(deps, command, context))) : undefined;
+    const result = await submitWithGroup(deps, key ? { ...command, spec: withAuth(spec, key) } : command, context);
+    await deleteUnusedKey(deps, group, previous, context);
+    return result;
+  });
+  runner.handle('build-definition.delete', async (command, context) => {
+    const key = generatedKeyOf(deps, command);
+    const result = await runner.submit(command, context);
+    await deleteUnusedKey(deps, command.group, key, context);
+    return result;
+  });
+  runner.handle('build.upload', async (command, context) => {
+    await claimNamespace(command.group, command.repository, context);
+    return submitWithGroup(deps, command, context);
+  });
+  runner.check('build-definition.put', ({ spec }) => void parseGitUrl(spec.git.url));
+  runner.check('secret.delete', ({ group, secret }) => {
+    const name = definitionsOf(group).find(({ spec }) => secretsOf(spec).includes(secret))?.name;
+    if (name !== undefined) throw new ShoalError('conflict', msg('builds.secret-in-use', { group, name }));
+  });
+  runner.check('group.delete', ({ group }) => {
+    const name = definitionsOf(group)[0]?.name;
+    if (name !== undefined) throw new ShoalError('conflict', msg('builds.group-not-empty', { group, name }));
+  });
+}
+
+const withAuth = (spec: BuildDefinitionSpec, auth: GitAuth) => ({ ...spec, git: { ...spec.git, auth } });
+
+const keyPrefix = (name: string) => `${name}-deploy-key-`;
+
+function generatedKeyOf({ records }: BuildsDeps, { group, name }: Named): GitAuth | undefined {
+  const auth = records.get(definitionRecords.key(group, name))?.spec.git.auth;
+  return auth?.type === 'deploy-key' && auth.publicKey && auth.secret?.startsWith(keyPrefix(name)) ? auth : undefined;
+}
+
+/** Stores a new key under a random name, so that it replaces no other secret. An invalid definition gets no key. */
+async function createDeployKey(deps: BuildsDeps, command: Put, { actor, signal }: CommandContext): Promise<GitAuth> {
+  const { runner, secretValues, clock } = deps;
+  const { group, name } = command;
+  decideLocally(deps, command, actor);
+  const { default: ssh2 } = await import('ssh2');
+  const pair = ssh2.utils.generateKeyPairSync('ed25519', { comment: `shoal:${group}/${name}` });
+  const secret = `${keyPrefix(name)}${ulid(0, () => clock.random())
+    .slice(-6)
+    .toLowerCase()}`;
+  const encrypted = secretValues.encrypt(group, secret, Buffer.from(pair.private));
+  await runner.run({ kind: 'secret.set', group, secret, encrypted }, { actor, signal });
+  return { type: 'deploy-key', secret, publicKey: pair.public };
+}
+
+async function deleteUnusedKey(
+  { runner, log }: BuildsDeps,
+  group: string,
+  key: GitAuth | undefined,
+  { actor, signal }: CommandContext,
+): Promise<void> {
+  if (key?.secret === undefined) return;
+  const command = { kind: 'secret.delete', group, secret: key.secret } as const;
+  try {
+    runner.validate(command);
+    await runner.submit(command, { actor, signal });
+  } catch (error) {
+    if (!(error instanceof ShoalError)) throw error;
+    if (error.code !== 'conflict') log.warn({ error, ...command }, 'cannot delete an unused deploy key');
+  }
+}

@@ -1,0 +1,40 @@
+import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
+import type { Build, BuildResult, BuildState } from '../../../protocol/schemas/build.ts';
+import { timestamp } from '../../catalog/core/verdict.ts';
+
+export const DETAIL_LENGTH_MAX = 2_048;
+const ATTEMPTS_MAX = 3;
+
+export type Attempt = Build['attempts'][number];
+
+export const isActive = ({ state }: Build): boolean => state === 'queued' || state === 'running';
+
+/** Returns the attempt that should be running now. */
+export const currentAttempt = (build: Build | undefined): Attempt | undefined =>
+  build?.state === 'running' ? build.attempts.at(-1) : undefined;
+
+/** Names a queue in messages. */
+export const queueName = ({ group, definition }: Pick<Build, 'group' | 'definition'>): string =>
+  definition === undefined ? group : `${group}/${definition}`;
+
+/** Changes the state of a build, and replaces the reason for its previous state. */
+export function withState(build: Build, state: BuildState, nowMs: number, reason?: Message): Build {
+  const { detail: _detail, codedDetail: _codedDetail, ...rest } = build;
+  const next = { ...rest, state, ...(reason && toDetail(reason, DETAIL_LENGTH_MAX)) };
+  return isActive(next) ? next : { ...next, finishedAt: timestamp({ nowMs }) };
+}
+
+/** Marks a build as succeeded. If `app` is given, the image is then deployed to it. */
+export const withResult = (build: Build, result: BuildResult, app: string | undefined, nowMs: number): Build => ({
+  ...withState(build, 'succeeded', nowMs),
+  result,
+  ...(app && { deploy: { app, state: 'pending' } }),
+});
+
+/** Queues a build again after its host was lost. Attempts are limited, because the build itself may be the cause. */
+export function afterInterruption(build: Build, nowMs: number): Build {
+  const hosts = build.attempts.map(({ hostName }) => hostName);
+  return hosts.length < ATTEMPTS_MAX
+    ? withState(build, 'queued', nowMs, msg('builds.interrupted', { hosts }))
+    : withState(build, 'failed', nowMs, msg('builds.interrupted-too-often', { hosts }));
+}

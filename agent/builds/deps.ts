@@ -1,0 +1,26 @@
+import type { AppsModuleDeps } from '../apps/index.ts';
+import type { CatalogView } from '../catalog/core/verdict.ts';
+import type { ImagesModuleDeps } from '../images/index.ts';
+import type { OpenFolder } from '../lib/folder.ts';
+import type { SecretsServices } from '../secrets/index.ts';
+import type { BuildImageDeps } from './builder/build-image.ts';
+import type { ImageBuilder } from './builder/image-builder.ts';
+import type { Git } from './source/git.ts';
+
+/** What the builds module needs from the machine. */
+export interface BuildsAdapters {
+  readonly git: Git;
+  readonly imageBuilder: ImageBuilder;
+  readonly openFolder: OpenFolder;
+}
+
+export type BuildsModuleDeps = BuildsAdapters &
+  AppsModuleDeps &
+  SecretsServices &
+  BuildImageDeps &
+  Pick<ImagesModuleDeps, 'blobs' | 'claimNamespace'> & {
+    /** Checks for the grant `unconfined-builds`, which belongs to the later `teams` module. */
+    readonly mayBuildUnconfined: (view: CatalogView, team: string, cluster: string) => boolean;
+  };
+
+export type BuildsDeps = BuildsModuleDeps & { readonly records: CatalogView };

@@ -1,0 +1,58 @@
+import type { ReservationId } from '../../protocol/ids.ts';
+import { fromDetail, type Message, msg } from '../../protocol/messages/message.ts';
+import type { Build } from '../../protocol/schemas/build.ts';
+import type { Constraint } from '../../protocol/schemas/common.ts';
+import { timestamp } from '../catalog/core/verdict.ts';
+import { readCluster } from '../hosts/core/clusters.ts';
+import { Auctioneer } from '../placement/auctioneer.ts';
+import type { Requirement } from '../placement/core/types.ts';
+import type { Attempt } from './core/progress.ts';
+import { cacheSourceOf } from './core/queue.ts';
+import type { BuildsDeps } from './deps.ts';
+
+const BUILDS_PER_HOST_MAX = 4;
+const REASONS_MAX = 3;
+const allowsBuilds: Constraint = { label: 'builds', op: '!=', values: ['off'] };
+
+export type BuildPlacement =
+  | { readonly ok: true; readonly attempt: Attempt; readonly reservationId: ReservationId }
+  | { readonly ok: false; readonly reasons: readonly Message[] };
+
+/** Reserves a build's memory and CPU on a host. The host of the last build is asked first, because it has the cache. */
+export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSignal): Promise<BuildPlacement> {
+  const { records, view, clock } = deps;
+  const { group, cluster, limits } = build;
+  const selector = cluster === 'default' ? [] : readCluster(records, cluster)?.selector;
+  if (selector === undefined) return { ok: false, reasons: [msg('apps.cluster-not-found', { cluster })] };
+  const requirement: Requirement = {
+    group,
+    // Hosts count all builds as replicas of one app, which spreads and limits them.
+    app: 'shoal-builds',
+    appUid: 'builds',
+    maxPerHost: BUILDS_PER_HOST_MAX,
+    cluster,
+    image: `shoal-build:${build.id}`,
+    memoryBytes: limits.memoryBytes,
+    cpuMilli: limits.cpuMilli,
+    ports: [],
+    constraints: [...selector, allowsBuilds],
+  };
+  const auctioneer = new Auctioneer({ ...deps, hosts: deps.hostCalls });
+  const cacheHost = cacheSourceOf(records, build)?.attempts.at(-1)?.hostId;
+  const preferred =
+    cacheHost && build.attempts.length === 0
+      ? await auctioneer.reserve({ requirement, selector, hosts: [cacheHost] }, signal)
+      : undefined;
+  const outcome = preferred?.ok ? preferred : await auctioneer.reserve({ requirement, selector }, signal);
+  if (!outcome.ok) {
+    // The reasons are shown to the team, which must not learn about the hosts of other clusters.
+    const refusals = outcome.refusals.filter(({ rule }) => rule !== 'not-in-cluster').slice(0, REASONS_MAX);
+    return {
+      ok: false,
+      reasons: refusals.map((each) => msg('common.labelled', { label: each.hostName, text: fromDetail(each) })),
+    };
+  }
+  const { hostId, containerId: claimId, reservationId } = outcome;
+  const startedAt = timestamp({ nowMs: clock.nowMs() });
+  return { ok: true, reservationId, attempt: { claimId, hostId, hostName: view.nameOf(hostId), startedAt } };
+}

@@ -1,0 +1,36 @@
+export const builds = {
+  'builds.definition-not-found':
+    'Build definition {group}/{definition} does not exist. List definitions with: shoal build list',
+  'builds.not-found': 'Group {group} has no build {id}. Only recent builds are kept.',
+  'builds.too-many-definitions': 'A group can have at most {max} build definitions. Delete one first.',
+  'builds.secret-missing': 'Secret {group}/{name} does not exist. Create it with: shoal secret set {group}/{name}',
+  'builds.secret-in-use': 'Build definition {group}/{name} uses this secret. Change or delete the definition first.',
+  'builds.group-not-empty':
+    'Group {group} still has a build definition. Delete it with: shoal build delete {group}/{name}',
+  'builds.owner-changed': 'Group {group} has a new owner. Review the build definition and save it again.',
+  'builds.repository-denied':
+    "Builds of group {group} cannot push to {repository}. Choose a repository in a namespace of the group's team.",
+  'builds.recipe-too-large':
+    'The scripts and build arguments exceed {max} characters. Move them into the source repository.',
+  'builds.ref-not-found':
+    'The git repository has no branch or tag that matches "{name}". Push it, or choose another one.',
+  'builds.queue-full': '{max} builds are already queued or running. Wait for them, or cancel some.',
+  'builds.superseded': 'Replaced by build #{number}.',
+  'builds.cancelled': 'Cancelled by {actor}.',
+  'builds.stopped': 'The build was stopped.',
+  'builds.waiting': 'Waiting for a host. {reasons*; }',
+  'builds.no-host':
+    'No host could take the build. Lower its memory or CPU, or add a host that allows builds. {reasons*; }',
+  'builds.interrupted': 'The build was interrupted on {hosts}, and will start again.',
+  'builds.interrupted-too-often': 'The build was interrupted on {hosts}. Check these hosts, then rerun it.',
+  'builds.timed-out': 'The build did not finish within {seconds} s. Check its log, or raise its timeout.',
+  'builds.log-unavailable': 'The log of this build is not available. It has expired, or host {host} was lost.',
+  'builds.event-saved': 'Build definition {group}/{name} saved',
+  'builds.event-deleted': 'Build definition {group}/{name} deleted',
+  'builds.event-start': 'Build of {group}/{definition} at commit {commit} requested',
+  'builds.event-upload': 'Build of an uploaded directory for {repository} requested',
+  'builds.event-cancel': 'Cancellation of build {id} requested',
+  'builds.event-rerun': 'Rerun of build {id} requested',
+  'builds.event-succeeded': 'Build #{number} of {name} pushed {image}',
+  'builds.event-failed': 'Build #{number} of {name} failed: {reason}',
+} as const;
