@@ -15,6 +15,7 @@ import {
   createCertificatesModule,
 } from '../certificates/index.ts';
 import { createEventsModule } from '../events/index.ts';
+import { createFilesModule } from '../files/index.ts';
 import { createHostsModule } from '../hosts/index.ts';
 import type { RecoveryService } from '../hosts/recovery-service.ts';
 import { createImagesModule, type ImagesAdapters, type ImagesModuleDeps } from '../images/index.ts';
@@ -123,6 +124,7 @@ export function assemble(adapters: Adapters): Services {
     .add(createLogsModule)
     .add(createJobsModule)
     .add(createTerminalModule)
+    .add(createFilesModule)
     .add((deps, earlier) =>
       createMetricsModule({ ...deps, moduleMetrics: earlier.flatMap(({ metrics = [] }) => metrics) }),
     )

@@ -10,6 +10,7 @@ import { type AnyRecordKind, retentionRulesOf } from '../catalog/core/record-kin
 import { catalogModule } from '../catalog/index.ts';
 import { certificatesModule } from '../certificates/index.ts';
 import { eventsModule } from '../events/index.ts';
+import { filesModule } from '../files/index.ts';
 import { hostsModule } from '../hosts/index.ts';
 import type { Routes } from '../http/route-context.ts';
 import { imagesModule } from '../images/index.ts';
@@ -63,6 +64,7 @@ const modules: readonly ModuleDeclaration[] = [
   logsModule,
   jobsModule,
   terminalModule,
+  filesModule,
   metricsModule,
   autoscalingModule,
   quotasModule,

@@ -8,6 +8,7 @@ import type { BuildsApi } from '../builds/api.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { CertificatesApi } from '../certificates/api.ts';
 import type { EventsApi } from '../events/api.ts';
+import type { FilesApi } from '../files/api.ts';
 import type { HostsApi } from '../hosts/api.ts';
 import type { ImagesApi } from '../images/api.ts';
 import type { IngressApi } from '../ingress/api.ts';
@@ -56,6 +57,7 @@ export interface Platform
     LogsApi,
     JobsApi,
     TerminalApi,
+    FilesApi,
     QuotasApi,
     MetricsApi,
     AutoscalingApi {}

@@ -1,8 +1,10 @@
+import { Readable } from 'node:stream';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg, verbatim } from '../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
 import { sortedByKey } from '../lib/core/order.ts';
 import {
+  type ContainerExport,
   type CreateContainer,
   type CreateVolume,
   type DockerVolume,
@@ -233,6 +235,16 @@ export class FakeEngine implements Engine {
 
   importImage(reference: string, _archive: Uint8Array, signal: AbortSignal): Promise<void> {
     return this.#call('importImage', 0, signal, () => void this.#images.add(reference));
+  }
+
+  /** The fake's containers have no files, so the archive has only its end marker. */
+  exportContainer(engineId: string, signal: AbortSignal): Promise<ContainerExport> {
+    return this.#call('exportContainer', 0, signal, () => ({
+      archive: Readable.from([Buffer.alloc(1_024)]),
+      platform: { os: 'linux', architecture: 'amd64' },
+      imageConfig: {},
+      containerConfig: { Labels: this.#get(engineId).container.labels },
+    }));
   }
 
   /** The fake treats each reference as a separate image. */

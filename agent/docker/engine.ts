@@ -1,3 +1,4 @@
+import type { Readable } from 'node:stream';
 import type { ContainerOptions } from '../../protocol/schemas/container-options.ts';
 
 /** A published port. */
@@ -58,6 +59,17 @@ export interface EngineImage {
   readonly hasHealthcheck: boolean;
   /** The paths that the image declares as `VOLUME`: absolute, normalized and sorted. Absent if there are none. */
   readonly volumes?: readonly string[];
+}
+
+/** A container's file system, and Docker's `Config` of the container and of its image. */
+export interface ContainerExport {
+  /** A tar archive without the contents of mounts. It has no timeout, and the caller must destroy it. */
+  readonly archive: Readable;
+  /** `os`, `architecture` and `variant`, as in an OCI image config. */
+  readonly platform: Readonly<Record<string, string | undefined>>;
+  readonly imageConfig: Readonly<Record<string, unknown>>;
+  /** Its `Env` can contain secrets. */
+  readonly containerConfig: Readonly<Record<string, unknown>>;
 }
 
 /** A named Docker volume. */
@@ -310,6 +322,8 @@ export interface Engine {
    * @throws ShoalError not-found, conflict if the container is not running, invalid-request for an unknown user (Docker 28)
    */
   exec(engineId: string, request: ExecRequest, signal: AbortSignal): Promise<Exec>;
+  /** Exports a container without pausing it. @throws ShoalError not-found */
+  exportContainer(engineId: string, signal: AbortSignal): Promise<ContainerExport>;
   /** Ends a process by its exec id, as {@link Exec.kill} does. Succeeds if the process has ended or is unknown. */
   endExec(execId: string, signal: AbortSignal): Promise<void>;
   /** Returns the last lines of the container's log: at most 8 KiB, without control characters. */

@@ -1,5 +1,7 @@
 import type { Socket } from 'node:net';
 import { errorCodes, type FastifyReply, type FastifyRequest } from 'fastify';
+import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { Api } from './typed.ts';
 
 declare module 'fastify' {
@@ -42,4 +44,11 @@ export async function* uploadOf({ raw }: FastifyRequest, reply: FastifyReply): A
   } finally {
     clearTimeout(idle);
   }
+}
+
+/** Unlike `request.signal`, this signal does not abort when the request's body has been read. */
+export function untilClosed(reply: FastifyReply): AbortSignal {
+  const closed = new AbortController();
+  reply.raw.once('close', () => closed.abort(new ShoalError('cancelled', msg('snapshots.disconnected'))));
+  return closed.signal;
 }

@@ -37,6 +37,7 @@ import { LayerProgress } from './layer-progress.ts';
 import { MeshRegistry } from './mesh-registry.ts';
 import { PrivateBlobs } from './private-blobs.ts';
 import { imageSettingsRecord, manifestRecords } from './records.ts';
+import type { Caller } from './registry-backend.ts';
 import { type RegistryAccounts, RegistryGate } from './registry-gate.ts';
 import { GarbageCollector } from './replication/garbage-collector.ts';
 import { LocalBlobIndex } from './replication/local-blob-index.ts';
@@ -247,6 +248,11 @@ export class Images implements HostImages {
   progressOf(resolved: string): PullProgress | undefined {
     const image = parseResolvedImage(resolved);
     return image === undefined ? undefined : this.#progress.of(image.repository, image.digest);
+  }
+
+  /** Checks a push that the agent makes for a user, as the registry would. @throws ShoalError forbidden */
+  authorizePush(caller: Caller, repository: string): Promise<void> {
+    return this.#gate.checkWrite(caller, 'image.push', repository);
   }
 
   /** Implements `HostImages.needed`. */

@@ -92,7 +92,7 @@ export class RegistryGate {
     const isAnonymous = client.token === undefined && action === 'image.pull';
     const caller = { actor: isAnonymous ? anonymous : this.authenticate(client), address: client.address };
     if (action === 'image.pull') return { ...caller, repository: this.#readable(caller.actor, name, client) };
-    await this.#checkWrite(caller, action, name);
+    await this.checkWrite(caller, action, name);
     return { ...caller, repository: name };
   }
 
@@ -106,7 +106,8 @@ export class RegistryGate {
     throw new ShoalError('not-found', msg('images.repository-not-found', { repository: name }));
   }
 
-  async #checkWrite(caller: Caller, action: RegistryAction, repository: string): Promise<void> {
+  /** Checks a push or deletion. A push claims a free namespace. @throws ShoalError forbidden */
+  async checkWrite(caller: Caller, action: RegistryAction, repository: string): Promise<void> {
     const namespace = namespaceOf(repository);
     const decide = () => may(caller.actor, action, repositoryResource(repository), this.#deps.records);
     if (action === 'image.push' && !decide().ok)

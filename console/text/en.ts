@@ -197,6 +197,7 @@ export const en = {
   'container.failed': 'failed',
   'container.healthy': 'healthy',
   'container.hostSuspect': 'host not responding',
+  'container.commit': 'Save as image',
   'container.kill': 'Kill',
   'container.killDescription': 'The signal is sent immediately. If the container exits, its restart policy applies.',
   'container.killTitle': 'Kill {name}?',

@@ -26,8 +26,11 @@ interface Schemas {
   Cluster: Static<typeof import('../schemas/cluster.ts').Cluster>;
   ClusterChange: Static<typeof import('../schemas/cluster.ts').ClusterChange>;
   CollectRequest: Static<typeof import('../schemas/image-requests.ts').CollectRequest>;
+  CommitRequest: Static<typeof import('../schemas/container-files.ts').CommitRequest>;
+  CommitResult: Static<typeof import('../schemas/container-files.ts').CommitResult>;
   ConsoleSettings: Static<typeof import('../schemas/certificate.ts').ConsoleSettings>;
   Container: Static<typeof import('../schemas/host.ts').Container>;
+  CopyResult: Static<typeof import('../schemas/container-files.ts').CopyResult>;
   CreatedAccessToken: Static<typeof import('../schemas/user.ts').CreatedAccessToken>;
   CreatedCredential: Static<typeof import('../schemas/credential.ts').CreatedCredential>;
   CreatedInvitation: Static<typeof import('../schemas/user.ts').CreatedInvitation>;
@@ -94,6 +97,7 @@ interface Schemas {
   PreheatRequest: Static<typeof import('../schemas/image-requests.ts').PreheatRequest>;
   Prices: Static<typeof import('../schemas/quota.ts').Prices>;
   PricesChange: Static<typeof import('../schemas/quota.ts').PricesChange>;
+  Problem: Static<typeof import('../schemas/common.ts').Problem>;
   Quota: Static<typeof import('../schemas/quota.ts').Quota>;
   QuotaChange: Static<typeof import('../schemas/quota.ts').QuotaChange>;
   QuotaStatus: Static<typeof import('../schemas/quota.ts').QuotaStatus>;
@@ -239,6 +243,10 @@ export interface RouteTypes {
   collectImages: {
     request: { params?: never; query?: never; body?: Schemas['CollectRequest'] };
     response: Schemas['Operation'];
+  };
+  commitContainer: {
+    request: { params: { container: string | number }; query?: never; body: Schemas['CommitRequest'] };
+    event: { event: 'progress'; data: { sizeBytes: number } } | { event: 'done'; data: Schemas['CommitResult'] } | { event: 'failed'; data: Schemas['Problem'] };
   };
   createAccessToken: {
     request: { params?: never; query?: never; body: Schemas['PersonalTokenRequest'] };
@@ -399,6 +407,9 @@ export interface RouteTypes {
   diffVersions: {
     request: { params: { group: string | number; app: string | number; from: string | number; to: string | number }; query?: never; body?: never };
     response: Schemas['VersionDiff'];
+  };
+  downloadContainerFiles: {
+    request: { params: { container: string | number }; query: { path: string; container?: string; user?: string }; body?: never };
   };
   drainHost: {
     request: { params: { host: string | number }; query?: never; body?: Schemas['DrainRequest'] };
@@ -1126,6 +1137,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['UpgradeRequest'] };
     response: Schemas['Operation'];
   };
+  uploadContainerFiles: {
+    request: { params: { container: string | number }; query: { path: string; container?: string; user?: string }; body?: never };
+    response: Schemas['CopyResult'];
+  };
   verifyAudit: {
     request: { params?: never; query?: { host?: string }; body?: never };
     response: Schemas['AuditVerification'];
@@ -1173,6 +1188,7 @@ export const routes = {
   claimName: { method: 'POST', path: '/v1/teams/{team}/claims', hasBody: true, hasIdempotencyKey: true },
   closeShell: { method: 'DELETE', path: '/v1/containers/{container}/shells/{session}' },
   collectImages: { method: 'POST', path: '/v1/images/collect', hasBody: true, hasIdempotencyKey: true },
+  commitContainer: { method: 'POST', path: '/v1/containers/{container}/commit', hasBody: true },
   createAccessToken: { method: 'POST', path: '/v1/access-tokens', hasBody: true },
   createCredential: { method: 'POST', path: '/v1/credentials', hasBody: true, hasIdempotencyKey: true },
   createInvitation: { method: 'POST', path: '/v1/invitations', hasBody: true },
@@ -1213,6 +1229,7 @@ export const routes = {
   deploy: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
   deployStack: { method: 'PUT', path: '/v1/stacks/{group}', hasBody: true },
   diffVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{from}/diff/{to}' },
+  downloadContainerFiles: { method: 'GET', path: '/v1/containers/{container}/files' },
   drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
   evictMember: { method: 'DELETE', path: '/v1/members/{member}', hasBody: true },
   exportAudit: { method: 'GET', path: '/v1/audit/export' },
@@ -1385,6 +1402,7 @@ export const routes = {
   updateUser: { method: 'PATCH', path: '/v1/users/{user}', hasBody: true },
   updateVolume: { method: 'PATCH', path: '/v1/groups/{group}/volumes/{volume}', hasBody: true },
   upgradeMesh: { method: 'POST', path: '/v1/upgrades', hasBody: true, hasIdempotencyKey: true },
+  uploadContainerFiles: { method: 'POST', path: '/v1/containers/{container}/files' },
   verifyAudit: { method: 'GET', path: '/v1/audit/verification' },
   verifyImages: { method: 'POST', path: '/v1/images/verify', hasBody: true, hasIdempotencyKey: true },
   watchChanges: { method: 'GET', path: '/v1/changes' },

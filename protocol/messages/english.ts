@@ -15,6 +15,7 @@ import { daemon } from './daemon.ts';
 import { dataplane } from './dataplane.ts';
 import { docker } from './docker.ts';
 import { events } from './events.ts';
+import { files } from './files.ts';
 import { hosts } from './hosts.ts';
 import { http } from './http.ts';
 import { imageAccess } from './image-access.ts';
@@ -58,6 +59,7 @@ export const english = {
   ...access,
   ...users,
   ...events,
+  ...files,
   ...hosts,
   ...bootstrap,
   ...builder,

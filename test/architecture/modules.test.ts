@@ -31,6 +31,7 @@ const moduleOrder = [
   'logs',
   'jobs',
   'terminal',
+  'files',
   'metrics',
   'autoscaling',
   'quotas',

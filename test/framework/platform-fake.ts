@@ -116,6 +116,7 @@ export class FakePlatform implements Platform {
   };
   /** Shell tests replace this. */
   shells = {} as ShellPlatform;
+  containerFiles = {} as Platform['containerFiles'];
   bootstrap = {} as Platform['bootstrap'];
   recordings = {} as Platform['recordings'];
   exportBackup: Platform['exportBackup'] = async function* () {};

@@ -14,6 +14,7 @@ import { amount, sources } from '../view/progress.ts';
 import { type Column, fieldLines } from '../view/table.ts';
 import { volumeProblems } from '../view/volumes.ts';
 import { relatedVolumes } from '../volume-notes.ts';
+import { addCommit } from './container-commit.ts';
 import { formatAttachments } from './network.ts';
 import { addUsage } from './usage.ts';
 
@@ -45,6 +46,7 @@ function addContainer(program: Command, handle: Handle): void {
   handle(withFilterFlags(container.command('ls').description('List containers')), listContainers);
   handle(container.command('show').description('Show a container').argument('<container>'), showContainer);
   addUsage(container, handle, 'container');
+  addCommit(container, handle);
   const subcommand = (name: string, description: string) =>
     container.command(name).description(description).argument('<container...>');
   handle(subcommand('start', 'Start stopped containers'), lifecycleHandler('start'));

@@ -13,6 +13,7 @@ import { completionCommands } from './completion.ts';
 import { consoleCommands } from './console.ts';
 import { containerCommands } from './container.ts';
 import { contextCommands } from './context.ts';
+import { cpCommands } from './cp.ts';
 import { credentialCommands } from './credential.ts';
 import { cronCommands } from './cron.ts';
 import { deployCommands } from './deploy.ts';
@@ -65,6 +66,7 @@ export const commandModules: readonly CommandModule[] = [
   containerCommands,
   logsCommands,
   logForwardCommands,
+  cpCommands,
   execCommands,
   shellCommands,
   recordingCommands,

@@ -7,6 +7,7 @@ import { isImageReference } from '../../../protocol/image-reference.ts';
 import { msg, verbatim } from '../../../protocol/messages/message.ts';
 import { compareText } from '../../lib/core/order.ts';
 import {
+  type ContainerExport,
   type CreateContainer,
   type CreateVolume,
   type DockerVolume,
@@ -426,6 +427,22 @@ export class DockerEngine implements Engine {
     return this.#call('change', READ_MS, signal, (abortSignal) =>
       DockerExec.start(this.#docker, engineId, request, abortSignal),
     );
+  }
+
+  exportContainer(engineId: string, signal: AbortSignal): Promise<ContainerExport> {
+    const container = this.#docker.getContainer(engineId);
+    return this.#call('read', WRITE_MS, signal, async (abortSignal) => {
+      const { Config: config, Image: imageId } = await container.inspect({ abortSignal });
+      const image = await this.#inspectImage(imageId, abortSignal);
+      const archive = await cancellable<Readable>(container.export.bind(container))(abortSignal);
+      return {
+        // The reader gets the error, even if it starts later.
+        archive: archive.on('error', () => {}),
+        platform: { os: image.Os, architecture: image.Architecture, variant: image.Variant },
+        imageConfig: { ...image.Config },
+        containerConfig: { ...config },
+      };
+    });
   }
 
   async endExec(execId: string, signal: AbortSignal): Promise<void> {

@@ -1,24 +1,14 @@
-import type { FastifyReply } from 'fastify';
 import Type from 'typebox';
-import { ShoalError } from '../../../protocol/errors.ts';
-import { msg } from '../../../protocol/messages/message.ts';
 import { Snapshot, SnapshotParams, VolumeParams } from '../../../protocol/schemas/snapshot.ts';
 import { actorOf } from '../../http/command.ts';
 import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { ref, responses } from '../../http/schemas.ts';
-import { UPLOAD_TYPE, uploadOf } from '../../http/upload.ts';
+import { UPLOAD_TYPE, untilClosed, uploadOf } from '../../http/upload.ts';
 import type { SnapshotsPlatform } from '../api.ts';
 import { fromArchiveFile, toArchiveFile } from '../archive-file.ts';
 
 const tags = ['snapshots'];
-
-/** Unlike `request.signal`, this signal does not abort when the request's body has been read. */
-function untilClosed(reply: FastifyReply): AbortSignal {
-  const closed = new AbortController();
-  reply.raw.once('close', () => closed.abort(new ShoalError('cancelled', msg('snapshots.disconnected'))));
-  return closed.signal;
-}
 
 export const archiveRoutes: Routes<SnapshotsPlatform> = (app, { platform, streams }) => {
   app.get(

@@ -8,10 +8,13 @@ import { can } from '../../store/permissions.ts';
 import { goTo } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
+import { lazy } from '../../ui/lazy.tsx';
 import type { MenuItem } from '../../ui/menu.tsx';
 import { ScaleDialog } from '../apps/scale-dialog.tsx';
 import { AddContainerDialog } from './add-container-dialog.tsx';
 import { KillDialog } from './kill-dialog.tsx';
+
+const CommitDialog = lazy(async () => (await import('../containers/commit-dialog.tsx')).CommitDialog);
 
 interface GuardedItem extends MenuItem {
   readonly permission: AccessAction;
@@ -86,6 +89,12 @@ export function containerMenu(container: Container): readonly MenuItem[] {
     open('metrics'),
     open('events'),
     ...(wanted === 'stopped' ? [act('start')] : [act('restart'), act('stop'), kill]),
+    {
+      label: t('container.commit'),
+      permission: 'shell.open',
+      isDisabled: !isReachable,
+      onChoose: () => openDialog(() => <CommitDialog container={container} />),
+    },
     {
       label: t('container.remove'),
       permission: 'container.power',

@@ -195,6 +195,7 @@ export const zh: Messages = {
   'container.failed': '失败',
   'container.healthy': '健康',
   'container.hostSuspect': '主机无响应',
+  'container.commit': '保存为镜像',
   'container.kill': '强制终止',
   'container.killDescription': '立即发送此信号；如因此终止，将按应用的设置重新启动。',
   'container.killTitle': '强制终止 {name}？',

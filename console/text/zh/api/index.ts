@@ -16,6 +16,7 @@ import { daemon } from './daemon.ts';
 import { dataplane } from './dataplane.ts';
 import { docker } from './docker.ts';
 import { events } from './events.ts';
+import { files } from './files.ts';
 import { hosts } from './hosts.ts';
 import { http } from './http.ts';
 import { imageAccess } from './image-access.ts';
@@ -59,6 +60,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...access,
   ...users,
   ...events,
+  ...files,
   ...hosts,
   ...bootstrap,
   ...builder,

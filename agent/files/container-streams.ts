@@ -1,0 +1,117 @@
+import { addAbortSignal, Duplex, pipeline } from 'node:stream';
+import Type from 'typebox';
+import { Check } from 'typebox/value';
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
+import { FileAccess } from '../../protocol/schemas/container-files.ts';
+import type { ContainerState } from '../../protocol/schemas/host.ts';
+import { decodeJson, encodeJson } from '../catalog/record-body.ts';
+import type { Engine } from '../docker/engine.ts';
+import type { HostLoss } from '../hosts/host-loss.ts';
+import type { Transport } from '../mesh/transport.ts';
+import { requireContainer } from '../runtime/require-container.ts';
+import { encodeExport } from './commit-image.ts';
+import { FILE_SCRIPT } from './core/file-script.ts';
+
+const METHOD = 'files.open';
+const OPEN_TIMEOUT_MS = 30_000;
+/** Concurrent streams on one host. An export keeps a CPU core busy. */
+const STREAMS_MAX = { script: 64, export: 2 };
+const ignore = () => {};
+
+const StreamRequest = Type.Object({
+  purpose: Type.Union([Type.Literal('script'), Type.Literal('export')]),
+  containerId: ContainerIdSchema,
+  ...FileAccess.properties,
+});
+export type StreamRequest = Type.Static<typeof StreamRequest>;
+
+export interface ContainerStreamsDeps {
+  readonly name: string;
+  readonly transport: Transport;
+  readonly losses: Pick<HostLoss, 'watch'>;
+  readonly engine: Pick<Engine, 'exec' | 'exportContainer'>;
+  readonly findLocalContainer: (containerId: string) => ContainerState | undefined;
+}
+
+/** Connects to `FILE_SCRIPT` in a container on any host, or to an export of its file system. The caller checks permissions. */
+export class ContainerStreams {
+  readonly #deps: ContainerStreamsDeps;
+  readonly #counts = { script: 0, export: 0 };
+
+  constructor(deps: ContainerStreamsDeps) {
+    this.#deps = deps;
+    deps.transport.handleStream(METHOD, async (_from, header, signal) => {
+      const request = decodeJson<StreamRequest>(header, (value) => Check(StreamRequest, value), 'file request');
+      const local = addAbortSignal(signal, await this.#openLocal(request, signal));
+      return (remote) => {
+        pipeline(local, remote, ignore);
+        pipeline(remote, local, ignore);
+      };
+    });
+  }
+
+  /** The caller must destroy the stream. @throws ShoalError not-found, conflict, rate-limited, host-unreachable */
+  async open(hostId: HostId, request: StreamRequest, signal: AbortSignal): Promise<Duplex> {
+    const { transport, losses } = this.#deps;
+    if (hostId === transport.hostId) return this.#openLocal(request, signal);
+    const stream = await transport.openStream(hostId, METHOD, encodeJson(request), { timeoutMs: OPEN_TIMEOUT_MS });
+    const unwatch = losses.watch(hostId, (error) => stream.destroy(error));
+    return stream.on('error', ignore).once('close', unwatch);
+  }
+
+  async #openLocal(request: StreamRequest, signal: AbortSignal): Promise<Duplex> {
+    const { findLocalContainer, name: host } = this.#deps;
+    const { purpose, containerId, user } = request;
+    const replica = findLocalContainer(containerId);
+    if (replica === undefined)
+      throw new ShoalError('not-found', msg('runtime.container-not-on-host', { host, container: containerId }));
+    const { engineId, name, phase } = requireContainer(replica, request.container);
+    if (engineId === undefined || (purpose === 'script' && phase !== 'running'))
+      throw new ShoalError('conflict', msg('files.not-running', { container: name }));
+    if (this.#counts[purpose] >= STREAMS_MAX[purpose])
+      throw new ShoalError('rate-limited', msg('files.busy', { host }));
+    this.#counts[purpose] += 1;
+    const release = () => {
+      this.#counts[purpose] -= 1;
+    };
+    try {
+      const stream = await (purpose === 'script'
+        ? this.#script(engineId, user, signal)
+        : this.#export(engineId, signal));
+      return stream.on('error', ignore).once('close', release);
+    } catch (error) {
+      release();
+      throw error;
+    }
+  }
+
+  async #script(engineId: string, user: string | undefined, signal: AbortSignal): Promise<Duplex> {
+    const request = { command: ['/bin/sh', '-c', FILE_SCRIPT], tty: false, cols: 0, rows: 0, ...(user && { user }) };
+    const exec = await this.#deps.engine.exec(engineId, request, signal);
+    async function* output() {
+      for await (const { stream, bytes } of exec.output) if (stream === 'stdout') yield bytes;
+    }
+    return duplexOf(output(), (bytes) => exec.write(bytes)).once('close', () => void exec.kill());
+  }
+
+  async #export(engineId: string, signal: AbortSignal): Promise<Duplex> {
+    const exported = await this.#deps.engine.exportContainer(engineId, signal);
+    return duplexOf(encodeExport(exported), async () => {}).once('close', () => exported.archive.destroy());
+  }
+}
+
+/** Unlike `Duplex.from`, this stream closes at once when it is destroyed, even while it waits for output. */
+function duplexOf(output: AsyncIterator<Uint8Array>, write: (bytes: Uint8Array) => Promise<void>): Duplex {
+  return new Duplex({
+    read() {
+      output.next().then(
+        ({ done, value }) => this.push(done ? null : value),
+        (error) => this.destroy(error),
+      );
+    },
+    write: (bytes, _encoding, done) => void write(bytes).then(() => done(), done),
+  });
+}

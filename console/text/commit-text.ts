@@ -1,0 +1,21 @@
+import { language } from './text.ts';
+
+const en = {
+  description:
+    "Saves the container's files and command. Volumes, mounted secrets and config files, and the app's environment are left out. The container keeps running.",
+  warning: 'Everyone who can pull the image can read the command, and any password that the app has written to a file.',
+  image: 'Image',
+  imageHint: 'REPOSITORY:TAG in the mesh. An existing tag is moved to the new image.',
+  saved: 'Saved so far:',
+};
+
+const zh: typeof en = {
+  description: '保存容器的文件和命令。不包含卷、挂载的机密和配置文件，以及应用的环境变量。容器会继续运行。',
+  warning: '能拉取该镜像的人都能读到命令，以及应用写入文件的任何密码。',
+  image: '镜像',
+  imageHint: '网格中的 REPOSITORY:TAG。已有的标签会指向新镜像。',
+  saved: '已保存：',
+};
+
+/** Works like `t`, for the dialog that saves a container as an image, which is not part of the first load. */
+export const commitText = (key: keyof typeof en): string => ({ en, zh })[language.value][key];
