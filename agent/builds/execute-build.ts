@@ -1,12 +1,26 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { Build, BuildResult } from '../../protocol/schemas/build.ts';
 import { ownerOf } from '../access/core/access.ts';
+import { pause } from '../lib/pause.ts';
 import { buildImage } from './builder/build-image.ts';
 import { imageTag } from './core/image-tag.ts';
 import { cacheSourceOf } from './core/queue.ts';
 import { buildActor, refuseSettings } from './core/rights.ts';
 import type { BuildsDeps } from './deps.ts';
 import { readSecrets, remoteOf } from './git-remote.ts';
+
+const CHECKS_MAX = 10;
+const CHECK_EVERY_MS = 500;
+
+/** Rights may have changed while the build was queued. The check is repeated, because a new group may still be replicating. */
+async function checkRights({ records, clock }: BuildsDeps, build: Build, signal: AbortSignal): Promise<void> {
+  for (let count = 1; ; count++) {
+    const refused = refuseSettings(records, build, build);
+    if (refused === undefined) return;
+    if (count === CHECKS_MAX) throw new ShoalError(refused.code, refused.codedDetail);
+    await pause(clock, CHECK_EVERY_MS, signal);
+  }
+}
 
 /** Fetches the source of a build, builds it and pushes the image. @throws ShoalError that says why the build failed */
 export async function executeBuild(
@@ -18,9 +32,7 @@ export async function executeBuild(
   const { records } = deps;
   const { group, source, recipe, repository, limits } = build;
   const secrets = await readSecrets(deps, group, recipe.secrets ?? [], signal);
-  // Rights may have changed while the build was queued.
-  const refused = refuseSettings(records, build, build);
-  if (refused !== undefined) throw new ShoalError(refused.code, refused.codedDetail);
+  await checkRights(deps, build, signal);
   const team = ownerOf(records, 'group', group);
   const push = async (context: AsyncIterable<Uint8Array>, tag: string, annotations: Record<string, string> = {}) => {
     const image = await buildImage(deps, {

@@ -17,6 +17,7 @@ export const definitionRecords = defineRecordKind({
   path: (group: string, name: string) => `${group}/${name}`,
   idOf: ({ group, name }) => [group, name] as const,
   topics: ['builds'],
+  retention: { isBulk: true },
 });
 
 export const buildRecords = defineRecordKind({
@@ -25,6 +26,7 @@ export const buildRecords = defineRecordKind({
   path: ({ group, definition = UPLOADS, id }: QueueId & { readonly id: string }) => `${group}/${definition}/${id}`,
   idOf: (build) => [build] as const,
   topics: ['builds'],
+  retention: { isBulk: true },
 });
 
 /** Returns the prefix of a queue's builds. */

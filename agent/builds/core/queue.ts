@@ -16,7 +16,7 @@ import { isActive, withState } from './progress.ts';
 import { type BuildSettings, ownedNow, refuseSettings } from './rights.ts';
 
 /** Limits of one queue. */
-export const queueLimits = { active: 32, kept: 30, parallelUploads: 4 } as const;
+const queueLimits = { active: 32, kept: 30, parallelUploads: 4 } as const;
 const defaultLimits: BuildLimits = {
   memoryBytes: 2 ** 30,
   cpuMilli: 1_000,
