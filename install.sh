@@ -13,7 +13,7 @@ readonly READY_SECONDS="${INSTALL_SHOAL_READY_SECONDS:-90}"
 readonly SETTINGS='SHOAL_NAME SHOAL_ADVERTISE SHOAL_PEERS SHOAL_API_LISTEN SHOAL_MESH_LISTEN SHOAL_REGISTRY_LISTEN SHOAL_MIRROR_LISTEN
   SHOAL_PIECES_LISTEN SHOAL_VOLUMES_LISTEN SHOAL_IMAGES_QUOTA SHOAL_REGISTRY_TLS_LISTEN SHOAL_REGISTRY_TLS_CERT SHOAL_REGISTRY_TLS_KEY
   SHOAL_DOCKER_SOCKET SHOAL_MEMORY SHOAL_CPU SHOAL_RESERVE_MEMORY SHOAL_LABELS SHOAL_ZONE SHOAL_HOST_PORTS SHOAL_LOG_LEVEL
-  SHOAL_HTTPS_LISTEN SHOAL_NETWORK SHOAL_NETWORK_PORT SHOAL_INGRESS_WORKERS SHOAL_FIREWALL HTTPS_PROXY HTTP_PROXY NO_PROXY'
+  SHOAL_HTTPS_LISTEN SHOAL_SSH_LISTEN SHOAL_NETWORK SHOAL_NETWORK_PORT SHOAL_INGRESS_WORKERS SHOAL_FIREWALL HTTPS_PROXY HTTP_PROXY NO_PROXY'
 
 help() {
   cat <<'HELP'
@@ -51,6 +51,7 @@ If you edit that file, run: systemctl restart shoal. For SHOAL_NETWORK and SHOAL
   SHOAL_LOG_LEVEL             Log level, such as info or debug
   SHOAL_API_LISTEN            Loopback address of the API, for plain HTTP. Default: 127.0.0.1:7420
   SHOAL_HTTPS_LISTEN          Address of the API and console for other machines, or "off". Default: 0.0.0.0:7443
+  SHOAL_SSH_LISTEN            Address for SSH into containers, or "off". Default: 0.0.0.0:7423
   SHOAL_MESH_LISTEN           Address for mesh traffic. Default: 0.0.0.0:7421, or [::]:7421 on an IPv6 host
   SHOAL_PEERS                 Addresses of other members, to reunite a mesh whose addresses have all changed
   SHOAL_NETWORK               Set to "off" to run this host without the container network and the ingress

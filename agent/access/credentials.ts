@@ -10,8 +10,9 @@ import type { Actor } from '../catalog/core/permission.ts';
 import type { Clock } from '../lib/clock.ts';
 import { claimedIssueTimeMs, hashOf, newApiToken } from './api-token.ts';
 import { credentialView } from './core/credentials.ts';
+import { sshKeyActor, sshKeyIdOf } from './core/ssh-key-actor.ts';
 import { accessTokenIdOf, idOfHash, tokenActor } from './core/token-actor.ts';
-import { accessTokenRecords, credentialRecords } from './records.ts';
+import { accessTokenRecords, credentialRecords, sshKeyRecords } from './records.ts';
 
 /** A token of this age may still be on its way to this member. The margin covers clock skew. */
 const NEW_TOKEN_MS = 60_000;
@@ -79,12 +80,17 @@ export class Credentials {
   }
 
   /**
-   * Checks whether a token was revoked or has expired. Returns false on a member that has not received the token yet.
+   * Checks whether a token or SSH key was revoked or has expired. Returns false on a member that has not received the token yet.
    *
    * @param isEnough checks the current permissions of a user or robot. Those of a credential never change.
    */
   isRevoked(holder: Holder, isEnough = (_current: Actor) => true): boolean {
     const { catalog, clock } = this.#deps;
+    const keyId = sshKeyIdOf(holder);
+    if (keyId !== undefined) {
+      const owner = sshKeyActor(catalogViewOf(catalog), keyId);
+      return catalog.record(sshKeyRecords.key(keyId)) !== undefined && (owner?.id !== holder.id || !isEnough(owner));
+    }
     const tokenId = accessTokenIdOf(holder);
     if (tokenId === undefined) return this.#isCredentialRevoked(holder);
     const key = accessTokenRecords.key(tokenId);

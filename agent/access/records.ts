@@ -1,4 +1,5 @@
 import { CredentialRecord } from '../../protocol/schemas/credential.ts';
+import { SshKeyRecord } from '../../protocol/schemas/ssh.ts';
 import { Membership, type OwnedKind, Ownership, TeamRecord } from '../../protocol/schemas/team.ts';
 import { AccessTokenRecord, User, UserRemoval } from '../../protocol/schemas/user.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
@@ -64,4 +65,13 @@ export const accessTokenRecords = defineRecordKind({
   idOf: (token) => [token.id] as const,
   topics: ['members'],
   retention: { isEssential: true },
+});
+
+/** The fingerprints of SSH public keys. The id is the first half of the key's SHA-256. */
+export const sshKeyRecords = defineRecordKind({
+  name: 'sshkeys',
+  schema: SshKeyRecord,
+  path: (id: string) => id,
+  idOf: (key) => [key.id] as const,
+  topics: ['members'],
 });

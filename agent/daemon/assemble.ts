@@ -36,6 +36,8 @@ import type { ContainerVolumes } from '../runtime/container-volumes.ts';
 import { createRuntimeModule, type RuntimeAdapters, type RuntimeModuleDeps } from '../runtime/index.ts';
 import { createSecretsModule, type SecretsAdapters } from '../secrets/index.ts';
 import { createSnapshotsModule } from '../snapshots/index.ts';
+import { createSshModule, type SshAdapters } from '../ssh/index.ts';
+import type { SshBackend } from '../ssh/server/ssh-backend.ts';
 import { createStacksModule } from '../stacks/index.ts';
 import { mayBuildUnconfined } from '../teams/core/grants.ts';
 import { createTeamsModule } from '../teams/index.ts';
@@ -59,6 +61,7 @@ export type Adapters = MeshModuleDeps &
   IngressAdapters &
   LogsAdapters &
   BuildsAdapters &
+  SshAdapters &
   MetricsAdapters;
 
 /** The modules of one agent, connected to each other. */
@@ -66,6 +69,7 @@ export interface Services {
   readonly platform: Platform;
   /** The backend of the OCI registry, whose HTTP server runs in the image thread. */
   readonly registry: RegistryBackend;
+  readonly ssh: SshBackend;
   readonly catalog: Catalog;
   readonly recovery: RecoveryService;
   readonly hostCertificates: CertificatesServices['hostCertificates'];
@@ -125,6 +129,7 @@ export function assemble(adapters: Adapters): Services {
     .add(createJobsModule)
     .add(createTerminalModule)
     .add(createFilesModule)
+    .add((deps, _earlier, { shells }) => createSshModule({ ...deps, shells }))
     .add((deps, earlier) =>
       createMetricsModule({ ...deps, moduleMetrics: earlier.flatMap(({ metrics = [] }) => metrics) }),
     )
@@ -140,6 +145,7 @@ export function assemble(adapters: Adapters): Services {
   return {
     platform: api,
     registry: services.images.registry,
+    ssh: services.ssh,
     catalog: services.catalog,
     recovery: services.recovery,
     hostCertificates: services.hostCertificates,

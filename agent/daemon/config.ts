@@ -27,6 +27,8 @@ export interface AgentConfig {
   readonly api: ListenAddress;
   /** Where the API listens for HTTPS. */
   readonly https: ListenAddress | undefined;
+  /** Where the SSH server for containers listens. */
+  readonly ssh: ListenAddress | undefined;
   /** Where other agents connect. */
   readonly mesh: ListenAddress;
   /** The mesh's registry, the Docker Hub mirror, and the server from which other hosts download pieces of layers. */
@@ -102,6 +104,7 @@ export function readConfig(
     dockerSocket: env.SHOAL_DOCKER_SOCKET ?? '/var/run/docker.sock',
     api: readLoopbackListen(env, 'SHOAL_API_LISTEN', '127.0.0.1:7420', msg('trust.expected-loopback')),
     https: env.SHOAL_HTTPS_LISTEN === 'off' ? undefined : readListen(env, 'SHOAL_HTTPS_LISTEN', `${anyAddress}:7443`),
+    ssh: env.SHOAL_SSH_LISTEN === 'off' ? undefined : readListen(env, 'SHOAL_SSH_LISTEN', `${anyAddress}:7423`),
     mesh: readListen(env, 'SHOAL_MESH_LISTEN', `${anyAddress}:${MESH_PORT}`),
     images: {
       registry: readOptionalListen(env, 'SHOAL_REGISTRY_LISTEN', '127.0.0.1:5000'),

@@ -27,6 +27,7 @@ import { releasesModule } from '../releases/index.ts';
 import { runtimeModule } from '../runtime/index.ts';
 import { secretsModule } from '../secrets/index.ts';
 import { snapshotsModule } from '../snapshots/index.ts';
+import { sshModule } from '../ssh/index.ts';
 import { stacksModule } from '../stacks/index.ts';
 import { isolationGuard } from '../teams/core/isolation-guard.ts';
 import { teamsModule } from '../teams/index.ts';
@@ -65,6 +66,7 @@ const modules: readonly ModuleDeclaration[] = [
   jobsModule,
   terminalModule,
   filesModule,
+  sshModule,
   metricsModule,
   autoscalingModule,
   quotasModule,

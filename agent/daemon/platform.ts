@@ -23,6 +23,7 @@ import type { QuotasApi } from '../quotas/api.ts';
 import type { ReleasesApi } from '../releases/api.ts';
 import type { SecretsApi } from '../secrets/api.ts';
 import type { SnapshotsApi } from '../snapshots/api.ts';
+import type { SshApi } from '../ssh/api.ts';
 import type { StacksApi } from '../stacks/api.ts';
 import type { TeamsApi } from '../teams/api.ts';
 import type { TerminalApi } from '../terminal/api.ts';
@@ -58,6 +59,7 @@ export interface Platform
     JobsApi,
     TerminalApi,
     FilesApi,
+    SshApi,
     QuotasApi,
     MetricsApi,
     AutoscalingApi {}

@@ -31,6 +31,8 @@ import { DiskMountFiles } from '../runtime/disk-mount-files.ts';
 import { NetProber } from '../runtime/net-prober.ts';
 import { createMachine } from '../runtime/system-machine.ts';
 import { TmpfsSecretFiles } from '../secrets/tmpfs-secret-files.ts';
+import { netPortDialer } from '../ssh/ports/net-port-dialer.ts';
+import { listenSsh } from '../ssh/server/listen-ssh.ts';
 import { RsyncVolumeFiles } from '../volumes/rsync/rsync-volume-files.ts';
 import { createApi } from './api.ts';
 import { apiAddress, serverNames } from './api-address.ts';
@@ -79,6 +81,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     });
     const thread = started.adopt(await startImages(config, identity, log), (images) => images.stop());
     const engine = new DockerEngine(config.dockerSocket);
+    const dataplane = new SocketDataplane(config.network.directory);
     const services = assemble({
       meshId,
       labelMeshId,
@@ -107,7 +110,8 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       registryHost: thread.registryAddress && hostOf(thread.registryAddress),
       meshKey: await readMeshKey(config.dataDir),
       openFolder: (folder) => new DiskFolder(join(config.dataDir, folder)),
-      dataplane: new SocketDataplane(config.network.directory),
+      dataplane,
+      portDialer: netPortDialer(engine, dataplane),
       tunnelPort: config.network.tunnelPort,
       proxy: new NginxProxy(config.ingressDir),
       git: new GitProgram({ directory: join(config.dataDir, 'git') }),
@@ -130,6 +134,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     await listen(api, config.api);
     if (config.https !== undefined)
       started.use(await listenHttps(api.server, config.https, tls, log).catch(httpsFailed));
+    if (config.ssh !== undefined) started.use(await listenSsh(config.ssh, services.ssh));
     started.defer(await startWatchdog());
     started.defer(notifySystemd(process.env, log));
     log.info({ hostId: identity.hostId, meshId, api: config.api, addresses: transport.addresses() }, 'agent started');

@@ -62,6 +62,10 @@ export class FakeDataplane implements Dataplane {
     this.routed.add(address);
   }
 
+  async relayToLoopback(): Promise<undefined> {
+    this.#checkUp();
+  }
+
   async countConnections(addresses: readonly string[]): Promise<number> {
     this.#checkUp();
     return addresses.reduce((sum, address) => sum + (this.connections.get(address) ?? 0), 0);

@@ -53,6 +53,8 @@ export interface Dataplane {
   expectRoute(address: string, signal: AbortSignal): Promise<void>;
   /** Adds a route to a container whose default route leads elsewhere. Repeating it changes nothing. */
   routeToMesh(route: MeshRoute, signal: AbortSignal): Promise<void>;
+  /** Connects to a TCP port on a container's loopback. Returns the path of a single-use Unix socket for it, or undefined on failure. */
+  relayToLoopback(namespacePath: string, port: number, signal: AbortSignal): Promise<string | undefined>;
   /** Counts the established TCP connections that this host has sent to these containers through a service address or a forwarded port. */
   countConnections(addresses: readonly string[], signal: AbortSignal): Promise<number>;
 }

@@ -41,6 +41,10 @@ export class SocketDataplane implements Dataplane {
     return this.#call({ method: 'routeToMesh', route }, signal, APPLY_TIMEOUT_MS);
   }
 
+  relayToLoopback(namespacePath: string, port: number, signal: AbortSignal): Promise<string | undefined> {
+    return this.#call({ method: 'relayToLoopback', namespacePath, port }, signal);
+  }
+
   countConnections(addresses: readonly string[], signal: AbortSignal): Promise<number> {
     return this.#call({ method: 'countConnections', addresses }, signal);
   }

@@ -5,6 +5,7 @@ import {
   credentialRecords,
   membershipRecords,
   ownerRecords,
+  sshKeyRecords,
   userRecords,
 } from '../access/records.ts';
 import { groupRecords } from '../apps/records.ts';
@@ -27,7 +28,14 @@ import { shellRoutes } from './routes/shells.ts';
 import { ShellCalls } from './shell-calls.ts';
 import { Shells } from './shells.ts';
 
-const permissionKinds = [credentialRecords, accessTokenRecords, userRecords, membershipRecords, ownerRecords];
+const permissionKinds = [
+  credentialRecords,
+  accessTokenRecords,
+  sshKeyRecords,
+  userRecords,
+  membershipRecords,
+  ownerRecords,
+];
 
 export const terminalModule = {
   records: [shellSettingsRecord],

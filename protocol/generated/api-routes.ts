@@ -133,6 +133,9 @@ interface Schemas {
   SnapshotRequest: Static<typeof import('../schemas/snapshot.ts').SnapshotRequest>;
   SnapshotSchedule: Static<typeof import('../schemas/snapshot.ts').SnapshotSchedule>;
   SnapshotScheduleRequest: Static<typeof import('../schemas/snapshot.ts').SnapshotScheduleRequest>;
+  SshHostKey: Static<typeof import('../schemas/ssh.ts').SshHostKey>;
+  SshKey: Static<typeof import('../schemas/ssh.ts').SshKey>;
+  SshKeyRequest: Static<typeof import('../schemas/ssh.ts').SshKeyRequest>;
   Stack: Static<typeof import('../schemas/stack.ts').Stack>;
   StackPlan: Static<typeof import('../schemas/stack.ts').StackPlan>;
   StackRequest: Static<typeof import('../schemas/stack.ts').StackRequest>;
@@ -184,6 +187,10 @@ export interface RouteTypes {
   addRoute: {
     request: { params: { group: string | number; app: string | number }; query?: never; body: Schemas['RouteRequest'] };
     response: Schemas['Route'];
+  };
+  addSshKey: {
+    request: { params?: never; query?: never; body: Schemas['SshKeyRequest'] };
+    response: Schemas['SshKey'];
   };
   attachShell: {
     request: { params: { container: string | number; session: string | number }; query: { ticket: string; offset?: number; client?: string }; body?: never };
@@ -440,6 +447,9 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['RestoreStatus'];
   };
+  forwardPort: {
+    request: { params: { container: string | number }; query: { port: number }; body?: never };
+  };
   getAcme: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['AcmeSettings'];
@@ -610,6 +620,10 @@ export interface RouteTypes {
   getSignInMethods: {
     request: { params?: never; query?: never; body?: never };
     response: { hasOidc: boolean };
+  };
+  getSshHostKey: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['SshHostKey'];
   };
   getStack: {
     request: { params: { group: string | number }; query?: never; body?: never };
@@ -831,6 +845,11 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Snapshot']>; nextCursor?: string };
     item: Schemas['Snapshot'];
   };
+  listSshKeys: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['SshKey']>; nextCursor?: string };
+    item: Schemas['SshKey'];
+  };
   listStacks: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Stack']>; nextCursor?: string };
@@ -1037,6 +1056,10 @@ export interface RouteTypes {
     request: { params: { invitation: string | number }; query?: never; body?: never };
     response: undefined;
   };
+  revokeSshKey: {
+    request: { params: { sshKey: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
   revokeToken: {
     request: { params: { token: string | number }; query?: never; body?: never };
     response: undefined;
@@ -1052,6 +1075,10 @@ export interface RouteTypes {
   rotateMeshKey: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['MeshKeyStatus'];
+  };
+  rotateSshHostKey: {
+    request: { params?: never; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['SshHostKey'];
   };
   scale: {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['ScaleRequest'] };
@@ -1173,6 +1200,7 @@ export const routes = {
   addClusterHost: { method: 'PUT', path: '/v1/clusters/{cluster}/hosts/{host}' },
   addRelease: { method: 'POST', path: '/v1/releases' },
   addRoute: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes', hasBody: true, hasIdempotencyKey: true },
+  addSshKey: { method: 'POST', path: '/v1/ssh-keys', hasBody: true, hasIdempotencyKey: true },
   attachShell: { method: 'GET', path: '/v1/containers/{container}/shells/{session}/stream' },
   cancelBuild: { method: 'POST', path: '/v1/groups/{group}/builds/{build}/cancel', hasBody: true, hasIdempotencyKey: true },
   cancelDrain: { method: 'DELETE', path: '/v1/hosts/{host}/drain' },
@@ -1238,6 +1266,7 @@ export const routes = {
   exportUsageReport: { method: 'GET', path: '/v1/usage-report/csv' },
   finishOidcSignIn: { method: 'POST', path: '/v1/sessions/oidc', hasBody: true },
   finishRestore: { method: 'POST', path: '/v1/restore/finish', hasIdempotencyKey: true },
+  forwardPort: { method: 'GET', path: '/v1/containers/{container}/port-forward' },
   getAcme: { method: 'GET', path: '/v1/acme' },
   getApp: { method: 'GET', path: '/v1/groups/{group}/apps/{app}' },
   getAuditSettings: { method: 'GET', path: '/v1/audit/settings' },
@@ -1282,6 +1311,7 @@ export const routes = {
   getService: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/service' },
   getShellSettings: { method: 'GET', path: '/v1/shell-settings' },
   getSignInMethods: { method: 'GET', path: '/v1/sign-in' },
+  getSshHostKey: { method: 'GET', path: '/v1/ssh-host-key' },
   getStack: { method: 'GET', path: '/v1/stacks/{group}' },
   getTeam: { method: 'GET', path: '/v1/teams/{team}' },
   getUsage: { method: 'GET', path: '/v1/usage' },
@@ -1328,6 +1358,7 @@ export const routes = {
   listShells: { method: 'GET', path: '/v1/containers/{container}/shells' },
   listSnapshotSchedules: { method: 'GET', path: '/v1/snapshot-schedules' },
   listSnapshots: { method: 'GET', path: '/v1/snapshots' },
+  listSshKeys: { method: 'GET', path: '/v1/ssh-keys' },
   listStacks: { method: 'GET', path: '/v1/stacks' },
   listTeams: { method: 'GET', path: '/v1/teams' },
   listTokens: { method: 'GET', path: '/v1/tokens' },
@@ -1377,10 +1408,12 @@ export const routes = {
   revokeAccessToken: { method: 'DELETE', path: '/v1/access-tokens/{accessToken}' },
   revokeCredential: { method: 'DELETE', path: '/v1/credentials/{credential}' },
   revokeInvitation: { method: 'DELETE', path: '/v1/invitations/{invitation}' },
+  revokeSshKey: { method: 'DELETE', path: '/v1/ssh-keys/{sshKey}' },
   revokeToken: { method: 'DELETE', path: '/v1/tokens/{token}' },
   rollBack: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollbacks', hasBody: true, hasIdempotencyKey: true },
   rollbackStack: { method: 'POST', path: '/v1/stacks/{group}/rollback', hasBody: true, hasIdempotencyKey: true },
   rotateMeshKey: { method: 'POST', path: '/v1/key/rotations' },
+  rotateSshHostKey: { method: 'POST', path: '/v1/ssh-host-key/rotations', hasBody: true, hasIdempotencyKey: true },
   scale: { method: 'PATCH', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}', hasBody: true },
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
   setAuditSettings: { method: 'PUT', path: '/v1/audit/settings', hasBody: true },

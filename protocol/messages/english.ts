@@ -40,6 +40,7 @@ import { releases } from './releases.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
 import { snapshots } from './snapshots.ts';
+import { ssh } from './ssh.ts';
 import { stacks } from './stacks.ts';
 import { teams } from './teams.ts';
 import { terminal } from './terminal.ts';
@@ -92,6 +93,7 @@ export const english = {
   ...builds,
   ...teams,
   ...terminal,
+  ...ssh,
   ...trust,
   ...backups,
   ...metrics,

@@ -24,6 +24,7 @@ import { routeCommands } from './route.ts';
 import { runCommands } from './run-request.ts';
 import { secretCommands } from './secret.ts';
 import { snapshotCommands } from './snapshot.ts';
+import { sshCommands } from './ssh.ts';
 import { stackCommands } from './stack.ts';
 import { teamCommands } from './team-requests.ts';
 import { userCommands } from './user.ts';
@@ -57,6 +58,7 @@ export const Command = Type.Union([
   ...routeCommands,
   ...logForwardCommands,
   ...shellCommands,
+  ...sshCommands,
   ...auditCommands,
   ...quotaCommands,
   ...autoscaleCommands,

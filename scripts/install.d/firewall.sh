@@ -14,7 +14,7 @@ active_firewall() {
 }
 
 public_ports() {
-  for default in MESH=7421 PIECES=7422 VOLUMES=7424 HTTPS=7443 REGISTRY_TLS=5443; do
+  for default in MESH=7421 PIECES=7422 VOLUMES=7424 HTTPS=7443 REGISTRY_TLS=5443 SSH=7423; do
     listen=$(setting "SHOAL_${default%=*}_LISTEN" ":${default#*=}")
     case $listen in off | 127.* | localhost:* | '[::1]:'*) ;; *) say "${listen##*:}/tcp" ;; esac
   done

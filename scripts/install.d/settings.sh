@@ -51,7 +51,7 @@ choose_address() {
 check_ports() {
   if service_is_running shoal || ! has ss; then return 0; fi
   for default in SHOAL_API_LISTEN=127.0.0.1:7420 SHOAL_MESH_LISTEN=0.0.0.0:7421 SHOAL_PIECES_LISTEN=0.0.0.0:7422 \
-    SHOAL_HTTPS_LISTEN=0.0.0.0:7443 SHOAL_REGISTRY_TLS_LISTEN=0.0.0.0:5443 \
+    SHOAL_HTTPS_LISTEN=0.0.0.0:7443 SHOAL_REGISTRY_TLS_LISTEN=0.0.0.0:5443 SHOAL_SSH_LISTEN=0.0.0.0:7423 \
     SHOAL_VOLUMES_LISTEN=0.0.0.0:7424 SHOAL_REGISTRY_LISTEN=127.0.0.1:5000 SHOAL_MIRROR_LISTEN=127.0.0.1:5001; do
     name=${default%%=*}
     listen=$(setting "$name" "${default#*=}")
@@ -94,7 +94,7 @@ peer_ports() {
 # Prints the end of the firewall advice: the ports that clients connect to.
 client_ports() {
   ports=$(! has_network || echo '80, 443')
-  for listen in "$(setting SHOAL_REGISTRY_TLS_LISTEN :5443)" "$(setting SHOAL_HTTPS_LISTEN :7443)"; do
+  for listen in "$(setting SHOAL_REGISTRY_TLS_LISTEN :5443)" "$(setting SHOAL_SSH_LISTEN :7423)" "$(setting SHOAL_HTTPS_LISTEN :7443)"; do
     [ "$listen" = off ] || ports=${ports:+$ports, }${listen##*:}
   done
   printf '%s' "${ports:+, and TCP $ports from clients and joining hosts}"

@@ -32,6 +32,7 @@ const moduleOrder = [
   'jobs',
   'terminal',
   'files',
+  'ssh',
   'metrics',
   'autoscaling',
   'quotas',

@@ -28,6 +28,7 @@ import { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
 import { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import { FakeProber } from '../../agent/runtime/prober-fake.ts';
 import { FakeSecretFiles } from '../../agent/secrets/secret-files-fake.ts';
+import { fakePortDialer } from '../../agent/ssh/ports/port-dialer-fake.ts';
 import { FakeVolumeFiles } from '../../agent/volumes/volume-files-fake.ts';
 import { packContext } from '../../protocol/build-context/pack-context.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
@@ -254,6 +255,7 @@ export class MemoryMesh {
       acme: process.wrap(this.acme),
       git: process.wrap(this.git),
       imageBuilder,
+      portDialer: fakePortDialer,
       collectors: this.collectors,
       dataplane: process.wrap(host.dataplane),
       proxy: process.wrap(host.proxy),

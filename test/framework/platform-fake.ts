@@ -76,6 +76,12 @@ const emptyStackDeploy = (group: string, isRollback: boolean): CommandOf<'stack.
 
 /** An in-memory platform. The real decision functions run on an in-memory catalog, and tests supply the hosts and containers. */
 export class FakePlatform implements Platform {
+  readonly sshKeysManagedBy = () => [];
+  readonly sshHostKey = {
+    describe: async () => ({ publicKey: 'ssh-ed25519 AAAA', fingerprint: `SHA256:${'A'.repeat(43)}` }),
+    generate: () => Promise.reject(new ShoalError('not-ready', msg('ssh.host-key-not-ready'))),
+  };
+  readonly portForwards = { connect: () => Promise.reject(new ShoalError('forbidden', msg('ssh.own-ports-only'))) };
   readonly hostId: HostId = hostA;
   readonly hostName: string = 'h1';
   readonly meshId = 'mesh-1' as MeshId;

@@ -102,6 +102,7 @@ export const isRegistryAction = (action: AccessAction): boolean => registryActio
 
 const issuingActions = new Set<AccessAction>([
   'access-token.create',
+  'ssh-key.add',
   'robot.create',
   'credential.create',
   'invitation.create',

@@ -35,6 +35,7 @@ import { namespaceCommands } from './namespace.ts';
 import { networkCommands } from './network.ts';
 import { oidcCommands } from './oidc.ts';
 import { operationCommands } from './operation.ts';
+import { portForwardCommands } from './port-forward.ts';
 import { quotaCommands } from './quota.ts';
 import { recordingCommands } from './recording.ts';
 import { rolloutCommands } from './rollout.ts';
@@ -42,6 +43,7 @@ import { routeCommands } from './route.ts';
 import { runCommands } from './run.ts';
 import { secretCommands } from './secret.ts';
 import { shellCommands } from './shell.ts';
+import { sshKeyCommands } from './ssh-key.ts';
 import { stackCommands } from './stack.ts';
 import { statusCommands } from './status.ts';
 import { teamCommands } from './team.ts';
@@ -69,6 +71,8 @@ export const commandModules: readonly CommandModule[] = [
   cpCommands,
   execCommands,
   shellCommands,
+  portForwardCommands,
+  sshKeyCommands,
   recordingCommands,
   topCommands,
   statusCommands,

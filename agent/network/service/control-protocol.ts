@@ -18,6 +18,7 @@ export type ControlRequest =
   | { readonly method: 'probe'; readonly subnet: string; readonly depth: 'quick' | 'full' }
   | { readonly method: 'expectRoute'; readonly address: string }
   | { readonly method: 'routeToMesh'; readonly route: MeshRoute }
+  | { readonly method: 'relayToLoopback'; readonly namespacePath: string; readonly port: number }
   | { readonly method: 'countConnections'; readonly addresses: readonly string[] };
 
 export type ControlResponse<T> = { readonly result: T } | { readonly error: Message };

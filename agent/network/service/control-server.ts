@@ -45,6 +45,8 @@ function call(dataplane: Dataplane, request: ControlRequest, signal: AbortSignal
       return dataplane.expectRoute(request.address, signal);
     case 'routeToMesh':
       return dataplane.routeToMesh(request.route, signal);
+    case 'relayToLoopback':
+      return dataplane.relayToLoopback(request.namespacePath, request.port, signal);
     case 'countConnections':
       return dataplane.countConnections(request.addresses, signal);
     default:

@@ -21,6 +21,7 @@ import { DnsServer, probeDns } from './dns-server.ts';
 import { EndpointResolver } from './endpoint-resolver.ts';
 import { loadTable, readInterfaces, syncIptables, syncLinks, syncTable, usesLegacyIptables } from './kernel.ts';
 import { monitorKernel } from './kernel-monitor.ts';
+import { LoopbackRelays } from './loopback-relays.ts';
 import { isReachable, passesPackets } from './probes.ts';
 import { run } from './run.ts';
 import { Tunnel } from './tunnel.ts';
@@ -54,6 +55,7 @@ export class NetworkService implements Dataplane {
   readonly #paths: { readonly state: string; readonly resolvConf: string };
   readonly #tunnel: Tunnel;
   readonly #dns: DnsServer;
+  readonly #relays: LoopbackRelays;
   readonly #cleaner: FlowCleaner;
   readonly #resolver: EndpointResolver;
   readonly #repairs: ReconcileLoop;
@@ -72,6 +74,7 @@ export class NetworkService implements Dataplane {
     this.#paths = { state: join(directory, 'state.json'), resolvConf: join(directory, 'resolv.conf') };
     this.#tunnel = tunnel;
     this.#dns = new DnsServer({ log });
+    this.#relays = new LoopbackRelays(directory);
     this.#cleaner = new FlowCleaner(log);
     this.#resolver = new EndpointResolver(clock, () => this.#linkRepairs.wake());
     this.#repairs = new ReconcileLoop({
@@ -145,6 +148,10 @@ export class NetworkService implements Dataplane {
     // The kernel refuses `src` in any namespace but the container's own, so a stale path cannot change other routes.
     await run('nsenter', [`--net=${namespacePath}`, 'ip', 'route', 'replace', range, 'via', gateway, 'src', address]);
     this.#dns.release(address);
+  }
+
+  relayToLoopback(namespacePath: string, port: number): Promise<string | undefined> {
+    return this.#relays.open(namespacePath, port);
   }
 
   async probe(subnet: string, depth: 'quick' | 'full'): Promise<ProbeResult> {

@@ -5,7 +5,7 @@ import type { Invitation, InvitationRecord, User } from '../../../protocol/schem
 import { may } from '../../access/core/access.ts';
 import { isInEffect } from '../../access/core/token-actor.ts';
 import { findUser, userActor } from '../../access/core/users.ts';
-import { accessTokenRecords, membershipRecords } from '../../access/records.ts';
+import { accessTokenRecords, membershipRecords, sshKeyRecords } from '../../access/records.ts';
 import type { Actor, Resource } from '../../catalog/core/permission.ts';
 import { type CatalogView, type DecideContext, refuse, type Verdict, type Write } from '../../catalog/core/verdict.ts';
 import { invitationRecords, passwordRecords } from '../records.ts';
@@ -116,10 +116,10 @@ export function acceptInvitation(
   if (invitation.isPasswordReset) {
     const user = findUser(view, name);
     if (user === undefined || user.id !== invitation.userId) return invalid;
-    return signIn(
-      user,
-      deleteWhere(view, accessTokenRecords.prefix(), ({ userId }) => userId === user.id),
-    );
+    return signIn(user, [
+      ...deleteWhere(view, accessTokenRecords.prefix(), ({ userId }) => userId === user.id),
+      ...deleteWhere(view, sshKeyRecords.prefix(), ({ ownerUid }) => ownerUid === user.id),
+    ]);
   }
   const { role = 'member', team, teamRole } = invitation;
   const created = newUser({ name, role }, secretHash, view, context);

@@ -7,9 +7,10 @@ import { ActionDialog } from '../../ui/dialog.tsx';
 import { Empty, Facts, PageHead, Panel } from '../../ui/panel.tsx';
 import { TextField } from '../../ui/text-field.tsx';
 import { DialogButton, useNewPassword } from './parts.tsx';
+import { SshKeysPanel, SshServerPanel } from './ssh-panels.tsx';
 import { TokensPanel } from './tokens-panel.tsx';
 
-/** Shows who is signed in, with their password and tokens. */
+/** Shows who is signed in, with their password, tokens and SSH keys. */
 export function AccountScreen() {
   if (me.value === undefined) return <Empty title={t('state.loading')} />;
   const { id, role, teams = [], signedInWith } = me.value;
@@ -38,6 +39,8 @@ export function AccountScreen() {
           />
         </Panel>
         <TokensPanel />
+        <SshKeysPanel />
+        <SshServerPanel />
       </div>
     </>
   );

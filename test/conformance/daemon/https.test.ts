@@ -46,6 +46,7 @@ beforeAll(async () => {
   const config = readConfig(
     {
       SHOAL_API_LISTEN: `${ip}:17420`,
+      SHOAL_SSH_LISTEN: 'off',
       SHOAL_HTTPS_LISTEN: `${ip}:17443`,
       SHOAL_REGISTRY_TLS_LISTEN: `${ip}:15443`,
       SHOAL_MESH_LISTEN: `${ip}:17421`,

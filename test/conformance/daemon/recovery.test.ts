@@ -24,6 +24,7 @@ const configOf = (name: string, machine: number, peers = '') =>
       SHOAL_MESH_LISTEN: `${ip(machine)}:17421`,
       SHOAL_PIECES_LISTEN: `${ip(machine)}:0`,
       SHOAL_REGISTRY_LISTEN: 'off',
+      SHOAL_SSH_LISTEN: 'off',
       SHOAL_HTTPS_LISTEN: `${ip(machine)}:17443`,
       SHOAL_REGISTRY_TLS_LISTEN: `${ip(machine)}:15443`,
       SHOAL_MIRROR_LISTEN: 'off',

@@ -8,7 +8,7 @@ const CHECKOUT = resolve(import.meta.dirname, '../../..');
 const REAL_PROGRAMS = 'awk cat cmp cut dirname find git grep gzip prlimit rm sed setsid sort ssh tail tar tr wc'.split(
   ' ',
 );
-const PORTS = ['7421/tcp', '7422/tcp', '7424/tcp', '7443/tcp', '5443/tcp', '7423/udp', '80/tcp', '443/tcp'];
+const PORTS = ['7421/tcp', '7422/tcp', '7424/tcp', '7443/tcp', '5443/tcp', '7423/tcp', '7423/udp', '80/tcp', '443/tcp'];
 
 /** Runs single steps of install.sh in a temporary directory. Apart from basic tools, only the named fake programs exist. */
 function machineWith(fakes: readonly string[], files: Record<string, string> = {}) {
@@ -75,7 +75,7 @@ describe('firewalls', () => {
     expect(machine.lines('rules').sort()).toEqual(PORTS.toSorted());
     expect(machine.run('open_firewall')).toEqual(SILENT);
     machine.run('open_firewall', { SHOAL_NETWORK: 'off', SHOAL_HTTPS_LISTEN: '127.0.0.1:7443' });
-    expect(machine.lines('rules')).toEqual(['443/tcp', '7421/tcp', '7422/tcp', '7424/tcp', '5443/tcp']);
+    expect(machine.lines('rules')).toEqual(['443/tcp', '7421/tcp', '7422/tcp', '7424/tcp', '5443/tcp', '7423/tcp']);
     machine.run('close_firewall');
     expect(machine.lines('rules')).toEqual(['443/tcp']);
   });

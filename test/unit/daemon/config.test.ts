@@ -9,6 +9,7 @@ describe('readConfig', () => {
       dataDir: '/var/lib/shoal',
       api: { address: '127.0.0.1', port: 7420 },
       mesh: { address: '0.0.0.0', port: 7421 },
+      ssh: { address: '0.0.0.0', port: 7423 },
       volumes: { address: '0.0.0.0', port: 7424 },
       network: { directory: '/run/shoal-network', tunnelPort: 7423 },
       secretsDir: '/run/shoal-secrets',

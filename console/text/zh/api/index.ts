@@ -41,6 +41,7 @@ import { releases } from './releases.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
 import { snapshots } from './snapshots.ts';
+import { ssh } from './ssh.ts';
 import { stacks } from './stacks.ts';
 import { teams } from './teams.ts';
 import { terminal } from './terminal.ts';
@@ -93,6 +94,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...builds,
   ...teams,
   ...terminal,
+  ...ssh,
   ...trust,
   ...backups,
   ...metrics,

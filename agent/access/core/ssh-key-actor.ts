@@ -1,0 +1,26 @@
+import type { Actor } from '../../catalog/core/permission.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { credentialRecords, sshKeyRecords } from '../records.ts';
+import { findUser, userActor } from './users.ts';
+
+const REVISION_PREFIX = 'ssh-key:';
+
+/** Returns the id of the SSH key that authenticated an actor. */
+export const sshKeyIdOf = ({ revision }: Pick<Actor, 'revision'>): string | undefined =>
+  revision?.startsWith(REVISION_PREFIX) ? revision.slice(REVISION_PREFIX.length) : undefined;
+
+/** Finds a user or a credential. `uid` distinguishes it from earlier ones of the same name. */
+export function findKeyOwner(view: CatalogView, name: string): { uid: string; actor: Actor } | undefined {
+  const user = findUser(view, name);
+  if (user !== undefined) return { uid: user.id, actor: userActor(view, user) };
+  const credential = view.get(credentialRecords.key(name));
+  return credential && { uid: credential.secretHash, actor: { id: name, role: credential.role } };
+}
+
+/** Returns what an SSH key may do now, or undefined if the key or its owner no longer exists. */
+export function sshKeyActor(view: CatalogView, id: string): Actor | undefined {
+  const key = view.get(sshKeyRecords.key(id));
+  const owner = key && findKeyOwner(view, key.owner);
+  if (owner === undefined || owner.uid !== key?.ownerUid) return undefined;
+  return { ...owner.actor, isDelegated: true, revision: `${REVISION_PREFIX}${id}` };
+}

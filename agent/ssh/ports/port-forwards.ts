@@ -1,0 +1,105 @@
+import type { Duplex } from 'node:stream';
+import Type from 'typebox';
+import { Check } from 'typebox/value';
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { joinStreams } from '../../../protocol/join-streams.ts';
+import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { ContainerIdSchema } from '../../../protocol/schemas/common.ts';
+import { decodeJson, encodeJson } from '../../catalog/record-body.ts';
+import type { HostsServices } from '../../hosts/index.ts';
+import { deadlineAfter } from '../../lib/deadline-after.ts';
+import type { Transport } from '../../mesh/transport.ts';
+import type { RuntimeServices } from '../../runtime/index.ts';
+import type { Caller, ContainerGate } from '../container-gate.ts';
+import type { PortDialer } from './port-dialer.ts';
+
+const METHOD = 'port.connect';
+const OPEN_MS = 15_000;
+/** Leaves half of the streams between two members for logs and shells. */
+const CONNECTIONS_MAX = limits.streamsPerPeer / 2;
+const PER_ACTOR_MAX = CONNECTIONS_MAX / 2;
+const loopbackNames: readonly string[] = ['localhost', '127.0.0.1', '::1'];
+
+const Request = Type.Object({ containerId: ContainerIdSchema, port: Type.Integer({ minimum: 1, maximum: 65_535 }) });
+type Request = Type.Static<typeof Request>;
+
+export interface PortForwardsDeps extends Pick<HostsServices, 'losses'>, Pick<RuntimeServices, 'findLocalContainer'> {
+  readonly transport: Transport;
+  readonly portDialer: PortDialer;
+  readonly gate: ContainerGate;
+}
+
+/** Connects clients to the TCP ports of containers on any host. */
+export class PortForwards {
+  readonly #deps: PortForwardsDeps;
+  readonly #open = new Set<{ readonly actorId: string }>();
+
+  constructor(deps: PortForwardsDeps) {
+    this.#deps = deps;
+    deps.transport.handleStream(METHOD, async (_from, header, signal) => {
+      const socket = await this.#dial(decodeJson<Request>(header, (value) => Check(Request, value), METHOD));
+      const abandon = () => socket.destroy();
+      if (signal.aborted) abandon();
+      signal.addEventListener('abort', abandon);
+      return (stream) => {
+        signal.removeEventListener('abort', abandon);
+        joinStreams(stream, socket);
+      };
+    });
+  }
+
+  /**
+   * Opens a connection, which is closed if the caller loses its permission.
+   *
+   * @throws ShoalError conflict if nothing listens, forbidden if `host` is not the container's loopback, rate-limited
+   */
+  connect(caller: Caller, port: number, host = 'localhost'): Promise<Duplex> {
+    const { gate } = this.#deps;
+    return gate.enter(caller, 'forwardPort', [`host=${host}`, `port=${port}`], async ({ container }) => {
+      const request = { containerId: container.id, port };
+      if (!loopbackNames.includes(host) || !Check(Request, request))
+        throw new ShoalError('forbidden', msg('ssh.own-ports-only'));
+      const release = this.#reserve(caller.actor.id);
+      try {
+        const stream = await this.#openOn(container.hostId, request);
+        const unwatch = gate.watch(caller.actor, [container.group], () => stream.destroy());
+        return stream
+          .on('error', () => {})
+          .once('close', unwatch)
+          .once('close', release);
+      } catch (error) {
+        release();
+        throw error;
+      }
+    });
+  }
+
+  #reserve(actorId: string): () => void {
+    const own = [...this.#open].filter((slot) => slot.actorId === actorId);
+    if (this.#open.size >= CONNECTIONS_MAX || own.length >= PER_ACTOR_MAX)
+      throw new ShoalError('rate-limited', msg('ssh.too-many-forwards'));
+    const slot = { actorId };
+    this.#open.add(slot);
+    return () => this.#open.delete(slot);
+  }
+
+  async #openOn(hostId: HostId, request: Request): Promise<Duplex> {
+    const { transport, losses } = this.#deps;
+    if (hostId === transport.hostId) return this.#dial(request);
+    const stream = await transport.openStream(hostId, METHOD, encodeJson(request), { timeoutMs: OPEN_MS });
+    return stream.once(
+      'close',
+      losses.watch(hostId, (error) => stream.destroy(error)),
+    );
+  }
+
+  async #dial({ containerId, port }: Request): Promise<Duplex> {
+    const { findLocalContainer, portDialer } = this.#deps;
+    const { engineId, name = containerId } = findLocalContainer(containerId) ?? {};
+    const socket = engineId && (await portDialer.dial(engineId, port, deadlineAfter(OPEN_MS)));
+    if (!socket) throw new ShoalError('conflict', msg('ssh.port-closed', { container: name, port: String(port) }));
+    return socket;
+  }
+}

@@ -1,0 +1,21 @@
+import type { AuditApi } from '../../audit/api.ts';
+import type { Actor } from '../../catalog/core/permission.ts';
+import type { Clock } from '../../lib/clock.ts';
+import type { Log } from '../../lib/log.ts';
+import type { ShellPlatform } from '../../terminal/api.ts';
+import type { ContainerGate } from '../container-gate.ts';
+import type { HostKey } from '../host-key.ts';
+import type { PortForwards } from '../ports/port-forwards.ts';
+
+/** What the SSH server needs from the agent. */
+export interface SshBackend {
+  readonly hostKey: HostKey;
+  readonly gate: ContainerGate;
+  readonly shells: ShellPlatform;
+  readonly portForwards: PortForwards;
+  readonly audit: Pick<AuditApi['audit'], 'record'>;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Returns the current permissions of a registered public key. */
+  actorOfKey(id: string): Actor | undefined;
+}
