@@ -7,6 +7,8 @@ import { createBackupsModule } from '../backups/index.ts';
 import { createBootstrapModule } from '../bootstrap/index.ts';
 import type { BuildsAdapters } from '../builds/deps.ts';
 import { createBuildsModule } from '../builds/index.ts';
+import { isDeployedByBuild } from '../builds/triggers/core/deploy-target.ts';
+import { createBuildTriggersModule } from '../builds/triggers/index.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { type CatalogModuleDeps, createCatalogModule } from '../catalog/index.ts';
 import {
@@ -135,8 +137,9 @@ export function assemble(adapters: Adapters): Services {
     )
     .add(createAutoscalingModule)
     .add(createQuotasModule)
-    .add((deps, _earlier, platform) => createStacksModule({ ...deps, platform }))
+    .add((deps, _earlier, platform) => createStacksModule({ ...deps, platform, isDeployedByBuild }))
     .add((deps) => createBuildsModule({ ...deps, claimNamespace: upcalls.claimNamespace, mayBuildUnconfined }))
+    .add((deps, _earlier, platform) => createBuildTriggersModule({ ...deps, platform }))
     .add(createIntegrityModule)
     .add(createTeamsModule)
     .add(createBootstrapModule)

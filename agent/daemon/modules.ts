@@ -5,6 +5,7 @@ import { autoscalingModule } from '../autoscaling/index.ts';
 import { backupsModule } from '../backups/index.ts';
 import { bootstrapModule } from '../bootstrap/index.ts';
 import { buildsModule } from '../builds/index.ts';
+import { buildTriggersModule } from '../builds/triggers/index.ts';
 import { type CommandDefinition, CommandTable } from '../catalog/core/command.ts';
 import { type AnyRecordKind, retentionRulesOf } from '../catalog/core/record-kind.ts';
 import { catalogModule } from '../catalog/index.ts';
@@ -72,6 +73,7 @@ const modules: readonly ModuleDeclaration[] = [
   quotasModule,
   stacksModule,
   buildsModule,
+  buildTriggersModule,
   integrityModule,
   teamsModule,
   bootstrapModule,

@@ -5,6 +5,7 @@ import type { AutoscalingApi } from '../autoscaling/api.ts';
 import type { BackupsApi } from '../backups/api.ts';
 import type { BootstrapApi } from '../bootstrap/api.ts';
 import type { BuildsApi } from '../builds/api.ts';
+import type { BuildTriggersApi } from '../builds/triggers/api.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { CertificatesApi } from '../certificates/api.ts';
 import type { EventsApi } from '../events/api.ts';
@@ -47,6 +48,7 @@ export interface Platform
     ImagesApi,
     StacksApi,
     BuildsApi,
+    BuildTriggersApi,
     IntegrityApi,
     TeamsApi,
     VolumesApi,

@@ -10,6 +10,10 @@ import type { SecretsServices } from '../secrets/index.ts';
 /** A stack does nothing that a user could not do by hand, so it works mostly through the API of the other modules. */
 export type StacksModuleDeps = AppsModuleDeps &
   IngressServices &
-  SecretsServices & { readonly platform: AppsPlatform & IngressApi & JobsApi & LogsApi };
+  SecretsServices & {
+    readonly platform: AppsPlatform & IngressApi & JobsApi & LogsApi;
+    /** Checks whether a resolved image of an app comes from a build definition. The `builds` module provides it. */
+    readonly isDeployedByBuild: (view: CatalogView, group: string, app: string, image: string) => boolean;
+  };
 
 export type StacksDeps = StacksModuleDeps & { readonly records: CatalogView };

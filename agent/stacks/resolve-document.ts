@@ -10,12 +10,14 @@ import {
   type StackNotice,
   type StackService,
 } from '../../protocol/schemas/stack-document.ts';
+import type { Version } from '../../protocol/schemas/version.ts';
 import type { ImageUser } from '../apps/api.ts';
 import { readApp } from '../apps/core/apps.ts';
 import { readVersion } from '../apps/core/versions.ts';
 import { resolveSpec } from '../apps/routes/resolve-image.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
 import { Limiter } from '../lib/limiter.ts';
+import { reviewBuiltImage } from './built-images.ts';
 import type { PinnedDocument, PinnedService } from './core/change-set.ts';
 import { errorsOf, notice } from './core/draft.ts';
 import type { StacksDeps } from './deps.ts';
@@ -60,13 +62,16 @@ async function loadCompose(
   return { ...(document && errors.length === 0 && { document }), notices: [...loaded.notices, ...mapped, ...errors] };
 }
 
+function deployedVersion({ records }: StacksDeps, group: string, { name }: StackService) {
+  const app = readApp(records, group, name);
+  return app?.deployments[0] && readVersion(records, app, app.deployments[0].version);
+}
+
 /**
  * Returns the deployed version if its digests should be kept. As in Docker Compose, an upstream tag is looked up again only on
  * request, while an image that was pushed to the mesh counts as local.
  */
-function versionToKeep({ records }: StacksDeps, group: string, { name }: StackService) {
-  const app = readApp(records, group, name);
-  const version = app?.deployments[0] && readVersion(records, app, app.deployments[0].version);
+function versionToKeep(version: Version | undefined) {
   return /^[^/@]*[.:]/.test(version?.resolvedImage ?? '') ? version : undefined;
 }
 
@@ -119,10 +124,16 @@ export async function resolveDocument(
     : { notices: Array.of<StackNotice>() };
   if (document === undefined) return { notices };
   const limiter = new Limiter(RESOLVES_AT_ONCE);
-  const resolve = async (service: StackService) => {
-    const kept = request.pull || service.pull ? undefined : versionToKeep(deps, group, service);
+  const resolve = async (declared: StackService) => {
+    const deployed = deployedVersion(deps, group, declared);
+    const built = reviewBuiltImage(deps, group, declared, deployed);
+    if (built) notices.push(built.notice);
+    const service = built?.kept ?? declared;
+    // By digest, because a rebuild that was not deployed may have moved the tag.
+    const main = built?.kept && deployed?.resolvedImage ? { image: deployed.resolvedImage } : {};
+    const kept = request.pull || service.pull ? undefined : versionToKeep(deployed);
     const images = await limiter
-      .run(() => resolveSpec(deps.platform, service, { actor, group, signal }, kept))
+      .run(() => resolveSpec(deps.platform, { ...service, ...main }, { actor, group, signal }, kept))
       .catch((error: unknown) => {
         if (!(error instanceof ShoalError)) throw error;
         notices.push(...errorsOf(error.codedMessage, error.fieldErrors, service));

@@ -2,9 +2,11 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import type { ChangeSet } from './core/change-set.ts';
+import type { ChangeSet, PinnedService } from './core/change-set.ts';
 import type { StacksDeps } from './deps.ts';
-import { chunkRecords } from './records.ts';
+import { chunkRecords, stackRecords } from './records.ts';
+
+type Reader = Pick<StacksDeps, 'cipher' | 'records'>;
 
 /** Compresses and encrypts a change set, which contains secrets. @throws ShoalError too-large */
 export function encodeChanges({ cipher }: StacksDeps, stack: string, changes: ChangeSet): string {
@@ -14,9 +16,16 @@ export function encodeChanges({ cipher }: StacksDeps, stack: string, changes: Ch
 }
 
 /** Reads the change set of an operation. Decryption proves that a member wrote it. @throws ShoalError not-ready */
-export function readChanges({ cipher, records }: StacksDeps, stack: string, operationId: string): ChangeSet {
+export function readChanges({ cipher, records }: Reader, stack: string, operationId: string): ChangeSet {
   const chunks = records.list(chunkRecords.prefix(stack, operationId)).map(({ value }) => value);
   if (chunks.length !== chunks[0]?.count) throw new ShoalError('not-ready', msg('catalog.not-synced'));
   const compressed = cipher.decrypt(chunks.map(({ text }) => text).join(''), `stack ${stack}`);
   return JSON.parse(gunzipSync(Buffer.from(compressed, 'base64')).toString());
+}
+
+/** Returns the services of a stack's latest revision, or none if the group is not a stack. @throws ShoalError not-ready */
+export function deployedServices(deps: Reader, group: string): readonly PinnedService[] {
+  const stack = deps.records.get(stackRecords.key(group));
+  const revision = stack?.isRemoved ? undefined : stack?.revisions.at(-1);
+  return revision ? readChanges(deps, group, revision.operationId).document.services : [];
 }

@@ -19,6 +19,7 @@ interface Schemas {
   BuildDefinition: Static<typeof import('../schemas/build-definition.ts').BuildDefinition>;
   BuildDefinitionSpec: Static<typeof import('../schemas/build-definition.ts').BuildDefinitionSpec>;
   BuildLog: Static<typeof import('../schemas/build.ts').BuildLog>;
+  BuildWebhook: Static<typeof import('../schemas/build-trigger.ts').BuildWebhook>;
   CapacityResponse: Static<typeof import('../schemas/capacity.ts').CapacityResponse>;
   Certificate: Static<typeof import('../schemas/certificate.ts').Certificate>;
   CertificateUpload: Static<typeof import('../schemas/certificate.ts').CertificateUpload>;
@@ -315,6 +316,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; definition: string | number }; query?: never; body?: never };
     response: undefined;
   };
+  deleteBuildWebhook: {
+    request: { params: { group: string | number; definition: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
   deleteCertificate: {
     request: { params: { certificate: string | number }; query?: never; body?: never };
     response: undefined;
@@ -403,6 +408,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: never };
     response: undefined;
   };
+  deliverBuildWebhook: {
+    request: { params: { group: string | number; definition: string | number }; query?: never; body?: never };
+    response: { status: 'accepted' | 'duplicate' | 'ignored' };
+  };
   deploy: {
     request: { params: { group: string | number; app: string | number }; query?: { keepImageOf?: string }; body?: Schemas['DeployRequest'] };
     response: Schemas['Operation'];
@@ -473,6 +482,10 @@ export interface RouteTypes {
   getBuildDefinition: {
     request: { params: { group: string | number; definition: string | number }; query?: never; body?: never };
     response: Schemas['BuildDefinition'];
+  };
+  getBuildWebhook: {
+    request: { params: { group: string | number; definition: string | number }; query?: never; body?: never };
+    response: Schemas['BuildWebhook'];
   };
   getCa: {
     request: { params?: never; query?: never; body?: never };
@@ -1092,6 +1105,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['AuditSettingsRequest'] };
     response: Schemas['AuditSettings'];
   };
+  setBuildWebhook: {
+    request: { params: { group: string | number; definition: string | number }; query?: never; body?: never };
+    response: Schemas['BuildWebhook'];
+  };
   setConsole: {
     request: { params?: never; query?: never; body?: Schemas['ConsoleSettings'] };
     response: Schemas['ConsoleSettings'];
@@ -1232,6 +1249,7 @@ export const routes = {
   deleteApp: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}' },
   deleteAutoscaler: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
   deleteBuildDefinition: { method: 'DELETE', path: '/v1/groups/{group}/build-definitions/{definition}' },
+  deleteBuildWebhook: { method: 'DELETE', path: '/v1/groups/{group}/build-definitions/{definition}/webhook' },
   deleteCertificate: { method: 'DELETE', path: '/v1/certificates/{certificate}' },
   deleteCluster: { method: 'DELETE', path: '/v1/clusters/{cluster}' },
   deleteGroup: { method: 'DELETE', path: '/v1/groups/{group}' },
@@ -1254,6 +1272,7 @@ export const routes = {
   deleteUser: { method: 'DELETE', path: '/v1/users/{user}' },
   deleteVersion: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
   deleteVolume: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}' },
+  deliverBuildWebhook: { method: 'POST', path: '/v1/webhooks/{group}/{definition}' },
   deploy: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
   deployStack: { method: 'PUT', path: '/v1/stacks/{group}', hasBody: true },
   diffVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{from}/diff/{to}' },
@@ -1273,6 +1292,7 @@ export const routes = {
   getAutoscaler: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
   getBuild: { method: 'GET', path: '/v1/groups/{group}/builds/{build}' },
   getBuildDefinition: { method: 'GET', path: '/v1/groups/{group}/build-definitions/{definition}' },
+  getBuildWebhook: { method: 'GET', path: '/v1/groups/{group}/build-definitions/{definition}/webhook' },
   getCa: { method: 'GET', path: '/v1/ca' },
   getCapacity: { method: 'GET', path: '/v1/capacity' },
   getCertificate: { method: 'GET', path: '/v1/certificates/{certificate}' },
@@ -1417,6 +1437,7 @@ export const routes = {
   scale: { method: 'PATCH', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}', hasBody: true },
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
   setAuditSettings: { method: 'PUT', path: '/v1/audit/settings', hasBody: true },
+  setBuildWebhook: { method: 'PUT', path: '/v1/groups/{group}/build-definitions/{definition}/webhook' },
   setConsole: { method: 'PUT', path: '/v1/console', hasBody: true },
   setGrant: { method: 'PUT', path: '/v1/teams/{team}/grants/{cluster}', hasBody: true },
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },

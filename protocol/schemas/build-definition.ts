@@ -2,6 +2,7 @@ import Type from 'typebox';
 import { AppName, memoryLimit, Name, Timestamp } from './common.ts';
 import { RepositoryName } from './image.ts';
 import { command, requestBody } from './request.ts';
+import { Canary, CanaryTraffic } from './rollout.ts';
 import { SecretName } from './secret-ref.ts';
 
 const strict = { additionalProperties: false } as const;
@@ -132,7 +133,12 @@ export const BuildDefinitionSpec = requestBody('BuildDefinitionSpec', {
   rebuildOnBaseChange: flag('Build again when the tag of a base image changes.'),
   deploy: Type.Optional(
     Type.Object(
-      { app: AppName },
+      {
+        app: AppName,
+        cluster: Type.Optional(Type.String({ ...Name, description: 'Required if the app runs in several clusters.' })),
+        canary: Type.Optional(Canary),
+        traffic: Type.Optional(CanaryTraffic),
+      },
       { ...strict, description: 'The app or stack service of the group that gets each image.' },
     ),
   ),

@@ -5,6 +5,7 @@ import { autoscaleCommands } from './autoscale.ts';
 import { backupCommands } from './backup.ts';
 import { buildCommands } from './build.ts';
 import { buildDefinitionCommands } from './build-definition.ts';
+import { buildWebhookCommands } from './build-trigger.ts';
 import { certificateCommands } from './certificate.ts';
 import { clusterCommands } from './cluster.ts';
 import { credentialCommands } from './credential.ts';
@@ -41,6 +42,7 @@ export const Command = Type.Union([
   ...runCommands,
   ...buildDefinitionCommands,
   ...buildCommands,
+  ...buildWebhookCommands,
   ...clusterCommands,
   ...teamCommands,
   ...hostCommands,

@@ -139,6 +139,14 @@ export class FakePlatform implements Platform {
     resolveRef: async () => ({ ref: 'refs/heads/main', commit: 'a'.repeat(40) }),
     log: async () => ({ text: '', next: '0-0', isComplete: true }),
   };
+  webhooks: Platform['webhooks'] = {
+    get: (group, name) => ({ path: `/v1/webhooks/${group}/${name}`, isEnabled: false, deliveries: [] }),
+    generate: (group, name) => ({
+      secret: 'secret',
+      command: { kind: 'build-webhook.set', group, name, encrypted: '' },
+    }),
+    receive: async () => ({ status: 'ignored' }),
+  };
   certificates = {} as Platform['certificates'];
   secrets: Platform['secrets'] = { list: (group) => listSecrets(this.world, group), encrypt: () => 'encrypted' };
   releases: Platform['releases'] = {

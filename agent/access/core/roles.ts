@@ -51,6 +51,8 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'build.upload',
     'build.cancel',
     'build.rerun',
+    'build-webhook.set',
+    'build-webhook.delete',
     'autoscale.set',
     'autoscale.delete',
     'stack.deploy',

@@ -7,7 +7,11 @@ type PinnedImages = Pick<Deploy, 'resolvedImage' | 'platforms' | 'extraImages' |
 
 /** A document whose images are resolved to digests. */
 export type PinnedDocument = Omit<StackDocument, 'services'> & { readonly services: readonly PinnedService[] };
-export type PinnedService = StackService & { readonly images: PinnedImages };
+export type PinnedService = StackService & {
+  readonly images: PinnedImages;
+  /** Present if the spec has the image of a build in place of this one. */
+  readonly imageInFile?: string;
+};
 
 /** The alternatives for one route, best first. A later one is used if another stack has taken the address since the plan. */
 export type RouteChoices = readonly CommandOf<'route.put'>[];

@@ -165,7 +165,8 @@ it("responds with 404 to another team's ids, or with 403 if the owner is refused
   const wrong = by('other-developer', 'other-admin').filter(
     ({ route, status }) => direct.test(route) && status !== 404 && !(status === 403 && refusedToOwner.includes(route)),
   );
-  expect(routesOf(wrong)).toEqual([]);
+  // A webhook ignores tokens, and responds with 401 whether or not its definition exists.
+  expect(routesOf(wrong)).toEqual(['POST /v1/webhooks/{group}/{definition}']);
 });
 
 it('shows the things of a team to its members and to no other team', () => {

@@ -59,6 +59,7 @@ describe('record kinds', () => {
 });
 
 describe('routes', () => {
+  const WEBHOOK_ROUTE = 'POST /v1/webhooks/:group/:definition';
   const signInRoutes = [
     'POST /v1/sessions',
     'POST /v1/sessions/invitation',
@@ -85,7 +86,7 @@ describe('routes', () => {
     );
   });
 
-  it('are public only if they are health checks, console files, for signing in, or authenticated by a ticket or a join command', async () => {
+  it('are public only if they are health checks, console files, for signing in, or authenticated by a ticket, a signature or a join command', async () => {
     const open = (await permissions()).flatMap(([route, permission]) => (permission === 'public' ? route : []));
     expect(open.sort()).toEqual([
       'GET /',
@@ -97,12 +98,13 @@ describe('routes', () => {
       'GET /v1/join/token',
       'GET /v1/sign-in',
       ...signInRoutes,
+      WEBHOOK_ROUTE,
     ]);
   });
 
   it('need more than read permission unless they are a GET', async () => {
     const changes = (await permissions()).filter(
-      ([route]) => !route.startsWith('GET ') && !signInRoutes.includes(route),
+      ([route]) => !route.startsWith('GET ') && ![...signInRoutes, WEBHOOK_ROUTE].includes(route),
     );
     expect(changes.length).toBeGreaterThan(40);
     expect(changes.filter(([, permission]) => permission === 'public' || permission?.action === 'read')).toEqual([]);

@@ -45,6 +45,7 @@ import { ssh } from './ssh.ts';
 import { stacks } from './stacks.ts';
 import { teams } from './teams.ts';
 import { terminal } from './terminal.ts';
+import { triggers } from './triggers.ts';
 import { trust } from './trust.ts';
 import { users } from './users.ts';
 import { volumeFiles } from './volume-files.ts';
@@ -95,6 +96,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...teams,
   ...terminal,
   ...ssh,
+  ...triggers,
   ...trust,
   ...backups,
   ...metrics,

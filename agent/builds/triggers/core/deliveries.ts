@@ -1,0 +1,47 @@
+import { msg, toDetail } from '../../../../protocol/messages/message.ts';
+import type { BuildDefinition } from '../../../../protocol/schemas/build-definition.ts';
+import type { WebhookDelivery, WebhookReceipt } from '../../../../protocol/schemas/build-trigger.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import {
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  timestamp,
+  type Verdict,
+} from '../../../catalog/core/verdict.ts';
+import { matchesRef } from '../../core/refs.ts';
+import { readState, stateWrite, triggerRecords } from '../records.ts';
+
+const PENDING_MAX = 32;
+/** An older delivery can be repeated, but has no effect: a trigger never builds the same head twice. */
+const HISTORY_MAX = 20;
+
+export const isPending = ({ state }: WebhookDelivery): boolean => state === 'pending';
+
+/** Stores a delivery, unless it repeats one that has not failed. */
+export function acceptDelivery(
+  definition: BuildDefinition,
+  { id, refs }: CommandOf<'build-webhook.deliver'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const state = readState(view, definition);
+  const primaryKey = triggerRecords.key(definition.group, definition.name);
+  if (state.deliveries.some((each) => each.id === id && each.state !== 'failed'))
+    return { ok: true, writes: [], primaryKey, body: { status: 'duplicate' } satisfies WebhookReceipt };
+  if (state.deliveries.filter(isPending).length >= PENDING_MAX)
+    return refuse('rate-limited', msg('triggers.too-many-deliveries'));
+  const isWanted = refs.some((ref) => matchesRef(definition.spec.git, ref));
+  const reason = refs.length === 0 ? msg('triggers.not-a-push') : msg('triggers.other-ref');
+  const delivery: WebhookDelivery = {
+    id,
+    refs,
+    receivedAt: timestamp(context),
+    ...(isWanted ? { state: 'pending' } : { state: 'ignored', ...toDetail(reason) }),
+  };
+  const deliveries = [...state.deliveries.filter((each) => each.id !== id), delivery].filter(
+    (each, index, all) => isPending(each) || index >= all.length - HISTORY_MAX,
+  );
+  const body: WebhookReceipt = { status: isWanted ? 'accepted' : 'ignored' };
+  return { ok: true, writes: [stateWrite({ ...state, deliveries })], primaryKey, body };
+}

@@ -1,0 +1,55 @@
+import { randomBytes } from 'node:crypto';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { REFS_PER_DELIVERY_MAX, type WebhookReceipt } from '../../../protocol/schemas/build-trigger.ts';
+import { definitionNotFound } from '../core/queue.ts';
+import { matchesRef } from '../core/refs.ts';
+import { buildActor } from '../core/rights.ts';
+import { definitionRecords } from '../records.ts';
+import type { BuildTriggersApi } from './api.ts';
+import type { TriggersDeps } from './deps.ts';
+import { readOwned, readState, webhookRecords } from './records.ts';
+import { deliveryIdOf, isSigned, pushedRefs } from './webhook-request.ts';
+
+const purposeOf = (group: string, name: string) => `webhook ${group}/${name}`;
+
+/** Manages webhooks and receives their deliveries, on any member. */
+export const createWebhooks = ({ records, cipher, runner, clock }: TriggersDeps): BuildTriggersApi['webhooks'] => ({
+  get(group, name) {
+    const definition = records.get(definitionRecords.key(group, name));
+    if (definition === undefined) throw new ShoalError('not-found', definitionNotFound({ group, definition: name }));
+    const { deliveries, pollProblem } = readState(records, definition);
+    return {
+      path: `/v1/webhooks/${group}/${name}`,
+      isEnabled: readOwned(records, webhookRecords, definition) !== undefined,
+      deliveries: deliveries.toReversed(),
+      ...(pollProblem && { pollProblem }),
+    };
+  },
+
+  generate(group, name) {
+    const secret = randomBytes(24).toString('hex');
+    const encrypted = cipher.encrypt(secret, purposeOf(group, name));
+    return { secret, command: { kind: 'build-webhook.set', group, name, encrypted } };
+  },
+
+  async receive(group, name, request, signal) {
+    const definition = records.get(definitionRecords.key(group, name));
+    const webhook = definition && readOwned(records, webhookRecords, definition);
+    // One error for all cases, so that the response does not reveal which definitions exist.
+    if (
+      !definition ||
+      !webhook ||
+      !isSigned(request, cipher.decrypt(webhook.encrypted, purposeOf(group, name)), clock.nowMs())
+    )
+      throw new ShoalError('unauthenticated', msg('triggers.wrong-signature', { definition: `${group}/${name}` }));
+    const pushed = pushedRefs(request);
+    const matching = pushed.filter((ref) => matchesRef(definition.spec.git, ref));
+    const refs = (matching.length > 0 ? matching : pushed).slice(-REFS_PER_DELIVERY_MAX);
+    const { body } = await runner.submit(
+      { kind: 'build-webhook.deliver', group, name, id: deliveryIdOf(request), refs },
+      { actor: buildActor(records, definition), signal },
+    );
+    return body as WebhookReceipt;
+  },
+});

@@ -1,0 +1,31 @@
+/** Messages about webhooks, polling and the deploys of builds. */
+export const triggers = {
+  'triggers.invalid-payload': 'The payload is not valid JSON. Set the content type of the webhook to application/json.',
+  'triggers.wrong-signature':
+    'The signature is wrong, or "{definition}" has no webhook. Check the URL and the secret in the forge. See: shoal build webhook {definition}',
+  'triggers.too-many-deliveries':
+    'Too many deliveries are waiting for the repository to respond. Send this one again later.',
+  'triggers.not-a-push': 'The signature is valid. The event is not a push.',
+  'triggers.other-ref': 'The definition does not build this branch or tag.',
+  'triggers.ref-deleted': 'The branch or tag was deleted, or belongs to another repository.',
+  'triggers.already-built': 'The latest commit already has a build.',
+  'triggers.too-many-refs':
+    'Polling supports at most {max} matching branches and tags. Narrow the pattern, or use a webhook.',
+  'triggers.no-matching-ref':
+    'No branch or tag of the repository matches. If it was deleted or renamed, update the definition.',
+  'triggers.rollout-cancelled': 'The rollout was cancelled.',
+  'triggers.deploy-turned-off': 'The definition no longer deploys to this app.',
+  'triggers.no-deployment':
+    'App "{app}" has no deployment to update. Deploy it once with the image {image}. If it runs in several clusters, set deploy.cluster in the definition.',
+  'triggers.older-commit':
+    'A newer build (commit {commit}) has been deployed. To go back, roll the app back or deploy this image by hand.',
+  'triggers.stack-keeps-image':
+    'Service "{name}" keeps the image {image} from its build definition. To replace it, change the image in the file.',
+  'triggers.stack-replaces-image':
+    'The image in the file replaces {image}, which service "{name}" got from its build definition.',
+  'triggers.event-set': 'Generated a webhook secret for {definition}',
+  'triggers.event-deleted': 'Disabled the webhook of {definition}',
+  'triggers.event-delivered': 'Received a webhook for {definition}',
+  'triggers.event-failed': 'Could not start a build of {definition}: {reason}',
+  'triggers.event-deploy-failed': 'Could not deploy build {number} of {definition}: {reason}',
+} as const;

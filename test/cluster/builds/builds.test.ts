@@ -1,0 +1,88 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { BuildWebhook } from '../../../protocol/schemas/build-trigger.ts';
+import { deployed } from '../../framework/deploys.ts';
+import { Forge } from '../../framework/forge.ts';
+import { exposeOnHost, type PortForward } from '../../framework/port-forward.ts';
+import { buildEnded, defineBuild, deliverPush, logOf, pushBaseImage } from '../../framework/real-builds.ts';
+import { RealCluster } from '../../framework/real-cluster.ts';
+import { waitFor } from '../../framework/wait.ts';
+
+const limits = { memoryBytes: 128 * 2 ** 20, cpuMilli: 500, diskBytes: 256 * 2 ** 20 };
+
+let cluster: RealCluster;
+let forge: Forge;
+let forward: PortForward;
+
+beforeAll(async () => {
+  forge = await Forge.start();
+  cluster = await RealCluster.up({ purpose: 'g', hosts: 2 });
+  forward = await exposeOnHost(cluster, cluster.host(1), 3_000, forge.port);
+  await pushBaseImage(cluster.host(1), 'team/base');
+});
+
+afterAll(async () => {
+  await forward?.close();
+  await forge?.[Symbol.asyncDispose]();
+  await cluster?.down();
+});
+
+describe('a push to a private repository', () => {
+  let webhook: BuildWebhook;
+  const serves = (page: string) =>
+    waitFor(
+      `the app to serve "${page}"`,
+      async () =>
+        (await cluster.host(2).exec('curl', '-sm3', '-HHost: web.test', `http://${cluster.host(2).ip}/page`)) === page,
+    );
+
+  beforeAll(async () => {
+    const host = cluster.host(1);
+    forge.repository('web').token = 'forge-token';
+    await deployed(host, 'team/web', {
+      spec: { health: { http: { port: 80, path: '/cgi-bin/version' }, intervalMs: 200 } },
+    });
+    await host.api('POST', '/v1/groups/team/apps/web/routes', { body: { host: 'web.test', targetPort: 80 } });
+    await host.api('PUT', '/v1/groups/team/secrets/git', { body: { value: 'forge-token' } });
+    webhook = await defineBuild(cluster, 'team/web', {
+      git: { url: `${forward.baseUrl}/web.git`, auth: { type: 'token', secret: 'git' } },
+      recipe: { type: 'dockerfile' },
+      repository: 'team/web',
+      limits,
+      deploy: { app: 'web' },
+    });
+  });
+
+  it('is refused with a wrong signature', async () => {
+    expect(await deliverPush(cluster.host(2), { ...webhook, secret: 'wrong' })).toMatchObject({
+      status: 401,
+      body: { detail: expect.stringContaining('signature is wrong') },
+    });
+  });
+
+  it('is built once, tagged and rolled out', async () => {
+    const Dockerfile = 'FROM team/base:1\nCOPY page /www/\nRUN echo "compiled $(cat /www/page)"\n';
+    const commit = forge.repository('web').commit({ Dockerfile, page: 'first' });
+    forge.repository('web').tag('v1', commit);
+    expect((await deliverPush(cluster.host(2), webhook, 'one')).body).toEqual({ status: 'accepted' });
+    expect((await deliverPush(cluster.host(1), webhook, 'one')).body).toEqual({ status: 'duplicate' });
+    const build = await buildEnded(cluster.host(2), commit);
+    expect(build, build.detail ?? build.deploy?.detail).toMatchObject({
+      trigger: 'webhook',
+      result: { tag: `v1-${commit.slice(0, 7)}-1` },
+      deploy: { state: 'succeeded' },
+    });
+    await serves('first');
+    for (const host of cluster.hosts)
+      await waitFor(`the log on ${host.name}`, async () => (await logOf(host, build)).includes('compiled first'));
+  });
+
+  it('is rolled back if its image does not start', async () => {
+    const commit = forge.repository('web').commit({ Dockerfile: 'FROM team/base:1\nCMD ["false"]\n' });
+    await deliverPush(cluster.host(1), webhook);
+    expect(await buildEnded(cluster.host(1), commit)).toMatchObject({
+      state: 'succeeded',
+      deploy: { state: 'failed' },
+    });
+    await serves('first');
+  });
+});
