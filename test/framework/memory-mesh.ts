@@ -50,7 +50,7 @@ const STEP_MS = 50;
 const SETTLED_MS = 3_000;
 
 // Packing loads a library on first use. That takes real time, during which the virtual clock would run on.
-await Array.fromAsync(packContext([]));
+await Array.fromAsync(packContext(new Map()));
 
 export interface MemoryMeshOptions {
   /** Receives the log of every agent. */

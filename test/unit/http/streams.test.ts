@@ -77,6 +77,7 @@ describe('the stream of changes', () => {
     expect(first).toMatchObject({ hostName: 'h1', meshId: 'mesh-1', alive: 2, members: 3, isolated: false });
     expect(first.topics).toEqual([
       'apps',
+      'builds',
       'containers',
       'events',
       'hosts',
