@@ -40,7 +40,7 @@ export interface Interfaces {
 
 /** Returns the commands for `ip -batch` that bring addresses, routes and interfaces in line with the state. */
 export function linkChanges(state: NetworkState, current: Interfaces): string[] {
-  return [...gatewayChanges(state, current), ...routeChanges(state, current), ...bridgeChanges(current)];
+  return [...gatewayChanges(state, current), ...routeChanges(state, current), ...bridgeChanges(current.links)];
 }
 
 function gatewayChanges({ subnet }: NetworkState, { links }: Interfaces): string[] {
@@ -71,7 +71,7 @@ function routeChanges(state: NetworkState, { links, routes }: Interfaces): strin
 }
 
 /** Bridged traffic must pass the firewall whatever the sysctl says, and hairpin mode lets a container reach itself by its service address. */
-function bridgeChanges({ links }: Interfaces): string[] {
+export function bridgeChanges(links: readonly Link[]): string[] {
   return links.flatMap(({ ifname, master, linkinfo }) => {
     if (ifname === BRIDGE && linkinfo?.info_data?.nf_call_iptables !== 1)
       return `link set ${BRIDGE} type bridge nf_call_iptables 1`;

@@ -1,11 +1,13 @@
 import type { Log } from '../../lib/log.ts';
 import { iptablesRepairs } from '../core/iptables-rules.ts';
-import { type Interfaces, linkChanges } from '../core/link-changes.ts';
+import { bridgeChanges, type Interfaces, linkChanges } from '../core/link-changes.ts';
 import type { NetworkState } from '../core/network-state.ts';
 import { type Ruleset, TABLE } from '../core/ruleset.ts';
 import { run } from './run.ts';
 
 // Each function reads what the kernel has and changes only what differs. Applying a new state and repairing damage are the same thing.
+
+const runBatch = (commands: readonly string[]) => run('ip', ['-force', '-batch', '-'], `${commands.join('\n')}\n`);
 
 export async function readInterfaces(): Promise<Interfaces> {
   const [links, routes] = await Promise.all([
@@ -18,11 +20,16 @@ export async function readInterfaces(): Promise<Interfaces> {
 export async function syncLinks(state: NetworkState, interfaces: Interfaces, log: Log): Promise<void> {
   const change = async (commands: readonly string[]): Promise<void> => {
     if (commands.length === 0) return;
-    await run('ip', ['-force', '-batch', '-'], `${commands.join('\n')}\n`);
+    await runBatch(commands);
     log.debug({ commands }, 'changed interfaces and routes');
   };
   // An interface may have vanished since it was listed, as it does whenever a container stops.
   await change(linkChanges(state, interfaces)).catch(async () => change(linkChanges(state, await readInterfaces())));
+}
+
+export async function syncBridge(): Promise<void> {
+  const commands = bridgeChanges(JSON.parse(await run('ip', ['-json', '-details', 'link'])));
+  if (commands.length > 0) await runBatch(commands);
 }
 
 export async function loadTable({ script }: Ruleset): Promise<void> {

@@ -19,7 +19,15 @@ import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult } from '../data
 import { countConnections, FlowCleaner } from './connections.ts';
 import { DnsServer, probeDns } from './dns-server.ts';
 import { EndpointResolver } from './endpoint-resolver.ts';
-import { loadTable, readInterfaces, syncIptables, syncLinks, syncTable, usesLegacyIptables } from './kernel.ts';
+import {
+  loadTable,
+  readInterfaces,
+  syncBridge,
+  syncIptables,
+  syncLinks,
+  syncTable,
+  usesLegacyIptables,
+} from './kernel.ts';
 import { monitorKernel } from './kernel-monitor.ts';
 import { LoopbackRelays } from './loopback-relays.ts';
 import { isReachable, passesPackets } from './probes.ts';
@@ -60,6 +68,8 @@ export class NetworkService implements Dataplane {
   readonly #resolver: EndpointResolver;
   readonly #repairs: ReconcileLoop;
   readonly #linkRepairs: ReconcileLoop;
+  readonly #bridgeRepairs: ReconcileLoop;
+  readonly #tableRepairs: ReconcileLoop;
   readonly #rounds = new KeyedQueue(WAITING_ROUNDS_MAX);
   readonly #stopped = new AbortController();
   #current: { readonly state: NetworkState; readonly ruleset: Ruleset } | undefined;
@@ -88,6 +98,8 @@ export class NetworkService implements Dataplane {
       ...{ clock, log, what: 'interface repair', soonMs: LINKS_SOON_MS, everyMs: CHECK_EVERY_MS, retryMs: RETRY_MS },
       round: () => this.#inTurn(() => this.#sync('links')),
     });
+    this.#bridgeRepairs = this.#partialRepair('bridge repair', LINKS_SOON_MS, syncBridge);
+    this.#tableRepairs = this.#partialRepair('table repair', REPAIR_SOON_MS, (ruleset) => syncTable(ruleset, log));
   }
 
   /** Starts the service, and resumes the state that it had before a restart. */
@@ -97,16 +109,19 @@ export class NetworkService implements Dataplane {
     const service = new NetworkService(deps, tunnel, everyMs);
     await service.#resume().catch((error: unknown) => deps.log.warn({ error }, 'could not resume the last state'));
     const { signal } = service.#stopped;
-    monitorKernel('firewall', () => service.#repairs.wake(), signal);
-    monitorKernel('links', () => service.#linksChanged(), signal);
+    monitorKernel('firewall', (part) => (part === 'table' ? service.#tableRepairs : service.#repairs).wake(), signal);
+    monitorKernel(
+      'links',
+      (part) => (part === 'bridge' ? service.#bridgeRepairs.wake() : service.#linksChanged()),
+      signal,
+    );
     return service;
   }
 
   /** Stops serving DNS. The kernel keeps its configuration, so traffic continues. */
   async stop(): Promise<void> {
     this.#stopped.abort();
-    this.#repairs.stop();
-    this.#linkRepairs.stop();
+    for (const loop of [this.#repairs, this.#linkRepairs, this.#bridgeRepairs, this.#tableRepairs]) loop.stop();
     await this.#inTurn(() => this.#dns.stop());
   }
 
@@ -172,6 +187,16 @@ export class NetworkService implements Dataplane {
 
   countConnections(addresses: readonly string[]): Promise<number> {
     return countConnections(addresses);
+  }
+
+  /** Returns a loop that repairs one part. After a failure, a full check retries and reports the problem. */
+  #partialRepair(what: string, soonMs: number, repair: (ruleset: Ruleset) => Promise<void>): ReconcileLoop {
+    const { clock, log } = this.#deps;
+    return new ReconcileLoop({
+      ...{ clock, log, what, soonMs, everyMs: CHECK_EVERY_MS, retryMs: RETRY_MS },
+      round: () =>
+        this.#inTurn(async () => this.#current && repair(this.#current.ruleset)).catch(() => this.#linksChanged()),
+    });
   }
 
   /** Docker changes the firewall when it creates a bridge, and no monitor reports added rules. */

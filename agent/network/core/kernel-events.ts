@@ -1,0 +1,20 @@
+import { BRIDGE } from './network-state.ts';
+import { TABLE } from './ruleset.ts';
+
+/** What a change in the kernel may have damaged. */
+export type AffectedPart = 'bridge' | 'table' | 'all';
+
+/** The name that Docker gives to both ends of a container's link. */
+const CONTAINER_LINK = /^veth[0-9a-f]{7}$/;
+
+/**
+ * Returns what to check after a line of `ip -oneline monitor` or `nft monitor`, or undefined if nothing. Every container start and stop
+ * prints many lines, and a full check runs six programs.
+ */
+export function affectedPart(line: string): AffectedPart | undefined {
+  if (line.startsWith(`delete rule ip ${TABLE} `)) return 'table';
+  const [, deleted, name = '', flags = ''] = /^(Deleted )?\d+: ([^\s@:]+)\S*: <(.*?)>/.exec(line) ?? [];
+  const isUp = deleted === undefined && flags.split(',').includes('UP');
+  if (CONTAINER_LINK.test(name)) return isUp && line.includes(` master ${BRIDGE} `) ? 'bridge' : undefined;
+  return name === BRIDGE && isUp ? 'bridge' : 'all';
+}

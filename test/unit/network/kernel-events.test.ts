@@ -1,0 +1,18 @@
+import { expect, it } from 'vitest';
+import { affectedPart } from '../../../agent/network/core/kernel-events.ts';
+import { BRIDGE, TUNNEL } from '../../../agent/network/core/network-state.ts';
+
+it.each([
+  [`4: veth12ab34c@if3: <BROADCAST,UP,LOWER_UP> mtu 1500 master ${BRIDGE} state UP`, 'bridge'],
+  [`4: veth12ab34c@NONE: <BROADCAST> mtu 1500 master ${BRIDGE} state DOWN`, undefined],
+  ['4: veth12ab34c@if3: <BROADCAST,UP> mtu 1500 master docker0 state UP', undefined],
+  [`2: ${BRIDGE}: <NO-CARRIER,BROADCAST,UP> mtu 1500 state DOWN`, 'bridge'],
+  [`2: ${BRIDGE}    inet 10.9.0.1/24 scope global`, 'all'],
+  [`Deleted 2: ${BRIDGE}: <BROADCAST,UP> mtu 1500`, 'all'],
+  [`5: ${TUNNEL}: <POINTOPOINT,UP> mtu 1200`, 'all'],
+  ['Deleted blackhole 10.9.0.0/16 proto 211', 'all'],
+  ['delete rule ip shoal forward handle 2', 'table'],
+  ['delete rule ip filter FORWARD handle 2', 'all'],
+])('after "%s", checks %s', (line, part) => {
+  expect(affectedPart(line)).toBe(part);
+});
