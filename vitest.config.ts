@@ -11,6 +11,8 @@ const REAL_HOST_TIMEOUTS = {
 };
 /** Test files share worker processes. Our modules hold no state, and reloading them for each file doubled the run time. */
 const SHARED_WORKERS = { isolate: false };
+/** Node.js loads the modules itself. With vitest's module runner, simulations need a third more CPU time. */
+const NATIVE_IMPORTS = { experimental: { viteModuleRunner: false, nodeLoader: false } };
 
 /** Defines one project per test level. `cluster` and `browser` need root and real hosts. */
 const level = (name: string, extra: object = {}) => ({
@@ -27,7 +29,7 @@ export default defineConfig({
       level('unit', { ...TIMEOUTS, ...SHARED_WORKERS }),
       level('property', { ...TIMEOUTS, ...SHARED_WORKERS }),
       // The timeout is long because scripts/test runs simulations in the background at the lowest priority.
-      level('sim', { testTimeout: 1_200_000, ...SHARED_WORKERS }),
+      level('sim', { testTimeout: 1_200_000, ...NATIVE_IMPORTS, ...SHARED_WORKERS }),
       // These tests spend most of their time waiting for other programs, peers and timeouts.
       level('conformance', { ...TIMEOUTS, ...SHARED_WORKERS, maxWorkers: 4, sequence: { groupOrder: 1 } }),
       // A cluster is idle a third of the time. Two at once use most of that time, and more would only slow each other down.

@@ -52,8 +52,9 @@ interface Violation {
 /** Returns the page's WCAG 2.1 AA violations. */
 export async function brokenRules(page: Page, where: string): Promise<readonly string[]> {
   if (!(await page.evaluate("'axe' in window"))) await page.evaluate(axe);
-  const { violations } = (await page.evaluate(
-    "axe.run({ runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'], resultTypes: ['violations'] })",
-  )) as { violations: readonly Violation[] };
+  // The full result is large, and slow to copy out of the page.
+  const violations = (await page.evaluate(
+    "axe.run({ runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'], resultTypes: ['violations'] }).then((all) => all.violations)",
+  )) as readonly Violation[];
   return violations.map(({ id, nodes }) => `${where}: ${id} ${nodes[0]?.html} ${nodes[0]?.failureSummary}`);
 }

@@ -18,7 +18,7 @@ const cases = [
   { hosts: 8, mebibytes: 200, seeds: 5, atMost: 1.25 },
   { hosts: 50, mebibytes: 64, seeds: 2, atMost: 1.45 },
   { hosts: 50, mebibytes: 200, seeds: 2, atMost: 1.45 },
-  { hosts: 500, mebibytes: 200, seeds: 1, atMost: 1.6 },
+  { hosts: 200, mebibytes: 200, seeds: 1, atMost: 1.6 }, // scripts/bench/swarm-sim.ts runs 500 hosts.
 ];
 
 describe('hosts that want the same blob at the same time', () => {

@@ -130,7 +130,14 @@ export const holdersOf = (mesh: MemoryMesh, image: TestImage): number[] =>
 export const replicaCountOf = (mesh: MemoryMesh, digest: Digest): number =>
   mesh.hosts.filter(({ layers }) => layers.stat(digest)?.isComplete && layers.stat(digest)?.isPinned).length;
 
-export const blobsOf = ({ manifest, config, layers }: TestImage): Digest[] => [manifest, config, ...layers].map(sha256);
+const blobDigests = new WeakMap<TestImage, Digest[]>();
+
+/** Hashes each image once, because conditions call this after every step of a simulation. */
+export function blobsOf(image: TestImage): Digest[] {
+  const digests = blobDigests.get(image) ?? [image.manifest, image.config, ...image.layers].map(sha256);
+  blobDigests.set(image, digests);
+  return [...digests];
+}
 
 /** Generates non-repeating bytes cheaply. */
 function noise(seed: string, size: number): Uint8Array {
