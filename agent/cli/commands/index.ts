@@ -5,6 +5,7 @@ import { appCommands } from './app.ts';
 import { auditCommands } from './audit.ts';
 import { autoscaleCommands } from './autoscale.ts';
 import { backupCommands } from './backup.ts';
+import { buildCommands } from './build.ts';
 import { capacityCommands } from './capacity.ts';
 import { certificateCommands } from './certificate.ts';
 import { changesCommands } from './changes.ts';
@@ -58,6 +59,7 @@ import { volumeCommands } from './volume.ts';
 export const commandModules: readonly CommandModule[] = [
   deployCommands,
   stackCommands,
+  buildCommands,
   runCommands,
   jobCommands,
   rolloutCommands,

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { settingAt } from '../../../protocol/build-settings.ts';
 import { optionNames } from '../../../protocol/container-options.ts';
 import { pointerKeys } from '../../../protocol/json-pointer.ts';
 import { formatMessage, fromDetail } from '../../../protocol/messages/message.ts';
@@ -100,8 +101,11 @@ function flagFor(pointer: string, command: Command): string | undefined {
     key.replace(/(BytesPerS|Bytes|Milli|Ms)$/, ''),
   );
   const nested = FLAGS_BY_FIELD.get(`${outer}/${inner}`) ?? outer + inner.charAt(0).toUpperCase() + inner.slice(1);
-  const name = [nested, FLAGS_BY_FIELD.get(outer) ?? outer, ...(outer === 'traffic' ? [inner] : [])].find((each) =>
-    isGiven(command, each),
-  );
+  const name = [
+    settingAt(pointer) ?? nested,
+    nested,
+    FLAGS_BY_FIELD.get(outer) ?? outer,
+    ...(outer === 'traffic' ? [inner] : []),
+  ].find((each) => isGiven(command, each));
   return command.options.find((flag) => flag.attributeName() === name)?.long;
 }

@@ -39,6 +39,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   succeeded: 'good',
   ready: 'good',
   done: 'good',
+  queued: 'busy',
   suspect: 'busy',
   pulling: 'busy',
   creating: 'busy',
@@ -77,6 +78,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   stopped: 'dim',
   removed: 'dim',
   left: 'dim',
+  superseded: 'dim',
   cancelled: 'dim',
 };
 

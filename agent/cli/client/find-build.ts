@@ -1,0 +1,20 @@
+import { exitCodes } from '../../../protocol/errors.ts';
+import type { Build } from '../../../protocol/schemas/build.ts';
+import { CliError } from '../cli-error.ts';
+import { parseGroupOrDefinition } from '../parse/build-name.ts';
+import type { Api } from './api.ts';
+
+/** Finds the build that the arguments name: `GROUP/NAME [BUILD]`, `GROUP [BUILD]` for an upload, or only a build ID. */
+export async function findBuild(api: Api, [name = '', wanted]: readonly string[]): Promise<Build> {
+  const query = name.startsWith('bd_') ? undefined : parseGroupOrDefinition(name);
+  const isWanted = ({ id, definition, number }: Build) =>
+    id === (wanted ?? name) ||
+    (query !== undefined &&
+      definition === query.definition &&
+      (wanted === undefined || wanted.replace(/^#/, '') === String(number)));
+  const build = (await api.list('listBuilds', { query: { ...query } })).find(isWanted);
+  if (build !== undefined) return build;
+  throw new CliError(exitCodes.notFound, `no build matches '${[name, wanted ?? []].flat().join(' ')}'`, {
+    next: 'shoal build history',
+  });
+}

@@ -1,0 +1,81 @@
+import { type Command, Option } from 'commander';
+import {
+  type BuildSettings,
+  SETTING_EXAMPLES,
+  settingsOf,
+  specOf,
+  unreadableSettings,
+} from '../../../protocol/build-settings.ts';
+import type { BuildDefinitionSpec } from '../../../protocol/schemas/build-definition.ts';
+import { usageError } from '../cli-error.ts';
+import { repeatable } from './option.ts';
+
+export type DefinitionFlags = Partial<BuildSettings>;
+
+/** Adds the flags of `shoal build create` and `shoal build update`. */
+export const withDefinitionFlags = (command: Command): Command =>
+  command
+    .option('--git <url>', 'HTTP(S) or SSH URL of the git repository')
+    .option('--branch <pattern>', "Branches to build; '*' matches anything (default: main, unless --git-tag is set)")
+    .option('--git-tag <pattern>', "Git tags to build, such as 'v*'")
+    .option('--submodules', 'Also check out submodules')
+    .option('--no-submodules', 'Do not check out submodules')
+    .addOption(new Option('--auth <type>', 'Login for a private repository').choices(['none', 'deploy-key', 'token']))
+    .option('--auth-secret <name>', 'Secret of the group that holds the token or key (default: generate a deploy key)')
+    .option('--auth-user <name>', 'User name to send with the token')
+    .option('--dockerfile <path>', 'Path in the context directory (default: Dockerfile)')
+    .option('--target <stage>', 'Stage of the Dockerfile to build')
+    .option('--base-image <image>', "Build on this image, without a Dockerfile (see 'shoal image bases')")
+    .option('--build-script <text>', 'Shell commands that run during the build, with --base-image')
+    .option('--start-script <text>', 'Shell commands that start a container, with --base-image')
+    .option('--context-dir <path>', "Directory to build (default: the repository's root)")
+    .addOption(repeatable('--build-arg <name=value>', 'Build argument'))
+    .addOption(repeatable('--secret <name>', 'Secret of the group that the build may read'))
+    .option('--repository <name>', 'Image repository to push to (default: GROUP/NAME)')
+    .option('--deploy <app>', 'App or stack service of the group that gets each new image')
+    .option('--poll <interval>', 'Look for new commits this often, such as 1m')
+    .option('--rebuild-on-base-change', 'Build again when the tag of a base image changes')
+    .option('--no-rebuild-on-base-change', 'Ignore changes of base images')
+    .option('--cluster <name>', 'Cluster to build in')
+    .option('--memory <size>', 'Memory limit (default: 1g)')
+    .option('--cpu <cores>', 'CPU limit (default: 1)')
+    .option('--disk <size>', 'Disk limit (default: 10g)')
+    .option('--build-timeout <duration>', 'Time limit (default: 30m)');
+
+/** Applies flags to a definition, or to an empty one. `name` is `GROUP/NAME`. @throws CliError */
+export function applyFlags(name: string, flags: DefinitionFlags, before?: BuildDefinitionSpec): BuildDefinitionSpec {
+  const current = settingsOf(before);
+  const settings: BuildSettings = {
+    ...current,
+    // A private key must never be sent as a token.
+    ...(flags.auth !== undefined && flags.auth !== current.auth && { authSecret: '', authUser: '' }),
+    ...flags,
+    recipe: recipeType(flags) ?? current.recipe,
+  };
+  checkSettings(settings);
+  return specOf({ ...settings, repository: settings.repository || name }, before);
+}
+
+function recipeType({ baseImage, buildScript, startScript, dockerfile, target }: DefinitionFlags) {
+  const hasScripts = Boolean(baseImage || buildScript || startScript);
+  const hasDockerfile = Boolean(dockerfile || target);
+  if (hasScripts && hasDockerfile)
+    throw usageError('--dockerfile and --target cannot be used with --base-image, --build-script or --start-script');
+  if (hasScripts) return 'script';
+  return hasDockerfile || baseImage === '' ? 'dockerfile' : undefined;
+}
+
+function checkSettings(settings: BuildSettings): void {
+  const { git, recipe, baseImage, auth, authSecret, authUser } = settings;
+  if (git === '') throw usageError('--git is required');
+  if (recipe === 'script' && baseImage === '') throw usageError('--build-script and --start-script need --base-image');
+  if (auth === 'token' && authSecret === '')
+    throw usageError('--auth token needs --auth-secret', 'store the token with: shoal secret set GROUP/NAME');
+  if (auth === 'none' && authSecret !== '') throw usageError('--auth-secret needs --auth token or --auth deploy-key');
+  if (auth !== 'token' && authUser !== '') throw usageError('--auth-user needs --auth token');
+  const [name] = unreadableSettings(settings);
+  if (name !== undefined)
+    throw usageError(
+      `--${name.replace(/[A-Z]/, '-$&').toLowerCase()}: expected a value such as ${SETTING_EXAMPLES[name]}`,
+    );
+}

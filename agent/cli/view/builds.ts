@@ -1,0 +1,78 @@
+import { settingsOf } from '../../../protocol/build-settings.ts';
+import { buildDurationMs, commitOf, refName } from '../../../protocol/build-summary.ts';
+import type { Build } from '../../../protocol/schemas/build.ts';
+import type { BuildDefinition } from '../../../protocol/schemas/build-definition.ts';
+import { formatAge, formatDuration } from './format.ts';
+import type { Paint } from './paint.ts';
+import { type Column, fieldLines } from './table.ts';
+
+/** Returns `GROUP/NAME`, or `GROUP` for the build of an uploaded directory. */
+export const queueName = ({ group, definition }: Build): string =>
+  definition === undefined ? group : `${group}/${definition}`;
+
+const imageOf = ({ repository, result }: Build) => result && `${repository}:${result.tag}`;
+
+function durationOf(build: Build, nowMs: number): string {
+  const ms = buildDurationMs(build, nowMs);
+  return ms === undefined ? '' : formatDuration(ms);
+}
+
+export const buildColumns = (nowMs: number): readonly Column<Build>[] => [
+  { title: 'NAME', cell: queueName },
+  { title: 'BUILD', cell: ({ number }) => number, isNumber: true },
+  { title: 'STATE', cell: ({ state }) => state, isState: true },
+  { title: 'SOURCE', cell: ({ source }) => (source.type === 'git' ? refName(source.ref) : 'upload') },
+  { title: 'COMMIT', cell: (build) => commitOf(build)?.slice(0, 7) },
+  { title: 'TRIGGER', cell: ({ trigger }) => trigger },
+  { title: 'IMAGE', cell: imageOf },
+  { title: 'DEPLOY', cell: ({ deploy }) => deploy?.state, isState: true },
+  { title: 'DURATION', cell: (build) => durationOf(build, nowMs), isNumber: true },
+  { title: 'AGE', cell: ({ createdAt }) => formatAge(createdAt, nowMs), isNumber: true },
+];
+
+/** Formats the details of one build. */
+export function buildLines(build: Build, nowMs: number, paint: Paint): string[] {
+  const { source, result, deploy } = build;
+  const fields = {
+    build: `${queueName(build)} #${build.number} (${build.id})`,
+    state: build.state,
+    reason: build.detail,
+    source: source.type === 'git' ? `${source.url} ${refName(source.ref)}` : 'uploaded directory',
+    commit: commitOf(build),
+    message: result?.subject,
+    image: imageOf(build),
+    digest: result?.digest,
+    'base images': result?.baseImages.map(({ image }) => image).join(', '),
+    deploy: deploy && [deploy.app, deploy.state, deploy.detail ?? []].flat().join(': '),
+    operation: deploy?.operationId,
+    host: build.attempts.map(({ hostName }) => hostName).join(', then '),
+    duration: durationOf(build, nowMs),
+    created: `${build.createdAt} by ${build.createdBy} (${build.trigger})`,
+  };
+  return fieldLines(Object.entries(fields), paint);
+}
+
+/** Returns the public half of a definition's generated deploy key. */
+export const deployKeyOf = ({ spec: { git } }: BuildDefinition): string | undefined =>
+  git.auth?.type === 'deploy-key' ? git.auth.publicKey : undefined;
+
+/** Formats a definition, with the settings that differ from the defaults. */
+export function definitionLines(definition: BuildDefinition, paint: Paint): string[] {
+  const { group, name, revision, spec, updatedAt, updatedBy } = definition;
+  const settings = Object.entries(settingsOf(spec)).flatMap(([setting, value]) => {
+    const lines = typeof value === 'boolean' ? [value ? 'yes' : ''] : [value].flat().join('\n').trim().split('\n');
+    return lines.map(
+      (line, index) => [index === 0 ? setting.replace(/[A-Z]/g, ' $&').toLowerCase() : '', line] as const,
+    );
+  });
+  return fieldLines(
+    [
+      ['definition', `${group}/${name}`],
+      ['revision', revision],
+      ...settings,
+      ['deploy key', deployKeyOf(definition)],
+      ['updated', `${updatedAt} by ${updatedBy}`],
+    ],
+    paint,
+  );
+}

@@ -1,0 +1,153 @@
+import type { BuildDefinitionSpec, BuildRecipe, GitAuth } from './schemas/build-definition.ts';
+import { parseBytes, parseCores, parseDuration, writeBytes, writeCores, writeDuration } from './units.ts';
+
+const written = (value: number | undefined, write: (value: number) => string) =>
+  value === undefined ? '' : write(value);
+
+/** Flattens a definition into the values of CLI flags and form fields. An empty text means the default. */
+export function settingsOf(spec?: BuildDefinitionSpec) {
+  const { git, recipe, limits } = spec ?? {};
+  return {
+    ...gitSettings(git),
+    ...recipeSettings(recipe),
+    repository: spec?.repository ?? '',
+    cluster: spec?.cluster ?? '',
+    memory: written(limits?.memoryBytes, writeBytes),
+    cpu: written(limits?.cpuMilli, writeCores),
+    disk: written(limits?.diskBytes, writeBytes),
+    buildTimeout: written(limits?.timeoutMs, writeDuration),
+    poll: written(spec?.pollIntervalMs, writeDuration),
+    rebuildOnBaseChange: spec?.rebuildOnBaseChange ?? false,
+    deploy: spec?.deploy?.app ?? '',
+  };
+}
+export type BuildSettings = Readonly<ReturnType<typeof settingsOf>>;
+
+const gitSettings = ({
+  url = '',
+  branch = '',
+  tag = '',
+  submodules = false,
+  auth,
+}: Partial<BuildDefinitionSpec['git']> = {}) => ({
+  git: url,
+  branch,
+  gitTag: tag,
+  submodules,
+  auth: auth?.type ?? ('none' as const),
+  authSecret: auth?.secret ?? '',
+  authUser: (auth?.type === 'token' && auth.username) || '',
+});
+
+function recipeSettings(recipe: BuildRecipe = { type: 'dockerfile' }) {
+  const empty = { dockerfile: '', target: '', baseImage: '', buildScript: '', startScript: '' };
+  const { type, context = '', args = {}, secrets = [], ...texts } = { ...empty, ...recipe };
+  const buildArg = Object.entries(args).map(([name, value]) => `${name}=${value}`);
+  return { ...texts, recipe: type, contextDir: context, buildArg, secret: secrets };
+}
+
+/** Drops the fields that are empty, false or undefined. */
+const filled = <T extends object>(fields: T) =>
+  Object.fromEntries(
+    Object.entries(fields).filter(([, value]) => value !== '' && value !== false && value !== undefined),
+  ) as {
+    [K in keyof T]?: Exclude<T[K], undefined>;
+  };
+
+const parsers = {
+  memory: parseBytes,
+  cpu: parseCores,
+  disk: parseBytes,
+  buildTimeout: parseDuration,
+  poll: parseDuration,
+};
+
+/** A valid value for each setting that clients parse. */
+export const SETTING_EXAMPLES = {
+  memory: '1g',
+  cpu: '1',
+  disk: '10g',
+  buildTimeout: '30m',
+  poll: '1m',
+  buildArg: 'NAME=VALUE',
+};
+
+/** Lists the settings that cannot be parsed. The API validates the rest. */
+export function unreadableSettings(settings: BuildSettings): (keyof typeof SETTING_EXAMPLES)[] {
+  const names = Object.keys(parsers) as (keyof typeof parsers)[];
+  const unreadable = names.filter((name) => settings[name] !== '' && parsers[name](settings[name]) === undefined);
+  return settings.buildArg.every((pair) => pair === '' || pair.includes('='))
+    ? unreadable
+    : [...unreadable, 'buildArg'];
+}
+
+/** Reverses `settingsOf`. Check `unreadableSettings` first. `before` is the definition that is being changed. */
+export function specOf(settings: BuildSettings, before?: BuildDefinitionSpec): BuildDefinitionSpec {
+  const { git: url, branch, gitTag: tag, submodules, repository, cluster, rebuildOnBaseChange, deploy } = settings;
+  const read = (name: keyof typeof parsers) => (settings[name] === '' ? undefined : parsers[name](settings[name]));
+  const limits = filled({
+    memoryBytes: read('memory'),
+    cpuMilli: read('cpu'),
+    diskBytes: read('disk'),
+    timeoutMs: read('buildTimeout'),
+  });
+  return {
+    git: { url, ...filled({ branch, tag, submodules, auth: authOf(settings, before?.git.auth) }) },
+    recipe: recipeOf(settings),
+    repository,
+    ...filled({ cluster, rebuildOnBaseChange, pollIntervalMs: read('poll') }),
+    ...(Object.keys(limits).length > 0 && { limits }),
+    ...(deploy !== '' && { deploy: { app: deploy } }),
+  };
+}
+
+function authOf(
+  { auth: type, authSecret: secret, authUser: username }: BuildSettings,
+  before?: GitAuth,
+): GitAuth | undefined {
+  if (type === 'none') return undefined;
+  if (type === 'token') return { type, secret, ...filled({ username }) };
+  return before?.type === type && before.secret === secret ? before : { type, ...filled({ secret }) };
+}
+
+function recipeOf(settings: BuildSettings): BuildRecipe {
+  const { recipe: type, dockerfile, target, baseImage, buildScript, startScript } = settings;
+  const args = settings.buildArg.filter((pair) => pair !== '').map((pair) => pair.split(/=(.*)/s, 2));
+  const secrets = settings.secret.filter((name) => name !== '');
+  const shared = {
+    ...filled({ context: settings.contextDir }),
+    ...(args.length > 0 && { args: Object.fromEntries(args) }),
+    ...(secrets.length > 0 && { secrets }),
+  };
+  return type === 'script'
+    ? { type, baseImage, ...filled({ buildScript, startScript }), ...shared }
+    : { type, ...filled({ dockerfile, target }), ...shared };
+}
+
+const SETTINGS_BY_POINTER: Readonly<Record<string, keyof BuildSettings>> = {
+  '/git/url': 'git',
+  '/git/branch': 'branch',
+  '/git/tag': 'gitTag',
+  '/git/auth/secret': 'authSecret',
+  '/git/auth/username': 'authUser',
+  '/recipe/dockerfile': 'dockerfile',
+  '/recipe/target': 'target',
+  '/recipe/baseImage': 'baseImage',
+  '/recipe/buildScript': 'buildScript',
+  '/recipe/startScript': 'startScript',
+  '/recipe/context': 'contextDir',
+  '/recipe/args': 'buildArg',
+  '/recipe/secrets': 'secret',
+  '/repository': 'repository',
+  '/cluster': 'cluster',
+  '/limits/memoryBytes': 'memory',
+  '/limits/cpuMilli': 'cpu',
+  '/limits/diskBytes': 'disk',
+  '/limits/timeoutMs': 'buildTimeout',
+  '/pollIntervalMs': 'poll',
+  '/deploy': 'deploy',
+};
+
+/** Returns the setting that a JSON pointer of a validation error refers to. */
+export const settingAt = (pointer: string): keyof BuildSettings | undefined =>
+  Object.entries(SETTINGS_BY_POINTER).find(([prefix]) => `${pointer}/`.startsWith(`${prefix}/`))?.[1];
