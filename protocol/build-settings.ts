@@ -1,4 +1,5 @@
 import type { BuildDefinitionSpec, BuildRecipe, GitAuth } from './schemas/build-definition.ts';
+import type { Problem } from './schemas/common.ts';
 import { parseBytes, parseCores, parseDuration, writeBytes, writeCores, writeDuration } from './units.ts';
 
 const written = (value: number | undefined, write: (value: number) => string) =>
@@ -151,3 +152,14 @@ const SETTINGS_BY_POINTER: Readonly<Record<string, keyof BuildSettings>> = {
 /** Returns the setting that a JSON pointer of a validation error refers to. */
 export const settingAt = (pointer: string): keyof BuildSettings | undefined =>
   Object.entries(SETTINGS_BY_POINTER).find(([prefix]) => `${pointer}/`.startsWith(`${prefix}/`))?.[1];
+
+/** `specOf` writes the right fields, so these errors are about the kind of recipe or login that was not chosen. */
+const OTHER_VARIANT_CODES = ['http.field-unknown', 'http.field-required'];
+
+/** Returns the validation errors that the user can fix by changing a setting. */
+export const settingErrors = ({ errors = [] }: Problem) =>
+  errors.filter(
+    ({ pointer, codedDetail }) =>
+      pointer.startsWith('/recipe/args/') ||
+      (settingAt(pointer) !== undefined && !OTHER_VARIANT_CODES.includes(codedDetail?.code ?? '')),
+  );

@@ -1,5 +1,16 @@
 import type { Build } from './schemas/build.ts';
-import type { BuildDefinitionSpec } from './schemas/build-definition.ts';
+import type { BuildDefinition, BuildDefinitionSpec } from './schemas/build-definition.ts';
+
+/** The path parameters of a build definition. */
+export type DefinitionName = { readonly group: string; readonly definition: string };
+
+/** Returns `GROUP/NAME`, or `GROUP` for the build of an uploaded directory. */
+export const queueName = ({ group, definition }: Pick<Build, 'group' | 'definition'>): string =>
+  definition === undefined ? group : `${group}/${definition}`;
+
+/** Returns the public half of a definition's generated deploy key. */
+export const deployKeyOf = ({ spec: { git } }: BuildDefinition): string | undefined =>
+  git.auth?.type === 'deploy-key' ? git.auth.publicKey : undefined;
 
 /** Returns the branch or tag in a full ref name. */
 export const refName = (ref: string): string => ref.replace(/^refs\/(heads|tags)\//, '');

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { queueName } from '../../protocol/build-summary.ts';
 import { exitCodes } from '../../protocol/errors.ts';
 import type { Build } from '../../protocol/schemas/build.ts';
 import { CliError } from './cli-error.ts';
 import type { Session } from './session.ts';
-import { queueName } from './view/builds.ts';
 import { printableLine, printableLog } from './view/format.ts';
 import { watchOperation } from './watch.ts';
 

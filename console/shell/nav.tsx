@@ -11,6 +11,7 @@ const screens = [
   'topology',
   'apps',
   'stacks',
+  'builds',
   'hosts',
   'network',
   'volumes',

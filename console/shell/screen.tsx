@@ -11,6 +11,7 @@ const AccountScreen = lazy(async () => (await import('../screens/users/account.t
 const AppScreen = lazy(async () => (await import('../screens/apps/app.tsx')).AppScreen);
 const AppsScreen = lazy(async () => (await import('../screens/apps/apps.tsx')).AppsScreen);
 const AuditScreen = lazy(async () => (await import('../screens/audit/audit.tsx')).AuditScreen);
+const BuildScreens = lazy(async () => (await import('../screens/builds/build-screens.tsx')).BuildScreens);
 const ContainerScreen = lazy(async () => (await import('../screens/containers/container.tsx')).ContainerScreen);
 const DeployScreen = lazy(async () => (await import('../screens/deploy/deploy.tsx')).DeployScreen);
 const EventsScreen = lazy(async () => (await import('../screens/events/events.tsx')).EventsScreen);
@@ -58,6 +59,8 @@ export function Screen() {
       );
     case 'stacks':
       return first === undefined ? <StacksScreen /> : <StackScreen key={first} name={first} />;
+    case 'builds':
+      return <BuildScreens key={route.value.parts.join('/')} />;
     case 'teams':
       return first === undefined ? <TeamsScreen /> : <TeamScreen key={first} name={first} />;
     case 'deploy-stack':

@@ -846,6 +846,7 @@ export const en = {
   'nav.account': 'Account',
   'nav.apps': 'Apps',
   'nav.audit': 'Audit log',
+  'nav.builds': 'Builds',
   'nav.events': 'Events',
   'nav.hosts': 'Hosts',
   'nav.images': 'Images',

@@ -14,11 +14,20 @@ interface TextFieldProps {
   readonly autocomplete?: 'username' | 'current-password';
   readonly isReadOnly?: boolean;
   readonly isWide?: boolean;
+  /** Values that a single-line field offers. The user may enter others. */
+  readonly suggestions?: readonly string[];
 }
 
 /** A labelled text input or text area. */
 export function TextField({ label, hint, error, value, onText, isWide = false, ...more }: TextFieldProps) {
-  const { placeholder, rows = 1, isSecret, isReadOnly, autocomplete = isSecret ? 'new-password' : 'off' } = more;
+  const {
+    suggestions,
+    placeholder,
+    rows = 1,
+    isSecret,
+    isReadOnly,
+    autocomplete = isSecret ? 'new-password' : 'off',
+  } = more;
   return (
     <Field label={label} hint={hint} error={error} isWide={isWide}>
       {(inputProps) =>
@@ -32,15 +41,26 @@ export function TextField({ label, hint, error, value, onText, isWide = false, .
             onInput={({ currentTarget }) => onText(currentTarget.value)}
           />
         ) : (
-          <input
-            {...inputProps}
-            {...(isSecret ? ({ type: 'password', autocomplete } as const) : { autocomplete })}
-            value={value}
-            placeholder={placeholder}
-            readOnly={isReadOnly}
-            spellcheck={false}
-            onInput={({ currentTarget }) => onText(currentTarget.value)}
-          />
+          <>
+            <input
+              {...inputProps}
+              {...(isSecret
+                ? ({ type: 'password', autocomplete } as const)
+                : { autocomplete, list: suggestions && `${inputProps.id}-list` })}
+              value={value}
+              placeholder={placeholder}
+              readOnly={isReadOnly}
+              spellcheck={false}
+              onInput={({ currentTarget }) => onText(currentTarget.value)}
+            />
+            {suggestions && (
+              <datalist id={`${inputProps.id}-list`}>
+                {suggestions.map((each) => (
+                  <option key={each} value={each} />
+                ))}
+              </datalist>
+            )}
+          </>
         )
       }
     </Field>

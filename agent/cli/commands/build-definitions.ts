@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { refName, refPatterns } from '../../../protocol/build-summary.ts';
+import { deployKeyOf, refName, refPatterns } from '../../../protocol/build-summary.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { BuildDefinition } from '../../../protocol/schemas/build-definition.ts';
 import { CliError } from '../cli-error.ts';
@@ -10,7 +10,7 @@ import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.t
 import { parseDefinition } from '../parse/build-name.ts';
 import { parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
-import { buildLines, definitionLines, deployKeyOf } from '../view/builds.ts';
+import { buildLines, definitionLines } from '../view/builds.ts';
 import { formatAge, printableLine } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
 

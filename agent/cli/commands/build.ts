@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { queueName } from '../../../protocol/build-summary.ts';
 import type { Build } from '../../../protocol/schemas/build.ts';
 import { findBuild } from '../client/find-build.ts';
 import type { CommandModule, Handle, Handler } from '../command-module.ts';
@@ -7,7 +8,7 @@ import { buildLogLines, buildParams, followBuild, followDeploy } from '../follow
 import { parseDefinition, parseGroupOrDefinition } from '../parse/build-name.ts';
 import type { Session } from '../session.ts';
 import { untilInterrupt } from '../until-interrupt.ts';
-import { buildColumns, queueName } from '../view/builds.ts';
+import { buildColumns } from '../view/builds.ts';
 import { printableLine, printableLog } from '../view/format.ts';
 import { addBuildDefinitions } from './build-definitions.ts';
 

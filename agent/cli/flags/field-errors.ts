@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { settingAt } from '../../../protocol/build-settings.ts';
+import { settingAt, settingErrors } from '../../../protocol/build-settings.ts';
 import { optionNames } from '../../../protocol/container-options.ts';
 import { pointerKeys } from '../../../protocol/json-pointer.ts';
 import { formatMessage, fromDetail } from '../../../protocol/messages/message.ts';
@@ -62,7 +62,10 @@ export function withFlagNames(error: CliError, command: Command): CliError {
   const pointers = (problem?.errors ?? []).map(({ pointer }) => pointer);
   if (pointers.length === 0) return error;
   if (SCHEMA_ERROR_CODES.includes(problem?.codedDetail?.code ?? '')) {
-    const sentences = (problem?.errors ?? []).map((field) => describeFieldError(field, command));
+    const ofSettings = problem && command.parent?.name() === 'build' ? settingErrors(problem) : [];
+    const sentences = (ofSettings.length > 0 ? ofSettings : (problem?.errors ?? [])).map((field) =>
+      describeFieldError(field, command),
+    );
     return new CliError(exitCode, sentences.join('\n'), { next: error.next, problem, cause: error });
   }
   const rename = (text: string): string =>

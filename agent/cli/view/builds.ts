@@ -1,14 +1,10 @@
 import { settingsOf } from '../../../protocol/build-settings.ts';
-import { buildDurationMs, commitOf, refName } from '../../../protocol/build-summary.ts';
+import { buildDurationMs, commitOf, deployKeyOf, queueName, refName } from '../../../protocol/build-summary.ts';
 import type { Build } from '../../../protocol/schemas/build.ts';
 import type { BuildDefinition } from '../../../protocol/schemas/build-definition.ts';
 import { formatAge, formatDuration } from './format.ts';
 import type { Paint } from './paint.ts';
 import { type Column, fieldLines } from './table.ts';
-
-/** Returns `GROUP/NAME`, or `GROUP` for the build of an uploaded directory. */
-export const queueName = ({ group, definition }: Build): string =>
-  definition === undefined ? group : `${group}/${definition}`;
 
 const imageOf = ({ repository, result }: Build) => result && `${repository}:${result.tag}`;
 
@@ -51,10 +47,6 @@ export function buildLines(build: Build, nowMs: number, paint: Paint): string[] 
   };
   return fieldLines(Object.entries(fields), paint);
 }
-
-/** Returns the public half of a definition's generated deploy key. */
-export const deployKeyOf = ({ spec: { git } }: BuildDefinition): string | undefined =>
-  git.auth?.type === 'deploy-key' ? git.auth.publicKey : undefined;
 
 /** Formats a definition, with the settings that differ from the defaults. */
 export function definitionLines(definition: BuildDefinition, paint: Paint): string[] {

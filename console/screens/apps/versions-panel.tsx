@@ -14,6 +14,7 @@ import { Empty, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { Badge } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
+import { ProvenancePanel } from '../builds/provenance-panel.tsx';
 import { FileChange, VersionFiles } from './version-files.tsx';
 
 /** Lists the versions of an app, and shows the spec and diff of the selected one. */
@@ -41,6 +42,9 @@ export function VersionsPanel({ app }: { readonly app: App }) {
             </Panel>
             {version !== undefined && (
               <div class="stack">
+                {version.resolvedImage !== undefined && (
+                  <ProvenancePanel image={version.resolvedImage} hasCommitFallback />
+                )}
                 {versions.length > 1 && (
                   <Diff
                     key={version.number}

@@ -9,6 +9,7 @@ import { Facts, PageHead, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
+import { ProvenancePanel } from '../builds/provenance-panel.tsx';
 import { ImageActions } from './image-actions.tsx';
 import { LineagePanels } from './lineage-panels.tsx';
 import { Tags } from './tags.tsx';
@@ -38,52 +39,57 @@ export function ImageScreen({ repository, reference }: ImageScreenProps) {
         actions={image.value !== undefined && <ImageActions image={image.value} tag={tag} />}
       />
       <div class="columns">
-        <ResourceView of={blobs}>
-          {(all) => (
-            <Panel title={t('images.where')} isFlush>
-              <Table caption={t('images.where')} columns={columns()} items={all} keyOf={({ digest }) => digest} />
-            </Panel>
-          )}
-        </ResourceView>
-        <ResourceView of={image}>
-          {({ tags, digest, sizeBytes, platforms, revision, pushedAt, pushedBy, mediaType }) => (
-            <Panel title={t('images.about')}>
-              <Facts
-                facts={[
-                  [t('images.tags'), <Tags key="tags" repository={repository} tags={tags} />],
-                  [
-                    t('images.digest'),
-                    <a key="digest" href={linkTo(['images', repository, digest])}>
-                      <code>{digest}</code>
-                    </a>,
-                  ],
-                  [t('column.size'), formatBytes(sizeBytes)],
-                  [t('images.platforms'), platforms.join(', ') || '–'],
-                  [t('images.commit'), revision ?? '–'],
-                  [t('images.pushed'), <Age key="pushed" at={pushedAt} />],
-                  [t('column.by'), pushedBy],
-                  [
-                    t('images.type'),
-                    <span key="type" class="small">
-                      {mediaType}
-                    </span>,
-                  ],
-                ]}
+        <div class="stack">
+          <ResourceView of={blobs}>
+            {(all) => (
+              <Panel title={t('images.where')} isFlush>
+                <Table caption={t('images.where')} columns={columns()} items={all} keyOf={({ digest }) => digest} />
+              </Panel>
+            )}
+          </ResourceView>
+          {image.value !== undefined && <LineagePanels image={image.value} />}
+          {image.value !== undefined && image.value.history.length > 0 && (
+            <Panel title={t('images.history')} isFlush>
+              <Table
+                caption={t('images.history')}
+                columns={historyColumns()}
+                items={image.value.history}
+                keyOf={({ digest, pushedAt }) => `${digest} ${pushedAt}`}
               />
             </Panel>
           )}
-        </ResourceView>
-        {image.value !== undefined && <LineagePanels image={image.value} />}
-        {image.value !== undefined && image.value.history.length > 0 && (
-          <Panel title={t('images.history')} isFlush>
-            <Table
-              caption={t('images.history')}
-              columns={historyColumns()}
-              items={image.value.history}
-              keyOf={({ digest, pushedAt }) => `${digest} ${pushedAt}`}
-            />
-          </Panel>
-        )}
+        </div>
+        <div class="stack">
+          <ResourceView of={image}>
+            {({ tags, digest, sizeBytes, platforms, revision, pushedAt, pushedBy, mediaType }) => (
+              <Panel title={t('images.about')}>
+                <Facts
+                  facts={[
+                    [t('images.tags'), <Tags key="tags" repository={repository} tags={tags} />],
+                    [
+                      t('images.digest'),
+                      <a key="digest" href={linkTo(['images', repository, digest])}>
+                        <code>{digest}</code>
+                      </a>,
+                    ],
+                    [t('column.size'), formatBytes(sizeBytes)],
+                    [t('images.platforms'), platforms.join(', ') || '–'],
+                    [t('images.commit'), revision ?? '–'],
+                    [t('images.pushed'), <Age key="pushed" at={pushedAt} />],
+                    [t('column.by'), pushedBy],
+                    [
+                      t('images.type'),
+                      <span key="type" class="small">
+                        {mediaType}
+                      </span>,
+                    ],
+                  ]}
+                />
+              </Panel>
+            )}
+          </ResourceView>
+          {image.value !== undefined && <ProvenancePanel image={`${repository}@${image.value.digest}`} />}
+        </div>
       </div>
     </>
   );

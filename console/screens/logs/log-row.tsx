@@ -4,7 +4,7 @@ import type { LogLine, LogMissing } from '../../../protocol/schemas/logs.ts';
 import { formatDateTime } from '../../format/time.ts';
 import type { LogRow } from '../../store/log-buffer.ts';
 import { detailText, language, t } from '../../text/text.ts';
-import { segmentsOf } from './ansi.ts';
+import { Coloured } from './coloured.tsx';
 import { asJson, clockTime, looksLikeJson, replicaColour, rowPart } from './row-text.ts';
 
 interface LogRowProps {
@@ -71,24 +71,6 @@ function LineRow({ seq, line, hasTimes, hasNames, isOpen, onToggle, onMeasure }:
         </span>
       </div>
       {isOpen && <Details line={line} onMeasure={(px) => onMeasure(seq, px)} />}
-    </>
-  );
-}
-
-function Coloured({ text }: { readonly text: string }) {
-  const segments = segmentsOf(text);
-  return (
-    <>
-      {segments.map(({ text: part, classes }, index) =>
-        classes === '' ? (
-          part
-        ) : (
-          // Segments are never reordered, so the index is a stable key.
-          <span key={index} class={classes}>
-            {part}
-          </span>
-        ),
-      )}
     </>
   );
 }

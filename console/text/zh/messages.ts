@@ -828,6 +828,7 @@ export const zh: Messages = {
   'nav.account': '账户',
   'nav.apps': '应用',
   'nav.audit': '审计日志',
+  'nav.builds': '构建',
   'nav.events': '事件',
   'nav.hosts': '主机',
   'nav.images': '镜像',

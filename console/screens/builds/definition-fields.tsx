@@ -1,0 +1,204 @@
+import { SETTING_EXAMPLES } from '../../../protocol/build-settings.ts';
+import { useApps, useClusters, useGroups } from '../../store/lists.ts';
+import { useList } from '../../store/resource.ts';
+import { buildText } from '../../text/build-text.ts';
+import { t } from '../../text/text.ts';
+import { CheckField } from '../../ui/check-field.tsx';
+import { Collapsible } from '../../ui/collapsible.tsx';
+import { Panel } from '../../ui/panel.tsx';
+import { ChoiceField, TextField } from '../../ui/text-field.tsx';
+import { type Draft, type DraftErrors, hasNewToken, tokenSecretName } from './definition-draft.ts';
+
+interface Form {
+  readonly draft: Draft;
+  readonly errors: DraftErrors;
+  readonly onChange: (change: Partial<Draft>) => void;
+}
+
+type Props = { readonly form: Form };
+type TextName = { [K in keyof Draft]: string extends Draft[K] ? K : never }[keyof Draft];
+
+/** Connects a text field to a value of the draft. Only scripts may have surrounding spaces. */
+const bind = ({ draft, errors, onChange }: Form, name: TextName) => ({
+  label: name === 'definition' ? t('form.name') : buildText(name === 'token' ? 'auth.token' : name),
+  value: draft[name],
+  error: errors[name],
+  onText: (text: string) => onChange({ [name]: name.endsWith('Script') ? text : text.trim() }),
+});
+
+const namesIn = (group: string, items: readonly { readonly group: string; readonly name: string }[] = []) =>
+  items.filter((item) => item.group === group).map(({ name }) => name);
+
+export function SourceFields({ form, isNew }: Props & { readonly isNew: boolean }) {
+  const { draft, onChange } = form;
+  const groups = useGroups().value ?? [];
+  return (
+    <Panel title={buildText('source')}>
+      <div class="form-grid">
+        {isNew && <TextField {...bind(form, 'group')} suggestions={groups.map(({ name }) => name)} />}
+        {isNew && <TextField {...bind(form, 'definition')} />}
+        <TextField
+          {...bind(form, 'git')}
+          hint={buildText('gitHint')}
+          placeholder="https://git.example.com/shop/web.git"
+          isWide
+        />
+        <TextField {...bind(form, 'branch')} placeholder={draft.gitTag === '' ? 'main' : ''} />
+        <TextField {...bind(form, 'gitTag')} hint={buildText('patternHint')} />
+        <ChoiceField
+          label={buildText('auth')}
+          value={draft.auth}
+          choices={(['none', 'deploy-key', 'token'] as const).map((value) => ({
+            value,
+            label: buildText(`auth.${value}`),
+          }))}
+          onChoice={(auth) => onChange({ auth: auth as Draft['auth'], authSecret: '', token: '' })}
+        />
+        {draft.auth !== 'none' && <LoginFields form={form} />}
+        <div class="whole">
+          <CheckField
+            label={buildText('submodules')}
+            isChecked={draft.submodules}
+            onCheck={(submodules) => onChange({ submodules })}
+          />
+        </div>
+      </div>
+    </Panel>
+  );
+}
+
+function LoginFields({ form }: Props) {
+  const { draft, onChange } = form;
+  const secrets = useList('listSecrets', { topics: ['apps'], keyOf: ({ group, name }) => `${group}/${name}` });
+  const names = new Set(['', ...namesIn(draft.group, secrets.value), draft.authSecret]);
+  const create = buildText(draft.auth === 'token' ? 'newToken' : 'generateKey');
+  return (
+    <>
+      <ChoiceField
+        label={buildText('authSecret')}
+        value={draft.authSecret}
+        choices={[...names].map((value) => ({ value, label: value || create }))}
+        onChoice={(authSecret) => onChange({ authSecret })}
+      />
+      {hasNewToken(draft) && (
+        <TextField {...bind(form, 'token')} hint={buildText('tokenHint', { name: tokenSecretName(draft) })} isSecret />
+      )}
+      {draft.auth === 'token' && <TextField {...bind(form, 'authUser')} />}
+    </>
+  );
+}
+
+export function RecipeFields({ form }: Props) {
+  const { draft, onChange } = form;
+  const bases = useList('listBaseImages', { topics: ['images'], keyOf: ({ image }) => image }).value ?? [];
+  const methods = (['dockerfile', 'script'] as const).map((recipe) => (
+    <button key={recipe} type="button" aria-pressed={draft.recipe === recipe} onClick={() => onChange({ recipe })}>
+      {buildText(`recipe.${recipe}`)}
+    </button>
+  ));
+  return (
+    <Panel title={buildText('recipe')} actions={<div class="segments">{methods}</div>}>
+      <div class="form-grid">
+        {draft.recipe === 'script' ? (
+          <>
+            <TextField
+              {...bind(form, 'baseImage')}
+              hint={buildText('baseImageHint')}
+              suggestions={bases.map(({ image }) => image)}
+              isWide
+            />
+            <TextField
+              {...bind(form, 'buildScript')}
+              hint={buildText('buildScriptHint')}
+              placeholder={'npm ci\nnpm run build'}
+              rows={4}
+              isWide
+            />
+            <TextField
+              {...bind(form, 'startScript')}
+              hint={buildText('startScriptHint')}
+              placeholder="exec node server.js"
+              rows={2}
+              isWide
+            />
+          </>
+        ) : (
+          <>
+            <TextField {...bind(form, 'dockerfile')} placeholder="Dockerfile" />
+            <TextField {...bind(form, 'target')} />
+          </>
+        )}
+        <TextField {...bind(form, 'contextDir')} placeholder="." />
+      </div>
+    </Panel>
+  );
+}
+
+const LISTS = ['buildArg', 'secret'] as const;
+const LIMITS = ['memory', 'cpu', 'disk', 'buildTimeout'] as const;
+
+export function OptionalFields({ form }: Props) {
+  const { draft, errors, onChange } = form;
+  const clusters = useClusters().value ?? [];
+  const listed = LISTS.flatMap((name) => draft[name]).flatMap((line) => line.split('=')[0] || []);
+  const limits = LIMITS.map((name) => `${buildText(name)} ${draft[name] || SETTING_EXAMPLES[name]}`);
+  return (
+    <>
+      <Collapsible
+        title={buildText('advanced')}
+        summary={listed.join(', ')}
+        hasError={LISTS.some((name) => name in errors)}
+      >
+        <div class="form-grid">
+          {LISTS.map((name) => (
+            <TextField
+              key={name}
+              label={buildText(name)}
+              hint={buildText(`${name}Hint`)}
+              error={errors[name]}
+              value={draft[name].join('\n')}
+              onText={(text) => onChange({ [name]: text.split('\n') })}
+              rows={3}
+              isWide
+            />
+          ))}
+        </div>
+      </Collapsible>
+      <Collapsible
+        title={buildText('limits')}
+        summary={limits.join(' · ')}
+        hasError={[...LIMITS, 'cluster'].some((name) => name in errors)}
+      >
+        <div class="form-grid">
+          {LIMITS.map((name) => (
+            <TextField key={name} {...bind(form, name)} placeholder={SETTING_EXAMPLES[name]} />
+          ))}
+          <TextField {...bind(form, 'cluster')} placeholder="default" suggestions={clusters.map(({ name }) => name)} />
+        </div>
+      </Collapsible>
+    </>
+  );
+}
+
+export function AutomationFields({ form }: Props) {
+  const { draft, onChange } = form;
+  const apps = namesIn(draft.group, useApps().value);
+  return (
+    <Panel title={buildText('automation')}>
+      <div class="stack">
+        <TextField
+          {...bind(form, 'repository')}
+          hint={buildText('repositoryHint')}
+          placeholder={`${draft.group || 'GROUP'}/${draft.definition || 'NAME'}`}
+        />
+        <TextField {...bind(form, 'deploy')} hint={buildText('deployHint')} suggestions={apps} />
+        <TextField {...bind(form, 'poll')} hint={buildText('pollHint')} />
+        <CheckField
+          label={buildText('rebuildOnBaseChange')}
+          isChecked={draft.rebuildOnBaseChange}
+          onCheck={(rebuildOnBaseChange) => onChange({ rebuildOnBaseChange })}
+        />
+      </div>
+    </Panel>
+  );
+}

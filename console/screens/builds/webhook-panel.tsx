@@ -1,0 +1,96 @@
+import { type DefinitionName, refName } from '../../../protocol/build-summary.ts';
+import type { BuildWebhook, WebhookDelivery } from '../../../protocol/schemas/build-trigger.ts';
+import { call } from '../../api/client.ts';
+import { useItem } from '../../store/resource.ts';
+import { buildText } from '../../text/build-text.ts';
+import { detailText, t } from '../../text/text.ts';
+import { Age } from '../../ui/age.tsx';
+import { ConfirmDialog } from '../../ui/confirm-dialog.tsx';
+import { ActionDialog, closeDialog, openDialog } from '../../ui/dialog.tsx';
+import { Panel } from '../../ui/panel.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+import { BuildStatus } from './build-table.tsx';
+import { CopyField } from './copy-field.tsx';
+import { DialogButton } from './dialog-button.tsx';
+
+/** Shows a definition's webhook, its latest deliveries, and any problem with polling. */
+export function WebhookPanel(params: DefinitionName) {
+  const result = useItem('getBuildWebhook', { params, topics: ['builds'] });
+  return (
+    <ResourceView of={result}>
+      {({ path, isEnabled, deliveries, pollProblem }) => (
+        <>
+          {pollProblem && (
+            <p class="note">
+              {buildText('trigger.poll')}: {detailText(pollProblem)}
+            </p>
+          )}
+          <Panel
+            title={buildText('trigger.webhook')}
+            actions={<Actions params={params} isEnabled={isEnabled} />}
+            isFlush
+          >
+            <div class="panel-body stack-tight">
+              {isEnabled && <CopyField label={buildText('webhookUrl')} value={location.origin + path} />}
+              {(!isEnabled || deliveries.length === 0) && (
+                <p class="muted">{buildText(isEnabled ? 'noDeliveries' : 'webhookHint')}</p>
+              )}
+            </div>
+            {deliveries.length > 0 && (
+              <Table caption={buildText('deliveries')} columns={columns()} items={deliveries} keyOf={({ id }) => id} />
+            )}
+          </Panel>
+        </>
+      )}
+    </ResourceView>
+  );
+}
+
+function Actions({ params, isEnabled }: { readonly params: DefinitionName; readonly isEnabled: boolean }) {
+  const label = buildText(isEnabled ? 'rotate' : 'enable');
+  const generate = async (): Promise<void> => {
+    const webhook = await call('setBuildWebhook', { params });
+    openDialog(() => <NewSecret {...webhook} />);
+  };
+  return (
+    <>
+      <DialogButton permission="build-webhook.set" label={label}>
+        <ActionDialog title={label} action={label} isDanger={isEnabled} onSubmit={generate}>
+          <p>{buildText(isEnabled ? 'rotateHint' : 'webhookHint')}</p>
+        </ActionDialog>
+      </DialogButton>
+      {isEnabled && (
+        <DialogButton permission="build-webhook.delete" label={buildText('disable')}>
+          <ConfirmDialog
+            title={buildText('trigger.webhook')}
+            action={buildText('disable')}
+            description={buildText('disableHint')}
+            onSubmit={() => call('deleteBuildWebhook', { params })}
+          />
+        </DialogButton>
+      )}
+    </>
+  );
+}
+
+const NewSecret = ({ path, secret = '' }: BuildWebhook) => (
+  <div>
+    <h2 id="dialog-title">{buildText('trigger.webhook')}</h2>
+    <p>{buildText('secretOnce')}</p>
+    <CopyField label={buildText('webhookUrl')} value={location.origin + path} />
+    <CopyField label={buildText('webhookSecret')} value={secret} />
+    <footer>
+      <button type="button" onClick={closeDialog}>
+        {t('action.close')}
+      </button>
+    </footer>
+  </div>
+);
+
+const columns = (): readonly Column<WebhookDelivery>[] => [
+  { label: buildText('received'), cell: ({ receivedAt }) => <Age at={receivedAt} /> },
+  { label: buildText('ref'), cell: ({ refs }) => refs.map(refName).join(', ') || '–' },
+  { label: t('column.state'), cell: ({ state }) => <BuildStatus state={state} /> },
+  { label: t('column.detail'), cell: (delivery) => <span class="wrap">{detailText(delivery)}</span> },
+];
