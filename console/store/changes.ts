@@ -5,7 +5,16 @@ import { followStream } from './follow-stream.ts';
 import { token } from './session.ts';
 import { whileActive } from './while-active.ts';
 
-export type Topic = 'hosts' | 'containers' | 'apps' | 'operations' | 'events' | 'members' | 'images' | 'volumes';
+export type Topic =
+  | 'hosts'
+  | 'containers'
+  | 'apps'
+  | 'operations'
+  | 'events'
+  | 'members'
+  | 'images'
+  | 'builds'
+  | 'volumes';
 
 type Changes = ApiEvent<'watchChanges'>['data'];
 
