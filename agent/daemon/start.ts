@@ -5,6 +5,7 @@ import manifest from '../../package.json' with { type: 'json' };
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { DockerImageBuilder } from '../builds/builder/docker-image-builder.ts';
 import { GitProgram } from '../builds/source/git-program.ts';
 import { httpAcme } from '../certificates/http-acme.ts';
 import { x509Signer } from '../certificates/x509-signer.ts';
@@ -115,6 +116,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       tunnelPort: config.network.tunnelPort,
       proxy: new NginxProxy(config.ingressDir),
       git: new GitProgram({ directory: join(config.dataDir, 'git') }),
+      imageBuilder: new DockerImageBuilder(config.dockerSocket, log),
       collectors: new NetCollectors(),
       signer: x509Signer,
       acme: httpAcme,
