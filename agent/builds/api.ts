@@ -2,9 +2,11 @@ import type { Build, BuildLog } from '../../protocol/schemas/build.ts';
 import type { BuildDefinition } from '../../protocol/schemas/build-definition.ts';
 import type { CatalogApi, Revisioned } from '../catalog/api.ts';
 import type { GitRef } from './source/git.ts';
+import type { UploadedContexts } from './source/uploaded-contexts.ts';
 
 /** What routes use of the builds module. */
 export interface BuildsApi {
+  readonly buildContexts: Pick<UploadedContexts, 'add' | 'redeem'>;
   readonly builds: {
     /** Lists the definitions of one group, or of all groups. */
     definitions(group?: string): readonly Revisioned<BuildDefinition>[];

@@ -6,6 +6,7 @@ import type { SecretsServices } from '../secrets/index.ts';
 import type { BuildImageDeps } from './builder/build-image.ts';
 import type { ImageBuilder } from './builder/image-builder.ts';
 import type { Git } from './source/git.ts';
+import type { UploadedContexts, UploadedContextsDeps } from './source/uploaded-contexts.ts';
 
 /** What the builds module needs from the machine. */
 export interface BuildsAdapters {
@@ -18,9 +19,10 @@ export type BuildsModuleDeps = BuildsAdapters &
   AppsModuleDeps &
   SecretsServices &
   BuildImageDeps &
-  Pick<ImagesModuleDeps, 'blobs' | 'claimNamespace'> & {
+  Pick<ImagesModuleDeps, 'claimNamespace'> &
+  UploadedContextsDeps & {
     /** Checks for the grant `unconfined-builds`, which belongs to the later `teams` module. */
     readonly mayBuildUnconfined: (view: CatalogView, team: string, cluster: string) => boolean;
   };
 
-export type BuildsDeps = BuildsModuleDeps & { readonly records: CatalogView };
+export type BuildsDeps = BuildsModuleDeps & { readonly records: CatalogView; readonly uploads: UploadedContexts };

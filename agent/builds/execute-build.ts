@@ -45,10 +45,7 @@ export async function executeBuild(
     onLog(`Pushed ${repository}:${tag} (${image.digest})\n`);
     return { tag, ...image };
   };
-  if (source.type === 'upload') {
-    const context = ReadableStream.from([await deps.blobs.readAll(source.digest, source.sizeBytes)]);
-    return push(context, build.tag ?? `upload-${build.number}`);
-  }
+  if (source.type === 'upload') return push(deps.uploads.open(source, signal), build.tag ?? `upload-${build.number}`);
 
   onLog(`Fetching ${source.ref} (${source.commit.slice(0, 7)}) from ${source.url}\n`);
   const remote = await remoteOf(deps, group, source, signal);

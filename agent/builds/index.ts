@@ -15,16 +15,18 @@ import { resolveRef } from './git-remote.ts';
 import { buildRecords, definitionRecords, queueKey } from './records.ts';
 import { buildRoutes } from './routes/builds.ts';
 import { definitionRoutes } from './routes/definitions.ts';
+import { uploadRoutes } from './routes/uploads.ts';
+import { UploadedContexts } from './source/uploaded-contexts.ts';
 
 export const buildsModule = {
   records: [definitionRecords, buildRecords],
   commands: buildCommands,
-  routes: [definitionRoutes, buildRoutes],
+  routes: [definitionRoutes, buildRoutes, uploadRoutes],
 };
 
 /** Creates the services that queue builds, place them by auction, and run those that this host wins. */
 export function createBuildsModule(base: BuildsModuleDeps) {
-  const deps = { ...base, records: catalogViewOf(base.catalog) };
+  const deps = { ...base, records: catalogViewOf(base.catalog), uploads: new UploadedContexts(base) };
   const { catalog, records, hostChanges } = deps;
   const logs = new BuildLogs(deps);
   const runner = new BuildRunner(deps, logs);
@@ -45,6 +47,7 @@ export function createBuildsModule(base: BuildsModuleDeps) {
   registerCommandHandlers(deps);
   const within = (group: string | undefined) => (group === undefined ? [] : [group]);
   const api: BuildsApi = {
+    buildContexts: deps.uploads,
     builds: {
       definitions: (group) => catalog.list(definitionRecords.prefix(...within(group))).map(revisioned),
       list: (group) => records.list(buildRecords.prefix(...within(group))).map(({ value }) => value),

@@ -115,7 +115,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       portDialer: netPortDialer(engine, dataplane),
       tunnelPort: config.network.tunnelPort,
       proxy: new NginxProxy(config.ingressDir),
-      git: new GitProgram({ directory: join(config.dataDir, 'git') }),
+      git: new GitProgram({ directory: join(config.dataDir, 'git'), proxies: config.images.proxies }),
       imageBuilder: new DockerImageBuilder(config.dockerSocket, log),
       collectors: new NetCollectors(),
       signer: x509Signer,

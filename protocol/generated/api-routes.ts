@@ -16,9 +16,11 @@ interface Schemas {
   BaseImage: Static<typeof import('../schemas/image.ts').BaseImage>;
   BlobLocation: Static<typeof import('../schemas/image.ts').BlobLocation>;
   Build: Static<typeof import('../schemas/build.ts').Build>;
+  BuildContext: Static<typeof import('../schemas/build-context.ts').BuildContext>;
   BuildDefinition: Static<typeof import('../schemas/build-definition.ts').BuildDefinition>;
   BuildDefinitionSpec: Static<typeof import('../schemas/build-definition.ts').BuildDefinitionSpec>;
   BuildLog: Static<typeof import('../schemas/build.ts').BuildLog>;
+  BuildUploadRequest: Static<typeof import('../schemas/build-context.ts').BuildUploadRequest>;
   BuildWebhook: Static<typeof import('../schemas/build-trigger.ts').BuildWebhook>;
   CapacityResponse: Static<typeof import('../schemas/capacity.ts').CapacityResponse>;
   Certificate: Static<typeof import('../schemas/certificate.ts').Certificate>;
@@ -195,6 +197,10 @@ export interface RouteTypes {
   };
   attachShell: {
     request: { params: { container: string | number; session: string | number }; query: { ticket: string; offset?: number; client?: string }; body?: never };
+  };
+  buildUpload: {
+    request: { params: { group: string | number }; query?: never; body: Schemas['BuildUploadRequest'] };
+    response: Schemas['Build'];
   };
   cancelBuild: {
     request: { params: { group: string | number; build: string | number }; query?: never; body?: Schemas['NoRequest'] };
@@ -1181,6 +1187,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['UpgradeRequest'] };
     response: Schemas['Operation'];
   };
+  uploadBuildContext: {
+    request: { params: { group: string | number }; query?: never; body?: never };
+    response: Schemas['BuildContext'];
+  };
   uploadContainerFiles: {
     request: { params: { container: string | number }; query: { path: string; container?: string; user?: string }; body?: never };
     response: Schemas['CopyResult'];
@@ -1219,6 +1229,7 @@ export const routes = {
   addRoute: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes', hasBody: true, hasIdempotencyKey: true },
   addSshKey: { method: 'POST', path: '/v1/ssh-keys', hasBody: true, hasIdempotencyKey: true },
   attachShell: { method: 'GET', path: '/v1/containers/{container}/shells/{session}/stream' },
+  buildUpload: { method: 'POST', path: '/v1/groups/{group}/builds', hasBody: true, hasIdempotencyKey: true },
   cancelBuild: { method: 'POST', path: '/v1/groups/{group}/builds/{build}/cancel', hasBody: true, hasIdempotencyKey: true },
   cancelDrain: { method: 'DELETE', path: '/v1/hosts/{host}/drain' },
   cancelOperation: { method: 'POST', path: '/v1/operations/{operation}/cancel', hasBody: true, hasIdempotencyKey: true },
@@ -1456,6 +1467,7 @@ export const routes = {
   updateUser: { method: 'PATCH', path: '/v1/users/{user}', hasBody: true },
   updateVolume: { method: 'PATCH', path: '/v1/groups/{group}/volumes/{volume}', hasBody: true },
   upgradeMesh: { method: 'POST', path: '/v1/upgrades', hasBody: true, hasIdempotencyKey: true },
+  uploadBuildContext: { method: 'POST', path: '/v1/groups/{group}/build-contexts' },
   uploadContainerFiles: { method: 'POST', path: '/v1/containers/{container}/files' },
   verifyAudit: { method: 'GET', path: '/v1/audit/verification' },
   verifyImages: { method: 'POST', path: '/v1/images/verify', hasBody: true, hasIdempotencyKey: true },

@@ -24,6 +24,7 @@ import { listSecrets } from '../../agent/secrets/core/secrets.ts';
 import { listTeams } from '../../agent/teams/core/list-teams.ts';
 import type { ShellPlatform } from '../../agent/terminal/api.ts';
 import { createUsersApi } from '../../agent/users/api.ts';
+import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { msg, verbatim } from '../../protocol/messages/message.ts';
@@ -133,6 +134,10 @@ export class FakePlatform implements Platform {
     pendingRecords: 0,
     pendingHosts: [],
   });
+  buildContexts: Platform['buildContexts'] = {
+    add: async () => 'ticket',
+    redeem: () => ({ digest: `sha256:${'a'.repeat(64)}` as Digest, sizeBytes: 1 }),
+  };
   builds: Platform['builds'] = {
     definitions: () => [],
     list: () => [],

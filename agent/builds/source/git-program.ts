@@ -14,7 +14,9 @@ import { GitWorkspace } from './git-workspace.ts';
 const LIST_TIMEOUT_MS = 30_000;
 const HISTORY_TIMEOUT_MS = 120_000;
 const HISTORY_BYTES_MAX = 1_024 ** 3;
-const QUERIES_MAX = 3;
+const QUERIES_MAX = 8;
+/** Keeps a forge that is down from delaying the others. */
+const QUERIES_PER_FORGE_MAX = 3;
 const QUERIES_WAITING_MAX = 256;
 const LISTED_REF =
   /^([0-9a-f]{40}|[0-9a-f]{64})\t(refs\/(?:heads|tags)\/(?!.{0,244}\.\.)[^\p{Cc} ~^:?*[\\]{1,244})(?:\^\{\})?$/gmu;
@@ -32,6 +34,7 @@ export class GitProgram implements Git {
   readonly #cleaned: Promise<void>;
   /** Checkouts need no limit here, because each belongs to a build that the host has accepted. */
   readonly #queries = new Limiter(QUERIES_MAX, QUERIES_WAITING_MAX);
+  readonly #forges = new Map<string, { readonly limiter: Limiter; users: number }>();
 
   constructor({ directory, ...options }: GitProgramOptions) {
     this.#options = {
@@ -84,7 +87,7 @@ export class GitProgram implements Git {
     signal: AbortSignal,
     task: (origin: Origin) => Promise<T>,
   ): Promise<T> {
-    return this.#queries.run(async () => {
+    return this.#inTurn(remote, async () => {
       const deadline = deadlineAfter(timeoutMs);
       await using workspace = await this.#createWorkspace(HISTORY_BYTES_MAX, AbortSignal.any([signal, deadline]));
       try {
@@ -93,6 +96,21 @@ export class GitProgram implements Git {
         throw deadline.aborted ? new ShoalError('timeout', msg('build-source.timeout', { url: remote.url })) : error;
       }
     });
+  }
+
+  async #inTurn<T>({ url }: GitRemote, task: () => Promise<T>): Promise<T> {
+    const { host } = parseGitUrl(url);
+    const forge = this.#forges.get(host) ?? {
+      limiter: new Limiter(QUERIES_PER_FORGE_MAX, QUERIES_WAITING_MAX),
+      users: 0,
+    };
+    this.#forges.set(host, forge);
+    forge.users += 1;
+    try {
+      return await forge.limiter.run(() => this.#queries.run(task));
+    } finally {
+      if (--forge.users === 0) this.#forges.delete(host);
+    }
   }
 
   async #createWorkspace(maxBytes: number, signal: AbortSignal): Promise<GitWorkspace> {

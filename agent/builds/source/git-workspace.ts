@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -30,6 +31,15 @@ const CONFIG = Object.entries({
   'core.deltaBaseCacheLimit': '32m',
   'versionsort.suffix': '-',
 });
+
+/** Makes the kernel kill git instead of the agent, if several processes together exhaust the agent's memory limit. */
+function preferForOomKill(pid: number | undefined): void {
+  try {
+    writeFileSync(`/proc/${pid}/oom_score_adj`, '1000');
+  } catch {
+    // The process did not start, or has already ended.
+  }
+}
 
 /** A temporary directory of bare repositories, and the git processes in it. Disposing of it ends them and deletes it. */
 export class GitWorkspace implements AsyncDisposable {
@@ -64,6 +74,7 @@ export class GitWorkspace implements AsyncDisposable {
         detached: true,
       },
     );
+    preferForOomKill(child.pid);
     const kill = () => {
       child.stdout.destroy();
       try {
@@ -182,7 +193,7 @@ export class GitWorkspace implements AsyncDisposable {
   #explain(code: number | null, output: string, connection: GitConnection | undefined): ShoalError {
     if (code === EXIT_NOT_FOUND || /prlimit ENOENT|ssh: (command )?not found/.test(output))
       return new ShoalError('not-ready', msg('build-source.git-missing'));
-    if (/out of memory|cannot allocate memory/i.test(output))
+    if (code === null || /signal 9|out of memory|cannot allocate memory/i.test(output))
       return new ShoalError('too-large', msg('build-source.too-complex'));
     // SIGXFSZ ends index-pack without a message of its own.
     if (/signal 25|File too large|No space left|^fatal: fetch-pack: invalid index-pack output/.test(output))

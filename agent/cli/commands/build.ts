@@ -11,6 +11,7 @@ import { untilInterrupt } from '../until-interrupt.ts';
 import { buildColumns } from '../view/builds.ts';
 import { printableLine, printableLog } from '../view/format.ts';
 import { addBuildDefinitions } from './build-definitions.ts';
+import { addDirectoryCommand, buildDirectory, type DirectoryFlags } from './build-directory.ts';
 
 export const buildCommands: CommandModule = {
   add: addBuild,
@@ -22,6 +23,9 @@ function addBuild(program: Command, handle: Handle): void {
   addBuildDefinitions(build, handle);
   const detachable = (command: Command) =>
     command.option('-d, --detach', 'Print the build ID and exit without waiting');
+  handle<DirectoryFlags & DetachFlag>(detachable(addDirectoryCommand(build)), async (session, flags, [directory]) =>
+    reportStarted(session, flags, await buildDirectory(session, flags, directory)),
+  );
   const ofBuild = (name: string, description: string) =>
     build
       .command(name)

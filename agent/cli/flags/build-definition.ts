@@ -12,8 +12,24 @@ import { repeatable } from './option.ts';
 
 export type DefinitionFlags = Partial<BuildSettings>;
 
+/** Adds the flags that say how and where to build. */
+export const withRecipeFlags = (command: Command): Command =>
+  command
+    .option('--dockerfile <path>', 'Path in the context directory (default: Dockerfile)')
+    .option('--target <stage>', 'Stage of the Dockerfile to build')
+    .option('--base-image <image>', "Build on this image, without a Dockerfile (see 'shoal image bases')")
+    .option('--build-script <text>', 'Shell commands that run during the build, with --base-image')
+    .option('--start-script <text>', 'Shell commands that start a container, with --base-image')
+    .addOption(repeatable('--build-arg <name=value>', 'Build argument'))
+    .addOption(repeatable('--secret <name>', 'Secret of the group that the build may read'))
+    .option('--cluster <name>', 'Cluster to build in')
+    .option('--memory <size>', 'Memory limit (default: 1g)')
+    .option('--cpu <cores>', 'CPU limit (default: 1)')
+    .option('--disk <size>', 'Disk limit (default: 10g)')
+    .option('--build-timeout <duration>', 'Time limit (default: 30m)');
+
 /** Adds the flags of `shoal build create` and `shoal build update`. */
-export const withDefinitionFlags = (command: Command): Command =>
+export function withDefinitionFlags(command: Command): Command {
   command
     .option('--git <url>', 'HTTP(S) or SSH URL of the git repository')
     .option('--branch <pattern>', "Branches to build; '*' matches anything (default: main, unless --git-tag is set)")
@@ -23,24 +39,14 @@ export const withDefinitionFlags = (command: Command): Command =>
     .addOption(new Option('--auth <type>', 'Login for a private repository').choices(['none', 'deploy-key', 'token']))
     .option('--auth-secret <name>', 'Secret of the group that holds the token or key (default: generate a deploy key)')
     .option('--auth-user <name>', 'User name to send with the token')
-    .option('--dockerfile <path>', 'Path in the context directory (default: Dockerfile)')
-    .option('--target <stage>', 'Stage of the Dockerfile to build')
-    .option('--base-image <image>', "Build on this image, without a Dockerfile (see 'shoal image bases')")
-    .option('--build-script <text>', 'Shell commands that run during the build, with --base-image')
-    .option('--start-script <text>', 'Shell commands that start a container, with --base-image')
     .option('--context-dir <path>', "Directory to build (default: the repository's root)")
-    .addOption(repeatable('--build-arg <name=value>', 'Build argument'))
-    .addOption(repeatable('--secret <name>', 'Secret of the group that the build may read'))
     .option('--repository <name>', 'Image repository to push to (default: GROUP/NAME)')
     .option('--deploy <app>', 'App or stack service of the group that gets each new image')
     .option('--poll <interval>', 'Look for new commits this often, such as 1m')
     .option('--rebuild-on-base-change', 'Build again when the tag of a base image changes')
-    .option('--no-rebuild-on-base-change', 'Ignore changes of base images')
-    .option('--cluster <name>', 'Cluster to build in')
-    .option('--memory <size>', 'Memory limit (default: 1g)')
-    .option('--cpu <cores>', 'CPU limit (default: 1)')
-    .option('--disk <size>', 'Disk limit (default: 10g)')
-    .option('--build-timeout <duration>', 'Time limit (default: 30m)');
+    .option('--no-rebuild-on-base-change', 'Ignore changes of base images');
+  return withRecipeFlags(command);
+}
 
 /** Applies flags to a definition, or to an empty one. `name` is `GROUP/NAME`. @throws CliError */
 export function applyFlags(name: string, flags: DefinitionFlags, before?: BuildDefinitionSpec): BuildDefinitionSpec {
@@ -52,8 +58,17 @@ export function applyFlags(name: string, flags: DefinitionFlags, before?: BuildD
     ...flags,
     recipe: recipeType(flags) ?? current.recipe,
   };
+  if (settings.git === '') throw usageError('--git is required');
   checkSettings(settings);
   return specOf({ ...settings, repository: settings.repository || name }, before);
+}
+
+/** Turns the flags of `withRecipeFlags` into the settings of an upload. @throws CliError */
+export function uploadSettings(repository: string, flags: DefinitionFlags) {
+  const settings: BuildSettings = { ...settingsOf(), ...flags, repository, recipe: recipeType(flags) ?? 'dockerfile' };
+  checkSettings(settings);
+  const { git: _, ...rest } = specOf(settings);
+  return rest;
 }
 
 function recipeType({ baseImage, buildScript, startScript, dockerfile, target }: DefinitionFlags) {
@@ -66,8 +81,7 @@ function recipeType({ baseImage, buildScript, startScript, dockerfile, target }:
 }
 
 function checkSettings(settings: BuildSettings): void {
-  const { git, recipe, baseImage, auth, authSecret, authUser } = settings;
-  if (git === '') throw usageError('--git is required');
+  const { recipe, baseImage, auth, authSecret, authUser } = settings;
   if (recipe === 'script' && baseImage === '') throw usageError('--build-script and --start-script need --base-image');
   if (auth === 'token' && authSecret === '')
     throw usageError('--auth token needs --auth-secret', 'store the token with: shoal secret set GROUP/NAME');

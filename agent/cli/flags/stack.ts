@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { parseDuration } from '../parse/values.ts';
+import { parseDuration, parseMemory } from '../parse/values.ts';
 import { type DetachFlag, withDetachFlag } from './detach.ts';
 import { option, repeatable } from './option.ts';
 
@@ -21,6 +21,9 @@ export interface StackDeployFlags extends ComposeFlags, DetachFlag {
   readonly autoPorts?: boolean;
   /** Milliseconds. */
   readonly ttl?: number;
+  readonly localBuild?: boolean;
+  /** Bytes. */
+  readonly buildMemory?: number;
   readonly registry?: string;
   readonly dryRun?: boolean;
 }
@@ -47,8 +50,10 @@ export const withStackDeployFlags = (command: Command): Command =>
         text === 'none' ? 0 : parseDuration(text),
       ),
     )
+    .addOption(option('--build-memory <size>', 'Memory limit of each build on the mesh (default: 1g)', parseMemory))
+    .option('--local-build', "Build images with this machine's Docker instead of on the mesh")
     .option(
       '--registry <host:port>',
-      "The mesh's registry, for built images (default: the local one, or port 5443 of a remote API's host)",
+      "The mesh's registry; implies --local-build (default: the local one, or port 5443 of a remote API's host)",
     )
     .option('--dry-run', 'Show the plan without deploying; images are still built and pushed');

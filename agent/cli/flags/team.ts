@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 const claimingCommands = new Set([
   'deploy',
   'up',
+  'build dir',
   'run',
   'stack deploy',
   'group create',

@@ -1,36 +1,33 @@
-import { resolve } from 'node:path';
 import type { Build } from '../../../protocol/compose/map-project.ts';
-import { exitCodes } from '../../../protocol/errors.ts';
 import type { StackDocument } from '../../../protocol/schemas/stack-document.ts';
-import { CliError } from '../cli-error.ts';
-import { hostSettings } from '../client/host-settings.ts';
+import type { StackDeployFlags } from '../flags/stack.ts';
+import { followBuild } from '../follow-build.ts';
 import type { Session } from '../session.ts';
-import { runProgram } from './run-program.ts';
+import { uploadBuild } from '../upload-build.ts';
+import { buildLocally } from './build-locally.ts';
 
 /** Not `latest`, so that a build never replaces an image that a user pushed to the same repository. */
 const TAG = 'compose-build';
-/** The default port of `SHOAL_REGISTRY_TLS_LISTEN`. */
-const TLS_PORT = 5_443;
-const LOOPBACK = /^(127(\.\d+){3}|localhost|\[::1\])$/;
-/** Variables that would configure the Docker client, or a program that it starts. */
-const CLIENT_VARIABLE =
-  /^(DOCKER|BUILDX|BUILDKIT|LD|DYLD|GIT|XDG|OTEL|BASH|SSL_CERT)_|^(PATH|HOME|ENV|TMPDIR|GODEBUG|SSH_ASKPASS|SSH_AUTH_SOCK)$|_PROXY$/i;
 
-/** Builds images with this machine's Docker and pushes them to the mesh. Returns the document with their digests. */
+/** Builds the images of a stack, on the mesh where possible. Returns the document with their digests. */
 export async function buildImages(
   session: Session,
-  document: StackDocument,
-  builds: readonly Build[],
-  givenRegistry: string | undefined,
+  {
+    name,
+    document,
+    builds,
+  }: { readonly name: string; readonly document: StackDocument; readonly builds: readonly Build[] },
+  flags: StackDeployFlags,
 ): Promise<StackDocument> {
-  if (builds.length === 0) return document;
-  const registry = givenRegistry ?? (await defaultRegistry(session));
-  await logIn(session, registry);
+  const isLocal = flags.localBuild || flags.registry !== undefined;
   const pushed = new Map<string, string>();
   for (const build of builds) {
-    const tag = `${registry}/${build.image}:${TAG}`;
-    await buildImage(session, build, tag);
-    pushed.set(build.image, `${build.image}@${await pushImage(session, tag, registry)}`);
+    const setting = localOnlySetting(build);
+    if (setting && !isLocal) session.info(`${build.service} has ${setting}, so it is built with this machine's Docker`);
+    const digest = await (setting || isLocal
+      ? buildLocally(session, build, TAG, flags.registry)
+      : buildOnMesh(session, name, build, flags));
+    pushed.set(build.image, `${build.image}@${digest}`);
   }
   const pin = <T extends { readonly image: string }>(container: T): T => ({
     ...container,
@@ -47,72 +44,31 @@ export async function buildImages(
   return { ...document, services };
 }
 
-/** Returns the registry of the member that serves the API. */
-async function defaultRegistry(session: Session): Promise<string> {
-  const { env } = session.io;
-  if (env.SHOAL_REGISTRY) return env.SHOAL_REGISTRY;
-  const { hostname } = (await session.api()).transport.socketUrl('/');
-  if (!LOOPBACK.test(hostname)) return `${hostname}:${TLS_PORT}`;
-  const { SHOAL_REGISTRY_LISTEN: listen = '127.0.0.1:5000' } = hostSettings(env);
-  return listen === 'off' ? `${hostname}:${TLS_PORT}` : listen;
-}
-
-/** Logs Docker in with the CLI's token. The token goes only to the host that already receives it for the API. */
-async function logIn(session: Session, registry: string): Promise<void> {
-  const { transport } = await session.api();
-  const hosts = [transport.socketUrl('/').hostname, registry.replace(/:\d+$/, '')];
-  if (hosts[0] !== hosts[1] && !hosts.every((host) => LOOPBACK.test(host))) return;
-  await runProgram(session, 'docker', ['login', '--username=shoal', '--password-stdin', '--', registry], {
-    failure: `cannot log in to the mesh's registry at ${registry}`,
-    next: `make sure that Docker reaches it and trusts its certificate (/etc/docker/certs.d/${registry}/ca.crt), or pass --registry HOST:PORT`,
-    input: transport.target.token,
-  });
-}
-
-async function buildImage(session: Session, build: Build, tag: string): Promise<void> {
-  // Attestations contain the time of the build, so even a fully cached build would get a new digest.
-  const env: Record<string, string> = { BUILDX_NO_DEFAULT_ATTESTATIONS: '1' };
-  const flags = [`--tag=${tag}`, ...buildFlags(build)];
-  for (const [name, value] of Object.entries(build.args)) {
-    // Values can be secret, so they go in the environment, which other users cannot read.
-    if (!CLIENT_VARIABLE.test(name)) env[name] = value;
-    flags.push(CLIENT_VARIABLE.test(name) ? `--build-arg=${name}=${value}` : `--build-arg=${name}`);
-  }
-  session.info(`building ${build.service}`);
-  await runProgram(session, 'docker', ['build', ...flags, '--', build.context], {
-    failure: `cannot build service ${build.service}`,
-    env,
-    input: build.dockerfileInline,
-    isVerbose: true,
-  });
-}
-
-function buildFlags({ context, dockerfile, ...build }: Build): string[] {
-  // Compose resolves the Dockerfile against the context, and Docker against the working directory.
-  const file = dockerfile !== undefined && context.startsWith('/') ? resolve(context, dockerfile) : dockerfile;
-  const values = {
-    file: build.dockerfileInline === undefined ? file : '-',
-    target: build.target,
-    label: Object.entries(build.labels ?? {}).map((pair) => pair.join('=')),
-    network: build.network,
-    platform: build.platform,
-    pull: build.pull,
-    'no-cache': build.noCache,
-    'add-host': build.extraHosts,
-    'cache-from': build.cacheFrom,
-    'shm-size': build.shmSizeBytes,
+/** Names a setting that builds on the mesh do not support. */
+function localOnlySetting(build: Build): string | undefined {
+  const settings = {
+    'a URL as build.context': !build.context.startsWith('/'),
+    'a platform': build.platform,
+    'build.labels': Object.keys(build.labels ?? {}).length,
+    'build.network': build.network,
+    'build.no_cache': build.noCache,
+    'build.extra_hosts': build.extraHosts?.length,
+    'build.shm_size': build.shmSizeBytes,
   };
-  return Object.entries(values).flatMap(([flag, value = []]) => [value].flat().map((each) => `--${flag}=${each}`));
+  return Object.entries(settings).find(([, value]) => value)?.[0];
 }
 
-/** Returns the digest of the pushed image. */
-async function pushImage(session: Session, tag: string, registry: string): Promise<string> {
-  session.info(`pushing ${tag}`);
-  const output = await runProgram(session, 'docker', ['push', '--', tag], {
-    failure: `cannot push to the mesh's registry at ${registry}`,
-    next: 'if this machine is not a member: let Docker trust the CA (shoal login shows how), and run docker login HOST:5443 with an API token as the password',
+async function buildOnMesh(session: Session, group: string, build: Build, { buildMemory }: StackDeployFlags) {
+  const { context, dockerfile, dockerfileInline, target, args } = build;
+  session.info(`building ${build.service}`);
+  const queued = await uploadBuild(session, {
+    group,
+    directory: context,
+    dockerfileInline,
+    recipe: { type: 'dockerfile', args, ...(dockerfile && { dockerfile }), ...(target && { target }) },
+    repository: build.image,
+    tag: TAG,
+    ...(buildMemory !== undefined && { limits: { memoryBytes: buildMemory } }),
   });
-  const digest = /digest: (sha256:[0-9a-f]{64})/.exec(output)?.[1];
-  if (digest === undefined) throw new CliError(exitCodes.failed, `docker push did not report the digest of ${tag}`);
-  return digest;
+  return (await followBuild(session, queued)).result?.digest;
 }

@@ -20,7 +20,7 @@ export async function deployStack(session: Session, flags: StackDeployFlags, giv
   const params = { group: local.name };
   // Builds take long, so first check the address and the token.
   if (local.builds.length > 0) await api.find('getStack', { params });
-  const document = await buildImages(session, local.document, local.builds, flags.registry);
+  const document = await buildImages(session, { ...local, document: local.document }, flags);
   const body = {
     document,
     prune: flags.prune,

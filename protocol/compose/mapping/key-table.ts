@@ -71,10 +71,13 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
       refused('annotations cgroup device_cgroup_rules domainname storage_opt use_api_socket userns_mode uts', noOption),
     ],
     'services.*.build': [
+      supported('context dockerfile dockerfile_inline args target'),
+      supported('labels network no_cache extra_hosts shm_size', 'The service is built with your local Docker'),
       supported(
-        'context dockerfile dockerfile_inline args target labels network no_cache pull extra_hosts shm_size cache_from',
+        'pull cache_from',
+        'Only affects local builds. The mesh looks up base images and chooses the cache itself',
       ),
-      supported('platforms', 'One platform'),
+      supported('platforms', 'One platform. The service is built with your local Docker'),
       ignored('cache_to tags provenance sbom', msg('mapping.why-build-output')),
       refused(
         'additional_contexts entitlements isolation no_cache_filter privileged secrets ssh ulimits',

@@ -1,9 +1,12 @@
+import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, describe, expect, it } from 'vitest';
+import ssh2 from 'ssh2';
+import { afterAll, afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { resolveForge } from '../../../agent/builds/source/forge-address.ts';
 import type { CheckoutRequest, Git, GitRemote } from '../../../agent/builds/source/git.ts';
 import { FakeGit } from '../../../agent/builds/source/git-fake.ts';
@@ -123,6 +126,44 @@ describe('the git program', () => {
       .join();
     expect(written).toContain('secret');
     expect(written).not.toMatch(/the-token|Authorization/);
+  });
+
+  it('logs in with a deploy key until it is revoked, and remembers the host key', async () => {
+    const newKey = () => ssh2.utils.generateKeyPairSync('ecdsa', { bits: 256 });
+    const [hostKey, deployKey] = [newKey(), newKey()];
+    let allowed = deployKey.public;
+    const server = new ssh2.Server({ hostKeys: [hostKey.private] }, (client) =>
+      client
+        .on('error', () => {})
+        .on('authentication', (attempt) =>
+          attempt.method === 'publickey' && allowed.includes(attempt.key.data.toString('base64'))
+            ? attempt.accept()
+            : attempt.reject(),
+        )
+        .on('session', (accept) =>
+          accept().on('exec', (open) => {
+            const channel = open();
+            const child = spawn('git', ['upload-pack', secret.directory]);
+            channel.pipe(child.stdin.on('error', () => {}));
+            child.stdout.pipe(channel, { end: false });
+            child.on('close', () => {
+              channel.exit(0);
+              channel.end();
+            });
+          }),
+        ),
+    );
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void server.close());
+    const url = `ssh://git@forge.test:${(server.address() as AddressInfo).port}/secret.git`;
+    const remote = { url, login: { type: 'deploy-key', privateKey: deployKey.private } } as const;
+    expect((await read(real, remote, secretCommit)).files).toEqual({ Dockerfile });
+
+    allowed = '';
+    await expect(real.listRefs(remote, signal)).rejects.toThrow('access was denied');
+    const file = join(directory, 'known_hosts');
+    writeFileSync(file, readFileSync(file, 'utf8').replaceAll(hostKey.public.trim(), newKey().public));
+    await expect(real.listRefs(remote, signal)).rejects.toThrow('host key');
   });
 
   it('sends the name of the forge, and follows no redirect', async () => {

@@ -1,10 +1,12 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import Value from 'typebox/value';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { StackDocument } from '../../../protocol/schemas/stack-document.ts';
+import { readTar } from '../../framework/read-tar.ts';
 import { FakeApi } from './api-fake.ts';
 import { shoal } from './io-fake.ts';
 
@@ -107,7 +109,63 @@ test('a directory is imported only if the plan asks for it, and its snapshot is 
   expect(api.asked('DELETE /v1/groups/shop/snapshots/snap_1')).toHaveLength(1);
 });
 
-test('a built image is deployed by digest, and build arguments stay off the command line', async () => {
+const [UPLOAD, BUILD] = ['POST /v1/groups/shop/build-contexts', 'POST /v1/groups/shop/builds'];
+const uploaded = () => readTar([gunzipSync(bodies(UPLOAD).at(-1) as Buffer)]);
+
+function buildsEnd(state: string): void {
+  const build = { id: 'bd_1', group: 'shop', number: 1, repository: 'shop/web' };
+  api.json(UPLOAD, { ticket: 'ticket' }, 201).json(BUILD, build, 201);
+  api.json('GET /v1/groups/shop/builds/bd_1/log', { text: 'compiling\n', isComplete: true });
+  api.json('GET /v1/groups/shop/builds/bd_1', {
+    ...build,
+    state,
+    finishedAt: '',
+    result: { tag: 'v1', digest: DIGEST },
+  });
+}
+
+test('a service is built on the mesh and deployed by digest, unless its build fails', async () => {
+  write('compose.yaml', 'services: { web: { build: { context: web, dockerfile: ../Outside, args: [A=1] } } }');
+  write('Outside', 'FROM scratch');
+  write('Outside.dockerignore', '.env');
+  write('web/.env', 'secret');
+  buildsEnd('failed');
+  expect(await compose('up shop')).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('compiling') });
+  buildsEnd('succeeded');
+  await compose('up shop --build-memory 2g');
+  expect(await uploaded()).toEqual({ '.shoal.Dockerfile': 'FROM scratch' });
+  expect(bodies(BUILD)[1]).toMatchObject({
+    recipe: { dockerfile: '.shoal.Dockerfile', args: { A: '1' } },
+    limits: { memoryBytes: 2 ** 31 },
+  });
+  expect(bodies(DEPLOY)).toMatchObject([{ document: { services: [{ spec: { image: `shop/web@${DIGEST}` } }] } }]);
+});
+
+test('a service with a setting that the mesh lacks is built locally', async () => {
+  write('compose.yaml', 'services: { web: { build: { context: ., network: host } } }');
+  write('docker', `#!/bin/sh\necho "digest: ${DIGEST}"`);
+  expect(await compose('up shop')).toMatchObject({
+    exitCode: 0,
+    stderr: expect.stringContaining('web has build.network'),
+  });
+});
+
+test('build DIR uploads neither ignored files nor the targets of links', async () => {
+  buildsEnd('succeeded');
+  write('web/.dockerignore', '.*');
+  write('web/.env', 'secret');
+  symlinkSync('../compose.yaml', join(directory, 'web/out'));
+  const build = (flags = '') => run(`build -t shop/web:v1 ${directory}/web${flags}`);
+  expect(await build()).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('no file "Dockerfile"') });
+  expect((await build(' --dockerfile out')).stderr).toContain('symbolic link');
+  expect((await run('build lsit')).stderr).toContain('neither a directory nor a build command');
+  write('web/Dockerfile', 'FROM scratch');
+  expect(await build()).toMatchObject({ exitCode: 0, stdout: 'shop/web:v1\n' });
+  expect(await uploaded()).toEqual({ 'Dockerfile*': 'FROM scratch', out: '-> ../compose.yaml' });
+  expect(bodies(BUILD)).toMatchObject([{ ticket: 'ticket', repository: 'shop/web', tag: 'v1' }]);
+});
+
+test('a locally built image is deployed by digest, and build arguments stay off the command line', async () => {
   write('compose.yaml', 'services: { web: { build: { context: ., args: { TOKEN: hunter2 } } } }');
   write('Dockerfile', 'FROM scratch');
   write('docker', `#!/bin/sh\necho "$@" >>"$0.log"; echo "got $TOKEN, digest: ${DIGEST}"`);
@@ -118,7 +176,9 @@ test('a built image is deployed by digest, and build arguments stay off the comm
   expect(calls).not.toMatch(/hunter2|login/);
 
   write('docker', '#!/bin/sh\necho "$@" >>"$0.log"; [ "$1" != push ] || { echo connection refused; exit 1; }');
-  expect((await compose('stack deploy shop')).stderr).toMatch(/cannot push.*connection refused.*docker login/s);
+  expect((await compose('stack deploy shop --local-build')).stderr).toMatch(
+    /cannot push.*connection refused.*docker login/s,
+  );
   expect(readFileSync(join(directory, 'docker.log'), 'utf8')).toContain('--password-stdin -- 127.0.0.1:5000');
   expect(bodies(DEPLOY)).toHaveLength(1);
 });

@@ -1,0 +1,19 @@
+import Type from 'typebox';
+import { buildSettingFields } from './build-definition.ts';
+import { TagName } from './image.ts';
+import { requestBody } from './request.ts';
+
+const ticket = Type.String({
+  maxLength: 1_024,
+  description: 'Names an uploaded context in its group, for 10 minutes.',
+});
+
+export const BuildContext = Type.Object({ ticket }, { $id: 'BuildContext' });
+export type BuildContext = Type.Static<typeof BuildContext>;
+
+export const BuildUploadRequest = requestBody('BuildUploadRequest', {
+  ticket,
+  ...buildSettingFields,
+  tag: Type.Optional(TagName),
+});
+export type BuildUploadRequest = Type.Static<typeof BuildUploadRequest>;
