@@ -16,6 +16,7 @@ import { forgetPoll, handleDeliveries, poll } from './watch-refs.ts';
 
 /** Upstream registries do not report changes. A push to the mesh is noticed at once. */
 const CHECK_BASES_EVERY_MS = 3_600_000;
+const RECHECK_BASES_MS = 300_000;
 /** A group whose forge hangs cannot take all slots. */
 const RUNNING_MAX = 16;
 const RUNNING_PER_GROUP_MAX = 4;
@@ -130,7 +131,7 @@ export class TriggerController {
     return poll;
   }
 
-  /** Never rejects. Polls and checks of bases that fail are repeated at their next interval. */
+  /** Never rejects. A poll that fails is repeated at its next interval. */
   async #run(schedule: Schedule, task: TriggerTask, work: Work): Promise<void> {
     const { log, clock } = this.#deps;
     const key = task.stewardKey;
@@ -143,6 +144,8 @@ export class TriggerController {
     } catch (error) {
       const level = error instanceof ShoalError || task.signal.aborted ? 'debug' : 'warn';
       log[level]({ definition: key, error }, 'a build trigger failed and will be retried');
+      if (work === checkBases && schedule.bases)
+        schedule.bases.dueMs = Math.min(schedule.bases.dueMs, clock.monotonicMs() + RECHECK_BASES_MS);
       const delayMs = schedule.retries.get(work)?.delayMs ?? RETRY_MS;
       schedule.retries.set(work, {
         delayMs: Math.min(2 * delayMs, RETRY_MAX_MS),

@@ -9,6 +9,9 @@ import { asAdmin, push, putUpstream, testImage } from '../images/image-scenario.
 
 const url = 'https://git.test/web.git';
 const MAIN = 'refs/heads/main';
+const bases = ['team/base', 'registry.test/library/base'].flatMap((name) =>
+  ['one', 'two'].map((content) => `${name}@${testImage(content, 10).digest}`),
+);
 const named = { group: 'team', name: 'web' };
 
 /** Drives the definition `team/web` through a host that is not its steward. */
@@ -24,7 +27,8 @@ function projectOn(mesh: MemoryMesh, pullable: string[]) {
       .host(steward)
       .platform.builds.list()
       .flatMap(({ result }) => result ?? []);
-    pullable.splice(0, Infinity, ...results.map(({ digest }) => `127.0.0.1:5000/team/web@${digest}`));
+    const images = [...bases, ...results.map(({ digest }) => `team/web@${digest}`)];
+    pullable.splice(0, Infinity, ...images.map((image) => `127.0.0.1:5000/${image}`));
   });
   let secret = '';
   let sent = 0;
