@@ -12,19 +12,29 @@ const MISSES_MAX = 30_000 / CHECK_EVERY_MS;
 /** Builds leave this much space to running apps, or 10% of a small file system. */
 const RESERVE_BYTES = 2 ** 30;
 
+/** An entry in `/etc/hosts` of each step of a build. */
+export interface StepMarker {
+  /** Identifies the cache scope. It is part of a step's cache key, so no build reuses a step that read another team's secret. */
+  readonly name: string;
+  /** Identifies the build. It is not part of the cache key. */
+  readonly address: string;
+}
+
 export interface BuildLimiterOptions {
   readonly limits: BuildInput['limits'];
   /** Docker's data directory. */
   readonly dataRoot: string;
   /** runc's state directory. */
   readonly runcRoot: string;
-  /** An address that only the steps of this build have in their `/etc/hosts`. */
-  readonly marker: string;
+  readonly marker: StepMarker;
+  /** The marker addresses of all running builds. */
+  readonly markers: ReadonlySet<string>;
   readonly disk: () => Promise<{ readonly freeBytes: number; readonly totalBytes: number }>;
 }
 
 interface Step {
-  readonly isOwn: boolean;
+  /** Its hosts file, or undefined if it has mounted something else there. */
+  readonly hosts: string | undefined;
   cgroup?: StepCgroup;
   misses: number;
 }
@@ -86,16 +96,25 @@ export class BuildLimiter {
       if (!config?.endsWith('\n')) continue;
       const { mounts } = JSON.parse(config) as { mounts: { source?: string }[] };
       const path = mounts.find(({ source }) => source?.startsWith(join(bundles, 'hosts')))?.source;
-      const hosts = path && (await readFile(path, 'utf8').catch(ignoreMissing));
-      // A step must not avoid its limits by mounting something else over the file.
-      const isOwn = path === undefined || hosts?.split(/\s/).includes(this.#options.marker) === true;
-      this.#steps.set(id, { isOwn, misses: 0 });
+      const hosts = path && ((await readFile(path, 'utf8').catch(ignoreMissing)) ?? '');
+      this.#steps.set(id, { hosts, misses: 0 });
     }
+  }
+
+  #isOwn({ hosts }: Step): boolean {
+    if (hosts === undefined) return true;
+    const { marker, markers } = this.#options;
+    const address = hosts
+      .split('\n')
+      .find((line) => line.endsWith(marker.name))
+      ?.split(/\s/)[0];
+    // Builds share identical steps, which go on after the build that started them is cancelled.
+    return address !== undefined && (address === marker.address || !markers.has(address));
   }
 
   async #limitSteps(): Promise<void> {
     const { memoryBytes, cpuMilli } = this.#options.limits;
-    const own = [...this.#steps].filter(([, { isOwn }]) => isOwn);
+    const own = [...this.#steps].filter(([, step]) => this.#isOwn(step));
     let usedBytes = 0;
     for (const [id, step] of own) {
       try {

@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { isDiskFull, translate } from '../../docker/dockerode/errors.ts';
-import { BuildLimiter, CHECK_EVERY_MS, diskOf, outOfMemory } from './build-limiter.ts';
+import { BuildLimiter, CHECK_EVERY_MS, diskOf, outOfMemory, type StepMarker } from './build-limiter.ts';
 import { openSession } from './buildkit-session.ts';
 import { DockerApi, followProgress } from './docker-api.ts';
 import type { BuildRequest } from './image-builder.ts';
@@ -15,20 +15,26 @@ import { DOCKERFILE_NAME, withDockerfile } from './with-dockerfile.ts';
 /** The API of Docker 23, whose own frontend knows heredocs. */
 const HEREDOC_API_MINOR = 42;
 
-/** Builds and pushes one image with BuildKit. See `ImageBuilder.build`. */
-export async function dockerBuild(socketPath: string, request: BuildRequest): Promise<void> {
+/**
+ * Builds and pushes one image with BuildKit. See `ImageBuilder.build`.
+ *
+ * @param markers the marker addresses of this host's running builds
+ */
+export async function dockerBuild(socketPath: string, request: BuildRequest, markers: Set<string>): Promise<void> {
   const stop = new AbortController();
   const signal = AbortSignal.any([request.signal, stop.signal]);
   const docker = new DockerApi(socketPath, signal);
   const fail = (error: unknown) => stop.abort(error);
+  const marker = { name: `${hashOf(request.cacheScope)}.invalid`, address: `127.${randomBytes(3).join('.')}` };
+  markers.add(marker.address);
   try {
     const { DockerRootDir: dataRoot } = await docker.json<{ DockerRootDir: string }>('GET', '/info');
-    const marker = `127.${randomBytes(3).join('.')}`;
     const limiter = new BuildLimiter({
       limits: request.limits,
       dataRoot,
       runcRoot: '/run/runc',
       marker,
+      markers,
       disk: () => diskOf(dataRoot),
     });
     await limiter.check();
@@ -39,6 +45,7 @@ export async function dockerBuild(socketPath: string, request: BuildRequest): Pr
   } catch (error) {
     throw signal.aborted ? signal.reason : explain(translate(error, 'change'), request);
   } finally {
+    markers.delete(marker.address);
     stop.abort();
   }
 }
@@ -56,11 +63,13 @@ function argsOf({ recipe }: BuildRequest): Record<string, string> {
   return { ...Object.fromEntries(given), BUILDKIT_INLINE_CACHE: '1' };
 }
 
+const hashOf = (cacheScope: string) => createHash('sha256').update(cacheScope).digest('hex').slice(0, 24);
+
 async function hostOf(docker: DockerApi, cacheScope: string): Promise<BuildHost> {
   const { Os, Arch, ApiVersion } = await docker.json<Record<'Os' | 'Arch' | 'ApiVersion', string>>('GET', '/version');
   return {
     platform: `${Os}/${Arch}`,
-    cachePrefix: createHash('sha256').update(cacheScope).digest('hex').slice(0, 24),
+    cachePrefix: hashOf(cacheScope),
     hasOldFrontend: Number(ApiVersion.split('.')[1]) < HEREDOC_API_MINOR,
     inspect: async (image) => {
       const { Config } = await docker.json<{ Config?: { User?: string; OnBuild?: string[] } }>(
@@ -75,7 +84,7 @@ async function hostOf(docker: DockerApi, cacheScope: string): Promise<BuildHost>
 async function solve(
   docker: DockerApi,
   request: BuildRequest,
-  marker: string,
+  marker: StepMarker,
   fail: (error: unknown) => void,
 ): Promise<void> {
   const { recipe, target, cacheFrom } = request;
@@ -95,9 +104,7 @@ async function solve(
     buildargs: JSON.stringify(argsOf(request)),
     labels: JSON.stringify(request.labels),
     cachefrom: JSON.stringify(cacheFrom === undefined ? [] : [cacheFrom]),
-    // The name is part of each step's cache key. Otherwise a build could reuse a step that read another team's secret.
-    // The address is not, so it can identify this build's steps.
-    extrahosts: `${host.cachePrefix}.invalid:${marker}`,
+    extrahosts: `${marker.name}:${marker.address}`,
   };
   try {
     const sent = docker.open('POST', '/build', query, { 'Content-Type': 'application/x-tar' });

@@ -18,6 +18,7 @@ const ABANDONED_MS = 12 * 3_600_000;
 /** Implements the ImageBuilder port with the BuildKit of this host's Docker engine. */
 export class DockerImageBuilder implements ImageBuilder {
   readonly #socketPath: string;
+  readonly #markers = new Set<string>();
   readonly #log: Log;
 
   constructor(socketPath: string, log: Log) {
@@ -29,22 +30,23 @@ export class DockerImageBuilder implements ImageBuilder {
     const { dockerBuild } = await import('./docker-build.ts');
     let cacheShare = CACHE_SHARE;
     try {
-      await dockerBuild(this.#socketPath, request);
+      await dockerBuild(this.#socketPath, request, this.#markers);
     } catch (error) {
       if (error instanceof ShoalError && error.code === 'disk-full') cacheShare = 0;
       throw error;
     } finally {
-      this.#cleanUp(request.target.tag, cacheShare).catch((error: unknown) =>
+      this.#cleanUp(request.target, cacheShare).catch((error: unknown) =>
         this.#log.warn({ error }, 'could not clean up after a build'),
       );
     }
   }
 
-  async #cleanUp(tag: string, cacheShare: number): Promise<void> {
+  async #cleanUp({ name, tag }: BuildRequest['target'], cacheShare: number): Promise<void> {
     const docker = new DockerApi(this.#socketPath, deadlineAfter(CLEANUP_TIMEOUT_MS));
-    await removeStaged(docker, tag).catch((error: unknown) =>
-      this.#log.warn({ error }, 'could not remove a built image'),
-    );
+    // A failed build has no image, and Docker's list fails if another build removes one at the same time.
+    const ignore = (error: unknown) => this.#log.debug({ error }, 'could not remove a built image');
+    await docker.json('DELETE', `/images/${name}:${tag}`).catch(ignore);
+    await removeAbandoned(docker).catch(ignore);
     const { DockerRootDir } = await docker.json<{ DockerRootDir: string }>('GET', '/info');
     const keptBytes = String(Math.round((await diskOf(DockerRootDir)).totalBytes * cacheShare));
     for (const delayMs of PRUNE_DELAYS_MS) {
@@ -59,16 +61,11 @@ export class DockerImageBuilder implements ImageBuilder {
   }
 }
 
-/** Removes a build's image from Docker, and abandoned ones. The build cache keeps their layers. */
-async function removeStaged(docker: DockerApi, tag: string): Promise<void> {
+async function removeAbandoned(docker: DockerApi): Promise<void> {
   const images = await docker.json<{ RepoTags?: string[] }[]>('GET', '/images/json');
   for (const name of images.flatMap(({ RepoTags }) => RepoTags ?? [])) {
     if (!name.includes(`:${STAGING_TAG_PREFIX}`)) continue;
-    const isAbandoned = async () => {
-      const { Metadata } = await docker.json<{ Metadata: { LastTagTime: string } }>('GET', `/images/${name}/json`);
-      return Date.now() - Date.parse(Metadata.LastTagTime) > ABANDONED_MS;
-    };
-    if (name.endsWith(`:${tag}`) || (await isAbandoned().catch(() => false)))
-      await docker.json('DELETE', `/images/${name}`);
+    const { Metadata } = await docker.json<{ Metadata: { LastTagTime: string } }>('GET', `/images/${name}/json`);
+    if (Date.now() - Date.parse(Metadata.LastTagTime) > ABANDONED_MS) await docker.json('DELETE', `/images/${name}`);
   }
 }
