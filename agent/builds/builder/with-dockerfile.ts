@@ -56,16 +56,14 @@ export async function* withDockerfile(
     );
     output.finalize();
   };
-  const fail = (error: unknown) =>
-    output.destroy(
-      error instanceof ShoalError
-        ? error
-        : new ShoalError('invalid-request', msg('builder.context-unreadable', { reason: messageOfError(error) })),
-    );
+  const fail = (error: Error) => output.destroy(error);
   pipeline(Readable.from(context), writable(input)).catch(fail);
   copy().catch(fail);
   try {
     yield* output as AsyncIterable<Uint8Array>;
+  } catch (error) {
+    if (error instanceof ShoalError) throw error;
+    throw new ShoalError('invalid-request', msg('builder.context-unreadable', { reason: messageOfError(error) }));
   } finally {
     input.destroy();
   }
