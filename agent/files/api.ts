@@ -1,6 +1,7 @@
-import type { Duplex, Readable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import type { CommitRequest, CommitResult, CopyResult, FileAccess } from '../../protocol/schemas/container-files.ts';
 import type { Caller } from '../images/registry-backend.ts';
+import type { SftpChannel } from './sftp/serve-sftp.ts';
 
 export interface FileContext extends Caller {
   /** Must abort when the client is gone or has its response. That closes the connection to the container. */
@@ -19,8 +20,12 @@ export interface FilesPlatform {
   /** Returns a file or directory as a .tar.gz stream. */
   download(container: string, from: FilePath, context: FileContext): Promise<Readable>;
   upload(container: string, to: FilePath, file: AsyncIterable<Uint8Array>, context: FileContext): Promise<CopyResult>;
-  /** Speaks SFTP on a raw channel until the client ends its input. The caller then sends the exit status and closes the channel. */
-  serveSftp(container: string, access: FileAccess, channel: Duplex, context: FileContext): Promise<void>;
+  /** Connects to the container. The returned function serves an SFTP client until its input ends. */
+  openSftp(
+    container: string,
+    access: FileAccess,
+    context: FileContext,
+  ): Promise<(channel: SftpChannel) => Promise<void>>;
   /** Checks a commit and starts the export. The returned function saves the image. */
   commit(
     container: string,

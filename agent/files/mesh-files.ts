@@ -1,4 +1,4 @@
-import { addAbortSignal, type Duplex } from 'node:stream';
+import { addAbortSignal } from 'node:stream';
 import { ShoalError } from '../../protocol/errors.ts';
 import { isRepository, parseImageReference, upstreamOf } from '../../protocol/image-reference.ts';
 import { msg } from '../../protocol/messages/message.ts';
@@ -17,7 +17,7 @@ import { commitImage } from './commit-image.ts';
 import { ContainerStreams, type ContainerStreamsDeps, type StreamRequest } from './container-streams.ts';
 import { ContainerTree } from './container-tree.ts';
 import { streamError } from './script-client.ts';
-import { serveSftp } from './sftp/serve-sftp.ts';
+import { type SftpChannel, serveSftp } from './sftp/serve-sftp.ts';
 import { type AuditAccess, SftpSession } from './sftp/sftp-session.ts';
 
 const REVOCATION_CHECK_MS = 1_000;
@@ -60,10 +60,10 @@ export class MeshFiles implements FilesPlatform {
     return unpackFiles(tree, path, file);
   }
 
-  async serveSftp(name: string, access: FileAccess, channel: Duplex, context: FileContext): Promise<void> {
+  async openSftp(name: string, access: FileAccess, context: FileContext) {
     const container = this.#find(name, context);
     const tree = await this.#openTree(container, access, context);
-    await serveSftp(channel, new SftpSession(tree, this.#auditOf(container, context)), context.signal);
+    return (channel: SftpChannel) => serveSftp(channel, new SftpSession(tree, this.#auditOf(container, context)));
   }
 
   async commit(name: string, { image, ...access }: CommitRequest, context: FileContext) {
@@ -117,12 +117,12 @@ export class MeshFiles implements FilesPlatform {
     return addAbortSignal(signal, stream.once('close', stopChecking));
   }
 
-  #auditOf({ name, group }: Container, { actor, address }: FileContext): AuditAccess {
+  #auditOf({ id, group }: Container, { actor, address }: FileContext): AuditAccess {
     const { audit, access } = this.#deps;
     return (action, paths, running) => {
       const teams = [access.ownerOf('group', group) ?? []].flat();
       const details = paths.map((path) => `path=${path}`);
-      const attempt = { actor: actor.id, source: address, action, target: name, teams, details };
+      const attempt = { actor: actor.id, source: address, action, target: `/v1/containers/${id}`, teams, details };
       running.then(
         () => audit.record({ ...attempt, result: 'succeeded' }),
         (error: unknown) => audit.record({ ...attempt, result: 'failed', code: streamError(error).code }),

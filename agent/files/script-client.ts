@@ -25,7 +25,7 @@ export class ScriptClient {
     stream.write(`${this.#boundary}\n`);
   }
 
-  /** Returns the operation's output. @throws ShoalError not-found, forbidden, conflict, timeout, not-ready */
+  /** Returns the operation's output. @throws ShoalError not-found, forbidden, conflict, timeout, host-unreachable */
   async run(operation: string, path: string, a: string | number = '', b = 0, data?: Uint8Array): Promise<Buffer> {
     const lines = [operation, asOperand(path), String(a), String(b)];
     if (lines.some((line) => line.length > PATH_LENGTH_MAX || line.includes('\n') || line.includes('\0')))
@@ -61,7 +61,7 @@ export class ScriptClient {
     let length = 0;
     while (response.toString('latin1', length - end.length, length) !== end) {
       const { done, value } = await this.#chunks.next();
-      if (done) throw new ShoalError('not-ready', msg('files.interrupted'));
+      if (done) throw new ShoalError('host-unreachable', msg('files.interrupted'));
       const needed = length + value.length;
       if (needed > RESPONSE_BYTES_MAX) throw new ShoalError('too-large', msg('files.too-many-entries', { path }));
       if (needed > response.length) response = Buffer.concat([response], 2 * needed);

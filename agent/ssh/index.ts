@@ -23,7 +23,7 @@ export type SshAdapters = Pick<PortForwardsDeps, 'portDialer'>;
 type SshModuleDeps = ContainerGateDeps &
   HostKeyDeps &
   Omit<PortForwardsDeps, 'gate'> &
-  Pick<SshBackend, 'shells' | 'log'>;
+  Pick<SshBackend, 'shells' | 'containerFiles' | 'log'>;
 
 /** Creates the services behind SSH and port forwarding. The daemon starts the listener. */
 export function createSshModule(deps: SshModuleDeps) {

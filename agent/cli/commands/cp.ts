@@ -3,9 +3,10 @@ import type { Command } from 'commander';
 import { exitCodes, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CopyResult, FileAccess } from '../../../protocol/schemas/container-files.ts';
-import { CliError, usageError } from '../cli-error.ts';
+import { ApiError, CliError, usageError } from '../cli-error.ts';
 import { runningContainers } from '../client/resolve-container.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
+import { systemReason } from '../local-file.ts';
 import { localTree } from '../local-tree.ts';
 import type { Session } from '../session.ts';
 import { byteProgress } from '../view/byte-progress.ts';
@@ -69,7 +70,13 @@ async function copy(session: Session, flags: FileAccess, source: string, destina
     return await api.upload('uploadContainerFiles', () => Readable.from(metered(pack())), request);
   } catch (error) {
     const cause = sourceError ?? error;
+    // These errors contain their next step, and the usual hints are about tokens and apps.
+    if (cause instanceof ApiError && cause.problem.codedDetail?.code.startsWith('files.')) {
+      const { exitCode, problem } = cause;
+      throw new CliError(exitCode, printable(problem.detail), { problem });
+    }
     if (session.signal.aborted || cause instanceof CliError || !(cause instanceof Error)) throw error;
-    throw new CliError(exitCodes.failed, `cannot copy ${source}: ${printable(cause.message)}`, { cause });
+    const reason = 'path' in cause ? `${cause.path}: ${systemReason(cause)}` : cause.message;
+    throw new CliError(exitCodes.failed, printable(reason), { cause });
   }
 }

@@ -434,7 +434,7 @@ export class DockerEngine implements Engine {
     return this.#call('read', WRITE_MS, signal, async (abortSignal) => {
       const { Config: config, Image: imageId } = await container.inspect({ abortSignal });
       const image = await this.#inspectImage(imageId, abortSignal);
-      const archive = await cancellable<Readable>(container.export.bind(container))(abortSignal);
+      const archive = (await container.export({ abortSignal })) as Readable;
       return {
         // The reader gets the error, even if it starts later.
         archive: archive.on('error', () => {}),

@@ -1,6 +1,4 @@
-import type { Duplex } from 'node:stream';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { writeOut } from '../../lib/write-out.ts';
 import { ByteReader } from '../../snapshots/byte-reader.ts';
 import { encodePacket, PacketReader, type Reply, replies, requests, statuses, VERSION_PACKET } from './packets.ts';
 import type { SftpSession } from './sftp-session.ts';
@@ -10,27 +8,50 @@ const PACKET_BYTES_MAX = 256 * 1024;
 /** The type and the id. */
 const HEADER_BYTES = 5;
 
-/** Serves requests one at a time, with backpressure, until the client ends its input or breaks the framing. The channel stays open. */
-export async function serveSftp(channel: Duplex, session: SftpSession, signal: AbortSignal): Promise<void> {
-  const input = new ByteReader(channel.iterator({ destroyOnReturn: false }));
-  for (;;) {
-    const prefix = await input.read(4);
-    const length = prefix.length === 4 ? prefix.readUInt32BE() : 0;
-    if (length < HEADER_BYTES || length > PACKET_BYTES_MAX) break;
-    const packet = await input.read(length);
-    if (packet.length < length) break;
+/** After these errors, the connection to the container is closed. */
+const fatalCodes: readonly string[] = ['host-unreachable', 'engine-unavailable', 'timeout', 'too-large'];
+
+export interface SftpChannel {
+  readonly input: AsyncIterable<Uint8Array>;
+  write(packet: Buffer): Promise<void>;
+  /** Shows a line to the user. */
+  warn(text: string): Promise<void>;
+}
+
+/** Serves requests one at a time, until the client ends its input or breaks the framing. @throws ShoalError if the container is lost */
+export async function serveSftp(channel: SftpChannel, session: SftpSession): Promise<void> {
+  let lastWarned: unknown;
+  const failureOf = async (error: unknown, type: number): Promise<Reply> => {
+    if (error instanceof RangeError) return replies.status(statuses.badMessage);
+    if (!(error instanceof ShoalError) || fatalCodes.includes(error.code)) throw error;
+    if (error.code === 'not-found') return replies.status(statuses.noSuchFile, error.message);
+    if (error.code === 'forbidden') return replies.status(statuses.denied, error.message);
+    // OpenSSH prints only "Failure" for this status. It expects `mkdir` to fail if the directory exists.
+    if (error !== lastWarned && type !== requests.mkdir) await channel.warn(error.message);
+    lastWarned = error;
+    return replies.status(statuses.failure, error.message);
+  };
+  for await (const packet of packetsOf(channel.input)) {
     const [type, id] = [packet.readUInt8(), packet.readUInt32BE(1)];
+    if (type === requests.init) {
+      await channel.write(VERSION_PACKET);
+      continue;
+    }
     const fields = new PacketReader(packet.subarray(HEADER_BYTES));
-    const response =
-      type === requests.init ? VERSION_PACKET : encodePacket(id, await session.handle(type, fields).catch(failureOf));
-    await writeOut(channel, response, signal);
+    const reply = await session.handle(type, fields).catch((error: unknown) => failureOf(error, type));
+    await channel.write(encodePacket(id, reply));
   }
   await session.flush();
 }
 
-function failureOf(error: unknown): Reply {
-  if (error instanceof RangeError) return replies.status(statuses.badMessage);
-  if (!(error instanceof ShoalError)) throw error;
-  if (error.code === 'not-found') return replies.status(statuses.noSuchFile, error.message);
-  return replies.status(error.code === 'forbidden' ? statuses.denied : statuses.failure, error.message);
+async function* packetsOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
+  await using reader = new ByteReader(input);
+  for (;;) {
+    const prefix = await reader.read(4);
+    const length = prefix.length === 4 ? prefix.readUInt32BE() : 0;
+    if (length < HEADER_BYTES || length > PACKET_BYTES_MAX) return;
+    const packet = await reader.read(length);
+    if (packet.length < length) return;
+    yield packet;
+  }
 }

@@ -3,6 +3,7 @@ import type { Connection, ServerChannel, Session, TcpipRequestInfo } from 'ssh2'
 import type { Actor } from '../../catalog/core/permission.ts';
 import type { Caller } from '../container-gate.ts';
 import { ChannelWriter } from './channel-writer.ts';
+import { runSftp } from './run-sftp.ts';
 import { runShell, type SessionContext, type TerminalSize, terminalSize } from './run-shell.ts';
 import type { SshBackend } from './ssh-backend.ts';
 
@@ -88,6 +89,9 @@ export class SshConnection {
       accept?.();
     });
     session.on('shell', (accept) => start(accept(), (channel) => runShell(context, channel, size)));
+    session.on('subsystem', (accept, reject, { name }) =>
+      name === 'sftp' ? start(accept(), (channel) => runSftp(context, channel)) : reject?.(),
+    );
     session.on('exec', (accept, _reject, { command }) =>
       start(accept(), (channel) => runShell(context, channel, size, command)),
     );

@@ -1,5 +1,6 @@
 import type { AuditApi } from '../../audit/api.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
+import type { FilesPlatform } from '../../files/api.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import type { ShellPlatform } from '../../terminal/api.ts';
@@ -12,6 +13,7 @@ export interface SshBackend {
   readonly hostKey: HostKey;
   readonly gate: ContainerGate;
   readonly shells: ShellPlatform;
+  readonly containerFiles: FilesPlatform;
   readonly portForwards: PortForwards;
   readonly audit: Pick<AuditApi['audit'], 'record'>;
   readonly clock: Clock;

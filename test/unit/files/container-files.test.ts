@@ -81,7 +81,10 @@ describe.each(['coreutils', 'busybox'])('the files of a container with %s', (too
       return running;
     });
     await using server = createServer({ allowHalfOpen: true }, (socket) => {
-      void serveSftp(socket, session, new AbortController().signal).finally(() => socket.end());
+      void serveSftp(
+        { input: socket, write: async (packet) => void socket.write(packet), warn: async () => {} },
+        session,
+      );
     });
     await once(server.listen(at('socket')), 'listening');
     fs.writeFileSync(at('partial'), large.subarray(0, 1_001));
