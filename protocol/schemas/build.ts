@@ -31,7 +31,7 @@ export type BuildTrigger = Type.Static<typeof BuildTrigger>;
 
 const uploadFields = { digest: DigestSchema, sizeBytes: Bytes };
 
-export const BuildSource = Type.Union([
+const BuildSource = Type.Union([
   Type.Object({ type: Type.Literal('git'), ...gitRemoteFields, ref: GitRef, commit: GitCommit }),
   Type.Object({ type: Type.Literal('upload'), ...uploadFields }),
 ]);

@@ -36,7 +36,7 @@ export function buildActor(view: CatalogView, { group, team }: Owned, id = 'buil
   return { id, role: 'member', teams: [{ team: owner, role: 'developer' }] };
 }
 
-export const refuseField = (pointer: string, detail: Message): Refused =>
+const refuseField = (pointer: string, detail: Message): Refused =>
   refuse('invalid-request', detail, [{ pointer, detail }]);
 
 /** Refuses a reference to a secret that the group does not have. */
