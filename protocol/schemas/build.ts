@@ -35,7 +35,6 @@ const BuildSource = Type.Union([
   Type.Object({ type: Type.Literal('git'), ...gitRemoteFields, ref: GitRef, commit: GitCommit }),
   Type.Object({ type: Type.Literal('upload'), ...uploadFields }),
 ]);
-export type BuildSource = Type.Static<typeof BuildSource>;
 
 /** The image that a build has pushed. */
 export const BuildResult = Type.Object({
