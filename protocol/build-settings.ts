@@ -20,6 +20,7 @@ export function settingsOf(spec?: BuildDefinitionSpec) {
     poll: written(spec?.pollIntervalMs, writeDuration),
     rebuildOnBaseChange: spec?.rebuildOnBaseChange ?? false,
     deploy: spec?.deploy?.app ?? '',
+    deployCluster: spec?.deploy?.cluster ?? '',
   };
 }
 export type BuildSettings = Readonly<ReturnType<typeof settingsOf>>;
@@ -98,7 +99,7 @@ export function specOf(settings: BuildSettings, before?: BuildDefinitionSpec): B
     repository,
     ...filled({ cluster, rebuildOnBaseChange, pollIntervalMs: read('poll') }),
     ...(Object.keys(limits).length > 0 && { limits }),
-    ...(deploy !== '' && { deploy: { app: deploy } }),
+    ...(deploy !== '' && { deploy: { app: deploy, ...filled({ cluster: settings.deployCluster }) } }),
   };
 }
 
@@ -146,6 +147,7 @@ const SETTINGS_BY_POINTER: Readonly<Record<string, keyof BuildSettings>> = {
   '/limits/diskBytes': 'disk',
   '/limits/timeoutMs': 'buildTimeout',
   '/pollIntervalMs': 'poll',
+  '/deploy/cluster': 'deployCluster',
   '/deploy': 'deploy',
 };
 

@@ -48,6 +48,7 @@ const screens: Readonly<Record<string, string>> = {
   networks: '#/network?tab=networks',
   certificates: '#/network?tab=certificates',
   ingress: '#/network?tab=ingress',
+  'build-form': '#/builds/new',
   stacks: '#/stacks',
   stack: '#/stacks/shop',
   'deploy-stack': '#/deploy-stack',

@@ -87,6 +87,8 @@ export const enBuilds = {
   repositoryHint: 'Tags have the form GITTAG-COMMIT-REVISION.',
   deploy: 'Deploy to',
   deployHint: 'An app or stack service of the group. Leave it empty to only build.',
+  deployCluster: 'Deploy in cluster',
+  deployClusterHint: 'Needed only if the app runs in several clusters.',
   poll: 'Polling interval',
   pollHint: 'Such as 1m. Use it if the git server cannot send webhooks to the mesh.',
   rebuildOnBaseChange: 'Rebuild when a base image changes',

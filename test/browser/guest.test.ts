@@ -67,6 +67,7 @@ it.each([
     keeps: ['Download the CA'],
   },
   { place: 'network?tab=ingress', hides: ['Edit'], keeps: [] },
+  { place: 'builds', hides: ['New build definition'], keeps: [] },
   { place: 'stacks', hides: ['Deploy a stack'], keeps: [] },
   { place: 'stacks/shop', hides: ['Redeploy', 'Roll back', 'Remove stack'], keeps: [] },
   { place: 'volumes', hides: ['New volume'], keeps: [] },

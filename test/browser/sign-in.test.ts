@@ -96,7 +96,40 @@ it('shows a new token and a new invitation once', async () => {
   await click('Close');
 });
 
+it('defines a build of a private repository, follows its log, and finds it again from its image', async () => {
+  const gitUrl = 'https://forge.test/web.git';
+  const repository = mesh.git.repository(gitUrl);
+  repository.commit({ Dockerfile: 'FROM scratch' }, { subject: 'Add a cart' });
+  repository.accepts = (login) => JSON.stringify(login ?? '').includes('forge-token');
+  const finish = Promise.withResolvers<void>();
+  mesh.buildSteps = async ({ onLog }) => {
+    onLog('<b>compiling</b>\n');
+    await finish.promise;
+    onLog('linked\n');
+  };
+  await visit('Builds');
+  await visit('New build definition');
+  await page.getByLabel('Login').selectOption('token');
+  await page.getByRole('heading', { name: 'Limits' }).click();
+  await submit(
+    { Group: 'shop', Name: 'web', 'Git URL': gitUrl, 'Access token': 'forge-token', Memory: '64m', Branch: '-x' },
+    'Save',
+  );
+  await page.getByLabel('Branch').and(page.locator('[aria-invalid=true]')).fill('main');
+  await click('Save');
+  await click('Build now');
+  await click('Build');
+  await page.getByRole('log').getByText('<b>compiling</b>').waitFor();
+  finish.resolve();
+  await page.getByRole('log').getByText('linked').waitFor();
+  await checkRules('build');
+  await page.getByRole('link', { name: /^shop\/web:main-\w{7}-1$/ }).click();
+  await visit('shop/web #1');
+  await page.getByText('Add a cart').waitFor();
+});
+
 it('identifies a user of the provider by subject, and never by e-mail address', async () => {
+  await visit('Users');
   await click('Configure');
   await submit(
     {

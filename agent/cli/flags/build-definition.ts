@@ -42,6 +42,7 @@ export function withDefinitionFlags(command: Command): Command {
     .option('--context-dir <path>', "Directory to build (default: the repository's root)")
     .option('--repository <name>', 'Image repository to push to (default: GROUP/NAME)')
     .option('--deploy <app>', 'App or stack service of the group that gets each new image')
+    .option('--deploy-cluster <name>', 'Cluster to deploy to, if the app runs in several')
     .option('--poll <interval>', 'Look for new commits this often, such as 1m')
     .option('--rebuild-on-base-change', 'Build again when the tag of a base image changes')
     .option('--no-rebuild-on-base-change', 'Ignore changes of base images');

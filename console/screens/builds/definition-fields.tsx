@@ -192,6 +192,7 @@ export function AutomationFields({ form }: Props) {
           placeholder={`${draft.group || 'GROUP'}/${draft.definition || 'NAME'}`}
         />
         <TextField {...bind(form, 'deploy')} hint={buildText('deployHint')} suggestions={apps} />
+        {draft.deploy !== '' && <TextField {...bind(form, 'deployCluster')} hint={buildText('deployClusterHint')} />}
         <TextField {...bind(form, 'poll')} hint={buildText('pollHint')} />
         <CheckField
           label={buildText('rebuildOnBaseChange')}
