@@ -19,8 +19,7 @@ export function settingsOf(spec?: BuildDefinitionSpec) {
     buildTimeout: written(limits?.timeoutMs, writeDuration),
     poll: written(spec?.pollIntervalMs, writeDuration),
     rebuildOnBaseChange: spec?.rebuildOnBaseChange ?? false,
-    deploy: spec?.deploy?.app ?? '',
-    deployCluster: spec?.deploy?.cluster ?? '',
+    ...deploySettings(spec?.deploy),
   };
 }
 export type BuildSettings = Readonly<ReturnType<typeof settingsOf>>;
@@ -41,6 +40,15 @@ const gitSettings = ({
   authUser: (auth?.type === 'token' && auth.username) || '',
 });
 
+type Deploy = NonNullable<BuildDefinitionSpec['deploy']>;
+
+const deploySettings = ({ app = '', cluster = '', canary, traffic }: Partial<Deploy> = {}) => ({
+  deploy: app,
+  deployCluster: cluster,
+  canary: written(canary?.count, String),
+  canaryWeight: written(traffic?.weight, String),
+});
+
 function recipeSettings(recipe: BuildRecipe = { type: 'dockerfile' }) {
   const empty = { dockerfile: '', target: '', baseImage: '', buildScript: '', startScript: '' };
   const { type, context = '', args = {}, secrets = [], ...texts } = { ...empty, ...recipe };
@@ -56,7 +64,11 @@ const filled = <T extends object>(fields: T) =>
     [K in keyof T]?: Exclude<T[K], undefined>;
   };
 
+const parseCount = (text: string) => (/^\d{1,9}$/.test(text) ? Number(text) : undefined);
+
 const parsers = {
+  canary: parseCount,
+  canaryWeight: parseCount,
   memory: parseBytes,
   cpu: parseCores,
   disk: parseBytes,
@@ -71,6 +83,8 @@ export const SETTING_EXAMPLES = {
   disk: '10g',
   buildTimeout: '30m',
   poll: '1m',
+  canary: '1',
+  canaryWeight: '10',
   buildArg: 'NAME=VALUE',
 };
 
@@ -99,7 +113,7 @@ export function specOf(settings: BuildSettings, before?: BuildDefinitionSpec): B
     repository,
     ...filled({ cluster, rebuildOnBaseChange, pollIntervalMs: read('poll') }),
     ...(Object.keys(limits).length > 0 && { limits }),
-    ...(deploy !== '' && { deploy: { app: deploy, ...filled({ cluster: settings.deployCluster }) } }),
+    ...(deploy !== '' && { deploy: deployOf(settings, before?.deploy) }),
   };
 }
 
@@ -110,6 +124,15 @@ function authOf(
   if (type === 'none') return undefined;
   if (type === 'token') return { type, secret, ...filled({ username }) };
   return before?.type === type && before.secret === secret ? before : { type, ...filled({ secret }) };
+}
+
+/** Keeps the canary options that only the API sets: replica numbers, a header and a cookie. */
+function deployOf({ deploy: app, deployCluster: cluster, ...settings }: BuildSettings, before?: Deploy): Deploy {
+  const count = parseCount(settings.canary);
+  const canary = count === undefined ? before?.canary?.replicas && before.canary : { count };
+  const isCanaryRemoved = before?.canary !== undefined && canary === undefined;
+  const traffic = isCanaryRemoved ? {} : filled({ ...before?.traffic, weight: parseCount(settings.canaryWeight) });
+  return { app, ...filled({ cluster, canary }), ...(Object.keys(traffic).length > 0 && { traffic }) };
 }
 
 function recipeOf(settings: BuildSettings): BuildRecipe {
@@ -148,6 +171,8 @@ const SETTINGS_BY_POINTER: Readonly<Record<string, keyof BuildSettings>> = {
   '/limits/timeoutMs': 'buildTimeout',
   '/pollIntervalMs': 'poll',
   '/deploy/cluster': 'deployCluster',
+  '/deploy/canary': 'canary',
+  '/deploy/traffic': 'canaryWeight',
   '/deploy': 'deploy',
 };
 

@@ -89,6 +89,8 @@ export const enBuilds = {
   deployHint: 'An app or stack service of the group. Leave it empty to only build.',
   deployCluster: 'Deploy in cluster',
   deployClusterHint: 'Needed only if the app runs in several clusters.',
+  canary: 'Canaries',
+  canaryWeight: 'Canary traffic (%)',
   poll: 'Polling interval',
   pollHint: 'Such as 1m. Use it if the git server cannot send webhooks to the mesh.',
   rebuildOnBaseChange: 'Rebuild when a base image changes',

@@ -43,6 +43,8 @@ export function withDefinitionFlags(command: Command): Command {
     .option('--repository <name>', 'Image repository to push to (default: GROUP/NAME)')
     .option('--deploy <app>', 'App or stack service of the group that gets each new image')
     .option('--deploy-cluster <name>', 'Cluster to deploy to, if the app runs in several')
+    .option('--canary <count>', "Update this many replicas first, then wait for 'shoal rollout continue'")
+    .option('--canary-weight <percent>', 'Percentage of traffic for the new version while the rollout waits')
     .option('--poll <interval>', 'Look for new commits this often, such as 1m')
     .option('--rebuild-on-base-change', 'Build again when the tag of a base image changes')
     .option('--no-rebuild-on-base-change', 'Ignore changes of base images');
@@ -59,6 +61,8 @@ export function applyFlags(name: string, flags: DefinitionFlags, before?: BuildD
     ...flags,
     recipe: recipeType(flags) ?? current.recipe,
   };
+  if (settings.deploy === '' && (flags.deployCluster || flags.canary || flags.canaryWeight))
+    throw usageError('--deploy-cluster, --canary and --canary-weight need --deploy');
   if (settings.git === '') throw usageError('--git is required');
   checkSettings(settings);
   return specOf({ ...settings, repository: settings.repository || name }, before);

@@ -192,7 +192,13 @@ export function AutomationFields({ form }: Props) {
           placeholder={`${draft.group || 'GROUP'}/${draft.definition || 'NAME'}`}
         />
         <TextField {...bind(form, 'deploy')} hint={buildText('deployHint')} suggestions={apps} />
-        {draft.deploy !== '' && <TextField {...bind(form, 'deployCluster')} hint={buildText('deployClusterHint')} />}
+        {draft.deploy !== '' && (
+          <div class="form-grid">
+            <TextField {...bind(form, 'canary')} hint={t('deploy.canaryHint')} />
+            {draft.canary + draft.canaryWeight !== '' && <TextField {...bind(form, 'canaryWeight')} />}
+            <TextField {...bind(form, 'deployCluster')} hint={buildText('deployClusterHint')} />
+          </div>
+        )}
         <TextField {...bind(form, 'poll')} hint={buildText('pollHint')} />
         <CheckField
           label={buildText('rebuildOnBaseChange')}

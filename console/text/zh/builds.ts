@@ -90,6 +90,8 @@ export const zhBuilds: typeof enBuilds = {
   deployHint: '本分组的应用或堆栈服务。留空则只构建。',
   deployCluster: '部署集群',
   deployClusterHint: '仅当应用运行在多个集群时需要填写。',
+  canary: '金丝雀副本数',
+  canaryWeight: '金丝雀流量（%）',
   poll: '轮询间隔',
   pollHint: '例如 1m。适用于 Git 服务器无法向网格发送 Webhook 的情况。',
   rebuildOnBaseChange: '基础镜像更新时重新构建',

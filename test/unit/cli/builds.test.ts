@@ -35,7 +35,7 @@ describe('build definitions', () => {
     limits: { memoryBytes: 123_456_789, cpuMilli: 1_250, diskBytes: 2 ** 33, timeoutMs: 61_001 },
     pollIntervalMs: 90_000,
     rebuildOnBaseChange: true,
-    deploy: { app: 'web', cluster: 'prod' },
+    deploy: { app: 'web', cluster: 'prod', canary: { count: 2 }, traffic: { weight: 0, header: { name: 'X-Canary' } } },
   };
   const definition = { group: 'shop', name: 'web', revision: 1, spec };
   beforeEach(() => void api.json(`GET ${path}`, definition, 200, { etag: '"7"' }).json(`PUT ${path}`, definition));
@@ -53,6 +53,7 @@ describe('build definitions', () => {
 
   test.each([
     [[], {}],
+    [['--canary', ''], { deploy: { app: 'web', cluster: 'prod' } }],
     [['--poll', '', '--no-rebuild-on-base-change'], { pollIntervalMs: undefined, rebuildOnBaseChange: undefined }],
     [['--auth', 'none'], { git: { ...spec.git, auth: undefined } }],
     [
