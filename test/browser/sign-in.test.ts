@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import Provider from 'oidc-provider';
 import type { Page } from 'playwright-core';
+import ssh2 from 'ssh2';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createApi } from '../../agent/daemon/api.ts';
 import { readConsoleFiles } from '../../agent/daemon/console-files.ts';
@@ -80,6 +81,17 @@ it('creates an account from a link, changes its password, and signs in with it',
   await page.getByText('The user name or password is incorrect').waitFor();
   await submit({ Password: 'second password' }, 'Sign in');
   await page.getByRole('heading', { name: ANN }).waitFor();
+});
+
+it('adds and revokes an SSH key', async () => {
+  await click('Add SSH key');
+  await submit({ 'Public key': ssh2.utils.generateKeyPairSync('ed25519', { comment: 'desktop' }).public }, 'Save');
+  await page
+    .getByRole('row', { name: /desktop.*SHA256:/ })
+    .getByRole('button')
+    .click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Revoke' }).click();
+  await page.getByText('No SSH keys').waitFor();
 });
 
 it('shows a new token and a new invitation once', async () => {

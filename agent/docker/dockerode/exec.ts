@@ -40,7 +40,8 @@ export class DockerExec implements Exec {
       AttachStdout: true,
       AttachStderr: true,
       Tty: tty,
-      ...(tty ? { Env: ['TERM=xterm-256color'] } : {}),
+      // Docker before 23 ignores `ConsoleSize`, and gets the size just after the start.
+      ...(tty ? { Env: ['TERM=xterm-256color'], ConsoleSize: [rows, cols] } : {}),
       ...(user === undefined ? {} : { User: user }),
       abortSignal,
     });

@@ -27,7 +27,7 @@ export class ChannelWriter {
     }
   }
 
-  /** Checks whether a channel can still send. ssh2 throws if it is used after the connection has ended. */
+  /** Checks whether a channel can still send. */
   isOpen(channel: ServerChannel): boolean {
     return (channel.outgoing as Outgoing).state === 'open' && this.#socket.writable;
   }

@@ -43,7 +43,7 @@ export async function serveSocket(socket: Socket, backend: SshBackend, admit: Ad
     });
     authenticate(client, socket, backend, admit);
   }).injectSocket(socket);
-  // ssh2 cannot be used after either side has ended.
+  // ssh2 only half-closes the socket, which a client could then keep open.
   socket.once('end', () => socket.destroy()).once('finish', () => socket.destroy());
   socket.on('data', () => {
     if (isSignedIn ? socket.writableLength > UNSENT_BYTES_MAX : socket.bytesRead > LOGIN_BYTES_MAX) socket.destroy();

@@ -95,6 +95,66 @@ describe('logs, shells and usage', () => {
     ]);
   });
 
+  describe('SSH', () => {
+    /** Runs a script on h1. `$A` and `$B` reach a container of h2 through h1 and through h2, and accept only the published host key. */
+    let run: (script: string) => ReturnType<typeof runInCluster>;
+    beforeAll(async () => {
+      const name = (await containersOf(cluster.host(1), 'team/shell')).find(({ hostName }) => hostName === 'h2')?.name;
+      const login = (host: number) =>
+        `-F /dev/null -p 7423 -i key -o BatchMode=yes -o UserKnownHostsFile=known ${name}@${cluster.host(host).ip}`;
+      run = (script) =>
+        runInCluster(cluster, 'h1', [
+          'bash',
+          '-ec',
+          `mkdir -p /run/ssh-test; cd /run/ssh-test; C=${name} A='${login(1)}' B='${login(2)}'; ${script}`,
+        ]);
+      const setUp = await run(
+        `ssh-keygen -q -t ecdsa -N '' -f key; shoal ssh-key add key.pub; echo "* $(shoal ssh-key host)" >known`,
+      );
+      expect(setUp).toMatchObject({ exitCode: 0 });
+      await waitFor('the key on h2', async () => (await run('ssh $B true')).exitCode === 0);
+    });
+
+    it('runs commands with input, errors, exit codes and a terminal', async () => {
+      expect(await run(`echo typed | ssh $A 'cat; echo oops >&2; exit 42'`)).toEqual({
+        exitCode: 42,
+        out: 'typed\n',
+        err: 'oops\n',
+      });
+      expect(await run(`echo 'tty; exit 3' | ssh -tt $B`)).toMatchObject({
+        exitCode: 3,
+        out: expect.stringContaining('/dev/pts/'),
+      });
+    });
+
+    it('passes more data than every window holds, on all three streams', async () => {
+      const script = `head -c 5M /dev/urandom >in; ssh $A 'tee /dev/stderr' <in >out 2>err; cmp in out; cmp in err`;
+      expect(await run(script)).toMatchObject({ exitCode: 0 });
+    });
+
+    it("forwards to the container's loopback, with ssh and with the CLI", async () => {
+      const { out, err } = await run(`
+        ssh $A 'mkdir /site; echo private >/site/index.html; httpd -p 127.0.0.1:81 -h /site'
+        printf 'GET / HTTP/1.0\\r\\n\\r\\n' | ssh -W localhost:81 $A | tail -1
+        coproc { exec shoal port-forward $C 18081:81; }
+        trap 'kill $COPROC_PID' EXIT
+        read -r <&$COPROC
+        curl -sS http://127.0.0.1:18081`);
+      expect(out, err).toBe('private\nprivate\n');
+    });
+
+    it('ends the session of a revoked key and refuses the key', async () => {
+      const { err } = await run(`
+        ssh $A 'echo started; exec sleep 987' | { read -r; shoal ssh-key revoke --yes $(shoal ssh-key ls -q); }
+        ssh $A true`);
+      expect(err).toContain('Permission denied (publickey)');
+      await waitFor(
+        'the process to end',
+        async () => (await run('shoal exec $C ps >ps; ! grep "sleep 987" ps')).exitCode === 0,
+      );
+    });
+  });
+
   it('reattaches to the same shell through another member when the connected one dies', async () => {
     const containers = await containersOf(cluster.host(1), 'team/shell');
     const there = containers.find(({ hostName }) => hostName === 'h2');
