@@ -16,7 +16,7 @@ import type { Session } from './session.ts';
 import { formatBytes, printableLine } from './view/format.ts';
 
 /** The name that a Dockerfile gets in the context if it is inline, or outside the directory. */
-const ADDED_DOCKERFILE = '.shoal.Dockerfile';
+const ADDED_DOCKERFILE = '.uploaded.Dockerfile';
 
 export interface DirectoryBuild extends Omit<BuildUploadRequest, 'ticket'> {
   readonly group: string;

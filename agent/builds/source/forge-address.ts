@@ -15,7 +15,7 @@ const CONTAINER_DEVICE = new RegExp(`^(${BRIDGE}|${TUNNEL}|docker0|br-[0-9a-f]{1
 
 const familyOf = (address: string) => (isIPv6(address) ? 'ipv6' : 'ipv4');
 
-/** Returns the addresses of a forge, IPv4 first, or none if its name is unknown. @throws ShoalError forbidden */
+/** Returns the addresses of a forge, IPv4 first, or none if its name is unknown. @throws ShoalError invalid-request */
 export async function resolveForge(
   host: string,
   readRoutes: () => Promise<readonly HostRoute[]> = readHostRoutes,
@@ -32,6 +32,7 @@ export async function resolveForge(
   }
   const addresses = found.map(({ address }) => address);
   const address = addresses.find((each) => blocked.check(each, familyOf(each)));
-  if (address !== undefined) throw new ShoalError('forbidden', msg('build-source.blocked-address', { host, address }));
+  if (address !== undefined)
+    throw new ShoalError('invalid-request', msg('build-source.blocked-address', { host, address }));
   return addresses;
 }

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Build } from '../../../protocol/compose/map-project.ts';
 import type { StackDocument } from '../../../protocol/schemas/stack-document.ts';
 import type { StackDeployFlags } from '../flags/stack.ts';
@@ -22,6 +23,15 @@ export async function buildImages(
   const isLocal = flags.localBuild || flags.registry !== undefined;
   const pushed = new Map<string, string>();
   for (const build of builds) {
+    // Services often share one build, and differ only in their command.
+    const first = builds.find((other) =>
+      isDeepStrictEqual({ ...other, service: build.service, image: build.image }, build),
+    );
+    const shared = first && pushed.get(first.image);
+    if (shared !== undefined) {
+      pushed.set(build.image, shared);
+      continue;
+    }
     const setting = localOnlySetting(build);
     if (setting && !isLocal) session.info(`${build.service} has ${setting}, so it is built with this machine's Docker`);
     const digest = await (setting || isLocal

@@ -68,6 +68,6 @@ describe('the address of a forge', () => {
     '10.210.3.2',
     '172.17.0.2',
   ])('may not be %s', async (host) => {
-    await expect(resolve(host)).rejects.toMatchObject({ code: 'forbidden' });
+    await expect(resolve(host)).rejects.toThrow('builds may not use');
   });
 });

@@ -133,12 +133,21 @@ test('a service is built on the mesh and deployed by digest, unless its build fa
   expect(await compose('up shop')).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('compiling') });
   buildsEnd('succeeded');
   await compose('up shop --build-memory 2g');
-  expect(await uploaded()).toEqual({ '.shoal.Dockerfile': 'FROM scratch' });
+  expect(await uploaded()).toEqual({ '.uploaded.Dockerfile': 'FROM scratch' });
   expect(bodies(BUILD)[1]).toMatchObject({
-    recipe: { dockerfile: '.shoal.Dockerfile', args: { A: '1' } },
+    recipe: { dockerfile: '.uploaded.Dockerfile', args: { A: '1' } },
     limits: { memoryBytes: 2 ** 31 },
   });
   expect(bodies(DEPLOY)).toMatchObject([{ document: { services: [{ spec: { image: `shop/web@${DIGEST}` } }] } }]);
+});
+
+test('services with the same build share one image', async () => {
+  write('compose.yaml', 'services: { a: { build: . }, b: { build: . }, c: { build: { args: [A=1] } } }');
+  write('Dockerfile', 'FROM scratch');
+  buildsEnd('succeeded');
+  await compose('up shop');
+  const services = ['a', 'a', 'c'].map((name) => ({ spec: { image: `shop/${name}@${DIGEST}` } }));
+  expect(bodies(DEPLOY)).toMatchObject([{ document: { services } }]);
 });
 
 test('a service with a setting that the mesh lacks is built locally', async () => {
