@@ -4,6 +4,8 @@ import { createApi } from '../../agent/daemon/api.ts';
 import { readConsoleFiles } from '../../agent/daemon/console-files.ts';
 import type { Api } from '../../agent/http/typed.ts';
 import { silentLog } from '../../agent/lib/log.ts';
+import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import { brokenRules, openBrowser, openPage, signIn, type Theme } from '../framework/browser.ts';
 import { ADMIN_TOKEN } from '../framework/platform-fake.ts';
 import { addSampleData, anOperation, aRoute } from '../framework/synthetic-data.ts';
@@ -418,6 +420,30 @@ it('filters events by user, time and app, and sends the selected signal to a con
   await page.getByRole('dialog').getByRole('button', { name: 'Kill' }).click();
   await page.getByRole('dialog').waitFor({ state: 'hidden' });
   expect(mesh.commands.at(-1)?.command).toMatchObject({ kind: 'container.power', action: 'kill', signal: 'SIGHUP' });
+  expect(errors).toEqual([]);
+  await page.close();
+});
+
+it('saves a container as an image, and shows why that failed', async () => {
+  mesh.containerFiles.commit =
+    async (_container, { image }) =>
+    async (onProgress) => {
+      onProgress(1_024);
+      if (image !== 'shop/web:debug') throw new ShoalError('host-unreachable', msg('files.interrupted'));
+      return { repository: 'shop/web', tag: 'debug', digest: digestOf(100), sizeBytes: 1_024 };
+    };
+  const { page, visit, errors } = await openSignedIn();
+  await visit('containers/CONTAINER/events');
+  await page
+    .getByRole('main')
+    .getByRole('button', { name: /^Actions for/ })
+    .click();
+  await page.getByRole('menuitem', { name: 'Save as image' }).click();
+  await page.getByRole('button', { name: 'Save as image' }).click();
+  await page.getByText('The transfer was interrupted').waitFor();
+  await page.getByRole('textbox', { name: 'Image' }).fill('shop/web:debug');
+  await page.getByRole('button', { name: 'Save as image' }).click();
+  await page.waitForURL(/images\/shop%2Fweb\/sha256/);
   expect(errors).toEqual([]);
   await page.close();
 });

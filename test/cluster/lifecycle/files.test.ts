@@ -124,6 +124,22 @@ describe('configuration files on real hosts', () => {
     expect((await shoal('', 'secret', 'rm', 'team/db', '--yes')).err).toContain('is used by 1 app: web');
   });
 
+  it('are left out of a committed image, as are secrets', async () => {
+    const saved = await shoal('container', 'commit', (await onHost(2)).name, 'team/saved:1');
+    expect(saved).toMatchObject({ exitCode: 0, out: expect.stringMatching(/^sha256:/) });
+    const script = `env; cat ${path}`;
+    const run = await shoal('run', 'team/saved', '-i', 'team/saved:1', '-m', '32m', '--', 'sh', '-c', script);
+    expect(run).toMatchObject({ exitCode: 0, out: expect.stringContaining('VERSION=1') });
+    expect(run.out).not.toMatch(/horse|^two/m);
+  });
+
+  it('can be copied with shoal cp through another host, also to a tmpfs', async () => {
+    const container = await onHost(2);
+    expect(await shoal('cp', `${container.name}:${path}`, '/run/copied')).toMatchObject({ exitCode: 0 });
+    expect(await shoal('cp', '/run/copied', `${container.name}:/run`)).toMatchObject({ exitCode: 0 });
+    expect(await inContainer(container, 'cat /run/copied')).toBe('two\n');
+  });
+
   it('are restored at the next container restart if they were modified on disk', async () => {
     const container = await onHost(2);
     const source = await sourceOf(container);

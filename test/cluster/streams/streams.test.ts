@@ -132,6 +132,16 @@ describe('logs, shells and usage', () => {
       expect(await run(script)).toMatchObject({ exitCode: 0 });
     });
 
+    it('copies files with scp, but not through a link to a file of the host', async () => {
+      const { out, err } = await run(`
+        copy() { scp -F /dev/null -P 7423 -i key -o BatchMode=yes -o UserKnownHostsFile=known "$@"; }
+        echo copied >sent; copy sent $C@127.0.0.1:/; copy $C@127.0.0.1:/sent back; cat back
+        ssh $A ln -s /etc/os-release /link
+        copy $C@127.0.0.1:/link stolen || echo refused`);
+      expect(out, err).toBe('copied\nrefused\n');
+      expect(err).toContain('No such file');
+    });
+
     it("forwards to the container's loopback, with ssh and with the CLI", async () => {
       const { out, err } = await run(`
         ssh $A 'mkdir /site; echo private >/site/index.html; httpd -p 127.0.0.1:81 -h /site'

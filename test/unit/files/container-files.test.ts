@@ -81,10 +81,8 @@ describe.each(['coreutils', 'busybox'])('the files of a container with %s', (too
       return running;
     });
     await using server = createServer({ allowHalfOpen: true }, (socket) => {
-      void serveSftp(
-        { input: socket, write: async (packet) => void socket.write(packet), warn: async () => {} },
-        session,
-      );
+      const write = async (packet: Buffer) => void socket.write(packet);
+      void serveSftp({ input: socket, write, warn: async () => {} }, session).finally(() => socket.destroy());
     });
     await once(server.listen(at('socket')), 'listening');
     fs.writeFileSync(at('partial'), large.subarray(0, 1_001));
