@@ -48,7 +48,7 @@ export class ContainerStreams {
       const local = addAbortSignal(signal, await this.#openLocal(request, signal));
       return (remote) => {
         pipeline(local, remote, ignore);
-        pipeline(remote, local, ignore);
+        remote.on('error', ignore).pipe(local);
       };
     });
   }

@@ -49,6 +49,8 @@ export async function* uploadOf({ raw }: FastifyRequest, reply: FastifyReply): A
 /** Unlike `request.signal`, this signal does not abort when the request's body has been read. */
 export function untilClosed(reply: FastifyReply): AbortSignal {
   const closed = new AbortController();
-  reply.raw.once('close', () => closed.abort(new ShoalError('cancelled', msg('snapshots.disconnected'))));
+  const abort = () => closed.abort(new ShoalError('cancelled', msg('snapshots.disconnected')));
+  if (reply.raw.destroyed) abort();
+  else reply.raw.once('close', abort);
   return closed.signal;
 }

@@ -23,7 +23,12 @@ export function CommitDialog({ container: { id, name, group, app } }: { readonly
     goTo(linkTo(['images', repository, digest]));
   };
   return (
-    <ActionDialog title={name} action={t('container.commit')} canSubmit={image.trim() !== ''} onSubmit={submit}>
+    <ActionDialog
+      title={`${t('container.commit')}: ${name}`}
+      action={t('container.commit')}
+      canSubmit={image.trim() !== ''}
+      onSubmit={submit}
+    >
       <p>{commitText('description')}</p>
       <p class="note">{commitText('warning')}</p>
       <TextField label={commitText('image')} hint={commitText('imageHint')} value={image} onText={setImage} />
