@@ -29,7 +29,7 @@ export function isSigned({ headers, body }: WebhookRequest, secret: string, nowM
   return (
     has('x-hub-signature-256', `sha256=${signature}`) || // GitHub, Forgejo
     has('x-hub-signature', `sha256=${signature}`) || // Bitbucket
-    has('x-gitea-signature', signature) ||
+    has('x-gitea-signature', hmac(payloadOf({ headers, body })).digest('hex')) ||
     has('x-gitlab-token', secret) ||
     has('x-gitee-token', secret) ||
     (Math.abs(nowMs - Number(signedAt)) <= GITEE_VALID_MS &&
@@ -62,12 +62,15 @@ export function pushedRefs(request: WebhookRequest): string[] {
     .filter((ref) => /^refs\/(heads|tags)\//.test(ref));
 }
 
-function parsePayload({ headers, body }: WebhookRequest): unknown {
-  // A form is GitHub's default.
+/** Returns the JSON text, which may be a field of a form. GitHub signs the whole form, and Gitea only this field. */
+function payloadOf({ headers, body }: WebhookRequest): string | Buffer {
   const isForm = headers['content-type']?.startsWith('application/x-www-form-urlencoded');
-  const text = body.toString();
+  return (isForm && new URLSearchParams(body.toString()).get('payload')) || body;
+}
+
+function parsePayload(request: WebhookRequest): unknown {
   try {
-    return JSON.parse((isForm && new URLSearchParams(text).get('payload')) || text);
+    return JSON.parse(payloadOf(request).toString());
   } catch {
     throw new ShoalError('invalid-request', msg('triggers.invalid-payload'));
   }

@@ -26,6 +26,11 @@ describe('a signature', () => {
     expect(isSigned({ headers, body: Buffer.from('{}') }, SECRET, NOW_MS)).toBe(!coversBody);
   });
 
+  it('of Gitea covers the payload field of a form', () => {
+    const headers = { 'x-gitea-signature': SIGNATURE, 'content-type': 'application/x-www-form-urlencoded' };
+    expect(isSigned({ headers, body: Buffer.from('payload=Hello%2C+World%21') }, SECRET, NOW_MS)).toBe(true);
+  });
+
   it.each([{}, { 'x-gitlab-token': '' }, { 'x-gitea-signature': SIGNATURE.slice(0, 8) }, gitee(NOW_MS - 3_600_001)])(
     'is refused if it is missing, short or old: %j',
     (headers) => expect(isSigned({ headers, body }, SECRET, NOW_MS)).toBe(false),
