@@ -9,10 +9,7 @@ import { parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { uploadBuild } from '../upload-build.ts';
 
-export interface DirectoryFlags extends DefinitionFlags {
-  readonly tag?: string;
-  readonly group?: string;
-}
+export type DirectoryFlags = DefinitionFlags & { readonly tag?: string; readonly group?: string };
 
 /** Declares `shoal build dir`, which also runs if no subcommand is named. */
 export const addDirectoryCommand = (build: Command): Command =>
