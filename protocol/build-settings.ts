@@ -187,6 +187,5 @@ const OTHER_VARIANT_CODES = ['http.field-unknown', 'http.field-required'];
 export const settingErrors = ({ errors = [] }: Problem) =>
   errors.filter(
     ({ pointer, codedDetail }) =>
-      pointer.startsWith('/recipe/args/') ||
-      (settingAt(pointer) !== undefined && !OTHER_VARIANT_CODES.includes(codedDetail?.code ?? '')),
+      settingAt(pointer) !== undefined && !OTHER_VARIANT_CODES.includes(codedDetail?.code ?? ''),
   );

@@ -5,6 +5,7 @@ import { REPOSITORY_PATTERN, TAG_PATTERN } from '../../protocol/image-reference.
 import { pointerPart } from '../../protocol/json-pointer.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
 import { APP_NAME_PATTERN, NAME_PATTERN } from '../../protocol/names.ts';
+import { GIT_REF_PATTERN, RELATIVE_PATH_PATTERN } from '../../protocol/schemas/build-definition.ts';
 import { COLLECTOR_URL_PATTERN } from '../../protocol/schemas/log-forward.ts';
 import { IMAGE_PATTERN } from '../../protocol/schemas/version.ts';
 
@@ -102,10 +103,11 @@ function reasonOf({ keyword, params, instancePath }: AjvError): Message {
   }
 }
 
-/** In `labels` and `env`, a key that does not match the pattern is reported as an unknown property. */
+/** In `labels`, `env` and build arguments, a key that does not match the pattern is reported as an unknown property. */
 function unknownPropertyReason(instancePath: string): Message {
   if (/\/(env|spec\/labels)$/.test(instancePath)) return msg('http.field-variable-name');
   if (instancePath.endsWith('/labels')) return msg('http.field-label-name');
+  if (instancePath.endsWith('/recipe/args')) return msg('http.field-argument-name');
   return msg('http.field-unknown');
 }
 
@@ -145,6 +147,10 @@ function patternReason(pattern: string): Message {
       return msg('http.field-image');
     case COLLECTOR_URL_PATTERN:
       return msg('http.field-collector-url');
+    case GIT_REF_PATTERN:
+      return msg('http.field-git-ref');
+    case RELATIVE_PATH_PATTERN:
+      return msg('http.field-relative-path');
     case DIGEST_PATTERN:
       return msg('http.field-digest');
     default:

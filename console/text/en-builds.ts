@@ -91,6 +91,7 @@ export const enBuilds = {
   deployClusterHint: 'Needed only if the app runs in several clusters.',
   canary: 'Canaries',
   canaryWeight: 'Canary traffic (%)',
+  deployNew: 'Deploy as a new app',
   poll: 'Polling interval',
   pollHint: 'Such as 1m. Use it if the git server cannot send webhooks to the mesh.',
   rebuildOnBaseChange: 'Rebuild when a base image changes',

@@ -58,6 +58,10 @@ export const http = {
   'http.field-app-name':
     'must be 1 to 63 letters, digits, dashes, underscores or dots, start with a letter or digit, and not end with a dash or dot',
   'http.field-repository': 'must be a lowercase repository name, such as team/app',
+  'http.field-git-ref': 'must be a branch or tag name, such as main or release/1.2',
+  'http.field-relative-path': 'must be a relative path without ".."',
+  'http.field-argument-name':
+    'is not a valid name (use letters, digits and underscores, and do not start with a digit)',
   'http.field-tag': 'must be a tag of up to 128 letters, digits, dots, dashes or underscores',
   'http.field-image': 'must be an image reference, such as nginx:1.27 or registry.example/team/web:2',
   'http.field-collector-url':

@@ -5,17 +5,18 @@ import { command, requestBody } from './request.ts';
 import { Canary, CanaryTraffic } from './rollout.ts';
 import { SecretName } from './secret-ref.ts';
 
+export const GIT_REF_PATTERN = '^(?!-)(?!.*\\.\\.)[^\\u0000-\\u0020\\u007f~^:?\\[\\\\]+$';
+export const RELATIVE_PATH_PATTERN = '^(?!/)(?!(.*/)?\\.\\.(/|$))[^\\u0000-\\u001f]+$';
+
 const strict = { additionalProperties: false } as const;
 const flag = (description: string) => Type.Optional(Type.Boolean({ description }));
 
 /** A branch, a tag or a pattern. It never starts with `-`, so git cannot take it for an option. */
 export const gitRefName = (description: string) =>
-  Type.String({ pattern: '^(?!-)(?!.*\\.\\.)[^\\u0000-\\u0020\\u007f~^:?\\[\\\\]+$', maxLength: 255, description });
+  Type.String({ pattern: GIT_REF_PATTERN, maxLength: 255, description });
 
 const relativePath = (description: string) =>
-  Type.Optional(
-    Type.String({ pattern: '^(?!/)(?!(.*/)?\\.\\.(/|$))[^\\u0000-\\u001f]+$', maxLength: 512, description }),
-  );
+  Type.Optional(Type.String({ pattern: RELATIVE_PATH_PATTERN, maxLength: 512, description }));
 
 /** The login for a private repository. `secret` names a secret of the group. */
 export const GitAuth = Type.Union([

@@ -127,6 +127,7 @@ it('defines a build of a private repository, follows its log, and finds it again
     { Group: 'shop', Name: 'web', 'Git URL': gitUrl, 'Access token': 'forge-token', Memory: '64m', Branch: '-x' },
     'Save',
   );
+  await page.getByText('must be a branch or tag name').waitFor();
   await page.getByLabel('Branch').and(page.locator('[aria-invalid=true]')).fill('main');
   await click('Save');
   await click('Build now');
@@ -138,6 +139,8 @@ it('defines a build of a private repository, follows its log, and finds it again
   await page.getByRole('link', { name: /^shop\/web:main-\w{7}-1$/ }).click();
   await visit('shop/web #1');
   await page.getByText('Add a cart').waitFor();
+  await visit('Deploy as a new app');
+  expect(await page.locator('input[name=image]').inputValue()).toMatch(/^shop\/web:main-/);
 });
 
 it('identifies a user of the provider by subject, and never by e-mail address', async () => {

@@ -4,6 +4,7 @@ import { exitCodes } from '../../../protocol/errors.ts';
 import type { BuildDefinition } from '../../../protocol/schemas/build-definition.ts';
 import { CliError } from '../cli-error.ts';
 import { findBuild } from '../client/find-build.ts';
+import { publicUrl } from '../client/public-url.ts';
 import type { Handle, Handler } from '../command-module.ts';
 import { applyFlags, type DefinitionFlags, withDefinitionFlags } from '../flags/build-definition.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
@@ -136,8 +137,9 @@ const webhook: Handler<{ readonly enable?: boolean; readonly disable?: boolean }
     await api.call('deleteBuildWebhook', { params });
     return session.done(`webhook of ${name} disabled`);
   }
+  const origin = await publicUrl(api);
   const hook = await api.call(flags.enable ? 'setBuildWebhook' : 'getBuildWebhook', { params });
-  const url = api.transport.socketUrl(hook.path).href.replace(/^ws/, 'http');
+  const url = `${origin}${hook.path}`;
   if (session.options.json === true) return session.json({ ...hook, url });
   const fields = {
     webhook: hook.isEnabled ? 'enabled' : 'disabled',

@@ -3,6 +3,7 @@ import type { Role } from '../../../protocol/schemas/credential.ts';
 import type { TeamRole } from '../../../protocol/schemas/team.ts';
 import type { CreatedInvitation } from '../../../protocol/schemas/user.ts';
 import { usageError } from '../cli-error.ts';
+import { publicUrl } from '../client/public-url.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { parseDuration } from '../parse/values.ts';
@@ -73,20 +74,10 @@ async function resetPassword(session: Session, flags: LinkFlags, args: readonly 
 }
 
 async function printLink(session: Session, { url }: LinkFlags, invitation: CreatedInvitation): Promise<void> {
-  const link = `${url?.replace(/\/$/, '') ?? (await consoleUrl(session))}${invitation.path}`;
+  const link = `${url?.replace(/\/$/, '') ?? (await publicUrl(await session.api()))}${invitation.path}`;
   if (session.options.json === true) session.json({ ...invitation, link });
   else session.lines([link]);
   session.info(`the link works once, until ${invitation.expiresAt}`);
-}
-
-/** Returns the URL that the CLI uses. Plain HTTP works only on the host itself, so it is replaced by the host's HTTPS address. */
-async function consoleUrl(session: Session): Promise<string | undefined> {
-  const api = await session.api();
-  const [url] = api.transport.target.urls;
-  if (url?.protocol !== 'http:') return url?.origin;
-  const { hostId } = await api.call('getMesh');
-  const address = (await api.find('getHost', { params: { host: hostId } })).item?.api;
-  return address === undefined || /^(127\.|\[::1\]|localhost:)/.test(address) ? url.origin : `https://${address}`;
 }
 
 async function listUsers(session: Session): Promise<void> {

@@ -48,7 +48,7 @@ const FLAGS_BY_FIELD: ReadonlyMap<string, string> = new Map([
 /** The messages that only list field errors, after naming the part of the HTTP request that they are in. */
 const SCHEMA_ERROR_CODES = ['http.invalid-body', 'http.invalid-path', 'http.invalid-query'];
 /** The field errors that are about a key of a map, not about its value. */
-const KEY_ERROR_CODES = ['http.field-label-name', 'http.field-variable-name'];
+const KEY_ERROR_CODES = ['http.field-argument-name', 'http.field-label-name', 'http.field-variable-name'];
 const RANGE_ERROR_CODES = ['http.field-minimum', 'http.field-exclusive-minimum', 'http.field-maximum'];
 const DAY_MS = 86_400_000;
 

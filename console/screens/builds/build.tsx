@@ -42,7 +42,12 @@ export function BuildScreen(params: { readonly group: string; readonly build: st
                 {buildTitle(build)} <BuildStatus state={build.state} isBadge />
               </>
             }
-            actions={<Actions build={build} />}
+            actions={
+              <>
+                <Actions build={build} />
+                <DeployLink build={build} />
+              </>
+            }
           />
           <div class="columns">
             <div class="stack">
@@ -84,6 +89,18 @@ function Actions({ build: { group, id, finishedAt } }: { readonly build: Build }
         <p>{buildText('rerunHint')}</p>
       </ActionDialog>
     </DialogButton>
+  );
+}
+
+/** Offers the first deploy of an image that has had no rollout. */
+function DeployLink({ build: { group, repository, result, deploy } }: { readonly build: Build }) {
+  if (result === undefined || deploy?.operationId !== undefined) return null;
+  return (
+    <IfAllowed permission="app.deploy">
+      <a class="button" href={linkTo(['deploy'], { group, image: `${repository}:${result.tag}` })}>
+        {buildText('deployNew')}
+      </a>
+    </IfAllowed>
   );
 }
 

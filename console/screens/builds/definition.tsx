@@ -36,17 +36,17 @@ export function DefinitionScreen(params: DefinitionName) {
         {(definition) => {
           const key = deployKeyOf(definition);
           return (
-            <div class="columns">
-              <div class="stack">
-                <ResourceView of={builds}>{(all) => <BuildTable builds={all} />}</ResourceView>
-                <WebhookPanel {...params} />
-              </div>
-              <div class="stack">
-                {key !== undefined && (
-                  <Panel title={buildText('auth.deploy-key')}>
-                    <CopyField label={buildText('keyHint')} value={key} />
-                  </Panel>
-                )}
+            <div class="stack">
+              <ResourceView of={builds}>{(all) => <BuildTable builds={all} />}</ResourceView>
+              <div class="grid">
+                <div class="stack">
+                  {key !== undefined && (
+                    <Panel title={buildText('auth.deploy-key')}>
+                      <CopyField label={buildText('keyHint')} value={key} />
+                    </Panel>
+                  )}
+                  <WebhookPanel {...params} />
+                </div>
                 <Settings definition={definition} />
               </div>
             </div>

@@ -1,6 +1,8 @@
 import { type DefinitionName, refName } from '../../../protocol/build-summary.ts';
+import { publicOrigin } from '../../../protocol/public-origin.ts';
 import type { BuildWebhook, WebhookDelivery } from '../../../protocol/schemas/build-trigger.ts';
 import { call } from '../../api/client.ts';
+import { useHosts } from '../../store/lists.ts';
 import { useItem } from '../../store/resource.ts';
 import { buildText } from '../../text/build-text.ts';
 import { detailText, t } from '../../text/text.ts';
@@ -32,7 +34,7 @@ export function WebhookPanel(params: DefinitionName) {
             isFlush
           >
             <div class="panel-body stack-tight">
-              {isEnabled && <CopyField label={buildText('webhookUrl')} value={location.origin + path} />}
+              {isEnabled && <WebhookUrl path={path} />}
               {(!isEnabled || deliveries.length === 0) && (
                 <p class="muted">{buildText(isEnabled ? 'noDeliveries' : 'webhookHint')}</p>
               )}
@@ -74,11 +76,16 @@ function Actions({ params, isEnabled }: { readonly params: DefinitionName; reado
   );
 }
 
+function WebhookUrl({ path }: { readonly path: string }) {
+  const host = useHosts().value?.find(({ status }) => status === 'alive');
+  return <CopyField label={buildText('webhookUrl')} value={publicOrigin(location.origin, host?.api) + path} />;
+}
+
 const NewSecret = ({ path, secret = '' }: BuildWebhook) => (
   <div>
     <h2 id="dialog-title">{buildText('trigger.webhook')}</h2>
     <p>{buildText('secretOnce')}</p>
-    <CopyField label={buildText('webhookUrl')} value={location.origin + path} />
+    <WebhookUrl path={path} />
     <CopyField label={buildText('webhookSecret')} value={secret} />
     <footer>
       <button type="button" onClick={closeDialog}>

@@ -92,6 +92,7 @@ export const zhBuilds: typeof enBuilds = {
   deployClusterHint: '仅当应用运行在多个集群时需要填写。',
   canary: '金丝雀副本数',
   canaryWeight: '金丝雀流量（%）',
+  deployNew: '部署为新应用',
   poll: '轮询间隔',
   pollHint: '例如 1m。适用于 Git 服务器无法向网格发送 Webhook 的情况。',
   rebuildOnBaseChange: '基础镜像更新时重新构建',

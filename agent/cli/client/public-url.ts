@@ -1,0 +1,10 @@
+import { publicOrigin } from '../../../protocol/public-origin.ts';
+import type { Api } from './api.ts';
+
+/** Returns the URL at which other machines reach the API and the console. */
+export async function publicUrl(api: Api): Promise<string | undefined> {
+  const [url] = api.transport.target.urls;
+  if (url?.protocol !== 'http:') return url?.origin;
+  const { hostId } = await api.call('getMesh');
+  return publicOrigin(url.origin, (await api.find('getHost', { params: { host: hostId } })).item?.api);
+}
