@@ -55,11 +55,12 @@ async function userWithKey(role?: TeamRole, user = `user${users++}`) {
 async function connect(key: ParsedKey, username = 'shop/web/0'): Promise<Client> {
   const client = new ssh2.Client().on('error', () => {});
   onTestFinished(() => void client.destroy());
+  const method = { type: 'publickey', username, key } as const;
   client.connect({
     host: '127.0.0.1',
     port: server.port,
     username,
-    authHandler: [{ type: 'publickey', username, key }],
+    authHandler: [method],
   });
   await once(client, 'ready');
   return client;
