@@ -101,6 +101,13 @@ it('gives a container its secret, its config file, DNS and a shell', async () =>
   await eventually('h1', 'shoal exec shop/notes -- timeout 3 wget -qO- web').toBe('shoal test image');
 });
 
+it("serves SSH, and forwards to a container's loopback", async () => {
+  const ssh = 'ssh -p 7423 -i ssh-key -o StrictHostKeyChecking=no shop/notes@localhost';
+  await on('h1', "ssh-keygen -q -t ed25519 -N '' -f ssh-key; shoal ssh-key add ssh-key.pub");
+  await on('h1', `${ssh} -n httpd -p 127.0.0.1:81 -h /www`);
+  expect(await on('h1', `printf 'GET / HTTP/1.0\\n\\n' | ${ssh} -W localhost:81`)).toContain('shoal test image');
+});
+
 it("moves a volume and restores its snapshot, with the files' owners and modes", async () => {
   const inNotes = async (host: string, line: string) => on(host, `docker exec ${await notesOn(host)} sh -ec '${line}'`);
   const read = 'cat /data/note; stat -c %u:%a /data/note';
