@@ -7,7 +7,8 @@ import { buildEnded, defineBuild, deliverPush, logOf, pushBaseImage } from '../.
 import { RealCluster } from '../../framework/real-cluster.ts';
 import { waitFor } from '../../framework/wait.ts';
 
-const limits = { memoryBytes: 128 * 2 ** 20, cpuMilli: 500, diskBytes: 256 * 2 ** 20 };
+/** What other tests write to this machine's disk counts against a build's disk limit. */
+const limits = { memoryBytes: 128 * 2 ** 20, cpuMilli: 500, diskBytes: 2 ** 40 };
 
 let cluster: RealCluster;
 let forge: Forge;
@@ -84,5 +85,27 @@ describe('a push to a private repository', () => {
       deploy: { state: 'failed' },
     });
     await serves('first');
+  });
+});
+
+describe('a build step', () => {
+  it('gets its secret and its memory limit', async () => {
+    const host = cluster.host(1);
+    await host.api('PUT', '/v1/groups/team/secrets/npm', { body: { value: 'npm-token' } });
+    const buildScript = `echo "token: $(cat /run/secrets/npm)"
+      cd /sys/fs/cgroup
+      until grep -qsx ${limits.memoryBytes} memory.max memory/memory.limit_in_bytes; do sleep 0.1; done
+      exit 3`;
+    const commit = forge.repository('script').commit({ page: 'script' });
+    const webhook = await defineBuild(cluster, 'team/script', {
+      git: { url: `${forward.baseUrl}/script.git` },
+      recipe: { type: 'script', baseImage: 'team/base:1', buildScript, secrets: ['npm'] },
+      repository: 'team/script',
+      limits,
+    });
+    await deliverPush(host, webhook);
+    const build = await buildEnded(host, commit);
+    expect(build.detail).toContain('exited with code 3');
+    await waitFor('the masked secret', async () => (await logOf(host, build)).includes('token: ***'));
   });
 });

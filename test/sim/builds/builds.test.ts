@@ -93,6 +93,26 @@ describe('a build', () => {
       expect((await logOf(mesh, 3, build)).text).toBe(head.text + rest.text);
     }));
 
+  it('stores one annotated image, with a login that ends with the build', () =>
+    onMesh(one, async (mesh) => {
+      let token = '';
+      mesh.buildSteps = async ({ target }) => {
+        token = target.login.password;
+      };
+      await mesh.run(1, put());
+      const { result } = await reaches(mesh, await start(mesh), 'succeeded');
+      const { platform, services } = mesh.host(1);
+      expect(platform.images.images('team/web')).toHaveLength(1);
+      expect(platform.images.image('team/web', result?.tag ?? '')?.manifest).toMatchObject({
+        mediaType: 'application/vnd.oci.image.manifest.v1+json',
+        annotations: {
+          'org.opencontainers.image.revision': result?.commit,
+          'org.opencontainers.image.source': expect.stringContaining('git.test'),
+        },
+      });
+      await expect(services.registry.login('engine', token, '')).rejects.toMatchObject({ code: 'unauthenticated' });
+    }));
+
   it('supersedes a queued one, and uses the host and the image that have the cache', () =>
     onMesh(three, async (mesh) => {
       const { build, finish } = await runningOn(mesh, 3);
