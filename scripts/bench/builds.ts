@@ -1,8 +1,11 @@
+import { once } from 'node:events';
+import { get } from 'node:http';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { accepted, deployed, ended, pathOf, succeeded } from '../../test/framework/deploys.ts';
 import { Forge } from '../../test/framework/forge.ts';
-import { exposeOnHost, forwardIntoHost } from '../../test/framework/port-forward.ts';
+import { exposeOnHost } from '../../test/framework/port-forward.ts';
 import {
   buildEnded,
   buildOf,
@@ -21,7 +24,6 @@ import { median, round, runs, spread, table, waitForIdle, writeResults } from '.
  * same rollout follows. `git push` itself is the same for both and is left out. The first pair warms the caches.
  */
 const RUNS = runs(7);
-const PORTS = { webhook: 8_081, manual: 8_082 };
 const Dockerfile =
   'FROM 127.0.0.1:5000/bench/base:1\nRUN head -c 5000000 /dev/urandom >/dependencies\nCOPY page /www/\nRUN sha256sum /www/page >/www/sum\n';
 const BY_HAND = `set -e; export DOCKER_BUILDKIT=1 DOCKER_CONFIG=$1; TIMEFORMAT=%R; cd "$1"; rm -rf source
@@ -45,15 +47,13 @@ async function timeUntil(startMs: number, condition: () => Promise<unknown>): Pr
 }
 
 /** Deploys an app with a route, and returns a function that checks which page it serves. */
-async function createApp(name: keyof typeof PORTS) {
+async function createApp(name: string) {
   await deployed(host, `bench/${name}`, { replicas: 3 });
-  await host.api('POST', `${pathOf(`bench/${name}`)}/routes`, {
-    body: { protocol: 'tcp', port: PORTS[name], targetPort: 80 },
-  });
-  const { baseUrl } = closing(await forwardIntoHost(host, PORTS[name]));
+  await host.api('POST', `${pathOf(`bench/${name}`)}/routes`, { body: { host: `${name}.test`, targetPort: 80 } });
+  const request = { socketPath: await host.tunnel(80), path: '/page', headers: { host: `${name}.test` } };
   return (page: string) =>
-    fetch(`${baseUrl}/page`)
-      .then(async (response) => (await response.text()) === page)
+    once(get(request), 'response')
+      .then(async ([response]) => (await text(response)) === page)
       .catch(() => false);
 }
 
