@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { createReadStream, createWriteStream, existsSync } from 'node:fs';
 import { lstat, mkdtempDisposable, readdir, readlink, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -32,11 +33,18 @@ export async function uploadBuild(session: Session, build: DirectoryBuild): Prom
   // Packing first keeps an unreadable file from looking like a network failure.
   await using temporary = await mkdtempDisposable(join(tmpdir(), 'shoal-build-'));
   const archive = join(temporary.path, 'context.tar.gz');
+  const hash = createHash('sha256');
   try {
     const entries = await selectContext(diskTree(directory, added), { dockerfile, maxBytes: limits.buildUploadBytes });
     session.info(printableLine(`uploading ${directory} (${formatBytes(sizeOfContext(entries))})`));
+    const hashing = async function* (chunks: AsyncIterable<Uint8Array>) {
+      for await (const chunk of chunks) {
+        hash.update(chunk);
+        yield chunk;
+      }
+    };
     const gzip = createGzip({ level: constants.Z_BEST_SPEED });
-    await pipeline(packContext(entries), gzip, createWriteStream(archive), { signal: session.signal });
+    await pipeline(packContext(entries), hashing, gzip, createWriteStream(archive), { signal: session.signal });
   } catch (error) {
     if (error instanceof ShoalError) throw usageError(`cannot build ${directory}: ${error.message}`);
     if (!(error instanceof Error && 'path' in error)) throw error;
@@ -48,7 +56,7 @@ export async function uploadBuild(session: Session, build: DirectoryBuild): Prom
   const params = { group };
   const { ticket } = await api.upload('uploadBuildContext', () => createReadStream(archive), { params });
   const recipe = { ...settings.recipe, ...(dockerfile && { dockerfile }) };
-  return api.call('buildUpload', { params, body: { ...settings, recipe, ticket } });
+  return api.call('buildUpload', { params, body: { ...settings, recipe, ticket, contextHash: hash.digest('hex') } });
 }
 
 function locateDockerfile({ directory, recipe, dockerfileInline }: DirectoryBuild): {

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { contextHash } from './build.ts';
 import { buildSettingFields } from './build-definition.ts';
 import { TagName } from './image.ts';
 import { requestBody } from './request.ts';
@@ -13,6 +14,7 @@ export type BuildContext = Type.Static<typeof BuildContext>;
 
 export const BuildUploadRequest = requestBody('BuildUploadRequest', {
   ticket,
+  contextHash,
   ...buildSettingFields,
   tag: Type.Optional(TagName),
 });

@@ -29,7 +29,10 @@ export const BuildTrigger = Type.Union([
 ]);
 export type BuildTrigger = Type.Static<typeof BuildTrigger>;
 
-const uploadFields = { digest: DigestSchema, sizeBytes: Bytes };
+export const contextHash = Type.Optional(
+  Type.String({ pattern: '^[0-9a-f]{64}$', description: 'Lets the client recognize uploads of the same files.' }),
+);
+const uploadFields = { digest: DigestSchema, sizeBytes: Bytes, contextHash };
 
 const BuildSource = Type.Union([
   Type.Object({ type: Type.Literal('git'), ...gitRemoteFields, ref: GitRef, commit: GitCommit }),

@@ -128,8 +128,8 @@ export function startBuild(
 
 /** Queues a build of an uploaded directory. */
 export function uploadBuild(command: CommandOf<'build.upload'>, view: CatalogView, context: DecideContext): Verdict {
-  const { group, digest, sizeBytes, tag } = command;
-  const source = { type: 'upload', digest, sizeBytes } as const;
+  const { group, digest, sizeBytes, contextHash, tag } = command;
+  const source = { type: 'upload', digest, sizeBytes, ...(contextHash && { contextHash }) } as const;
   return enqueue({ ...ownedNow(view, group), trigger: 'manual', source, ...(tag && { tag }) }, command, view, context);
 }
 

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Build } from '../../../protocol/compose/map-project.ts';
+import type { Build as MeshBuild } from '../../../protocol/schemas/build.ts';
 import type { StackDocument } from '../../../protocol/schemas/stack-document.ts';
 import type { StackDeployFlags } from '../flags/stack.ts';
 import { followBuild } from '../follow-build.ts';
@@ -80,5 +81,24 @@ async function buildOnMesh(session: Session, group: string, build: Build, { buil
     tag: TAG,
     ...(buildMemory !== undefined && { limits: { memoryBytes: buildMemory } }),
   });
-  return (await followBuild(session, queued)).result?.digest;
+  const built = await followBuild(session, queued);
+  return ((await findDeployedEquivalent(session, built)) ?? built).result?.digest;
+}
+
+/** Finds a deployed build with the same inputs. Even a cached build can get a new digest, which would restart the service. */
+async function findDeployedEquivalent(session: Session, built: MeshBuild): Promise<MeshBuild | undefined> {
+  const { group, repository } = built;
+  const api = await session.api();
+  const services = (await api.find('getStack', { params: { group } })).item?.services ?? [];
+  const deployed = services.map(({ image }) => image).filter((image) => image.startsWith(`${repository}@`));
+  if (deployed.length === 0) return undefined;
+  const inputsOf = ({ source, recipe, result }: MeshBuild) => [
+    source.type === 'upload' && source.contextHash,
+    recipe,
+    result?.baseImages,
+  ];
+  return (await api.list('listBuilds', { query: { group, repository } })).find(
+    (each) =>
+      deployed.includes(`${repository}@${each.result?.digest}`) && isDeepStrictEqual(inputsOf(each), inputsOf(built)),
+  );
 }

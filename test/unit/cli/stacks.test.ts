@@ -113,7 +113,13 @@ const [UPLOAD, BUILD] = ['POST /v1/groups/shop/build-contexts', 'POST /v1/groups
 const uploaded = () => readTar([gunzipSync(bodies(UPLOAD).at(-1) as Buffer)]);
 
 function buildsEnd(state: string): void {
-  const build = { id: 'bd_1', group: 'shop', number: 1, repository: 'shop/web' };
+  const build = {
+    id: 'bd_1',
+    group: 'shop',
+    number: 1,
+    repository: 'shop/web',
+    source: { type: 'upload', contextHash: 'same' },
+  };
   api.json(UPLOAD, { ticket: 'ticket' }, 201).json(BUILD, build, 201);
   api.json('GET /v1/groups/shop/builds/bd_1/log', { text: 'compiling\n', isComplete: true });
   api.json('GET /v1/groups/shop/builds/bd_1', {
@@ -139,6 +145,19 @@ test('a service is built on the mesh and deployed by digest, unless its build fa
     limits: { memoryBytes: 2 ** 31 },
   });
   expect(bodies(DEPLOY)).toMatchObject([{ document: { services: [{ spec: { image: `shop/web@${DIGEST}` } }] } }]);
+});
+
+test.each([
+  ['same', 'sha256:old'],
+  ['other', DIGEST],
+])('after a build of the %s files, %s is deployed', async (contextHash, digest) => {
+  write('compose.yaml', 'services: { web: { build: . } }');
+  write('Dockerfile', 'FROM scratch');
+  buildsEnd('succeeded');
+  api.json(`GET ${PATH}`, { ...stack, services: [{ ...web, image: 'shop/web@sha256:old' }] });
+  api.list('GET /v1/builds', [{ source: { type: 'upload', contextHash }, result: { digest: 'sha256:old' } }]);
+  await compose('up shop');
+  expect(bodies(DEPLOY)).toMatchObject([{ document: { services: [{ spec: { image: `shop/web@${digest}` } }] } }]);
 });
 
 test('services with the same build share one image', async () => {
