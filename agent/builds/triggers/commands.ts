@@ -8,6 +8,12 @@ import { definitionRecords } from '../records.ts';
 import { acceptDelivery } from './core/deliveries.ts';
 import { webhookRecords } from './records.ts';
 
+const eventCodes = {
+  set: 'triggers.event-set',
+  deleted: 'triggers.event-deleted',
+  delivered: 'triggers.event-delivered',
+} as const;
+
 interface Named {
   readonly group: string;
   readonly name: string;
@@ -29,7 +35,7 @@ const onDefinition = <C extends Named>(
   },
   event: ({ group, name }: C) => ({
     kind: `build-webhook.${event}`,
-    message: msg(`triggers.event-${event}`, { definition: `${group}/${name}` }),
+    message: msg(eventCodes[event], { definition: `${group}/${name}` }),
     group,
   }),
 });
