@@ -27,6 +27,9 @@ export async function* withDockerfile(
   const copy = async () => {
     let source: Uint8Array[] | undefined;
     let count = 0;
+    // BuildKit detects the format from the first 1024 bytes. After an extended header, which a long or non-ASCII name needs, it
+    // would read the whole archive as an unchecked Dockerfile. A name could also imitate the signature of a compressed file.
+    output.entry({ name: './', type: 'directory', mode: 0o755, mtime: new Date(0) }, '');
     for await (const entry of input) {
       count += 1;
       if (count > ENTRIES_MAX) throw new ShoalError('too-large', msg('builder.too-many-files', { max: ENTRIES_MAX }));

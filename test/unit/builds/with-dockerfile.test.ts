@@ -39,3 +39,7 @@ it('fails if the context is cut off', async () => {
   const whole = Buffer.concat(await Array.fromAsync(tarOf({ name: 'big', content: 'x'.repeat(5_000) })));
   await expect(rewrite(Readable.from([whole.subarray(0, 2_000)]))).rejects.toThrow('Cannot read the build context');
 });
+
+it.each(['1说明.md', 'BZh91AY&SY'])('starts with a plain tar header if the first file is %s', async (name) => {
+  expect((await rewrite(tarOf({ name }, { name: 'ci/Dockerfile' }))).slice(0, 3)).toBe('./\0');
+});
