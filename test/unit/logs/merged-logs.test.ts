@@ -1,5 +1,5 @@
 import { getEventListeners } from 'node:events';
-import { queryObjects } from 'node:v8';
+import { promiseHooks } from 'node:v8';
 import { expect, it } from 'vitest';
 import { type LogBatch, MergedLogs } from '../../../agent/logs/merged-logs.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
@@ -34,9 +34,12 @@ it('an idle log does not leak promises while another log is busy', async () => {
   const silence = Promise.withResolvers<IteratorResult<LogBatch>>();
   for (const log of [logOf(() => silence.promise), endless(true)]) merged.add(log, true);
   const entries = merged.entries(true);
-  const before = queryObjects(Promise, { format: 'count' });
+  // A heap query would take many seconds in a worker that has run other test files.
+  const pending = new Set<Promise<unknown>>();
+  const stop = promiseHooks.createHook({ init: (each) => pending.add(each), settled: (each) => pending.delete(each) });
   for (let read = 0; read < 5_000; read++) await entries.next();
-  expect(queryObjects(Promise, { format: 'count' }) - before).toBeLessThan(1_000);
+  stop();
+  expect(pending.size).toBeLessThan(1_000);
   silence.resolve({ done: true, value: undefined });
 });
 
