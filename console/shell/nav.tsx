@@ -23,6 +23,7 @@ const screens = [
   'teams',
   'users',
   'access',
+  'settings',
   'account',
 ] as const satisfies readonly IconName[];
 

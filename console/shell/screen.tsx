@@ -25,6 +25,7 @@ const OperationsScreen = lazy(async () => (await import('../screens/operations/o
 const QuotasScreen = lazy(async () => (await import('../screens/quotas/quotas.tsx')).QuotasScreen);
 const RepositoryScreen = lazy(async () => (await import('../screens/images/repository.tsx')).RepositoryScreen);
 const RouteScreen = lazy(async () => (await import('../screens/network/route.tsx')).RouteScreen);
+const SettingsScreen = lazy(async () => (await import('../screens/settings/settings.tsx')).SettingsScreen);
 const StackForm = lazy(async () => (await import('../screens/stacks/stack-form.tsx')).StackForm);
 const StackScreen = lazy(async () => (await import('../screens/stacks/stack.tsx')).StackScreen);
 const StacksScreen = lazy(async () => (await import('../screens/stacks/stacks.tsx')).StacksScreen);
@@ -91,6 +92,8 @@ export function Screen() {
           <AuditScreen />
         </IfAllowed>
       );
+    case 'settings':
+      return <SettingsScreen />;
     case 'users':
       return <UsersScreen />;
     case 'account':

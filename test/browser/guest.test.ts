@@ -53,7 +53,7 @@ it.each([
   { place: 'overview', hides: [], keeps: [] },
   { place: 'apps', hides: ['Deploy an app'], keeps: [] },
   { place: 'apps?tab=groups', hides: ['New group', 'Edit', 'Delete'], keeps: [] },
-  { place: 'apps?tab=forwarding', hides: ['Forward logs', 'Edit', 'Delete'], keeps: [] },
+  { place: 'settings?tab=forwarding', hides: ['Forward logs', 'Edit', 'Delete'], keeps: [] },
   { place: 'apps/shop/web', hides: ['Add route', 'Settings', 'Scale', 'Delete app', 'Deploy a version'], keeps: [] },
   { place: 'apps/shop/web?tab=versions', hides: ['Deploy'], keeps: [] },
   { place: 'apps/shop/web?tab=network', hides: ['Add route', 'Edit', 'Delete'], keeps: [] },
@@ -66,7 +66,7 @@ it.each([
     hides: ['Upload a certificate', 'Delete', 'Edit', 'Disable ACME'],
     keeps: ['Download the CA'],
   },
-  { place: 'network?tab=ingress', hides: ['Edit'], keeps: [] },
+  { place: 'settings?tab=domains', hides: ['Edit'], keeps: [] },
   { place: 'builds', hides: ['New build definition'], keeps: [] },
   { place: 'stacks', hides: ['Deploy a stack'], keeps: [] },
   { place: 'stacks/shop', hides: ['Redeploy', 'Roll back', 'Remove stack'], keeps: [] },
@@ -78,7 +78,7 @@ it.each([
   { place: 'containers/CONTAINER/logs', hides: [], keeps: ['Download'] },
   { place: 'images?tab=namespaces', hides: ['Set a quota'], keeps: [] },
   { place: 'quotas', hides: ['Set quotas', 'Set prices'], keeps: ['Download CSV'] },
-  { place: 'images?tab=registries', hides: ['Add a registry', 'Edit', 'Delete'], keeps: [] },
+  { place: 'settings?tab=registries', hides: ['Add a registry', 'Edit', 'Delete'], keeps: [] },
   { place: 'images?tab=upkeep', hides: ['Pre-pull an image', 'Verify', 'Collect garbage', 'Edit'], keeps: [] },
   { place: 'images/shop%2Fweb', hides: ['Settings', 'Delete repository'], keeps: [] },
   { place: 'operations/OPERATION', hides: [], keeps: [] },
@@ -105,7 +105,7 @@ it('hides the deploy form, shells and recordings from a guest', async () => {
   await visit(guest, 'containers/CONTAINER/shell');
   await guest.getByRole('link', { name: 'Logs' }).waitFor();
   expect(await guest.getByRole('link', { name: 'Shell' }).count()).toBe(0);
-  await visit(guest, 'apps?tab=recordings');
+  await visit(guest, 'settings?tab=recordings');
   expect(await guest.getByRole('link', { name: 'Recordings' }).count()).toBe(0);
 });
 

@@ -158,7 +158,7 @@ it('disables and enables ACME', async () => {
 });
 
 it("shows each host's proxy, and sets the domain and the selector", async () => {
-  await visit('network?tab=ingress');
+  await visit('settings?tab=domains');
   expect(await row('h003').innerText()).toMatch(/failed\s+Port 80 is in use/);
   await button('Edit').click();
   await field('Domain').fill('apps.example.com');

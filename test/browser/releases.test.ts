@@ -279,14 +279,14 @@ it('sets and shows a quota, an upstream registry, a bandwidth limit and a retent
   await dialog().getByLabel('Quota').fill('1g');
   await dialog().getByRole('button', { name: 'Save' }).click();
   await page.getByText('of 1 GiB').waitFor();
-  await page.getByRole('link', { name: 'Upstream registries' }).click();
+  await page.goto(`${proxy.url}/#/settings?tab=registries`);
   await page.getByRole('button', { name: 'Add a registry' }).click();
   await dialog().getByLabel('Registry').fill('registry.test:5000');
   await dialog().getByLabel('Username').fill('ci');
   await dialog().getByLabel('Password or token').fill('hush');
   await dialog().getByRole('button', { name: 'Save' }).click();
   await region('Configured registries').getByRole('cell', { name: 'ci', exact: true }).waitFor();
-  await page.getByRole('link', { name: 'Storage and limits' }).click();
+  await page.goto(`${proxy.url}/#/images?tab=upkeep`);
   await region(/^Bandwidth limits/)
     .getByRole('button', { name: 'Edit' })
     .click();

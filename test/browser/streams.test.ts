@@ -217,7 +217,7 @@ it('plays back the recording of that shell', async () => {
 
 it('deletes a recording after confirmation, and sets the recording policy of the mesh and a group', async () => {
   const first = cluster.host(1);
-  await page.goto(`${url(1)}/#/apps?tab=recordings`);
+  await page.goto(`${url(1)}/#/settings?tab=recordings`);
   const recordings = page.getByRole('region', { name: 'Recordings' });
   await recordings.getByRole('row').filter({ hasText: onSecond.name }).getByRole('button', { name: 'Delete' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
@@ -228,7 +228,7 @@ it('deletes a recording after confirmation, and sets the recording policy of the
   await page.getByRole('button', { name: 'Save' }).click();
   await page.getByRole('dialog').waitFor({ state: 'hidden' });
   expect((await first.api('GET', '/v1/shell-settings')).body).toMatchObject({ recordShells: 'off' });
-  await page.getByRole('link', { name: 'Groups' }).first().click();
+  await page.goto(`${url(1)}/#/apps?tab=groups`);
   const team = page.getByRole('row').filter({ hasText: 'team' });
   await team.getByText('Mesh default: off').waitFor();
   await team.getByRole('button', { name: 'Edit' }).click();
@@ -240,7 +240,7 @@ it('deletes a recording after confirmation, and sets the recording policy of the
 
 it('creates, edits and deletes a log forward, and shows its errors per host', async () => {
   const first = cluster.host(1);
-  await page.goto(`${url(1)}/#/apps?tab=forwarding`);
+  await page.goto(`${url(1)}/#/settings?tab=forwarding`);
   await page.getByText('No log forwarding configured').waitFor();
   await page.getByRole('button', { name: 'Forward logs' }).click();
   const dialog = page.getByRole('dialog');

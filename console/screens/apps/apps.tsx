@@ -5,7 +5,6 @@ import type { Container } from '../../../protocol/schemas/host.ts';
 import { appState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { useApps, useContainers } from '../../store/lists.ts';
-import { can, canReadMesh } from '../../store/permissions.ts';
 import { route, setQuery } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
@@ -20,27 +19,19 @@ import { Tabs } from '../../ui/tabs.tsx';
 
 const GroupsTab = lazy(async () => (await import('./groups-tab.tsx')).GroupsTab);
 const SecretsTab = lazy(async () => (await import('./secrets-tab.tsx')).SecretsTab);
-const ForwardsTab = lazy(async () => (await import('./forwards-tab.tsx')).ForwardsTab);
-const RecordingsTab = lazy(async () => (await import('./recordings-tab.tsx')).RecordingsTab);
 
 const tabs = {
   apps: 'nav.apps',
   groups: 'group.many',
   secrets: 'secret.many',
-  forwarding: 'forward.many',
-  recordings: 'replay.recordings',
 } as const;
 type Tab = keyof typeof tabs;
 const names = Object.keys(tabs) as readonly Tab[];
 
-/** Recordings can contain secrets, so their tab needs its own permission. */
-const isShown = (tab: Tab): boolean =>
-  tab === 'forwarding' ? canReadMesh() : tab !== 'recordings' || can('recording.read');
-
-/** Lists the apps, with tabs for groups, secrets, log forwarding and shell recordings. */
+/** Lists the apps, with tabs for groups and secrets. */
 export function AppsScreen() {
   const { query } = route.value;
-  const tab = names.find((name) => name === query.get('tab') && isShown(name)) ?? 'apps';
+  const tab = names.find((name) => name === query.get('tab')) ?? 'apps';
   const search = query.get('q') ?? '';
   return (
     <>
@@ -62,7 +53,7 @@ export function AppsScreen() {
       <Tabs
         label={t('nav.apps')}
         current={tab}
-        tabs={names.filter(isShown).map((id) => ({
+        tabs={names.map((id) => ({
           id,
           label: t(tabs[id]),
           href: linkTo(['apps'], id === 'apps' ? {} : { tab: id }),
@@ -71,8 +62,6 @@ export function AppsScreen() {
       {tab === 'apps' && <AppList search={search.toLowerCase()} />}
       {tab === 'groups' && <GroupsTab />}
       {tab === 'secrets' && <SecretsTab />}
-      {tab === 'forwarding' && <ForwardsTab />}
-      {tab === 'recordings' && <RecordingsTab />}
     </>
   );
 }

@@ -15,12 +15,11 @@ import { Tabs } from '../../ui/tabs.tsx';
 import { BaseBadge } from './base-badge.tsx';
 import { TransfersPanel } from './transfers-panel.tsx';
 
-const tabs = ['repositories', 'namespaces', 'registries', 'upkeep'] as const;
+const tabs = ['repositories', 'namespaces', 'upkeep'] as const;
 const NamespacesTab = lazy(() => import('./namespaces-tab.tsx').then((part) => part.NamespacesTab));
-const RegistriesTab = lazy(() => import('./registries-tab.tsx').then((part) => part.RegistriesTab));
 const StorageTab = lazy(() => import('./storage-tab.tsx').then((part) => part.StorageTab));
 
-/** Shows the repositories and current transfers, with tabs for namespaces, upstream registries and storage. */
+/** Shows the repositories and current transfers, with tabs for namespaces and storage. */
 export function ImagesScreen() {
   const { query } = route.value;
   const tab = tabs.find((one) => one === query.get('tab')) ?? 'repositories';
@@ -53,7 +52,6 @@ export function ImagesScreen() {
         </div>
       )}
       {tab === 'namespaces' && <NamespacesTab />}
-      {tab === 'registries' && <RegistriesTab />}
       {tab === 'upkeep' && <StorageTab />}
     </>
   );

@@ -5,13 +5,12 @@ import { t } from '../../text/text.ts';
 import { PageHead } from '../../ui/panel.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
 import { CertificatesTab } from './certificates-tab.tsx';
-import { IngressTab } from './ingress-tab.tsx';
 import { NetworksTab } from './networks-tab.tsx';
 import { RoutesPanel } from './routes-panel.tsx';
 
-const tabs = ['routes', 'networks', 'certificates', 'ingress'] as const;
+const tabs = ['routes', 'networks', 'certificates'] as const;
 
-/** Shows the routes, with tabs for networks, certificates and the ingress. */
+/** Shows the routes, with tabs for networks and certificates. */
 export function NetworkScreen() {
   const tab = tabs.find((one) => one === route.value.query.get('tab')) ?? 'routes';
   return (
@@ -31,7 +30,6 @@ export function NetworkScreen() {
       {tab === 'routes' && <RoutesPanel />}
       {tab === 'networks' && <NetworksTab />}
       {tab === 'certificates' && <CertificatesTab />}
-      {tab === 'ingress' && <IngressTab />}
     </>
   );
 }

@@ -5,7 +5,7 @@ import {
   type ForwardDraft,
   forwardState,
   validate,
-} from '../../../console/screens/apps/forward-draft.ts';
+} from '../../../console/screens/settings/forward-draft.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { LogForward } from '../../../protocol/schemas/log-forward.ts';
 

@@ -75,7 +75,7 @@ const columns = (chosen: string | undefined): readonly Column<LogForward>[] => [
   {
     label: t('form.name'),
     cell: ({ name }) => (
-      <a href={linkTo(['apps'], { tab: 'forwarding', forward: name })} aria-current={name === chosen || undefined}>
+      <a href={linkTo(['settings'], { tab: 'forwarding', forward: name })} aria-current={name === chosen || undefined}>
         {name}
       </a>
     ),

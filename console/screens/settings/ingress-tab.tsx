@@ -15,7 +15,7 @@ import { ResourceView } from '../../ui/resource-view.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { TextField } from '../../ui/text-field.tsx';
-import { POLL_MS } from './display.ts';
+import { POLL_MS } from '../network/display.ts';
 
 const tones: Readonly<Record<IngressHost['state'], Tone>> = {
   serving: 'ok',
