@@ -1,4 +1,5 @@
 import type { FastifyError } from 'fastify';
+import { closestName } from '../../protocol/closest-name.ts';
 import { DIGEST_PATTERN } from '../../protocol/digest.ts';
 import { type FieldError, ShoalError } from '../../protocol/errors.ts';
 import { REPOSITORY_PATTERN, TAG_PATTERN } from '../../protocol/image-reference.ts';
@@ -9,18 +10,42 @@ import { GIT_REF_PATTERN, RELATIVE_PATH_PATTERN } from '../../protocol/schemas/b
 import { COLLECTOR_URL_PATTERN } from '../../protocol/schemas/log-forward.ts';
 import { IMAGE_PATTERN } from '../../protocol/schemas/version.ts';
 
-type AjvError = NonNullable<FastifyError['validation']>[number];
+type AjvError = NonNullable<FastifyError['validation']>[number] & {
+  readonly parentSchema?: { readonly properties?: object };
+};
+
+const FIELD_ERRORS_MAX = 20;
+const AJV_ERRORS_MAX = 200;
 
 /** A pointer comes from the request, so it is cut to this many UTF-16 code units before it is echoed. */
 const POINTER_LENGTH_MAX = 128;
 
 /** Converts a failed schema validation into an `invalid-request` error with a coded message for each field. */
 export function validationError(error: FastifyError): ShoalError {
-  const fieldErrors = fieldErrorsOf(error.validation ?? []);
+  const fieldErrors = fieldErrorsOf(error.validation ?? []).slice(0, FIELD_ERRORS_MAX);
   const errors = fieldErrors.map(({ pointer, detail: reason }) =>
     pointer === '' ? msg('http.root-error', { reason }) : msg('http.field-error', { pointer, reason }),
   );
   return new ShoalError('invalid-request', summaryOf(error.validationContext, errors), { fieldErrors });
+}
+
+/**
+ * Adds the errors of a full validation to those of one that stopped at the first invalid field. It adds one error per field, and none
+ * from inside a union, where every alternative would report its own.
+ */
+export function mergeErrors(first: readonly AjvError[], found: readonly AjvError[]): AjvError[] {
+  const all = found.slice(0, AJV_ERRORS_MAX);
+  const unions = all.filter(({ keyword }) => keyword === 'anyOf').map(({ instancePath }) => `${instancePath}/`);
+  const outside = all.filter((error) => !unions.some((union) => pointerOf(error).startsWith(union)));
+  const byField = Map.groupBy(outside, pointerOf);
+  // Only the full validation provides the schema, from which a misspelled key is corrected.
+  const merged = first.map(
+    (error) => (error.keyword === 'additionalProperties' && byField.get(pointerOf(error))?.[0]) || error,
+  );
+  for (const error of first) byField.delete(pointerOf(error));
+  for (const errors of byField.values())
+    merged.push(...errors.filter((error) => !isOfUnion(error)).slice(0, 1), ...errors.filter(isOfUnion));
+  return merged;
 }
 
 function summaryOf(part: FastifyError['validationContext'], errors: readonly Message[]): Message {
@@ -67,13 +92,16 @@ function pointerOf({ keyword, instancePath, params }: AjvError): string {
 }
 
 /** Describes an error by its JSON Schema keyword and parameters. The message continues a sentence that starts with the field. */
-function reasonOf({ keyword, params, instancePath }: AjvError): Message {
+function reasonOf({ keyword, params, instancePath, parentSchema }: AjvError): Message {
   const limit = Number(params.limit);
   switch (keyword) {
     case 'required':
       return msg('http.field-required');
     case 'additionalProperties':
-      return unknownPropertyReason(instancePath);
+      return unknownPropertyReason(
+        instancePath,
+        closestName(String(params.additionalProperty), Object.keys(parentSchema?.properties ?? {})),
+      );
     case 'type':
       return typeReason(String(params.type));
     case 'pattern':
@@ -104,11 +132,11 @@ function reasonOf({ keyword, params, instancePath }: AjvError): Message {
 }
 
 /** In `labels`, `env` and build arguments, a key that does not match the pattern is reported as an unknown property. */
-function unknownPropertyReason(instancePath: string): Message {
+function unknownPropertyReason(instancePath: string, knownKey: string | undefined): Message {
   if (/\/(env|spec\/labels)$/.test(instancePath)) return msg('http.field-variable-name');
   if (instancePath.endsWith('/labels')) return msg('http.field-label-name');
   if (instancePath.endsWith('/recipe/args')) return msg('http.field-argument-name');
-  return msg('http.field-unknown');
+  return knownKey === undefined ? msg('http.field-unknown') : msg('http.field-misspelled', { key: knownKey });
 }
 
 function typeReason(type: string): Message {

@@ -46,6 +46,7 @@ export const http = {
   'http.field-label-name':
     'is not a valid label name (use letters and digits, with dots, dashes, underscores or slashes between them)',
   'http.field-variable-name': 'is not a valid name (use printable ASCII characters, without spaces and "=")',
+  'http.field-misspelled': 'is not a known field (did you mean "{key}"?)',
   'http.field-unknown': 'is not a known field',
   'http.field-string': 'must be a string',
   'http.field-integer': 'must be an integer',

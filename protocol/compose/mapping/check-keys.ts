@@ -1,3 +1,4 @@
+import { closestName } from '../../closest-name.ts';
 import { msg } from '../../messages/message.ts';
 import { isEmpty } from './compact.ts';
 import type { Field } from './field.ts';
@@ -26,23 +27,6 @@ function reportUnknown(entry: Field, known: readonly string[]): void {
   const key = entry.key.slice(0, 32).toLowerCase();
   if (key === 'x-shoal') entry.error(msg('mapping.extension-misplaced'));
   if (key.startsWith('x-')) return;
-  const [nearest] = known
-    .filter((name) => Math.abs(name.length - key.length) <= 3)
-    .map((name) => ({ name, edits: editDistance(key, name) }))
-    .filter(({ edits }) => edits <= Math.max(2, key.length / 4))
-    .sort((a, b) => a.edits - b.edits);
-  entry.error(nearest ? msg('mapping.misspelled-key', { key: nearest.name }) : msg('mapping.unknown-key'));
-}
-
-/** Returns the Levenshtein distance. */
-function editDistance(from: string, to: string): number {
-  let row = Array.from({ length: to.length + 1 }, (_, index) => index);
-  for (const letter of from) {
-    let left = Number.POSITIVE_INFINITY;
-    row = row.map((above, index, previous) => {
-      left = Math.min(left + 1, above + 1, (previous[index - 1] ?? left) + (letter === to[index - 1] ? 0 : 1));
-      return left;
-    });
-  }
-  return row.at(-1) ?? 0;
+  const nearest = closestName(key, known);
+  entry.error(nearest ? msg('mapping.misspelled-key', { key: nearest }) : msg('mapping.unknown-key'));
 }

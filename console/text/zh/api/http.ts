@@ -45,6 +45,7 @@ export const http: Record<keyof typeof english, string> = {
   'http.field-violates': '不符合模式规则“{keyword}”',
   'http.field-label-name': '不是有效的标签名（由字母和数字组成，中间可有点、连字符、下划线或斜杠）',
   'http.field-variable-name': '不是有效的名称（请使用可打印的 ASCII 字符，不含空格和“=”）',
+  'http.field-misspelled': '是未知字段（是否应为“{key}”？）',
   'http.field-unknown': '是未知字段',
   'http.field-string': '必须是字符串',
   'http.field-integer': '必须是整数',
