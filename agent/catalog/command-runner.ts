@@ -94,8 +94,9 @@ export class CommandRunner {
       return result;
     } catch (error) {
       if (error instanceof ShoalError && recordedRefusals.has(error.code)) {
-        const kind = `${event.kind}-refused`.slice(0, EVENT_KIND_LENGTH_MAX);
-        const message = msg('catalog.command-refused', { command: event.message, reason: error.codedMessage });
+        // The event's own kind and message say that the change was made.
+        const kind = `${command.kind}-refused`.slice(0, EVENT_KIND_LENGTH_MAX);
+        const message = msg('catalog.command-refused', { command: command.kind, reason: error.codedMessage });
         recordEvent({ ...event, kind, message });
       }
       throw error;

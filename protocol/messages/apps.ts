@@ -283,6 +283,7 @@ export const apps = {
   'apps.field-file-too-large': '{size} bytes exceeds the limit of {max} bytes per file',
   'apps.field-files-too-large': '{size} bytes in total exceeds the limit of {max} bytes per version',
   'apps.field-app-files-too-large': 'too large together with the files of earlier versions',
+  'apps.stuck-volumes-moving': 'its volumes have not moved yet; to see their progress, run shoal op ls',
   'apps.stuck-volumes': 'its volumes are on this host; drain with --move-volumes, or run shoal volume move',
   'apps.stuck-no-failover':
     'its host is unreachable, and it may still be writing to an NFS volume; if the host is off, remove the host or run shoal volume update --failover',

@@ -1,6 +1,6 @@
 /** English templates for the messages of `agent/catalog`. */
 export const catalog = {
-  'catalog.command-refused': 'refused: {command}: {reason}',
+  'catalog.command-refused': 'Refused the command {command}: {reason}',
   'catalog.evicted': 'Send the request to a current member of the mesh.',
   'catalog.disk-failing':
     '{host} cannot write to its disk, so nothing was changed. Check its free disk space, or use another member.',

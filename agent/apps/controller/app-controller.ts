@@ -21,7 +21,8 @@ import { type Stuck, StuckReporter } from './stuck-reporter.ts';
 
 export interface AppControllerDeps extends WithVolumePlacement {
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'aliveIds' | 'memberIds' | 'nameOf'> & RosterView;
+  readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'aliveIds' | 'memberIds' | 'nameOf' | 'host'> &
+    RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly operations: OperationWriter;

@@ -16,6 +16,7 @@ import type { HostCalls } from '../../runtime/host-calls.ts';
 import { evaluateFailures, type Plan } from '../core/deploy/plan.ts';
 import { replacementsToStop } from '../core/deploy/replacements-to-stop.ts';
 import type { VersionVolumes, WithVolumePlacement } from '../core/deploy/version-volumes.ts';
+import { readMoveOperation } from '../core/drains.ts';
 import { rolloutPolicyOf } from '../core/modes.ts';
 import { type ResolvedPolicy, resolvePolicy, stopFirstFields } from '../core/rollout/policy.ts';
 import { probationFailure } from '../core/rollout/probation.ts';
@@ -41,7 +42,7 @@ const RESTARTED_MS = 30_000;
 
 export interface DeploymentDriverDeps extends WithVolumePlacement {
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'conditions' | 'aliveIds' | 'memberIds' | 'nameOf'> & RosterView;
+  readonly view: Pick<MeshView, 'conditions' | 'aliveIds' | 'memberIds' | 'nameOf' | 'host'> & RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
   /** Aborted when the agent stops. */
   readonly signal: AbortSignal;
@@ -186,7 +187,11 @@ export class DeploymentDriver {
 
   #heldByVolumes(state: DeploymentState, container: PlacedContainer): Stuck {
     const { volumeHost, volumeRefusal } = this.#volumesOf(state, container.version).of(container.replica);
-    const fallback = volumeHost === undefined ? msg('apps.stuck-no-failover') : msg('apps.stuck-volumes');
+    const { view, catalog } = this.#deps;
+    const drainId = view.host(container.hostId)?.drainedBy;
+    const isMoving = drainId !== undefined && readMoveOperation(catalogViewOf(catalog), drainId)?.moveVolumes === true;
+    const onHost = isMoving ? msg('apps.stuck-volumes-moving') : msg('apps.stuck-volumes');
+    const fallback = volumeHost === undefined ? msg('apps.stuck-no-failover') : onHost;
     const reason =
       volumeRefusal === undefined || container.hostStatus === 'alive' ? fallback : fromDetail(volumeRefusal);
     return { container, rule: 'volume', reason };

@@ -41,7 +41,7 @@ export async function connect(
   const proxies = scheme === 'https' ? options.proxies : {};
   // A proxy may know names that this host cannot resolve.
   if (address === '' && !proxies.HTTPS_PROXY)
-    throw new ShoalError('host-unreachable', msg('build-source.unknown-host', { host }));
+    throw new ShoalError('git-unavailable', msg('build-source.unknown-host', { host }));
 
   // git ignores curloptResolve before 2.37. HTTPS is then still protected by its certificate, but plain HTTP would not be.
   const config: [string, string][] = [
@@ -110,7 +110,7 @@ function explain(output: string, url: string, file: string): ShoalError {
     .filter((line) => !/^(remote|warning):/.test(line))
     .join(' ');
   return new ShoalError(
-    'host-unreachable',
+    'git-unavailable',
     msg('build-source.fetch-failed', {
       url,
       reason: reason

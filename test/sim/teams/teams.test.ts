@@ -127,6 +127,9 @@ it(
     await succeeds(mesh, { ...deployOf('web', 3), group: 'blue' }, eve);
     expect(['db', 'web', 'probe'].map((app) => onEngines(mesh, app, [mesh.host(3)]).length)).toEqual([2, 0, 0]);
     await refused(mesh.run(1, { kind: 'cluster.remove-host', ...host }, ann), 'conflict');
+    await mesh.advance(2_000);
+    const [refusal] = mesh.host(1).platform.events({ kind: 'cluster.remove-host-refused' });
+    expect(refusal?.message).toMatch(/^Refused the command cluster.remove-host: /);
 
     const adopt: Command = { kind: 'volume.create', group: 'red', volume: 'data', hostId: host.hostId, adopt: 'old' };
     const grant = (name: string) =>

@@ -159,6 +159,12 @@ describe('a drain that moves volumes', () => {
       await deployed(mesh, 1, { kind: 'volume.create', group: 'team', volume: 'unused', hostId: source.id });
       expect(await drainWithVolumes(mesh, source)).toMatchObject({ state: 'succeeded' });
       expect(volumesOf(mesh).map(({ hostId }) => hostId === source.id)).toEqual([false, false, false, false]);
+      const stuck = mesh
+        .host(1)
+        .platform.events({ kind: 'container.stuck' })
+        .map(({ message }) => message)
+        .join();
+      expect(stuck).not.toContain('--move-volumes');
       expect(replicasOf(mesh, 'reader').map(({ host }) => host.name)).toEqual(
         Array(2).fill(onlyReplica(mesh).host.name),
       );

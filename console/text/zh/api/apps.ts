@@ -258,6 +258,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.field-file-too-large': '{size} 字节，超过每个文件 {max} 字节的上限',
   'apps.field-files-too-large': '共 {size} 字节，超过每个版本 {max} 字节的上限',
   'apps.field-app-files-too-large': '与早期版本的文件合计过大',
+  'apps.stuck-volumes-moving': '其卷尚未迁移完成；可运行 shoal op ls 查看进度',
   'apps.stuck-volumes': '其卷位于此主机上；请使用 --move-volumes 排空，或运行 shoal volume move',
   'apps.stuck-no-failover':
     '其主机不可达，且它可能仍在写入 NFS 卷；如果主机已关机，请移除该主机或运行 shoal volume update --failover',

@@ -1,7 +1,7 @@
 import type { catalog as english } from '../../../../protocol/messages/catalog.ts';
 
 export const catalog: Record<keyof typeof english, string> = {
-  'catalog.command-refused': '已拒绝：{command}：{reason}',
+  'catalog.command-refused': '已拒绝命令 {command}：{reason}',
   'catalog.evicted': '请将请求发送给网格的现有成员。',
   'catalog.disk-failing': '{host} 无法写入磁盘，未做任何更改。请检查其磁盘剩余空间，或改用其他成员。',
   'catalog.sender-mismatch': '成员只能转发由其自身受理的命令。',
