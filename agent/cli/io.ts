@@ -13,6 +13,30 @@ export interface OutputStream {
   rows(): number;
 }
 
+/** Wraps stdout or stderr. A terminal that reports no size is assumed to be 80 by 24. */
+export function outputStream(stream: NodeJS.WriteStream): OutputStream {
+  // Concurrent writers share one listener, because Node.js prints a warning at more than 10.
+  let drained: Promise<void> | undefined;
+  return {
+    write: (text) => {
+      stream.write(text);
+    },
+    whenWritable: () => {
+      if (!stream.writableNeedDrain) return Promise.resolve();
+      drained ??= new Promise((resolve) =>
+        stream.once('drain', () => {
+          drained = undefined;
+          resolve();
+        }),
+      );
+      return drained;
+    },
+    isTty: stream.isTTY === true,
+    columns: () => stream.columns || 80,
+    rows: () => stream.rows || 24,
+  };
+}
+
 /** The process's environment, streams and signals. They are injected so that tests need no process. */
 export interface Io {
   readonly env: Readonly<Record<string, string | undefined>>;

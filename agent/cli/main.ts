@@ -1,21 +1,7 @@
 import { exitCodes } from '../../protocol/errors.ts';
 import { runAgentCommand } from './commands/agent.ts';
-import type { Io, OutputStream } from './io.ts';
+import { type Io, outputStream } from './io.ts';
 import { run } from './run.ts';
-
-/** Wraps stdout or stderr. A terminal that reports no size is assumed to be 80 by 24. */
-function outputStream(stream: NodeJS.WriteStream): OutputStream {
-  return {
-    write: (text) => {
-      stream.write(text);
-    },
-    whenWritable: () =>
-      stream.writableNeedDrain ? new Promise((resolve) => stream.once('drain', () => resolve())) : Promise.resolve(),
-    isTty: stream.isTTY === true,
-    columns: () => stream.columns || 80,
-    rows: () => stream.rows || 24,
-  };
-}
 
 /** Calls back on the first Ctrl-C. A second Ctrl-C ends the process immediately, even if the command hangs. */
 function onInterrupt(callback: () => void): () => void {

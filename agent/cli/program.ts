@@ -4,6 +4,7 @@ import type { Handle } from './command-module.ts';
 import { commandModules } from './commands/index.ts';
 import { option } from './flags/option.ts';
 import { addTeamFlags } from './flags/team.ts';
+import { commandsByTask, shortHelp } from './help.ts';
 import type { Io } from './io.ts';
 import { parseDuration } from './parse/values.ts';
 
@@ -32,7 +33,7 @@ export const EXIT_CODES: HelpTable = [
 ];
 
 const helpSection = (title: string, rows: HelpTable): string =>
-  ['', `${title}:`, ...rows.map(([name, description]) => `  ${name.padEnd(18)}${description}`)].join('\n');
+  ['', `${title}:`, ...rows.map(([name, description]) => `  ${name.padEnd(22)}${description}`)].join('\n');
 
 /** Builds the command tree. Help, shell completion and `docs/reference/cli.md` are all generated from it. */
 export function buildProgram(io: Pick<Io, 'out' | 'err'>, handle: Handle): Command {
@@ -48,15 +49,68 @@ export function buildProgram(io: Pick<Io, 'out' | 'err'>, handle: Handle): Comma
       getErrHasColors: () => false,
     })
     .helpOption('-h, --help', 'Show help')
-    .helpCommand('help [command]', 'Show help for a command')
+    .helpCommand(false)
     .showHelpAfterError('Run the command with --help for usage.')
-    .configureHelp({ showGlobalOptions: false })
-    .addHelpText('after', helpSection('Environment variables', ENVIRONMENT_VARIABLES))
-    .addHelpText('after', helpSection('Exit codes', EXIT_CODES));
+    .configureHelp({ showGlobalOptions: false });
   for (const flag of globalOptions()) program.addOption(flag);
   for (const module of commandModules) module.add(program, handle);
   addTeamFlags(program);
+  addVerbAliases(program);
+  addHelp(program, io.out);
   return program;
+}
+
+function addHelp(program: Command, out: Io['out']): void {
+  program
+    .command('help')
+    .description('Show help for a command')
+    .argument('[command...]')
+    .option('--all', 'Describe all commands, global options, environment variables and exit codes')
+    .action((path: readonly string[], { all }: { readonly all?: boolean }) => {
+      if (all === true) out.write(fullHelp(program));
+      else path.reduce(subcommandOf, program).outputHelp();
+    });
+  // Subcommands copy the help settings when they are created, so this applies only to the top level.
+  program.configureHelp({ formatHelp: shortHelp });
+}
+
+const findSubcommand = (parent: Command, name: string): Command | undefined =>
+  parent.commands.find((command) => command.name() === name || command.aliases().includes(name));
+
+const subcommandOf = (parent: Command, name: string): Command =>
+  findSubcommand(parent, name) ?? parent.error(`error: unknown command '${name}'`);
+
+function fullHelp(program: Command): string {
+  return [
+    'Usage: shoal [options] COMMAND',
+    ...commandsByTask(program).map(([task, commands]) =>
+      helpSection(
+        task,
+        commands.map((command) => [command.name(), command.description()]),
+      ),
+    ),
+    helpSection(
+      'Global options',
+      program.options.map(({ flags, description }) => [flags, description]),
+    ),
+    helpSection('Environment variables', ENVIRONMENT_VARIABLES),
+    helpSection('Exit codes', EXIT_CODES),
+    '',
+  ].join('\n');
+}
+
+const VERB_ALIASES: Readonly<Record<string, readonly string[]>> = {
+  ls: ['list'],
+  rm: ['remove', 'delete'],
+  show: ['inspect'],
+};
+
+/** Accepts the verbs that users know from other tools, wherever they are not taken. */
+function addVerbAliases(parent: Command): void {
+  for (const command of parent.commands) {
+    command.aliases((VERB_ALIASES[command.name()] ?? []).filter((alias) => !findSubcommand(parent, alias)));
+    addVerbAliases(command);
+  }
 }
 
 function globalOptions(): Option[] {

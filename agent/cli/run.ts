@@ -4,23 +4,28 @@ import { CliError } from './cli-error.ts';
 import type { Handle, Handler } from './command-module.ts';
 import { commandModules } from './commands/index.ts';
 import { withFlagNames } from './flags/field-errors.ts';
+import { deferFlagErrors } from './flags/option.ts';
 import type { Io } from './io.ts';
 import { separateExecCommand } from './parse/exec-args.ts';
 import { buildProgram } from './program.ts';
 import { type GlobalOptions, Session } from './session.ts';
+import { withSuggestion } from './suggest-name.ts';
 
 /** Runs one command line, given without the program name, and returns its exit code. Errors are printed, not thrown. */
 export async function run(argv: readonly string[], io: Io): Promise<number> {
   const listings = commandModules.flatMap((module) => module.listings ?? []);
   let session: Session | undefined;
   const handle: Handle = <Flags>(command: Command, handler: Handler<Flags>) => {
+    const checkFlags = deferFlagErrors(command);
     command.action(async () => {
+      checkFlags();
       session = new Session(io, command.optsWithGlobals<GlobalOptions>(), listings);
       session.begin();
       try {
         await handler(session, command.opts() as Flags, argumentsOf(command));
       } catch (error) {
-        throw error instanceof CliError ? withFlagNames(error, command) : error;
+        if (!(error instanceof CliError)) throw error;
+        throw withFlagNames(await withSuggestion(error, command, session), command);
       }
     });
   };
@@ -39,9 +44,11 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
   }
 }
 
-/** Treats `shoal` as `shoal help`, and `shoal --version` as `shoal version`. */
+/** Treats `shoal` as `shoal help`, `shoal app restart` as `shoal restart`, and `shoal --version` as `shoal version`. */
 function expandAliases(argv: readonly string[]): readonly string[] {
   if (argv.length === 0) return ['help'];
+  if (argv[0] === 'app' && ['deploy', 'logs', 'ps', 'restart', 'rollback'].includes(argv[1] ?? ''))
+    return argv.slice(1);
   return argv.length === 1 && (argv[0] === '--version' || argv[0] === '-V') ? ['version'] : argv;
 }
 

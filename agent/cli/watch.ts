@@ -177,11 +177,12 @@ export function operationError(session: Session, operation: Operation): CliError
     return new CliError(exitCode, what, { next: `shoal op show ${operation.id}` });
   }
   const names = hostNames(operation);
+  const unlessQuoted = (detail: string) => (problem.detail.includes(detail) ? '' : `: ${printableLine(detail)}`);
   // A replica can fail in the same way several times.
   const failures = new Set(
     operation.failures.map(
       (failure) =>
-        `replica ${failure.replica} on ${names.get(failure.hostId) ?? failure.hostId}: ${failure.code}: ${printableLine(failure.detail)}`,
+        `replica ${failure.replica} on ${names.get(failure.hostId) ?? failure.hostId}: ${failure.code}${unlessQuoted(failure.detail)}`,
     ),
   );
   const refusals = operation.decisions.at(-1)?.refusals ?? [];

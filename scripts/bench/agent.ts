@@ -9,7 +9,7 @@ import { isQuick, median, round, runs, table, waitForIdle, writeResults } from '
 import { Shoal } from './lib/shoal.ts';
 
 /**
- * Measures an idle agent in a mesh of 5 hosts with 10 containers: memory, CPU, event-loop lag, and the time to restart.
+ * Measures an idle agent in a mesh of 5 hosts with 10 containers: memory, CPU, event-loop lag, the time to restart, and `shoal ps`.
  * `pssMiB` is the memory that stopping the process would free.
  */
 const HOSTS = 5;
@@ -39,6 +39,14 @@ async function measureStart(cluster: RealCluster, host: RealHost): Promise<{ liv
   return { livezMs: round(liveAtMs - startMs), readyzMs: round(readyAtMs - startMs) };
 }
 
+/** Measures `shoal ps` from start to exit. The host's shell takes the time, so entering the host is not included. */
+async function measurePs(host: RealHost): Promise<number> {
+  await waitForIdle();
+  return round(
+    1_000 * Number(await host.exec('bash', '-ec', 'TIMEFORMAT=%R; { time shoal ps >/dev/null 2>&1; } 2>&1')),
+  );
+}
+
 function isRunning(pid: number): boolean {
   try {
     return process.kill(pid, 0);
@@ -59,6 +67,9 @@ try {
   await lagOf(cluster.host(2));
   await delay(LAG_MS);
   const eventLoopLagMs = await lagOf(cluster.host(2));
+  const psMs: number[] = [];
+  for (let run = 0; run < runs(11); run++) psMs.push(await measurePs(cluster.host(1)));
+  const ps = { medianMs: median(psMs), targetMs: 300 };
   const starts: Awaited<ReturnType<typeof measureStart>>[] = [];
   for (let run = 0; run < STARTS; run++) starts.push(await measureStart(cluster, cluster.host((run % HOSTS) + 1)));
   const livezMs = starts.map((start) => start.livezMs);
@@ -66,10 +77,12 @@ try {
   const targets = { rssMiB: 160, cpuPercent: 2 };
   writeResults('agent', {
     ...{ hosts: HOSTS, containers: CONTAINERS, targets, idle, eventLoopLagMs },
+    ps: { ...ps, all: psMs },
     start: { livezMs: median(livezMs), readyzMs: median(readyzMs), all: starts },
   });
   table('idle agent', { [`median of ${HOSTS}`]: idle, target: targets });
   table('ms', { 'event-loop lag': eventLoopLagMs, start: { livez: median(livezMs), readyz: median(readyzMs) } });
+  table('CLI', { 'shoal ps': ps });
 } finally {
   await cluster.down();
 }

@@ -4,6 +4,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { isJob } from '../../../protocol/run-state.ts';
 import type { App, HostLossPolicy } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
+import { usageError } from '../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detach.ts';
@@ -16,6 +17,7 @@ import {
   withClusterFlag,
   withRolloutFlags,
 } from '../flags/rollout.ts';
+import { shortImage } from '../parse/image.ts';
 import { parseApp, parseDuration, parseReplicas, wholeNumber } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { skippedText } from '../view/decision.ts';
@@ -44,7 +46,7 @@ export const appCommands: CommandModule = {
 
 function addApp(program: Command, handle: Handle): void {
   const app = program.command('app').description('Manage apps');
-  handle(app.command('ls').description('List apps').option('--group <name>', 'Filter by group'), listApps);
+  for (const parent of [program, app]) addEverydayCommands(parent, handle);
   handle(app.command('show').description('Show an app and its containers').argument('<group/app>'), showApp);
   const set = app
     .command('set')
@@ -83,11 +85,23 @@ function addApp(program: Command, handle: Handle): void {
       ),
     setApp,
   );
-  const scale = app.command('scale').description('Change the number of replicas').argument('<group/app>');
-  handle(withDetachFlag(withClusterFlag(scale.argument('<replicas>'))), scaleApp);
   const undeploy = app.command('undeploy').description("Stop and remove an app's containers, but keep its versions");
   handle(withConfirmFlags(withDetachFlag(withClusterFlag(undeploy.argument('<group/app>')))), undeployApp);
-  const remove = app.command('rm').description('Remove an app, its containers and its versions, but keep its volumes');
+}
+
+/** Adds the commands that work both as `shoal app VERB` and as `shoal VERB`. */
+function addEverydayCommands(parent: Command, handle: Handle): void {
+  const list = parent.command('ls').description('List apps, with their images and URLs').argument('[group]');
+  handle(list.option('--group <name>', 'Filter by group'), listApps);
+  const scale = parent
+    .command('scale')
+    .description('Change the number of replicas')
+    .argument('<group/app>')
+    .argument('[replicas]', 'Number of replicas; GROUP/APP=REPLICAS works too');
+  handle(withDetachFlag(withClusterFlag(scale)), scaleApp);
+  const remove = parent
+    .command('rm')
+    .description('Remove an app, its containers and its versions, but keep its volumes');
   handle(withConfirmFlags(withDetachFlag(remove.argument('<group/app>'))), removeApp);
 }
 
@@ -110,11 +124,24 @@ const deploymentsText = (app: App, containers: readonly Container[]): string =>
     })
     .join(', ');
 
+const firstOf = ([first, ...others]: readonly string[]): string | undefined =>
+  others.length === 0 ? first : `${first} (+${others.length})`;
+
 /** Prints a table of apps and their deployments. `shoal group show` uses it too. */
 export async function appTable(session: Session, apps: readonly App[], group: string | undefined, empty: string) {
   const nowMs = Date.now();
-  const json = session.options.json === true;
-  const containers = json ? [] : await (await session.api()).list('listContainers', { query: { group } });
+  const api = await session.api();
+  const query = { group };
+  const [containers, routes] =
+    session.options.json === true || session.options.quiet === true
+      ? [[], []]
+      : await Promise.all([api.list('listContainers', { query }), api.list('listRoutes', { query })]);
+  const urlsOf = (app: App) =>
+    routes
+      .filter((route) => route.group === app.group && route.app === app.name && route.state === 'active')
+      .flatMap(({ urls }) => urls.slice(0, 1));
+  const imagesOf = (app: App) =>
+    new Set(containers.filter(({ appUid }) => appUid === app.uid).map(({ image }) => shortImage(image)));
   session.table(
     [
       { title: 'APP', cell: (app) => `${app.group}/${app.name}` },
@@ -123,6 +150,8 @@ export async function appTable(session: Session, apps: readonly App[], group: st
         cell: (app) => (app.state === 'deleting' ? 'being removed' : deploymentsText(app, containers) || 'none'),
       },
       { title: 'LATEST', cell: (app) => (app.latestVersion === 0 ? '' : `v${app.latestVersion}`) },
+      { title: 'IMAGE', cell: (app) => [...imagesOf(app)].join(', ') },
+      { title: 'URL', cell: (app) => firstOf(urlsOf(app)) },
       { title: 'UPDATED', cell: (app) => formatAge(app.updatedAt, nowMs), isNumber: true },
       { title: 'DESCRIPTION', cell: (app) => app.description },
     ],
@@ -132,10 +161,11 @@ export async function appTable(session: Session, apps: readonly App[], group: st
   );
 }
 
-async function listApps(session: Session, flags: { readonly group?: string }): Promise<void> {
+async function listApps(session: Session, flags: { readonly group?: string }, args: readonly string[]): Promise<void> {
+  const group = args[0] ?? flags.group;
   const api = await session.api();
-  const apps = await api.list('listApps', { query: { group: flags.group } });
-  await appTable(session, apps, flags.group, 'no apps yet; to deploy one: shoal deploy GROUP/APP --image IMAGE');
+  const apps = await api.list('listApps', { query: { group } });
+  await appTable(session, apps, group, 'no apps yet; to deploy one: shoal deploy GROUP/APP --image IMAGE');
 }
 
 async function showApp(session: Session, _flags: object, args: readonly string[]): Promise<void> {
@@ -204,7 +234,9 @@ async function setApp(session: Session, flags: SettingFlags, args: readonly stri
 }
 
 async function scaleApp(session: Session, flags: ClusterFlag & DetachFlag, args: readonly string[]): Promise<void> {
-  const [text, replicas] = positionals(args);
+  const [text = '', replicas, ...extra] = args.flatMap((arg) => arg.split('='));
+  if (replicas === undefined || extra.length > 0)
+    throw usageError('expected one app and its number of replicas', `shoal scale ${text} REPLICAS`);
   const name = parseApp(text);
   const api = await session.api();
   const params = { ...name, cluster: flags.cluster };

@@ -4,9 +4,11 @@ import { exitCodes } from '../../../protocol/errors.ts';
 import { portRuns } from '../../../protocol/port-mapping.ts';
 import type { Container, ExtraState } from '../../../protocol/schemas/host.ts';
 import { CliError } from '../cli-error.ts';
+import type { Api } from '../client/api.ts';
 import { resolveContainerId } from '../client/resolve-container.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
+import { shortImage } from '../parse/image.ts';
 import { parseApp } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { formatAge, formatCpu, formatMemory, printable } from '../view/format.ts';
@@ -26,6 +28,10 @@ interface FilterFlags {
 
 const withFilterFlags = (command: Command): Command =>
   command
+    .argument(
+      '[group/app]',
+      'Show only this app; a name without a slash selects a group, or else the apps of that name',
+    )
     .option('--group <name>', 'Filter by group')
     .option('--app <group/app>', 'Filter by app')
     .option('--host <host>', 'Filter by host');
@@ -110,16 +116,26 @@ export function containerTable(session: Session, containers: readonly Container[
       isNumber: true,
     },
     { title: 'RESTARTS', cell: (container) => container.restarts || '', isNumber: true },
+    { title: 'IMAGE', cell: (container) => shortImage(container.image) },
     { title: 'NOTE', cell: noteOf },
   ];
   const sorted = [...containers].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   session.table(columns, sorted, (container) => container.id, empty);
 }
 
-async function listContainers(session: Session, flags: FilterFlags): Promise<void> {
+/** Resolves a name without a slash: to the group of that name, or else to the apps of that name. */
+async function scopeOf(api: Api, name: string): Promise<Pick<FilterFlags, 'group' | 'app'>> {
+  if ((await api.list('listGroups')).some((group) => group.name === name)) return { group: name };
+  if ((await api.list('listApps')).some((app) => app.name === name)) return { app: name };
+  throw new CliError(exitCodes.notFound, `no app or group is named '${name}'`, { next: 'shoal ls' });
+}
+
+async function listContainers(session: Session, flags: FilterFlags, args: readonly string[]): Promise<void> {
   const api = await session.api();
-  const app = flags.app === undefined ? undefined : parseApp(flags.app);
-  const filter = { group: app?.group ?? flags.group, app: app?.app, host: flags.host };
+  const name = args[0] ?? flags.app;
+  const app = name?.includes('/') ? parseApp(name) : undefined;
+  const scope = app ?? (name === undefined ? {} : await scopeOf(api, name));
+  const filter = { group: flags.group, ...scope, host: flags.host };
   const containers = await api.list('listContainers', { query: filter });
   // Check that the host and app exist, so that a typo gives an error instead of an empty list.
   if (containers.length === 0 && session.options.json !== true) {

@@ -61,7 +61,9 @@ function addDeploy(program: Command, handle: Handle): void {
   const deploy = program
     .command('deploy')
     .description('Deploy an app from flags or a file, and wait for its replicas to start')
-    .argument('<group/app>', 'App to deploy; it and its group are created if they do not exist')
+    // The handler requires the app, so that it can first recognize a Compose file.
+    .usage('[options] <group/app> [command...]')
+    .argument('[group/app]', 'App to deploy; it and its group are created if they do not exist')
     .argument('[command...]', "Command to run instead of the image's (after --)");
   withRolloutFlags(withRouteFlag(withCronFlags(withSpecFlags(deploy))))
     .addOption(
@@ -89,7 +91,18 @@ function addDeploy(program: Command, handle: Handle): void {
 }
 
 async function runDeploy(session: Session, flags: DeployFlags, args: readonly string[]): Promise<void> {
-  const name = parseApp(positionals(args)[0]);
+  const [text] = positionals(args);
+  if (!text.includes('/') && /(compose|stack)[^/]*\.ya?ml$/.test(flags.file ?? ''))
+    throw usageError(
+      "'shoal deploy' deploys one app, not a Compose file",
+      `shoal stack deploy ${text || 'NAME'} -f ${flags.file}`,
+    );
+  if (text === '')
+    throw usageError(
+      "missing required argument 'group/app'",
+      'shoal deploy GROUP/APP --image IMAGE   (for a Compose file: shoal stack deploy NAME -f FILE)',
+    );
+  const name = parseApp(text);
   const api = await session.api();
   const source = await readVersionSource(session, api, name, flags, args.slice(1));
   if (source.spec !== undefined && flags.version !== undefined) {

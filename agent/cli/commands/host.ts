@@ -19,7 +19,7 @@ export const hostCommands: CommandModule = {
 };
 
 function addHost(program: Command, handle: Handle): void {
-  const host = program.command('host').description('Manage hosts');
+  const host = program.command('host').alias('node').description('Manage hosts');
   addHostAdd(host, handle);
   handle(host.command('ls').description('List hosts'), listHosts);
   handle(host.command('show').description('Show a host and its containers').argument('<host>'), showHost);

@@ -1,5 +1,3 @@
-import { get } from 'node:http';
-
 const TIMEOUT_MS = 5_000;
 const RESPONSE_BYTES_MAX = 1024 ** 2;
 
@@ -29,6 +27,8 @@ export async function readEngineInfo(socketPath: string): Promise<LocalEngine> {
 }
 
 function fetchInfo(socketPath: string): Promise<string> {
+  // Importing node:http would load its WebSocket client and TLS on every run of the CLI.
+  const { get } = process.getBuiltinModule('node:http');
   return new Promise((resolve, reject) => {
     const request = get({ socketPath, path: '/info', timeout: TIMEOUT_MS, headers: { host: 'engine' } }, (response) => {
       const chunks: Buffer[] = [];

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { settingAt, settingErrors } from '../../../protocol/build-settings.ts';
+import { closestName } from '../../../protocol/closest-name.ts';
 import { optionNames } from '../../../protocol/container-options.ts';
 import { pointerKeys } from '../../../protocol/json-pointer.ts';
 import { formatMessage, fromDetail } from '../../../protocol/messages/message.ts';
@@ -50,6 +51,8 @@ const SCHEMA_ERROR_CODES = ['http.invalid-body', 'http.invalid-path', 'http.inva
 /** The field errors that are about a key of a map, not about its value. */
 const KEY_ERROR_CODES = ['http.field-argument-name', 'http.field-label-name', 'http.field-variable-name'];
 const RANGE_ERROR_CODES = ['http.field-minimum', 'http.field-exclusive-minimum', 'http.field-maximum'];
+/** Keys of a spec file that the CLI converts, so the API cannot suggest them. */
+const SPEC_FILE_KEYS = 'autoscale cluster cpu memory memoryReservation mode replicas routes schedule'.split(' ');
 const DAY_MS = 86_400_000;
 
 /**
@@ -84,6 +87,8 @@ function describeFieldError(field: NonNullable<Problem['errors']>[number], comma
   if (KEY_ERROR_CODES.includes(code)) {
     return `${flag === undefined ? '' : `${flag}: `}'${pointerKeys(pointer).at(-1)}' ${detail}`;
   }
+  const key = code === 'http.field-unknown' && closestName(pointer.replace(/^\/spec\//, ''), SPEC_FILE_KEYS);
+  if (key) return `${pointer} ${formatMessage({ code: 'http.field-misspelled', params: { key } })}`;
   if (flag === undefined) return `${pointer || 'the request'} ${detail}`;
   if (!RANGE_ERROR_CODES.includes(code) || typeof params.limit !== 'number') return `${flag} ${detail}`;
   return `${flag} ${formatMessage({ code, params: { limit: writeLimit(pointer, params.limit) } })}`;

@@ -35,6 +35,15 @@ export function stripLocalRegistry(name: string): string {
   return isOwn ? upstream.repository : name;
 }
 
+/** Shortens an image for a list. A digest is kept only if there is no tag, and is cut to 12 digits. */
+export function shortImage(image: string): string {
+  const parsed = parseImageReference(image);
+  if (parsed === undefined) return image;
+  const name = stripLocalRegistry(parsed.name).replace(/^docker\.io\/(library\/)?/, '');
+  if (parsed.tag !== undefined) return `${name}:${parsed.tag}`;
+  return parsed.digest === undefined ? name : `${name}@${parsed.digest.slice(0, 'sha256:'.length + 12)}`;
+}
+
 /** Lists the repositories that a name may refer to: first the mesh's own, then Docker's expansion of the name. */
 export const repositoryCandidates = (name: string): readonly string[] => [
   ...new Set([name, stripLocalRegistry(name), fullName(stripLocalRegistry(name))]),

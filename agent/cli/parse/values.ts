@@ -1,8 +1,9 @@
+import { exitCodes } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { isAppName, isName } from '../../../protocol/names.ts';
 import type { AppMode } from '../../../protocol/schemas/app.ts';
 import * as units from '../../../protocol/units.ts';
-import { usageError } from '../cli-error.ts';
+import { CliError, usageError } from '../cli-error.ts';
 
 /** Below this rate, layer transfers would time out. */
 const RATE_MIN_BYTES_PER_S = 64 * 1024;
@@ -118,11 +119,14 @@ export interface AppName {
   readonly app: string;
 }
 
+/** An argument is not of the form `GROUP/APP`. */
+export class InvalidAppError extends CliError {}
+
 /** Parses `GROUP/APP`. */
 export function parseApp(text: string): AppName {
   const [group, app, ...rest] = text.split('/');
   if (group === undefined || app === undefined || rest.length > 0) {
-    throw usageError(`invalid app '${text}': expected GROUP/APP, such as shop/web`);
+    throw new InvalidAppError(exitCodes.usage, `invalid app '${text}': expected GROUP/APP, such as shop/web`);
   }
   return { group: parseName(group, 'group'), app: parseAppName(app, 'app') };
 }

@@ -57,6 +57,7 @@ function world(apps: readonly string[]) {
       onChange: () => () => {},
     },
     view: {
+      host: () => undefined,
       containersOf: (_, app) => [{ ...(container(app) as unknown as Container), hostLostMs: 0 }],
       conditions: () => ({
         ...{ isolated: false, majority: true, unseenMs: undefined },
