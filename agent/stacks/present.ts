@@ -1,3 +1,4 @@
+import { ShoalError } from '../../protocol/errors.ts';
 import { type Message, msg, toDetail } from '../../protocol/messages/message.ts';
 import {
   isAppOperation,
@@ -15,6 +16,7 @@ import { routeRecords } from '../ingress/records.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { stackRecords } from './records.ts';
+import { deployedServices } from './stored-changes.ts';
 
 /** Describes a service as it is in the catalog or in a draft. */
 export function describeService({ platform }: StacksDeps, view: CatalogView, group: string, name: string) {
@@ -26,9 +28,34 @@ export function describeService({ platform }: StacksDeps, view: CatalogView, gro
   return { name, mode: modeOf(app), image: readVersion(view, app, version)?.spec.image ?? '', replicas, urls };
 }
 
+type Dependencies = ReadonlyMap<string, string[] | undefined>;
+
+/** Reading a revision means decrypting it, and the console reloads stacks whenever a container changes. */
+const dependencyCache = new WeakMap<StackRecord, Dependencies>();
+
+/** Returns the dependencies of each service, or none while this member cannot read the latest revision. */
+function dependenciesOf(deps: StacksDeps, stack: StackRecord): Dependencies {
+  try {
+    const dependencies =
+      dependencyCache.get(stack) ??
+      new Map(
+        deployedServices(deps, stack.name).map(({ name, dependsOn }) => [
+          name,
+          dependsOn?.map(({ service }) => service),
+        ]),
+      );
+    dependencyCache.set(stack, dependencies);
+    return dependencies;
+  } catch (error) {
+    if (error instanceof ShoalError) return new Map();
+    throw error;
+  }
+}
+
 export function presentStack(deps: StacksDeps, stack: StackRecord): Stack {
   const { records, view, platform } = deps;
   const { name: group, revisions, operationId, createdAt, expiresAt } = stack;
+  const dependencies = dependenciesOf(deps, stack);
   const services = stack.inventory.services.flatMap((app) => {
     const service = describeService(deps, records, group, app);
     const ready = new Set(
@@ -40,7 +67,10 @@ export function presentStack(deps: StacksDeps, stack: StackRecord): Stack {
     const runState = platform
       .runs({ group, app })
       .toSorted((a, b) => Date.parse(b.createdAt) - Date.parse(a.createdAt))[0]?.state;
-    return service === undefined ? [] : { ...service, ready, ...(runState && { runState }) };
+    const dependsOn = dependencies.get(app);
+    return service === undefined
+      ? []
+      : { ...service, ready, ...(runState && { runState }), ...(dependsOn && { dependsOn }) };
   });
   const running = runningOperationOf(records, stack);
   const isDegraded =

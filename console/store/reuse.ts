@@ -8,10 +8,15 @@ export function reuse<T>(
   keyOf: (item: T) => string,
 ): readonly T[] {
   if (previous === undefined) return next;
-  const known = new Map(previous.map((item) => [keyOf(item), item]));
+  let known: ReadonlyMap<string, T> | undefined;
   let isSame = previous.length === next.length;
   const merged = next.map((item, index) => {
-    const old = known.get(keyOf(item));
+    const inPlace = previous[index];
+    if (inPlace === item) return item;
+    // Most updates move nothing, so a long list is indexed only if needed.
+    const isMoved = inPlace === undefined || keyOf(inPlace) !== keyOf(item);
+    if (isMoved) known ??= new Map(previous.map((one) => [keyOf(one), one]));
+    const old = isMoved ? known?.get(keyOf(item)) : inPlace;
     const kept = old !== undefined && old !== item && JSON.stringify(old) === JSON.stringify(item) ? old : item;
     isSame &&= kept === previous[index];
     return kept;
@@ -31,12 +36,12 @@ export function merge<T>(
   keyOf: (item: T) => string,
 ): readonly T[] {
   const updates = new Map(changed.map((item) => [keyOf(item), item]));
-  const kept = before.flatMap((item) => {
+  const kept: T[] = [];
+  for (const item of before) {
     const key = keyOf(item);
-    if (removed.has(key)) return [];
-    const now = updates.get(key);
+    if (removed.has(key)) continue;
+    kept.push(updates.get(key) ?? item);
     updates.delete(key);
-    return [now ?? item];
-  });
+  }
   return [...kept, ...updates.values()];
 }

@@ -1290,7 +1290,6 @@ export const en = {
   'topology.addContainer': 'Add a container',
   'topology.addContainerTitle': 'Add a container of {app} in {cluster}',
   'topology.apps': 'Apps',
-  'topology.containers': 'containers: {count}',
   'topology.leaving': 'undeploying',
   'topology.more': 'and {more} more',
   'topology.old': 'being replaced',

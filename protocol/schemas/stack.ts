@@ -100,6 +100,8 @@ export const Stack = Type.Object(
         ready: Type.Integer(),
         /** Jobs only: the state of the latest run. */
         runState: Type.Optional(Type.String()),
+        /** The services that it depends on in the latest revision. */
+        dependsOn: Type.Optional(Type.Array(AppName)),
         urls: Type.Array(Type.String()),
       }),
     ),

@@ -25,7 +25,7 @@ const TABS = 10;
 const TABS_S = isQuick ? 5 : 20;
 const MiB = 1024 ** 2;
 const root = join(import.meta.dirname, '../..');
-const views = { map: 'topology?view=hosts', tree: 'topology', overview: 'overview' } as const;
+const views = { map: 'topology?view=hosts', graph: 'topology', overview: 'overview' } as const;
 
 class Member {
   readonly #process: ChildProcess;
@@ -67,6 +67,13 @@ function bundle(): Record<string, { readonly bytes: number; readonly gzipBytes: 
         return [name.replace(/-[\w-]{8}\./, '.'), { bytes: content.length, gzipBytes: gzipSync(content).length }];
       }),
   );
+}
+
+/** Returns the gzipped size of `index.html` and the files that it references, which include their static imports. */
+function firstLoadGzipBytes(): number {
+  const read = (name: string) => readFileSync(join(root, 'console/dist', name));
+  const assets = String(read('index.html')).match(/assets\/[^"]+/g) ?? [];
+  return ['index.html', ...assets].reduce((sum, name) => sum + gzipSync(read(name)).length, 0);
 }
 
 /** Opens a tab with an empty cache, signs in, and navigates to `place`. */
@@ -215,9 +222,11 @@ try {
   const tabs = await costOfTabs(browser, member);
   const held = await memory(browser, member);
   const chunks = bundle();
+  const firstLoad = { gzipBytes: firstLoadGzipBytes() };
   writeResults('console', {
     hosts: 300,
     containers: 3_000,
+    firstLoad,
     chunks,
     paint,
     eventMs,
@@ -231,6 +240,7 @@ try {
       Object.entries(chunks).map(([name, { gzipBytes }]) => [name, { gzip: round(gzipBytes / 1_000, 1) }]),
     ),
   );
+  table('gzip kB', { 'first load': { gzip: round(firstLoad.gzipBytes / 1_000, 1) } });
   table('ms', { 'first paint': { ms: paint.paintMs }, '3,000 blocks': { ms: paint.wholeMs } });
   table('main thread, ms per event', eventMs);
   table(

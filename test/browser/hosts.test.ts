@@ -118,9 +118,7 @@ it('adds a container from the topology, and shows one added by another client wi
   await page.getByRole('menuitem', { name: 'Add a container' }).click();
   await page.getByRole('dialog').getByText('Replicas to place: 1. All of them fit.').waitFor();
   await page.getByRole('button', { name: 'Add', exact: true }).click();
-  await page.getByRole('heading', { level: 1 }).getByText('succeeded').waitFor();
-  await page.keyboard.press('g');
-  await page.keyboard.press('t');
+  await page.getByRole('status').getByText('succeeded').waitFor();
   await card.getByText('healthy 3/3').waitFor();
   await cluster.host(2).api('PATCH', '/v1/groups/shop/apps/web/deployments/default', { body: { replicas: 4 } });
   await card.getByText('healthy 4/4').waitFor();

@@ -117,6 +117,7 @@ it('adds a canary of another version from the topology, and removes it on abort'
   await page.getByRole('menuitem', { name: 'Add a container' }).click();
   await dialog().getByLabel('Version').selectOption('v2');
   await dialog().getByRole('button', { name: 'Add', exact: true }).click();
+  await page.getByRole('status').getByRole('link', { name: 'Details' }).click();
   await region(/^Rollout: v1 to v2/)
     .getByText('awaiting approval')
     .waitFor();

@@ -291,7 +291,7 @@ it('supports the keyboard for navigation, search and menus, and restores the foc
   await page.getByRole('heading', { name: 'Topology' }).waitFor();
   await page.keyboard.press('/');
   await page.keyboard.type('pay');
-  await expect.poll(() => page.locator('.tree .app').count()).toBe(1);
+  await expect.poll(() => page.locator('.graph-card').count()).toBe(1);
   const cluster = page.getByRole('button', { name: 'default' }).first();
   await cluster.focus();
   await page.keyboard.press('Enter');
@@ -311,6 +311,43 @@ it('supports the keyboard for navigation, search and menus, and restores the foc
   await page.keyboard.press('ControlOrMeta+a');
   await page.keyboard.type('120');
   expect(await most.inputValue()).toBe('120');
+  await page.close();
+});
+
+it('zooms and pans the topology, and adds a container without leaving it', async ({ onTestFinished }) => {
+  const own = new SyntheticMesh({ hosts: 5, containersPerHost: 4, apps: 4 });
+  const ownApi = await createApi({ platform: own, log: silentLog, console: await readConsoleFiles() });
+  onTestFinished(() => ownApi.close());
+  const ownUrl = await ownApi.listen({ host: '127.0.0.1', port: 0 });
+  const { page, errors } = await openPage(browser, { height: 700 });
+  await signIn(page, ownUrl, ADMIN_TOKEN);
+  await page.goto(`${ownUrl}/#/topology`);
+  const card = page.getByRole('region', { name: 'data/web' });
+  const box = async () => (await card.boundingBox()) ?? expect.unreachable();
+  const { width } = await box();
+  await card.getByRole('button', { name: 'default' }).focus();
+  for (const zoom of ['125%', '156%', '195%', '200%']) {
+    await page.keyboard.press('+');
+    await page.getByRole('button', { name: zoom }).waitFor();
+  }
+  await page.locator('.graph-view').evaluate((view) => view.scrollTo(0, 0));
+  const zoomed = await box();
+  expect(zoomed.width).toBeCloseTo(2 * width);
+  await page.mouse.move(zoomed.x - 10, zoomed.y + 100);
+  await page.mouse.down();
+  await page.mouse.move(zoomed.x - 10, zoomed.y + 50);
+  await page.mouse.up();
+  await expect.poll(async () => (await box()).y).toBeCloseTo(zoomed.y - 50);
+  await page.getByRole('button', { name: 'Fit' }).click();
+  await expect.poll(async () => (await box()).width).toBeLessThanOrEqual(width);
+
+  await card.getByRole('button', { name: 'default' }).click();
+  await page.getByRole('menuitem', { name: 'Add a container' }).click();
+  await page.getByRole('button', { name: 'Add', exact: true }).click();
+  await page.getByRole('status').getByRole('link', { name: 'Details' }).waitFor();
+  expect(own.app('data', 'web')?.item.deployments[0]?.replicas).toBe(6);
+  expect(page.url()).toMatch(/#\/topology$/);
+  expect(errors).toEqual([]);
   await page.close();
 });
 

@@ -25,6 +25,7 @@ export function addSampleStack(mesh: FakePlatform): void {
         image: 'shop/web:1',
         replicas: 3,
         ready: 2,
+        dependsOn: ['db', 'migrate'],
         urls: ['https://shop.example.com'],
       },
     ],

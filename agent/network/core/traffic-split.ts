@@ -1,5 +1,5 @@
-import { newVersionPercent } from '../../../protocol/rollout-phase.ts';
 import type { Deployment } from '../../../protocol/schemas/app.ts';
+import { trafficShares } from '../../../protocol/traffic-shares.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import type { CanaryMatch, NetworkContainer, NetworkService } from './network-state.ts';
 
@@ -46,7 +46,7 @@ function matchOf({ rollout }: Deployment): CanaryMatch | undefined {
   return (header ?? cookie) && { ...(header && { header }), ...(cookie && { cookie }) };
 }
 
-/** Divides the traffic of one deployment. Its total is the number of its containers that get any, which weighs it against other clusters. */
+/** Divides the traffic of one deployment, and marks its canaries. */
 function sharesOf(
   deployment: Deployment | undefined,
   containers: readonly NetworkContainer[],
@@ -55,24 +55,14 @@ function sharesOf(
   if (deployment?.rollout === undefined)
     return containers.map((container) => ({ container, share: 1, isCanary: false }));
   const { rollout } = deployment;
-  const sideOf = ({ version }: NetworkContainer) =>
-    version === deployment.version ? 'new' : rollout.abandoned?.includes(version) ? 'abandoned' : 'old';
-  const sides = Object.groupBy(containers, sideOf);
-  const counts = { new: sides.new?.length ?? 0, old: sides.old?.length ?? 0 };
-  const percent = newVersionPercent(rollout);
-  const parts = { new: percent ?? counts.new, old: percent === undefined ? counts.old : 100 - percent };
-  const serving = (['new', 'old'] as const).filter((side) => parts[side] > 0 && counts[side] > 0);
-  const perPart = sum(serving.map((side) => counts[side])) / sum(serving.map((side) => parts[side]));
+  const shareOf = trafficShares(deployment, containers);
   // The header of another cluster's rollout must not select this one's canaries.
   const isSelectable = canonicalJson(matchOf(deployment) ?? {}) === canonicalJson(serviceMatch ?? {});
   return containers.map((container) => {
-    const side = sideOf(container);
-    const share = side !== 'abandoned' && serving.includes(side) ? (parts[side] * perPart) / counts[side] : 0;
-    return { container, share, isCanary: side === 'new' && rollout.holdAt !== undefined && isSelectable };
+    const isCanary = container.version === deployment.version && rollout.holdAt !== undefined && isSelectable;
+    return { container, share: shareOf(container), isCanary };
   });
 }
-
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
 /** Returns the smallest factor that turns all shares into whole numbers, or else the one that makes the largest `WEIGHT_MAX`. */
 function scaleOf(shares: readonly number[]): number {

@@ -2,9 +2,7 @@ import { useState } from 'preact/hooks';
 import type { Deployment } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import { call } from '../../api/client.ts';
-import { linkTo } from '../../store/link.ts';
 import { useContainersOf, useVersions } from '../../store/lists.ts';
-import { goTo } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog } from '../../ui/dialog.tsx';
 import { ChoiceField } from '../../ui/text-field.tsx';
@@ -14,13 +12,14 @@ import { usePlan } from '../deploy/use-plan.ts';
 interface Props {
   readonly name: { readonly group: string; readonly app: string };
   readonly deployment: Deployment;
+  readonly onStarted: (operationId: string) => void;
 }
 
 /**
  * Adds one container to a deployment. If the user selects a different version, the container is a canary, and the rollout waits
  * for approval once it is healthy.
  */
-export function AddContainerDialog({ name, deployment }: Props) {
+export function AddContainerDialog({ name, deployment, onStarted }: Props) {
   const { cluster, version, replicas, rollout } = deployment;
   const { value: versions = [] } = useVersions(name);
   const { value: containers } = useContainersOf(name);
@@ -41,7 +40,7 @@ export function AddContainerDialog({ name, deployment }: Props) {
         const operation = isCanary
           ? await call('deploy', { params: name, body: request })
           : await call('scale', { params: { ...name, cluster }, body: { replicas: replicas + 1 } });
-        goTo(linkTo(['operations', operation.id]));
+        onStarted(operation.id);
       }}
     >
       <ChoiceField

@@ -1,15 +1,20 @@
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
+import { isSameList } from '../../format/same.ts';
 
 /** A host and its containers, as one row of the placement map. */
 export interface HostLanes {
   readonly host: Host;
   readonly containers: readonly Container[];
+  /** The number of containers of each app. */
+  readonly apps: ReadonlyMap<string, number>;
   /** The lowercase text that the search box matches. */
   readonly searchText: string;
 }
 
+const collator = new Intl.Collator('en', { numeric: true });
+
 /**
- * Groups containers by host, both sorted by name. An unchanged host keeps its previous object, so that it is not rendered again.
+ * Groups containers by host, sorted by host name. An unchanged host keeps its previous object, so that it is not rendered again.
  *
  * @param known the previous result by host id, which is updated in place
  */
@@ -20,17 +25,15 @@ export function lanesOf(
 ): readonly HostLanes[] {
   const byHost = Map.groupBy(containers, ({ hostId }) => hostId);
   const lanes = hosts.map((host) => {
-    const own = (byHost.get(host.id) ?? []).toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    const own = byHost.get(host.id) ?? [];
     const before = known.get(host.id);
-    const isSame =
-      before?.host === host &&
-      before.containers.length === own.length &&
-      before.containers.every((container, index) => container === own[index]);
-    return isSame && before !== undefined ? before : { host, containers: own, searchText: searchTextOf(host, own) };
+    if (before?.host === host && isSameList(before.containers, own)) return before;
+    const apps = new Map([...Map.groupBy(own, appOf)].map(([app, { length }]) => [app, length]));
+    return { host, containers: own, apps, searchText: searchTextOf(host, own) };
   });
   known.clear();
   for (const one of lanes) known.set(one.host.id, one);
-  return lanes.toSorted((a, b) => a.host.name.localeCompare(b.host.name, 'en', { numeric: true }));
+  return lanes.toSorted((a, b) => collator.compare(a.host.name, b.host.name));
 }
 
 const searchTextOf = (host: Host, containers: readonly Container[]): string =>
@@ -38,9 +41,8 @@ const searchTextOf = (host: Host, containers: readonly Container[]): string =>
     .join(' ')
     .toLowerCase();
 
-/** Returns a stable colour from 1 to 6 for an app, from the FNV-1a hash of its name. */
-export function colourOf(app: string): number {
-  let hash = 0x811c9dc5;
-  for (let index = 0; index < app.length; index++) hash = Math.imul(hash ^ app.charCodeAt(index), 0x01000193);
-  return (((hash ^ (hash >>> 15)) >>> 0) % 6) + 1;
-}
+/** Gives each app a colour. Hues advance by the golden angle, which keeps them far apart for any number of apps. */
+export const coloursOf = (apps: readonly string[]): ReadonlyMap<string, string> =>
+  new Map(apps.map((app, index) => [app, `oklch(${[74, 82, 68][index % 3]}% 0.12 ${(230 + index * 137.5) % 360})`]));
+
+export const appOf = ({ group, app }: Container): string => `${group}/${app}`;

@@ -25,7 +25,12 @@ const allowed = (items: readonly GuardedItem[]): readonly MenuItem[] =>
   items.filter(({ permission }) => can(permission));
 
 /** Returns the menu for an app's deployment in one cluster. */
-export function clusterMenu(app: App, cluster: string, deployment: Deployment | undefined): readonly MenuItem[] {
+export function clusterMenu(
+  app: App,
+  cluster: string,
+  deployment: Deployment | undefined,
+  onStarted: (operationId: string) => void,
+): readonly MenuItem[] {
   const name = { group: app.group, app: app.name };
   const ask = (dialog: (deployment: Deployment) => ComponentChildren): void => {
     if (deployment !== undefined) openDialog(() => dialog(deployment));
@@ -35,7 +40,7 @@ export function clusterMenu(app: App, cluster: string, deployment: Deployment | 
       label: t('topology.addContainer'),
       permission: 'app.scale',
       isDisabled: deployment === undefined || app.mode === 'global',
-      onChoose: () => ask((running) => <AddContainerDialog name={name} deployment={running} />),
+      onChoose: () => ask((running) => <AddContainerDialog name={name} deployment={running} onStarted={onStarted} />),
     },
     {
       label: t('topology.removeContainer'),

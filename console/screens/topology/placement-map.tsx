@@ -1,23 +1,33 @@
-import { useSignal } from '@preact/signals';
-import { useMemo } from 'preact/hooks';
+import { memo } from 'preact/compat';
+import { useMemo, useState } from 'preact/hooks';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
 import { t } from '../../text/text.ts';
+import { topologyText } from '../../text/topology-text.ts';
 import { Empty, Panel } from '../../ui/panel.tsx';
-import { type HostLanes, lanesOf } from './lanes-of.ts';
+import { coloursOf, type HostLanes, lanesOf } from './lanes-of.ts';
 import { MapHost } from './map-host.tsx';
 
-/** With more hosts than this, each host is drawn as one thin memory bar. */
+/** If more hosts than this match the search, each host is drawn as one thin memory bar. */
 const DENSE = 50;
 
 interface PlacementMapProps {
+  readonly apps: readonly App[];
   readonly hosts: readonly Host[];
   readonly containers: readonly Container[];
   readonly search: string;
 }
 
 /** Shows the hosts by zone. Each has a memory bar and a CPU bar, with one block per container sized by its reservation. */
-export function PlacementMap({ hosts, containers, search }: PlacementMapProps) {
-  const picked = useSignal<string | undefined>(undefined);
+export function PlacementMap({ apps, hosts, containers, search }: PlacementMapProps) {
+  const [hovered, setHovered] = useState<string>();
+  const [selected, setSelected] = useState<string>();
+  // Oldest first, so that a new app does not change the colours of the others.
+  const names = apps
+    .toSorted((a, b) => a.createdAt.localeCompare(b.createdAt))
+    .map(({ group, name }) => `${group}/${name}`);
+  const colours = useMemo(() => coloursOf(names), [names.join()]);
+  const picked = [hovered, selected].find((app) => app !== undefined && colours.has(app));
   // Unchanged hosts keep their objects, so they are not rendered again.
   const known = useMemo(() => new Map<string, HostLanes>(), []);
   const zones = useMemo(() => {
@@ -28,16 +38,16 @@ export function PlacementMap({ hosts, containers, search }: PlacementMapProps) {
     return [...Map.groupBy(rows, ({ host }) => host.zone)].sort(([a], [b]) => (a < b ? -1 : 1));
   }, [hosts, containers, search, known]);
   if (zones.length === 0) return <Empty title={t('filter.noResults')} />;
-  const isDense = hosts.length > DENSE;
+  const isDense = zones.flatMap(([, rows]) => rows).length > DENSE;
   return (
     <>
       <ul class="legend">
         <li>
-          <span class="swatch block-1" />
+          <span class="swatch block" />
           {t('map.block')}
         </li>
         <li>
-          <span class="swatch block-1 block not-ready" />
+          <span class="swatch block not-ready" />
           {t('map.notReady')}
         </li>
         <li>
@@ -49,19 +59,27 @@ export function PlacementMap({ hosts, containers, search }: PlacementMapProps) {
           {t('capacity.unmanaged')}
         </li>
         <li>{t(isDense ? 'map.dense' : 'map.lanes')}</li>
-        <li aria-live="polite">
-          {picked.value === undefined ? t('map.pick') : t('map.picked', { app: picked.value })}
+        <li class="map-pick" aria-live="polite">
+          {picked === undefined ? t('map.pick') : t('map.picked', { app: picked })}
         </li>
       </ul>
+      <AppLegend colours={colours} selected={selected} onSelect={setSelected} />
       {zones.map(([zone, rows]) => (
         <Panel
           key={zone}
           title={zone === '' ? t('map.noZone') : zone}
           actions={<span class="muted small">{t('map.hosts', { hosts: rows.length })}</span>}
         >
-          <div class={isDense ? 'map-hosts dense' : 'map-hosts'}>
+          <div class={`map-hosts${isDense ? ' dense' : ''}${picked === undefined ? '' : ' has-pick'}`}>
             {rows.map((lanes) => (
-              <MapHost key={lanes.host.id} lanes={lanes} isDense={isDense} picked={picked} />
+              <MapHost
+                key={lanes.host.id}
+                lanes={lanes}
+                isDense={isDense}
+                colours={colours}
+                picked={picked !== undefined && lanes.apps.has(picked) ? picked : undefined}
+                onHover={setHovered}
+              />
             ))}
           </div>
         </Panel>
@@ -69,3 +87,27 @@ export function PlacementMap({ hosts, containers, search }: PlacementMapProps) {
     </>
   );
 }
+
+interface AppLegendProps {
+  readonly colours: ReadonlyMap<string, string>;
+  readonly selected: string | undefined;
+  readonly onSelect: (app: string | undefined) => void;
+}
+
+const AppLegend = memo(({ colours, selected, onSelect }: AppLegendProps) => (
+  <ul class="map-apps" aria-label={topologyText('highlight')}>
+    {[...colours.keys()].sort().map((app) => (
+      <li key={app}>
+        <button
+          type="button"
+          class="chip"
+          aria-pressed={app === selected}
+          onClick={() => onSelect(app === selected ? undefined : app)}
+        >
+          <span class="swatch" style={{ backgroundColor: colours.get(app) }} />
+          {app}
+        </button>
+      </li>
+    ))}
+  </ul>
+));

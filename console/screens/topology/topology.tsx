@@ -1,4 +1,3 @@
-import { useMemo } from 'preact/hooks';
 import { linkTo } from '../../store/link.ts';
 import { useApps, useContainers, useHosts } from '../../store/lists.ts';
 import { route, setQuery } from '../../store/router.ts';
@@ -8,11 +7,10 @@ import { Empty, PageHead } from '../../ui/panel.tsx';
 import { ProblemBox } from '../../ui/problem-box.tsx';
 import { SearchField } from '../../ui/search-field.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
+import { AppGraph } from './app-graph.tsx';
 import { PlacementMap } from './placement-map.tsx';
-import { AppTree } from './tree.tsx';
-import { treeOf } from './tree-of.ts';
 
-/** Shows all containers live, either as a tree of apps or as a map of hosts. */
+/** Shows all containers live, either as a graph of apps or as a map of hosts. */
 export function TopologyScreen() {
   const { query } = route.value;
   const view = query.get('view') === 'hosts' ? 'hosts' : 'apps';
@@ -20,10 +18,6 @@ export function TopologyScreen() {
   const apps = useApps();
   const containers = useContainers();
   const hosts = useHosts();
-  const tree = useMemo(
-    () => treeOf(apps.value ?? [], containers.value ?? [], search),
-    [apps.value, containers.value, search],
-  );
   const problem = apps.problem ?? containers.problem ?? hosts.problem;
   const isValid = apps.value !== undefined && containers.value !== undefined && hosts.value !== undefined;
   return (
@@ -43,9 +37,16 @@ export function TopologyScreen() {
       <div class="stack">
         {problem !== undefined && <ProblemBox problem={problem} />}
         {!isValid && problem === undefined && <Empty title={t('state.loading')} />}
-        {isValid && view === 'apps' && <AppTree apps={tree} isFiltered={search !== ''} />}
+        {isValid && view === 'apps' && (
+          <AppGraph apps={apps.value ?? []} containers={containers.value ?? []} search={search} />
+        )}
         {isValid && view === 'hosts' && (
-          <PlacementMap hosts={hosts.value ?? []} containers={containers.value ?? []} search={search} />
+          <PlacementMap
+            apps={apps.value ?? []}
+            hosts={hosts.value ?? []}
+            containers={containers.value ?? []}
+            search={search}
+          />
         )}
       </div>
     </>

@@ -1,5 +1,6 @@
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
+import { isSameList } from '../../format/same.ts';
 
 /** The root of the tree app > cluster > version > containers. */
 export interface AppNode {
@@ -24,15 +25,20 @@ const nameOf = ({ group, name }: App): string => `${group}/${name}`;
 
 /** Builds the trees of the apps that match the search by app, cluster, host or container name. */
 export function treeOf(apps: readonly App[], containers: readonly Container[], search: string): readonly AppNode[] {
-  const byApp = Map.groupBy(containers, ({ group, app }) => `${group}/${app}`);
+  const byApp = Map.groupBy(containers, ({ app }) => app);
   const wanted = search.trim().toLowerCase();
   return apps
-    .map((app) => nodeOf(app, byApp.get(nameOf(app)) ?? []))
+    .map((app) => nodeOf(app, byApp.get(app.name)?.filter(({ group }) => group === app.group) ?? []))
     .filter((node) => wanted === '' || searchTermsOf(node).some((term) => term.toLowerCase().includes(wanted)))
     .sort((a, b) => (nameOf(a.app) < nameOf(b.app) ? -1 : 1));
 }
 
+/** An unchanged app keeps its node, so that it is not rendered again. */
+const known = new WeakMap<App, AppNode>();
+
 function nodeOf(app: App, containers: readonly Container[]): AppNode {
+  const before = known.get(app);
+  if (before !== undefined && isSameList(before.containers, containers)) return before;
   const byCluster = Map.groupBy(containers, ({ cluster }) => cluster);
   const names = new Set([...app.deployments.map(({ cluster }) => cluster), ...byCluster.keys()]);
   const clusters = [...names].sort().map((name): ClusterNode => {
@@ -47,7 +53,9 @@ function nodeOf(app: App, containers: readonly Container[]): AppNode {
       }));
     return { name, deployment, versions };
   });
-  return { app, containers, clusters };
+  const node = { app, containers, clusters };
+  known.set(app, node);
+  return node;
 }
 
 const searchTermsOf = ({ app, clusters, containers }: AppNode): readonly string[] => [

@@ -1261,7 +1261,6 @@ export const zh: Messages = {
   'topology.addContainer': '添加容器',
   'topology.addContainerTitle': '在 {cluster} 中添加 {app} 的容器',
   'topology.apps': '应用',
-  'topology.containers': '容器：{count}',
   'topology.leaving': '下线中',
   'topology.more': '还有 {more} 个',
   'topology.old': '替换中',

@@ -91,6 +91,11 @@ describe('a stack', () => {
         .sort()
         .map((line) => line.split(' ')[1]);
       expect(order.slice(2)).toEqual(['compiled', 'db', 'web']);
+      expect(
+        stacksOf(mesh)
+          .list()[0]
+          ?.services.find(({ name }) => name === 'web')?.dependsOn,
+      ).toEqual(['db']);
       const before = ids(mesh);
       expect(await tryUp(mesh, stages)).toMatchObject({
         state: 'succeeded',

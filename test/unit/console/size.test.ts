@@ -29,7 +29,7 @@ it('loads at most 70 kB, compressed, before the first screen, with no inline cod
   const first = output.filter(({ fileName }) => names.has(fileName));
   const bytes = first.map(({ code, source }) => gzipSync(code ?? source ?? '').length).reduce((a, b) => a + b, 0);
   expect(names.size).toBeGreaterThan(2);
-  for (const heavy of ['shell', 'metrics', 'logs', 'deploy', 'network']) {
+  for (const heavy of ['shell', 'metrics', 'logs', 'deploy', 'network', 'topology']) {
     expect([...names].filter((name) => name.startsWith(`assets/${heavy}-`))).toEqual([]);
     expect(output.some(({ fileName }) => fileName.startsWith(`assets/${heavy}-`))).toBe(true);
   }

@@ -1,0 +1,100 @@
+import { useMemo, useState } from 'preact/hooks';
+import type { App } from '../../../protocol/schemas/app.ts';
+import type { Container } from '../../../protocol/schemas/host.ts';
+import { useRoutes } from '../../store/lists.ts';
+import { useItem } from '../../store/resource.ts';
+import { t } from '../../text/text.ts';
+import { topologyText } from '../../text/topology-text.ts';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
+import { Empty } from '../../ui/panel.tsx';
+import { ProblemBox } from '../../ui/problem-box.tsx';
+import { AppCard } from './app-card.tsx';
+import { graphOf } from './graph-of.ts';
+import { pack, type Size } from './layout.ts';
+import { StartedOperation } from './started-operation.tsx';
+import { treeOf } from './tree-of.ts';
+import { boxStyle, Viewport } from './viewport.tsx';
+
+interface AppGraphProps {
+  readonly apps: readonly App[];
+  readonly containers: readonly Container[];
+  readonly search: string;
+}
+
+/** Draws the apps that match the search, with arrows for the dependencies within a stack. */
+export function AppGraph({ apps, containers, search }: AppGraphProps) {
+  const routes = useRoutes();
+  // Unlike `useStacks`, this does not reload whenever a container changes.
+  const stacks = useItem('listStacks', { query: { limit: 500 }, topics: ['apps', 'operations'] });
+  const [view, setView] = useState<Size>({ width: 0, height: 0 });
+  const [operationId, setOperationId] = useState<string>();
+  const sets = useMemo(
+    () => graphOf(treeOf(apps, containers, search), routes.value ?? [], stacks.value?.items ?? []),
+    [apps, containers, search, routes.value, stacks.value],
+  );
+  if (sets.length === 0) return search === '' ? <NoApps /> : <Empty title={t('filter.noResults')} />;
+  if ([routes, stacks].some(({ value, problem }) => (value ?? problem) === undefined))
+    return <Empty title={t('state.loading')} />;
+  const problem = routes.problem ?? stacks.problem;
+  const packed = pack(
+    sets.map(({ layout }) => layout),
+    view,
+  );
+  const legend = (
+    <ul class="legend">
+      <li>{topologyText('help')}</li>
+      {sets.some(({ layout }) => layout.paths.length > 0) && (
+        <li>
+          <svg class="graph-dependency" width="32" height="12" aria-hidden="true">
+            <marker id="graph-arrow" markerWidth="6" markerHeight="6" refX="6" refY="3">
+              <polygon points="0,0 6,3 0,6" />
+            </marker>
+            <path d="M0,6H32" marker-end="url(#graph-arrow)" />
+          </svg>
+          {topologyText('dependency')}
+        </li>
+      )}
+    </ul>
+  );
+  return (
+    <>
+      {problem !== undefined && <ProblemBox problem={problem} />}
+      {operationId !== undefined && <StartedOperation id={operationId} onDismiss={() => setOperationId(undefined)} />}
+      <Viewport content={packed} onResize={setView} legend={legend}>
+        {sets.map(({ key, cards, layout }, setIndex) => (
+          <div key={key} class="graph-box" style={boxStyle(packed.boxes[setIndex])}>
+            {layout.paths.length > 0 && (
+              <svg class="graph-edges graph-dependency" aria-hidden="true">
+                {layout.paths.map((path) => (
+                  <path key={path} d={path} marker-end="url(#graph-arrow)" />
+                ))}
+              </svg>
+            )}
+            {cards.map((card, index) => (
+              <AppCard
+                key={card.name}
+                card={card}
+                box={layout.boxes[index]}
+                search={search}
+                onStarted={setOperationId}
+              />
+            ))}
+          </div>
+        ))}
+      </Viewport>
+    </>
+  );
+}
+
+const NoApps = () => (
+  <Empty title={t('app.none')}>
+    <p>{topologyText('none')}</p>
+    <div class="row">
+      <IfAllowed permission="app.deploy">
+        <a class="button primary" href="#/deploy">
+          {t('deploy.title')}
+        </a>
+      </IfAllowed>
+    </div>
+  </Empty>
+);

@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import { graphOf } from '../../../console/screens/topology/graph-of.ts';
+import { type Box, pack } from '../../../console/screens/topology/layout.ts';
+import { treeOf } from '../../../console/screens/topology/tree-of.ts';
+import type { Rollout } from '../../../protocol/schemas/rollout.ts';
+import { SyntheticMesh } from '../../framework/synthetic-mesh.ts';
+import { addSampleStack } from '../../framework/synthetic-stacks.ts';
+
+const mesh = new SyntheticMesh({ hosts: 4, containersPerHost: 1, apps: 1 });
+addSampleStack(mesh);
+const web = mesh.app('shop', 'web')?.item ?? expect.unreachable();
+
+const overlaps = (a: Box, b: Box): boolean =>
+  a.left < b.left + b.width && b.left < a.left + a.width && a.top < b.top + b.height && b.top < a.top + a.height;
+
+it.each([
+  { weight: undefined, isCanaryReady: true, percents: [25, 75] },
+  { weight: 10, isCanaryReady: true, percents: [10, 90] },
+  { weight: 10, isCanaryReady: false, percents: [0, 100] },
+])('shows traffic shares of $percents for a canary with weight $weight', ({ weight, isCanaryReady, percents }) => {
+  const rollout = { traffic: { weight } } as Rollout;
+  const app = { ...web, deployments: web.deployments.map((one) => ({ ...one, version: 2, rollout })) };
+  const containers = mesh.allContainers.map((one, index) =>
+    index === 0 ? { ...one, version: 2, ready: isCanaryReady } : { ...one, ready: true },
+  );
+  const nodes = graphOf(treeOf([app], containers, ''), [], [])[0]?.cards[0]?.nodes;
+  expect(nodes?.flatMap((node) => (node.kind === 'version' ? node.percent : []))).toEqual(percents);
+});
+
+it('connects the services of a stack, and skips a dependency that is not shown', () => {
+  const apps = [web, { ...web, name: 'db' }, { ...web, name: 'mail' }, { ...web, group: 'pay', name: 'db' }];
+  const sets = graphOf(treeOf(apps, [], ''), [], mesh.allStacks);
+  expect(sets.map(({ cards, layout }) => [cards.map(({ name }) => name), layout.paths.length])).toEqual([
+    [['pay/db'], 0],
+    [['shop/db', 'shop/web'], 1],
+    [['shop/mail'], 0],
+  ]);
+});
+
+it.each([0, 360, 1_600])('packs graphs without overlaps into a view of %i px', (width) => {
+  const sizes = Array.from({ length: 30 }, (_, index) => ({ width: 240 * (1 + (index % 3)), height: 400 - 7 * index }));
+  const { boxes, ...extent } = pack(sizes, { width, height: 700 });
+  for (const box of boxes) {
+    expect(boxes.filter((other) => overlaps(box, other))).toEqual([box]);
+    expect(box.left + box.width).toBeLessThan(extent.width);
+    expect(box.top + box.height).toBeLessThan(extent.height);
+  }
+});
