@@ -7,6 +7,7 @@ import { t } from '../text/text.ts';
 import { Icon } from '../ui/icon.tsx';
 import { Badge } from '../ui/status.tsx';
 import { LanguageChoice, ThemeChoice } from './preferences.tsx';
+import { showSearch } from './search/search-dialog.tsx';
 import { showShortcuts } from './shortcuts.tsx';
 
 /** The page is marked as stale after the connection has been down this long. */
@@ -22,6 +23,17 @@ export function Header() {
         <img src="./icon.svg" alt="" />
         <span>Shoal</span>
       </a>
+      <button
+        type="button"
+        class="search-button"
+        title={t('search.title')}
+        aria-keyshortcuts="Control+K Meta+K"
+        onClick={showSearch}
+      >
+        <Icon name="search" />
+        <span>{t('search.title')}</span>
+        <kbd>Ctrl K</kbd>
+      </button>
       <div class="served">
         {served !== undefined && (
           <span class="served-by" title={`${served.hostId} · ${served.agentVersion}`}>

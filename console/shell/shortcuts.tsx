@@ -5,6 +5,7 @@ import { goTo } from '../store/router.ts';
 import type { MessageKey } from '../text/messages.ts';
 import { t } from '../text/text.ts';
 import { closeDialog, openDialog } from '../ui/dialog.tsx';
+import { showSearch } from './search/search-dialog.tsx';
 
 interface Shortcut {
   readonly key: string;
@@ -41,6 +42,10 @@ const CHORD_MS = 1_500;
 export function registerShortcuts(): () => void {
   let chordUntil = 0;
   const press = (event: KeyboardEvent): void => {
+    if (isSearchKey(event)) {
+      event.preventDefault();
+      showSearch();
+    }
     if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event.target)) return;
     const screen =
       event.timeStamp < chordUntil
@@ -57,6 +62,12 @@ export function registerShortcuts(): () => void {
   window.addEventListener('keydown', press);
   return () => window.removeEventListener('keydown', press);
 }
+
+/** Shells use Ctrl+K themselves, and replacing an open dialog would discard its input. */
+const isSearchKey = ({ key, ctrlKey, metaKey, target }: KeyboardEvent): boolean =>
+  key === 'k' &&
+  (ctrlKey || metaKey) &&
+  !(target instanceof Element && target.closest('dialog[open], .xterm') !== null);
 
 const isTyping = (target: EventTarget | null): boolean =>
   target instanceof HTMLElement && target.closest('input, textarea, select, dialog, [role="menu"]') !== null;
@@ -76,6 +87,10 @@ export function showShortcuts(): void {
           <kbd>/</kbd>
         </dt>
         <dd>{t('keys.search')}</dd>
+        <dt>
+          <kbd>Ctrl</kbd> <kbd>K</kbd>
+        </dt>
+        <dd>{t('search.title')}</dd>
         <dt>
           <kbd>?</kbd>
         </dt>

@@ -7,7 +7,7 @@ export function Age({ at }: { readonly at: string | undefined }) {
   if (at === undefined) return null;
   return (
     <time class="nowrap" dateTime={at} title={formatDateTime(at, language.value)}>
-      {formatAge(at, nowMs.value)}
+      {formatAge(at, nowMs.value, language.value)}
     </time>
   );
 }

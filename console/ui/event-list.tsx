@@ -1,11 +1,18 @@
 import type { Event } from '../../protocol/schemas/event.ts';
+import { eventSeverity } from '../format/event-severity.ts';
 import { linkTo } from '../store/link.ts';
+import { useHosts } from '../store/lists.ts';
 import { apiText, t } from '../text/text.ts';
 import { Age } from './age.tsx';
 import { Empty } from './panel.tsx';
+import { Status } from './status.tsx';
 
-/** Lists events, newest first, with links to the related app, operation and host. */
+const tones = { error: 'bad', warning: 'warn', info: 'idle' } as const;
+
+/** Lists events, newest first, with their severity and links to the related app, operation and host. */
 export function EventList({ events, emptyText }: { readonly events: readonly Event[]; readonly emptyText: string }) {
+  const { value: hosts = [] } = useHosts();
+  const hostNames = new Map<string, string>(hosts.map(({ id, name }) => [id, name]));
   if (events.length === 0) return <Empty title={emptyText} />;
   return (
     <ol class="timeline">
@@ -15,6 +22,7 @@ export function EventList({ events, emptyText }: { readonly events: readonly Eve
           <div>
             <p class="wrap">{apiText(event.message, event.codedMessage)}</p>
             <p class="row kind">
+              <Status tone={tones[eventSeverity(event)]}>{t(`event.${eventSeverity(event)}`)}</Status>
               <code>{event.kind}</code>
               {event.actor !== undefined && (
                 <a href={linkTo(['events'], { actor: event.actor })}>{t('event.by', { actor: event.actor })}</a>
@@ -25,9 +33,11 @@ export function EventList({ events, emptyText }: { readonly events: readonly Eve
                 </a>
               )}
               {event.operation !== undefined && (
-                <a href={linkTo(['operations', event.operation])}>{t('operation.one')}</a>
+                <a href={linkTo(['operations', event.operation])}>{t('event.operation')}</a>
               )}
-              {event.host !== undefined && <a href={linkTo(['hosts', event.host])}>{t('host.one')}</a>}
+              {event.host !== undefined && hostNames.has(event.host) && (
+                <a href={linkTo(['hosts', event.host])}>{hostNames.get(event.host)}</a>
+              )}
             </p>
           </div>
         </li>

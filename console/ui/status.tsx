@@ -6,7 +6,7 @@ const shapes: Readonly<Record<Tone, string>> = {
   busy: 'M8 1.8a6.2 6.2 0 1 0 6.2 6.2',
   warn: 'M8 2l6.5 12h-13zM8 6.5v3.2M8 11.8h.01',
   bad: 'M5 1.5h6L14.5 5v6L11 14.5H5L1.5 11V5zM5.8 5.8l4.4 4.4M10.2 5.8l-4.4 4.4',
-  idle: 'M3 3h10v10H3z',
+  idle: 'M8 6.5a1.5 1.5 0 1 1 0 3 1.5 1.5 0 0 1 0-3M8 8h.01',
 };
 
 export function Shape({ tone, size = 14 }: { readonly tone: Tone; readonly size?: number }) {

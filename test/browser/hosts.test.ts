@@ -143,7 +143,7 @@ it('restarts a container from its menu, and shows the event', async () => {
 
 it('cordons, labels and uncordons a host', async () => {
   await page.goto(`${proxy.url}/#/hosts`);
-  await page.getByRole('link', { name: 'h2' }).click();
+  await page.getByRole('table').getByRole('link', { name: 'h2' }).click();
   await page.getByRole('button', { name: 'Cordon' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Cordon' }).click();
   await page.getByRole('heading', { level: 1 }).getByText('cordoned').waitFor();

@@ -351,6 +351,62 @@ it('zooms and pans the topology, and adds a container without leaving it', async
   await page.close();
 });
 
+it('finds resources and settings with the global search', async () => {
+  const { page, visit, errors } = await openSignedIn();
+  await visit('overview');
+  const dialog = page.getByRole('dialog');
+  await page.keyboard.press('Control+k');
+  await dialog.waitFor();
+  expect(await brokenRules(page, 'search')).toEqual([]);
+  await page.keyboard.type('shop/web');
+  await dialog.getByRole('option', { name: 'shop/web Apps', selected: true }).waitFor();
+  await dialog.getByRole('option', { name: 'shop/web Images' }).waitFor();
+  await page.keyboard.press('ArrowDown');
+  await dialog.getByRole('option', { name: 'shop/web Apps', selected: false }).waitFor();
+  await page.keyboard.press('ArrowUp');
+  await page.keyboard.press('Enter');
+  await page.getByRole('heading', { level: 1, name: 'web' }).waitFor();
+  await page.getByRole('button', { name: 'Search Ctrl K' }).click();
+  await dialog.getByRole('combobox').fill('forward');
+  await dialog.getByRole('option', { name: 'Log forwarding' }).click();
+  await page.getByRole('button', { name: 'Forward logs' }).waitFor();
+  expect(errors).toEqual([]);
+  await page.close();
+});
+
+it('opens the deploy form from an image', async () => {
+  const { page, visit } = await openSignedIn();
+  await visit('images/shop%2Fweb/1.4.0');
+  await page.getByRole('link', { name: 'Deploy', exact: true }).click();
+  expect(await page.locator('[name="image"]').inputValue()).toBe('shop/web:1.4.0');
+  await page.close();
+});
+
+it('guides the admin of a new mesh with a checklist, until it is dismissed', async () => {
+  const empty = new SyntheticMesh({ hosts: 1, containersPerHost: 0, apps: 0 });
+  // Unlike an agent, the synthetic mesh does not create a group on deploy.
+  empty.world.do({ kind: 'group.put', group: 'demo' });
+  const emptyApi = await createApi({ platform: empty, log: silentLog, console: await readConsoleFiles() });
+  const { page } = await openPage(browser);
+  try {
+    await signIn(page, await emptyApi.listen({ host: '127.0.0.1', port: 0 }), ADMIN_TOKEN);
+    const checklist = page.getByRole('region', { name: 'Get started' });
+    await checklist.getByRole('button', { name: 'Add host' }).waitFor();
+    expect(await brokenRules(page, 'checklist')).toEqual([]);
+    await checklist.getByRole('link', { name: 'Example' }).click();
+    await page.getByRole('button', { name: 'Deploy', exact: true }).click();
+    await page.waitForURL(/#\/operations\/op_/);
+    expect(empty.versions('demo', 'hello')[0]?.spec.image).toBe('nginx:alpine');
+    await page.getByRole('link', { name: 'Overview' }).click();
+    await checklist.getByRole('listitem').filter({ hasText: 'first app' }).getByText('Done').waitFor();
+    await checklist.getByRole('button', { name: 'Dismiss' }).click();
+    await checklist.waitFor({ state: 'detached' });
+  } finally {
+    await page.close();
+    await emptyApi.close();
+  }
+});
+
 it('moves the focus with the skip link without reloading, even when the URL has no fragment', async () => {
   const { page } = await openSignedIn();
   expect(new URL(page.url()).hash).toBe('');

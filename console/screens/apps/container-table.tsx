@@ -1,5 +1,5 @@
 import type { Container } from '../../../protocol/schemas/host.ts';
-import { formatCores } from '../../../protocol/units.ts';
+import { formatCpu } from '../../format/cpu.ts';
 import { memoryText } from '../../format/memory.ts';
 import { writePublished } from '../../format/rules.ts';
 import { containerState } from '../../format/state.ts';
@@ -75,7 +75,7 @@ export function ContainerTable({ containers, isOnHost = false }: ContainerTableP
       label: t('column.size'),
       isNumber: true,
       cell: (container) =>
-        `${memoryText(container)}${container.cpuMilli > 0 ? ` · ${formatCores(container.cpuMilli)}` : ''}`,
+        `${memoryText(container)}${container.cpuMilli > 0 ? ` · ${formatCpu(container.cpuMilli)}` : ''}`,
     },
     {
       label: t('metrics.used'),
@@ -87,7 +87,10 @@ export function ContainerTable({ containers, isOnHost = false }: ContainerTableP
       ),
     },
     { label: t('column.restarts'), isNumber: true, cell: ({ restarts }) => restarts },
-    { label: t('column.up'), cell: ({ phase, startedAt }) => (phase === 'running' ? <Age at={startedAt} /> : '–') },
+    {
+      label: t('column.started'),
+      cell: ({ phase, startedAt }) => (phase === 'running' ? <Age at={startedAt} /> : '–'),
+    },
     {
       label: t('column.actions'),
       isActions: true,

@@ -12,10 +12,10 @@ import { drafts, isOperationDraftKey, operationDraftKey } from './drafts.ts';
 /**
  * Deploys a new app, or a new version of an app with `#/deploy?group=…&app=…&version=…`. With `after=OPERATION`, the form starts
  * from the input of that operation, so that the user can fix it and retry. Input is saved as a draft until it is deployed.
- * `image=…` fills in the image of a new app.
+ * `image=…` fills in the image of a new app, and `#/deploy/example` fills in a whole example.
  */
 export function DeployScreen() {
-  const { query } = route.value;
+  const { parts, query } = route.value;
   const [resetCount, reset] = useReducer<number, void>((before) => before + 1, 0);
   const [group, app] = [query.get('group') ?? '', query.get('app') ?? ''];
   const [cluster, version, after] = [query.get('cluster'), query.get('version'), query.get('after')];
@@ -23,10 +23,19 @@ export function DeployScreen() {
   const draftKey = after === null ? [group, app, cluster].join(' ') + image : operationDraftKey(after);
   const props = { group, app, draftKey, onReset: () => reset() };
   const key = `${draftKey} ${version} ${resetCount}`;
+  if (parts[1] === 'example')
+    return <DeployForm key={`example ${resetCount}`} title={t('deploy.title')} {...props} {...example} />;
   if (group === '' || app === '')
     return <DeployForm key={key} title={t('deploy.title')} {...props} request={{ spec: { image } }} />;
   return <Redeploy key={key} {...props} cluster={cluster} version={version} />;
 }
+
+const example = {
+  group: 'demo',
+  app: 'hello',
+  draftKey: 'example',
+  request: { spec: { image: 'nginx:alpine' }, routes: ['80'] },
+};
 
 const blank = { spec: { image: '' } };
 

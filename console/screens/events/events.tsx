@@ -11,6 +11,7 @@ import { SearchChoice, SearchField } from '../../ui/search-field.tsx';
 const kinds = [
   ...['app.*', 'version.*', 'group.*', 'cluster.*', 'container.*', 'shell*', 'recording.*', 'log-forward.*'],
   ...['host.*', 'engine.*', 'rebalance.*', 'member.*', 'token.*', 'credential.*', 'operation.*'],
+  ...['build*', 'run.*', 'cron.*', 'autoscale.*', 'route.*', 'certificate.*', 'volume.*', 'snapshot.*'],
   ...['image*', 'repository.*', 'namespace.*', 'upstream.*', 'catalog.*'],
 ];
 const spans = ['1h', '6h', '24h'];

@@ -1,5 +1,6 @@
 import type { Host } from '../../../protocol/schemas/host.ts';
 import { formatBytes, formatCores } from '../../../protocol/units.ts';
+import { formatCpu } from '../../format/cpu.ts';
 import { hostState, stateSince } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { useHosts } from '../../store/lists.ts';
@@ -161,7 +162,7 @@ export function CpuMeter({ host: { capacity } }: { readonly host: Host }) {
       label={t('capacity.cpu')}
       used={promisedCpuMilli}
       total={cpuMilli}
-      text={t('capacity.of', { used: formatCores(promisedCpuMilli), total: formatCores(cpuMilli) })}
+      text={t('capacity.of', { used: formatCores(promisedCpuMilli), total: formatCpu(cpuMilli) })}
     />
   );
 }

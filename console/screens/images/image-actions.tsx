@@ -14,8 +14,9 @@ interface ImageActionsProps {
   readonly tag: string | undefined;
 }
 
-/** The buttons to pre-pull an image, and to remove the displayed tag or delete the image with all its tags. */
+/** The buttons to deploy or pre-pull an image, and to remove the displayed tag or delete the image with all its tags. */
 export function ImageActions({ image, tag }: ImageActionsProps) {
+  const reference = tag === undefined ? `${image.repository}@${image.digest}` : `${image.repository}:${tag}`;
   return (
     <>
       <IfAllowed permission="image.delete">
@@ -35,6 +36,11 @@ export function ImageActions({ image, tag }: ImageActionsProps) {
         <button type="button" onClick={() => openDialog(() => <Preheat image={image} />)}>
           {t('images.preheat')}
         </button>
+      </IfAllowed>
+      <IfAllowed permission="app.deploy">
+        <a class="button primary" href={linkTo(['deploy'], { image: reference })}>
+          {t('images.deploy')}
+        </a>
       </IfAllowed>
     </>
   );

@@ -42,7 +42,9 @@ export function RepositoryScreen({ name }: { readonly name: string }) {
           {(all) => (
             <Panel title={t('images.tagged')} isFlush>
               {all.length === 0 ? (
-                <Empty title={t('images.noImages')} />
+                <Empty title={t('images.noImages')}>
+                  {t('images.noneDescription')} <code>docker push 127.0.0.1:5000/{name}:1</code>
+                </Empty>
               ) : (
                 <Table caption={t('images.tagged')} columns={columns()} items={all} keyOf={({ digest }) => digest} />
               )}

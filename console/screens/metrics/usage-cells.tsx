@@ -1,4 +1,5 @@
-import { formatBytes, formatCores } from '../../../protocol/units.ts';
+import { formatBytes } from '../../../protocol/units.ts';
+import { formatCpu } from '../../format/cpu.ts';
 import { RECENT_SAMPLES, type RecentUsage } from '../../store/recent-usage.ts';
 import { t } from '../../text/text.ts';
 import { Sparkline } from '../../ui/sparkline.tsx';
@@ -21,7 +22,7 @@ export function CpuUsed({ samples, max }: UsageCellProps) {
       values={samples.cpuMilli}
       slots={RECENT_SAMPLES}
       max={maxOf(samples.cpuMilli, max)}
-      text={formatCores(now)}
+      text={formatCpu(now)}
     />
   );
 }

@@ -1,6 +1,7 @@
 import type { Host } from '../../../protocol/schemas/host.ts';
 import type { HostUsage } from '../../../protocol/schemas/usage.ts';
 import { formatBytes, formatCores } from '../../../protocol/units.ts';
+import { formatCpu } from '../../format/cpu.ts';
 import { useUsage } from '../../store/usage.ts';
 import { t } from '../../text/text.ts';
 import { Meter } from '../../ui/meter.tsx';
@@ -20,7 +21,7 @@ export function CapacityPanel({ hosts }: { readonly hosts: readonly Host[] }) {
   const usedNow = (of: (host: HostUsage) => number, format: (amount: number) => string): string =>
     usage === undefined ? '–' : format(Math.round(usage.hosts.reduce((total, host) => total + of(host), 0)));
   const memoryText = t('capacity.of', { used: formatBytes(memory.used), total: formatBytes(memory.total) });
-  const cpuText = t('capacity.of', { used: formatCores(cpu.used), total: formatCores(cpu.total) });
+  const cpuText = t('capacity.of', { used: formatCores(cpu.used), total: formatCpu(cpu.total) });
   return (
     <Panel title={t('capacity.title')}>
       <div class="stack">
@@ -35,7 +36,7 @@ export function CapacityPanel({ hosts }: { readonly hosts: readonly Host[] }) {
         <Facts
           facts={[
             [t('capacity.memoryUsed'), usedNow(({ memoryBytes }) => memoryBytes, formatBytes)],
-            [t('capacity.cpuUsed'), usedNow(({ cpuMilli }) => cpuMilli, formatCores)],
+            [t('capacity.cpuUsed'), usedNow(({ cpuMilli }) => cpuMilli, formatCpu)],
             [t('capacity.free'), formatBytes(Math.max(0, memory.total - memory.used - memory.held))],
             [t('capacity.held'), formatBytes(memory.held)],
             [t('capacity.reserve'), formatBytes(sum((c) => c.reserveBytes))],

@@ -9,6 +9,7 @@ import { ProblemBox } from '../../ui/problem-box.tsx';
 import { Status } from '../../ui/status.tsx';
 import { OperationTable } from '../operations/operation-table.tsx';
 import { CapacityPanel } from './capacity-panel.tsx';
+import { Checklist } from './checklist.tsx';
 import { warningsOf } from './warnings.ts';
 
 /** The dashboard: health counts, warnings, running operations, capacity and recent events. */
@@ -42,6 +43,7 @@ export function OverviewScreen() {
       />
       <div class="stack">
         {problem !== undefined && <ProblemBox problem={problem} />}
+        <Checklist hostCount={hosts.length} appCount={apps.length} />
         <div class="tiles">
           <Tile
             href="#/hosts"

@@ -36,7 +36,7 @@ export function InvitationsPanel() {
       <ResourceView of={invitations}>
         {(all) =>
           all.length === 0 ? (
-            <Empty title={userText('noInvitations')} />
+            <Empty title={userText('noInvitations')}>{userText('noInvitationsHint')}</Empty>
           ) : (
             <Table caption={userText('invitations')} columns={columns()} items={all} keyOf={({ id }) => id} />
           )

@@ -46,7 +46,7 @@ export function TokensPanel() {
       <ResourceView of={tokens}>
         {(all) =>
           all.length === 0 ? (
-            <Empty title={userText('noTokens')} />
+            <Empty title={userText('noTokens')}>{userText('noTokensHint')}</Empty>
           ) : (
             <Table caption={userText('tokens')} columns={columns()} items={all} keyOf={({ id }) => id} />
           )

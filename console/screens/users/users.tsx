@@ -36,7 +36,7 @@ function UsersPanel() {
       <ResourceView of={users}>
         {(all) =>
           all.length === 0 ? (
-            <Empty title={userText('noUsers')} />
+            <Empty title={userText('noUsers')}>{userText('noUsersHint')}</Empty>
           ) : (
             <Table caption={userText('allUsers')} columns={columns()} items={all} keyOf={({ id }) => id} />
           )

@@ -53,7 +53,13 @@ export function SnapshotsPanel({ volume }: { readonly volume: Volume }) {
         </p>
       )}
       <ResourceView of={snapshots}>
-        {(items) => (items.length === 0 ? <Empty title={t('snapshot.none')} /> : <SnapshotTable snapshots={items} />)}
+        {(items) =>
+          items.length === 0 ? (
+            <Empty title={t('snapshot.none')}>{t('snapshot.noneDescription')}</Empty>
+          ) : (
+            <SnapshotTable snapshots={items} />
+          )
+        }
       </ResourceView>
     </Panel>
   );

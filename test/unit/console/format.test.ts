@@ -66,8 +66,18 @@ describe('times', () => {
     [8 * 86_400_000, '8d'],
   ])('%s ms are %s', (ms, text) => expect(formatElapsed(ms)).toBe(text));
 
+  it.each([
+    [-5_000, '0s ago', '0秒前'],
+    [184_000, '3m ago', '3分钟前'],
+    [86_399_000, '23h ago', '23小时前'],
+    [86_400_000, '1d ago', '1天前'],
+  ])('an age of %s ms is %s', (ms, en, zh) => {
+    const at = new Date(0).toISOString();
+    expect([formatAge(at, ms, 'en'), formatAge(at, ms, 'zh')]).toEqual([en, zh]);
+  });
+
   it('an invalid timestamp has no age, and is shown unchanged', () => {
-    expect(formatAge('soon', 0)).toBe('');
+    expect(formatAge('soon', 0, 'en')).toBe('');
     expect(formatDateTime('soon', 'en')).toBe('soon');
   });
 });
