@@ -861,6 +861,12 @@ it('shows 300 hosts with 3,000 containers on the map, and updates when one chang
     const well = large.allContainers.findIndex(({ ready, hostStatus }) => ready && hostStatus === 'alive');
     large.flip(well);
     await expect.poll(() => page.locator('button.block.not-ready').count(), { timeout: 30_000 }).toBe(before + 1);
+    await page.goto(`${largeUrl}/#/topology`);
+    const last = page.locator('.graph-card').last();
+    await last.getByRole('link').waitFor();
+    expect(await last.getByRole('button').count()).toBe(0);
+    await last.getByRole('link').focus();
+    await last.getByRole('button', { name: 'default' }).waitFor();
     await page.close();
   } finally {
     await largeApi.close();

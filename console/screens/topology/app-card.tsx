@@ -1,4 +1,5 @@
 import { memo } from 'preact/compat';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { formatRoute } from '../../../protocol/route-syntax.ts';
 import { isJob } from '../../../protocol/run-state.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
@@ -21,6 +22,8 @@ interface CardProps {
   readonly card: Card;
   readonly box: Box | undefined;
   readonly search: string;
+  /** Draws only the app's own node while the card is out of view. That node stays reachable by keyboard. */
+  readonly isLazy: boolean;
   readonly onStarted: (operationId: string) => void;
 }
 
@@ -28,6 +31,7 @@ type NodeProps<Kind> = CardProps & { readonly node: Extract<GraphNode, { kind: K
 
 const isSameCard = (a: CardProps, b: CardProps): boolean =>
   a.box === b.box &&
+  a.isLazy === b.isLazy &&
   a.search === b.search &&
   a.card.tree === b.card.tree &&
   isSameList(a.card.routes, b.card.routes) &&
@@ -36,20 +40,39 @@ const isSameCard = (a: CardProps, b: CardProps): boolean =>
 /** Draws the graph of one app. Its nodes are links and buttons in reading order, over an SVG with the edges. */
 export const AppCard = memo((props: CardProps) => {
   const { name, nodes, layout } = props.card;
+  const ref = useRef<HTMLElement>(null);
+  const [isInView, setInView] = useState(false);
+  useEffect(() => {
+    const card = ref.current;
+    if (card === null || !props.isLazy) return;
+    const observer = new IntersectionObserver(
+      // Removing the focused node would lose the user's place.
+      (entries) => setInView(entries.at(-1)?.isIntersecting === true || card.matches(':focus-within')),
+      { root: card.closest('.graph-view'), rootMargin: '100px' },
+    );
+    observer.observe(card);
+    return () => observer.disconnect();
+  }, [props.isLazy]);
+  const isDrawn = isInView || !props.isLazy;
   return (
-    <section class="graph-card" aria-label={name} style={boxStyle(props.box)}>
-      <svg class="graph-edges" aria-hidden="true">
-        <path d={layout.paths.join('')} />
-      </svg>
-      {nodes.map((node, index) => (
-        <div key={node.key} class={`graph-node graph-${node.kind}`} style={boxStyle(layout.boxes[index])}>
-          {node.kind === 'routes' && <Routes {...props} />}
-          {node.kind === 'app' && <AppTitle {...props} />}
-          {node.kind === 'cluster' && <Cluster {...props} node={node} />}
-          {node.kind === 'version' && <Version {...props} node={node} />}
-          {node.kind === 'containers' && <Containers {...props} node={node} />}
-        </div>
-      ))}
+    <section ref={ref} class="graph-card" aria-label={name} style={boxStyle(props.box)}>
+      {isDrawn && (
+        <svg class="graph-edges" aria-hidden="true">
+          <path d={layout.paths.join('')} />
+        </svg>
+      )}
+      {nodes.map(
+        (node, index) =>
+          (isDrawn || node.kind === 'app') && (
+            <div key={node.key} class={`graph-node graph-${node.kind}`} style={boxStyle(layout.boxes[index])}>
+              {node.kind === 'routes' && <Routes {...props} />}
+              {node.kind === 'app' && <AppTitle {...props} />}
+              {node.kind === 'cluster' && <Cluster {...props} node={node} />}
+              {node.kind === 'version' && <Version {...props} node={node} />}
+              {node.kind === 'containers' && <Containers {...props} node={node} />}
+            </div>
+          ),
+      )}
     </section>
   );
 }, isSameCard);

@@ -15,6 +15,9 @@ import { StartedOperation } from './started-operation.tsx';
 import { treeOf } from './tree-of.ts';
 import { boxStyle, Viewport } from './viewport.tsx';
 
+/** With more apps than this, painting the cards that are out of view makes updates slow. */
+const EAGER_APPS_MAX = 20;
+
 interface AppGraphProps {
   readonly apps: readonly App[];
   readonly containers: readonly Container[];
@@ -76,6 +79,7 @@ export function AppGraph({ apps, containers, search }: AppGraphProps) {
                 card={card}
                 box={layout.boxes[index]}
                 search={search}
+                isLazy={apps.length > EAGER_APPS_MAX}
                 onStarted={setOperationId}
               />
             ))}
