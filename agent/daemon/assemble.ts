@@ -30,6 +30,7 @@ import { createLogsModule, type LogsAdapters } from '../logs/index.ts';
 import { createMeshModule, type MeshModuleDeps } from '../mesh/index.ts';
 import { createMetricsModule, type MetricsAdapters } from '../metrics/index.ts';
 import { createNetworkModule, type NetworkAdapters } from '../network/index.ts';
+import { createNotificationsModule, type NotificationsAdapters } from '../notifications/index.ts';
 import { createOperationsModule } from '../operations/index.ts';
 import type { PortKey } from '../placement/core/ports.ts';
 import { createQuotasModule } from '../quotas/index.ts';
@@ -64,6 +65,7 @@ export type Adapters = MeshModuleDeps &
   LogsAdapters &
   BuildsAdapters &
   SshAdapters &
+  NotificationsAdapters &
   MetricsAdapters;
 
 /** The modules of one agent, connected to each other. */
@@ -143,7 +145,8 @@ export function assemble(adapters: Adapters): Services {
     .add(createIntegrityModule)
     .add(createTeamsModule)
     .add(createBootstrapModule)
-    .add(createBackupsModule);
+    .add(createBackupsModule)
+    .add((deps, _earlier, platform) => createNotificationsModule({ ...deps, platform }));
 
   return {
     platform: api,

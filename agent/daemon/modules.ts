@@ -22,6 +22,7 @@ import { keysModule } from '../keys/index.ts';
 import { logsModule } from '../logs/index.ts';
 import { metricsModule } from '../metrics/index.ts';
 import { networkModule } from '../network/index.ts';
+import { notificationsModule } from '../notifications/index.ts';
 import { operationsModule } from '../operations/index.ts';
 import { quotasModule } from '../quotas/index.ts';
 import { releasesModule } from '../releases/index.ts';
@@ -78,6 +79,7 @@ const modules: readonly ModuleDeclaration[] = [
   teamsModule,
   bootstrapModule,
   backupsModule,
+  notificationsModule,
 ];
 
 export const recordKinds = modules.flatMap(({ records = [] }) => records);

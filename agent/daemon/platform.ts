@@ -19,6 +19,7 @@ import type { KeysApi } from '../keys/api.ts';
 import type { LogsApi } from '../logs/api.ts';
 import type { MetricsApi } from '../metrics/api.ts';
 import type { NetworkApi } from '../network/api.ts';
+import type { NotificationsApi } from '../notifications/api.ts';
 import type { OperationsApi } from '../operations/api.ts';
 import type { QuotasApi } from '../quotas/api.ts';
 import type { ReleasesApi } from '../releases/api.ts';
@@ -63,5 +64,6 @@ export interface Platform
     FilesApi,
     SshApi,
     QuotasApi,
+    NotificationsApi,
     MetricsApi,
     AutoscalingApi {}

@@ -27,6 +27,7 @@ import { type HostIdentity, loadIdentity } from '../mesh/libp2p/identity.ts';
 import { createLibp2pTransport } from '../mesh/libp2p/transport.ts';
 import { createUsageMeter } from '../metrics/proc/usage-meter.ts';
 import { SocketDataplane } from '../network/socket-dataplane.ts';
+import { postWebhook } from '../notifications/post-webhook.ts';
 import { openInstallation } from '../releases/disk-installation.ts';
 import { DiskMountFiles } from '../runtime/disk-mount-files.ts';
 import { NetProber } from '../runtime/net-prober.ts';
@@ -118,6 +119,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       git: new GitProgram({ directory: join(config.dataDir, 'git'), proxies: config.images.proxies }),
       imageBuilder: new DockerImageBuilder(config.dockerSocket, log),
       collectors: new NetCollectors(),
+      postWebhook,
       signer: x509Signer,
       acme: httpAcme,
     });

@@ -87,6 +87,8 @@ interface Schemas {
   NetworkCheck: Static<typeof import('../schemas/network.ts').NetworkCheck>;
   NetworkRequest: Static<typeof import('../schemas/network.ts').NetworkRequest>;
   NoRequest: Static<typeof import('../schemas/request.ts').NoRequest>;
+  NotificationChannel: Static<typeof import('../schemas/notification.ts').NotificationChannel>;
+  NotificationChannelChange: Static<typeof import('../schemas/notification.ts').NotificationChannelChange>;
   OidcCallback: Static<typeof import('../schemas/user.ts').OidcCallback>;
   OidcRedirect: Static<typeof import('../schemas/user.ts').OidcRedirect>;
   OidcRequest: Static<typeof import('../schemas/user.ts').OidcRequest>;
@@ -348,6 +350,10 @@ export interface RouteTypes {
   };
   deleteNetwork: {
     request: { params: { network: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteNotificationChannel: {
+    request: { params: { channel: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteOidc: {
@@ -804,6 +810,11 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Network']>; nextCursor?: string };
     item: Schemas['Network'];
   };
+  listNotificationChannels: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['NotificationChannel']>; nextCursor?: string };
+    item: Schemas['NotificationChannel'];
+  };
   listOperations: {
     request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'mesh-upgrade' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
@@ -972,6 +983,10 @@ export interface RouteTypes {
   putNamespace: {
     request: { params: { namespace: string | number }; query?: never; body?: Schemas['NamespaceChange'] };
     response: Schemas['Namespace'];
+  };
+  putNotificationChannel: {
+    request: { params: { channel: string | number }; query?: never; body: Schemas['NotificationChannelChange'] };
+    response: Schemas['NotificationChannel'];
   };
   putPrices: {
     request: { params?: never; query?: never; body?: Schemas['PricesChange'] };
@@ -1171,6 +1186,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number; run: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Run'];
   };
+  testNotificationChannel: {
+    request: { params: { channel: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
   undeploy: {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
@@ -1267,6 +1286,7 @@ export const routes = {
   deleteImage: { method: 'DELETE', path: '/v1/repositories/{repository}/images/{reference}' },
   deleteLogForward: { method: 'DELETE', path: '/v1/log-forwards/{forward}' },
   deleteNetwork: { method: 'DELETE', path: '/v1/networks/{network}' },
+  deleteNotificationChannel: { method: 'DELETE', path: '/v1/notification-channels/{channel}' },
   deleteOidc: { method: 'DELETE', path: '/v1/oidc' },
   deleteOwner: { method: 'DELETE', path: '/v1/owners/{kind}/{name}' },
   deleteRecording: { method: 'DELETE', path: '/v1/recordings/{recording}' },
@@ -1377,6 +1397,7 @@ export const routes = {
   listMembers: { method: 'GET', path: '/v1/members' },
   listNamespaces: { method: 'GET', path: '/v1/namespaces' },
   listNetworks: { method: 'GET', path: '/v1/networks' },
+  listNotificationChannels: { method: 'GET', path: '/v1/notification-channels' },
   listOperations: { method: 'GET', path: '/v1/operations' },
   listQuotas: { method: 'GET', path: '/v1/quotas' },
   listRecordings: { method: 'GET', path: '/v1/recordings' },
@@ -1414,6 +1435,7 @@ export const routes = {
   putGroup: { method: 'PUT', path: '/v1/groups/{group}', hasBody: true },
   putLogForward: { method: 'PUT', path: '/v1/log-forwards/{forward}', hasBody: true },
   putNamespace: { method: 'PUT', path: '/v1/namespaces/{namespace}', hasBody: true },
+  putNotificationChannel: { method: 'PUT', path: '/v1/notification-channels/{channel}', hasBody: true },
   putPrices: { method: 'PUT', path: '/v1/prices', hasBody: true },
   putQuota: { method: 'PUT', path: '/v1/teams/{team}/quota', hasBody: true },
   putTeam: { method: 'PUT', path: '/v1/teams/{team}', hasBody: true },
@@ -1463,6 +1485,7 @@ export const routes = {
   startRun: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/runs', hasBody: true, hasIdempotencyKey: true },
   stopContainer: { method: 'POST', path: '/v1/containers/{container}/stop', hasBody: true, hasIdempotencyKey: true },
   stopRun: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/runs/{run}/stop', hasBody: true, hasIdempotencyKey: true },
+  testNotificationChannel: { method: 'POST', path: '/v1/notification-channels/{channel}/test', hasIdempotencyKey: true },
   undeploy: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}' },
   updateUser: { method: 'PATCH', path: '/v1/users/{user}', hasBody: true },
   updateVolume: { method: 'PATCH', path: '/v1/groups/{group}/volumes/{volume}', hasBody: true },

@@ -30,6 +30,7 @@ import { mapping } from './mapping.ts';
 import { mesh } from './mesh.ts';
 import { metrics } from './metrics.ts';
 import { network } from './network.ts';
+import { notifications } from './notifications.ts';
 import { operations } from './operations.ts';
 import { placement } from './placement.ts';
 import { proxy } from './proxy.ts';
@@ -101,6 +102,7 @@ export const english = {
   ...metrics,
   ...autoscaling,
   ...quotas,
+  ...notifications,
   ...mapping,
   ...daemon,
 };

@@ -18,6 +18,7 @@ import { memberCommands } from './member.ts';
 import { meshKeyCommands } from './mesh-key.ts';
 import { moveCommands } from './move.ts';
 import { networkCommands } from './network.ts';
+import { notificationCommands } from './notification.ts';
 import { quotaCommands } from './quota.ts';
 import { shellCommands } from './recording.ts';
 import { releaseCommands } from './release.ts';
@@ -59,6 +60,7 @@ export const Command = Type.Union([
   ...backupCommands,
   ...routeCommands,
   ...logForwardCommands,
+  ...notificationCommands,
   ...shellCommands,
   ...sshCommands,
   ...auditCommands,

@@ -42,6 +42,7 @@ const moduleOrder = [
   'teams',
   'bootstrap',
   'backups',
+  'notifications',
   'daemon',
 ];
 

@@ -25,6 +25,7 @@ import { decodeHostRecord, loadMesh, storeRecords } from '../../agent/mesh/mesh-
 import { FakeNetwork } from '../../agent/mesh/transport-fake.ts';
 import { FakeUsageMeter } from '../../agent/metrics/usage-meter-fake.ts';
 import { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
+import type { PostWebhook } from '../../agent/notifications/post-webhook.ts';
 import { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import { FakeProber } from '../../agent/runtime/prober-fake.ts';
 import { FakeSecretFiles } from '../../agent/secrets/secret-files-fake.ts';
@@ -80,6 +81,7 @@ export class MemoryMesh {
   readonly network: FakeNetwork;
   /** The destinations of forwarded logs. */
   readonly collectors = new FakeCollectors();
+  postWebhook: PostWebhook = async () => undefined;
   /** The network for layer transfers. */
   readonly pieces: FakePieceNetwork;
   /** Controls the results of health checks on all hosts. */
@@ -257,6 +259,7 @@ export class MemoryMesh {
       imageBuilder,
       portDialer: fakePortDialer,
       collectors: this.collectors,
+      postWebhook: (url, body) => this.postWebhook(url, body),
       dataplane: process.wrap(host.dataplane),
       proxy: process.wrap(host.proxy),
       tunnelPort: 7423,

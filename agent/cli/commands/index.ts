@@ -34,6 +34,7 @@ import { memberCommands } from './member.ts';
 import { meshCommands } from './mesh.ts';
 import { namespaceCommands } from './namespace.ts';
 import { networkCommands } from './network.ts';
+import { notifyCommands } from './notify.ts';
 import { oidcCommands } from './oidc.ts';
 import { operationCommands } from './operation.ts';
 import { portForwardCommands } from './port-forward.ts';
@@ -70,6 +71,7 @@ export const commandModules: readonly CommandModule[] = [
   containerCommands,
   logsCommands,
   logForwardCommands,
+  notifyCommands,
   cpCommands,
   execCommands,
   shellCommands,

@@ -177,6 +177,8 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'build-webhook.deliver', group: 'web', name: 'shop', id: '1', refs: [] },
   { kind: 'log-forward.put', forward: 'siem' },
   { kind: 'log-forward.delete', forward: 'siem' },
+  { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl: 'A'.repeat(64) },
+  { kind: 'notification.delete', channel: 'ops' },
   { kind: 'group-defaults.set', memoryReservationBytes: null },
   { kind: 'quota.set', team: 'red', containers: 3 },
   { kind: 'prices.set', cpuHour: 0.02 },

@@ -1,0 +1,66 @@
+import type { Certificate } from '../../../protocol/schemas/certificate.ts';
+import type { Event } from '../../../protocol/schemas/event.ts';
+import type { ChannelRecord } from '../../../protocol/schemas/notification.ts';
+import type { OperationRecord } from '../../../protocol/schemas/operation.ts';
+
+export interface Incident {
+  /** The same on every member, for as long as the incident lasts. */
+  readonly id: string;
+  readonly kind: string;
+  readonly message: string;
+  /** When a failure happened. Absent for a lasting condition, such as a lost host. */
+  readonly at?: string;
+}
+
+const EXPIRY_WARNING_MS = 14 * 86_400_000;
+const kindsByEvent = new Map([
+  ['build.failed', 'build.failed'],
+  ['build.timed-out', 'build.failed'],
+  ['build.deploy-failed', 'deploy.failed'],
+  ['run.failed', 'job.failed'],
+  ['run.timed-out', 'job.failed'],
+  ['run.unknown', 'job.failed'],
+]);
+
+/** Returns the failure that an event reports, if any. */
+export function failureOf(event: Event, operation: OperationRecord | undefined): Incident | undefined {
+  const kind =
+    event.kind === 'operation.failed' && operation !== undefined ? kindOf(operation) : kindsByEvent.get(event.kind);
+  return kind === undefined ? undefined : { id: event.id, kind, message: event.message, at: event.at };
+}
+
+function kindOf(operation: OperationRecord): string | undefined {
+  // A run and a stack's service report their own failures.
+  if (operation.problem?.code === 'superseded' || 'runId' in operation) return undefined;
+  if (
+    'services' in operation &&
+    operation.services.some(({ state, operationId }) => state === 'failed' && operationId !== undefined)
+  )
+    return undefined;
+  if (operation.kind === 'volume-snapshot') return 'snapshot.failed';
+  return ['deploy', 'upgrade', 'rollback', 'stack-deploy', 'stack-rollback'].includes(operation.kind)
+    ? 'deploy.failed'
+    : undefined;
+}
+
+/** Warns 14 days before expiry, or in the last sixth of a shorter lifetime, when renewal is overdue. */
+export function expiryOf(
+  { name, state, notBefore, notAfter }: Pick<Certificate, 'name' | 'state' | 'notBefore' | 'notAfter'>,
+  nowMs: number,
+): Incident | undefined {
+  const endMs = Date.parse(notAfter);
+  if (state !== 'active' || endMs - nowMs > Math.min(EXPIRY_WARNING_MS, (endMs - Date.parse(notBefore)) / 6))
+    return undefined;
+  return {
+    id: `${name}/${notAfter}`,
+    kind: 'certificate.expiring',
+    message: `Certificate ${name} expires at ${notAfter}`,
+  };
+}
+
+/** Builds a request body. Slack's control characters are escaped, so that an app's output cannot mention users. */
+export function payloadOf(format: ChannelRecord['format'], incidents: readonly Incident[]): string {
+  if (format === 'json') return JSON.stringify({ incidents });
+  const text = incidents.map(({ kind, message }) => `*${kind}*: ${message}`).join('\n');
+  return JSON.stringify({ text: text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;') });
+}

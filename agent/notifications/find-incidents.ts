@@ -1,0 +1,54 @@
+import type { OperationId } from '../../protocol/ids.ts';
+import { notificationLimits } from '../../protocol/schemas/notification.ts';
+import { appRecords } from '../apps/records.ts';
+import type { Catalog } from '../catalog/catalog.ts';
+import { operationRecords } from '../catalog/records.ts';
+import type { CertificatesApi } from '../certificates/api.ts';
+import { eventRecords } from '../events/records.ts';
+import { isReachable, isSettled } from '../hosts/core/placed-container.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
+import { expiryOf, failureOf, type Incident } from './core/incidents.ts';
+
+const EVENT_WINDOW_MS = 3_600_000;
+
+export interface IncidentSources {
+  readonly catalog: Catalog;
+  readonly view: MeshView;
+  readonly platform: CertificatesApi;
+}
+
+/** Returns the conditions that hold now, and the failures of the last hour. */
+export function findIncidents(sources: IncidentSources, nowMs: number): Incident[] {
+  const { catalog, view, platform } = sources;
+  return [
+    ...view
+      .hosts()
+      .filter(({ hostId }) => view.effectiveStatusOf(hostId).hostStatus === 'dead')
+      .map(({ hostId, name }) => ({ id: hostId, kind: 'host.lost', message: `Host ${name} is not responding` })),
+    ...downApps(sources),
+    ...platform.certificates.list().flatMap((certificate) => expiryOf(certificate, nowMs) ?? []),
+    ...recentFailures(catalog, nowMs),
+  ].slice(0, notificationLimits.incidents);
+}
+
+function* downApps({ catalog, view }: IncidentSources): Generator<Incident> {
+  for (const { value: app } of catalog.list(appRecords.prefix())) {
+    const { group, name } = app;
+    const shouldRun = app.deployments.some(({ replicas, reached = [] }) => replicas > 0 && reached.length > 0);
+    if (!shouldRun || app.state === 'deleting' || app.mode === 'job' || app.mode === 'cron') continue;
+    if (view.containersOf(group, name).some((container) => isReachable(container) && isSettled(container))) continue;
+    yield { id: app.uid, kind: 'app.down', message: `App ${group}/${name} has no ready replicas` };
+  }
+}
+
+function* recentFailures(catalog: Catalog, nowMs: number): Generator<Incident> {
+  for (const key of catalog.keys(eventRecords.prefix()).toReversed()) {
+    const event = eventRecords.owns(key) ? catalog.get(key)?.value : undefined;
+    if (event === undefined) continue;
+    if (nowMs - Date.parse(event.at) > EVENT_WINDOW_MS) return;
+    const operation =
+      event.kind === 'operation.failed' ? catalog.get(operationRecords.key(event.operation as OperationId)) : undefined;
+    const failure = failureOf(event, operation?.value);
+    if (failure !== undefined) yield failure;
+  }
+}

@@ -1,0 +1,9 @@
+/** English templates for the messages of `agent/notifications`. */
+export const notifications = {
+  'notifications.set': 'notification channel {name} saved',
+  'notifications.deleted': 'notification channel {name} deleted',
+  'notifications.not-found': 'notification channel {name} not found',
+  'notifications.too-many': 'a mesh can have at most {max} notification channels; delete one first',
+  'notifications.invalid-url': 'the webhook URL must be a valid http:// or https:// URL',
+  'notifications.failed': 'cannot deliver to notification channel {name} ({reason}); check its URL and the receiver',
+} as const;
