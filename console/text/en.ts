@@ -863,6 +863,7 @@ export const en = {
   'nav.overview': 'Overview',
   'nav.quotas': 'Quotas',
   'nav.registries': 'Upstream registries',
+  'nav.notifications': 'Notifications',
   'nav.settings': 'Settings',
   'nav.stacks': 'Stacks',
   'nav.teams': 'Teams',

@@ -34,6 +34,12 @@ const tabs: readonly SettingsTab[] = [
     isShown: () => can('recording.read'),
     Content: lazy(async () => (await import('./recordings-tab.tsx')).RecordingsTab),
   },
+  {
+    id: 'notifications',
+    label: () => t('nav.notifications'),
+    isShown: () => can('notification.put'),
+    Content: lazy(async () => (await import('./notifications-tab.tsx')).NotificationsTab),
+  },
 ];
 
 /** Returns the tabs of the Settings screen that the user may see. */

@@ -845,6 +845,7 @@ export const zh: Messages = {
   'nav.overview': '概览',
   'nav.quotas': '配额',
   'nav.registries': '上游镜像仓库',
+  'nav.notifications': '通知',
   'nav.settings': '设置',
   'nav.stacks': '堆栈',
   'nav.teams': '团队',
