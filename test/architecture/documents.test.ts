@@ -38,6 +38,12 @@ describe('documents', () => {
     expect(links.filter(({ file, link }) => !isResolvable(file, link))).toEqual([]);
   });
 
+  it('take the quickstart from the getting-started guide', () => {
+    const quickstart = read('README.md').split('## Run it')[1]?.split('\n#')[0];
+    const commands = quickstart?.match(/^(shoal |git |\.\/).*/gm) ?? expect.fail('the README has no quickstart');
+    expect(read('docs/getting-started.md').split('\n')).toEqual(expect.arrayContaining([...commands]));
+  });
+
   it.each([
     ['README.md', 1_000],
     ['ARCHITECTURE.md', 2_000],
