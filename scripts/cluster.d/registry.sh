@@ -5,8 +5,13 @@
 
 readonly REGISTRY_NAME=registry.test REGISTRY_PORT=5000
 
-command_registry() { # [off | --login USER:PASSWORD]
+command_registry() { # [off | push NAME:TAG | --login USER:PASSWORD]
   local login=
+  if [[ ${1-} == push ]]; then
+    (($# == 2)) || usage_error 'registry push takes NAME:TAG'
+    registry_push "$2"
+    return
+  fi
   case ${1-} in
     '') ;;
     off) (($# == 1)) || usage_error 'registry off takes no arguments' ;;
@@ -24,6 +29,15 @@ command_registry() { # [off | --login USER:PASSWORD]
   host_boot registry
   registry_start
   host_address registry
+}
+
+# Publishes an image of a real program under the name that it has on Docker Hub.
+registry_push() { # NAME:TAG
+  local name=${1%%:*}
+  debian_image_check "$name"
+  debian_image_build "$name"
+  host_net registry skopeo copy --quiet --dest-tls-verify=false "docker-archive:$(debian_image_archive "$name")" \
+    "docker://127.0.0.1:$REGISTRY_PORT/library/$1" || die "cannot push $1" "$(self registry)"
 }
 
 # Writes the registry's configuration, and stops a running registry if the configuration changed.

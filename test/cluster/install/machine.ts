@@ -61,6 +61,11 @@ export class Machine {
     return this.run('sh', '-c', line.replace(/^sudo /, 'env '));
   }
 
+  /** Like `sh`, but a Docker engine that the line starts supports `docker exec` and health checks. Its mounts are private. */
+  shPivoted(line: string): Promise<string> {
+    return this.#host.exec(script, 'pivot', 'sh', '-c', line);
+  }
+
   /** Runs a shell command line that is expected to fail. */
   async fails(line: string): Promise<Failure> {
     const outcome: unknown = await this.sh(line).catch((error: unknown) => error);
