@@ -39,6 +39,7 @@ export const auditRoutes: Routes<AuditApi & CatalogApi> = (app, { platform, stre
       config: requires('audit.read', 'team'),
       schema: {
         operationId: 'listAudit',
+        summary: 'Search the audit log',
         description:
           'Searches the audit log of all hosts, newest first. Team admins get only the entries of their teams.',
         tags,

@@ -187,6 +187,7 @@ export const consoleNameRoutes: Routes<CertificatesPlatform> = (app, { platform 
       config: requires('read', 'mesh'),
       schema: {
         operationId: 'getConsole',
+        summary: 'Get the DNS name of the console',
         description: "Returns the console's DNS name, if it has one.",
         tags,
         response,
@@ -201,6 +202,7 @@ export const consoleNameRoutes: Routes<CertificatesPlatform> = (app, { platform 
       config: requires('console.set', 'mesh'),
       schema: {
         operationId: 'setConsole',
+        summary: 'Set the DNS name of the console',
         description:
           "Sets or removes the console's DNS name. For this name, the API and the registry serve an uploaded or ACME certificate if there is one.",
         tags,

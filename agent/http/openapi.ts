@@ -19,7 +19,11 @@ export const openApiOptions: FastifyDynamicSwaggerOptions = {
     security: [{ token: [] }],
   },
   transform: ({ schema, url, route }) => ({
-    schema: { ...schema, ...(route.config?.isNoCommand === true ? {} : changeHeaders(route.method)) },
+    schema: {
+      summary: defaultSummary(schema?.operationId),
+      ...schema,
+      ...(route.config?.isNoCommand === true ? {} : changeHeaders(route.method)),
+    },
     url,
   }),
   refResolver: {
@@ -27,6 +31,14 @@ export const openApiOptions: FastifyDynamicSwaggerOptions = {
       typeof json.$id === 'string' ? json.$id : `schema-${index}`,
   },
 };
+
+/** Spells out an operation id for a route without its own summary: `listHosts` becomes "List hosts". */
+function defaultSummary(operationId = ''): string {
+  return operationId
+    .replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
+    .replace(/^put /, 'create or update ')
+    .replace(/^.|\b(acme|ca|oidc)\b/g, (text) => text.toUpperCase());
+}
 
 /** Documents the request header that all commands with this HTTP method accept. */
 function changeHeaders(method: string | string[]): { headers?: object } {

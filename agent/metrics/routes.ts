@@ -25,6 +25,7 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
       config: requires('read', 'mesh'),
       schema: {
         operationId: 'getMetrics',
+        summary: 'Get Prometheus metrics',
         tags: ['mesh'],
         response: responses({
           200: {

@@ -51,6 +51,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       bodyLimit: limits.apiSpecBodyBytes,
       schema: {
         operationId: 'deploy',
+        summary: 'Deploy an app',
         description:
           'Deploys an app, and creates it and its group if they do not exist and a spec is given. A running operation of the app in this ' +
           'cluster is joined if it has the same goal, and superseded otherwise. If replicas of another version are running, they are ' +
@@ -101,6 +102,7 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       config: requires('app.scale', 'app'),
       schema: {
         operationId: 'scale',
+        summary: 'Scale an app',
         tags,
         params: inCluster,
         body: ref(ScaleRequest),
@@ -115,7 +117,13 @@ export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
     `${path}/:cluster`,
     {
       config: requires('app.undeploy', 'app'),
-      schema: { operationId: 'undeploy', tags, params: inCluster, response: responses({ 202: ref(Operation) }) },
+      schema: {
+        operationId: 'undeploy',
+        summary: 'Remove an app from a cluster',
+        tags,
+        params: inCluster,
+        response: responses({ 202: ref(Operation) }),
+      },
     },
     (request, reply) => runOperation(platform, request, reply, { kind: 'app.undeploy', ...request.params }),
   );

@@ -119,6 +119,7 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
       config: requires('rebalance.start', 'mesh'),
       schema: {
         operationId: 'rebalance',
+        summary: 'Rebalance containers',
         description:
           "Makes the planned moves at the pace of each app's rollout policy, starting replacements first. If a rebalance is already running, returns that operation.",
         tags,

@@ -24,6 +24,7 @@ export const rolloutRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       config: requires('app.rollback', 'app'),
       schema: {
         operationId: 'rollBack',
+        summary: 'Roll back an app',
         description:
           'Rolls out an earlier version. The default for `to` is the version that a running rollout started from, or else the ' +
           'previous successfully deployed version. A rollback that fails pauses, because it has no further fallback.',
@@ -66,6 +67,7 @@ export const rolloutRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       config: requires('app.rollout', 'app'),
       schema: {
         operationId: 'actOnRollout',
+        summary: 'Continue, pause, resume or abort a rollout',
         description:
           '`continue` proceeds after the canaries, or removes the old containers of a blue-green rollout. `pause` starts no more ' +
           'batches until `resume`. `abort` restores the previous version.',

@@ -31,7 +31,13 @@ export const meshRoutes: Routes<HostsPlatform> = (app, { platform }) => {
     '/livez',
     {
       config: publicRoute,
-      schema: { operationId: 'isLive', tags: ['mesh'], security: [], response: responses({ 200: status }) },
+      schema: {
+        operationId: 'isLive',
+        summary: 'Check liveness',
+        tags: ['mesh'],
+        security: [],
+        response: responses({ 200: status }),
+      },
     },
     () => ({ status: 'ok' }),
   );
@@ -40,7 +46,13 @@ export const meshRoutes: Routes<HostsPlatform> = (app, { platform }) => {
     '/readyz',
     {
       config: publicRoute,
-      schema: { operationId: 'isReady', tags: ['mesh'], security: [], response: responses({ 200: status }) },
+      schema: {
+        operationId: 'isReady',
+        summary: 'Check readiness',
+        tags: ['mesh'],
+        security: [],
+        response: responses({ 200: status }),
+      },
     },
     () => {
       const readiness = platform.readiness();
@@ -53,7 +65,12 @@ export const meshRoutes: Routes<HostsPlatform> = (app, { platform }) => {
     '/v1/openapi.json',
     {
       config: requires('read', 'self'),
-      schema: { operationId: 'getOpenApi', tags: ['mesh'], response: responses({ 200: {} }) },
+      schema: {
+        operationId: 'getOpenApi',
+        summary: 'Get the OpenAPI document',
+        tags: ['mesh'],
+        response: responses({ 200: {} }),
+      },
     },
     () => app.swagger(),
   );

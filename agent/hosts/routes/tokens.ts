@@ -19,6 +19,7 @@ export const tokenRoutes: Routes<HostsPlatform> = (app, { platform }) => {
       config: requires('read', 'mesh'),
       schema: {
         operationId: 'listTokens',
+        summary: 'List join tokens',
         tags,
         querystring: query(pageQuery),
         response: responses({ 200: pageOf(Token) }),
@@ -33,6 +34,7 @@ export const tokenRoutes: Routes<HostsPlatform> = (app, { platform }) => {
       config: requires('token.create', 'mesh'),
       schema: {
         operationId: 'createToken',
+        summary: 'Create a join token',
         description: 'Creates a join token. The token itself appears only in this response.',
         tags,
         body: ref(TokenRequest),
@@ -51,6 +53,7 @@ export const tokenRoutes: Routes<HostsPlatform> = (app, { platform }) => {
       config: requires('token.revoke', 'mesh'),
       schema: {
         operationId: 'revokeToken',
+        summary: 'Revoke a join token',
         description: 'Revokes a join token. Hosts that joined with it stay members.',
         tags,
         params,

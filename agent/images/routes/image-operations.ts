@@ -65,6 +65,7 @@ export const imageOperationRoutes: Routes<ImagesPlatform> = (app, { platform }) 
       config: requires('image.gc', 'mesh'),
       schema: {
         operationId: 'collectImages',
+        summary: 'Garbage-collect images',
         tags,
         body: ref(CollectRequest),
         response: responses({ 202: ref(Operation) }),

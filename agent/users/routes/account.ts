@@ -38,6 +38,7 @@ export const accountRoutes: Routes<UsersApi & CatalogApi> = (app, { platform }) 
       config: requires('read', 'self'),
       schema: {
         operationId: 'getMe',
+        summary: 'Get the current user',
         description: "Returns the identity, role and teams of the request's token, and the actions that it allows.",
         tags,
         response: responses({ 200: ref(Me) }),

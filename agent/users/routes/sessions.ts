@@ -44,6 +44,7 @@ export const sessionRoutes: Routes<UsersApi & CatalogApi> = (app, { platform }) 
       config: anonymous,
       schema: {
         operationId: 'createSession',
+        summary: 'Sign in',
         description: 'Signs in with a password. The token is valid on every member for 7 days.',
         tags,
         security: [],
@@ -110,6 +111,7 @@ export const sessionRoutes: Routes<UsersApi & CatalogApi> = (app, { platform }) 
       config: requires('access-token.revoke', 'self'),
       schema: {
         operationId: 'deleteSession',
+        summary: 'Sign out',
         description:
           "Signs out, and closes the session's streams and shells. A token that is not a session stays valid.",
         tags,

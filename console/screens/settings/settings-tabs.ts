@@ -40,6 +40,11 @@ const tabs: readonly SettingsTab[] = [
     isShown: () => can('notification.put'),
     Content: lazy(async () => (await import('./notifications-tab.tsx')).NotificationsTab),
   },
+  {
+    id: 'api',
+    label: () => 'API',
+    Content: lazy(async () => (await import('./api-tab.tsx')).ApiTab),
+  },
 ];
 
 /** Returns the tabs of the Settings screen that the user may see. */
