@@ -308,11 +308,6 @@ export class HostAgent implements HostService {
     return this.#feed.listen(listener);
   }
 
-  /** Signals an outside change to the record, such as new addresses, even before the agent has started. */
-  refresh(): void {
-    this.#feed.changed();
-  }
-
   #get(containerId: ContainerId): ManagedContainer {
     const container = this.#supervisor.get(containerId);
     if (container !== undefined) return container;

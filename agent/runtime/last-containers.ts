@@ -11,6 +11,9 @@ const WRITE_EVERY_MS = 5_000;
 
 const states = Compile(Type.Array(ContainerState));
 
+const readyIds = (containers: readonly ContainerState[]): ReadonlySet<ContainerId> =>
+  new Set(containers.flatMap(({ id, ready }) => (ready ? id : [])));
+
 /**
  * Persists the containers of the last host record, for an agent that starts while Docker is down. If that agent published a
  * record without containers, all of them would be rescheduled at once, even those of apps that forbid replacement.
@@ -38,7 +41,7 @@ export class LastContainers {
     this.#written = new TextDecoder().decode(bytes);
     const read: unknown = JSON.parse(this.#written);
     if (!states.Check(read)) return [];
-    this.#readyAtLoad = new Set(read.flatMap(({ id, ready }) => (ready ? id : [])));
+    this.#readyAtLoad = readyIds(read);
     this.#engineIdsAtLoad = new Map(read.map(({ id, engineId }) => [id, engineId]));
     return read.map((container) => ({ ...container, ready: false }));
   }
@@ -54,7 +57,10 @@ export class LastContainers {
   }
 
   keep({ containers }: HostRecord): void {
+    const hasReadinessChanged = readyIds(containers).symmetricDifference(readyIds(this.#containers)).size > 0;
     this.#containers = containers;
+    // Readiness cannot wait: after a crash, a container that was saved as not ready would lose its traffic until its next check.
+    if (hasReadinessChanged) this.#write();
     this.#cancel ??= this.#clock.after(WRITE_EVERY_MS, () => {
       this.#cancel = undefined;
       this.#write();

@@ -68,11 +68,11 @@ describe('a health check run by the agent', () => {
     }
   });
 
-  it('continues after an agent restart, and containers stay ready meanwhile', async () => {
+  it.each([0, 70_000])('continues if the agent restarts after %i ms, and containers stay ready', async (afterMs) => {
     await onMesh(three, async (mesh) => {
       mesh.prober.set(8_080, true);
       await deployed(mesh, 1, deployOf('web', 3, checked));
-      await mesh.advance(70_000);
+      await mesh.advance(afterMs);
       mesh.kill(2);
       await mesh.restart(2);
       expect(
