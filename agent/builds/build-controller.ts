@@ -141,7 +141,7 @@ export class BuildController {
     const message = result
       ? msg('builds.event-succeeded', { name, number, image: `${repository}:${result.tag}` })
       : msg('builds.event-failed', { name, number, reason: fromDetail({ detail, codedDetail }) });
-    events.record({ kind: `build.${state}`, message, group });
+    events.record({ kind: `build.${state}`, message, group, build: after.id });
   }
 
   #pause(ms: number): Promise<boolean> {

@@ -16,7 +16,7 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
   const listings = commandModules.flatMap((module) => module.listings ?? []);
   let session: Session | undefined;
   const handle: Handle = <Flags>(command: Command, handler: Handler<Flags>) => {
-    const checkFlags = deferFlagErrors(command);
+    const checkFlags = deferFlagErrors(command, io.env);
     command.action(async () => {
       checkFlags();
       session = new Session(io, command.optsWithGlobals<GlobalOptions>(), listings);

@@ -1,4 +1,5 @@
-import type { Event } from '../../protocol/schemas/event.ts';
+import { type Event, type EventSeverity, eventSeverities } from '../../protocol/schemas/event.ts';
+import { eventSeverity } from './event-severity.ts';
 
 /** Selects events. An event must match all fields that are set. */
 export interface EventFilter {
@@ -6,6 +7,8 @@ export interface EventFilter {
   readonly after?: string | undefined;
   /** An exact kind, or a prefix followed by `*`, such as `host.*`. */
   readonly kind?: string | undefined;
+  /** Matches this severity and higher ones. */
+  readonly severity?: EventSeverity | undefined;
   readonly group?: string | undefined;
   readonly app?: string | undefined;
   /** Matches events that are about this host or were recorded by it. */
@@ -27,9 +30,11 @@ export function matchesEvent(filter: EventFilter): (event: Event) => boolean {
   const [sinceMs, untilMs] = [since, until].map((time) => (time === undefined ? undefined : Date.parse(time)));
   const text = filter.text?.toLowerCase();
   const prefix = kind?.endsWith('*') === true ? kind.slice(0, -1) : undefined;
+  const minRank = eventSeverities.indexOf(filter.severity ?? 'info');
   return (event) =>
     (after === undefined || event.id > after) &&
     (kind === undefined || (prefix === undefined ? event.kind === kind : event.kind.startsWith(prefix))) &&
+    (minRank === 0 || eventSeverities.indexOf(eventSeverity(event)) >= minRank) &&
     (group === undefined || event.group === group) &&
     (app === undefined || event.app === app) &&
     (host === undefined || event.host === host || event.source === host) &&

@@ -13,7 +13,7 @@ const MAX_PER_APP_AND_MINUTE = 60;
 const MESSAGE_LENGTH_MAX = 2_048;
 
 /** An event to record. The recorder adds the id, the time and the source host. */
-export type NewEvent = Omit<Event, 'id' | 'at' | 'source' | 'message' | 'codedMessage'> & {
+export type NewEvent = Omit<Event, 'id' | 'at' | 'source' | 'severity' | 'message' | 'codedMessage'> & {
   readonly message: Message;
 };
 

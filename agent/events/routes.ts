@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { limits } from '../../protocol/limits.ts';
 import { AppName, ContainerIdSchema, EventIdSchema, Name, OperationIdSchema } from '../../protocol/schemas/common.ts';
-import { Event } from '../../protocol/schemas/event.ts';
+import { Event, eventSeverities } from '../../protocol/schemas/event.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { EventStream } from '../http/event-stream.ts';
 import type { Page } from '../http/pages.ts';
@@ -11,6 +11,7 @@ import { resolveTime } from '../http/resolve-time.ts';
 import type { Routes } from '../http/route-context.ts';
 import { eventStream, pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
 import type { EventsApi } from './api.ts';
+import { eventSeverity } from './event-severity.ts';
 
 const time = (description: string) =>
   Type.String({
@@ -22,6 +23,7 @@ const filters = {
   kind: Type.Optional(
     Type.String({ pattern: '^[a-z][a-z.-]{0,62}\\*?$', description: 'An event kind, or a prefix such as `host.*`.' }),
   ),
+  severity: Type.Optional(Type.Enum(eventSeverities, { description: 'Only events of this severity or a higher one.' })),
   group: Type.Optional(Name),
   app: Type.Optional(AppName),
   host: Type.Optional(Type.String({ pattern: '^[a-zA-Z0-9-]+$', maxLength: 80, description: 'A host id.' })),
@@ -63,10 +65,12 @@ export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, str
       const from = cursor ?? after;
       if (from === undefined) {
         const all = platform.events(filter);
-        return { items: (before === undefined ? all : all.filter(({ id }) => id < before)).slice(-limit) };
+        return {
+          items: (before === undefined ? all : all.filter(({ id }) => id < before)).slice(-limit).map(withSeverity),
+        };
       }
       const found = platform.events({ ...filter, after: from });
-      const items = found.slice(0, limit);
+      const items = found.slice(0, limit).map(withSeverity);
       const last = items.at(-1);
       return { items, ...(found.length > limit && last !== undefined ? { nextCursor: last.id } : {}) };
     },
@@ -93,6 +97,8 @@ export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, str
     },
   );
 };
+
+const withSeverity = (event: Event): Event => ({ ...event, severity: eventSeverity(event) });
 
 const filterOf = (request: FastifyRequest, { since, until, ...filter }: NonNullable<Filter>): Filter => ({
   ...filter,
@@ -123,7 +129,7 @@ function follow(
         return;
       }
       recent.add(event.id);
-      stream.send({ id: event.id, event: 'event', data: event });
+      stream.send({ id: event.id, event: 'event', data: withSeverity(event) });
     }
     since = events.at(-LATE_EVENTS_MAX - 1)?.id ?? since;
     for (const id of recent) if (since !== undefined && id <= since) recent.delete(id);

@@ -41,6 +41,7 @@ export function createMetricsModule(deps: MetricsModuleDeps) {
     usage: () => usage.now(),
     usageHistory: ({ host, container }, range) =>
       usage.history(host, { ...(container === undefined ? {} : { containerId: container as ContainerId }), ...range }),
+    appUsageHistory: (appUid, range) => usage.appHistory({ appUid, ...range }),
     metrics: () => registry.metrics(),
   };
   /** Returns the latest usage of each running container on this host. */

@@ -5,10 +5,11 @@ import type { ContainerId, HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { ContainerIdSchema, ExtraName } from '../../protocol/schemas/common.ts';
 import type { Container } from '../../protocol/schemas/host.ts';
-import { type Usage, UsageHistory, type UsagePoint } from '../../protocol/schemas/usage.ts';
+import { type AppUsageHistory, type Usage, UsageHistory, type UsagePoint } from '../../protocol/schemas/usage.ts';
 import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Transport } from '../mesh/transport.ts';
+import { totalOf } from './core/app-histories.ts';
 import type { LatestSample, UsageSampler } from './usage-sampler.ts';
 
 /** A host that does not respond within this time is listed as missing. */
@@ -31,6 +32,13 @@ const HistoryRequest = Type.Object({
   stepMs: Type.Optional(Type.Integer({ minimum: 1 })),
 });
 type HistoryRequest = Type.Static<typeof HistoryRequest>;
+const AppHistoryRequest = Type.Object({
+  appUid: Type.String({ maxLength: 64 }),
+  sinceMs: Type.Number(),
+  stepMs: Type.Optional(Type.Integer({ minimum: 1 })),
+});
+type AppHistoryRequest = Type.Static<typeof AppHistoryRequest>;
+const appRequestShape = Compile(AppHistoryRequest);
 const [currentShape, requestShape, historyShape] = [
   Compile(CurrentUsage),
   Compile(HistoryRequest),
@@ -52,6 +60,10 @@ export class MeshUsage {
     this.#deps = deps;
     const { transport, sampler } = deps;
     transport.handle('usage.now', async () => encodeJson(currentOf(sampler)));
+    transport.handle('usage.app-history', async (_from, body) => {
+      const request = decodeJson<AppHistoryRequest>(body, (value) => appRequestShape.Check(value), 'usage request');
+      return encodeJson(sampler.appHistory(request.appUid, request.sinceMs, request.stepMs));
+    });
     transport.handle('usage.history', async (_from, body) => {
       const { containerId, sinceMs, stepMs, name } = decodeJson<HistoryRequest>(
         body,
@@ -62,7 +74,7 @@ export class MeshUsage {
     });
   }
 
-  /** Returns the usage history of a host or of one of its containers. @throws ShoalError not-found, host-unreachable, timeout */
+  /** Returns the usage history of a host or of one of its containers. @throws ShoalError host-unreachable, timeout */
   async history(hostId: HostId, request: HistoryRequest): Promise<UsageHistory> {
     const { transport, sampler } = this.#deps;
     if (hostId === transport.hostId) {
@@ -75,6 +87,25 @@ export class MeshUsage {
     }
     const body = await transport.call(hostId, 'usage.history', encodeJson(request), { timeoutMs: HISTORY_TIMEOUT_MS });
     return decodeJson<UsageHistory>(body, (value) => historyShape.Check(value), 'usage history');
+  }
+
+  /** Returns the total usage of an app. All hosts are queried, because any of them may have run it earlier. */
+  async appHistory({ appUid, sinceMs, stepMs }: AppHistoryRequest): Promise<AppUsageHistory> {
+    const { transport, sampler, view } = this.#deps;
+    const local = sampler.appHistory(appUid, sinceMs, stepMs);
+    const request = encodeJson({ appUid, sinceMs, stepMs: local.stepMs });
+    const read = async (hostId: HostId): Promise<UsageHistory> => {
+      const body = await transport.call(hostId, 'usage.app-history', request, { timeoutMs: CURRENT_TIMEOUT_MS });
+      return decodeJson<UsageHistory>(body, (value) => historyShape.Check(value), 'usage history');
+    };
+    const others = view.hosts().filter(({ hostId, status }) => hostId !== transport.hostId && status !== 'left');
+    const histories = await Promise.all(
+      others.map(({ hostId, status }) => (status === 'dead' ? undefined : read(hostId).catch(() => undefined))),
+    );
+    return {
+      history: totalOf([local, ...histories.filter((history) => history !== undefined)], local.stepMs),
+      missing: others.filter((_, index) => histories[index] === undefined).map(({ name }) => name),
+    };
   }
 
   /** Returns the latest usage of all hosts and containers. The hosts are queried in parallel. */

@@ -1,8 +1,8 @@
 import Type from 'typebox';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { containerChoice } from '../../protocol/schemas/common.ts';
-import { Usage, UsageHistory, usageQuery, usageSpanMs } from '../../protocol/schemas/usage.ts';
+import { AppName, containerChoice, Name } from '../../protocol/schemas/common.ts';
+import { AppUsageHistory, Usage, UsageHistory, usageQuery, usageSpanMs } from '../../protocol/schemas/usage.ts';
 import { inReadableGroups, requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
 import { containerParams, query, ref, responses } from '../http/schemas.ts';
@@ -74,6 +74,28 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
       if (host === undefined)
         throw new ShoalError('not-found', msg('metrics.host-not-found', { host: request.params.host }));
       return platform.usageHistory({ host: host.id }, rangeOf(request.query));
+    },
+  );
+
+  app.get(
+    '/v1/groups/:group/apps/:app/metrics',
+    {
+      config: requires('read', 'app'),
+      schema: {
+        operationId: 'getAppMetrics',
+        summary: "Get an app's usage history",
+        description: `${description} Values are totals of all the app's containers, including replaced ones.`,
+        tags,
+        params: Type.Object({ group: Name, app: AppName }),
+        querystring: query(usageQuery),
+        response: responses({ 200: ref(AppUsageHistory) }),
+      },
+    },
+    (request) => {
+      const { group, app: name } = request.params;
+      const found = platform.app(group, name);
+      if (found === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', { group, app: name }));
+      return platform.appUsageHistory(found.item.uid, rangeOf(request.query));
     },
   );
 

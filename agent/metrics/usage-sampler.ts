@@ -1,13 +1,12 @@
-import { ShoalError } from '../../protocol/errors.ts';
 import { containerKey, containerNamesOf, selectContainer } from '../../protocol/extra-containers.ts';
 import type { ContainerId } from '../../protocol/ids.ts';
-import { msg } from '../../protocol/messages/message.ts';
 import type { ContainerState } from '../../protocol/schemas/host.ts';
 import { type UsageHistory, usageSpanMs } from '../../protocol/schemas/usage.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
-import { History, type UsageSample, usageFields } from './core/history.ts';
+import { AppHistories } from './core/app-histories.ts';
+import { History, namedColumns, type UsageSample } from './core/history.ts';
 import { sampleOf, sumOf } from './core/rates.ts';
 import type { UsageCounters, UsageMeter } from './usage-meter.ts';
 
@@ -50,6 +49,7 @@ export class UsageSampler {
   readonly #containers = new Map<ContainerId, Track>();
   /** For replicas with extra containers, the usage of each container by `containerKey`. `#containers` has their sum. */
   readonly #parts = new Map<string, Track>();
+  readonly #apps = new AppHistories();
   readonly #stopped = new AbortController();
   #stopTicking = () => {};
   #isSampling = false;
@@ -83,10 +83,9 @@ export class UsageSampler {
   }
 
   /**
-   * Returns the history of a replica, or of this host if `containerId` is undefined.
+   * Returns the history of a replica, or of this host if `containerId` is undefined. It is empty if nothing was sampled.
    *
    * @param name selects one container of a replica that has extra containers
-   * @throws ShoalError not-found
    */
   history(containerId: ContainerId | undefined, sinceMs: number, stepMs?: number, name?: string): UsageHistory {
     const track =
@@ -95,15 +94,17 @@ export class UsageSampler {
         : name === undefined
           ? this.#containers.get(containerId)
           : this.#parts.get(containerKey(containerId, name));
-    if (track === undefined) throw new ShoalError('not-found', msg('metrics.no-usage'));
+    return this.#columns(track?.history, sinceMs, stepMs);
+  }
+
+  /** Returns the total usage of an app's current and earlier containers on this host. */
+  appHistory(appUid: string, sinceMs: number, stepMs?: number): UsageHistory {
+    return this.#columns(this.#apps.get(appUid), sinceMs, stepMs);
+  }
+
+  #columns(history: History | undefined, sinceMs: number, stepMs?: number): UsageHistory {
     const nowMs = this.#deps.clock.nowMs();
-    const columns = track.history.columns(Math.max(sinceMs, nowMs - usageSpanMs), nowMs, stepMs);
-    const named = usageFields.map((field, index) => [field, columns.values[index] ?? []] as const);
-    return {
-      stepMs: columns.stepMs,
-      atMs: columns.atMs,
-      ...(Object.fromEntries(named) as Omit<UsageHistory, 'stepMs' | 'atMs'>),
-    };
+    return namedColumns((history ?? new History()).columns(Math.max(sinceMs, nowMs - usageSpanMs), nowMs, stepMs));
   }
 
   /** Samples the host and all running containers. It is skipped if the previous round is still running. */
@@ -118,6 +119,7 @@ export class UsageSampler {
         if (container.extras !== undefined) await this.#sampleReplica(container);
         else await this.#sampleContainer(container, this.#containers, container.id);
       }
+      this.#addAppTotals();
       this.#deps.setMemoryUse(this.#memoryUse());
       for (const tracks of [this.#containers, this.#parts] as Map<string, Track>[]) {
         for (const [key, { readAtMs }] of tracks)
@@ -128,6 +130,15 @@ export class UsageSampler {
     } finally {
       this.#isSampling = false;
     }
+  }
+
+  #addAppTotals(): void {
+    const latest = this.containers;
+    const round = this.#deps.containers().flatMap(({ id, appUid }) => {
+      const sample = latest.get(id)?.sample;
+      return sample === undefined ? [] : [{ appUid, sample }];
+    });
+    this.#apps.add(this.#deps.clock.nowMs(), round);
   }
 
   async #sampleReplica(replica: ContainerState): Promise<void> {

@@ -69,9 +69,9 @@ const operationTones: Readonly<Record<Operation['state'], Tone>> = {
   cancelled: 'idle',
 };
 
-export const operationState = ({ state }: Operation): StatusDisplay => ({
+export const operationState = ({ state, problem }: Operation): StatusDisplay => ({
   tone: operationTones[state],
-  label: `operation.${state}`,
+  label: state === 'cancelled' && problem?.code === 'superseded' ? 'operation.superseded' : `operation.${state}`,
 });
 
 /** Returns an app's status, with its ready and desired replica counts. */

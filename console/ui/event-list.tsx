@@ -1,7 +1,7 @@
 import type { Event } from '../../protocol/schemas/event.ts';
-import { eventSeverity } from '../format/event-severity.ts';
+import { eventLinks } from '../format/event-links.ts';
 import { linkTo } from '../store/link.ts';
-import { useHosts } from '../store/lists.ts';
+import { useContainers, useHosts } from '../store/lists.ts';
 import { apiText, t } from '../text/text.ts';
 import { Age } from './age.tsx';
 import { Empty } from './panel.tsx';
@@ -9,10 +9,12 @@ import { Status } from './status.tsx';
 
 const tones = { error: 'bad', warning: 'warn', info: 'idle' } as const;
 
-/** Lists events, newest first, with their severity and links to the related app, operation and host. */
+/** Lists events, newest first, with their severity and links to the things that they are about. */
 export function EventList({ events, emptyText }: { readonly events: readonly Event[]; readonly emptyText: string }) {
   const { value: hosts = [] } = useHosts();
   const hostNames = new Map<string, string>(hosts.map(({ id, name }) => [id, name]));
+  const { value: containers = [] } = useContainers();
+  const containerNames = new Map<string, string>(containers.map(({ id, name }) => [id, name]));
   if (events.length === 0) return <Empty title={emptyText} />;
   return (
     <ol class="timeline">
@@ -22,7 +24,7 @@ export function EventList({ events, emptyText }: { readonly events: readonly Eve
           <div>
             <p class="wrap">{apiText(event.message, event.codedMessage)}</p>
             <p class="row kind">
-              <Status tone={tones[eventSeverity(event)]}>{t(`event.${eventSeverity(event)}`)}</Status>
+              <Status tone={tones[event.severity ?? 'info']}>{t(`event.${event.severity ?? 'info'}`)}</Status>
               <code>{event.kind}</code>
               {event.actor !== undefined && (
                 <a href={linkTo(['events'], { actor: event.actor })}>{t('event.by', { actor: event.actor })}</a>
@@ -32,6 +34,11 @@ export function EventList({ events, emptyText }: { readonly events: readonly Eve
                   {event.group}/{event.app}
                 </a>
               )}
+              {eventLinks(event, containerNames).map(({ name, path }) => (
+                <a key={name} href={linkTo(path)}>
+                  {name}
+                </a>
+              ))}
               {event.operation !== undefined && (
                 <a href={linkTo(['operations', event.operation])}>{t('event.operation')}</a>
               )}

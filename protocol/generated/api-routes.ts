@@ -7,6 +7,7 @@ interface Schemas {
   AcmeSettings: Static<typeof import('../schemas/certificate.ts').AcmeSettings>;
   App: Static<typeof import('../schemas/app.ts').App>;
   AppChange: Static<typeof import('../schemas/app.ts').AppChange>;
+  AppUsageHistory: Static<typeof import('../schemas/usage.ts').AppUsageHistory>;
   AuditEntry: Static<typeof import('../schemas/audit.ts').AuditEntry>;
   AuditSettings: Static<typeof import('../schemas/audit.ts').AuditSettings>;
   AuditSettingsRequest: Static<typeof import('../schemas/audit.ts').AuditSettingsRequest>;
@@ -479,6 +480,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
     response: Schemas['App'];
   };
+  getAppMetrics: {
+    request: { params: { group: string | number; app: string | number }; query?: { since?: string; step?: '5s' | '30s' | '5m' }; body?: never };
+    response: Schemas['AppUsageHistory'];
+  };
   getAuditSettings: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['AuditSettings'];
@@ -756,7 +761,7 @@ export interface RouteTypes {
     item: Schemas['Deployment'];
   };
   listEvents: {
-    request: { params?: never; query?: { kind?: string; group?: string; app?: string; host?: string; container?: string; operation?: string; actor?: string; since?: string; until?: string; text?: string; limit?: number; cursor?: string; after?: string; before?: string }; body?: never };
+    request: { params?: never; query?: { kind?: string; severity?: 'info' | 'warning' | 'error'; group?: string; app?: string; host?: string; container?: string; operation?: string; actor?: string; since?: string; until?: string; text?: string; limit?: number; cursor?: string; after?: string; before?: string }; body?: never };
     response: { items: Array<Schemas['Event']>; nextCursor?: string };
     item: Schemas['Event'];
   };
@@ -1227,7 +1232,7 @@ export interface RouteTypes {
     event: { event: 'changes'; data: { topics: Array<string>; meshId: string; hostId: string; hostName: string; agentVersion: string; alive: number; members: number; isolated: boolean; catalogFullness?: number; evicted: boolean } };
   };
   watchEvents: {
-    request: { params?: never; query?: { kind?: string; group?: string; app?: string; host?: string; container?: string; operation?: string; actor?: string; since?: string; until?: string; text?: string; after?: string }; body?: never };
+    request: { params?: never; query?: { kind?: string; severity?: 'info' | 'warning' | 'error'; group?: string; app?: string; host?: string; container?: string; operation?: string; actor?: string; since?: string; until?: string; text?: string; after?: string }; body?: never };
     event: { event: 'event'; data: Schemas['Event'] };
   };
   watchOperation: {
@@ -1319,6 +1324,7 @@ export const routes = {
   forwardPort: { method: 'GET', path: '/v1/containers/{container}/port-forward' },
   getAcme: { method: 'GET', path: '/v1/acme' },
   getApp: { method: 'GET', path: '/v1/groups/{group}/apps/{app}' },
+  getAppMetrics: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/metrics' },
   getAuditSettings: { method: 'GET', path: '/v1/audit/settings' },
   getAutoscaler: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
   getBuild: { method: 'GET', path: '/v1/groups/{group}/builds/{build}' },

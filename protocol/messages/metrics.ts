@@ -1,5 +1,4 @@
 /** English templates for the messages of `agent/metrics`. */
 export const metrics = {
   'metrics.host-not-found': 'Host "{host}" does not exist.',
-  'metrics.no-usage': 'No usage data is available for this container.',
 } as const;

@@ -42,6 +42,13 @@ export const UsageHistory = Type.Object(
 );
 export type UsageHistory = Type.Static<typeof UsageHistory>;
 
+/** The total usage of an app's current and earlier containers. `missing` names the hosts that did not respond. */
+export const AppUsageHistory = Type.Object(
+  { history: UsageHistory, missing: Type.Array(Name) },
+  { $id: 'AppUsageHistory' },
+);
+export type AppUsageHistory = Type.Static<typeof AppUsageHistory>;
+
 /** The latest usage of a host. */
 export const HostUsage = Type.Object(
   { ...UsagePoint.properties, hostId: HostIdSchema, hostName: Name },

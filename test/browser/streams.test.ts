@@ -292,7 +292,11 @@ it("shows a container's usage as charts and a table, and host usage as sparkline
 it("shows an app's usage as one line per replica, and a table with the total", async () => {
   await page.goto(`${url(1)}/#/apps/team/talk`);
   await page.getByRole('link', { name: 'Metrics' }).click();
-  await expect.poll(() => page.locator('.chart canvas').count()).toBe(2);
+  await expect.poll(() => page.locator('.chart canvas').count()).toBe(6);
+  await page
+    .getByRole('link', { name: /^v1 \(/ })
+    .first()
+    .waitFor();
   const replicas = await containersOf(cluster.host(1), 'team/talk');
   const numbers = page.getByRole('region', { name: 'Summary' });
   for (const { name, hostName } of replicas) {
@@ -301,7 +305,7 @@ it("shows an app's usage as one line per replica, and a table with the total", a
       .filter({ hasText: name })
       .getByRole('link', { name: hostName, exact: true })
       .waitFor();
-    await page.locator('.chart').first().getByText(name, { exact: true }).waitFor();
+    await page.locator('.chart').last().getByText(name, { exact: true }).waitFor();
   }
   await numbers.getByRole('row').filter({ hasText: 'All replicas' }).waitFor();
   await page.getByRole('button', { name: '24h' }).click();
@@ -316,7 +320,7 @@ it("shows the charts of a single-replica app after its container's charts were o
   await page.goto(`${url(1)}/#/containers/${one?.id}/metrics`);
   await expect.poll(() => page.locator('.chart canvas').count(), { timeout: 30_000 }).toBe(4);
   await page.goto(`${url(1)}/#/apps/team/one/metrics`);
-  await expect.poll(() => page.locator('.chart canvas').count()).toBe(2);
+  await expect.poll(() => page.locator('.chart canvas').count()).toBe(4);
   await page
     .getByRole('row')
     .filter({ hasText: one?.name ?? '' })

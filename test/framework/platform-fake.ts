@@ -122,6 +122,10 @@ export class FakePlatform implements Platform {
   usageHistory: Platform['usageHistory'] = async () => {
     throw new ShoalError('not-found', verbatim('nothing is known'));
   };
+  appUsageHistory: Platform['appUsageHistory'] = async (_, range) => ({
+    history: await this.usageHistory({ host: '' as HostId }, range),
+    missing: [],
+  });
   /** Shell tests replace this. */
   shells = {} as ShellPlatform;
   containerFiles = {} as Platform['containerFiles'];

@@ -236,7 +236,7 @@ export class OperationWriter {
   }
 
   /**
-   * Fails the running operations that only the losing side of a conflict refers to. The app was also changed on the other side of
+   * Cancels the running operations that only the losing side of a conflict refers to. The app was also changed on the other side of
    * a partition, so these operations would never finish.
    */
   async endConflictLosers(group: string, name: string): Promise<void> {
@@ -250,7 +250,7 @@ export class OperationWriter {
       return [...new Set(lost)].flatMap((id) => {
         const operation = wanted.has(id) ? undefined : this.running(id);
         if (operation === undefined) return [];
-        return [this.#ended(operation, 'failed', problemOf('superseded', msg('apps.superseded-in-partition'), id))];
+        return [this.#ended(operation, 'cancelled', problemOf('superseded', msg('apps.superseded-in-partition'), id))];
       });
     });
   }

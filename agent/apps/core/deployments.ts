@@ -171,7 +171,7 @@ export interface DesiredChange {
  * Writes the desired state and the operation that applies it. If an operation is already running for this app and cluster:
  *
  * - If it has the same goal and is not reverting or being cancelled, it is returned and nothing is written.
- * - Otherwise it fails as `superseded`. The new operation inherits its `previous`, which is the last known good state.
+ * - Otherwise it is cancelled as `superseded`. The new operation inherits its `previous`, which is the last known good state.
  *
  * If the desired state is already reached, the result is an operation that has succeeded.
  */

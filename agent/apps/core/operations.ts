@@ -55,14 +55,14 @@ export function newOperation(
   };
 }
 
-/** Fails a running operation because a newer request for the same app and cluster has a different goal. */
+/** Cancels a running operation because a newer request for the same app and cluster has a different goal. */
 export function supersede(
   operation: AppOperationRecord,
   by: OperationId,
   context: Pick<DecideContext, 'nowMs'>,
 ): Write {
   const problem = problemOf('superseded', msg('apps.superseded', { id: by }), operation.id);
-  const value: AppOperationRecord = { ...operation, state: 'failed', finishedAt: timestamp(context), problem };
+  const value: AppOperationRecord = { ...operation, state: 'cancelled', finishedAt: timestamp(context), problem };
   return { key: operationRecords.key(operation.id), value };
 }
 

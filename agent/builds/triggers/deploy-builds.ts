@@ -119,5 +119,5 @@ async function record(
   if (step.state !== 'failed' || reason === undefined) return;
   const { group, definition, number } = build;
   const message = msg('triggers.event-deploy-failed', { definition: `${group}/${definition}`, number, reason });
-  deps.events.record({ kind: 'build.deploy-failed', message, group });
+  deps.events.record({ kind: 'build.deploy-failed', message, group, build: build.id });
 }

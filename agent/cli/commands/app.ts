@@ -5,6 +5,7 @@ import { isJob } from '../../../protocol/run-state.ts';
 import type { App, HostLossPolicy } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import { usageError } from '../cli-error.ts';
+import type { Api } from '../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detach.ts';
@@ -29,6 +30,7 @@ import { policyText } from './autoscale.ts';
 import { containerTable } from './container.ts';
 import { runTable } from './job.ts';
 import { serviceFields } from './network.ts';
+import { addUsage } from './usage.ts';
 
 interface SettingFlags extends RolloutFlags {
   readonly description?: string;
@@ -85,6 +87,7 @@ function addApp(program: Command, handle: Handle): void {
       ),
     setApp,
   );
+  addUsage(app, handle, 'app');
   const undeploy = app.command('undeploy').description("Stop and remove an app's containers, but keep its versions");
   handle(withConfirmFlags(withDetachFlag(withClusterFlag(undeploy.argument('<group/app>')))), undeployApp);
 }
@@ -127,21 +130,30 @@ const deploymentsText = (app: App, containers: readonly Container[]): string =>
 const firstOf = ([first, ...others]: readonly string[]): string | undefined =>
   others.length === 0 ? first : `${first} (+${others.length})`;
 
+/** Returns the images of an app's containers. Without containers, it returns that of the deployed or the latest version. */
+async function imagesOf(api: Api, app: App, containers: readonly Container[]): Promise<readonly string[]> {
+  const running = containers.filter(({ appUid }) => appUid === app.uid).map(({ image }) => image);
+  const number = app.deployments[0]?.version ?? app.latestVersion;
+  if (running.length > 0 || number === 0) return running;
+  const { item } = await api.find('getVersion', { params: { group: app.group, app: app.name, number } });
+  return item === undefined ? [] : [item.spec.image];
+}
+
 /** Prints a table of apps and their deployments. `shoal group show` uses it too. */
 export async function appTable(session: Session, apps: readonly App[], group: string | undefined, empty: string) {
   const nowMs = Date.now();
   const api = await session.api();
   const query = { group };
-  const [containers, routes] =
-    session.options.json === true || session.options.quiet === true
-      ? [[], []]
-      : await Promise.all([api.list('listContainers', { query }), api.list('listRoutes', { query })]);
+  const isTable = session.options.json !== true && session.options.quiet !== true;
+  const [containers, routes] = isTable
+    ? await Promise.all([api.list('listContainers', { query }), api.list('listRoutes', { query })])
+    : [[], []];
   const urlsOf = (app: App) =>
     routes
       .filter((route) => route.group === app.group && route.app === app.name && route.state === 'active')
       .flatMap(({ urls }) => urls.slice(0, 1));
-  const imagesOf = (app: App) =>
-    new Set(containers.filter(({ appUid }) => appUid === app.uid).map(({ image }) => shortImage(image)));
+  const images = new Map<string, readonly string[]>();
+  for (const app of isTable ? apps : []) images.set(app.uid, await imagesOf(api, app, containers));
   session.table(
     [
       { title: 'APP', cell: (app) => `${app.group}/${app.name}` },
@@ -150,7 +162,7 @@ export async function appTable(session: Session, apps: readonly App[], group: st
         cell: (app) => (app.state === 'deleting' ? 'being removed' : deploymentsText(app, containers) || 'none'),
       },
       { title: 'LATEST', cell: (app) => (app.latestVersion === 0 ? '' : `v${app.latestVersion}`) },
-      { title: 'IMAGE', cell: (app) => [...imagesOf(app)].join(', ') },
+      { title: 'IMAGE', cell: (app) => [...new Set(images.get(app.uid)?.map(shortImage))].join(', ') },
       { title: 'URL', cell: (app) => firstOf(urlsOf(app)) },
       { title: 'UPDATED', cell: (app) => formatAge(app.updatedAt, nowMs), isNumber: true },
       { title: 'DESCRIPTION', cell: (app) => app.description },

@@ -1,7 +1,7 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import type { ApiQuery } from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { Event } from '../../../protocol/schemas/event.ts';
+import type { Event, EventSeverity } from '../../../protocol/schemas/event.ts';
 import { CliError } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { reconnecting } from '../client/reconnect.ts';
@@ -18,6 +18,7 @@ interface EventFlags {
   readonly app?: string;
   readonly host?: string;
   readonly kind?: string;
+  readonly severity?: EventSeverity;
   readonly container?: string;
   readonly operation?: string;
   readonly actor?: string;
@@ -45,6 +46,13 @@ function addEvent(program: Command, handle: Handle): void {
       .option('--app <group/app>', 'Filter by app')
       .option('--host <host>', 'Filter by host; use the ID for a removed host')
       .option('--kind <kind>', "Filter by kind, or by a prefix such as 'host.*'")
+      .addOption(
+        new Option('--severity <level>', 'Show events of this severity or higher').choices([
+          'info',
+          'warning',
+          'error',
+        ]),
+      )
       .option('--container <container>', 'Filter by container; use the ID for a removed container')
       .option('--operation <operation>', 'Filter by operation')
       .option('--actor <name>', 'Filter by the user who caused the event')
@@ -86,7 +94,7 @@ async function listEvents(session: Session, flags: EventFlags): Promise<void> {
   const filter: Filter = {
     ...{ group: app?.group ?? flags.group, app: app?.app, host, container },
     ...{ kind: flags.kind, operation: flags.operation, actor: flags.actor, text: flags.grep },
-    ...{ since: ago(flags.since), until: ago(flags.until) },
+    ...{ severity: flags.severity, since: ago(flags.since), until: ago(flags.until) },
   };
   const isFollowing = flags.follow === true;
   const { items } = await api.call('listEvents', { query: { ...filter, limit: flags.limit } });
@@ -106,7 +114,7 @@ function show(session: Session, event: Event): void {
 
 function eventLine(event: Event): string {
   const who = event.actor === undefined ? '' : `  by ${event.actor}`;
-  return `${event.at}  ${event.kind.padEnd(KIND_WIDTH)}  ${event.message}${who}`;
+  return `${event.at}  ${(event.severity ?? '').padEnd('warning'.length)}  ${event.kind.padEnd(KIND_WIDTH)}  ${event.message}${who}`;
 }
 
 /** Streams events until Ctrl-C. If the stream breaks, it resumes after the last event, on any member. */

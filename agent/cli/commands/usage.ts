@@ -4,7 +4,7 @@ import type { UsageHistory, UsagePoint } from '../../../protocol/schemas/usage.t
 import { resolveContainerId } from '../client/resolve-container.ts';
 import { type Handle, positionals } from '../command-module.ts';
 import { option } from '../flags/option.ts';
-import { inSeconds, parseDuration } from '../parse/values.ts';
+import { inSeconds, parseApp, parseDuration } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { formatBytes, formatCpu } from '../view/format.ts';
 import { rates } from './top.ts';
@@ -16,12 +16,12 @@ interface UsageFlags {
   readonly step: ApiQuery<'getHostMetrics'>['step'];
 }
 
-/** Adds `host usage` or `container usage`. */
-export function addUsage(parent: Command, handle: Handle, noun: 'host' | 'container'): void {
+/** Adds `host usage`, `app usage` or `container usage`. */
+export function addUsage(parent: Command, handle: Handle, noun: 'host' | 'app' | 'container'): void {
   const usage = parent
     .command('usage')
-    .description(`Show a ${noun}'s resource usage history, for up to 24 hours`)
-    .argument(`<${noun}>`)
+    .description(`Show ${noun === 'app' ? 'an' : 'a'} ${noun}'s resource usage history, for up to 24 hours`)
+    .argument(noun === 'app' ? '<group/app>' : `<${noun}>`)
     .addOption(
       option('--since <duration>', 'Time range to show, such as 10m or 1h30m', parseDuration).default(3_600_000, '1h'),
     )
@@ -35,6 +35,12 @@ export function addUsage(parent: Command, handle: Handle, noun: 'host' | 'contai
     const [name] = positionals(args);
     const api = await session.api();
     const query = { since: inSeconds(flags.since), step: flags.step };
+    if (noun === 'app') {
+      const { history, missing } = await api.call('getAppMetrics', { params: parseApp(name), query });
+      if (missing.length > 0)
+        session.info(`warning: hosts that did not respond are not included: ${missing.join(', ')}`);
+      return printHistory(session, history);
+    }
     const history =
       noun === 'host'
         ? await api.call('getHostMetrics', { params: { host: name }, query })

@@ -6,6 +6,16 @@ import { forFlag, usageError } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { readFileOrDirectory } from '../local-directory.ts';
 import { readText } from '../local-file.ts';
+import {
+  parseAffinity,
+  parseConstraint,
+  parseEnv,
+  parsePorts,
+  parseScratch,
+  parseSpread,
+  parseVolume,
+} from '../parse/container.ts';
+import { parseSecret } from '../parse/secret.ts';
 import { type DraftSpec, describesVersion, type SpecFlags, specFromFlags } from '../parse/spec.ts';
 import { parseSpecFile, type SpecFile } from '../parse/spec-file.ts';
 import {
@@ -13,6 +23,7 @@ import {
   parseCpu,
   parseDuration,
   parseMemoryOrNone,
+  parsePair,
   parseVersion,
   wholeNumber,
 } from '../parse/values.ts';
@@ -58,6 +69,7 @@ export function withSpecFlags(
       repeatable(
         '-p, --publish <port>',
         'Publish a port or range: [[IP:][HOST]:]CONTAINER[/udp]; HOST defaults to a free port',
+        parsePorts,
       ),
     )
     .addOption(
@@ -68,19 +80,25 @@ export function withSpecFlags(
     )
     .addOption(repeatable('--network-alias <name>', 'Add a DNS name for the app on all its networks'))
     .addOption(
-      repeatable('-e, --env <variable>', 'Set an environment variable: KEY=VALUE, or KEY to use your own value'),
+      repeatable(
+        '-e, --env <variable>',
+        'Set an environment variable: KEY=VALUE, or KEY to use your own value',
+        parseEnv,
+      ),
     )
     .addOption(repeatable('--env-file <file>', 'Read environment variables from a file of KEY=VALUE lines'))
     .addOption(
       repeatable(
         '-v, --volume <volume>',
         'Mount a volume or a host path: NAME:/path[:ro,shared,per-replica,multi-writer], /HOST:/path[:ro]',
+        (text) => text.startsWith('/') || parseVolume(text),
       ),
     )
     .addOption(
       repeatable(
         '--scratch <path>',
         "Mount a directory that is deleted with the replica, even for an image's VOLUME: [NAME:]/path[:ro]; sidecars share it by name",
+        parseScratch,
       ),
     )
     .addOption(
@@ -90,18 +108,26 @@ export function withSpecFlags(
       repeatable(
         '--secret <secret>',
         'Mount a secret at /run/secrets/NAME: NAME[,target=PATH,uid=N,gid=N,mode=0400], or set a variable: NAME,env=VAR',
+        parseSecret,
       ),
     )
     .addOption(
-      repeatable('--constraint <rule>', "Require host labels: zone==a, arch!=arm64, 'zone in (a,b)', 'cores>=16'"),
+      repeatable(
+        '--constraint <rule>',
+        "Require host labels: zone==a, arch!=arm64, 'zone in (a,b)', 'cores>=16'",
+        parseConstraint,
+      ),
     )
     .addOption(
       repeatable(
         '--affinity <rule>',
         'Prefer hosts with or without an app: with=APP, apart=GROUP/APP; add ! to require it',
+        parseAffinity,
       ),
     )
-    .addOption(repeatable('--spread <label>', 'Spread replicas across a host label: zone, or class:big=3,small=1'))
+    .addOption(
+      repeatable('--spread <label>', 'Spread replicas across a host label: zone, or class:big=3,small=1', parseSpread),
+    )
     .addOption(
       option(
         '--max-per-host <number>',
@@ -146,7 +172,9 @@ export function withSpecFlags(
     .option('--no-init', 'Do not run an init process as PID 1; this is the default if the entrypoint is an init')
     .option('--stop-signal <signal>', 'Signal that stops the container, such as SIGTERM')
     .addOption(option('--stop-grace <duration>', 'Time between the stop signal and SIGKILL', parseDuration))
-    .addOption(repeatable('-l, --label <label>', 'Set a container label: KEY=VALUE'))
+    .addOption(
+      repeatable('-l, --label <label>', 'Set a container label: KEY=VALUE', (text) => parsePair(text, 'label')),
+    )
     .option('--entrypoint <program>', "Override the image's entrypoint")
     .option('--description <text>', 'Description of the version')
     .option('-f, --file <file>', "Read the spec from a YAML or JSON file ('-' for stdin); flags override it")

@@ -133,7 +133,12 @@ function stepLines(operation: OperationWithSteps, context: FrameContext, maxLine
     return imageStepLines(mostUrgent([...operation.steps].sort(byHost), IMAGE_URGENCY, maxLines), context);
   }
   if (isMoveOperation(operation)) return moveStepLines(mostUrgent(operation.steps, MOVE_URGENCY, maxLines), context);
-  return replicaLines(operation, context, maxLines);
+  // The error of a failed operation follows the frame, and reports the causes.
+  const causes = new Set(operation.state === 'failed' ? operation.failures.map(({ detail }) => detail) : []);
+  const steps = operation.steps.map(({ detail, ...step }) =>
+    detail === undefined || causes.has(detail) ? step : { ...step, detail },
+  );
+  return replicaLines({ ...operation, steps }, context, maxLines);
 }
 
 /** Returns the notes that appear below the steps. */

@@ -83,6 +83,7 @@ function stateKey(step: OperationStep): string {
 function stepText(operation: AppOperation, step: OperationStep): string {
   const place = step.hostName === undefined ? '' : ` on ${step.hostName}`;
   const pulled = step.step === 'pulling' && step.pull !== undefined ? ` ${amount(step.pull)}${sources(step.pull)}` : '';
-  const detail = step.detail === undefined ? '' : `: ${printableLine(step.detail)}`;
+  // The operation's error reports why a replica failed.
+  const detail = step.detail === undefined || step.step === 'failed' ? '' : `: ${printableLine(step.detail)}`;
   return `${operation.group}/${operation.app}/${step.replica}${place} ${step.step}${pulled}${detail}`;
 }

@@ -1,3 +1,5 @@
+import type { UsageHistory } from '../../../protocol/schemas/usage.ts';
+
 /** The usage at one point in time, in the order of {@link usageFields}. */
 export type UsageSample = readonly [number, number, number, number, number, number];
 
@@ -11,7 +13,7 @@ export const usageFields = [
 ] as const;
 
 /** How long each resolution is kept: 5 s for ten minutes, 30 s for two hours, 5 min for a day. */
-const usageSteps = [
+export const usageSteps = [
   { stepMs: 5_000, points: 120 },
   { stepMs: 30_000, points: 240 },
   { stepMs: 300_000, points: 288 },
@@ -22,6 +24,12 @@ export interface UsageColumns {
   readonly stepMs: number;
   readonly atMs: number[];
   readonly values: readonly number[][];
+}
+
+/** Converts columns to the form that the API returns. */
+export function namedColumns({ stepMs, atMs, values }: UsageColumns): UsageHistory {
+  const named = usageFields.map((field, index) => [field, values[index] ?? []] as const);
+  return { stepMs, atMs, ...(Object.fromEntries(named) as Omit<UsageHistory, 'stepMs' | 'atMs'>) };
 }
 
 /** Keeps one day of samples in about 18 KiB, at lower resolution for older data. Each point is the mean of the samples in its step. */

@@ -127,7 +127,7 @@ export function deleteStack(
 export const superseding = (running: StackOperationRecord, nowMs: number): Write =>
   operationWrite({
     ...running,
-    state: 'failed',
+    state: 'cancelled',
     finishedAt: timestamp({ nowMs }),
     problem: problemOf('superseded', msg('stacks.superseded'), running.id),
   });

@@ -157,7 +157,7 @@ function AppView({ app, containers, section }: AppViewProps) {
       {tab === 'network' && <AppNetwork app={name} containers={containers} />}
       {tab === 'logs' && <ContainerChoice replicas={containers} hasAll />}
       {tab === 'logs' && <LazyLogs source={name} name={`${app.group}-${app.name}`} replicas={replicasOf(containers)} />}
-      {tab === 'metrics' && <LazyAppMetrics containers={containers} />}
+      {tab === 'metrics' && <LazyAppMetrics app={app} containers={containers} />}
       {tab === 'versions' && <VersionsPanel app={app} />}
       {tab === 'operations' && <AppOperations name={name} />}
       {tab === 'events' && <AppEvents name={name} />}

@@ -1,6 +1,7 @@
 import { linkTo } from '../../store/link.ts';
 import { useApps, useEvents, useHosts } from '../../store/lists.ts';
 import { route, setQuery } from '../../store/router.ts';
+import { severityText } from '../../text/severity-text.ts';
 import { t } from '../../text/text.ts';
 import { EventList } from '../../ui/event-list.tsx';
 import { PageHead, Panel } from '../../ui/panel.tsx';
@@ -14,6 +15,7 @@ const kinds = [
   ...['build*', 'run.*', 'cron.*', 'autoscale.*', 'route.*', 'certificate.*', 'volume.*', 'snapshot.*'],
   ...['image*', 'repository.*', 'namespace.*', 'upstream.*', 'catalog.*'],
 ];
+const severities = ['warning', 'error'] as const;
 const spans = ['1h', '6h', '24h'];
 const SHOWN = 200;
 
@@ -25,7 +27,8 @@ export function EventsScreen() {
   const { value: apps = [] } = useApps();
   const [group = '', name = ''] = app.split('/');
   const asked = { kind, text, host, group, app: name, before, actor, since: spans.includes(since) ? since : '' };
-  const filter = Object.fromEntries(Object.entries(asked).filter(([, value]) => value !== ''));
+  const severity = severities.find((one) => one === chosen.severity) ?? '';
+  const filter = Object.fromEntries(Object.entries({ ...asked, severity }).filter(([, value]) => value !== ''));
   const result = useEvents({ limit: SHOWN, ...filter });
   return (
     <>
@@ -40,6 +43,13 @@ export function EventsScreen() {
               all={t('filter.anyKind')}
               options={kinds.map((one) => [one, one])}
               onChoice={(kind) => setQuery({ kind })}
+            />
+            <SearchChoice
+              label={severityText('label')}
+              value={severity}
+              all={severityText('any')}
+              options={severities.map((one) => [one, severityText(one)])}
+              onChoice={(severity) => setQuery({ severity })}
             />
             <SearchChoice
               label={t('host.one')}

@@ -6,7 +6,7 @@ import { language, t } from '../../text/text.ts';
 import { colourOf, onThemeChange } from '../../ui/colour-of.ts';
 import type { ChartColumns } from './series-of.ts';
 
-interface ChartProps {
+export interface ChartProps {
   readonly columns: ChartColumns;
   readonly labels: readonly string[];
   readonly format: (value: number) => string;
@@ -17,6 +17,8 @@ interface ChartProps {
   readonly spanMs: number;
   /** A limit, drawn as a horizontal line. */
   readonly limit?: { readonly value: number; readonly label: string };
+  /** Points in time, newest first, drawn as labelled vertical lines. */
+  readonly marks?: readonly { readonly atMs: number; readonly label: string }[];
 }
 
 const HEIGHT_PX = 180;
@@ -88,6 +90,7 @@ function optionsOf(latest: Latest, width: number): uPlot.Options {
   return {
     width,
     height: HEIGHT_PX,
+    hooks: { draw: [(plot) => drawMarks(plot, latest.current)] },
     legend: { live: true },
     cursor: { points: { size: 6 } },
     scales: {
@@ -108,6 +111,26 @@ function optionsOf(latest: Latest, width: number): uPlot.Options {
       ...(limit === undefined ? [] : [line(limit.label, '--bad', LIMIT_DASH)]),
     ],
   };
+}
+
+/** Draws each mark with its label on the left. A label that would overlap a newer one is left out. */
+function drawMarks(plot: uPlot, { marks = [] }: ChartProps): void {
+  const { ctx, bbox } = plot;
+  const gap = 4 * uPlot.pxRatio;
+  let freeUntil = Infinity;
+  ctx.save();
+  ctx.fillStyle = colourOf('--muted');
+  ctx.textAlign = 'right';
+  ctx.textBaseline = 'bottom';
+  for (const { atMs, label } of marks) {
+    const x = Math.round(plot.valToPos(atMs / 1_000, 'x', true));
+    if (x < bbox.left || x > bbox.left + bbox.width) continue;
+    ctx.fillRect(x, bbox.top, uPlot.pxRatio, bbox.height);
+    if (x > freeUntil) continue;
+    ctx.fillText(label, x, bbox.top);
+    freeUntil = x - ctx.measureText(label).width - gap;
+  }
+  ctx.restore();
 }
 
 const rangeOf = (spanMs: number): [number, number] => [(nowMs.peek() - spanMs) / 1_000, nowMs.peek() / 1_000];

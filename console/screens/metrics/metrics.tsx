@@ -2,6 +2,7 @@ import type { Container } from '../../../protocol/schemas/host.ts';
 import type { UsageHistory } from '../../../protocol/schemas/usage.ts';
 import { formatBytes, formatCores } from '../../../protocol/units.ts';
 import { type ResourceState, useItem } from '../../store/resource.ts';
+import { chartText } from '../../text/chart-text.ts';
 import { chosenContainer } from '../containers/extra-containers.tsx';
 import '../../style/charts.css';
 import type { MessageKey } from '../../text/messages.ts';
@@ -9,7 +10,7 @@ import { t } from '../../text/text.ts';
 import { Empty, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
-import { Chart } from './chart.tsx';
+import { Chart, type ChartProps } from './chart.tsx';
 import { chosenRange, POLL_MS, RANGE_MS, type Range, RangeChoice } from './range-choice.tsx';
 import { type Measure, type Summary, seriesOf, summaryOf } from './series-of.ts';
 
@@ -86,34 +87,46 @@ function MetricsView({ result, range, memoryLimitBytes = 0 }: MetricsViewProps) 
       <ResourceView of={result}>
         {(history) =>
           history.atMs.length === 0 ? (
-            <Empty title={t('metrics.none')}>{t('metrics.noneDescription')}</Empty>
+            <Empty title={t('metrics.none')}>{chartText('none')}</Empty>
           ) : (
             <>
-              <div class="chart-grid">
-                {kinds.map((kind) => (
-                  <Panel key={kind.title} title={t(kind.title)}>
-                    <Chart
-                      columns={seriesOf(
-                        history,
-                        kind.lines.map(({ measure }) => measure),
-                      )}
-                      labels={kind.lines.map(({ label }) => t(label))}
-                      format={kind.format}
-                      isBytes={kind.title !== 'capacity.cpu'}
-                      description={describe(kind, history)}
-                      spanMs={RANGE_MS[range]}
-                      {...(kind.title === 'capacity.memory' && memoryLimitBytes > 0
-                        ? { limit: { value: memoryLimitBytes, label: t('metrics.limit') } }
-                        : {})}
-                    />
-                  </Panel>
-                ))}
-              </div>
+              <UsageCharts history={history} range={range} memoryLimitBytes={memoryLimitBytes} />
               <Numbers history={history} />
             </>
           )
         }
       </ResourceView>
+    </div>
+  );
+}
+
+interface UsageChartsProps extends Omit<MetricsViewProps, 'result'>, Pick<ChartProps, 'marks'> {
+  readonly history: UsageHistory;
+}
+
+/** Shows charts of CPU, memory, network and disk usage. */
+export function UsageCharts({ history, range, memoryLimitBytes = 0, marks = [] }: UsageChartsProps) {
+  return (
+    <div class="chart-grid">
+      {kinds.map((kind) => (
+        <Panel key={kind.title} title={t(kind.title)}>
+          <Chart
+            columns={seriesOf(
+              history,
+              kind.lines.map(({ measure }) => measure),
+            )}
+            labels={kind.lines.map(({ label }) => t(label))}
+            format={kind.format}
+            isBytes={kind.title !== 'capacity.cpu'}
+            description={describe(kind, history)}
+            marks={marks}
+            spanMs={RANGE_MS[range]}
+            {...(kind.title === 'capacity.memory' && memoryLimitBytes > 0
+              ? { limit: { value: memoryLimitBytes, label: t('metrics.limit') } }
+              : {})}
+          />
+        </Panel>
+      ))}
     </div>
   );
 }

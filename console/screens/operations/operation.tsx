@@ -6,7 +6,7 @@ import { nowMs } from '../../store/clock.ts';
 import { linkTo } from '../../store/link.ts';
 import { useOperation } from '../../store/lists.ts';
 import { stackText } from '../../text/stack-text.ts';
-import { t } from '../../text/text.ts';
+import { detailText, t } from '../../text/text.ts';
 import { upgradeText } from '../../text/upgrade-text.ts';
 import { Age } from '../../ui/age.tsx';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
@@ -64,7 +64,8 @@ function OperationView({ operation }: { readonly operation: Operation }) {
         }
       />
       <div class="stack">
-        {problem !== undefined && (
+        {problem !== undefined && state === 'cancelled' && <p class="note">{detailText(problem)}</p>}
+        {problem !== undefined && state !== 'cancelled' && (
           <ProblemBox problem={problem}>
             {isAppOperation(operation) && exits.includes(problem.code) && (
               <a href={linkTo(['apps', operation.group, operation.app, 'logs'], { previous: 'true' })}>

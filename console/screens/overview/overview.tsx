@@ -1,4 +1,5 @@
 import { countReadyReplicas } from '../../../protocol/container-status.ts';
+import { isJob } from '../../../protocol/run-state.ts';
 import { appState, hostState } from '../../format/state.ts';
 import { useApps, useContainers, useEvents, useHosts, useOperations } from '../../store/lists.ts';
 import { t } from '../../text/text.ts';
@@ -27,7 +28,10 @@ export function OverviewScreen() {
   const states = apps.map((app) => appState(app, byApp.get(`${app.group}/${app.name}`) ?? []));
   const warnings = warningsOf(hosts, apps, byApp);
   const alive = hosts.filter((host) => hostState(host).tone === 'ok').length;
-  const readyContainers = countReadyReplicas(containers);
+  // A job's containers are expected to end, so they count neither as ready nor as missing.
+  const jobs = new Set(apps.filter(isJob).map(({ uid }) => uid));
+  const services = containers.filter(({ appUid }) => !jobs.has(appUid));
+  const readyContainers = countReadyReplicas(services);
   const wanted = states.reduce((sum, state) => sum + state.wanted, 0);
   return (
     <>
@@ -63,7 +67,7 @@ export function OverviewScreen() {
             href="#/topology"
             name={t('container.many')}
             part={readyContainers}
-            whole={Math.max(containers.length, wanted)}
+            whole={Math.max(services.length, wanted)}
             label={t('overview.containersReady')}
           />
           <a class="tile" href="#/operations">

@@ -89,3 +89,13 @@ test('writers that wait for a slow reader share one listener', async () => {
     await Promise.all(waiting);
   }
 });
+
+test('lists invalid ports and variables together with other invalid flags', async () => {
+  const { stderr } = await run('deploy shop/web -i nginx -p x -p y -e NOT_EXPORTED -m lots');
+  expect(stderr).toMatch(/--publish.*\n.*--publish.*\n.*--env.*\n.*--memory/);
+});
+
+test('ls shows the image of an app without containers', async () => {
+  api.list('GET /v1/containers', []).json('GET /v1/groups/shop/apps/web/versions/1', { spec: { image: 'redis:7' } });
+  expect((await run('ls')).stdout).toContain(' redis:7');
+});

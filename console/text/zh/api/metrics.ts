@@ -2,5 +2,4 @@ import type { metrics as english } from '../../../../protocol/messages/metrics.t
 
 export const metrics: Record<keyof typeof english, string> = {
   'metrics.host-not-found': '主机“{host}”不存在。',
-  'metrics.no-usage': '没有该容器的用量数据。',
 };

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { eventSeverity } from '../../../console/format/event-severity.ts';
+import { matchesEvent } from '../../../agent/events/event-filter.ts';
+import { eventSeverity } from '../../../agent/events/event-severity.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 
 it.each([
@@ -16,4 +17,15 @@ it.each([
 ])('an exit with code %s has severity %s', (code, severity) => {
   const codedMessage = msg('runtime.exited-after', { name: 'web', code, seconds: 1 });
   expect(eventSeverity({ kind: 'container.exited', codedMessage })).toBe(severity);
+});
+
+it('filters by a minimum severity', () => {
+  const events = ['shell.opened', 'container.unhealthy', 'host.dead'].map((kind) => ({
+    kind,
+    id: '',
+    at: '',
+    message: '',
+    source: '',
+  }));
+  expect(events.map(matchesEvent({ severity: 'warning' }))).toEqual([false, true, true]);
 });
