@@ -107,20 +107,20 @@ recipe_postgres() {
   local program
   debian_unpack postgresql
   for program in usr/lib/postgresql/*/bin/*; do ln -s "/$program" usr/local/bin/; done
-  echo postgres:x:999:999::/data:/bin/sh >>etc/passwd
+  echo postgres:x:999:999::/var/lib/postgresql:/bin/sh >>etc/passwd
   echo postgres:x:999: >>etc/group
-  install -d -m 700 -o 999 -g 999 data
+  install -d -m 700 -o 999 -g 999 var/lib/postgresql/data
   install /dev/stdin usr/local/bin/serve <<'SERVE'
 #!/bin/sh
 set -e
-if [ ! -s /data/PG_VERSION ]; then
-  initdb --no-sync --auth trust --locale C --encoding UTF8 /data
-  echo 'host all all all trust' >>/data/pg_hba.conf
+if [ ! -s "$PGDATA/PG_VERSION" ]; then
+  initdb --no-sync --auth trust --locale C --encoding UTF8
+  echo 'host all all all trust' >>"$PGDATA/pg_hba.conf"
 fi
-exec postgres -D /data -h '*' -k /tmp -c jit=off -c shared_buffers=16MB "$@"
+exec postgres -h '*' -k /tmp -c jit=off -c shared_buffers=16MB "$@"
 SERVE
   CONFIG='{"Cmd": ["serve"], "User": "postgres", "StopSignal": "SIGINT", "ExposedPorts": {"5432/tcp": {}},
-    "Env": ["PATH=/usr/local/bin:/usr/bin:/bin", "PGHOST=/tmp"]}'
+    "Env": ["PATH=/usr/local/bin:/usr/bin:/bin", "PGHOST=/tmp", "PGDATA=/var/lib/postgresql/data"]}'
 }
 
 recipe_python() {

@@ -1,6 +1,7 @@
 """Shows the results, and queues new votes in Redis."""
 from contextlib import closing
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from uuid import uuid4
 
 import psycopg2.errors
 import redis
@@ -10,7 +11,7 @@ queue = redis.Redis("redis")
 
 
 def count_votes():
-    with closing(psycopg2.connect("")) as db, db.cursor() as cursor:
+    with closing(psycopg2.connect(connect_timeout=10)) as db, db.cursor() as cursor:
         try:
             cursor.execute("SELECT choice, count(*) FROM votes GROUP BY choice")
         except psycopg2.errors.UndefinedTable:  # The worker has not started yet.
@@ -20,7 +21,13 @@ def count_votes():
 
 class Handler(BaseHTTPRequestHandler):
     def do_GET(self):
-        votes = count_votes()
+        if self.path == "/health":
+            self.send_response(204)
+            return self.end_headers()
+        try:
+            votes = count_votes()
+        except psycopg2.DatabaseError:
+            return self.send_error(503, "PostgreSQL is unavailable")
         buttons = " ".join(f'<button formaction="/{name}">{name}: {votes.get(name, 0)}</button>' for name in CHOICES)
         self.send_response(200)
         self.send_header("Content-Type", "text/html")
@@ -32,8 +39,13 @@ class Handler(BaseHTTPRequestHandler):
         choice = self.path[1:]
         if choice not in CHOICES:
             return self.send_error(404)
-        queue.rpush("votes", choice)
+        vote_id = uuid4()
+        try:
+            queue.lpush("votes", f"{vote_id} {choice}")
+        except redis.RedisError:
+            return self.send_error(503, "Redis is unavailable")
         self.send_response(303)
+        self.send_header("Vote-Id", vote_id)
         self.send_header("Location", "/")
         self.end_headers()
 

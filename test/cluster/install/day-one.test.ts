@@ -3,17 +3,20 @@ import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
-import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { Volume } from '../../../protocol/schemas/volume.ts';
 import { Forge } from '../../framework/forge.ts';
 import { exposeOnHost } from '../../framework/port-forward.ts';
 import { RealCluster, spawnInCluster } from '../../framework/real-cluster.ts';
 import { Machine } from './machine.ts';
+import type { Visit } from './voting-client.ts';
 
 const NAME = 'shop.example.com';
 const IMAGES = ['python:3.13-slim', 'redis:7', 'postgres:17'];
-const VOTES = 5;
+const FILES = ['compose.yaml', 'app/Dockerfile', 'app/web.py', 'app/worker.py'];
+const MESH_CA = '/srv/mesh-ca.pem';
+const ACME_ROOT = '/srv/acme-root.pem';
+const SUCCESS = { health: '204 No Content', read: '200 OK', write: '303 See Other' };
 const SLOW = { timeout: 120_000, interval: 500 };
 
 const read = (file: string) => readFileSync(resolve(import.meta.dirname, '../../..', file), 'utf8');
@@ -53,39 +56,88 @@ async function runStep(number: number, fill = (line: string) => line): Promise<s
   return output;
 }
 
-/** Requests the app through h2, and returns the output or the error. Pebble's root certificate is not trusted here. */
-function request(path = '/', ...flags: string[]): Promise<string> {
-  const curl = ['curl', '-fsSk', '-m20', '--noproxy', '*', '--resolve', `${NAME}:443:${cluster.host(2).ip}`];
-  return first.run(...curl, ...flags, `https://${NAME}${path}`).catch(String);
+const curl = (ca: string, ...args: string[]) =>
+  first.run('curl', '-fsS', '-m60', '--noproxy', '*', '--cacert', ca, ...args);
+
+/** Waits until every host serves a page that contains `text`, with a certificate from `ca`. */
+async function expectPage(ca: string, text: string): Promise<void> {
+  for (const { ip } of cluster.hosts)
+    await expect.poll(() => curl(ca, '--resolve', `${NAME}:443:${ip}`, `https://${NAME}/`), SLOW).toContain(text);
 }
 
-/** Requests the page until `action` ends, and expects every request to succeed. */
-async function withTraffic(action: () => Promise<void>): Promise<void> {
-  const pages: string[] = [];
-  let isRunning = true;
-  const browse = async () => {
-    for (; isRunning; await delay(200)) pages.push(await request());
-  };
-  const stop = () => {
-    isRunning = false;
-  };
-  await Promise.all([browse(), action().finally(stop)]);
-  expect(pages.filter((page) => !page.includes('cats: '))).toEqual([]);
+/** Runs a script on the first host until the test ends, or until `stop` is called. */
+function startScript(file: string, ...args: string[]) {
+  const child = spawnInCluster(cluster, 'exec', 'h1', '--', process.execPath, join(import.meta.dirname, file), ...args);
+  const stop = () => void child.stdin.end();
+  onTestFinished(stop);
+  return { lines: createInterface(child.stdout), stop };
 }
 
-async function enableAcme(): Promise<void> {
-  const command = [process.execPath, join(import.meta.dirname, '../network/serve-pebble.ts')];
-  const pebble = spawnInCluster(cluster, 'exec', 'h1', '--', ...command, cluster.host(1).ip, cluster.host(2).ip);
-  onTestFinished(() => void pebble.stdin.end());
-  const [ready] = await once(createInterface(pebble.stdout), 'line');
-  const { directory, caPem } = JSON.parse(ready);
+/** Starts the stand-in for Let's Encrypt, and returns the flags that select it. */
+async function startAcmeServer(): Promise<string> {
+  const { lines } = startScript('../network/serve-pebble.ts', cluster.host(1).ip, cluster.host(2).ip);
+  const [ready] = await once(lines, 'line');
+  const { directory, caPem, rootUrl } = JSON.parse(ready);
   await writeFile(first.path('/srv/acme.pem'), caPem);
-  await runStep(4, (line) => `${line} --directory ${directory} --ca-file /srv/acme.pem`);
+  await curl('/srv/acme.pem', '--output', ACME_ROOT, rootUrl);
+  return `--directory ${directory} --ca-file /srv/acme.pem`;
 }
 
-async function databaseHost(): Promise<string> {
+const failuresOf = (visits: readonly Visit[]) =>
+  visits.flatMap((visit) =>
+    (['health', 'read', 'write'] as const)
+      .filter((kind) => visit[kind] !== SUCCESS[kind])
+      .map((kind) => `${kind}: ${visit[kind]}`),
+  );
+
+/** Starts continuous reads and writes through all hosts. */
+function startTraffic() {
+  const cas = [MESH_CA, ACME_ROOT].map((file) => readFileSync(first.path(file), 'utf8')).join('\n');
+  const { lines, stop } = startScript('voting-client.ts', NAME, cas, ...cluster.hosts.map(({ ip }) => ip));
+  const visits: Visit[] = [];
+  lines.on('line', (line) => visits.push(JSON.parse(line)));
+  let phaseStart = 0;
+  return {
+    /** Waits for new, successful visits through every host. Returns the distinct failures since the previous call. */
+    async endPhase(name: string): Promise<string[]> {
+      const count = cluster.hosts.length;
+      await expect.poll(() => visits.length, SLOW).toBeGreaterThan(visits.length + count);
+      await expect.poll(() => failuresOf(visits.slice(-count)), SLOW).toEqual([]);
+      const phase = visits.slice(phaseStart);
+      phaseStart = visits.length;
+      const failures = failuresOf(phase);
+      transcript.push(`          ${name}: ${phase.length} visits, ${failures.length} failed requests`);
+      return [...new Set(failures)];
+    },
+    /** Returns the ids of the acknowledged votes. */
+    async stop(): Promise<string[]> {
+      stop();
+      await once(lines, 'close');
+      return visits.flatMap(({ voteId }) => voteId ?? []);
+    },
+  };
+}
+
+/** Sends the request of the console's invitation page, and uses the new session on another host. */
+async function expectInvitationToWork(output: string): Promise<void> {
+  const [, origin, secret, user] =
+    /(https:\S+)\/#\/invite\/(\S+)\/(\S+)/.exec(output) ?? expect.fail(`no link in: ${output}`);
+  const body = JSON.stringify({ secret, user, password: 'cats outvote dogs today' });
+  const accept = () => curl(MESH_CA, '--json', body, `${origin}/v1/sessions/invitation`);
+  const { token } = JSON.parse(await accept());
+  const listUsers = () => curl(MESH_CA, '--oauth2-bearer', token, `https://${cluster.host(3).ip}:7443/v1/users`);
+  await expect.poll(listUsers).toContain('"ann"');
+  await expect(accept()).rejects.toThrow(/returned error: 4/);
+}
+
+async function hostOf(volume: string): Promise<string> {
   const volumes: Volume[] = JSON.parse(await first.sh('shoal volume ls --json'));
-  return volumes.find(({ name }) => name.includes('votes'))?.hostName ?? expect.fail('the database has no volume');
+  return volumes.find(({ name }) => name.includes(volume))?.hostName ?? expect.fail(`no host has the volume ${volume}`);
+}
+
+async function missingRows(ids: readonly string[]): Promise<string[]> {
+  const stored = await first.sh(`shoal exec shop/db -- psql -Atc 'SELECT id FROM votes' </dev/null`);
+  return ids.filter((id) => !stored.includes(id));
 }
 
 it('takes three bare hosts through the getting-started guide', { timeout: 900_000 }, async () => {
@@ -94,11 +146,7 @@ it('takes three bare hosts through the getting-started guide', { timeout: 900_00
   const forward = await exposeOnHost(cluster, cluster.host(1), 3_000, forge.port);
   onTestFinished(() => forward.close());
   const atForge = (line: string) => line.replace('https://git.example.com', forward.baseUrl);
-  forge.repository('shop').commit({
-    ...Object.fromEntries(['app/Dockerfile', 'app/web.py', 'app/worker.py'].map((file) => [file, example(file)])),
-    // The test image of PostgreSQL has another data directory than the official one.
-    'compose.yaml': example('compose.yaml').replace('/var/lib/postgresql/data', '/data'),
-  });
+  forge.repository('shop').commit(Object.fromEntries(FILES.map((file) => [file, example(file)])));
 
   const startMs = performance.now();
   await Promise.all([runStep(1), ...IMAGES.map((image) => cluster.script('registry', 'push', image))]);
@@ -111,23 +159,35 @@ it('takes three bare hosts through the getting-started guide', { timeout: 900_00
   await expect.poll(async () => (await first.hosts()).map(({ status }) => status)).toEqual(['alive', 'alive', 'alive']);
 
   expect(await runStep(3, atForge)).toContain(`https://${NAME}`);
-  await expect.poll(() => request(), SLOW).toContain('cats: 0');
+  await first.sh(`shoal ca export >${MESH_CA}`);
+  await expectPage(MESH_CA, 'cats: 0');
 
-  await withTraffic(async () => {
-    await enableAcme();
-    expect(await runStep(5)).toMatch(/https:\/\/[\d.]+:7443\/#/);
-    await runStep(6, atForge);
-    forge.repository('shop').commit({ 'app/web.py': example('app/web.py').replace('Cats or dogs?', 'Vote now') });
-    for (let vote = 0; vote < VOTES; vote++) expect(await request('/cats', '--data', '')).toBe('');
-    await expect.poll(() => request('/', '-w', '%{certs}'), SLOW).toContain('Pebble Intermediate CA');
-    await expect.poll(() => request(), SLOW).toMatch(new RegExp(`Vote now.*cats: ${VOTES}<`));
-    const containers = async () => (await first.sh('shoal stack ps shop -q')).trim().split('\n');
-    await expect.poll(containers, SLOW).toHaveLength(4);
-  });
+  const acmeFlags = await startAcmeServer();
+  const traffic = startTraffic();
+  expect(await traffic.endPhase('first deploy')).toEqual([]);
+  await runStep(4, (line) => `${line} ${acmeFlags}`);
+  await expectInvitationToWork(await runStep(5));
+  await runStep(6, atForge);
+  forge.repository('shop').commit({ 'app/web.py': example('app/web.py').replace('Cats or dogs?', 'Vote now') });
+  await expectPage(ACME_ROOT, 'Vote now');
+  const containers = async () => (await first.sh('shoal stack ps shop -q')).trim().split('\n');
+  await expect.poll(containers, SLOW).toHaveLength(4);
+  const [drained, redisHost] = await Promise.all([hostOf('votes'), hostOf('queue')]);
+  expect(await traffic.endPhase('certificate and push')).toEqual([]);
 
-  const drained = await databaseHost();
-  await runStep(7, (line) => line.replace('HOST', drained));
-  await expect.poll(databaseHost).not.toBe(drained);
-  await expect.poll(() => request(), SLOW).toMatch(new RegExp(`Vote now.*cats: ${VOTES}<`));
+  transcript.push(await runStep(7, (line) => line.replace('HOST', drained)));
+  // These responses come from the app itself, so the ingress and the web service never failed.
+  const allowed = [
+    'read: 503 PostgreSQL is unavailable',
+    ...(redisHost === drained ? ['write: 503 Redis is unavailable'] : []),
+  ];
+  expect((await traffic.endPhase('drain')).filter((failure) => !allowed.includes(failure))).toEqual([]);
+  await expect.poll(() => hostOf('votes')).not.toBe(drained);
+  await expectPage(ACME_ROOT, 'Vote now');
+  expect(await traffic.endPhase('after the drain')).toEqual([]);
+
+  const acknowledged = await traffic.stop();
+  expect(acknowledged).not.toEqual([]);
+  await expect.poll(() => missingRows(acknowledged), SLOW).toEqual([]);
   transcript.push(`${secondsSince(startMs)}  in total`);
 });

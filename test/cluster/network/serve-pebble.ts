@@ -8,5 +8,6 @@ import { startPebble } from '../../conformance/acme/pebble.ts';
 
 await using folder = await mkdtempDisposable(join(tmpdir(), 'shoal-pebble-'));
 using pebble = await startPebble(folder.path, process.argv[2], process.argv[3]);
-process.stdout.write(`${JSON.stringify({ directory: pebble.directory, caPem: pebble.caPem })}\n`);
+const { directory, caPem, rootUrl } = pebble;
+process.stdout.write(`${JSON.stringify({ directory, caPem, rootUrl })}\n`);
 await text(process.stdin);

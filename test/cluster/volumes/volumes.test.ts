@@ -93,7 +93,7 @@ describe('PostgreSQL under a stream of inserts', () => {
   beforeAll(async () => {
     await shoal('volume create shop/pg --host h2');
     const flags = '--health-tcp 5432 --health-start-period 2m --stop-grace 1m --constraint host!=h1';
-    await shoal(`deploy shop/db --image test/postgres:1 -v pg:/data ${flags}`);
+    await shoal(`deploy shop/db --image test/postgres:1 -v pg:/var/lib/postgresql/data ${flags}`);
     await waitFor('the table', () => sql('create table rows (id int)'));
     await shoal('deploy shop/writer --image test/postgres:1 --stop-grace 1s --constraint host==h1 -- sh -c', WRITER);
     writer = await containerOf('writer');

@@ -20,7 +20,11 @@ export async function startPebble(folder: string, address = '127.0.0.1', target 
   await writeFile(certificate, tls.certPem);
   await writeFile(privateKey, tls.keyPem);
   const settings = { listenAddress: `${address}:14000`, httpPort: 80, tlsPort: 443, certificate, privateKey };
-  await writeFile(config, JSON.stringify({ pebble: { ...settings, domainBlocklist: ['blocked.example'] } }));
+  const managementListenAddress = `${address}:15000`;
+  await writeFile(
+    config,
+    JSON.stringify({ pebble: { ...settings, managementListenAddress, domainBlocklist: ['blocked.example'] } }),
+  );
 
   const dns = createSocket('udp4', (packet, sender) => {
     const { id, questions = [] } = decode(packet);
@@ -34,9 +38,12 @@ export async function startPebble(folder: string, address = '127.0.0.1', target 
   // Pebble rejects nonces and reuses authorizations at random unless it is told how often.
   const env = { ...process.env, PEBBLE_VA_NOSLEEP: '1', PEBBLE_WFE_NONCEREJECT: '0', PEBBLE_AUTHZREUSE: '100' };
   const child = spawn('pebble', ['-config', config, '-dnsserver', '127.0.0.1:8053'], { env, stdio: 'ignore' });
-  await waitFor('pebble to listen', () => once(connect(14_000, address).unref(), 'connect'));
+  for (const port of [14_000, 15_000])
+    await waitFor('pebble to listen', () => once(connect(port, address).unref(), 'connect'));
   return {
     directory: `https://${address}:14000/dir`,
+    /** Serves the root of the certificates that pebble issues. */
+    rootUrl: `https://${managementListenAddress}/roots/0`,
     caPem: authority.certPem,
     tls: { cert: tls.certPem, key: tls.keyPem },
     [Symbol.dispose]() {
