@@ -1,15 +1,17 @@
 import type { OperationId } from '../../protocol/ids.ts';
 import { notificationLimits } from '../../protocol/schemas/notification.ts';
 import { appRecords } from '../apps/records.ts';
-import type { Catalog } from '../catalog/catalog.ts';
+import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import { operationRecords } from '../catalog/records.ts';
 import type { CertificatesApi } from '../certificates/api.ts';
 import { eventRecords } from '../events/records.ts';
 import { isReachable, isSettled } from '../hosts/core/placed-container.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
+import { overdueVolumes } from '../snapshots/core/schedules.ts';
 import { expiryOf, failureOf, type Incident } from './core/incidents.ts';
 
 const EVENT_WINDOW_MS = 3_600_000;
+const SNAPSHOT_OVERDUE_MS = 300_000;
 
 export interface IncidentSources {
   readonly catalog: Catalog;
@@ -27,6 +29,11 @@ export function findIncidents(sources: IncidentSources, nowMs: number): Incident
       .map(({ hostId, name }) => ({ id: hostId, kind: 'host.lost', message: `Host ${name} is not responding` })),
     ...downApps(sources),
     ...platform.certificates.list().flatMap((certificate) => expiryOf(certificate, nowMs) ?? []),
+    ...overdueVolumes(catalogViewOf(catalog), nowMs - SNAPSHOT_OVERDUE_MS).map(({ group, name }) => ({
+      id: `snapshot/${group}/${name}`,
+      kind: 'snapshot.overdue',
+      message: `The scheduled snapshot of volume ${group}/${name} has not started. Check it with: shoal volume show ${group}/${name}`,
+    })),
     ...recentFailures(catalog, nowMs),
   ].slice(0, notificationLimits.incidents);
 }

@@ -89,6 +89,25 @@ export function dueSnapshot(
   );
 }
 
+/**
+ * Returns the volumes whose snapshot was due by `dueByMs` and has not started, because it was refused or the volume is busy, missing
+ * or unreachable. A volume that has no data yet, or that waits for its turn, is not overdue.
+ */
+export function overdueVolumes(view: CatalogView, dueByMs: number): readonly VolumeRecord[] {
+  return view.list(scheduleRecords.prefix()).flatMap(({ value: { group, volume, schedule, updatedAt } }) => {
+    const tickAt = timestamp({ nowMs: previousTick(schedule, dueByMs) ?? 0 });
+    if (tickAt <= updatedAt) return [];
+    const volumes = volumesNamed(view, group, volume).filter(
+      ({ name }) => scheduleOf(view, group, name)?.volume === volume,
+    );
+    if (volumes.some((each) => runningOperationOf(view, each)?.kind === 'volume-snapshot')) return [];
+    return volumes.filter(
+      ({ name, createdAt }) =>
+        createdAt < tickAt && currentCopy(view, group, name) !== undefined && !hasStarted(view, group, name, tickAt),
+    );
+  });
+}
+
 /** Returns the writes that delete the ticks of deleted volumes, and the schedules of a deleted group. */
 export const dropOrphans = (view: CatalogView, group: string): readonly Write[] =>
   [

@@ -1,6 +1,10 @@
 import { expect, it } from 'vitest';
+import { x509Signer } from '../../../agent/certificates/x509-signer.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onMesh } from '../framework/agent-scenario.ts';
+import { data, onData, onlyReplica, powerOff } from '../volumes/scenario.ts';
+
+const DAY_MS = 86_400_000;
 
 async function addChannel(mesh: MemoryMesh, failure?: string): Promise<string[]> {
   const kinds: string[] = [];
@@ -32,4 +36,33 @@ it('stops after 8 attempts to report a failed deploy', () =>
     await begin(mesh, 1, deployOf('web', 1, { constraints: [{ label: 'host', op: 'in', values: ['none'] }] }));
     await mesh.advance(2_700_000);
     expect(kinds).toEqual(Array(8).fill('deploy.failed'));
+  }));
+
+it('reports once that scheduled snapshots no longer start', () =>
+  onMesh({ hosts: 2 }, async (mesh) => {
+    const kinds = await addChannel(mesh);
+    await deployed(mesh, 1, deployOf('db', 1, { volumes: [data] }));
+    await mesh.run(1, { kind: 'snapshot.schedule', ...onData, schedule: { expression: '* * * * *' }, keep: 9 });
+    await mesh.until('8 snapshots', () => mesh.host(1).platform.snapshots.list('team').length === 8, 600_000);
+    await mesh.advance(5_000);
+    expect(kinds).toEqual([]);
+    powerOff(mesh, onlyReplica(mesh).host);
+    await mesh.advance(600_000);
+    expect(kinds.toSorted()).toEqual(['app.down', 'host.lost', 'snapshot.overdue']);
+  }));
+
+it('reports once that an uploaded certificate has 14 days left', () =>
+  onMesh({ hosts: 2 }, async (mesh) => {
+    const kinds = await addChannel(mesh);
+    await deployed(mesh, 1, deployOf('web', 1));
+    await mesh.run(1, { kind: 'route.put', group: 'team', app: 'web', host: 'shop.test', targetPort: 80 });
+    const nowMs = mesh.clock.nowMs();
+    const validity = { notBeforeMs: nowMs - 100 * DAY_MS, notAfterMs: nowMs + 14 * DAY_MS + 90_000 };
+    const issued = await x509Signer.issue(await x509Signer.createAuthority('CA', validity), 'shop.test', validity);
+    const upload = mesh.host(1).platform.certificates.prepareUpload('shop', issued);
+    await mesh.run(1, { kind: 'certificate.put', certificate: 'shop', ...upload });
+    await mesh.advance(60_000);
+    expect(kinds).toEqual([]);
+    await mesh.advance(240_000);
+    expect(kinds).toEqual(['certificate.expiring']);
   }));
