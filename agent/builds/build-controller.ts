@@ -86,8 +86,12 @@ export class BuildController {
     while (this.#isCurrent(build)) {
       const placement = await placeBuild(this.#deps, build, this.#stopping.signal);
       if (placement.ok) {
-        const { attempt, reservationId } = placement;
-        const running = { ...withState(build, 'running', clock.nowMs()), attempts: [...build.attempts, attempt] };
+        const { attempt, reservationId, limits } = placement;
+        const running = {
+          ...withState(build, 'running', clock.nowMs()),
+          limits,
+          attempts: [...build.attempts, attempt],
+        };
         // If the build was cancelled meanwhile, nothing is written and the reservation expires.
         await this.#write(build, running);
         return this.#follow(running, attempt, reservationId);

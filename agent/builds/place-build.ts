@@ -4,8 +4,10 @@ import type { Build } from '../../protocol/schemas/build.ts';
 import type { Constraint } from '../../protocol/schemas/common.ts';
 import { timestamp } from '../catalog/core/verdict.ts';
 import { readCluster } from '../hosts/core/clusters.ts';
+import { match } from '../hosts/core/constraints.ts';
 import { Auctioneer } from '../placement/auctioneer.ts';
 import type { Requirement } from '../placement/core/types.ts';
+import { fitLimits } from './core/fit-limits.ts';
 import type { Attempt } from './core/progress.ts';
 import { cacheSourceOf } from './core/queue.ts';
 import type { BuildsDeps } from './deps.ts';
@@ -15,15 +17,26 @@ const REASONS_MAX = 3;
 const allowsBuilds: Constraint = { label: 'builds', op: '!=', values: ['off'] };
 
 export type BuildPlacement =
-  | { readonly ok: true; readonly attempt: Attempt; readonly reservationId: ReservationId }
+  | {
+      readonly ok: true;
+      readonly attempt: Attempt;
+      readonly reservationId: ReservationId;
+      readonly limits: Build['limits'];
+    }
   | { readonly ok: false; readonly reasons: readonly Message[] };
 
 /** Reserves a build's memory and CPU on a host. The host of the last build is asked first, because it has the cache. */
 export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSignal): Promise<BuildPlacement> {
   const { records, view, clock } = deps;
-  const { group, cluster, limits } = build;
+  const { group, cluster } = build;
   const selector = cluster === 'default' ? [] : readCluster(records, cluster)?.selector;
   if (selector === undefined) return { ok: false, reasons: [msg('apps.cluster-not-found', { cluster })] };
+  const constraints = [...selector, allowsBuilds];
+  const eligible = view.hosts().filter(({ labels }) => match(labels, constraints).ok);
+  const limits = fitLimits(
+    build,
+    eligible.map(({ record }) => record?.capacity.memoryBytes ?? 0),
+  );
   const requirement: Requirement = {
     group,
     // Hosts count all builds as replicas of one app, which spreads and limits them.
@@ -35,7 +48,7 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
     memoryBytes: limits.memoryBytes,
     cpuMilli: limits.cpuMilli,
     ports: [],
-    constraints: [...selector, allowsBuilds],
+    constraints,
   };
   const auctioneer = new Auctioneer({ ...deps, hosts: deps.hostCalls });
   const cacheHost = cacheSourceOf(records, build)?.attempts.at(-1)?.hostId;
@@ -54,5 +67,5 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
   }
   const { hostId, containerId: claimId, reservationId } = outcome;
   const startedAt = timestamp({ nowMs: clock.nowMs() });
-  return { ok: true, reservationId, attempt: { claimId, hostId, hostName: view.nameOf(hostId), startedAt } };
+  return { ok: true, reservationId, limits, attempt: { claimId, hostId, hostName: view.nameOf(hostId), startedAt } };
 }

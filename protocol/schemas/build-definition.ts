@@ -101,7 +101,7 @@ export const BuildRecipe = Type.Union(
 export type BuildRecipe = Type.Static<typeof BuildRecipe>;
 
 export const BuildLimits = Type.Object({
-  memoryBytes: memoryLimit('Reserved and enforced. Default: 1 GiB.'),
+  memoryBytes: memoryLimit('Reserved and enforced. Default: 1 GiB, or half of the largest host if that is less.'),
   cpuMilli: Type.Integer({ minimum: 100, maximum: 4_096_000, description: 'Reserved and enforced. Default: 1000.' }),
   diskBytes: Type.Integer({ minimum: 2 ** 20, maximum: 2 ** 40, description: 'Default: 10 GiB.' }),
   timeoutMs: Type.Integer({ minimum: 1_000, maximum: 6 * 3_600_000, description: 'Default: 30 minutes.' }),

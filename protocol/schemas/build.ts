@@ -82,6 +82,9 @@ export const Build = Type.Object(
     repository: RepositoryName,
     tag: Type.Optional(Type.String({ ...TagName, description: 'The tag that was requested for an upload.' })),
     limits: BuildLimits,
+    hasDefaultMemory: Type.Optional(
+      Type.Boolean({ description: 'No memory limit was requested, so it is lowered on small hosts.' }),
+    ),
     cluster: Name,
     state: BuildState,
     /** Why the build waits, or why it did not succeed. */

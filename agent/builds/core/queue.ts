@@ -86,6 +86,7 @@ function enqueue(origin: Origin, settings: BuildSettings, view: CatalogView, con
     recipe: settings.recipe,
     repository: settings.repository,
     limits: { ...defaultLimits, ...settings.limits },
+    ...(settings.limits?.memoryBytes === undefined && { hasDefaultMemory: true }),
     cluster: settings.cluster ?? 'default',
     state: 'queued',
     attempts: [],

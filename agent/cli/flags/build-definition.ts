@@ -23,7 +23,7 @@ export const withRecipeFlags = (command: Command): Command =>
     .addOption(repeatable('--build-arg <name=value>', 'Build argument'))
     .addOption(repeatable('--secret <name>', 'Secret of the group that the build may read'))
     .option('--cluster <name>', 'Cluster to build in')
-    .option('--memory <size>', 'Memory limit (default: 1g)')
+    .option('--memory <size>', 'Memory limit (default: 1g, less on small hosts)')
     .option('--cpu <cores>', 'CPU limit (default: 1)')
     .option('--disk <size>', 'Disk limit (default: 10g)')
     .option('--build-timeout <duration>', 'Time limit (default: 30m)');

@@ -50,7 +50,13 @@ export const withStackDeployFlags = (command: Command): Command =>
         text === 'none' ? 0 : parseDuration(text),
       ),
     )
-    .addOption(option('--build-memory <size>', 'Memory limit of each build on the mesh (default: 1g)', parseMemory))
+    .addOption(
+      option(
+        '--build-memory <size>',
+        'Memory limit of each build on the mesh (default: 1g, less on small hosts)',
+        parseMemory,
+      ),
+    )
     .option('--local-build', "Build images with this machine's Docker instead of on the mesh")
     .option(
       '--registry <host:port>',

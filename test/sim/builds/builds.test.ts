@@ -6,7 +6,7 @@ import type { BuildDefinitionSpec } from '../../../protocol/schemas/build-defini
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { MiB, onMesh } from '../framework/agent-scenario.ts';
 
-const three = { hosts: 3, latencyMs: 2, memoryBytes: 1_536 * MiB };
+const three = { hosts: 3, latencyMs: 2, memoryBytes: 2_560 * MiB };
 const one = { ...three, hosts: 1 };
 const url = 'ssh://git@git.test/web.git';
 const web = { group: 'team', definition: 'web' };
@@ -74,6 +74,15 @@ async function runningOn(mesh: MemoryMesh, host: number) {
 }
 
 describe('a build', () => {
+  it('gets half of a small host, unless it asks for a memory limit', () =>
+    onMesh({ ...one, memoryBytes: 1_024 * MiB }, async (mesh) => {
+      const limitOfNextBuild = async () => (await reaches(mesh, await start(mesh), 'succeeded')).limits.memoryBytes;
+      await mesh.run(1, put());
+      expect(await limitOfNextBuild()).toBe(512 * MiB);
+      await mesh.run(1, put({ limits: { memoryBytes: 600 * MiB } }));
+      expect(await limitOfNextBuild()).toBe(600 * MiB);
+    }));
+
   it('reserves memory, streams its log to other hosts, and keeps it after its host is lost', () =>
     onMesh(three, async (mesh) => {
       const { build, finish } = await runningOn(mesh, 2);
@@ -131,7 +140,7 @@ describe('a build', () => {
     onMesh(one, async (mesh) => {
       const api = { ...web, definition: 'api' };
       await mesh.run(1, put());
-      await mesh.run(1, put({ limits: { timeoutMs: 5_000 } }, api));
+      await mesh.run(1, put({ limits: { timeoutMs: 5_000, memoryBytes: 2_048 * MiB } }, api));
       const finish = hold(mesh);
       const { id, source } = await reaches(mesh, await start(mesh), 'running');
       const second = await start(mesh, api);
