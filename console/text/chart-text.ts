@@ -4,6 +4,7 @@ const en = {
   deploys: 'Deploys:',
   missing: 'Hosts that did not respond and are not included:',
   replicas: 'Current replicas',
+  byReplica: ' by replica',
   none: 'Usage is recorded for containers that run for at least 10 seconds.',
 };
 
@@ -11,6 +12,7 @@ const zh: typeof en = {
   deploys: '部署：',
   missing: '未响应且未计入的主机：',
   replicas: '当前副本',
+  byReplica: '（按副本）',
   none: '容器运行至少 10 秒后才会记录用量。',
 };
 

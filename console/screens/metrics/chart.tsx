@@ -113,7 +113,7 @@ function optionsOf(latest: Latest, width: number): uPlot.Options {
   };
 }
 
-/** Draws each mark with its label on the left. A label that would overlap a newer one is left out. */
+/** Draws each mark as a dashed line, with its label on the left. A label that would overlap a newer one is left out. */
 function drawMarks(plot: uPlot, { marks = [] }: ChartProps): void {
   const { ctx, bbox } = plot;
   const gap = 4 * uPlot.pxRatio;
@@ -125,7 +125,7 @@ function drawMarks(plot: uPlot, { marks = [] }: ChartProps): void {
   for (const { atMs, label } of marks) {
     const x = Math.round(plot.valToPos(atMs / 1_000, 'x', true));
     if (x < bbox.left || x > bbox.left + bbox.width) continue;
-    ctx.fillRect(x, bbox.top, uPlot.pxRatio, bbox.height);
+    for (let y = 0; y < bbox.height; y += 2 * gap) ctx.fillRect(x, bbox.top + y, uPlot.pxRatio, gap);
     if (x > freeUntil) continue;
     ctx.fillText(label, x, bbox.top);
     freeUntil = x - ctx.measureText(label).width - gap;

@@ -73,7 +73,7 @@ export function ReplicaMetrics({ containers }: { readonly containers: readonly C
               {replicas.length > 1 && replicas.length <= LINES_MAX && (
                 <div class="chart-grid">
                   {[cpu, memory].map((kind) => (
-                    <Panel key={kind.title} title={t(kind.title)}>
+                    <Panel key={kind.title} title={`${t(kind.title)}${chartText('byReplica')}`}>
                       <ReplicasChart kind={kind} replicas={replicas} spanMs={RANGE_MS[range]} />
                     </Panel>
                   ))}
