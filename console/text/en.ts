@@ -54,7 +54,6 @@ export const en = {
   'app.readyGlobal': '{ready}/{wanted} · global',
   'app.skipped': 'Skipped hosts',
   'app.skippedWhy': 'Why it cannot take this version',
-  'app.tab.replicas': 'Replicas',
   'app.tab.versions': 'Versions',
   'appSettings.action': 'Settings',
   'appSettings.after': 'Reschedule after',

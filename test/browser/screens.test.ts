@@ -20,6 +20,8 @@ const screens = [
   'apps',
   'apps/shop/web',
   'apps/shop/web?tab=network',
+  'apps/shop/web?tab=configuration',
+  'apps/shop/web?tab=placement',
   'apps/shop/web/logs',
   'apps/shop/web/metrics',
   'apps/shop/web?tab=versions',
@@ -715,6 +717,51 @@ it('does not overwrite concurrent changes when saving an edit', async () => {
   await save.click();
   await page.getByRole('alert').getByText('Edit conflict').waitFor();
   expect(edited()?.selector).toEqual(rules('c'));
+  await page.close();
+});
+
+it('masks variables on the app page until the user asks for them', async () => {
+  const app = { group: 'shop', app: 'masked' } as const;
+  mesh.world.do({ kind: 'app.deploy', ...app, cluster: 'default', spec: { image: 'nginx:1', env: { KEY: 'hush' } } });
+  mesh.world.do({ kind: 'version.create', ...app, spec: { image: 'nginx:1', env: { KEY: 'hush2' } } });
+  const { page, visit } = await openSignedIn();
+  for (const [tab, name] of Object.entries({
+    overview: 'Environment variables',
+    configuration: 'YAML (v1)',
+    versions: 'v1 to v2',
+  })) {
+    await visit(`apps/shop/masked?tab=${tab}`);
+    const panel = page.getByRole('region', { name });
+    await panel.getByText('KEY').first().waitFor();
+    expect(await page.content()).not.toContain('hush');
+    await panel.getByRole('button', { name: 'Show values' }).click();
+    await panel.getByText('hush').first().waitFor();
+  }
+  await page.close();
+});
+
+it('shows the cause and the last log lines on the app page until a failing container is gone', async () => {
+  const [first] = mesh.allContainers;
+  if (first === undefined) throw new Error('the mesh has no containers');
+  const reason = { code: 'exited', detail: 'Exited with code 3' };
+  mesh.allContainers.unshift({
+    ...first,
+    id: `ct_${'7'.repeat(26)}` as typeof first.id,
+    name: 'crasher',
+    version: 99,
+    phase: 'backoff',
+    ready: false,
+    reason,
+  });
+  const { page, visit } = await openSignedIn();
+  await visit(`apps/${first.group}/${first.app}`);
+  const problem = page.getByRole('region', { name: /^crasher on/ });
+  await problem.getByText(reason.detail).waitFor();
+  expect((await problem.getByTitle('Last log lines').innerText()).split('\n')).toHaveLength(8);
+  expect(await brokenRules(page, 'a failing app')).toEqual([]);
+  mesh.allContainers.shift();
+  mesh.change('containers');
+  await problem.waitFor({ state: 'hidden' });
   await page.close();
 });
 

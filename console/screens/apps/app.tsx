@@ -1,13 +1,13 @@
 import { isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import { call } from '../../api/client.ts';
 import { appState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { useApp, useContainersOf, useEvents, useOperations } from '../../store/lists.ts';
-import { goTo, route } from '../../store/router.ts';
+import { route } from '../../store/router.ts';
+import { appText } from '../../text/app-text.ts';
 import { t } from '../../text/text.ts';
-import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
+import { openDialog } from '../../ui/dialog.tsx';
 import { EventList } from '../../ui/event-list.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { lazy } from '../../ui/lazy.tsx';
@@ -21,13 +21,16 @@ import { LazyAppMetrics } from '../metrics/lazy-metrics.tsx';
 import { AddRouteButton } from '../network/add-route-button.tsx';
 import { AppUrls } from '../network/app-urls.tsx';
 import { OperationTable } from '../operations/operation-table.tsx';
-import { VolumeProblems, VolumesPanel } from '../volumes/related-volumes.tsx';
-import { DeploymentPanel } from './deployment-panel.tsx';
+import { AppProblem } from './app-problem.tsx';
+import { AppRelease } from './app-release.tsx';
+import { OverviewTab } from './overview-tab.tsx';
+import '../../style/app.css';
 
 const AppNetwork = lazy(async () => (await import('../network/app-network.tsx')).AppNetwork);
 const AppSettings = lazy(async () => (await import('./app-settings.tsx')).AppSettings);
 const SchedulePanel = lazy(async () => (await import('./schedule-panel.tsx')).SchedulePanel);
-const RunsPanel = lazy(async () => (await import('./runs-panel.tsx')).RunsPanel);
+const ConfigurationTab = lazy(async () => (await import('./configuration-tab.tsx')).ConfigurationTab);
+const PlacementTab = lazy(async () => (await import('./placement-tab.tsx')).PlacementTab);
 const VersionsPanel = lazy(async () => (await import('./versions-panel.tsx')).VersionsPanel);
 
 interface AppScreenProps {
@@ -37,9 +40,24 @@ interface AppScreenProps {
   readonly section?: string | undefined;
 }
 
-const tabs = ['replicas', 'network', 'logs', 'metrics', 'versions', 'operations', 'events'] as const;
+const tabs = [
+  'overview',
+  'logs',
+  'metrics',
+  'configuration',
+  'network',
+  'versions',
+  'placement',
+  'operations',
+  'events',
+] as const;
 
-/** Shows one app, with tabs for its replicas, network, logs, metrics, versions, operations and events. */
+function tabLabel(id: (typeof tabs)[number]): string {
+  if (id === 'overview') return t('nav.overview');
+  return id === 'configuration' || id === 'placement' ? appText(id) : t(`app.tab.${id}`);
+}
+
+/** Shows one app: what it runs, where it is served and what is wrong, followed by its tabs. */
 export function AppScreen({ group, app, section }: AppScreenProps) {
   const { value: found, problem } = useApp({ group, app });
   const { value: containers, problem: containersProblem } = useContainersOf({ group, app });
@@ -60,11 +78,7 @@ interface AppViewProps {
 function AppView({ app, containers, section }: AppViewProps) {
   const name = { group: app.group, app: app.name };
   const { tone, label, ready, wanted } = appState(app, containers);
-  const tab = tabs.find((one) => one === (section ?? route.value.query.get('tab'))) ?? 'replicas';
-  const remove = async (): Promise<void> => {
-    const operation = await call('deleteApp', { params: name });
-    goTo(linkTo(['operations', operation.id]));
-  };
+  const tab = tabs.find((one) => one === (section ?? route.value.query.get('tab'))) ?? 'overview';
   return (
     <>
       <PageHead
@@ -88,26 +102,6 @@ function AppView({ app, containers, section }: AppViewProps) {
                 {t('appSettings.action')}
               </button>
             </IfAllowed>
-            <IfAllowed permission="app.delete">
-              <button
-                type="button"
-                class="danger"
-                onClick={() =>
-                  openDialog(() => (
-                    <ActionDialog
-                      title={t('app.deleteTitle', { app: app.name })}
-                      action={t('app.delete')}
-                      isDanger
-                      onSubmit={remove}
-                    >
-                      <p>{t('app.deleteDescription', { containers: containers.length })}</p>
-                    </ActionDialog>
-                  ))
-                }
-              >
-                {t('app.delete')}
-              </button>
-            </IfAllowed>
             <IfAllowed permission="app.deploy">
               <a class="button primary" href={linkTo(['deploy'], { group: app.group, app: app.name })}>
                 {t('app.deployVersion')}
@@ -117,43 +111,25 @@ function AppView({ app, containers, section }: AppViewProps) {
         }
       />
       {app.description !== undefined && <p class="muted wrap">{app.description}</p>}
+      <AppRelease app={app} />
       <AppUrls app={name} />
+      {tab !== 'logs' && <AppProblem app={app} containers={containers} />}
       {app.cron !== undefined && <SchedulePanel app={app} cron={app.cron} />}
       <Tabs
         label={app.name}
         current={tab}
         tabs={tabs.map((id) => ({
           id,
-          label: t(id === 'replicas' && isJob(app) ? 'run.many' : `app.tab.${id}`),
+          label: tabLabel(id),
           href:
             id === 'logs' || id === 'metrics'
               ? linkTo(['apps', app.group, app.name, id])
               : linkTo(['apps', app.group, app.name], { tab: id }),
         }))}
       />
-      {tab === 'replicas' && isJob(app) && (
-        <div class="stack">
-          <VolumeProblems of={name} />
-          <RunsPanel name={name} />
-          <VolumesPanel of={name} />
-        </div>
-      )}
-      {tab === 'replicas' && !isJob(app) && (
-        <div class="stack">
-          <VolumeProblems of={name} />
-          {app.deployments.length === 0 && <Empty title={t('app.notDeployed')} />}
-          {app.deployments.map((deployment) => (
-            <DeploymentPanel
-              isGlobal={app.mode === 'global'}
-              key={deployment.cluster}
-              name={name}
-              deployment={deployment}
-              containers={containers.filter(({ cluster }) => cluster === deployment.cluster)}
-            />
-          ))}
-          <VolumesPanel of={name} />
-        </div>
-      )}
+      {tab === 'overview' && <OverviewTab app={app} containers={containers} />}
+      {tab === 'configuration' && <ConfigurationTab app={app} containers={containers} />}
+      {tab === 'placement' && <PlacementTab app={app} containers={containers} />}
       {tab === 'network' && <AppNetwork app={name} containers={containers} />}
       {tab === 'logs' && <ContainerChoice replicas={containers} hasAll />}
       {tab === 'logs' && <LazyLogs source={name} name={`${app.group}-${app.name}`} replicas={replicasOf(containers)} />}

@@ -18,7 +18,7 @@ import { containerMenu } from '../topology/menus.tsx';
 
 interface ContainerTableProps {
   readonly containers: readonly Container[];
-  /** Shows an app column instead of a host column. */
+  /** Shows app and size columns instead of a host column. */
   readonly isOnHost?: boolean;
 }
 
@@ -35,6 +35,12 @@ export function ContainerTable({ containers, isOnHost = false }: ContainerTableP
         cell: ({ group, app }) => <a href={linkTo(['apps', group, app])}>{`${group}/${app}`}</a>,
       }
     : { label: t('host.one'), cell: ({ hostId, hostName }) => <a href={linkTo(['hosts', hostId])}>{hostName}</a> };
+  const sizeColumn: Column<Container> = {
+    label: t('column.size'),
+    isNumber: true,
+    cell: (container) =>
+      `${memoryText(container)}${container.cpuMilli > 0 ? ` · ${formatCpu(container.cpuMilli)}` : ''}`,
+  };
   const columns: readonly Column<Container>[] = [
     {
       label: t('container.one'),
@@ -71,12 +77,7 @@ export function ContainerTable({ containers, isOnHost = false }: ContainerTableP
         </div>
       ),
     },
-    {
-      label: t('column.size'),
-      isNumber: true,
-      cell: (container) =>
-        `${memoryText(container)}${container.cpuMilli > 0 ? ` · ${formatCpu(container.cpuMilli)}` : ''}`,
-    },
+    ...(isOnHost ? [sizeColumn] : []),
     {
       label: t('metrics.used'),
       cell: ({ id, cpuMilli, memoryBytes, memoryLimitBytes = memoryBytes }) => (

@@ -9,7 +9,6 @@ import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { lazy } from '../../ui/lazy.tsx';
 import { Empty, Panel } from '../../ui/panel.tsx';
-import { Decisions } from '../operations/decisions.tsx';
 import { RolloutPanel } from '../operations/rollout-panel.tsx';
 import { Steps } from '../operations/steps.tsx';
 import { isAppOperation } from '../operations/subject.tsx';
@@ -29,7 +28,7 @@ interface DeploymentPanelProps {
   readonly containers: readonly Container[];
 }
 
-/** Shows an app's deployment in one cluster: its containers, the current operation and the placement decisions. */
+/** Shows an app's deployment in one cluster: its containers and the current operation. */
 export function DeploymentPanel({ name, deployment, isGlobal, containers }: DeploymentPanelProps) {
   const { cluster, version, replicas, operationId, reached = [], autoscale } = deployment;
   const { value: operation } = useOperation(operationId);
@@ -92,7 +91,7 @@ export function DeploymentPanel({ name, deployment, isGlobal, containers }: Depl
             <IfAllowed permission="app.undeploy">
               <button
                 type="button"
-                class="danger"
+                class="quiet"
                 onClick={() => openDialog(() => <Undeploy name={name} cluster={cluster} />)}
               >
                 {t('undeploy.action')}
@@ -105,7 +104,6 @@ export function DeploymentPanel({ name, deployment, isGlobal, containers }: Depl
       </Panel>
       {autoscale !== undefined && <AutoscalePanel params={{ ...name, cluster }} policy={autoscale} />}
       <SkippedHosts skipped={deployment.skipped} />
-      {appOperation !== undefined && <Decisions operation={appOperation} />}
     </>
   );
 }

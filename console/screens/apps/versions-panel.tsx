@@ -1,3 +1,4 @@
+import { useState } from 'preact/hooks';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import { call } from '../../api/client.ts';
@@ -15,7 +16,10 @@ import { ResourceView } from '../../ui/resource-view.tsx';
 import { Badge } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ProvenancePanel } from '../builds/provenance-panel.tsx';
+import { MASK } from './spec-document.ts';
+import { ShowValues } from './variables-panel.tsx';
 import { FileChange, VersionFiles } from './version-files.tsx';
+import { YamlPanel } from './yaml-panel.tsx';
 
 /** Lists the versions of an app, and shows the spec and diff of the selected one. */
 export function VersionsPanel({ app }: { readonly app: App }) {
@@ -54,9 +58,7 @@ export function VersionsPanel({ app }: { readonly app: App }) {
                   />
                 )}
                 {version.spec.files !== undefined && <VersionFiles app={name} files={version.spec.files} />}
-                <Panel title={t('version.spec', { version: version.number })}>
-                  <pre>{JSON.stringify(version.spec, null, 2)}</pre>
-                </Panel>
+                <YamlPanel key={`yaml ${version.number}`} app={app} version={version} />
               </div>
             )}
           </div>
@@ -128,6 +130,8 @@ function DeleteVersion({ app, number }: { readonly app: App; readonly number: nu
   );
 }
 
+const ENV_PATH = /\benv\b/;
+
 interface DiffProps {
   readonly name: { readonly group: string; readonly app: string };
   readonly to: number;
@@ -139,23 +143,32 @@ function Diff({ name, to, others }: DiffProps) {
   const chosen = Number(route.value.query.get('against') ?? to - 1);
   const from = others.find((number) => number === chosen) ?? others[0] ?? to;
   const result = useItem('diffVersions', { params: { ...name, from, to }, topics: ['apps'] });
+  const [isShown, setShown] = useState(false);
+  const write = (path: string, value: unknown): string => {
+    if (isShown) return JSON.stringify(value);
+    return ENV_PATH.test(path) ? MASK : JSON.stringify(value, (key, part) => (key === 'env' ? MASK : part));
+  };
+  const hasVariables = result.value?.changes.some((change) => ENV_PATH.test(JSON.stringify(change)));
   return (
     <Panel
       title={t('version.diff', { from, to })}
       actions={
-        others.length > 1 && (
-          <select
-            aria-label={t('version.against')}
-            value={String(from)}
-            onChange={({ currentTarget }) => setQuery({ against: currentTarget.value })}
-          >
-            {others.map((number) => (
-              <option key={number} value={String(number)}>
-                {`${t('version.against')} v${number}`}
-              </option>
-            ))}
-          </select>
-        )
+        <>
+          {hasVariables && <ShowValues isShown={isShown} onChange={setShown} />}
+          {others.length > 1 && (
+            <select
+              aria-label={t('version.against')}
+              value={String(from)}
+              onChange={({ currentTarget }) => setQuery({ against: currentTarget.value })}
+            >
+              {others.map((number) => (
+                <option key={number} value={String(number)}>
+                  {`${t('version.against')} v${number}`}
+                </option>
+              ))}
+            </select>
+          )}
+        </>
       }
     >
       <ResourceView of={result}>
@@ -165,8 +178,8 @@ function Diff({ name, to, others }: DiffProps) {
             {changes.map(({ path: field, from, to: now }) => (
               <li key={field}>
                 <strong>{field}</strong>
-                {from !== undefined && <div class="removed wrap">− {JSON.stringify(from)}</div>}
-                {now !== undefined && <div class="added wrap">+ {JSON.stringify(now)}</div>}
+                {from !== undefined && <div class="removed wrap">− {write(field, from)}</div>}
+                {now !== undefined && <div class="added wrap">+ {write(field, now)}</div>}
                 <FileChange app={name} from={from} to={now} />
               </li>
             ))}

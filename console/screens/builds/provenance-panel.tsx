@@ -11,11 +11,36 @@ interface ProvenanceProps {
   readonly hasCommitFallback?: boolean;
 }
 
-/** Shows the commit and the build that produced an image, if they are known. */
-export function ProvenancePanel({ image, hasCommitFallback }: ProvenanceProps) {
+function useBuildOf(image: string) {
   const [repository = '', digest = ''] = image.split('@');
   const { value: builds } = useBuilds({ repository });
-  const build = builds?.find(({ result }) => result?.digest === digest);
+  return { builds, build: builds?.find(({ result }) => result?.digest === digest), repository, digest };
+}
+
+/** Shows an image's commit and build in one line, if they are known. */
+export function ProvenanceLine({ image }: Pick<ProvenanceProps, 'image'>) {
+  const { builds, build, repository, digest } = useBuildOf(image);
+  if (build === undefined) return builds ? <ShortCommit repository={repository} reference={digest} /> : null;
+  return (
+    <>
+      <BuildCommit build={build} />
+      <a href={buildLink(build)}>{buildTitle(build)}</a>
+    </>
+  );
+}
+
+function ShortCommit(params: { readonly repository: string; readonly reference: string }) {
+  const revision = useItem('getImage', { params }).value?.revision;
+  return revision === undefined ? null : (
+    <span title={revision}>
+      {t('images.commit')} <code>{revision.slice(0, 7)}</code>
+    </span>
+  );
+}
+
+/** Shows the commit and the build that produced an image, if they are known. */
+export function ProvenancePanel({ image, hasCommitFallback }: ProvenanceProps) {
+  const { builds, build, repository, digest } = useBuildOf(image);
   if (build === undefined)
     return builds && hasCommitFallback ? <ImageCommit repository={repository} reference={digest} /> : null;
   return (

@@ -73,7 +73,8 @@ export function CapacityTab() {
   );
 }
 
-function CapacityTable({ query }: { readonly query: ApiQuery<'getCapacity'> }) {
+/** Lists how many more replicas each host can take now. */
+export function CapacityTable({ query }: { readonly query: ApiQuery<'getCapacity'> }) {
   const result = useItem('getCapacity', { query, topics: ['hosts', 'containers', 'apps'] });
   return (
     <ResourceView of={result}>
@@ -103,7 +104,7 @@ const columns = (): readonly Column<HostCapacity>[] => [
   {
     label: t('estimate.additional'),
     isNumber: true,
-    cell: ({ replicas }) => <Status tone={replicas > 0 ? 'ok' : 'warn'}>{replicas}</Status>,
+    cell: ({ replicas }) => <Status tone={replicas > 0 ? 'ok' : 'idle'}>{replicas}</Status>,
   },
   {
     label: t('estimate.limit'),

@@ -58,7 +58,7 @@ function DecisionPanel({ decision }: { readonly decision: Decision }) {
       {refusals.length > 0 && (
         <Table
           caption={t('decision.refusals')}
-          columns={refusalColumns()}
+          columns={refusalColumns(isFull)}
           items={refusals}
           keyOf={({ hostId, rule }) => `${hostId} ${rule}`}
         />
@@ -105,8 +105,9 @@ const offerColumns = (offers: readonly OfferView[]): readonly Column<OfferView>[
   { label: t('decision.failures'), isNumber: true, cell: ({ recentFailures }) => recentFailures },
 ];
 
-const refusalColumns = (): readonly Column<Refusal>[] => [
+/** A refusal is a warning only if it left a replica without a host. */
+const refusalColumns = (isFull: boolean): readonly Column<Refusal>[] => [
   { label: t('decision.refusals'), cell: ({ hostId, hostName }) => <a href={linkTo(['hosts', hostId])}>{hostName}</a> },
-  { label: t('decision.rule'), cell: ({ rule }) => <Status tone="warn">{rule}</Status> },
+  { label: t('decision.rule'), cell: ({ rule }) => <Status tone={isFull ? 'idle' : 'warn'}>{rule}</Status> },
   { label: t('column.detail'), cell: (row) => <span class="wrap">{detailText(row)}</span> },
 ];

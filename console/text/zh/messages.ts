@@ -56,7 +56,6 @@ export const zh: Messages = {
   'app.readyGlobal': '{ready}/{wanted} · 全局',
   'app.skipped': '已跳过的主机',
   'app.skippedWhy': '无法运行此版本的原因',
-  'app.tab.replicas': '副本',
   'app.tab.versions': '版本',
   'appSettings.action': '设置',
   'appSettings.after': '多久后替换',

@@ -1,0 +1,84 @@
+import type { ComponentChildren } from 'preact';
+import { isJob } from '../../../protocol/run-state.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
+import type { Container } from '../../../protocol/schemas/host.ts';
+import { downloadLog } from '../../api/logs.ts';
+import { appState, containerState } from '../../format/state.ts';
+import { linkTo } from '../../store/link.ts';
+import { useAsync } from '../../store/resource.ts';
+import { appText } from '../../text/app-text.ts';
+import { detailText, t } from '../../text/text.ts';
+import { Age } from '../../ui/age.tsx';
+import { Icon } from '../../ui/icon.tsx';
+import { plain } from '../logs/ansi.ts';
+import { rowPart } from '../logs/row-text.ts';
+import { failingContainers, isDeploy } from './app-facts.ts';
+import { useRecentOperations } from './use-app-data.ts';
+
+const LOG_LINES = 8;
+
+/** Explains an app's most urgent problem: a failing container, a replica without a host, or a failed deploy. */
+export function AppProblem({ app, containers }: { readonly app: App; readonly containers: readonly Container[] }) {
+  const operations = useRecentOperations(app);
+  const [failing, ...others] = failingContainers(app, containers);
+  if (failing !== undefined)
+    return <ContainerProblem key={failing.id} container={failing} otherCount={others.length} />;
+  if (operations === undefined || operations.some(({ state }) => state === 'running')) return null;
+  const count = isJob(app) ? 0 : appState(app, containers).wanted - containers.length;
+  if (count > 0)
+    return (
+      <Problem title={appText('missing', { count })}>
+        <a href={linkTo(['apps', app.group, app.name], { tab: 'placement' })}>{appText('seePlacement')}</a>
+      </Problem>
+    );
+  const deploy = operations.find(isDeploy);
+  if (deploy?.state !== 'failed') return null;
+  return (
+    <Problem title={appText('deployFailed')}>
+      <p class="lines">{detailText(deploy.problem)}</p>
+      <p>
+        <a href={linkTo(['operations', deploy.id])}>{appText('details')}</a> · <Age at={deploy.finishedAt} />
+      </p>
+    </Problem>
+  );
+}
+
+function Problem({ title, children }: { readonly title: string; readonly children: ComponentChildren }) {
+  return (
+    <section class="problem app-problem" aria-label={title}>
+      <Icon name="warning" />
+      <div class="grow stack-tight">
+        <strong>{title}</strong>
+        {children}
+      </div>
+    </section>
+  );
+}
+
+function ContainerProblem({ container, otherCount }: { readonly container: Container; readonly otherCount: number }) {
+  const { id, name, hostName, restarts, phase, reason, lastCrash } = container;
+  // If the log cannot be read, the cause is shown without it.
+  const { value: lines } = useAsync(`${id} ${restarts} ${phase}`, () => readLastLines(id));
+  const { tone, label } = containerState(container);
+  const state = tone === 'busy' ? appText('crashed') : t(label);
+  const hasOutput = reason?.codedDetail?.code === 'runtime.with-last-output';
+  const cause = lines && hasOutput && phase === 'backoff' ? (lastCrash ?? reason) : (reason ?? lastCrash);
+  return (
+    <Problem title={appText('failing', { name, host: hostName, state })}>
+      {cause !== undefined && <p class="lines">{detailText(cause)}</p>}
+      {lines && <pre title={appText('lastLines')}>{lines}</pre>}
+      <p>
+        <a href={linkTo(['containers', id, 'logs'])}>{appText('fullLog')}</a>
+        {otherCount > 0 && ` · ${appText('othersFailing', { count: otherCount })}`}
+      </p>
+    </Problem>
+  );
+}
+
+async function readLastLines(container: string): Promise<string> {
+  const { blob } = await downloadLog({ container }, { tail: LOG_LINES }, (entry) =>
+    entry.type === 'line' ? rowPart(plain(entry.text)) : '',
+  );
+  // `tail` applies to each sidecar separately.
+  return (await blob.text()).trimEnd().split('\n').slice(-LOG_LINES).join('\n');
+}

@@ -1,0 +1,97 @@
+import type { App } from '../../../protocol/schemas/app.ts';
+import type { Container } from '../../../protocol/schemas/host.ts';
+import type { HealthSpec, StoredSpec, Version } from '../../../protocol/schemas/version.ts';
+import { call } from '../../api/client.ts';
+import { formatCpu } from '../../format/cpu.ts';
+import { memoryText } from '../../format/memory.ts';
+import { writeConstraint, writePorts, writeVolume } from '../../format/rules.ts';
+import { linkTo } from '../../store/link.ts';
+import { goTo } from '../../store/router.ts';
+import { appText } from '../../text/app-text.ts';
+import { t } from '../../text/text.ts';
+import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
+import { Facts, Panel } from '../../ui/panel.tsx';
+import { useCurrentVersions } from './use-app-data.ts';
+import { EditLink, VariablesPanel } from './variables-panel.tsx';
+import { YamlPanel } from './yaml-panel.tsx';
+
+/** Shows the deployed configuration as fields and as YAML, and offers to delete the app. */
+export function ConfigurationTab({
+  app,
+  containers,
+}: {
+  readonly app: App;
+  readonly containers: readonly Container[];
+}) {
+  return (
+    <div class="stack">
+      {useCurrentVersions(app).map((version) => (
+        <div key={version.number} class="grid">
+          <div class="stack">
+            <Panel
+              title={t('version.spec', { version: version.number })}
+              actions={<EditLink app={app} version={version} />}
+            >
+              <Facts facts={fieldsOf(version).filter(([, value]) => value)} />
+            </Panel>
+            <VariablesPanel app={app} version={version} />
+          </div>
+          <YamlPanel app={app} version={version} />
+        </div>
+      ))}
+      <IfAllowed permission="app.delete">
+        <DeletePanel app={app} containerCount={containers.length} />
+      </IfAllowed>
+    </div>
+  );
+}
+
+function fieldsOf(version: Version): readonly (readonly [string, string | undefined])[] {
+  const { spec } = version;
+  const extras = (list: StoredSpec['sidecars']) => list?.map(({ name, image }) => `${name} (${image})`).join(', ');
+  return [
+    [t('column.image'), spec.image],
+    [t('deploy.command'), [...(spec.entrypoint ?? []), ...(spec.command ?? [])].join(' ') || appText('fromImage')],
+    [t('capacity.memory'), memoryText(version)],
+    [t('capacity.cpu'), spec.cpuMilli ? formatCpu(spec.cpuMilli) : undefined],
+    [t('deploy.health'), healthText(spec.health ?? {})],
+    [appText('ports'), writePorts(spec.ports ?? [])],
+    [t('network.tab.networks'), spec.networks?.map(({ name }) => name).join(', ')],
+    [t('nav.volumes'), spec.volumes?.map(writeVolume).join(', ')],
+    [appText('files'), spec.files?.map(({ path }) => path).join(', ')],
+    [appText('secrets'), spec.secrets?.map(({ name }) => name).join(', ')],
+    [appText('constraints'), spec.constraints?.map(writeConstraint).join(', ')],
+    [appText('initContainers'), extras(spec.initContainers)],
+    [appText('sidecars'), extras(spec.sidecars)],
+  ];
+}
+
+function healthText({ http, tcp, command, none }: HealthSpec): string {
+  if (http !== undefined) return `GET :${http.port}${http.path ?? '/'}`;
+  if (tcp !== undefined) return `TCP :${tcp.port}`;
+  return command?.join(' ') ?? appText(none ? 'disabled' : 'fromImage');
+}
+
+function DeletePanel({ app, containerCount }: { readonly app: App; readonly containerCount: number }) {
+  const description = t('app.deleteDescription', { containers: containerCount });
+  const remove = async (): Promise<void> => {
+    const operation = await call('deleteApp', { params: { group: app.group, app: app.name } });
+    goTo(linkTo(['operations', operation.id]));
+  };
+  const dialog = () => (
+    <ActionDialog title={t('app.deleteTitle', { app: app.name })} action={t('app.delete')} isDanger onSubmit={remove}>
+      <p>{description}</p>
+    </ActionDialog>
+  );
+  return (
+    <Panel title={appText('danger')}>
+      <div class="row">
+        <p class="grow muted">{description}</p>
+        <button type="button" class="danger" onClick={() => openDialog(dialog)}>
+          {t('app.delete')}
+        </button>
+      </div>
+    </Panel>
+  );
+}

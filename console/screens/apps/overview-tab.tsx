@@ -1,0 +1,89 @@
+import { isJob } from '../../../protocol/run-state.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
+import type { Container } from '../../../protocol/schemas/host.ts';
+import { operationState } from '../../format/state.ts';
+import { linkTo } from '../../store/link.ts';
+import { appText } from '../../text/app-text.ts';
+import { detailText, t } from '../../text/text.ts';
+import { Age } from '../../ui/age.tsx';
+import { lazy } from '../../ui/lazy.tsx';
+import { Empty, Panel } from '../../ui/panel.tsx';
+import { Status } from '../../ui/status.tsx';
+import { VolumeProblems, VolumesPanel } from '../volumes/related-volumes.tsx';
+import { isDeploy } from './app-facts.ts';
+import { AppTiles } from './app-tiles.tsx';
+import { DeploymentPanel } from './deployment-panel.tsx';
+import { useCurrentVersions, useRecentOperations } from './use-app-data.ts';
+import { VariablesPanel } from './variables-panel.tsx';
+
+const RunsPanel = lazy(async () => (await import('./runs-panel.tsx')).RunsPanel);
+
+const DEPLOYS_MAX = 5;
+
+/** Shows an app's replicas or runs, with its recent deploys, variables and volumes. */
+export function OverviewTab({ app, containers }: { readonly app: App; readonly containers: readonly Container[] }) {
+  const name = { group: app.group, app: app.name };
+  const versions = useCurrentVersions(app);
+  return (
+    <div class="stack">
+      <VolumeProblems of={name} />
+      {isJob(app) ? <RunsPanel name={name} /> : <Deployments app={app} containers={containers} />}
+      <div class="grid">
+        <RecentDeploys app={app} />
+        {versions.map((version) => (
+          <VariablesPanel key={version.number} app={app} version={version} />
+        ))}
+      </div>
+      <VolumesPanel of={name} />
+    </div>
+  );
+}
+
+function Deployments({ app, containers }: { readonly app: App; readonly containers: readonly Container[] }) {
+  if (app.deployments.length === 0) return <Empty title={t('app.notDeployed')} />;
+  return (
+    <>
+      <AppTiles app={app} containers={containers} />
+      {app.deployments.map((deployment) => (
+        <DeploymentPanel
+          isGlobal={app.mode === 'global'}
+          key={deployment.cluster}
+          name={{ group: app.group, app: app.name }}
+          deployment={deployment}
+          containers={containers.filter(({ cluster }) => cluster === deployment.cluster)}
+        />
+      ))}
+    </>
+  );
+}
+
+function RecentDeploys({ app }: { readonly app: App }) {
+  const deploys = useRecentOperations(app)?.filter(isDeploy).slice(0, DEPLOYS_MAX) ?? [];
+  if (deploys.length === 0) return null;
+  return (
+    <Panel
+      title={appText('recent')}
+      isFlush
+      actions={<a href={linkTo(['apps', app.group, app.name], { tab: 'operations' })}>{t('action.all')}</a>}
+    >
+      <ul class="checklist">
+        {deploys.map((deploy) => {
+          const { tone, label } = operationState(deploy);
+          return (
+            <li key={deploy.id}>
+              <span class="row wrap">
+                <a href={linkTo(['operations', deploy.id])}>{`v${deploy.version} · ${t(`kind.${deploy.kind}`)}`}</a>
+                <span class="muted">
+                  {deploy.actor} · <Age at={deploy.createdAt} />
+                </span>
+              </span>
+              <Status tone={tone} title={detailText(deploy.problem)}>
+                {t(label)}
+              </Status>
+            </li>
+          );
+        })}
+      </ul>
+    </Panel>
+  );
+}

@@ -1,0 +1,18 @@
+import type { App } from '../../../protocol/schemas/app.ts';
+import type { AppOperation } from '../../../protocol/schemas/operation.ts';
+import type { Version } from '../../../protocol/schemas/version.ts';
+import { useOperations, useVersions } from '../../store/lists.ts';
+import { isAppOperation } from '../operations/subject.tsx';
+
+/** Loads the latest operations of an app, newest first, without those of an earlier app of the same name. */
+export function useRecentOperations({ group, name, uid }: App): readonly AppOperation[] | undefined {
+  const { value } = useOperations({ group, app: name, limit: 25 });
+  return value?.filter(isAppOperation).filter(({ appUid }) => appUid === uid);
+}
+
+/** Loads the deployed versions of an app, or its latest version if it is not deployed. */
+export function useCurrentVersions({ group, name, deployments, latestVersion }: App): readonly Version[] {
+  const { value = [] } = useVersions({ group, app: name });
+  const numbers = deployments.length === 0 ? [latestVersion] : deployments.map(({ version }) => version);
+  return value.filter(({ number }) => numbers.includes(number));
+}
