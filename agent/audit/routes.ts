@@ -56,6 +56,7 @@ export const auditRoutes: Routes<AuditApi & CatalogApi> = (app, { platform, stre
       config: requires('audit.read', 'team'),
       schema: {
         operationId: 'exportAudit',
+        summary: 'Export the audit log',
         description: 'Returns all matching audit entries, newest first, as JSON Lines (the default) or CSV.',
         tags,
         querystring: query({
@@ -97,6 +98,7 @@ export const auditRoutes: Routes<AuditApi & CatalogApi> = (app, { platform, stre
       config: requires('audit.verify', 'mesh'),
       schema: {
         operationId: 'verifyAudit',
+        summary: 'Verify the audit log',
         description:
           "Checks the hash chains of each host's audit log, and compares them with the copies on other hosts.",
         tags,

@@ -43,6 +43,7 @@ export const backupRoutes: Routes<BackupsApi & Pick<CatalogApi, 'run'>> = (app, 
       config: requires('restore.finish', 'mesh'),
       schema: {
         operationId: 'getRestore',
+        summary: 'Get the progress of a restore',
         description: 'Reports which hosts a restored mesh waits for, and which containers do not match the backup.',
         ...common,
       },

@@ -109,6 +109,7 @@ export const issuerRoutes: Routes<CertificatesPlatform> = (app, { platform }) =>
       config: requires('read', 'self'),
       schema: {
         operationId: 'getCa',
+        summary: "Get the mesh's certificate authority",
         description: "Returns the certificate of the mesh's CA. The CA is created on first use.",
         tags,
         response: responses({ 200: ref(MeshAuthority) }),
@@ -123,6 +124,7 @@ export const issuerRoutes: Routes<CertificatesPlatform> = (app, { platform }) =>
       config: requires('ca.replace', 'mesh'),
       schema: {
         operationId: 'replaceCa',
+        summary: "Replace the mesh's certificate authority",
         description:
           "Replaces the mesh's CA and the ACME account key, and reissues the CA's certificates. Every client must then trust the new CA. " +
           'After an eviction, rotate the mesh key first.',
@@ -146,7 +148,12 @@ export const issuerRoutes: Routes<CertificatesPlatform> = (app, { platform }) =>
     '/v1/acme',
     {
       config: requires('read', 'mesh'),
-      schema: { operationId: 'getAcme', tags, response: responses({ 200: ref(AcmeSettings) }) },
+      schema: {
+        operationId: 'getAcme',
+        summary: 'Get the ACME settings',
+        tags,
+        response: responses({ 200: ref(AcmeSettings) }),
+      },
     },
     () => platform.certificates.acme(),
   );
@@ -157,6 +164,7 @@ export const issuerRoutes: Routes<CertificatesPlatform> = (app, { platform }) =>
       config: requires('acme.set', 'mesh'),
       schema: {
         operationId: 'setAcme',
+        summary: 'Configure ACME certificates',
         description:
           "Enables or disables ACME. Enabling accepts the provider's terms of service, and retries failed orders without further delay. " +
           'After disabling, existing certificates are served until they expire.',

@@ -1,4 +1,5 @@
 import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
+import { exampleRequest } from './example-request.ts';
 
 /** Options for generating the OpenAPI document from the routes. Schemas keep their names instead of `def-0`. */
 export const openApiOptions: FastifyDynamicSwaggerOptions = {
@@ -11,7 +12,7 @@ export const openApiOptions: FastifyDynamicSwaggerOptions = {
         'Any member can serve any request. The response header `x-shoal-host` names the member, and `x-shoal-view` gives the ' +
         'members that it sees alive and the total, as `alive/total`. Most POST requests accept `Idempotency-Key`, and most other ' +
         'writes accept `If-Match`. Long-running requests return 202 with the `Location` of an operation. Errors are problem ' +
-        'documents (RFC 9457).',
+        'documents (RFC 9457). The examples read the line `Authorization: Bearer TOKEN` from the file auth-header.txt.',
       license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
     },
     servers: [{ url: '/' }],
@@ -22,6 +23,7 @@ export const openApiOptions: FastifyDynamicSwaggerOptions = {
     schema: {
       summary: defaultSummary(schema?.operationId),
       ...schema,
+      'x-codeSamples': [{ lang: 'Shell', source: exampleRequest(route) }],
       ...(route.config?.isNoCommand === true ? {} : changeHeaders(route.method)),
     },
     url,

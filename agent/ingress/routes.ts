@@ -133,6 +133,7 @@ export const ingressRoutes: Routes<IngressPlatform> = (app, { platform }) => {
       config: requires('read', 'host'),
       schema: {
         operationId: 'getIngress',
+        summary: 'Get the ingress settings and status',
         description: 'Returns the ingress settings and the state of the proxy on each host. This takes up to 1.5 s.',
         tags,
         response: responses({ 200: ref(Ingress) }),
@@ -147,6 +148,7 @@ export const ingressRoutes: Routes<IngressPlatform> = (app, { platform }) => {
       config: requires('ingress.set', 'mesh'),
       schema: {
         operationId: 'setIngress',
+        summary: 'Change the ingress settings',
         description: 'Sets the domain of routes without a name, or the hosts that serve HTTP routes.',
         tags,
         body: ref(IngressChange),

@@ -56,6 +56,7 @@ export const runRoutes: Routes<JobsPlatform> = (app, { platform, streams }) => {
       bodyLimit: limits.apiSpecBodyBytes,
       schema: {
         operationId: 'startRun',
+        summary: 'Run a job',
         description:
           'Starts a run of a job or cron job, and creates the job if it does not exist. Unlike `deploy`, every request starts a ' +
           'new run, so send an `Idempotency-Key` if you retry it.',

@@ -44,6 +44,7 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
       config: requires('read', 'host'),
       schema: {
         operationId: 'getUsage',
+        summary: 'Get the current resource usage',
         description:
           'Returns the current usage of all hosts and containers. Hosts that do not respond within 1.5 s are listed in `missing`.',
         tags,

@@ -146,6 +146,7 @@ export const serviceRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
       config: requires('read', 'app'),
       schema: {
         operationId: 'getService',
+        summary: "Get an app's service address and endpoints",
         description:
           "Returns an app's service address, networks and endpoints. A host with the container network turned off reports no endpoints.",
         tags,

@@ -88,6 +88,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
       config: requires('read', 'operation'),
       schema: {
         operationId: 'listDecisions',
+        summary: "List an operation's placement decisions",
         description: 'Explains placement: returns the offers, refusals and awards of each auction.',
         tags,
         params,

@@ -104,6 +104,7 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
       config: requires('stack.deploy', 'group'),
       schema: {
         operationId: 'rollbackStack',
+        summary: 'Roll back a stack',
         description:
           'Deploys an earlier revision again, with its images and secrets, and removes the services that were added since.',
         tags,

@@ -2,14 +2,20 @@ import { language } from './text.ts';
 
 const en = {
   search: 'Search operations',
-  help: 'Examples show required fields with placeholder values. Put "Authorization: Bearer TOKEN" in auth-header.txt.',
+  help: 'In the examples, replace the words in capitals. Put "Authorization: Bearer TOKEN" in auth-header.txt.',
   body: 'Request body',
+  parameters: 'Parameters',
+  responses: 'Responses',
+  required: 'required',
 };
 
 const zh: typeof en = {
   search: '搜索接口',
-  help: '示例仅包含必填字段，取值为占位符。请将 "Authorization: Bearer TOKEN" 写入 auth-header.txt。',
+  help: '请替换示例中的大写单词，并将 "Authorization: Bearer TOKEN" 写入 auth-header.txt。',
   body: '请求体',
+  parameters: '参数',
+  responses: '响应',
+  required: '必填',
 };
 
 /** Works like `t`, for the messages of the API reference. */

@@ -11,6 +11,7 @@ export const capacityRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       config: requires('read', 'app'),
       schema: {
         operationId: 'getCapacity',
+        summary: 'Estimate how many more replicas fit',
         description:
           'Estimates how many more replicas of a given size or app would fit, and what limits each host. Reserves nothing.',
         tags: ['hosts'],

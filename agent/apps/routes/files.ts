@@ -35,6 +35,7 @@ export const fileRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       config: requires('config.read', 'app'),
       schema: {
         operationId: 'getFile',
+        summary: 'Get a configuration file',
         description: 'Returns the content of a configuration file by its SHA-256 digest.',
         tags: ['versions'],
         params: Type.Object({ group: Name, app: AppName, sha256: FileDigest }),

@@ -42,6 +42,7 @@ export const uploadRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
       config: requires('build.upload', 'group'),
       schema: {
         operationId: 'buildUpload',
+        summary: 'Build an image from an uploaded context',
         description:
           'Queues a build of an uploaded context, and creates the group if needed. `recipe.context` has no effect.',
         tags,

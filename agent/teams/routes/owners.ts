@@ -20,6 +20,7 @@ export const ownerRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
       config: requires('owner.claim', 'team'),
       schema: {
         operationId: 'claimName',
+        summary: 'Claim a name for a team',
         description:
           "Reserves a free name for a team. Creating a group, cluster or network does this too, for the caller's only team or the one in the `X-Shoal-Team` header.",
         tags,

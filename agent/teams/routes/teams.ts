@@ -144,6 +144,7 @@ export const teamRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
       config: requires('grant.set', 'team'),
       schema: {
         operationId: 'setGrant',
+        summary: 'Grant privileges to a team',
         description:
           "Replaces a team's privileges in a cluster. An empty list revokes them all. Running containers are not stopped.",
         tags,

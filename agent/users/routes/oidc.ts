@@ -17,6 +17,7 @@ export const oidcRoutes: Routes<UsersApi & CatalogApi> = (app, { platform }) => 
       config: requires('read', 'mesh'),
       schema: {
         operationId: 'getOidc',
+        summary: 'Get the single sign-on settings',
         description: 'Returns the OpenID Connect provider, without the client secret.',
         tags,
         response: responses({ 200: ref(OidcSettings) }),
@@ -31,6 +32,7 @@ export const oidcRoutes: Routes<UsersApi & CatalogApi> = (app, { platform }) => 
       config: requires('oidc.set', 'mesh'),
       schema: {
         operationId: 'setOidc',
+        summary: 'Configure single sign-on',
         description: 'Sets the OpenID Connect provider, after reading its discovery document.',
         tags,
         body: ref(OidcRequest),
@@ -49,6 +51,7 @@ export const oidcRoutes: Routes<UsersApi & CatalogApi> = (app, { platform }) => 
       config: requires('oidc.delete', 'mesh'),
       schema: {
         operationId: 'deleteOidc',
+        summary: 'Turn off single sign-on',
         description: 'Turns off OpenID Connect. Its users and their sessions remain.',
         tags,
         response: responses({ 204: Type.Null() }),

@@ -29,6 +29,7 @@ export const sessionRoutes: Routes<UsersApi & CatalogApi> = (app, { platform }) 
       config: publicRoute,
       schema: {
         operationId: 'getSignInMethods',
+        summary: 'List the sign-in methods',
         description: 'Returns whether users can sign in through OpenID Connect.',
         tags,
         security: [],

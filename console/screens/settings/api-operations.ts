@@ -1,4 +1,5 @@
-interface Schema {
+/** The parts of a JSON Schema that the API reference shows. */
+export interface Schema {
   readonly $ref?: string;
   readonly type?: string;
   readonly const?: unknown;
@@ -7,11 +8,20 @@ interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly required?: readonly string[];
   readonly items?: Schema;
-  readonly minItems?: number;
-  readonly minimum?: number;
-  readonly minLength?: number;
-  readonly pattern?: string;
   readonly description?: string;
+}
+
+export interface ApiField {
+  readonly name: string;
+  readonly required?: boolean | undefined;
+  readonly description?: string | undefined;
+  readonly schema: Schema;
+}
+
+interface Body {
+  readonly description?: string;
+  /** By media type. */
+  readonly content?: Readonly<Record<string, { readonly schema: Schema }>>;
 }
 
 interface Operation {
@@ -19,14 +29,10 @@ interface Operation {
   readonly summary: string;
   readonly description?: string;
   readonly tags?: readonly string[];
-  readonly parameters?: readonly {
-    name: string;
-    in: string;
-    required?: boolean;
-    description?: string;
-    schema: Schema;
-  }[];
-  readonly requestBody?: { content: Record<string, { schema: Schema }> };
+  readonly parameters?: readonly (ApiField & { readonly in: string })[];
+  readonly requestBody?: Body;
+  readonly responses: Readonly<Record<string, Body>>;
+  readonly 'x-codeSamples': readonly { readonly source: string }[];
 }
 
 export interface ApiDocument {
@@ -34,75 +40,40 @@ export interface ApiDocument {
   readonly components: { schemas: Record<string, Schema> };
 }
 
-/** A string's example is the first of these that matches its pattern. */
-const sampleStrings = [
-  'example',
-  'https://example.com',
-  '/data',
-  '1.0.0',
-  'shop/web',
-  '0'.repeat(64),
-  `sha256:${'0'.repeat(64)}`,
-];
-
-const deploy = { spec: { image: 'nginx:alpine' }, replicas: 3 };
-const stack = { compose: { files: { 'compose.yaml': 'services: {web: {image: nginx}}' } } };
-
-/** Examples for operations whose required fields alone do nothing useful. */
-const sampleBodies: Readonly<Record<string, object>> = {
-  deploy,
-  planDeployment: deploy,
-  deployStack: stack,
-  planStack: stack,
-};
-
-/** Lists the operations of an OpenAPI document, each with an example of its required fields. */
-export function apiOperations({ paths, components }: ApiDocument, origin: string) {
-  const resolve = (schema: Schema): Schema => components.schemas[schema.$ref?.split('/').at(-1) ?? ''] ?? schema;
-
-  function exampleOf(reference: Schema = {}): unknown {
-    const schema = resolve(reference);
-    if (schema.anyOf) return exampleOf(schema.anyOf[0]);
-    if (schema.enum) return schema.enum[0];
-    if ('const' in schema) return schema.const;
-    switch (schema.type) {
-      case 'object':
-        return Object.fromEntries((schema.required ?? []).map((name) => [name, exampleOf(schema.properties?.[name])]));
-      case 'array':
-        return Array.from({ length: schema.minItems ?? 0 }, () => exampleOf(schema.items));
-      case 'integer':
-      case 'number':
-        return Math.max(1, schema.minimum ?? 1);
-      case 'boolean':
-        return true;
-      default:
-        return sampleStrings
-          .map((text) => text.padEnd(schema.minLength ?? 0, 'x'))
-          .find((text) => new RegExp(schema.pattern ?? '', 'u').test(text));
-    }
-  }
-
-  return Object.entries(paths).flatMap(([path, methods]) =>
-    Object.entries(methods).map(([method, operation]) => {
-      const schema = operation.requestBody?.content['application/json']?.schema;
-      const body = schema && (sampleBodies[operation.operationId] ?? exampleOf(schema));
-      const query = (operation.parameters ?? [])
-        .filter((one) => one.in === 'query' && one.required)
-        .map(({ name }) => `${name}={${name}}`)
-        .join('&');
-      const target = `${path}${query && `?${query}`}`.replace(/\{(\w+)\}/g, (_, name: string) => name.toUpperCase());
-      const lines = [`curl -X ${method.toUpperCase()} -H @auth-header.txt '${origin}${target}'`];
-      if (schema) lines.push(`--json '${JSON.stringify(body)}'`);
-      if (method === 'post' && operation.description?.includes('application/gzip')) {
-        lines.push("-H 'Content-Type: application/gzip' --data-binary @archive.tar.gz");
-      }
-      return {
-        ...operation,
-        route: `${method.toUpperCase()} ${path}`,
-        schema: schema && resolve(schema),
-        body,
-        command: lines.join(' '),
-      };
-    }),
+/** Lists the operations of an OpenAPI document. Their example commands call `origin`. */
+export const apiOperations = ({ paths }: ApiDocument, origin: string) =>
+  Object.entries(paths).flatMap(([path, methods]) =>
+    Object.entries(methods).map(([method, operation]) => ({
+      ...operation,
+      route: `${method.toUpperCase()} ${path}`,
+      body: operation.requestBody?.content?.['application/json']?.schema,
+      // Both `https` and `wss` lose their "s" if the origin has none.
+      command: operation['x-codeSamples'][0]?.source.replace('s://ADDRESS:7443', origin.slice('http'.length)),
+    })),
   );
+
+export type ApiOperation = ReturnType<typeof apiOperations>[number];
+
+/** Describes a schema in TypeScript's notation, such as `Host[]` or `"on" | "off"`. */
+export function typeOf(schema: Schema): string {
+  if (schema.$ref !== undefined) return schema.$ref.slice(schema.$ref.lastIndexOf('/') + 1);
+  if (schema.anyOf !== undefined) return [...new Set(schema.anyOf.map(typeOf))].join(' | ');
+  if (schema.items !== undefined) return `${typeOf(schema.items).replace(/.* \| .*/, '($&)')}[]`;
+  const values = 'const' in schema ? [schema.const] : schema.enum;
+  return values?.map((value) => JSON.stringify(value)).join(' | ') ?? schema.type ?? '';
+}
+
+/** Lists the fields of an object or of an array's items. For a union of several objects, it lists the alternatives. */
+export function fieldsOf(schema: Schema, api: ApiDocument): readonly ApiField[] {
+  if (schema.$ref !== undefined) return fieldsOf(api.components.schemas[typeOf(schema)] ?? {}, api);
+  if (schema.items !== undefined) return fieldsOf(schema.items, api);
+  const objects = schema.anyOf?.filter((one) => fieldsOf(one, api).length > 0) ?? [];
+  if (objects.length > 1) return objects.map((one, index) => ({ name: `(${index + 1})`, schema: one }));
+  if (objects[0] !== undefined) return fieldsOf(objects[0], api);
+  return Object.entries(schema.properties ?? {}).map(([name, field]) => ({
+    name,
+    required: schema.required?.includes(name),
+    description: field.description,
+    schema: field,
+  }));
 }

@@ -2,9 +2,10 @@ import { useItem } from '../../store/resource.ts';
 import { route, setQuery } from '../../store/router.ts';
 import { apiReferenceText } from '../../text/api-reference-text.ts';
 import { t } from '../../text/text.ts';
-import { Empty, Facts, Panel } from '../../ui/panel.tsx';
+import { Empty, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { SearchField } from '../../ui/search-field.tsx';
+import { ApiOperationView } from './api-operation-view.tsx';
 import { type ApiDocument, apiOperations } from './api-operations.ts';
 
 /** Shows the API reference, from this host's OpenAPI document. */
@@ -23,30 +24,13 @@ export function ApiTab() {
           >
             <p>{apiReferenceText('help')}</p>
             {found.length === 0 && <Empty title={t('filter.noResults')} />}
-            {found.map((one) => (
-              <details key={one.route} class="fold" lang="en">
-                <summary>
-                  {one.summary} <code class="wrap small">{one.route}</code>
-                </summary>
-                <div class="stack">
-                  {one.description && <p>{one.description}</p>}
-                  <code class="wrap">{one.command}</code>
-                  <Facts
-                    facts={[
-                      ...(one.parameters ?? []).map(
-                        (field) => [`${field.name} (${field.in})`, field.description ?? field.schema.type] as const,
-                      ),
-                      ...Object.entries(one.schema?.properties ?? {}).map(
-                        ([name, field]) =>
-                          [
-                            `${name} (${apiReferenceText('body')})`,
-                            field.description ?? field.type ?? field.$ref?.split('/').at(-1),
-                          ] as const,
-                      ),
-                    ]}
-                  />
-                </div>
-              </details>
+            {[...Map.groupBy(found, ({ tags }) => tags?.[0])].map(([tag, operations]) => (
+              <section key={tag} class="api-group" lang="en">
+                <h3>{tag}</h3>
+                {operations.map((one) => (
+                  <ApiOperationView key={one.route} operation={one} api={document as ApiDocument} />
+                ))}
+              </section>
             ))}
           </Panel>
         );

@@ -1,0 +1,107 @@
+import type { ApiBody, RouteName } from '../../protocol/api-client.ts';
+
+const MiB = 1024 ** 2;
+const GiB = 1024 ** 3;
+const HOUR_MS = 3_600_000;
+
+const spec = { image: 'nginx:alpine', memoryBytes: 256 * MiB, env: { TZ: 'UTC' } };
+const route = { host: 'shop.example.com', targetPort: 80 };
+const stack = { compose: { files: { 'compose.yaml': 'services: {web: {image: nginx}}' } } };
+const joinToken = { zone: 'eu-1', expiresInMs: HOUR_MS, maxUses: 3 };
+
+/** An example request body for each operation that takes fields. Values in capitals are for the user to replace. */
+export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
+  // Users and teams
+  createCredential: { id: 'monitoring', role: 'guest' },
+  createSession: { user: 'ann', password: 'YOUR_PASSWORD' },
+  acceptInvitation: { secret: 'SECRET_FROM_THE_LINK', user: 'ann', password: 'NEW_PASSWORD' },
+  startOidcSignIn: { redirectUri: 'https://console.example.com/' },
+  finishOidcSignIn: { flow: 'FLOW', query: 'code=CODE&state=STATE' },
+  changePassword: { currentPassword: 'YOUR_PASSWORD', password: 'NEW_PASSWORD' },
+  createAccessToken: { name: 'laptop', expiresInMs: 720 * HOUR_MS },
+  createRobot: { name: 'ci', role: 'developer' },
+  updateUser: { role: 'admin' },
+  createInvitation: { user: 'ann', team: 'retail', teamRole: 'developer' },
+  setOidc: { issuer: 'https://id.example.com', clientId: 'shoal', clientSecret: 'SECRET', domains: ['example.com'] },
+  addSshKey: { name: 'laptop', publicKey: 'ssh-ed25519 PUBLIC_KEY' },
+  putTeam: { description: 'The online shop' },
+  putTeamMember: { role: 'developer' },
+  setGrant: { privileges: ['low-ports'] },
+  claimName: { kind: 'group', name: 'shop' },
+  setOwner: { team: 'retail' },
+  putQuota: { memoryBytes: 16 * GiB, containers: 50 },
+  putPrices: { currency: 'EUR', memoryGibHour: 0.005, cpuHour: 0.02 },
+  setAuditSettings: { retentionDays: 365 },
+
+  // Hosts
+  changeHost: { labels: { disk: 'ssd' } },
+  putCluster: { selector: [{ label: 'disk', op: '==', values: ['ssd'] }] },
+  evictMember: { reason: 'The machine was stolen' },
+  createToken: joinToken,
+  createJoinCommand: joinToken,
+  drainHost: { moveVolumes: true },
+  rebalance: { maxMoves: 10 },
+  upgradeMesh: { release: '0.2.1' },
+
+  // Apps
+  putGroup: { description: 'The online shop' },
+  changeGroupDefaults: { memoryReservationBytes: 128 * MiB },
+  putApp: { description: 'The storefront', rollout: { batch: 2 } },
+  createVersion: { spec },
+  deploy: { spec, replicas: 3 },
+  planDeployment: { spec, replicas: 3 },
+  scale: { replicas: 5 },
+  rollBack: { to: 2 },
+  restartApp: { rollout: { batch: 1 } },
+  actOnRollout: { cluster: 'default' },
+  setRolloutTraffic: { traffic: { weight: 10 } },
+  putAutoscaler: { min: 2, max: 10, requestsPerSecond: 100 },
+  setSecret: { value: 'SECRET' },
+  startRun: { spec: { image: 'alpine', command: ['echo', 'hello'] } },
+  deployStack: stack,
+  planStack: stack,
+  rollbackStack: { to: 2 },
+
+  // Containers and monitoring
+  killContainer: { signal: 'SIGHUP' },
+  commitContainer: { image: 'shop/web:debug' },
+  openShell: { command: ['sh'], tty: true, cols: 80, rows: 24 },
+  changeShellSettings: { recordShells: 'on' },
+  putLogForward: { url: 'https://logs.example.com/ingest', scope: { group: 'shop' } },
+  putNotificationChannel: { url: 'https://hooks.example.com/shoal', format: 'json' },
+
+  // Images and builds
+  changeRepository: { retention: { keepLast: 20 } },
+  preheatImage: { image: 'nginx:alpine' },
+  verifyImages: {},
+  collectImages: {},
+  changeImageSettings: { uploadBytesPerS: 50 * MiB },
+  putNamespace: { quotaBytes: 20 * GiB },
+  putUpstream: { username: 'ann', password: 'YOUR_PASSWORD' },
+  putBuildDefinition: {
+    git: { url: 'https://git.example.com/shop.git', branch: 'main' },
+    recipe: { type: 'dockerfile' },
+    repository: 'shop/web',
+    deploy: { app: 'web' },
+  },
+  startBuild: { ref: 'main' },
+  buildUpload: { ticket: 'TICKET', recipe: { type: 'dockerfile' }, repository: 'shop/web', tag: '1' },
+
+  // Volumes
+  createVolume: { name: 'data', host: 'h1' },
+  updateVolume: { multiWriter: true },
+  moveVolume: { to: 'h2' },
+  resetVolume: { to: 'h2' },
+  createSnapshot: { stop: true },
+  restoreSnapshot: { to: 'h2' },
+  setSnapshotSchedule: { schedule: { expression: '0 3 * * *', timeZone: 'Europe/Berlin' }, keep: 7 },
+
+  // Network
+  createNetwork: { name: 'backend', internal: true },
+  addRoute: route,
+  planRoutes: { routes: [route] },
+  setIngress: { domain: 'apps.example.com' },
+  putCertificate: { certPem: 'CERTIFICATE_CHAIN', keyPem: 'PRIVATE_KEY' },
+  setAcme: { isEnabled: true, email: 'ops@example.com' },
+  setConsole: { name: 'console.example.com' },
+};
