@@ -4,7 +4,7 @@ import { parseSecretRef } from './secret-refs.ts';
 import { parseScratchMount, parseVolumeMount } from './volume-mounts.ts';
 
 /** Maps each shorthand that users may write in a spec to its API field. */
-const shorthands = {
+export const shorthands = {
   memory: 'memoryBytes',
   memoryReservation: 'memoryReservationBytes',
   cpu: 'cpuMilli',

@@ -64,7 +64,7 @@ export const withNext = (error: unknown, code: ErrorCode, next: string): unknown
 /** Formats a problem as `title: detail`, or as only one of them if the other adds nothing. */
 export function formatProblem({ code, title, detail }: Pick<Problem, 'code' | 'title' | 'detail'>): string {
   if (detail === '' || detail === title) return title;
-  return code === 'invalid-request' ? detail : `${title}: ${detail}`;
+  return code === 'invalid-request' || code === 'superseded' ? detail : `${title}: ${detail}`;
 }
 
 /** Returns the exit code for an error code. The HTTP status decides for codes that only a newer agent knows. */

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import { countReadyReplicas } from '../../../protocol/container-status.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { mainUrl } from '../../../protocol/main-url.ts';
 import { isJob } from '../../../protocol/run-state.ts';
 import type { App, HostLossPolicy } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
@@ -151,7 +152,8 @@ export async function appTable(session: Session, apps: readonly App[], group: st
   const urlsOf = (app: App) =>
     routes
       .filter((route) => route.group === app.group && route.app === app.name && route.state === 'active')
-      .flatMap(({ urls }) => urls.slice(0, 1));
+      .toSorted((a, b) => Number(a.host === undefined) - Number(b.host === undefined))
+      .flatMap((route) => mainUrl(route) ?? []);
   const images = new Map<string, readonly string[]>();
   for (const app of isTable ? apps : []) images.set(app.uid, await imagesOf(api, app, containers));
   session.table(
@@ -274,8 +276,10 @@ async function undeployApp(
 async function removeApp(session: Session, flags: RemovalFlags, args: readonly string[]): Promise<void> {
   const [text] = positionals(args);
   const name = parseApp(text);
-  await confirm(session, flags, text, `This removes ${text} with all its containers, versions and settings.`);
   const api = await session.api();
+  // Report a mistyped name before asking the user to confirm it.
+  await api.send('getApp', { params: name });
+  await confirm(session, flags, text, `This removes ${text} with all its containers, versions and settings.`);
   const used = new Set((await relatedVolumes(session, name)).map(volumeName));
   const response = await api.send('deleteApp', { params: name });
   await followOperation(session, flags, response, `${text} removed`);

@@ -1,9 +1,11 @@
+import { closestName } from '../../../protocol/closest-name.ts';
+import { exitCodes } from '../../../protocol/errors.ts';
 import { extraFields } from '../../../protocol/extra-containers.ts';
 import type { AppMode } from '../../../protocol/schemas/app.ts';
 import type { AutoscalePolicy } from '../../../protocol/schemas/autoscale.ts';
 import type { RouteRequest } from '../../../protocol/schemas/route.ts';
-import { expandShorthands } from '../../../protocol/spec-shorthands.ts';
-import { forFlag, usageError } from '../cli-error.ts';
+import { expandShorthands, shorthands } from '../../../protocol/spec-shorthands.ts';
+import { CliError, usageError } from '../cli-error.ts';
 import { autoscaleOfSpec } from './autoscale.ts';
 import { filesOfSpec, type ReadFile } from './config-file.ts';
 import { type CronSettings, splitCronSettings } from './cron.ts';
@@ -37,14 +39,29 @@ export async function parseSpecFile(text: string, name: string, readFile: ReadFi
   const { cron, rest } = splitCronSettings(document, name);
   const { mode, replicas, cluster, routes, autoscale, ...fields } = rest;
   const written = 'spec' in fields ? specOfRequest(fields, name) : fields;
+  const errors: string[] = [];
+  const collecting =
+    <T>(field: string, parse: (text: string) => T) =>
+    (text: string): T | undefined => {
+      try {
+        return parse(text);
+      } catch (error) {
+        if (!(error instanceof CliError)) throw error;
+        errors.push(`${field}: ${error.message}`);
+        return undefined;
+      }
+    };
   const read = expandShorthands(written, {
-    memory: forFlag(`${name}: memory`, parseMemory),
-    memoryReservation: forFlag(`${name}: memoryReservation`, parseMemory),
-    cpu: forFlag(`${name}: cpu`, parseCpu),
-    shmSize: forFlag(`${name}: shmSize`, parseMemory),
-    stopGrace: forFlag(`${name}: stopGrace`, parseDuration),
-    timeout: forFlag(`${name}: timeout`, parseDuration),
+    memory: collecting('memory', parseMemory),
+    memoryReservation: collecting('memoryReservation', parseMemory),
+    cpu: collecting('cpu', parseCpu),
+    shmSize: collecting('shmSize', parseMemory),
+    stopGrace: collecting('stopGrace', parseDuration),
+    timeout: collecting('timeout', parseDuration),
   });
+  const appMode = mode === undefined ? undefined : collecting('mode', parseMode)(String(mode));
+  const count = replicas === undefined ? undefined : collecting('replicas', parseReplicas)(String(replicas));
+  if (errors.length > 0) throw await invalidFile(name, errors, Object.keys(written));
   if (!read.ok) throw usageError(`${name}: ${read.detail}`);
   const withFiles = (container: Readonly<Record<string, unknown>>): Record<string, unknown> =>
     'files' in container ? { ...container, files: filesOfSpec(container.files, name, readFile) } : { ...container };
@@ -57,12 +74,27 @@ export async function parseSpecFile(text: string, name: string, readFile: ReadFi
   return {
     spec,
     ...cron,
-    ...(mode === undefined ? {} : { mode: forFlag(`${name}: mode`, parseMode)(String(mode)) }),
-    ...(replicas === undefined ? {} : { replicas: parseReplicas(String(replicas)) }),
+    ...(appMode === undefined ? {} : { mode: appMode }),
+    ...(count === undefined ? {} : { replicas: count }),
     ...(autoscale === undefined ? {} : { autoscale: autoscaleOfSpec(autoscale, name) }),
     ...(cluster === undefined ? {} : { cluster: String(cluster) }),
     ...(routes === undefined ? {} : { routes: routesOfSpec(routes, name) }),
   };
+}
+
+/** Creates one error for all invalid values. It adds the unknown keys, because the server will not get to report them. */
+async function invalidFile(name: string, errors: readonly string[], keys: readonly string[]): Promise<CliError> {
+  const { VersionSpec } = await import('../../../protocol/schemas/version.ts');
+  const known = Object.keys({ ...VersionSpec.properties, ...shorthands });
+  const unknown = keys
+    .filter((key) => !known.includes(key))
+    .map((key) => {
+      const closest = closestName(key, known);
+      return `${key}: unknown field${closest === undefined ? '' : `; did you mean "${closest}"?`}`;
+    });
+  const lines = [...errors, ...unknown];
+  if (lines.length === 1) return usageError(`${name}: ${lines[0]}`);
+  return new CliError(exitCodes.usage, `${name} has ${lines.length} invalid fields`, { lines });
 }
 
 const isMapping = (value: unknown): value is Readonly<Record<string, unknown>> =>

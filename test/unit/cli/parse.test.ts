@@ -241,3 +241,9 @@ describe('a spec from a file', () => {
     await expect(parseSpecFile(text, 'web.yaml', readFile)).rejects.toThrow('web.yaml');
   });
 });
+
+test('all invalid values and unknown keys of a spec file are reported together', async () => {
+  const parsed = parseSpecFile('imgae: x\nmemory: lots\ncpu: x\nreplicas: many', 'web.yaml', () => Buffer.of());
+  const lines = [/^memory: /, /^cpu: /, /^replicas: /, /^imgae: .*"image"/].map((line) => expect.stringMatching(line));
+  await expect(parsed).rejects.toMatchObject({ exitCode: 2, lines });
+});
