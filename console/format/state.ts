@@ -74,10 +74,17 @@ export const operationState = ({ state, problem }: Operation): StatusDisplay => 
   label: state === 'cancelled' && problem?.code === 'superseded' ? 'operation.superseded' : `operation.${state}`,
 });
 
+const CRASH_LOOP_MS = 5 * 60_000;
+
+/** Checks whether a container has restarted repeatedly and crashed recently. It can be ready between its crashes. */
+export const isCrashLooping = ({ phase, restarts, lastCrash }: Container, nowMs: number): boolean =>
+  phase === 'running' && restarts >= 2 && lastCrash !== undefined && nowMs - Date.parse(lastCrash.at) < CRASH_LOOP_MS;
+
 /** Returns an app's status, with its ready and desired replica counts. */
 export function appState(
   app: App,
   containers: readonly Container[],
+  nowMs = Date.now(),
 ): StatusDisplay & { readonly ready: number; readonly wanted: number } {
   const wanted = app.deployments.reduce((sum, { replicas, skipped = [] }) => sum + replicas + skipped.length, 0);
   const ready = countReadyReplicas(containers);
@@ -92,6 +99,9 @@ export function appState(
   if (phases.length > 0 && (ready > 0 || wanted === 0))
     return phases.includes('holding') ? shown('warn', 'app.rolloutWaits') : shown('busy', 'app.rollingOut');
   if (wanted === 0) return shown('idle', 'app.idle');
-  if (ready >= wanted) return shown('ok', 'app.healthy');
+  if (ready >= wanted)
+    return containers.some((one) => isCrashLooping(one, nowMs))
+      ? shown('warn', 'app.crashing')
+      : shown('ok', 'app.healthy');
   return ready === 0 ? shown('bad', 'app.down') : shown('warn', 'app.degraded');
 }

@@ -27,7 +27,9 @@ export function EventList({ events, emptyText }: { readonly events: readonly Eve
               <Status tone={tones[event.severity ?? 'info']}>{t(`event.${event.severity ?? 'info'}`)}</Status>
               <code>{event.kind}</code>
               {event.actor !== undefined && (
-                <a href={linkTo(['events'], { actor: event.actor })}>{t('event.by', { actor: event.actor })}</a>
+                <a href={linkTo(['events'], { actor: event.actor })}>
+                  {event.kind === 'host.joined' ? t('event.byJoinToken') : t('event.by', { actor: event.actor })}
+                </a>
               )}
               {event.group !== undefined && event.app !== undefined && (
                 <a href={linkTo(['apps', event.group, event.app])}>

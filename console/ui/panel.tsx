@@ -32,6 +32,7 @@ interface PageHeadProps {
 export function PageHead({ title, crumbs, actions }: PageHeadProps) {
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
+    // biome-ignore lint/performance/useDomNodeTextContent: textContent puts no space between a name and its badge
     document.title = `${heading.current?.innerText.replaceAll(/\s+/g, ' ')} · Shoal`;
   });
   useEffect(

@@ -50,6 +50,7 @@ const screens = [
   'network?tab=networks',
   'network?tab=certificates',
   'settings?tab=domains',
+  'settings?tab=api&q=scale',
   'ROUTE',
   'teams',
   'teams/retail',

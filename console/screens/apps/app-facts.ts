@@ -2,12 +2,12 @@ import { isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import type { AppOperation, Decision } from '../../../protocol/schemas/operation.ts';
-import { containerState } from '../../format/state.ts';
+import { containerState, isCrashLooping } from '../../format/state.ts';
 
-/** Lists the failing containers of a service. A crash loop also counts while its container starts again. */
-export function failingContainers(app: App, containers: readonly Container[]): readonly Container[] {
+/** Lists the failing containers of a service. A crash loop also counts between its crashes. */
+export function failingContainers(app: App, containers: readonly Container[], nowMs: number): readonly Container[] {
   if (isJob(app) || app.state === 'deleting') return [];
-  const isServing = (one: Container): boolean => containerState(one).tone === 'ok';
+  const isServing = (one: Container): boolean => containerState(one).tone === 'ok' && !isCrashLooping(one, nowMs);
   const slotOf = ({ cluster, version, replica }: Container): string => `${cluster} ${version} ${replica}`;
   const served = new Set(containers.filter(isServing).map(slotOf));
   return containers

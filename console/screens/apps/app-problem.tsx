@@ -2,9 +2,12 @@ import type { ComponentChildren } from 'preact';
 import { isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import { downloadLog } from '../../api/logs.ts';
+import type { AppOperation } from '../../../protocol/schemas/operation.ts';
+import { downloadLog, type LogQuery, type LogSource } from '../../api/logs.ts';
 import { appState, containerState } from '../../format/state.ts';
+import { minuteMs } from '../../store/clock.ts';
 import { linkTo } from '../../store/link.ts';
+import { type AppName, useOperations } from '../../store/lists.ts';
 import { useAsync } from '../../store/resource.ts';
 import { appText } from '../../text/app-text.ts';
 import { detailText, t } from '../../text/text.ts';
@@ -12,6 +15,7 @@ import { Age } from '../../ui/age.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { plain } from '../logs/ansi.ts';
 import { rowPart } from '../logs/row-text.ts';
+import { isAppOperation } from '../operations/subject.tsx';
 import { failingContainers, isDeploy } from './app-facts.ts';
 import { useRecentOperations } from './use-app-data.ts';
 
@@ -20,7 +24,7 @@ const LOG_LINES = 8;
 /** Explains an app's most urgent problem: a failing container, a replica without a host, or a failed deploy. */
 export function AppProblem({ app, containers }: { readonly app: App; readonly containers: readonly Container[] }) {
   const operations = useRecentOperations(app);
-  const [failing, ...others] = failingContainers(app, containers);
+  const [failing, ...others] = failingContainers(app, containers, minuteMs.value);
   if (failing !== undefined)
     return <ContainerProblem key={failing.id} container={failing} otherCount={others.length} />;
   if (operations === undefined || operations.some(({ state }) => state === 'running')) return null;
@@ -32,10 +36,31 @@ export function AppProblem({ app, containers }: { readonly app: App; readonly co
       </Problem>
     );
   const deploy = operations.find(isDeploy);
-  if (deploy?.state !== 'failed') return null;
+  return deploy?.state === 'failed' ? <FailedDeploy key={deploy.id} deploy={deploy} /> : null;
+}
+
+/** Explains why an app does not exist, if its first deploy failed and was undone. */
+export function FailedFirstDeploy({ name }: { readonly name: AppName }) {
+  const deploy = useOperations({ ...name, limit: 1 })
+    .value?.filter(isAppOperation)
+    .find(isDeploy);
+  return deploy?.state === 'failed' ? <FailedDeploy key={deploy.id} deploy={deploy} /> : null;
+}
+
+function FailedDeploy({ deploy }: { readonly deploy: AppOperation }) {
+  const { id, group, app, createdAt: since, problem } = deploy;
+  // A rollout can give up before the host has added the container's output to the cause.
+  const isQuoted = JSON.stringify(problem?.codedDetail ?? {}).includes('runtime.with-last-output');
+  const needsOutput = problem?.code.startsWith('container-') === true && !isQuoted;
+  const { value: lines } = useAsync(`output ${id}`, async () =>
+    needsOutput
+      ? readLastLines({ group, app }, { previous: true, since }, (name) => problem.detail.includes(name))
+      : '',
+  );
   return (
     <Problem title={appText('deployFailed')}>
-      <p class="lines">{detailText(deploy.problem)}</p>
+      <p class="lines">{detailText(problem)}</p>
+      {lines && <pre title={appText('lastLines')}>{lines}</pre>}
       <p>
         <a href={linkTo(['operations', deploy.id])}>{appText('details')}</a> · <Age at={deploy.finishedAt} />
       </p>
@@ -58,9 +83,9 @@ function Problem({ title, children }: { readonly title: string; readonly childre
 function ContainerProblem({ container, otherCount }: { readonly container: Container; readonly otherCount: number }) {
   const { id, name, hostName, restarts, phase, reason, lastCrash } = container;
   // If the log cannot be read, the cause is shown without it.
-  const { value: lines } = useAsync(`${id} ${restarts} ${phase}`, () => readLastLines(id));
+  const { value: lines } = useAsync(`${id} ${restarts} ${phase}`, () => readLastLines({ container: id }));
   const { tone, label } = containerState(container);
-  const state = tone === 'busy' ? appText('crashed') : t(label);
+  const state = tone === 'busy' ? appText('crashed') : t(tone === 'ok' ? 'app.crashing' : label);
   const hasOutput = reason?.codedDetail?.code === 'runtime.with-last-output';
   const cause = lines && hasOutput && phase === 'backoff' ? (lastCrash ?? reason) : (reason ?? lastCrash);
   return (
@@ -75,10 +100,18 @@ function ContainerProblem({ container, otherCount }: { readonly container: Conta
   );
 }
 
-async function readLastLines(container: string): Promise<string> {
-  const { blob } = await downloadLog({ container }, { tail: LOG_LINES }, (entry) =>
-    entry.type === 'line' ? rowPart(plain(entry.text)) : '',
+async function readLastLines(
+  source: LogSource,
+  query: LogQuery = {},
+  isWanted: (container: string) => boolean = () => true,
+): Promise<string> {
+  const { blob } = await downloadLog(source, { ...query, tail: LOG_LINES }, (entry) =>
+    entry.type === 'line' && isWanted(entry.container) ? rowPart(plain(entry.text)) : '',
   );
-  // `tail` applies to each sidecar separately.
-  return (await blob.text()).trimEnd().split('\n').slice(-LOG_LINES).join('\n');
+  // `tail` applies to each container separately.
+  return (await blob.text())
+    .split('\n')
+    .filter((line) => line !== '')
+    .slice(-LOG_LINES)
+    .join('\n');
 }

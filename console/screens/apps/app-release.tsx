@@ -1,4 +1,5 @@
 import type { App } from '../../../protocol/schemas/app.ts';
+import { formatImage } from '../../format/image.ts';
 import { Age } from '../../ui/age.tsx';
 import { ProvenanceLine } from '../builds/provenance-panel.tsx';
 import { useCurrentVersions } from './use-app-data.ts';
@@ -10,7 +11,7 @@ export function AppRelease({ app }: { readonly app: App }) {
       {useCurrentVersions(app).map(({ number, spec, resolvedImage, createdAt, createdBy }) => (
         <p key={number} class="app-release">
           <strong>v{number}</strong>
-          <code title={resolvedImage}>{spec.image.replace(/(@sha256:\w{12})\w+/, '$1')}</code>
+          <code title={resolvedImage}>{formatImage(spec.image)}</code>
           {resolvedImage !== undefined && <ProvenanceLine image={resolvedImage} />}
           <span class="muted">
             {createdBy} · <Age at={createdAt} />

@@ -2,6 +2,7 @@ import { isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import { appState } from '../../format/state.ts';
+import { minuteMs } from '../../store/clock.ts';
 import { linkTo } from '../../store/link.ts';
 import { useApp, useContainersOf, useEvents, useOperations } from '../../store/lists.ts';
 import { route } from '../../store/router.ts';
@@ -21,7 +22,7 @@ import { LazyAppMetrics } from '../metrics/lazy-metrics.tsx';
 import { AddRouteButton } from '../network/add-route-button.tsx';
 import { AppUrls } from '../network/app-urls.tsx';
 import { OperationTable } from '../operations/operation-table.tsx';
-import { AppProblem } from './app-problem.tsx';
+import { AppProblem, FailedFirstDeploy } from './app-problem.tsx';
 import { AppRelease } from './app-release.tsx';
 import { OverviewTab } from './overview-tab.tsx';
 import '../../style/app.css';
@@ -63,9 +64,12 @@ export function AppScreen({ group, app, section }: AppScreenProps) {
   const { value: containers, problem: containersProblem } = useContainersOf({ group, app });
   const value = found && containers && { app: found, containers };
   return (
-    <ResourceView of={{ value, problem: problem ?? containersProblem }}>
-      {(read) => <AppView {...read} section={section} />}
-    </ResourceView>
+    <>
+      {problem?.code === 'not-found' && <FailedFirstDeploy name={{ group, app }} />}
+      <ResourceView of={{ value, problem: problem ?? containersProblem }}>
+        {(read) => <AppView {...read} section={section} />}
+      </ResourceView>
+    </>
   );
 }
 
@@ -77,7 +81,7 @@ interface AppViewProps {
 
 function AppView({ app, containers, section }: AppViewProps) {
   const name = { group: app.group, app: app.name };
-  const { tone, label, ready, wanted } = appState(app, containers);
+  const { tone, label, ready, wanted } = appState(app, containers, minuteMs.value);
   const tab = tabs.find((one) => one === (section ?? route.value.query.get('tab'))) ?? 'overview';
   return (
     <>

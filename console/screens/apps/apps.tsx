@@ -1,10 +1,13 @@
 import { useMemo } from 'preact/hooks';
+import { mainUrl } from '../../../protocol/main-url.ts';
 import { isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
+import type { Route } from '../../../protocol/schemas/route.ts';
 import { appState } from '../../format/state.ts';
+import { minuteMs } from '../../store/clock.ts';
 import { linkTo } from '../../store/link.ts';
-import { useApps, useContainers } from '../../store/lists.ts';
+import { useApps, useContainers, useRoutes } from '../../store/lists.ts';
 import { route, setQuery } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
@@ -16,6 +19,7 @@ import { SearchField } from '../../ui/search-field.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
+import { StackUrls } from '../stacks/stack-urls.tsx';
 
 const GroupsTab = lazy(async () => (await import('./groups-tab.tsx')).GroupsTab);
 const SecretsTab = lazy(async () => (await import('./secrets-tab.tsx')).SecretsTab);
@@ -69,6 +73,7 @@ export function AppsScreen() {
 function AppList({ search }: { readonly search: string }) {
   const all = useApps();
   const { value: containers, problem } = useContainers();
+  const { value: routes = [] } = useRoutes();
   const byApp = useMemo(() => Map.groupBy(containers ?? [], ({ group, app }) => `${group}/${app}`), [containers]);
   return (
     // Wait for the containers too, or every app would appear to be down.
@@ -78,7 +83,7 @@ function AppList({ search }: { readonly search: string }) {
         return (
           <Panel title={t('app.count', { apps: found.length })} isFlush>
             {found.length > 0 && (
-              <Table caption={t('nav.apps')} columns={columns(byApp)} items={found} keyOf={nameOf} />
+              <Table caption={t('nav.apps')} columns={columns(byApp, routes)} items={found} keyOf={nameOf} />
             )}
             {found.length === 0 && apps.length > 0 && <Empty title={t('filter.noResults')} />}
             {apps.length === 0 && (
@@ -102,8 +107,15 @@ function AppList({ search }: { readonly search: string }) {
 
 const nameOf = ({ group, name }: App): string => `${group}/${name}`;
 
-function columns(containers: ReadonlyMap<string, readonly Container[]>): readonly Column<App>[] {
-  const stateOf = (app: App) => appState(app, containers.get(nameOf(app)) ?? []);
+function columns(
+  containers: ReadonlyMap<string, readonly Container[]>,
+  routes: readonly Route[],
+): readonly Column<App>[] {
+  const routesOf = Map.groupBy(
+    routes.filter(({ internal }) => internal !== true),
+    ({ group, app }) => `${group}/${app}`,
+  );
+  const stateOf = (app: App) => appState(app, containers.get(nameOf(app)) ?? [], minuteMs.value);
   return [
     { label: t('app.one'), cell: (app) => <a href={linkTo(['apps', app.group, app.name])}>{nameOf(app)}</a> },
     {
@@ -120,6 +132,13 @@ function columns(containers: ReadonlyMap<string, readonly Container[]>): readonl
         if (isJob(app)) return '–';
         const { ready, wanted } = stateOf(app);
         return app.mode === 'global' ? t('app.readyGlobal', { ready, wanted }) : `${ready}/${wanted}`;
+      },
+    },
+    {
+      label: t('route.urls'),
+      cell: (app) => {
+        const url = mainUrl({ urls: routesOf.get(nameOf(app))?.flatMap(({ urls }) => urls) ?? [] });
+        return <StackUrls urls={url === undefined ? [] : [url]} />;
       },
     },
     {

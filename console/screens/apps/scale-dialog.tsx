@@ -15,12 +15,16 @@ interface ScaleDialogProps {
   readonly deployment: Deployment;
   /** The initial value of the field. */
   readonly replicas: number;
+  /** Default: opens the operation's page. */
+  readonly onStarted?: (operationId: string) => void;
 }
 
 const REPLICAS_MAX = 1_000;
 
+const openOperation = (id: string): void => goTo(linkTo(['operations', id]));
+
 /** Asks for the replica count, and previews where new replicas would be placed. */
-export function ScaleDialog({ name, deployment: shown, replicas }: ScaleDialogProps) {
+export function ScaleDialog({ name, deployment: shown, replicas, onStarted = openOperation }: ScaleDialogProps) {
   const { value: app } = useApp(name);
   const deployment = app?.deployments.find(({ cluster }) => cluster === shown.cluster) ?? shown;
   const [text, setText] = useState(String(replicas));
@@ -40,7 +44,7 @@ export function ScaleDialog({ name, deployment: shown, replicas }: ScaleDialogPr
           params: { ...name, cluster },
           body: { replicas: wanted ?? deployment.replicas },
         });
-        goTo(linkTo(['operations', operation.id]));
+        onStarted(operation.id);
       }}
     >
       <Field

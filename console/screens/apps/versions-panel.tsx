@@ -85,7 +85,7 @@ function columns(app: App, versions: readonly Version[]): readonly Column<Versio
       label: t('column.image'),
       cell: ({ spec, resolvedImage }) => (
         <span class="wrap">
-          {spec.image}{' '}
+          {resolvedImage === undefined ? spec.image : spec.image.split('@')[0]}{' '}
           <code class="muted" title={resolvedImage}>
             {resolvedImage?.split('@')[1]?.slice(0, 19)}
           </code>

@@ -89,7 +89,7 @@ const columns = (): Column<AuditEntry>[] => [
   {
     label: auditText('actor'),
     cell: ({ actor, source }) => (
-      <div>
+      <div class="wrap audit-actor">
         {actor ?? <i>{auditText('anonymous')}</i>}
         <div class="muted small">{source}</div>
       </div>

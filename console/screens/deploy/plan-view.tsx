@@ -1,9 +1,9 @@
+import { mainUrl } from '../../../protocol/main-url.ts';
 import type { OfferView, Refusal } from '../../../protocol/schemas/operation.ts';
 import type { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../../protocol/schemas/plan.ts';
 import { apiText, t } from '../../text/text.ts';
 import { ProblemBox } from '../../ui/problem-box.tsx';
 import { Status } from '../../ui/status.tsx';
-import { mainUrl } from '../network/display.ts';
 import type { PlanResult } from './use-plan.ts';
 
 const HOSTS_MAX = 30;

@@ -53,7 +53,6 @@ function HostView({ host }: { readonly host: Host }) {
           <HostCapacity host={host} />
           {canReadMesh() ? <HostDetailsWithUsage host={host} /> : <HostDetails host={host} />}
           <LabelsPanel host={host} />
-          {host.inventory !== undefined && <InventoryPanel inventory={host.inventory} />}
         </div>
         <Panel title={t('container.many')} isFlush>
           <ResourceView of={containers}>
@@ -64,6 +63,7 @@ function HostView({ host }: { readonly host: Host }) {
         </Panel>
         <VolumesPanel of={{ host: host.id }} />
         <LazyHostMetrics hostId={host.id} />
+        {host.inventory !== undefined && <InventoryPanel inventory={host.inventory} />}
         {host.unmanaged.length > 0 && <UnmanagedPanel containers={host.unmanaged} />}
         <ImagesPanel images={host.images ?? []} />
         <Panel title={t('nav.events')} isFlush>

@@ -122,10 +122,16 @@ const columns = (recentUsage: ReadonlyMap<string, RecentUsage>, hasClasses: bool
     label: t('column.state'),
     cell: (host) => {
       const { tone, label } = hostState(host);
-      return <Status tone={tone}>{t(label)}</Status>;
+      return (
+        <div>
+          <Status tone={tone}>{t(label)}</Status>
+          <div class="muted small">
+            <Age at={stateSince(host)} />
+          </div>
+        </div>
+      );
     },
   },
-  { label: t('column.since'), cell: (host) => <Age at={stateSince(host)} /> },
   { label: t('column.zone'), cell: ({ zone }) => <span class="nowrap">{zone || '–'}</span> },
   ...(hasClasses ? [{ label: t('column.class'), cell: ({ labels }: Host) => labels.class ?? '–' }] : []),
   { label: t('container.many'), isNumber: true, cell: ({ containers }) => containers },

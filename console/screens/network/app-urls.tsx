@@ -1,7 +1,7 @@
+import { mainUrl } from '../../../protocol/main-url.ts';
 import { linkTo } from '../../store/link.ts';
 import { type AppName, useRoutes } from '../../store/lists.ts';
 import { t } from '../../text/text.ts';
-import { mainUrl } from './display.ts';
 import { RouteUrl } from './route-url.tsx';
 
 const URLS_MAX = 6;

@@ -9,10 +9,6 @@ export const POLL_MS = 3_000;
 /** The warning period for a certificate that Shoal does not renew. */
 const EXPIRY_WARNING_MS = 30 * 86_400_000;
 
-/** Returns the URL to show where there is space for only one. */
-export const mainUrl = ({ urls }: Pick<Route, 'urls'>): string | undefined =>
-  urls.find((url) => url.startsWith('https:')) ?? urls[0];
-
 /** Checks whether a browser can open a URL of the route. It cannot open TCP and UDP ports, wildcards or internal routes. */
 export const canOpen = ({ internal }: Pick<Route, 'internal'>, url: string): boolean =>
   internal !== true && /^https?:\/\/[^*]/.test(url);

@@ -1,3 +1,4 @@
+import { mainUrl } from '../../../protocol/main-url.ts';
 import { formatRoute } from '../../../protocol/route-syntax.ts';
 import type { Route } from '../../../protocol/schemas/route.ts';
 import { linkTo } from '../../store/link.ts';
@@ -8,7 +9,7 @@ import { Empty, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { AddRouteButton } from './add-route-button.tsx';
-import { formatLatency, formatRate, mainUrl, POLL_MS } from './display.ts';
+import { formatLatency, formatRate, POLL_MS } from './display.ts';
 import { RouteActions } from './route-actions.tsx';
 import { MissingHosts, RouteStatus } from './route-status.tsx';
 import { RouteUrl } from './route-url.tsx';

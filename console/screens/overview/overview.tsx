@@ -1,6 +1,7 @@
 import { countReadyReplicas } from '../../../protocol/container-status.ts';
 import { isJob } from '../../../protocol/run-state.ts';
 import { appState, hostState } from '../../format/state.ts';
+import { minuteMs } from '../../store/clock.ts';
 import { useApps, useContainers, useEvents, useHosts, useOperations } from '../../store/lists.ts';
 import { t } from '../../text/text.ts';
 import { EventList } from '../../ui/event-list.tsx';
@@ -25,8 +26,8 @@ export function OverviewScreen() {
   if (hosts === undefined || apps === undefined || containers === undefined)
     return problem === undefined ? <Empty title={t('state.loading')} /> : <ProblemBox problem={problem} />;
   const byApp = Map.groupBy(containers, ({ group, app }) => `${group}/${app}`);
-  const states = apps.map((app) => appState(app, byApp.get(`${app.group}/${app.name}`) ?? []));
-  const warnings = warningsOf(hosts, apps, byApp);
+  const states = apps.map((app) => appState(app, byApp.get(`${app.group}/${app.name}`) ?? [], minuteMs.value));
+  const warnings = warningsOf(hosts, apps, byApp, minuteMs.value);
   const alive = hosts.filter((host) => hostState(host).tone === 'ok').length;
   // A job's containers are expected to end, so they count neither as ready nor as missing.
   const jobs = new Set(apps.filter(isJob).map(({ uid }) => uid));

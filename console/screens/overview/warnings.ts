@@ -20,6 +20,7 @@ export function warningsOf(
   hosts: readonly Host[],
   apps: readonly App[],
   containersOf: ReadonlyMap<string, readonly Container[]>,
+  nowMs = Date.now(),
 ): readonly Warning[] {
   const hostWarnings = hosts.map((host): Warning => {
     const detail = host.zone === '' ? '' : host.zone;
@@ -28,7 +29,7 @@ export function warningsOf(
   const appWarnings = apps.map((app): Warning => {
     const name = `${app.group}/${app.name}`;
     const containers = containersOf.get(name) ?? [];
-    const shown = appState(app, containers);
+    const shown = appState(app, containers, nowMs);
     const why = containers.find((container) => containerState(container).tone === 'bad')?.reason?.detail ?? '';
     return {
       key: name,

@@ -23,7 +23,14 @@ export function QuotasScreen() {
           <div class="stack">
             <Panel title={t('nav.quotas')} isFlush>
               {quotas.length === 0 ? (
-                <Empty title={quotaText('noTeams')}>{quotaText('noTeamsHint')}</Empty>
+                <Empty title={quotaText('noTeams')}>
+                  {quotaText('noTeamsHint')}
+                  <div class="row">
+                    <a class="button" href="#/teams">
+                      {t('nav.teams')}
+                    </a>
+                  </div>
+                </Empty>
               ) : (
                 <Table caption={t('nav.quotas')} columns={columns()} items={quotas} keyOf={({ team }) => team} />
               )}

@@ -1,5 +1,6 @@
 import { isJob } from '../../../protocol/run-state.ts';
 import type { Stack } from '../../../protocol/schemas/stack.ts';
+import { formatImage } from '../../format/image.ts';
 import { runTones } from '../../format/run-tones.ts';
 import { linkTo } from '../../store/link.ts';
 import { useStack } from '../../store/lists.ts';
@@ -19,7 +20,14 @@ export function ServicesPanel({ stack }: { readonly stack: string }) {
   const columns: readonly Column<Service>[] = [
     { label: stackText('service'), cell: ({ name }) => <a href={linkTo(['apps', stack, name])}>{name}</a> },
     { label: t('column.state'), cell: (service) => <Readiness service={service} /> },
-    { label: t('column.image'), cell: ({ image }) => <code class="wrap">{image}</code> },
+    {
+      label: t('column.image'),
+      cell: ({ image }) => (
+        <code class="wrap" title={image}>
+          {formatImage(image)}
+        </code>
+      ),
+    },
     { label: t('route.urls'), cell: ({ urls }) => <StackUrls urls={urls} /> },
     {
       label: t('column.actions'),

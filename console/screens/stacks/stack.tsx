@@ -32,25 +32,27 @@ function StackView({ stack }: { readonly stack: Stack }) {
           </span>
         }
         actions={
-          <>
-            <IfAllowed permission="stack.delete">
-              <button type="button" class="danger" onClick={() => openDialog(() => <RemoveDialog name={name} />)}>
-                {t('kind.stack-remove')}
-              </button>
-            </IfAllowed>
-            <IfAllowed permission="stack.deploy">
-              <a class="button primary" href={linkTo(['deploy-stack', name])}>
-                {stackText('redeploy')}
-              </a>
-            </IfAllowed>
-          </>
+          <IfAllowed permission="stack.deploy">
+            <a class="button primary" href={linkTo(['deploy-stack', name])}>
+              {stackText('redeploy')}
+            </a>
+          </IfAllowed>
         }
       />
       <div class="stack">
         <ServicesPanel stack={name} />
         <div class="columns">
           <RevisionsPanel stack={stack} />
-          <Panel title={t('column.detail')}>
+          <Panel
+            title={t('column.detail')}
+            actions={
+              <IfAllowed permission="stack.delete">
+                <button type="button" class="danger" onClick={() => openDialog(() => <RemoveDialog name={name} />)}>
+                  {t('kind.stack-remove')}
+                </button>
+              </IfAllowed>
+            }
+          >
             <Facts
               facts={[
                 [stackText('latestOperation'), <OperationLink key="operation" id={stack.operationId} />],

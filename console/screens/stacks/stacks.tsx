@@ -1,3 +1,4 @@
+import { mainUrl } from '../../../protocol/main-url.ts';
 import type { Stack } from '../../../protocol/schemas/stack.ts';
 import { linkTo } from '../../store/link.ts';
 import { useStacks } from '../../store/lists.ts';
@@ -9,7 +10,6 @@ import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
-import { mainUrl } from '../network/display.ts';
 import { formatExpiry, stackTones } from './display.ts';
 import { StackUrls } from './stack-urls.tsx';
 

@@ -1,10 +1,12 @@
 import { memo } from 'preact/compat';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { mainUrl } from '../../../protocol/main-url.ts';
 import { formatRoute } from '../../../protocol/route-syntax.ts';
 import { isJob } from '../../../protocol/run-state.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import { isSameList } from '../../format/same.ts';
 import { appState, containerState } from '../../format/state.ts';
+import { minuteMs } from '../../store/clock.ts';
 import { linkTo } from '../../store/link.ts';
 import { can } from '../../store/permissions.ts';
 import { t } from '../../text/text.ts';
@@ -12,7 +14,6 @@ import { topologyText } from '../../text/topology-text.ts';
 import { Icon } from '../../ui/icon.tsx';
 import { openMenu } from '../../ui/menu.tsx';
 import { Badge, Shape } from '../../ui/status.tsx';
-import { mainUrl } from '../network/display.ts';
 import { type Card, CHIPS_MAX, type GraphNode, ROUTES_MAX } from './graph-of.ts';
 import type { Box } from './layout.ts';
 import { clusterMenu, containerMenu } from './menus.tsx';
@@ -97,7 +98,7 @@ function Routes({ card: { routes, tree } }: CardProps) {
 
 function AppTitle({ card: { name, tree, dependsOn } }: CardProps) {
   const { app, containers } = tree;
-  const { tone, label, ready, wanted } = appState(app, containers);
+  const { tone, label, ready, wanted } = appState(app, containers, minuteMs.value);
   return (
     <>
       <a href={linkTo(['apps', app.group, app.name])} title={name}>

@@ -47,7 +47,9 @@ export function clusterMenu(
       permission: 'app.scale',
       isDisabled: (deployment?.replicas ?? 0) < 1 || app.mode === 'global',
       onChoose: () =>
-        ask((running) => <ScaleDialog name={name} deployment={running} replicas={running.replicas - 1} />),
+        ask((running) => (
+          <ScaleDialog name={name} deployment={running} replicas={running.replicas - 1} onStarted={onStarted} />
+        )),
     },
     {
       label: t('app.deployVersion'),

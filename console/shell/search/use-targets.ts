@@ -1,9 +1,10 @@
+import { limits } from '../../../protocol/limits.ts';
 import { settingsTabs } from '../../screens/settings/settings-tabs.ts';
 import { useVolumes } from '../../screens/volumes/use-volumes.ts';
 import { linkTo } from '../../store/link.ts';
 import { useApps, useContainers, useHosts, useRoutes, useStacks } from '../../store/lists.ts';
 import { can, canReadMesh } from '../../store/permissions.ts';
-import { type ResourceState, useList } from '../../store/resource.ts';
+import { type ResourceState, useEach, useList } from '../../store/resource.ts';
 import type { MessageKey } from '../../text/messages.ts';
 import { t } from '../../text/text.ts';
 import { navGroups } from '../nav-groups.ts';
@@ -48,6 +49,9 @@ export function useTargets() {
     name: fullNameOf(item),
     href: linkTo([screen, item.group, item.name]),
   });
+  const users = useEach('listUsers', canReadMesh() ? [{ query: { limit: limits.pageItems } }] : [], {
+    topics: ['members'],
+  });
   const sources = [
     source('nav.apps', useApps(), grouped('apps')),
     source('nav.stacks', useStacks(), named('stacks')),
@@ -64,6 +68,10 @@ export function useTargets() {
     source('nav.images', useList('listRepositories', { topics: ['images'], keyOf: nameOf }), named('images')),
     source('nav.builds', useList('listBuildDefinitions', { topics: ['builds'], keyOf: fullNameOf }), grouped('builds')),
     source('nav.teams', useList('listTeams', { topics: ['members'], keyOf: nameOf }), named('teams')),
+    source('nav.users', { ...users, value: users.value?.flatMap((page) => page?.items ?? []) }, ({ name }) => ({
+      name,
+      href: linkTo(['users']),
+    })),
     source('secret.many', useList('listSecrets', { topics: ['apps'], keyOf: fullNameOf }), (secret) => ({
       name: fullNameOf(secret),
       href: linkTo(['apps'], { tab: 'secrets' }),

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { appState, containerState, hostState } from '../../../console/format/state.ts';
+import { failingContainers } from '../../../console/screens/apps/app-facts.ts';
 import { formOf, type Request, requestOf } from '../../../console/screens/deploy/draft.ts';
 import { isRequest, validate, withApiErrors } from '../../../console/screens/deploy/validate.ts';
 import { parseYaml, writeYaml } from '../../../console/screens/deploy/yaml.ts';
@@ -50,6 +51,12 @@ describe('states', () => {
     expect(appState(app, alive).label).toBe('app.healthy');
     expect(appState(app, alive.slice(1)).label).toBe('app.degraded');
     expect(appState(app, []).label).toBe('app.down');
+    const lastCrash = { at: new Date(0).toISOString(), detail: 'exit code 1' };
+    const crashing = alive.map((one) => ({ ...one, restarts: 2, lastCrash }));
+    expect(appState(app, crashing, 10_000).label).toBe('app.crashing');
+    expect(failingContainers(app, crashing, 10_000)).toHaveLength(crashing.length);
+    expect(appState(app, crashing, 600_000).label).toBe('app.healthy');
+    expect(failingContainers(app, crashing, 600_000)).toEqual([]);
     const completed = alive.map((one) => ({ ...one, phase: 'completed' as const, health: 'none' as const }));
     expect(appState(app, completed).label).toBe('app.healthy');
   });
