@@ -1,0 +1,45 @@
+import { createHash } from 'node:crypto';
+import type { TSchema } from 'typebox';
+import { recordKinds } from '../../agent/daemon/modules.ts';
+import { featureOf } from '../../protocol/features.ts';
+import { Command } from '../../protocol/schemas/commands.ts';
+
+/** The formats of the last release, written by scripts/record-formats.ts. */
+export const RELEASED_FORMATS = new URL('../unit/protocol/released-formats.json', import.meta.url);
+
+/** What a release can read: its features, and a fingerprint for each command and record kind. */
+export interface Formats {
+  readonly features: readonly string[];
+  readonly commands: Readonly<Record<string, string | undefined>>;
+  readonly records: Readonly<Record<string, string | undefined>>;
+}
+
+const ANNOTATIONS = new Set(['description', 'title', 'examples', '$id']);
+
+/** Returns the formats that this build writes in a mesh that supports only the given features. */
+export function formatsWith(features: readonly string[]): Formats {
+  return {
+    features,
+    commands: Object.fromEntries(
+      Command.anyOf.map((each) => [each.properties.kind.const, fingerprint(each, features)]),
+    ),
+    records: Object.fromEntries(recordKinds.map(({ name, schema }) => [name, fingerprint(schema, features)])),
+  };
+}
+
+/** Hashes a schema without its annotations and the parts that need other features. Returns undefined if nothing is left. */
+export function fingerprint(schema: TSchema, features: readonly string[]): string | undefined {
+  const canonical = (node: unknown, isFieldList = false): string | undefined => {
+    if (typeof node !== 'object' || node === null) return JSON.stringify(node);
+    if (Array.isArray(node)) return `[${node.flatMap((item) => canonical(item) ?? []).sort()}]`;
+    const feature = featureOf(node);
+    if (feature !== undefined && !features.includes(feature)) return undefined;
+    const entries = Object.entries(node).flatMap(([key, value]) => {
+      const text = canonical(value, !isFieldList && key === 'properties');
+      return text === undefined || (!isFieldList && ANNOTATIONS.has(key)) ? [] : `${key}:${text}`;
+    });
+    return `{${entries.sort()}}`;
+  };
+  const text = canonical(schema);
+  return text && createHash('sha256').update(text).digest('hex').slice(0, 16);
+}
