@@ -8,15 +8,18 @@ export function closestName(typed: string, known: readonly string[]): string | u
     .sort((a, b) => a.edits - b.edits)[0]?.name;
 }
 
-/** Returns the Levenshtein distance. */
+/** Returns the optimal string alignment distance: like Levenshtein's, but swapping two adjacent letters is one edit. */
 function editDistance(from: string, to: string): number {
-  let row = Array.from({ length: to.length + 1 }, (_, index) => index);
-  for (const letter of from) {
-    let left = Number.POSITIVE_INFINITY;
-    row = row.map((above, index, previous) => {
-      left = Math.min(left + 1, above + 1, (previous[index - 1] ?? left) + (letter === to[index - 1] ? 0 : 1));
-      return left;
-    });
+  const rows = [Array.from({ length: to.length + 1 }, (_, index) => index)];
+  const at = (i: number, j: number): number => rows[i]?.[j] ?? Number.POSITIVE_INFINITY;
+  for (let i = 1; i <= from.length; i++) {
+    const row = [i];
+    rows.push(row);
+    for (let j = 1; j <= to.length; j++) {
+      const replaced = at(i - 1, j - 1) + (from[i - 1] === to[j - 1] ? 0 : 1);
+      const isSwap = from[i - 1] === to[j - 2] && from[i - 2] === to[j - 1];
+      row.push(Math.min(at(i - 1, j) + 1, at(i, j - 1) + 1, replaced, isSwap ? at(i - 2, j - 2) + 1 : replaced));
+    }
   }
-  return row.at(-1) ?? 0;
+  return at(from.length, to.length);
 }

@@ -191,7 +191,14 @@ export function operationError(session: Session, operation: Operation): CliError
       ? refusalLines(refusals, session.paint)
       : [];
   const lines = [...failures, ...explained];
-  return new CliError(exitCode, what, { lines, next: adviceFor(problem.code, operation) });
+  const inTable = new Set(
+    explained.length === 0 ? [] : refusals.map(({ hostName, detail }) => `${hostName}: ${detail}`),
+  );
+  const message = what
+    .split('\n')
+    .filter((line) => !inTable.has(line))
+    .join('\n');
+  return new CliError(exitCode, message, { lines, next: adviceFor(problem.code, operation) });
 }
 
 function adviceFor(code: string, operation: AppOperation): string {

@@ -107,7 +107,11 @@ const problem = {
 /** Declares a route's responses by status, and adds the problem document that any route may return. */
 export function responses(byStatus: Readonly<Record<number, object>>): Record<string, object> {
   const described = Object.entries(byStatus).map(([status, schema]) => {
-    return [status, { 'x-response-description': STATUS_CODES[status], ...schema }] as const;
+    // @fastify/swagger ignores its own keyword next to a reference.
+    return [
+      status,
+      { ['$ref' in schema ? 'description' : 'x-response-description']: STATUS_CODES[status], ...schema },
+    ] as const;
   });
   return { ...Object.fromEntries(described), default: problem };
 }

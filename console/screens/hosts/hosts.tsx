@@ -126,7 +126,7 @@ const columns = (recentUsage: ReadonlyMap<string, RecentUsage>, hasClasses: bool
         <div>
           <Status tone={tone}>{t(label)}</Status>
           <div class="muted small">
-            <Age at={stateSince(host)} />
+            {stateSince(host) && t('column.since')} <Age at={stateSince(host)} />
           </div>
         </div>
       );

@@ -60,7 +60,7 @@ export function OverviewScreen() {
           <Tile
             href="#/apps"
             name={t('nav.apps')}
-            part={states.filter(({ ready, wanted }) => ready >= wanted).length}
+            part={states.filter(({ ready, wanted, label }) => ready >= wanted && label !== 'app.crashing').length}
             whole={apps.length}
             label={t('overview.appsHealthy')}
           />
