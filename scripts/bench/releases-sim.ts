@@ -5,7 +5,7 @@ import { round, table, writeResults } from './lib/results.ts';
  * Simulates whole agents in a large mesh. A tenth of the hosts fail at once, then another tenth are drained at once. Measures the
  * recovery in virtual time, containers created and messages sent. More `containersMade` than `missing` or `toMove` is wasted work.
  */
-const [hosts = 300, apps = 100, replicas = 30] = process.argv.slice(2).map(Number);
+const [hosts = 50, apps = 25, replicas = 20] = process.argv.slice(2).map(Number);
 const TENTH = Math.ceil(hosts / 10);
 const MiB = 1024 ** 2;
 const DEADLINE_MS = 600_000;
