@@ -12,6 +12,7 @@ export class LastUseTimes {
   readonly #clock: Clock;
   readonly #stale = new Set<DiskBlob>();
   readonly #stopFlushing: () => void;
+  #flushed = Promise.resolve();
 
   constructor(layout: Layout, clock: Clock) {
     this.#layout = layout;
@@ -38,7 +39,13 @@ export class LastUseTimes {
     await this.#flush();
   }
 
-  async #flush(): Promise<void> {
+  /** Waits for the previous flush, which could otherwise overwrite a time with an older one. */
+  #flush(): Promise<void> {
+    this.#flushed = this.#flushed.then(() => this.#write());
+    return this.#flushed;
+  }
+
+  async #write(): Promise<void> {
     const blobs = [...this.#stale];
     this.#stale.clear();
     for (const { digest, isComplete, usedAtMs } of blobs) {
