@@ -74,6 +74,9 @@ function addAgent(program: Command, handle: Handle): void {
  * join token and is not the global flag.
  */
 export async function runAgentCommand(args: readonly string[], io: Io): Promise<number> {
+  // Timeouts do not keep Node.js alive. Without this timer, an agent that does not listen yet would exit while it waits for
+  // one, for example after a peer has closed its only connection.
+  using _keepAlive = setInterval(() => {}, 3_600_000);
   try {
     const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true });
     const [subcommand, ...rest] = positionals;
