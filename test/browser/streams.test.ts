@@ -73,7 +73,7 @@ it('filters logs on the hosts, and keeps the filter in the URL', async () => {
 });
 
 it('pauses following when the user scrolls up, counts new lines, and resumes on click', async () => {
-  await expect.poll(() => rows().count()).toBeGreaterThan(40);
+  await expect.poll(() => page.evaluate('document.querySelector(".log")?.scrollTop ?? 0')).toBeGreaterThan(300);
   await page.locator('.log').hover();
   await page.mouse.wheel(0, -300);
   await page.getByRole('button', { name: 'new lines' }).waitFor();
