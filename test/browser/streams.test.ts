@@ -70,6 +70,7 @@ it('filters logs on the hosts, and keeps the filter in the URL', async () => {
     .poll(async () => (await texts()).every((text) => text.startsWith('error')) && (await texts()).length)
     .toBeGreaterThan(1);
   await page.goto(`${url(1)}/#/apps/team/talk/logs`);
+  await rows().filter({ hasText: '{"line"' }).first().waitFor();
 });
 
 it('pauses following when the user scrolls up, counts new lines, and resumes on click', async () => {
