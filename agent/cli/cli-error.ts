@@ -46,7 +46,7 @@ export class ApiError extends CliError {
 
   constructor(problem: Problem, next = nextStep(problem.code)) {
     const lines = (problem.errors ?? [])
-      .filter(({ detail }) => !problem.detail.includes(detail))
+      .filter(({ detail }) => !problem.detail.toLowerCase().includes(detail.toLowerCase()))
       .map(({ pointer, detail }) => `${pointer || '/'}: ${detail}`);
     super(exitCodeOf(problem.code, problem.status), formatProblem(problem), { lines, next });
     this.name = 'ApiError';

@@ -61,6 +61,13 @@ test.each([
   expect(await run(line)).toMatchObject({ exitCode, stderr: expect.stringContaining(`Did you mean ${name}?`) });
 });
 
+test('a field error that repeats the message is not printed again', async () => {
+  api.problem('GET /v1/groups/shp/apps/web', 404, 'not-found', 'Group "shp" does not exist.', [
+    { pointer: '/group', detail: 'group "shp" does not exist' },
+  ]);
+  expect((await run('app rm shp/web --yes')).stderr.match(/"shp" does not exist/g)).toHaveLength(1);
+});
+
 test.each(['app show other/thing', 'version show shop/web 9', 'secret rm shop/key --yes'])(
   '%s keeps its error without a suggestion',
   async (line) => {
