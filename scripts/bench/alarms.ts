@@ -60,7 +60,7 @@ try {
   };
   writeResults('alarms', { ...result, changes: changes.map(({ at, message }) => `${at} ${message}`) });
   const { eventLoopLagP99Ms: lag, ...counts } = result;
-  table('false alarms', { 'an hour of busy hosts': { ...counts, lagP99Ms: lag.p50, lagMaxMs: lag.max } });
+  table('false alarms', { 'busy hosts': { ...counts, lagP99Ms: lag.p50, lagMaxMs: lag.max } });
 } finally {
   await cluster.down();
 }

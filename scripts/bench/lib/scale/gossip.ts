@@ -39,10 +39,8 @@ interface Change {
  * Runs the real mesh cores and codec on 300 simulated hosts with 10,000 containers, at a mean one-way latency of 5 ms.
  * Ten times a second, a random host replaces a container with one of a new app and image. Returns the time until the
  * last host sees a change, and each host's traffic. Bandwidth limits, CPU time and handshakes are not simulated.
- *
- * @param hasPatches false sends whole records, for comparison
  */
-export function measureGossip({ hasPatches = true, seed = 1 } = {}) {
+export function measureGossip({ seed = 1 } = {}) {
   const mesh = new MeshWorld({ seed, members: HOSTS, network: calmNetwork, idLength: 52, isSettled: true });
   const { world } = mesh;
   const hosts = populate(mesh);
@@ -62,7 +60,7 @@ export function measureGossip({ hasPatches = true, seed = 1 } = {}) {
     containers[intBetween(world.rng, 0, containers.length - 1)] = randomContainer(world.rng);
     const record = nextRecord(member, containers);
     const base = member.mesh.hosts.get(member.hostId)?.signed;
-    const patch = hasPatches ? createPatch(record, base) : undefined;
+    const patch = createPatch(record, base);
     changes.set(deltaId({ kind: 'host', record }), { record, base, atMs: world.nowMs, seenAtMs: new Map() });
     mesh.step(member.hostId, { type: 'publish-host', record, patch });
   };
