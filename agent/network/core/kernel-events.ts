@@ -12,6 +12,7 @@ const CONTAINER_LINK = /^veth[0-9a-f]{7}$/;
  * prints many lines, and a full check runs six programs.
  */
 export function affectedPart(line: string): AffectedPart | undefined {
+  if (/^(add|insert|replace|create) rule |^#/.test(line)) return undefined;
   if (line.startsWith(`delete rule ip ${TABLE} `)) return 'table';
   const [, deleted, name = '', flags = ''] = /^(Deleted )?\d+: ([^\s@:]+)\S*: <(.*?)>/.exec(line) ?? [];
   const isUp = deleted === undefined && flags.split(',').includes('UP');

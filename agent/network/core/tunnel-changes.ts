@@ -54,25 +54,25 @@ export function parseEndpoint(endpoint: string | undefined): { host: string; por
 export interface TunnelInput {
   readonly state: NetworkState;
   readonly current: TunnelConfig;
-  readonly key: { readonly publicKey: string; readonly path: string };
+  /** This host's public key. */
+  readonly ownKey: string;
   /** The endpoints as numeric addresses, by public key: those that are wanted now, and those that were wanted in the last round. */
   readonly endpoints: ReadonlyMap<string, string>;
   readonly previousEndpoints: ReadonlyMap<string, string>;
   readonly nowS: number;
 }
 
-/** Returns the arguments for `wg set INTERFACE` that bring the tunnel in line with the state. A malformed peer is left out. */
+/** Returns the arguments for `wg set INTERFACE` that bring the port and the peers in line with the state. A malformed peer is left out. */
 export function tunnelChanges(input: TunnelInput): string[] {
-  const { state, current, key } = input;
+  const { state, current, ownKey } = input;
   const isUsable = ({ publicKey, subnet }: Peer): boolean =>
     KEY.test(publicKey) &&
-    publicKey !== key.publicKey &&
+    publicKey !== ownKey &&
     isCidr(subnet) &&
     contains(state.range, subnet) &&
     !overlaps(state.subnet, subnet);
   const wanted = new Map(state.peers.filter(isUsable).map((peer) => [peer.publicKey, peer]));
   return [
-    ...(current.publicKey === key.publicKey ? [] : ['private-key', key.path]),
     ...(current.port === state.port ? [] : ['listen-port', `${port(state.port)}`]),
     ...[...current.peers.keys()].filter((old) => !wanted.has(old)).flatMap((old) => ['peer', old, 'remove']),
     ...[...wanted.values()].flatMap((peer) => peerChanges(peer, input)),

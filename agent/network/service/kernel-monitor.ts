@@ -10,7 +10,7 @@ const RESTART_MS = 2_000;
 const LIFETIME_MS = 300_000;
 /** These programs print a line for each change that may need a repair, and use no CPU in between. */
 const MONITORS = {
-  firewall: ['nft', 'monitor', 'destroy', 'rules'],
+  firewall: ['nft', 'monitor', 'rules'],
   links: ['ip', '-4', '-oneline', 'monitor', 'link', 'address', 'route'],
 } as const;
 

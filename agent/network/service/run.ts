@@ -22,10 +22,17 @@ function failure(program: string, error: Error | undefined, stderr: string): Sho
  *
  * @throws ShoalError not-ready if it is missing, fails or hangs
  */
-export function run(program: string, args: readonly string[], input = ''): Promise<string> {
+export const run = (program: string, args: readonly string[], input = ''): Promise<string> =>
+  execute(program, [program, ...args], input);
+
+/** Like `run`, for a program that opens `/dev/stdin`. Node.js gives its children a socket, which cannot be opened, so `sh` adds a pipe. */
+export const runWithPipe = (program: string, args: readonly string[], input: string): Promise<string> =>
+  execute(program, ['sh', '-c', 'cat | "$@"', 'sh', program, ...args], input);
+
+function execute(program: string, [file, ...args]: readonly [string, ...string[]], input: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const options = { timeout: TIMEOUT_MS, killSignal: 'SIGKILL', maxBuffer: OUTPUT_BYTES_MAX } as const;
-    const child = execFile(program, args, options, (error, stdout, stderr) =>
+    const child = execFile(file, args, options, (error, stdout, stderr) =>
       error === null ? resolve(stdout) : reject(failure(program, error, stderr)),
     );
     // A program that exits without reading its input is reported by its exit code.

@@ -1,34 +1,44 @@
+import { createPrivateKey, createPublicKey, randomBytes } from 'node:crypto';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { readIfPresent, writePrivateFile } from '../../lib/local-files.ts';
 import { type NetworkState, TUNNEL } from '../core/network-state.ts';
 import { parseTunnelDump, type TunnelConfig, tunnelChanges } from '../core/tunnel-changes.ts';
-import { run } from './run.ts';
+import { run, runWithPipe } from './run.ts';
+
+const KEY_BYTES = 32;
+/** What precedes an X25519 private key in PKCS #8 (RFC 8410, section 7). */
+const PKCS8_PREFIX = Buffer.from('302e020100300506032b656e04220420', 'hex');
+
+/** Does what `wg pubkey` does. Both keys are in base64. */
+function publicKeyOf(privateKey: string): string {
+  const key = Buffer.concat([PKCS8_PREFIX, Buffer.from(privateKey, 'base64')]);
+  const publicKey = createPublicKey(createPrivateKey({ key, format: 'der', type: 'pkcs8' }));
+  return publicKey.export({ format: 'der', type: 'spki' }).subarray(-KEY_BYTES).toString('base64');
+}
 
 /** The WireGuard interface of this host: its key, port and peers. */
 export class Tunnel {
-  readonly #key: { readonly publicKey: string; readonly path: string };
+  readonly publicKey: string;
+  readonly #privateKey: string;
   readonly #clock: Clock;
   #endpoints: ReadonlyMap<string, string> = new Map();
 
-  private constructor(publicKey: string, path: string, clock: Clock) {
-    this.#key = { publicKey, path };
+  private constructor(privateKey: string, clock: Clock) {
+    this.publicKey = publicKeyOf(privateKey);
+    this.#privateKey = privateKey;
     this.#clock = clock;
   }
 
-  /** Reads the private key, or creates it on the first start after a reboot. */
+  /** Reads the private key, or creates it on the first start after a reboot. It runs no program, so the service can report a broken `wg`. */
   static async open(keyPath: string, clock: Clock): Promise<Tunnel> {
     let privateKey = (await readIfPresent(keyPath))?.toString();
     if (privateKey === undefined) {
-      privateKey = await run('wg', ['genkey']);
+      privateKey = `${randomBytes(KEY_BYTES).toString('base64')}\n`;
       await writePrivateFile(keyPath, privateKey);
     }
-    return new Tunnel((await run('wg', ['pubkey'], privateKey)).trim(), keyPath, clock);
-  }
-
-  get publicKey(): string {
-    return this.#key.publicKey;
+    return new Tunnel(privateKey, clock);
   }
 
   /** Creates the interface if the kernel has WireGuard. Otherwise it returns false, and wireguard-go creates the interface. */
@@ -41,15 +51,19 @@ export class Tunnel {
 
   /** @param endpoints the numeric endpoint of each peer, by public key */
   async sync(state: NetworkState, endpoints: ReadonlyMap<string, string>): Promise<void> {
+    const current = await this.#read();
     const changes = tunnelChanges({
       state,
-      current: await this.#read(),
-      key: this.#key,
+      current,
+      ownKey: this.publicKey,
       endpoints,
       previousEndpoints: this.#endpoints,
       nowS: this.#clock.nowMs() / 1_000,
     });
     try {
+      // Ubuntu's AppArmor profile lets wg read a pipe, but no file outside /etc/wireguard.
+      if (current.publicKey !== this.publicKey)
+        await runWithPipe('wg', ['set', TUNNEL, 'private-key', '/dev/stdin'], this.#privateKey);
       if (changes.length > 0) await run('wg', ['set', TUNNEL, ...changes]);
     } catch (error) {
       const reason = messageOfError(error);

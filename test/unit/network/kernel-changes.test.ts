@@ -99,7 +99,7 @@ describe('tunnelChanges', () => {
     tunnelChanges({
       state: { ...state, peers },
       current: parseTunnelDump(dump),
-      key: { publicKey: keyOf('A'), path: 'key' },
+      ownKey: keyOf('A'),
       endpoints: new Map([[peer.publicKey, '192.0.2.2:7423']]),
       previousEndpoints: new Map([[peer.publicKey, previous]]),
       nowS: NOW_S,
@@ -108,7 +108,7 @@ describe('tunnelChanges', () => {
 
   it('configures a new interface', () => {
     expect(changes('(none)\t(none)\t41000\toff\n')).toBe(
-      `private-key key listen-port 7423 ${setEndpoint} allowed-ips ${peer.subnet} persistent-keepalive 25`,
+      `listen-port 7423 ${setEndpoint} allowed-ips ${peer.subnet} persistent-keepalive 25`,
     );
   });
 

@@ -13,6 +13,9 @@ it.each([
   ['Deleted blackhole 10.9.0.0/16 proto 211', 'all'],
   ['delete rule ip shoal forward handle 2', 'table'],
   ['delete rule ip filter FORWARD handle 2', 'all'],
+  ['add rule ip shoal forward accept', undefined],
+  ['insert rule ip filter FORWARD counter packets 0 bytes 0 jump DOCKER-USER', undefined],
+  ['# new generation 7 by process 812 (nft)', undefined],
 ])('after "%s", checks %s', (line, part) => {
   expect(affectedPart(line)).toBe(part);
 });
