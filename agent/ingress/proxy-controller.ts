@@ -8,8 +8,9 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Emitter } from '../lib/emitter.ts';
 import type { NetworkService } from '../network/core/network-state.ts';
-import type { NetworkExtension } from '../network/network-extension.ts';
+import type { NetworkExtension, NetworkHandle } from '../network/network-extension.ts';
 import { type DesiredProxyInput, desiredProxy, kernelRules } from './core/desired-proxy.ts';
+import { isWebPort, publicPortsOf } from './core/listeners.ts';
 import type { ProxyState } from './core/proxy-state.ts';
 import { isIngressHost, type RouteTable } from './core/route-table.ts';
 import type { HttpProxy } from './proxy.ts';
@@ -34,6 +35,7 @@ export interface ProxyControllerDeps {
   readonly onDesired: (state: ProxyState) => void;
   /** Called when the proxy has been given another state. */
   readonly onApplied: () => void;
+  readonly network: Pick<NetworkHandle, 'wake'>;
 }
 
 export type ProxyStatus =
@@ -52,6 +54,7 @@ export class ProxyController implements NetworkExtension {
   #desired: { readonly input: DesiredProxyInput; readonly state: ProxyState; readonly text: string } | undefined;
   #applied: { readonly text: string; readonly atMs: number } | undefined;
   #status: ProxyStatus = { state: 'starting' };
+  #boundPorts: readonly number[] | undefined;
 
   constructor(deps: ProxyControllerDeps) {
     this.#deps = deps;
@@ -66,8 +69,15 @@ export class ProxyController implements NetworkExtension {
     return (this.#desired?.state.routes.length ?? 0) > 0;
   }
 
-  rules() {
-    return kernelRules(this.#deps.table());
+  /** The ports on which the proxy serves other machines. */
+  get boundPorts(): readonly number[] {
+    return this.#boundPorts ?? [];
+  }
+
+  /** A port is opened only after the proxy has bound it, so that a route cannot expose another program. */
+  rules(openAtStart: readonly number[]) {
+    this.#boundPorts ??= openAtStart;
+    return { ...kernelRules(this.#deps.table()), openPorts: this.#boundPorts.filter((port) => !isWebPort(port)) };
   }
 
   async apply(services: ReadonlyMap<string, NetworkService>, gateway: string, signal: AbortSignal): Promise<void> {
@@ -78,9 +88,13 @@ export class ProxyController implements NetworkExtension {
     if (text === before?.text && (isIdle || clock.monotonicMs() - before.atMs < RECHECK_MS)) return;
     this.#applied = undefined;
     if (isIdle) this.#status = { state: 'idle' };
+    const wanted = publicPortsOf(state);
+    // The port of a removed route closes even if the proxy does not respond.
+    this.#setBoundPorts(this.boundPorts.filter((port) => wanted.includes(port)));
     try {
       const { takenPorts: ports, problem } = await proxy.apply(state, signal);
       this.#applied = { text, atMs: clock.monotonicMs() };
+      this.#setBoundPorts(wanted.filter((port) => !ports.includes(port)));
       if (ports.length > 0) this.#fail('ingress.port-taken', msg('ingress.ports-taken', { ports, host }));
       else if (problem) this.#fail('ingress.failed', msg('ingress.proxy-failed', { host, reason: problem }));
       else if (!isIdle) this.#recover();
@@ -126,6 +140,12 @@ export class ProxyController implements NetworkExtension {
     this.#deps.onDesired(state);
     this.#desired = { input, state, text: JSON.stringify(state) };
     return this.#desired;
+  }
+
+  #setBoundPorts(ports: readonly number[]): void {
+    if (ports.join() === this.boundPorts.join()) return;
+    this.#boundPorts = ports;
+    this.#deps.network.wake();
   }
 
   #fail(kind: string, problem: Message): void {

@@ -51,7 +51,7 @@ export class NetworkController implements NetworkHandle {
   readonly #extensions: NetworkExtension[] = [];
   readonly #waiters = new Set<() => void>();
   readonly #stopped = new AbortController();
-  #previous: Pick<NetworkState, 'containers' | 'dnsClients'> | undefined;
+  #previous: Pick<NetworkState, 'containers' | 'dnsClients' | 'openPorts'> | undefined;
   #desired: { readonly state: NetworkState; readonly text: string } | undefined;
   #services: ReadonlyMap<string, NetworkService> = new Map();
   #applied: (Applied & { readonly text: string }) | undefined;
@@ -202,8 +202,9 @@ export class NetworkController implements NetworkHandle {
   #compute(self: SubnetRecord): { state: NetworkState; text: string } {
     const { catalog, claims } = this.#deps;
     this.#isStale = false;
-    const rules = this.#extensions.map((extension) => extension.rules());
-    const state = desiredState({
+    const rules = this.#extensions.map((extension) => extension.rules(this.#previous?.openPorts ?? []));
+    const openPorts = rules.flatMap((each) => each.openPorts ?? []);
+    const base = desiredState({
       range: rangeOf(catalog),
       self,
       hosts: [...claims.winners().values()].map((claim) => this.#hostOf(claim)),
@@ -213,6 +214,7 @@ export class NetworkController implements NetworkHandle {
       proxyRedirects: rules.flatMap(({ proxyRedirects }) => proxyRedirects),
       dnsClients: this.#dnsClients(),
     });
+    const state = openPorts.length === 0 ? base : { ...base, openPorts };
     const text = JSON.stringify(state);
     if (text !== this.#desired?.text)
       this.#services = new Map(state.services.map((service) => [`${service.group}/${service.app}`, service]));

@@ -2,8 +2,12 @@ import type { NetworkService, NetworkState } from './core/network-state.ts';
 
 /** Lets a later module, the ingress, route traffic to the same endpoints as the container network. */
 export interface NetworkExtension {
-  /** Returns what the kernel must forward for it. Call `network.wake()` when the result may have changed. */
-  rules(): Pick<NetworkState, 'portForwards' | 'proxyRedirects'>;
+  /**
+   * Returns what the kernel must forward and let in for it. Call `network.wake()` when the result may have changed.
+   *
+   * @param openAtStart the ports that were open when the agent started
+   */
+  rules(openAtStart: readonly number[]): Pick<NetworkState, 'portForwards' | 'proxyRedirects' | 'openPorts'>;
   /**
    * Makes it use these services, by `group/app`. It is called in every round, whether or not something changed, and at least every
    * 5 seconds. It is not called before the view of the mesh is good enough to act on.

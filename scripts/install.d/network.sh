@@ -31,6 +31,8 @@ install_network() {
 
 remove_network_services() {
   for each in $NETWORK_SERVICES; do service_remove "$each"; done
+  # Another program could now listen on the ports that the ingress had.
+  if nft list table inet shoal >/dev/null 2>&1 && change 'close the ports of HTTP routes'; then nft delete table inet shoal; fi
 }
 
 # A restart interrupts traffic, so a running service is restarted only if its own program or settings changed.
@@ -102,6 +104,8 @@ program_hash() { # NAME
         cat "$TARGET/bin/run-node.sh" "$TARGET/dist/shoal-network.js"
         "$TARGET/node/bin/node" --version
         setting SHOAL_LOG_LEVEL info
+        setting SHOAL_FIREWALL on
+        [ ! -e /etc/firewalld/firewalld.conf ] || say firewalld
         ;;
       shoal-ingress) setting SHOAL_INGRESS_WORKERS '' ;;
     esac
@@ -127,6 +131,8 @@ network_removals() {
       s,^-A ((INPUT|FORWARD) -m mark --mark 0x100000/0x100000 -j ACCEPT)$,iptables --wait -D \1,p"
   done
   ! iptables --wait --list-rules SHOAL-FORWARD >/dev/null || echo 'iptables --wait -F SHOAL-FORWARD; iptables --wait -X SHOAL-FORWARD'
+  ip6tables --wait --list-rules INPUT | sed -n 's,^-A \(INPUT -m mark --mark 0x100000/0x100000 -j ACCEPT\)$,ip6tables --wait -D \1,p'
+  [ -z "$(ip -6 route show table local fd73:686f:616c::1)" ] || echo 'ip -6 route delete local fd73:686f:616c::1 dev lo'
   nft list tables | sed -n 's/^table [a-z0-9]* shoal\(_restart\)\{0,1\}$/nft delete &/p'
   [ -z "$(ip -4 route show proto 211)" ] || echo 'ip -4 route flush proto 211'
   [ -z "$(ip -4 -oneline address show label lo:shoal)" ] || echo 'ip -4 address flush dev lo label lo:shoal'

@@ -43,6 +43,13 @@ export function listenersOf(state: ProxyState): Listener[] {
   return [...new Map(all.map((listener) => [listener.port, listener])).values()].sort((a, b) => a.port - b.port);
 }
 
+/** Returns the ports on which a state serves other machines. */
+export const publicPortsOf = (state: ProxyState): number[] =>
+  listenersOf(state).flatMap(({ port, address }) => (address === undefined ? port : []));
+
+/** Checks for ports 80 and 443. They have ordinary firewall rules from the installer, which an operator may restrict. */
+export const isWebPort = (port: number): boolean => port === HTTP_PORT || port === HTTPS_PORT;
+
 export function isSameListener(a: Listener, b: Listener): boolean {
   return a.port === b.port && a.address === b.address;
 }

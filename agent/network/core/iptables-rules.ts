@@ -17,7 +17,8 @@ const CHAIN_RULES = [
   `-o ${TUNNEL} -j ACCEPT`,
 ].map((rule) => `-A ${CHAIN} ${rule}`);
 
-const INSERTED = [`DOCKER-USER -j ${CHAIN}`, 'FORWARD -j DOCKER-USER', `INPUT ${ALLOWED} -j ACCEPT`];
+export const INPUT_RULE = `INPUT ${ALLOWED} -j ACCEPT`;
+const INSERTED = [`DOCKER-USER -j ${CHAIN}`, 'FORWARD -j DOCKER-USER', INPUT_RULE];
 /** `iptables -F` removes Docker's rules but leaves the policy DROP that Docker has set. */
 const APPENDED = [`FORWARD ${ALLOWED} -j ACCEPT`];
 /** Docker 28 drops packets for a container in the raw table, unless they come from its bridge. */

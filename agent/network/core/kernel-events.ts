@@ -13,7 +13,7 @@ const CONTAINER_LINK = /^veth[0-9a-f]{7}$/;
  */
 export function affectedPart(line: string): AffectedPart | undefined {
   if (/^(add|insert|replace|create) rule |^#/.test(line)) return undefined;
-  if (line.startsWith(`delete rule ip ${TABLE} `)) return 'table';
+  if (['ip', 'inet'].some((family) => line.startsWith(`delete rule ${family} ${TABLE} `))) return 'table';
   const [, deleted, name = '', flags = ''] = /^(Deleted )?\d+: ([^\s@:]+)\S*: <(.*?)>/.exec(line) ?? [];
   const isUp = deleted === undefined && flags.split(',').includes('UP');
   if (CONTAINER_LINK.test(name)) return isUp && line.includes(` master ${BRIDGE} `) ? 'bridge' : undefined;

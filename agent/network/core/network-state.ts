@@ -28,6 +28,8 @@ export interface NetworkState {
   readonly services: readonly NetworkService[];
   readonly portForwards: readonly PortForward[];
   readonly proxyRedirects: readonly ProxyRedirect[];
+  /** The TCP ports of the local proxy that pass the host's firewall. Absent if there are none. */
+  readonly openPorts?: readonly number[];
   /** The local containers that have DNS settings of their own. Absent if there are none. */
   readonly dnsClients?: readonly DnsClient[];
 }

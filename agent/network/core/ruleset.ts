@@ -9,6 +9,7 @@ import {
   reachableFrom,
   TUNNEL,
 } from './network-state.ts';
+import { type HostFirewall, openPortChains } from './open-ports.ts';
 
 export const TABLE = 'shoal';
 /** The packet mark of what the table has allowed. iptables drops container traffic without it, so a missing table blocks everything. */
@@ -23,10 +24,12 @@ const WEIGHT_MAX = 2 ** 31 - 1;
 const STAMP = 'STAMP';
 
 export interface Ruleset {
-  /** Replaces the table in one transaction. */
+  /** Replaces the tables in one transaction. */
   readonly script: string;
   /** A hash of the rules. It is the comment of the last rule in the chain `forward`, which shows what the kernel has loaded. */
   readonly stamp: string;
+  /** Whether the second table, for IPv4 and IPv6, has rules. */
+  readonly hasOpenPorts: boolean;
 }
 
 /** The nftables set of each network that has a container on this host, by the network's name. */
@@ -37,7 +40,7 @@ type NetworkSets = ReadonlyMap<string, string>;
  *
  * @throws ShoalError invalid-request if an address, port or weight is malformed
  */
-export function renderRuleset(state: NetworkState): Ruleset {
+export function renderRuleset(state: NetworkState, firewall: HostFirewall = 'iptables'): Ruleset {
   const subnet = cidr(state.subnet);
   const containers = state.containers.filter(({ isHostMode }) => !isHostMode);
   const local = containers.filter((container) => contains(subnet, address(container.address)));
@@ -49,10 +52,14 @@ export function renderRuleset(state: NetworkState): Ruleset {
     addressTranslation(state),
     filters(state),
   ].join('\n');
-  const stamp = hashHex(body);
+  const openPorts = openPortChains(state, firewall, ALLOWED_MARK);
+  const stamp = hashHex(body + openPorts);
+  const replace = (table: string, content: string) =>
+    `table ${table}\ndelete table ${table}\ntable ${table} {\n${content}\n}\n`;
   return {
-    script: `table ip ${TABLE}\ndelete table ip ${TABLE}\ntable ip ${TABLE} {\n${body.replace(STAMP, stamp)}\n}\n`,
+    script: replace(`ip ${TABLE}`, body.replace(STAMP, stamp)) + replace(`inet ${TABLE}`, openPorts),
     stamp,
+    hasOpenPorts: openPorts !== '',
   };
 }
 

@@ -3,6 +3,7 @@ import { iptablesRepairs } from '../core/iptables-rules.ts';
 import { bridgeChanges, type Interfaces, linkChanges } from '../core/link-changes.ts';
 import type { NetworkState } from '../core/network-state.ts';
 import { type Ruleset, TABLE } from '../core/ruleset.ts';
+import { syncIpv6Firewall } from './host-firewall.ts';
 import { run } from './run.ts';
 
 // Each function reads what the kernel has and changes only what differs. Applying a new state and repairing damage are the same thing.
@@ -38,12 +39,17 @@ export async function loadTable({ script }: Ruleset): Promise<void> {
 
 export async function syncTable(ruleset: Ruleset, log: Log): Promise<void> {
   const loaded = await run('nft', ['list', 'chain', 'ip', TABLE, 'forward']).catch(() => '');
-  if (loaded.includes(ruleset.stamp)) return;
+  const openPorts = ruleset.hasOpenPorts
+    ? await run('nft', ['list', 'table', 'inet', TABLE]).catch(() => '')
+    : undefined;
+  if (loaded.includes(ruleset.stamp) && openPorts?.includes('dport') !== false) return;
   log.info({}, 'restoring the nftables table');
   await loadTable(ruleset);
 }
 
 export async function syncIptables(log: Log): Promise<void> {
+  // Containers do not need IPv6, so this must not keep them from starting.
+  await syncIpv6Firewall().catch((error: unknown) => log.debug({ error }, 'could not open ports for IPv6'));
   const list = (table: string) => run('iptables', ['--wait', '--table', table, '--list-rules']);
   const [filter, raw] = await Promise.all([list('filter'), list('raw')]);
   const repairs = iptablesRepairs({ filter, raw });

@@ -19,6 +19,7 @@ import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult } from '../data
 import { countConnections, FlowCleaner } from './connections.ts';
 import { DnsServer, probeDns } from './dns-server.ts';
 import { EndpointResolver } from './endpoint-resolver.ts';
+import { hostFirewall } from './host-firewall.ts';
 import {
   loadTable,
   readInterfaces,
@@ -142,7 +143,7 @@ export class NetworkService implements Dataplane {
   apply(state: NetworkState): Promise<void> {
     return this.#inTurn(async () => {
       // A state that the kernel rejects is not kept, so repairs continue with the last good one.
-      const ruleset = renderRuleset(state);
+      const ruleset = renderRuleset(state, hostFirewall());
       const before = this.#current;
       if (ruleset.stamp !== before?.ruleset.stamp) await loadTable(ruleset);
       this.#current = { state, ruleset };
@@ -212,7 +213,7 @@ export class NetworkService implements Dataplane {
   async #resume(): Promise<void> {
     const saved = await readIfPresent(this.#paths.state);
     const state: NetworkState | undefined = saved && JSON.parse(saved.toString());
-    this.#current = state && { state, ruleset: renderRuleset(state) };
+    this.#current = state && { state, ruleset: renderRuleset(state, hostFirewall()) };
     await this.#sync('all');
   }
 
