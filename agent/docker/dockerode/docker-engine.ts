@@ -38,6 +38,7 @@ import { endExec } from './exec-end.ts';
 import { jsonLines } from './json-lines.ts';
 import { engineTime, LogFrameReader, printable, textOfLog } from './log-frames.ts';
 import { failureOf, PullMeter } from './pull-progress.ts';
+import { relabelFiles } from './relabel-files.ts';
 import { createOptionsWithSubpaths } from './subpaths.ts';
 import { declaredPaths, isVolumeName, usersOf, volumeOf } from './volumes.ts';
 
@@ -61,6 +62,8 @@ export class DockerEngine implements Engine {
   readonly #docker: Docker;
   /** The containers of the last list, by id. */
   #seen: ReadonlyMap<string, EngineContainer> = new Map();
+  /** It is read again for each event stream, because Docker may have restarted with other settings. */
+  #hasSelinux: boolean | undefined;
 
   /** @param socketPath Docker's socket, such as /var/run/docker.sock */
   constructor(socketPath: string) {
@@ -75,8 +78,11 @@ export class DockerEngine implements Engine {
   }
 
   async dataRoot(signal: AbortSignal): Promise<string> {
-    const info = await this.#read(signal, cancellable<{ DockerRootDir: string }>(this.#docker.info.bind(this.#docker)));
-    return info.DockerRootDir;
+    return (await this.#info(signal)).DockerRootDir;
+  }
+
+  #info(signal: AbortSignal): Promise<{ DockerRootDir: string; SecurityOptions?: string[] | null }> {
+    return this.#read(signal, cancellable(this.#docker.info.bind(this.#docker)));
   }
 
   async list(signal: AbortSignal): Promise<readonly EngineContainer[]> {
@@ -128,6 +134,7 @@ export class DockerEngine implements Engine {
   }
 
   async *events(signal: AbortSignal): AsyncIterable<EngineEvent> {
+    this.#hasSelinux = undefined;
     const abort = new AbortController();
     const end = () => abort.abort();
     signal.addEventListener('abort', end, { once: true });
@@ -356,6 +363,8 @@ export class DockerEngine implements Engine {
     const { name, ...body } = await createOptionsWithSubpaths({ ...container, init }, (volume) =>
       this.volumePath(volume, signal),
     );
+    this.#hasSelinux ??= (await this.#info(signal)).SecurityOptions?.includes('name=selinux') ?? false;
+    if (this.#hasSelinux) body.HostConfig = relabelFiles(body.HostConfig ?? {});
     const request = { _query: { name }, _body: body };
     const created = await this.#call('create', WRITE_MS, signal, (abortSignal) =>
       this.#docker.createContainer({ ...request, abortSignal }),
