@@ -66,7 +66,8 @@ export class Namespace {
 
   /** Sends a datagram, always from the same port, and returns the response or an empty string. */
   send(address: string, port = 81): Promise<string> {
-    return this.sh(`echo hello | socat -t 0.3 - UDP:${address}:${port},sourceport=4000,reuseaddr || true`);
+    // Without shut-none, socat 1.8.1 ends with an empty datagram, which hangs the server.
+    return this.sh(`echo hello | socat -t 0.3 - UDP:${address}:${port},sourceport=4000,reuseaddr,shut-none || true`);
   }
 
   destroy(): void {

@@ -113,7 +113,8 @@ it.each([
 ])('gives the app the name that chose its route, for "%s" with the host %s', async (line, host) => {
   await world.apply([route('shop', backendOf(a))]);
   const response = await world.exchange(`${line}\r\nHost: ${host}\r\nConnection: close\r\n\r\n`);
-  expect(response).toContain('"host":"shop.test"');
+  // nginx 1.30 refuses the malformed port itself.
+  expect(response).toMatch(host.includes('@') ? /"host":"shop.test"|^HTTP\/1.1 400/ : /"host":"shop.test"/);
   expect(response).not.toContain('other.test');
 });
 

@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import http from 'node:http';
@@ -82,7 +82,10 @@ it('ends a response early if the app does, so that the client can tell', async (
   await expect(world.fetch('app.test')).rejects.toThrow(/aborted|socket hang up/);
 });
 
-it.each([102, 103])(
+/** From 1.29 on, nginx skips the status 103 and passes the final response on. */
+const canSkipEarlyHints = Number(/nginx\/1\.(\d+)/.exec(`${spawnSync('nginx', ['-v']).stderr}`)?.[1]) >= 29;
+
+it.each(canSkipEarlyHints ? [102] : [102, 103])(
   'responds with 502 and a reason to the interim status %i, and passes none of its bytes on',
   async (status) => {
     const app = await world.backend((_request, response) => {
