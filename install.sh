@@ -227,6 +227,8 @@ Next steps. Use a root shell (sudo -s), because only root can read the admin tok
   uninstall    sh $PREFIX/current/install.sh uninstall
 
 DONE
+  # On RHEL, sudo leaves this directory out.
+  case :$PATH: in *":${LINK%/*}:"*) ;; *) say "  PATH         export PATH=\$PATH:${LINK%/*}   (run this first, so that root's shell finds shoal)" ;; esac
   print_sign_in
   say '  next host    shoal host add   (prints one line to paste on the new host)'
 }

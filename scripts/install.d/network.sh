@@ -89,7 +89,7 @@ network_service_responds() { # NAME
   case $1 in
     shoal-wireguard) wg show shoalwg >/dev/null 2>&1 ;;
     shoal-network) [ -n "$(ss -Hlx src "/run/$1/control.sock")" ] ;;
-    shoal-ingress) curl -s --noproxy '*' --max-time 5 --unix-socket "/run/$1/control.sock" http://ingress/ >/dev/null ;;
+    shoal-ingress) socket_get "/run/$1/control.sock" / | grep -q ^HTTP/ ;;
   esac
 }
 

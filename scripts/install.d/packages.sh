@@ -41,8 +41,7 @@ find_missing() {
   need cmp diffutils
   need find findutils
   need ip iproute2 iproute
-  need setsid util-linux
-  need prlimit util-linux
+  for program in nsenter prlimit setpriv setsid; do need "$program" util-linux; done
   need git git git-core
   need ssh openssh-client openssh-clients
   [ "$MANAGER" != apt ] || [ -e /etc/ssl/certs/ca-certificates.crt ] || add_missing ca-certificates
@@ -55,12 +54,18 @@ find_missing() {
   need ping iputils-ping iputils
   need openssl openssl
   need useradd passwd shadow-utils
-  if [ ! -d /sys/module/wireguard ] && ! modprobe --dry-run --quiet wireguard 2>/dev/null; then
-    [ "$MANAGER" != dnf ] || has wireguard-go || die 'this kernel has no WireGuard' \
-      'use RHEL 9 or later, install wireguard-go, or set SHOAL_NETWORK=off'
+  if ! has_kernel_wireguard; then
+    [ "$MANAGER" != dnf ] || has wireguard-go || die 'this kernel cannot load WireGuard' \
+      'use RHEL 9 or later without FIPS mode, install wireguard-go, or set SHOAL_NETWORK=off'
     need wireguard-go wireguard-go
   fi
   find_missing_nginx
+}
+
+# A module can exist and refuse to load, as RHEL's does in FIPS mode.
+has_kernel_wireguard() {
+  [ "$DRY_RUN" = no ] || set -- --dry-run
+  [ -d /sys/module/wireguard ] || modprobe "$@" --quiet wireguard 2>/dev/null
 }
 
 find_missing_engine() {
@@ -68,7 +73,12 @@ find_missing_engine() {
     podman*) die 'the docker command on this machine runs Podman, but Shoal needs Docker Engine' \
       'remove the package podman-docker, then run the same command again' ;;
   esac
-  if engine_responds || has dockerd; then return 0; fi
+  # engine_responds needs socat, which may still be missing.
+  if has dockerd || engine_responds || root_docker version >/dev/null 2>&1; then
+    [ "$MANAGER" != apt ] || has docker || is_member || ! apt_offers docker-cli || add_missing docker-cli
+    return 0
+  fi
+  [ ! -e /snap/bin/docker ] || { refuse_snap && return 0; }
   package=
   [ "$MANAGER" != dnf ] || package=$(dnf_engine_package) || die 'no configured dnf repository has Docker Engine' \
     "add Docker's repository (https://docs.docker.com/engine/install/rhel/), then run the same command again"
@@ -114,7 +124,8 @@ apt_update() {
 try_apt_update() { apt-get update -q >/dev/null 2>&1 || ! sleep 3; }
 
 install_with_apt() {
-  export DEBIAN_FRONTEND=noninteractive
+  # On Ubuntu, needrestart would restart services after apt, including the shoal-upgrade that runs this script.
+  export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
   apt_update
   # Since Debian 13, the docker command is a separate package.
   case $missing in *docker.io*) ! apt_offers docker-cli || add_missing docker-cli ;; esac

@@ -26,9 +26,11 @@ quietly() {
 }
 
 engine_socket() { setting SHOAL_DOCKER_SOCKET "$ENGINE_SOCKET"; }
-# Without --noproxy, curl uses a configured proxy even for a Unix socket.
-engine_responds() {
-  has curl && curl -sf --noproxy '*' --max-time 10 --unix-socket "$(engine_socket)" http://engine/_ping >/dev/null 2>&1
+engine_responds() { socket_get "$(engine_socket)" /_ping | grep -q '^HTTP/1.. 200 '; }
+
+# Prints an HTTP response with its headers. AppArmor 5 has a profile for curl that denies the sockets in /run.
+socket_get() { # SOCKET PATH
+  printf 'GET %s HTTP/1.0\r\nHost: localhost\r\n\r\n' "$2" | socat -t 10 - "UNIX-CONNECT:$1,shut-none" 2>/dev/null
 }
 
 skips_start() { [ "${INSTALL_SHOAL_SKIP_START:-}" = true ]; }
@@ -47,17 +49,30 @@ start_engine() {
 
 # Runs before the host joins, so that a refusal does not use up the token.
 check_engine() {
+  info=$(socket_get "$(engine_socket)" /info) || return 0
+  case $info in *'"DockerRootDir":"/var/snap/'*) refuse_snap ;; esac
+  case $info in *'"FirewallBackend":{"Driver":"nftables'*)
+    ! has_network || refuse_engine "Docker's experimental nftables backend drops the traffic between Shoal's containers" \
+      'remove firewall-backend from /etc/docker/daemon.json and restart Docker'
+    ;;
+  esac
   ! is_member || return 0
-  info=$(curl -sf --noproxy '*' --max-time 10 --unix-socket "$(engine_socket)" http://engine/info 2>/dev/null) || return 0
   case $info in *'"MemoryLimit":false'*)
     [ "${INSTALL_SHOAL_SKIP_CGROUP:-}" = true ] || die 'Docker cannot limit memory, because the memory cgroup is not enabled' \
       'add cgroup_enable=memory to the kernel command line and reboot. To run without memory limits, set INSTALL_SHOAL_SKIP_CGROUP=true'
     ;;
   esac
-  case $info in *'"name=selinux"'*)
-    note 'warning: Docker runs with --selinux-enabled, so SELinux may keep containers from reading their secrets, config files and resolv.conf'
-    ;;
-  esac
+}
+
+# A member only gets a warning, so that it can still be upgraded.
+refuse_engine() { # CAUSE FIX
+  is_member || die "$1" "$2, then run the same command again"
+  note "warning: $1. To fix that, $2"
+}
+
+refuse_snap() {
+  refuse_engine "Docker is installed as a snap, which cannot mount files from $STATE into containers" \
+    'back up its volumes, and replace it: snap remove docker && apt-get install docker.io'
 }
 
 wait_for() { # SECONDS CONDITION...

@@ -27,12 +27,13 @@ die() {
 # Trusts only the mesh's CA. curl reads the secret from a pipe.
 download() { # PATH FILE
   status=$(printf 'header = "Authorization: Bearer %s"\n' "$secret" |
-    curl -q -sS -K - --noproxy '*' --cacert "$work/ca.pem" --capath "$work" --connect-timeout 15 --speed-time 60 \
-      --retry 2 -o "$work/$2" -w '%{http_code}' "$url/v1/join/$1") || case $? in
-    23) die "cannot write to $work" "free some disk space, $again" ;;
+    curl -q -sS -K - --noproxy '*' --cacert "$downloads/ca.pem" --capath "$downloads" --connect-timeout 15 --speed-time 60 \
+      --retry 2 -o "$downloads/$2" -w '%{http_code}' "$url/v1/join/$1") || case $? in
+    23) die "cannot write to $downloads" "free some disk space, $again" ;;
     60) die "cannot verify the certificate of $url" "check this machine's clock, $again" ;;
     *) die "the download from $url failed" "check the network and the member, $again" ;;
   esac
+  mv "$downloads/$2" "$work/$2" || die "cannot write to $work" "free some disk space, $again"
   [ "$status" = 200 ] ||
     die "$(sed -n 's/.*"detail":"\([^"]*\)".*/\1/p' "$work/$2") (HTTP $status)" 'create a new command: shoal host add'
 }
@@ -59,10 +60,12 @@ mkdir -p "$work"
 chmod 700 "$work"
 exec 9<"$work"
 flock -n 9 || die 'another installation is running' "wait until it ends, $again"
-trap 'rm -rf "$work"; rmdir "$parent" 2>/dev/null || true' EXIT
+# AppArmor 5 lets curl use files only in home and temporary directories.
+downloads=$(mktemp -d "$SHOAL_TEST_ROOT/var/tmp/shoal-join.XXXXXX") || die 'cannot write to /var/tmp' "free some disk space, $again"
+trap 'rm -rf "$work" "$downloads"; rmdir "$parent" 2>/dev/null || true' EXIT
 trap 'exit 130' INT HUP TERM
 rm -rf "$work/release"
-printf %s "$ca" >"$work/ca.pem" || die "cannot write to $work" "free some disk space, $again"
+printf %s "$ca" >"$downloads/ca.pem" || die "cannot write to $downloads" "free some disk space, $again"
 
 # A machine that has an identity may have used the token itself, in a run that was interrupted.
 if [ -e "$state/identity.key" ]; then resume=true; else resume=false; fi

@@ -32,6 +32,12 @@ interface Check {
   readonly next?: string;
 }
 
+const NFTABLES_BACKEND: Check = {
+  ok: false,
+  what: "Docker's experimental nftables backend drops the traffic between Shoal's containers",
+  next: 'remove firewall-backend from /etc/docker/daemon.json and restart Docker',
+};
+
 export const doctorCommands: CommandModule = { add: addDoctor };
 
 function addDoctor(program: Command, handle: Handle): void {
@@ -90,6 +96,9 @@ async function engineChecks({ io }: Session, shouldConfigure: boolean): Promise<
   };
   try {
     const engine = await readEngineInfo(socket);
+    // Only a host has a name. Any backend is fine on a client.
+    if (engine.hasNftablesBackend && env.SHOAL_NAME !== undefined && env.SHOAL_NETWORK !== 'off' && !shouldConfigure)
+      return [NFTABLES_BACKEND];
     const path = pullPathOf(engine, mesh, readIfExists);
     const name = `local Docker ${engine.version} with ${engine.hasContainerdStore ? 'the containerd image store' : 'a graph driver'}`;
     const registries = path.kind === 'hosts-toml' ? 'all registries' : 'Docker Hub';

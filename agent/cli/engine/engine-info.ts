@@ -1,28 +1,28 @@
 const TIMEOUT_MS = 5_000;
 const RESPONSE_BYTES_MAX = 1024 ** 2;
 
-/** The local Docker engine's image settings, from `GET /info` of the Docker Engine API. */
+/** The local Docker engine's settings, from `GET /info` of the Docker Engine API. */
 export interface LocalEngine {
   readonly version: string;
   /** Whether containerd stores the images (the default since Docker 29), rather than a graph driver. */
   readonly hasContainerdStore: boolean;
   /** The active Docker Hub mirrors, without trailing slashes. */
   readonly mirrors: readonly string[];
-  /** A rootless engine reads `registry-mirrors` from a different file. */
-  readonly isRootless: boolean;
+  /** With this option of Docker 29, its rules are in a table of its own, where `DOCKER-USER` has no effect. */
+  readonly hasNftablesBackend: boolean;
 }
 
 /** Queries the engine at a Unix socket. Throws if it does not respond or the response is invalid. */
 export async function readEngineInfo(socketPath: string): Promise<LocalEngine> {
   const info: unknown = JSON.parse(await fetchInfo(socketPath));
   if (typeof info !== 'object' || info === null) throw new Error('the response is not a JSON object');
-  const { ServerVersion, DriverStatus, RegistryConfig, SecurityOptions } = info as Record<string, unknown>;
+  const { ServerVersion, DriverStatus, RegistryConfig, FirewallBackend } = info as Record<string, unknown>;
   const mirrors = (RegistryConfig as { Mirrors?: unknown } | undefined)?.Mirrors;
   return {
     version: typeof ServerVersion === 'string' ? ServerVersion : '',
     hasContainerdStore: JSON.stringify(DriverStatus ?? []).includes('io.containerd.snapshotter'),
     mirrors: Array.isArray(mirrors) ? mirrors.map((mirror) => String(mirror).replace(/\/$/, '')) : [],
-    isRootless: JSON.stringify(SecurityOptions ?? []).includes('name=rootless'),
+    hasNftablesBackend: JSON.stringify(FirewallBackend ?? {}).includes('"Driver":"nftables'),
   };
 }
 

@@ -1,6 +1,6 @@
 import { execFile, execFileSync } from 'node:child_process';
 import { hash, randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -30,6 +30,7 @@ function newMachine() {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), text, { mode: 0o755 });
   };
+  mkdirSync(join(root, 'var/tmp'), { recursive: true });
   write('bin/sudo', '#!/bin/sh\nexec "$@"');
   write('bin/uname', '#!/bin/sh\necho Linux x86_64');
   for (const program of ['/usr/bin/curl', '/bin/sh'])
@@ -114,6 +115,13 @@ it.each(['dash', 'bash'])('installs from %s, with the secret in no arguments, an
   });
   expect(readFileSync(join(root, 'arguments'), 'utf8')).not.toContain(secret);
   expect(existsSync(join(root, 'opt/shoal'))).toBe(false);
+  expect(readdirSync(join(root, 'var/tmp'))).toEqual([]);
+});
+
+it('installs with a curl that may not use files in /opt, as under AppArmor 5', async () => {
+  const { run, command, write } = await setUp();
+  write('bin/curl', '#!/bin/sh\ncase $* in */opt/*) exit 23 ;; esac\nexec /usr/bin/curl "$@"');
+  expect(await run(command)).toMatchObject({ isOk: true });
 });
 
 it("needs no quoting in cloud-init's YAML", async () => {

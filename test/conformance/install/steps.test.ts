@@ -5,9 +5,8 @@ import { join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
 const CHECKOUT = resolve(import.meta.dirname, '../../..');
-const REAL_PROGRAMS = 'awk cat cmp cut dirname find git grep gzip prlimit rm sed setsid sort ssh tail tar tr wc'.split(
-  ' ',
-);
+const REAL_PROGRAMS =
+  'awk cat cmp cut dirname find git grep gzip nsenter prlimit rm sed setpriv setsid sort ssh tail tar tr wc'.split(' ');
 const PORTS = ['7421/tcp', '7422/tcp', '7424/tcp', '7443/tcp', '5443/tcp', '7423/tcp', '7423/udp', '80/tcp', '443/tcp'];
 
 /** Runs single steps of install.sh in a temporary directory. Apart from basic tools, only the named fake programs exist. */
@@ -50,6 +49,13 @@ describe('packages', () => {
   it('leaves an existing Docker alone', () => {
     const machine = machineWith(['dnf', 'dockerd', 'curl', 'rsync', 'socat', 'ip']);
     expect(machine.run('install_packages', { SHOAL_NETWORK: 'off' })).toEqual(SILENT);
+  });
+
+  it('adds the docker command to an engine that lacks it, as on Debian 13', () => {
+    const machine = machineWith(['apt-get', 'apt-cache', 'dockerd'], { repository: 'docker-cli' });
+    expect(machine.run('install_packages', { SHOAL_NETWORK: 'off' }, '--dry-run').output).toContain(
+      ' docker-cli with apt',
+    );
   });
 
   it("asks for Docker's repository instead of installing Podman", () => {
@@ -104,9 +110,18 @@ describe('firewalls', () => {
 
 describe('checks of the machine', () => {
   it('refuses a machine without a memory cgroup, unless the user accepts that', () => {
-    const machine = machineWith(['curl'], { 'docker-info': '{"MemoryLimit":false}' });
+    const machine = machineWith(['socat'], { 'docker-info': '{"MemoryLimit":false}' });
     expect(machine.run('check_engine')).toEqual(failure('cgroup_enable=memory'));
     expect(machine.run('check_engine', { INSTALL_SHOAL_SKIP_CGROUP: 'true' })).toEqual(SILENT);
+  });
+
+  it.for([
+    ['{"DockerRootDir":"/var/snap/docker/common/var-lib-docker"}', 'snap remove docker'],
+    ['{"FirewallBackend":{"Driver":"nftables+firewalld"}}', 'remove firewall-backend'],
+  ] as const)('refuses a Docker engine with %s, but only warns a member', ([info, advice]) => {
+    expect(machineWith(['socat'], { 'docker-info': info }).run('check_engine')).toEqual(failure(advice));
+    const member = machineWith(['socat'], { 'docker-info': info, 'etc/shoal/member': '' });
+    expect(member.run('check_engine')).toEqual({ status: 0, output: expect.stringContaining(advice) });
   });
 
   it('says which of two addresses it chose, and asks for one if there is no default route', () => {

@@ -1,4 +1,9 @@
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { FakeApi } from './api-fake.ts';
 import { shoal } from './io-fake.ts';
 
@@ -70,6 +75,20 @@ test('doctor fails if a network check fails or an app refers to a missing networ
     exitCode: 1,
     stdout: expect.stringMatching(/FAIL Allow UDP port 7423.*FAIL app shop\/web refers to the missing network lan/s),
   });
+});
+
+test("doctor reports Docker's nftables backend on a host, but not on a client", async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'shoal-engine-'));
+  const engine = createServer((_, response) => response.end('{"FirewallBackend":{"Driver":"nftables"}}'));
+  onTestFinished(() => {
+    engine.close();
+    rmSync(directory, { recursive: true });
+  });
+  const DOCKER_HOST = join(directory, 'engine.sock');
+  await once(engine.listen(DOCKER_HOST), 'listening');
+  const doctor = async (env = {}) => (await shoal(api.url, ['doctor'], { env: { DOCKER_HOST, ...env } })).stdout;
+  expect(await doctor({ SHOAL_NAME: 'h1' })).toContain('next: remove firewall-backend');
+  expect(await doctor()).toContain('ok   local Docker');
 });
 
 test('doctor skips the checks that a team member may not run', async () => {
