@@ -12,7 +12,7 @@ check_space() {
 need_space() { # DIRECTORY MEGABYTES
   existing=$1
   until [ -d "$existing" ]; do existing=$(dirname "$existing"); done
-  free=$(df -Pm "$existing" | awk 'NR == 2 { print $4 }')
+  free=$(df -Pk "$existing" | awk 'NR == 2 { print int($4 / 1024) }')
   [ "$free" -ge "$2" ] || die "not enough disk space: $1 needs $2 MB, but $free MB are free" \
     'free some space, then run the same command again'
 }
