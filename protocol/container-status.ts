@@ -9,6 +9,10 @@ export function staleReason({
   return hostEngine === 'unreachable' ? 'engine-silent' : undefined;
 }
 
+/** Checks that the reported phase still holds. A container that its host stopped for a shutdown stays stopped. */
+export const isPhaseKnown = (container: Pick<Container, 'phase' | 'hostStatus' | 'hostEngine'>): boolean =>
+  staleReason(container) === undefined || (container.hostStatus === 'left' && container.phase === 'stopped');
+
 /** Checks that a container is ready and that its state is current. */
 const isReady = (container: Pick<Container, 'ready' | 'hostStatus' | 'hostEngine'>): boolean =>
   container.ready && staleReason(container) === undefined;

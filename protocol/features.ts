@@ -3,11 +3,14 @@ import type { TSchema } from 'typebox';
 /** The feature of the settings that make a container behave as it does under Docker Compose. */
 export const COMPOSE_PARITY = 'compose-parity';
 
+/** The feature of agents that apply an app's host loss policy to a host that has shut down. Older ones replace all its replicas. */
+export const GRACEFUL_SHUTDOWN = 'graceful-shutdown';
+
 /**
  * The features of this build: additions to commands and records since the first release that an older agent would misread.
  * Never remove or rename one. See "Change a format" in CONTRIBUTING.md.
  */
-export const FEATURES: readonly string[] = ['route-policies', COMPOSE_PARITY];
+export const FEATURES: readonly string[] = ['route-policies', COMPOSE_PARITY, GRACEFUL_SHUTDOWN];
 
 const PREFIX = 'Requires the feature ';
 

@@ -79,6 +79,8 @@ export interface Services {
   readonly recovery: RecoveryService;
   readonly hostCertificates: CertificatesServices['hostCertificates'];
   start(): Promise<void>;
+  /** Stops the containers, because the machine is shutting down. `onLimit` receives the longest that this takes. Call `stop` next. */
+  shutDown(onLimit?: (limitMs: number) => void): Promise<void>;
   /** Stops the modules in reverse order. Containers keep running. */
   stop(): Promise<void>;
 }
@@ -172,6 +174,10 @@ export function assemble(adapters: Adapters): Services {
     async start() {
       for (const instance of instances) await instance.init?.();
       for (const instance of instances) await instance.start?.();
+    },
+    async shutDown(onLimit) {
+      await services.shutDownHost(onLimit);
+      services.announceShutdown();
     },
     async stop() {
       // The stack stops every module in reverse order, even if one of them fails.

@@ -42,6 +42,7 @@ import { assemble } from './assemble.ts';
 import { type AgentConfig, multiaddrOf } from './config.ts';
 import { readConsoleFiles } from './console-files.ts';
 import { dataFiles, readMeshFile, readMeshKey } from './data-dir.ts';
+import { isMachineStopping } from './is-machine-stopping.ts';
 import { maintainPeers } from './known-peers.ts';
 import { notifySystemd } from './notify-systemd.ts';
 import { openStore } from './open-store.ts';
@@ -49,10 +50,13 @@ import { refuseDuplicate } from './refuse-duplicate.ts';
 import { ensureRootToken } from './root-token.ts';
 import { startWatchdog } from './watchdog.ts';
 
+/** The time that the agent's own components get to stop, as in shoal.service. */
+const STOP_MS = 30_000;
+
 /** A running agent. */
 export interface Agent {
   readonly hostId: HostId;
-  /** Stops the agent's components in reverse order. Containers keep running. */
+  /** Stops the agent's components in reverse order. Containers keep running, unless the machine is shutting down. */
   stop(): Promise<void>;
 }
 
@@ -140,11 +144,15 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       started.use(await listenHttps(api.server, config.https, tls, log).catch(httpsFailed));
     if (config.ssh !== undefined) started.use(await listenSsh(config.ssh, services.ssh));
     started.defer(await startWatchdog());
-    started.defer(notifySystemd(process.env, log));
+    const systemd = started.adopt(notifySystemd(process.env, log), ({ stop }) => stop());
     log.info({ hostId: identity.hostId, meshId, api: config.api, addresses: transport.addresses() }, 'agent started');
     return {
       hostId: identity.hostId,
-      stop: () => started.disposeAsync(),
+      async stop() {
+        if (await isMachineStopping(process.env, log))
+          await services.shutDown((limitMs) => systemd.extendTimeout(limitMs + STOP_MS));
+        await started.disposeAsync();
+      },
     };
   } catch (error) {
     await started.disposeAsync();

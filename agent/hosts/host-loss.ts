@@ -15,7 +15,7 @@ export class HostLoss {
     this.#view = view;
   }
 
-  /** Calls `onLost` once, when the host is dead, has left or is no longer a member. Returns the unsubscribe function. */
+  /** Calls `onLost` once, when the host is dead, has shut down or is no longer a member. Returns the unsubscribe function. */
   watch(hostId: HostId, onLost: (error: ShoalError) => void): () => void {
     const unwatch = this.#watchers.watch((topics) => {
       if (!topics.has('hosts')) return;

@@ -1,5 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
-import { FEATURES } from '../../protocol/features.ts';
+import { FEATURES, GRACEFUL_SHUTDOWN } from '../../protocol/features.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
@@ -101,6 +101,11 @@ export function createHostsModule(base: HostsModuleDeps) {
       view,
       hostChanges,
       hostsApi: api,
+      /** Reports this host as shut down when the agent stops. While a member is too old for that, the host is found dead instead. */
+      announceShutdown(): void {
+        if (view.memberIds().every((hostId) => features.supportedBy(hostId).includes(GRACEFUL_SHUTDOWN)))
+          mesh.leaveOnStop();
+      },
       joinTokens: tokens,
       joinAttempts: join.attempts,
       recovery: new RecoveryService(deps),

@@ -5,7 +5,14 @@ import type { Catalog } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
 import type { LivenessView } from '../mesh/mesh-service.ts';
-import { effectiveStatusOf, type MeshConditions, type PlacedContainer } from './core/placed-container.ts';
+import {
+  ENGINE_LOST_MS,
+  effectiveStatusOf,
+  isDown,
+  type MeshConditions,
+  mayBeRunning,
+  type PlacedContainer,
+} from './core/placed-container.ts';
 import { evictionRecords, hostIntentRecords, memberRecords, rebalanceRecord, restartRecords } from './records.ts';
 
 /** The maximum number of keys in the steward cache. */
@@ -49,8 +56,11 @@ export class MeshView {
   /** When this member learned that a host's Docker engine is unreachable, on the monotonic clock. */
   readonly #engineDownSinceMs = new Map<HostId, number>();
 
-  /** Hosts that were declared dead and have not reported their containers since. `sinceMs` is on the monotonic clock. */
-  readonly #awaitingRecord = new Map<HostId, { readonly incarnation: number; readonly sinceMs: number }>();
+  /** Hosts that were dead or shut down, and have not reported their containers since. `sinceMs` is on the monotonic clock. */
+  readonly #awaitingRecord = new Map<
+    HostId,
+    { readonly status: Liveness; readonly incarnation: number; readonly sinceMs: number }
+  >();
 
   // Caches, cleared when their sources change.
   readonly #views = new Map<HostId, HostView>();
@@ -89,10 +99,13 @@ export class MeshView {
   /** Must be called when a member's status or incarnation changes. */
   livenessChanged(hostId: HostId): void {
     const { status, incarnation } = this.#liveness.status(hostId);
-    if (status === 'dead') {
+    if (isDown(status)) {
       const sinceMs = this.#awaitingRecord.get(hostId)?.sinceMs ?? this.#clock.monotonicMs();
-      this.#awaitingRecord.set(hostId, { incarnation, sinceMs });
+      this.#awaitingRecord.set(hostId, { status, incarnation, sinceMs });
     }
+    // Otherwise the host would seem to be shutting down from its next boot until its first record.
+    const record = this.#records.get(hostId);
+    if (status === 'left' && record?.isShuttingDown) this.#records.set(hostId, { ...record, isShuttingDown: false });
     // A change between alive and suspect leaves the list of live members, and so the stewards, as they are.
     if (this.#alive?.includes(hostId) !== isUp(status)) {
       this.#alive = undefined;
@@ -183,11 +196,13 @@ export class MeshView {
   /** Returns the state of the mesh that a controller must check before it acts. */
   conditions(): MeshConditions {
     const members = this.memberIds();
-    const isUnseen = (hostId: HostId): boolean =>
-      !this.#records.has(hostId) && this.#liveness.status(hostId).status !== 'left';
+    const isUnseen = (hostId: HostId): boolean => !this.#records.has(hostId);
+    const isDead = (hostId: HostId): boolean => this.#liveness.status(hostId).status === 'dead';
+    const surplus = this.aliveIds().length * 2 - members.length;
     return {
       isolated: this.#liveness.isIsolated(),
-      majority: this.aliveIds().length * 2 > members.length,
+      // Hosts that have shut down only break a tie, because they may boot on the other side of a partition.
+      majority: surplus > 0 || (surplus === 0 && !members.some(isDead)),
       unseenMs: members.some(isUnseen) ? this.#clock.monotonicMs() - this.#startedAtMs : undefined,
       mustLeave: this.#mustLeave(),
       takesContainers: (hostId) => {
@@ -258,7 +273,12 @@ export class MeshView {
       const containers = byApp.get(`${group}/${app}`);
       if (containers === undefined || !this.isMember(hostId)) continue;
       const status = this.effectiveStatusOf(hostId);
-      for (const container of containers) found.push({ ...container, hostId, ...status });
+      const isHandingOver = isUp(status.hostStatus) && this.#isHandingOver(hostId);
+      for (const container of containers) {
+        // A replica that has stopped is replaced without waiting for the slower ones on its host.
+        const hostStatus = isHandingOver && !mayBeRunning(container) ? 'left' : status.hostStatus;
+        found.push({ ...container, hostId, ...status, hostStatus });
+      }
     }
     return found;
   }
@@ -271,9 +291,18 @@ export class MeshView {
     const engineDownSinceMs = this.#engineDownSinceMs.get(hostId);
     const awaiting = this.#awaitingRecord.get(hostId);
     const isAwaiting = awaiting !== undefined && (engineDownSinceMs !== undefined || statusMs < RECORD_WAIT_MS);
+    const isBooting = isUp(status) && isAwaiting && awaiting.status === 'left' && statusMs < ENGINE_LOST_MS;
+    if (isBooting) return effectiveStatusOf('left', nowMs - awaiting.sinceMs, 0);
+    if (status === 'left') return effectiveStatusOf(status, statusMs, 0);
     if ((status === 'dead' || isAwaiting) && this.#isRestarting(hostId)) return effectiveStatusOf('suspect', 0, 0);
     if (isUp(status) && isAwaiting) return effectiveStatusOf('dead', nowMs - awaiting.sinceMs, 0);
     return effectiveStatusOf(status, statusMs, nowMs - (engineDownSinceMs ?? nowMs));
+  }
+
+  /** Checks that a host is shutting down, and that another one stays. */
+  #isHandingOver(hostId: HostId): boolean {
+    const isShuttingDown = (id: HostId) => this.#records.get(id)?.isShuttingDown === true;
+    return isShuttingDown(hostId) && !this.aliveIds().every(isShuttingDown);
   }
 
   #isRestarting(hostId: HostId): boolean {

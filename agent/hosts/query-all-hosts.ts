@@ -1,6 +1,7 @@
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
-import { msg } from '../../protocol/messages/message.ts';
+import { isDown } from './core/placed-container.ts';
+import { hostLostError } from './host-loss.ts';
 import type { MeshView } from './mesh-view.ts';
 
 /** A host that a query got no response from, with the code of the error. */
@@ -10,7 +11,7 @@ export interface MissingHost {
   readonly code: ErrorCode;
 }
 
-/** Queries all hosts that have not left the mesh, in parallel. Hosts that are dead or whose query fails are listed in `missing`. */
+/** Queries all hosts in parallel. Hosts that are down or whose query fails are listed in `missing`. */
 export async function queryAllHosts<T>(
   view: Pick<MeshView, 'hosts'>,
   query: (hostId: HostId, hostName: string) => Promise<T>,
@@ -20,11 +21,10 @@ export async function queryAllHosts<T>(
 }> {
   const responses: { readonly hostId: HostId; readonly response: T }[] = [];
   const missing: MissingHost[] = [];
-  const hosts = view.hosts().filter(({ status }) => status !== 'left');
   await Promise.all(
-    hosts.map(async ({ hostId, name, status }) => {
+    view.hosts().map(async ({ hostId, name, status }) => {
       try {
-        if (status === 'dead') throw new ShoalError('host-unreachable', msg('hosts.dead', { host: name }));
+        if (isDown(status)) throw hostLostError(name, status);
         responses.push({ hostId, response: await query(hostId, name) });
       } catch (error) {
         missing.push({ hostId, hostName: name, code: error instanceof ShoalError ? error.code : 'internal' });

@@ -129,7 +129,7 @@ export class ImagePeers {
       const host = view.host(hostId);
       if (host === undefined) return false;
       if (host.status === 'alive' || host.status === 'suspect') return true;
-      return host.status === 'dead' && host.incarnation > 0 && clock.nowMs() - host.sinceMs < AWAY_MS;
+      return host.incarnation > 0 && clock.nowMs() - host.sinceMs < AWAY_MS;
     };
     const eligible = view.memberIds().filter(isEligible);
     // Draining hosts get no replicas unless there are no other hosts.

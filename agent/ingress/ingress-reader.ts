@@ -178,22 +178,19 @@ export function createIngressReader({
         (await queries.statuses()).responses.map(({ hostId, response }) => [hostId, response.value]),
       );
       const { settings } = table();
-      const hosts = view
-        .hosts()
-        .filter(({ status }) => status !== 'left')
-        .map(({ hostId, name: hostName, labels, record }) => {
-          const warnings = record?.proxy?.skipped?.filter(({ kind }) => kind === 'certificate').map(copyDetail) ?? [];
-          const address = addressOf(hostId);
-          const status = statuses.get(hostId) ?? { state: 'unreachable' as const };
-          return {
-            ...status,
-            hostId,
-            hostName,
-            ...(address && { address }),
-            selected: isIngressHost(settings, labels),
-            ...(warnings.length > 0 && { warnings }),
-          };
-        });
+      const hosts = view.hosts().map(({ hostId, name: hostName, labels, record }) => {
+        const warnings = record?.proxy?.skipped?.filter(({ kind }) => kind === 'certificate').map(copyDetail) ?? [];
+        const address = addressOf(hostId);
+        const status = statuses.get(hostId) ?? { state: 'unreachable' as const };
+        return {
+          ...status,
+          hostId,
+          hostName,
+          ...(address && { address }),
+          selected: isIngressHost(settings, labels),
+          ...(warnings.length > 0 && { warnings }),
+        };
+      });
       return { ...settings, hosts };
     },
   };

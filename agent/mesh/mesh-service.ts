@@ -62,6 +62,9 @@ const STARTING_MS = 30_000;
 /** If no link comes up for this long after startup, the member stops waiting to catch up. */
 const ALONE_MS = 5_000;
 
+/** How long the connections stay open after this member has announced that it leaves. */
+const LEAVE_MS = 1_000;
+
 /** A wrongly suspected host republishes its record within this time. */
 const REPUBLISH_MS = 10_000;
 
@@ -93,6 +96,7 @@ export class MeshService implements LivenessView {
   /** Cancels the scheduled republication, which a new record makes unnecessary. */
   #cancelRepublish: (() => void) | undefined;
   #isStopped = false;
+  #isLeaving = false;
   #startedAtMs = 0;
   #firstLinkAtMs: number | undefined;
   #isCaughtUp = false;
@@ -121,8 +125,20 @@ export class MeshService implements LivenessView {
     this.#stopTicks = this.#deps.clock.every(TICK_MS, () => this.step({ type: 'tick' }));
   }
 
+  /** Makes `stop` announce that this host has shut down, so that the others neither suspect it nor assume a partition. */
+  leaveOnStop(): void {
+    this.#isLeaving = true;
+  }
+
   /** Stops the service. Rejects if pending changes cannot be written to disk. */
   async stop(): Promise<void> {
+    if (this.#isLeaving) {
+      // The modules that listen have stopped already.
+      this.#listener = undefined;
+      this.#onSwarm = () => {};
+      this.step({ type: 'leave' });
+      await new Promise<void>((resolve) => this.#deps.clock.after(LEAVE_MS, resolve));
+    }
     this.#isStopped = true;
     this.#stopTicks?.();
     this.#cancelRepublish?.();

@@ -7,6 +7,7 @@ import { ContainerIdSchema, ExtraName } from '../../protocol/schemas/common.ts';
 import type { Container } from '../../protocol/schemas/host.ts';
 import { type AppUsageHistory, type Usage, UsageHistory, type UsagePoint } from '../../protocol/schemas/usage.ts';
 import { decodeJson, encodeJson } from '../catalog/record-body.ts';
+import { isDown } from '../hosts/core/placed-container.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Transport } from '../mesh/transport.ts';
 import { totalOf } from './core/app-histories.ts';
@@ -98,9 +99,9 @@ export class MeshUsage {
       const body = await transport.call(hostId, 'usage.app-history', request, { timeoutMs: CURRENT_TIMEOUT_MS });
       return decodeJson<UsageHistory>(body, (value) => historyShape.Check(value), 'usage history');
     };
-    const others = view.hosts().filter(({ hostId, status }) => hostId !== transport.hostId && status !== 'left');
+    const others = view.hosts().filter(({ hostId }) => hostId !== transport.hostId);
     const histories = await Promise.all(
-      others.map(({ hostId, status }) => (status === 'dead' ? undefined : read(hostId).catch(() => undefined))),
+      others.map(({ hostId, status }) => (isDown(status) ? undefined : read(hostId).catch(() => undefined))),
     );
     return {
       history: totalOf([local, ...histories.filter((history) => history !== undefined)], local.stepMs),

@@ -26,10 +26,7 @@ export function findIncidents(sources: IncidentSources, nowMs: number): Incident
   const { catalog, view, platform } = sources;
   const down = [...downApps(sources)];
   return [
-    ...view
-      .hosts()
-      .filter(({ hostId }) => view.effectiveStatusOf(hostId).hostStatus === 'dead')
-      .map(({ hostId, name }) => ({ id: hostId, kind: 'host.lost', message: `Host ${name} is not responding` })),
+    ...downHosts(view),
     ...down,
     ...degradedApps(sources, down),
     ...platform.certificates.list().flatMap((certificate) => expiryOf(certificate, nowMs) ?? []),
@@ -40,6 +37,15 @@ export function findIncidents(sources: IncidentSources, nowMs: number): Incident
     })),
     ...recentFailures(catalog, nowMs),
   ].slice(0, notificationLimits.incidents);
+}
+
+function* downHosts(view: MeshView): Generator<Incident> {
+  for (const { hostId, name } of view.hosts()) {
+    const { hostStatus } = view.effectiveStatusOf(hostId);
+    if (hostStatus === 'dead') yield { id: hostId, kind: 'host.lost', message: `Host ${name} is not responding` };
+    if (hostStatus === 'left')
+      yield { id: `shut-down/${hostId}`, kind: 'host.shut-down', message: `Host ${name} has shut down` };
+  }
 }
 
 function* downApps({ catalog, view }: IncidentSources): Generator<Incident> {

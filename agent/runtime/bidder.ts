@@ -45,6 +45,7 @@ export interface BidderDeps {
   /** The host's built-in, startup and operator labels, merged. */
   readonly labels: () => Readonly<Record<string, string>>;
   readonly isCordoned: () => boolean;
+  readonly isShuttingDown: () => boolean;
   /** True once the engine's containers have been listed, for as long as it is reachable. */
   readonly isEngineReady: () => boolean;
   readonly networkProblem: () => Message | undefined;
@@ -120,6 +121,7 @@ export class Bidder {
       addresses: ports.some(({ address }) => address !== undefined) ? machine.addresses() : [],
       labels,
       isCordoned: this.#deps.isCordoned(),
+      isShuttingDown: this.#deps.isShuttingDown(),
       isEngineReady: this.#deps.isEngineReady(),
       networkProblem: this.#deps.networkProblem(),
       unmanagedContainers: this.#unmanagedCount,
@@ -132,6 +134,8 @@ export class Bidder {
   }
 
   award(request: Award): AwardResult {
+    // The auction then continues as it does after an expired reservation.
+    if (this.#deps.isShuttingDown()) this.release(request.reservationId);
     return award(this.ledger, request, this.#deps.clock.nowMs());
   }
 

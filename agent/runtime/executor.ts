@@ -17,6 +17,7 @@ import { type Call, type ContainerIdentity, NO_CALL } from './core/container.ts'
 import { extraIdentities } from './core/extra-identity.ts';
 import { healthDefaults } from './core/health-check.ts';
 import type { ContainerEvent, Effect } from './core/messages.ts';
+import { SHUTDOWN_DRAIN_MS } from './core/shutdown.ts';
 import { STOP_GRACE_MS } from './core/transitions.ts';
 import type { ExtraCreator } from './extra-creator.ts';
 import type { ExtraRemover } from './extra-remover.ts';
@@ -55,6 +56,7 @@ export interface ExecutorDeps {
   readonly extraRemover: Pick<ExtraRemover, 'removeAround'>;
   readonly network: () => ContainerNetwork | undefined;
   readonly meshId: MeshId;
+  readonly isShuttingDown: () => boolean;
   /** Returns the host's CPU count. */
   readonly processors: () => number;
   readonly machine: Pick<Machine, 'runnable'>;
@@ -126,7 +128,8 @@ export class Executor {
 
   /** Takes the container out of routing on all hosts before it gets the stop signal. */
   async #afterWithdrawal(identity: ContainerIdentity, graceMs: number, stop: () => Promise<Result>): Promise<Result> {
-    await this.#deps.network()?.beforeStop(identity, graceMs);
+    const drainMs = this.#deps.isShuttingDown() ? Math.min(graceMs, SHUTDOWN_DRAIN_MS) : graceMs;
+    await this.#deps.network()?.beforeStop(identity, drainMs);
     return this.#stopsAndRemovals.run(stop);
   }
 

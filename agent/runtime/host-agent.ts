@@ -16,6 +16,7 @@ import { ContainerFiles } from './container-files.ts';
 import { type ContainerIdentity, engineIdOf, type ManagedContainer, runsOnce } from './core/container.ts';
 import type { ObservedState, PowerAction, TimelineKind } from './core/messages.ts';
 import { replicaSpec } from './core/replica-spec.ts';
+import { shutdownLimitMs } from './core/shutdown.ts';
 import { DesiredStateStore } from './desired-state-store.ts';
 import { EngineDisk } from './engine-disk.ts';
 import { type EngineSnapshot, EngineWatcher } from './engine-watcher.ts';
@@ -70,6 +71,7 @@ export class HostAgent implements HostService {
   #unmanaged: readonly UnmanagedContainer[] = [];
   #images: readonly string[] = [];
   #isStarted = false;
+  #isShuttingDown = false;
 
   constructor(options: HostAgentOptions) {
     const { engine, clock, log, machine, store, identity } = options;
@@ -90,6 +92,7 @@ export class HostAgent implements HostService {
       routePorts: () => options.routePorts?.() ?? [],
       labels: () => ({ ...this.#labels(), ...options.intent?.().labels }),
       isCordoned: () => options.intent?.().isCordoned ?? false,
+      isShuttingDown: () => this.#isShuttingDown,
       isEngineReady: () => this.#engine === 'ready',
       networkProblem: () => options.containerNetwork?.()?.problem(),
       diskFreeBytes: () => this.#disk.freeBytes(),
@@ -133,6 +136,7 @@ export class HostAgent implements HostService {
       secrets: () => options.containerSecrets?.(),
       network: () => options.containerNetwork?.(),
       meshId: identity.meshId,
+      isShuttingDown: () => this.#isShuttingDown,
       processors: () => this.#facts?.cores ?? 1,
       machine,
       log,
@@ -217,6 +221,15 @@ export class HostAgent implements HostService {
     this.#disk.stop();
     this.#feed.stop();
     this.#last.stop();
+  }
+
+  /** Refuses new containers and begins to stop the others. Returns how long that may take, in milliseconds. */
+  beginShutdown(): number {
+    this.#isShuttingDown = true;
+    const { containers } = this.#supervisor;
+    for (const { identity } of containers) this.#supervisor.apply(identity.containerId, { type: 'shut-down' });
+    this.changed();
+    return shutdownLimitMs(containers);
   }
 
   /** Bids in an auction and reserves the offered resources, or returns a refusal that names the failed rule. */
@@ -323,6 +336,7 @@ export class HostAgent implements HostService {
       labels: this.#labels(),
       isEngineReady: this.#engine === 'ready',
       engineVersion: this.#engineVersion,
+      isShuttingDown: this.#isShuttingDown,
       memory: this.#bidder.memory,
       ledger: this.#bidder.ledger,
       containers: this.#supervisor.containers,

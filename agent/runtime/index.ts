@@ -15,6 +15,7 @@ import { HostAgent } from './host-agent.ts';
 import { HostCalls } from './host-calls.ts';
 import type { HostAgentOptions, HostImages } from './options.ts';
 import { containerRoutes } from './routes.ts';
+import { shutDownHost } from './shut-down-host.ts';
 
 export const runtimeModule = { commands: runtimeCommands, routes: [containerRoutes] };
 
@@ -117,6 +118,7 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
       /** Publishes the host record again, because something that another module adds to it has changed. */
       hostRecordChanged: () => host.changed(),
       setMemoryUse: (usedBytes: ReadonlyMap<ContainerId, number>) => host.setMemoryUse(usedBytes),
+      shutDownHost: (onLimit?: (limitMs: number) => void) => shutDownHost(host, deps, onLimit),
       setSuspended: host.setSuspended.bind(host),
       claimReservation: host.claimReservation.bind(host),
       listeningPorts: host.listeningPorts.bind(host),

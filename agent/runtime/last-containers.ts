@@ -4,6 +4,7 @@ import type { ContainerId } from '../../protocol/ids.ts';
 import { ContainerState, type HostRecord } from '../../protocol/schemas/host.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Store } from '../mesh/store.ts';
+import { wasShutDown } from './core/shutdown.ts';
 
 const KEY = 'host/containers';
 /** Changes within this interval share one write. */
@@ -14,8 +15,10 @@ const states = Compile(Type.Array(ContainerState));
 /** Returns the facts that must survive a crash. Without them a container would lose its traffic until its next check, or run too often. */
 const urgentFacts = (containers: readonly ContainerState[]): string =>
   containers
-    .flatMap(({ id, ready, phase, attempts }) =>
-      ready || phase === 'completed' || attempts ? `${id} ${ready} ${phase} ${attempts}` : [],
+    .flatMap(({ id, ready, phase, attempts, reason }) =>
+      ready || phase === 'completed' || attempts || wasShutDown({ reason })
+        ? `${id} ${ready} ${phase} ${attempts}`
+        : [],
     )
     .join();
 

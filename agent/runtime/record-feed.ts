@@ -33,6 +33,7 @@ export interface HostRecordInput {
   readonly api: string | undefined;
   readonly labels: Readonly<Record<string, string>>;
   readonly isEngineReady: boolean;
+  readonly isShuttingDown?: boolean;
   readonly engineVersion: string;
   readonly memory: Pick<Capacity, 'memoryBytes' | 'reserveBytes' | 'unmanagedBytes'>;
   readonly ledger: Ledger;
@@ -77,6 +78,7 @@ export function buildRecord(input: HostRecordInput): HostRecord {
     ...(input.tasks.length === 0 ? {} : { tasks: [...input.tasks] }),
     ...(input.inventory === undefined ? {} : { inventory: input.inventory }),
     ...(input.proxy === undefined ? {} : { proxy: input.proxy }),
+    ...(input.isShuttingDown && { isShuttingDown: true }),
   };
 }
 

@@ -33,6 +33,7 @@ const phases: Readonly<Record<Container['phase'], Tone>> = {
 
 /** Combines a container's phase, its health and its host's status into one status. */
 export function containerState(container: Container): StatusDisplay {
+  if (container.hostStatus === 'left') return { tone: 'idle', label: 'container.hostShutDown' };
   const why = staleReason(container);
   if (why !== undefined) return { tone: 'bad', label: why === 'host-lost' ? 'container.lost' : 'host.noEngine' };
   if (container.hostStatus === 'suspect') return { tone: 'warn', label: 'container.hostSuspect' };
@@ -50,6 +51,7 @@ export function hostState(host: Host): StatusDisplay {
   if (host.status === 'dead') return { tone: 'bad', label: 'host.dead' };
   if (host.status === 'left') return { tone: 'idle', label: 'host.left' };
   if (host.status === 'suspect') return { tone: 'warn', label: 'host.suspect' };
+  if (host.isShuttingDown) return { tone: 'busy', label: 'host.shuttingDown' };
   if (host.engine.state === 'unreachable') return { tone: 'bad', label: 'host.noEngine' };
   if (host.proxyProblem !== undefined) return { tone: 'bad', label: 'host.staleProxy' };
   if (host.drainedBy !== undefined) return { tone: 'busy', label: 'host.draining' };

@@ -151,7 +151,7 @@ export const apps = {
   'apps.drain-images-left': '{size} of images have not been copied to other hosts yet',
   'apps.host-not-member': 'the host is no longer a member',
   'apps.host-dead': '{host} is dead',
-  'apps.host-left': '{host} has left the mesh',
+  'apps.host-left': '{host} has shut down',
   'apps.host-engine-unreachable': 'the Docker engine on {host} is not responding',
   'apps.move-no-replacement': 'no replacement became ready in time',
   'apps.move-cancelled': 'cancelled',

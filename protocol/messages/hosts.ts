@@ -2,7 +2,7 @@
 export const hosts = {
   'hosts.not-found': 'Host "{host}" does not exist.',
   'hosts.dead': 'Host {host} is dead.',
-  'hosts.left': 'Host {host} has left the mesh.',
+  'hosts.left': 'Host {host} has shut down.',
   'hosts.no-longer-member': 'Host {host} is no longer a member of the mesh.',
   'hosts.engine-unreachable': 'The Docker engine on {host} is not responding.',
   'hosts.view-incomplete': '{host} has not yet received the container lists of all hosts. Try again shortly.',
@@ -56,7 +56,7 @@ export const hosts = {
   'hosts.event-token-revoked': 'Join token {id} was revoked',
   'hosts.event-alive': '{host} is alive',
   'hosts.event-dead': '{host} is dead',
-  'hosts.event-left': '{host} left the mesh',
+  'hosts.event-left': '{host} shut down',
   'hosts.event-isolated': '{host} lost contact with most hosts. It will not reschedule containers while it is isolated',
   'hosts.event-reconnected': '{host} is no longer isolated: it reaches most hosts again, or now considers them dead',
   'hosts.event-duplicate-identity':

@@ -105,7 +105,7 @@ export const images = {
   'images.cluster-not-found': 'Cluster "{name}" does not exist.',
   'images.hosts-down': 'Some hosts are down: {hosts}. Remove them from the request.',
   'images.host-dead': '{name} (dead)',
-  'images.host-left': '{name} (left)',
+  'images.host-left': '{name} (shut down)',
   'images.no-hosts-up': 'No host is up to run the operation.',
   'images.no-cluster-hosts-up': 'No host in cluster "{cluster}" is up to run the operation.',
   'images.too-many-operations':
@@ -123,7 +123,7 @@ export const images = {
   'images.task-unfinished': 'did not finish',
   'images.task-timeout': 'did not finish within {minutes} minutes',
   'images.task-host-removed': 'is no longer a member of the mesh',
-  'images.task-host-left': 'has left the mesh',
+  'images.task-host-left': 'has shut down',
   'images.task-host-dead': 'is dead',
   'images.blobs-removed': '{count} {count|blob|blobs} removed',
   'images.blobs-intact': '{count} {count|blob is|blobs are} intact',

@@ -1,7 +1,8 @@
 /** English templates for the messages of `agent/placement`. */
 export const placement = {
   'placement.host-dead': 'the host is dead',
-  'placement.host-left': 'the host has left the mesh',
+  'placement.host-left': 'the host has shut down',
+  'placement.shutting-down': 'the host is shutting down',
   'placement.not-in-cluster': 'cluster {cluster} {mismatch}',
   'placement.volumes-elsewhere': "the replica's volumes are on another host",
   'placement.draining': 'the host is being drained',

@@ -88,12 +88,13 @@ export const runtime = {
   'runtime.job-interrupted':
     'the outcome is unknown, because the host or Docker went down while the container was running',
   'runtime.job-signalled': 'was stopped by a signal from outside the container',
+  'runtime.stopped-for-shutdown': 'was stopped because its host shut down',
   'runtime.job-stopped-before-start': 'stopped before it started',
   'runtime.removal-job-finished': 'its job has finished',
   'runtime.removal-run-expired': 'its run is no longer kept',
   'runtime.container-failed': 'Container {name} has failed and can only be removed.',
   'runtime.host-dead': 'Cannot reach the container because its host {host} is down. Nothing was changed.',
-  'runtime.host-left': 'Cannot reach the container because its host {host} has left the mesh. Nothing was changed.',
+  'runtime.host-left': 'Cannot reach the container because its host {host} has shut down. Nothing was changed.',
   'runtime.kill-needs-engine':
     'Cannot kill the container because Docker on {host} is not responding. Check the Docker service there.',
   'runtime.containers-unknown':

@@ -230,11 +230,14 @@ export const HostRecord = Type.Object(
     blobs: Type.Optional(HostBlobs),
     inventory: Type.Optional(HostInventory),
     proxy: Type.Optional(ProxyReport),
+    /** Present from the moment that the machine begins to shut down. */
+    isShuttingDown: Type.Optional(Type.Boolean()),
   },
   { $id: 'HostRecord' },
 );
 export type HostRecord = Type.Static<typeof HostRecord>;
 
+/** `left` means that the host has shut down cleanly. It is still a member. */
 export const Liveness = Type.Union([
   Type.Literal('alive'),
   Type.Literal('suspect'),
@@ -253,6 +256,11 @@ export const Host = Type.Object(
     since: Timestamp,
     incarnation: Type.Integer({ minimum: 0 }),
     isSelf: Type.Boolean(),
+    isShuttingDown: Type.Optional(
+      Type.Boolean({
+        description: 'Present while the host stops its containers for a shutdown. Its status then becomes `left`.',
+      }),
+    ),
     cordoned: Type.Boolean(),
     /** The operation that is draining the host. */
     drainedBy: Type.Optional(OperationIdSchema),

@@ -93,11 +93,11 @@ network_service_responds() { # NAME
   esac
 }
 
-# Hashes everything that a service reads when it starts, except for comments.
+# Hashes everything that a service reads when it starts, except for comments. The order of units applies without a restart.
 program_hash() { # NAME
   {
     cat "$TARGET/bin/$1"
-    ! has_systemd || cat "$TARGET/scripts/install.d/$1.service"
+    ! has_systemd || grep -v ^Before= "$TARGET/scripts/install.d/$1.service"
     case $1 in
       shoal-network)
         # The bundle imports its chunks by names that contain their hashes.

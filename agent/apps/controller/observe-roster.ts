@@ -29,7 +29,7 @@ export function observeRoster(view: RosterView, state: GlobalDeployment): Roster
   const hosts = view.hosts().map((host) => hostItem(host, host.hostId));
   const fits = hosts.map((host) => ({
     hostId: host.id,
-    isUp: isReachable(view.effectiveStatusOf(host.id)) && host.engine.state === 'ready',
+    isUp: isReachable(view.effectiveStatusOf(host.id)) && host.engine.state === 'ready' && !host.isShuttingDown,
     unsuitable: refuseAsUnsuitable(host, requirement, selector),
     closed: refuseHost(host, requirement, { selector }),
   }));

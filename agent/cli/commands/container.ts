@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { staleReason } from '../../../protocol/container-status.ts';
+import { isPhaseKnown, staleReason } from '../../../protocol/container-status.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { portRuns } from '../../../protocol/port-mapping.ts';
 import type { Container, ExtraState } from '../../../protocol/schemas/host.ts';
@@ -12,6 +12,7 @@ import { shortImage } from '../parse/image.ts';
 import { parseApp } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { formatAge, formatCpu, formatMemory, printable } from '../view/format.ts';
+import { hostStatusText } from '../view/host-status.ts';
 import { amount, sources } from '../view/progress.ts';
 import { type Column, fieldLines } from '../view/table.ts';
 import { volumeProblems } from '../view/volumes.ts';
@@ -78,7 +79,7 @@ function networksOf({ networkMode, networks, address }: Container): string | und
 
 /** Returns the health of a running container that has a health check, and otherwise its phase. */
 function stateOf(container: Container): string {
-  if (staleReason(container) !== undefined) return 'unknown';
+  if (!isPhaseKnown(container)) return 'unknown';
   if (container.phase === 'completed' && container.reason !== undefined) return 'failed';
   return container.phase === 'running' && container.health !== 'none' ? container.health : container.phase;
 }
@@ -89,6 +90,7 @@ function describeExtra({ name, phase, exitCode, restarts }: ExtraState): string 
 }
 
 function noteOf(container: Container): string {
+  if (container.hostStatus === 'left') return 'host has shut down';
   const why = staleReason(container);
   if (why !== undefined) return why === 'host-lost' ? 'host is unreachable' : 'Docker engine is not responding';
   if (container.phase === 'pulling' && container.pull !== undefined) {
@@ -164,7 +166,7 @@ async function showContainer(session: Session, _flags: object, args: readonly st
     ['version', `${container.version} (spec ${container.specHash})`],
     ['replica', container.replica],
     ['cluster', container.cluster],
-    ['host', `${container.hostName} (${container.hostStatus})`],
+    ['host', `${container.hostName} (${hostStatusText({ status: container.hostStatus })})`],
     ['image', container.image],
     ['phase', container.phase],
     ['desired state', container.wanted],

@@ -18,6 +18,7 @@ import { readEngineInfo } from '../engine/engine-info.ts';
 import { type MeshRegistry, pullPathOf } from '../engine/pull-path.ts';
 import type { Session } from '../session.ts';
 import { formatBytes, printableLine } from '../view/format.ts';
+import { hostStatusText } from '../view/host-status.ts';
 
 /** A host's image store is reported when its pinned images reach this share of their limit. */
 const ALMOST_FULL = 0.9;
@@ -248,7 +249,7 @@ async function meshChecks(api: Api): Promise<Check[]> {
     return [
       ...hosts.map((host) => ({
         ok: host.status === 'alive' && host.engine.state === 'ready',
-        what: `host ${host.name}: ${host.status}, engine ${host.engine.state}`,
+        what: `host ${host.name}: ${hostStatusText(host)}, engine ${host.engine.state}`,
         next: `shoal host show ${host.name}`,
       })),
       ...catalogChecks(mesh.catalogFullness),

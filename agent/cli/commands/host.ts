@@ -7,6 +7,7 @@ import { parsePair } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { count, formatAge, formatBytes, formatCpu } from '../view/format.ts';
 import { inventoryLines } from '../view/host-inventory.ts';
+import { hostStatusText } from '../view/host-status.ts';
 import { fieldLines } from '../view/table.ts';
 import { containerTable } from './container.ts';
 import { addDrain } from './drain.ts';
@@ -38,7 +39,7 @@ const reservedMemory = ({ capacity }: Host): string =>
   `${formatBytes(capacity.promisedBytes)}/${formatBytes(capacity.allocatableBytes)}`;
 
 function stateOf(host: Host): string {
-  if (host.status !== 'alive') return host.status;
+  if (host.status !== 'alive' || host.isShuttingDown) return hostStatusText(host);
   if (host.drainedBy !== undefined) return 'draining';
   if (host.drainedAt !== undefined) return 'drained';
   return host.cordoned ? 'cordoned' : host.status;

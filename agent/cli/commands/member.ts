@@ -5,6 +5,7 @@ import { type CommandModule, type Handle, positionals } from '../command-module.
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import type { Session } from '../session.ts';
 import { formatAge } from '../view/format.ts';
+import { hostStatusText } from '../view/host-status.ts';
 import { lostVolumesWarning } from '../volume-notes.ts';
 
 export const memberCommands: CommandModule = {
@@ -30,7 +31,7 @@ async function listMembers(session: Session): Promise<void> {
   session.table(
     [
       { title: 'HOST', cell: (member) => member.name },
-      { title: 'STATE', cell: (member) => member.status, isState: true },
+      { title: 'STATE', cell: hostStatusText, isState: true },
       { title: 'AGE', cell: (member) => formatAge(member.joinedAt, nowMs), isNumber: true },
       { title: 'ADDRESSES', cell: (member) => member.addresses.join(' ') },
       { title: 'ID', cell: (member) => member.hostId },

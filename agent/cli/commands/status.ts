@@ -1,11 +1,12 @@
 import type { Command } from 'commander';
-import { countReadyReplicas, staleReason } from '../../../protocol/container-status.ts';
+import { countReadyReplicas, isPhaseKnown } from '../../../protocol/container-status.ts';
 import { countFinished } from '../../../protocol/ended-replicas.ts';
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
 import { nextStep } from '../cli-error.ts';
 import type { CommandModule, Handle } from '../command-module.ts';
 import type { Session } from '../session.ts';
 import { count, formatBytes } from '../view/format.ts';
+import { hostStatusText } from '../view/host-status.ts';
 import { operationTitle } from '../view/operation-frame.ts';
 import { fieldLines } from '../view/table.ts';
 import { volumeProblems } from '../view/volumes.ts';
@@ -72,7 +73,7 @@ async function showStatus(session: Session): Promise<void> {
     [
       'hosts',
       `${alive.length} of ${hosts.length} alive${others(
-        tally(hosts, (host) => host.status),
+        tally(hosts, hostStatusText),
         'alive',
       )}${unhealthy.length > 0 ? `, ${unhealthy.length} unhealthy` : ''}`,
     ],
@@ -93,7 +94,7 @@ async function showStatus(session: Session): Promise<void> {
   if (apps.length === 0) session.suggest('shoal deploy demo/hello --image nginx -p 80');
 }
 
-const phaseOf = (container: Container): string => (staleReason(container) === undefined ? container.phase : 'unknown');
+const phaseOf = (container: Container): string => (isPhaseKnown(container) ? container.phase : 'unknown');
 
 function tally<T>(items: readonly T[], stateOf: (item: T) => string): Record<string, number> {
   const counts: Record<string, number> = {};

@@ -68,6 +68,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   open: 'bad',
   conflict: 'bad',
   blocked: 'bad',
+  'shutting down': 'busy',
   dead: 'bad',
   failed: 'bad',
   'timed-out': 'bad',

@@ -8,17 +8,25 @@ export interface PlacedContainer extends ContainerState {
   readonly hostId: HostId;
   /** Also `dead` if the host's Docker engine has been unreachable for too long. See {@link effectiveStatusOf}. */
   readonly hostStatus: Liveness;
-  /** How long this member has considered the host dead, or 0 if it does not. */
+  /** How long this member has considered the host dead or shut down, or 0 if it does not. */
   readonly hostLostMs: number;
 }
 
 /** How long a Docker engine may be unreachable before its host counts as dead. Containers can keep running without the engine. */
-const ENGINE_LOST_MS = 60_000;
+export const ENGINE_LOST_MS = 60_000;
+
+/** Checks whether a host is dead or has shut down. */
+export const isDown = (status: Liveness): boolean => status === 'dead' || status === 'left';
+
+/** Checks whether a replica on a host that is shutting down may still have a process. */
+export const mayBeRunning = ({ phase, extras = [] }: ContainerState): boolean =>
+  ['starting', 'running', 'paused', 'stopping', 'removing'].includes(phase) ||
+  extras.some((extra) => extra.phase === 'running');
 
 /**
  * Returns a host's status for scheduling. A host whose Docker engine stays unreachable counts as dead, even though its agent is alive.
  *
- * @param deadMs how long the host has been dead
+ * @param deadMs how long the host has been dead or shut down
  * @param engineDownMs how long its engine has been unreachable, or 0 if it is reachable
  */
 export function effectiveStatusOf(
@@ -26,8 +34,8 @@ export function effectiveStatusOf(
   deadMs: number,
   engineDownMs: number,
 ): Pick<PlacedContainer, 'hostStatus' | 'hostLostMs'> {
-  if (status === 'dead') return { hostStatus: 'dead', hostLostMs: deadMs };
-  if (status === 'left' || engineDownMs < ENGINE_LOST_MS) return { hostStatus: status, hostLostMs: 0 };
+  if (isDown(status)) return { hostStatus: status, hostLostMs: deadMs };
+  if (engineDownMs < ENGINE_LOST_MS) return { hostStatus: status, hostLostMs: 0 };
   return { hostStatus: 'dead', hostLostMs: engineDownMs - ENGINE_LOST_MS };
 }
 
@@ -35,7 +43,7 @@ export function effectiveStatusOf(
 export interface MeshConditions {
   /** This member has lost contact with most hosts and assumes that it is the one cut off. It reschedules no containers. */
   readonly isolated: boolean;
-  /** This member sees more than half of all members alive. */
+  /** This member sees more than half of all members alive, or half of them while the others have shut down. */
   readonly majority: boolean;
   /**
    * The uptime of this agent while it still lacks the host record of some member, or undefined if it has them all.
@@ -50,14 +58,13 @@ export interface MeshConditions {
 
 export const DEFAULT_HOST_LOSS: HostLossPolicy = { replace: 'always', afterMs: 0 };
 
-/** Returns whether the containers of a dead or departed host may be replaced on other hosts, under the app's policy. */
+/** Returns whether the containers of a host that is dead or has shut down may be replaced on other hosts, under the app's policy. */
 export function canReplace(
   { hostStatus, hostLostMs }: Pick<PlacedContainer, 'hostStatus' | 'hostLostMs'>,
   policy: HostLossPolicy,
   conditions: MeshConditions,
 ): boolean {
-  if (hostStatus === 'left') return true;
-  if (hostStatus !== 'dead' || conditions.isolated) return false;
+  if (!isDown(hostStatus) || conditions.isolated) return false;
   switch (policy.replace) {
     case 'never':
       return false;

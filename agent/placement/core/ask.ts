@@ -24,6 +24,7 @@ export interface HostFacts {
   /** Detected labels, startup labels and labels set by operators, merged. */
   readonly labels: Readonly<Record<string, string>>;
   readonly isCordoned: boolean;
+  readonly isShuttingDown?: boolean;
   readonly isEngineReady: boolean;
   /** Why the host cannot connect another container to the container network. */
   readonly networkProblem?: Message | undefined;
@@ -169,6 +170,7 @@ function hostWideLimit(requirement: Requirement, facts: HostFacts): Limit | unde
     message,
     numbers: {},
   });
+  if (facts.isShuttingDown) return never('not-alive', msg('placement.shutting-down'));
   if (!facts.isEngineReady) return never('engine-unreachable', msg('placement.engine-unreachable'));
   if (facts.networkProblem !== undefined) return never('network-unavailable', facts.networkProblem);
   if (facts.isCordoned && requirement.hasVolumesHere !== true) return never('cordoned', msg('placement.cordoned'));

@@ -24,7 +24,17 @@ export interface Candidate {
 /** The gossiped state of a host that the filter uses. */
 export type HostView = Pick<
   Host,
-  'id' | 'name' | 'status' | 'zone' | 'cordoned' | 'drainedBy' | 'labels' | 'engine' | 'capacity' | 'containers'
+  | 'id'
+  | 'name'
+  | 'status'
+  | 'isShuttingDown'
+  | 'zone'
+  | 'cordoned'
+  | 'drainedBy'
+  | 'labels'
+  | 'engine'
+  | 'capacity'
+  | 'containers'
 >;
 
 export interface Candidates {
@@ -76,6 +86,7 @@ export function refuseHost(host: HostView, requirement: Requirement, limited: Ho
   const { selector, volumeHost, avoid = [], failedOn } = limited;
   if (host.status === 'dead') return refusal(host, 'not-alive', msg('placement.host-dead'));
   if (host.status === 'left') return refusal(host, 'not-alive', msg('placement.host-left'));
+  if (host.isShuttingDown) return refusal(host, 'not-alive', msg('placement.shutting-down'));
   const unsuitable = refuseAsUnsuitable(host, requirement, selector);
   if (unsuitable?.rule === 'not-in-cluster') return unsuitable;
   if (volumeHost !== undefined && volumeHost !== host.id)

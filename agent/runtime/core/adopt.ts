@@ -12,6 +12,7 @@ import {
 import { firstCheck } from './health-check.ts';
 import type { Effect, ObservedState } from './messages.ts';
 import { onStoppedInOutage } from './observed.ts';
+import { SHUTDOWN_REASON, wasShutDown } from './shutdown.ts';
 import { healthyDeadlineMs, startupEndMs } from './startup.ts';
 import { toCompleted, toStopping } from './transitions.ts';
 
@@ -42,12 +43,16 @@ export function adopt(
     c.lastExit = { code: last.exitCode ?? found.exitCode, isOomKilled: found.isOomKilled };
     return { container: c, effects: toCompleted(c, found.engineId) };
   }
+  // A job may have exited with 0 on the stop signal, without finishing its work.
+  if (runsOnce(c) && found.state === 'down' && wasShutDown(last)) c.restartReason = SHUTDOWN_REASON;
   // That exit has been counted already.
   const hasExitedByItself = found.hasExitedByItself === true && last.phase !== 'backoff';
   // With a health check, a long run does not prove readiness: the container may never have been healthy.
   const isChecked = c.checkedBy !== 'none' || found.hasHealthcheck;
   const lastMs = isChecked ? found.startedAtMs : Math.max(found.startedAtMs, found.finishedAtMs);
-  c.hasBeenReady = wasReady || last.isLeftUnhealthy === true || lastMs - found.createdAtMs >= ASSUME_READY_MS;
+  // After a boot, the services that a container needs may still be down, so its first exits must not make it fail.
+  c.hasBeenReady =
+    wasReady || wasShutDown(last) || last.isLeftUnhealthy === true || lastMs - found.createdAtMs >= ASSUME_READY_MS;
   // The start time is in the future if the clock has been set back.
   const seen = { ...found, hasExitedByItself, startedAtMs: Math.min(found.startedAtMs, ctx.nowMs) };
   if (seen.hasHealthcheck && identity.spec.health === undefined) c.checkedBy = 'engine';

@@ -39,6 +39,12 @@ export interface Reason {
   readonly detail: Message;
 }
 
+/** Explains a stop that is no failure of the container. */
+export interface ShutdownReason {
+  readonly code: 'host-shut-down';
+  readonly detail: Message;
+}
+
 /**
  * The sequence number of the engine call in flight. Results of any other call are stale and ignored. {@link NO_CALL} means that no
  * result is expected, for example because the engine went away during the call. The next container list then shows the outcome.
@@ -113,6 +119,8 @@ export interface ManagedContainer {
   identity: ContainerIdentity;
   lifecycle: Lifecycle;
   wanted: DesiredState;
+  /** Set while the machine shuts down. `wanted` is then `stopped`, and this is what users want. */
+  wantedAfterBoot?: DesiredState;
   lastCall: Call;
   restarts: number;
   /** The restarts that count toward `restartRules.maxAttempts`. */
@@ -128,7 +136,7 @@ export interface ManagedContainer {
   /** Exits, health failures and failed starts since the container was first ready. A long run resets the count. */
   failuresAfterReady: number;
   /** Why the container is restarting or its job did not succeed, if the cause is not its last exit code. */
-  restartReason: Reason | undefined;
+  restartReason: Reason | ShutdownReason | undefined;
   /** How many times the restart delay has doubled. */
   backoffSteps: number;
   /** True if Docker has reported an OOM kill in the container since its last start. */

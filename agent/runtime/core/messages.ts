@@ -70,6 +70,8 @@ export type ContainerEvent =
   | { readonly type: 'absent' }
   /** One of the replica's extra containers has failed for good. */
   | { readonly type: 'fail'; readonly reason: Reason }
+  /** The machine is shutting down. */
+  | { readonly type: 'shut-down' }
   // User requests
   | { readonly type: 'power'; readonly action: Exclude<PowerAction, 'remove'>; readonly signal?: string }
   /** `why` is shown in the timeline, for example `surplus`. */

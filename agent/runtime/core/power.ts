@@ -1,6 +1,7 @@
 import { assertNever, type Context } from '../../lib/core/context.ts';
 import { type ManagedContainer, NO_CALL, runsOnce } from './container.ts';
 import type { Effect, PowerAction } from './messages.ts';
+import { SHUTDOWN_REASON } from './shutdown.ts';
 import { toRemovedByShoal, toRemoving, toStarting, toStopped, toStopping } from './transitions.ts';
 
 /** Handles a user's start, stop, restart or kill request. Repeating a request that is in progress has no further effect. */
@@ -11,6 +12,10 @@ export function onPower(
   ctx: Context,
 ): Effect[] {
   if (c.lifecycle.phase === 'completed' || (runsOnce(c) && (action === 'start' || action === 'restart'))) return [];
+  if (c.wantedAfterBoot !== undefined && action !== 'kill') {
+    c.wantedAfterBoot = action === 'stop' ? 'stopped' : 'running';
+    return [];
+  }
   switch (action) {
     case 'start':
       return start(c, ctx);
@@ -23,6 +28,14 @@ export function onPower(
     default:
       return assertNever(action);
   }
+}
+
+/** Stops the container until the machine has booted again. A job that has ended keeps its result. */
+export function onShutDown(c: ManagedContainer): Effect[] {
+  if (c.lifecycle.phase === 'completed' || c.wantedAfterBoot !== undefined) return [];
+  c.wantedAfterBoot = c.wanted;
+  if (c.wanted === 'running') c.restartReason = SHUTDOWN_REASON;
+  return stop(c);
 }
 
 function start(c: ManagedContainer, ctx: Context): Effect[] {

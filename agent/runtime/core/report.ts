@@ -24,7 +24,7 @@ export function report(c: ManagedContainer): ContainerState {
     ...(c.isFreed ? {} : held(identity)),
     ...('engineId' in lifecycle && lifecycle.engineId !== undefined ? { engineId: lifecycle.engineId } : {}),
     phase: visiblePhase(lifecycle),
-    wanted: c.wanted,
+    wanted: c.wantedAfterBoot ?? c.wanted,
     health: running?.health ?? 'none',
     ready: running?.isReady === true,
     restarts: c.restarts,
@@ -86,7 +86,7 @@ function visiblePhase(lifecycle: Lifecycle): ContainerState['phase'] {
   }
 }
 
-type Status = Pick<Reason, 'detail'> & { readonly code: Reason['code'] | 'health-pending' };
+type Status = Pick<Reason, 'detail'> & { readonly code: Reason['code'] | 'health-pending' | 'host-shut-down' };
 
 const isLeftUnhealthy = (c: ManagedContainer): boolean => c.hasBeenReady && !restartsWhenUnhealthy(c);
 
@@ -104,6 +104,7 @@ function statusReason(c: ManagedContainer): Status | undefined {
   const { lifecycle, lastExit, restartReason, attempts } = c;
   if (lifecycle.phase === 'failed' || lifecycle.phase === 'discarding') return lifecycle.reason;
   if (lifecycle.phase === 'running' && lifecycle.isPaused !== true) return healthReason(c, lifecycle);
+  if (restartReason?.code === 'host-shut-down') return restartReason;
   if (lifecycle.phase === 'completed' && restartReason !== undefined) return restartReason;
   if (lifecycle.phase === 'completed' && lastExit !== undefined && lastExit.code !== 0) {
     const exit = lastExit.isOomKilled ? msg('runtime.exit-oom') : msg('runtime.exit-code', { code: lastExit.code });

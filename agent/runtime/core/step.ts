@@ -7,7 +7,7 @@ import { onChecked, onHealth, onStartupEnd, toChecking } from './health.ts';
 import type { ContainerEvent, Effect } from './messages.ts';
 import { killRerun, onAbsent, onObserved } from './observed.ts';
 import { onPaused } from './pause.ts';
-import { onPower, onRemove } from './power.ts';
+import { onPower, onRemove, onShutDown } from './power.ts';
 import {
   timelineEvent,
   toDiscarding,
@@ -67,6 +67,8 @@ export function step(c: ManagedContainer, event: ContainerEvent, ctx: Context): 
       return c.lifecycle.phase === 'running' || c.lifecycle.phase === 'backoff'
         ? toDiscarding(c, c.lifecycle.engineId, event.reason)
         : [];
+    case 'shut-down':
+      return onShutDown(c);
     case 'power':
       return onPower(c, event.action, event.signal, ctx);
     case 'remove':

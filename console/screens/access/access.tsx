@@ -89,8 +89,7 @@ const memberColumns = (): readonly Column<Member>[] => [
     label: t('column.actions'),
     isActions: true,
     cell: (member) =>
-      member.status !== 'evicted' &&
-      member.status !== 'left' && (
+      member.status !== 'evicted' && (
         <IfAllowed permission="member.evict">
           <button type="button" class="danger" onClick={() => openDialog(() => <Evict member={member} />)}>
             {t('member.evict')}

@@ -53,7 +53,7 @@ export function HostActions({ host }: { readonly host: Host }) {
           </button>
         </IfAllowed>
       )}
-      {(drainedAt !== undefined || host.status === 'dead') && (
+      {(drainedAt !== undefined || host.status === 'dead' || host.status === 'left') && (
         <IfAllowed permission="host.remove">
           <button type="button" class="danger" onClick={() => openDialog(() => <Remove host={host} />)}>
             {t('host.remove')}

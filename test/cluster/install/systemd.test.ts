@@ -17,6 +17,8 @@ const [OLD, NEW] = ['1.0.0', '1.0.1'];
 const HOSTS = ['h1', 'h2'];
 const UNITS = 'shoal shoal-wireguard shoal-network shoal-ingress';
 const WEB = 'http://shop.localhost/cgi-bin/version';
+/** curl exits at its first failed request. */
+const LOAD = "systemd-run -u load curl -sSf --fail-early -m 20 --rate 10/s -o /dev/null 'shop.localhost/?[1-99999]'";
 const WAIT_MS = 90_000;
 
 let cluster: RealCluster;
@@ -120,8 +122,7 @@ it('upgrades the mesh without restarting a container or failing a request', asyn
   const containers = () =>
     onAll("docker inspect -f '{{.Name}} {{.State.StartedAt}}' $(docker ps -qf label=shoal.container) | sort");
   const before = await containers();
-  // curl exits at its first failed request.
-  await onAll("systemd-run -u load curl -sSf --fail-early -m 20 --rate 10/s -o /dev/null 'shop.localhost/?[1-99999]'");
+  await onAll(LOAD);
   await on('h1', `shoal mesh upgrade /mnt/${NEW}`);
   await onAll('systemctl status load; systemctl stop load');
   expect(await containers()).toEqual(before);
@@ -130,13 +131,34 @@ it('upgrades the mesh without restarting a container or failing a request', asyn
     await eventually(host, 'systemctl show --value -p ActiveState shoal-upgrade').toBe('inactive');
 });
 
-it('brings back apps, secrets and volumes after a reboot', async () => {
+it('leaves containers running when only the agent stops', async () => {
+  const name = await notesOn('h2');
+  expect(await on('h2', 'systemctl stop shoal; docker ps; systemctl start shoal')).toContain(name);
+  await waitForRoutes();
+});
+
+it('shuts down without failing a request, and gives containers their grace period with DNS and the tunnel', async () => {
+  // It takes longer than the unit's TimeoutStopSec. By then, the only replica of web is on h1.
+  const script = 'trap "sleep 35; timeout 9 wget -qO- web >/data/last; exit 0" USR1; sleep 9999 & wait';
+  await on('h1', 'shoal volume create shop/slow --host h2');
+  await on(
+    'h1',
+    `shoal deploy shop/slow --image web:1 -v slow:/data --stop-signal SIGUSR1 --stop-grace 2m -- sh -c '${script}'`,
+  );
+  await on('h1', LOAD);
   // The shutdown may end the command before it returns.
   await runInCluster(cluster, 'h2', ['systemctl', 'reboot']);
   await expect.poll(() => cluster.script('status'), { timeout: 120_000, interval: 500 }).toMatch(/^h2 +\S+ +off/m);
+  await on('h1', 'systemctl status load; systemctl stop load');
+  expect(await on('h1', 'shoal host ls')).toMatch(/h2.*shut down/);
+  expect(await on('h1', 'shoal status')).toContain('1 of 2 alive (1 shut down)');
   await cluster.script('on', 'h2');
   // The boot has waited for the agent to report readiness.
   await on('h2', 'curl -sSf http://127.0.0.1:7420/livez');
+  await eventually('h2', 'shoal exec shop/slow -- cat /data/last').toBe('shoal test image');
+}, 400_000);
+
+it('brings back apps, secrets and volumes after the reboot', async () => {
   await eventually('h2', 'shoal exec shop/notes -- cat /run/secrets/key /data/note').toMatch(/hunter2\s*kept/);
   await waitForRoutes();
   expect(await onAll(`systemctl show --value -p NRestarts ${UNITS} | sort -u`)).toEqual(['0', '0']);

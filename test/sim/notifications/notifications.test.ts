@@ -66,3 +66,16 @@ it('reports once that an uploaded certificate has 14 days left', () =>
     await mesh.advance(240_000);
     expect(kinds).toEqual(['certificate.expiring']);
   }));
+
+it('reports a host that has shut down as that, and as lost if its Docker does not start after the boot', () =>
+  onMesh({ hosts: 2 }, async (mesh) => {
+    const kinds = await addChannel(mesh);
+    await mesh.settle(mesh.host(2).services.shutDown());
+    await mesh.stopAgent(2);
+    await mesh.advance(90_000);
+    expect(kinds).toEqual(['host.shut-down']);
+    mesh.host(2).engine.crash();
+    await mesh.restart(2);
+    await mesh.advance(180_000);
+    expect(kinds).toEqual(['host.shut-down', 'host.lost']);
+  }));

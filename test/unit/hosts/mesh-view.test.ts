@@ -120,9 +120,9 @@ describe('MeshView', () => {
     expect(statuses()).toEqual(['dead 5000']);
     expect(view.aliveIds()).toContain(two);
     setStatus(two, 'left');
-    expect(statuses()).toEqual(['left 0']);
+    expect(view.effectiveStatusOf(two).hostStatus).toBe('left');
     setStatus(two, 'alive');
-    view.setRecord(recordOf(two, 'h2', ['web']), 1);
+    view.setRecord(recordOf(two, 'h2', ['web']), 2);
     expect(statuses()).toEqual(['alive 0']);
   });
 
@@ -161,7 +161,7 @@ describe('MeshView', () => {
     await member.clock.advance(7_000);
     expect(view.conditions().unseenMs).toBe(7_000);
     setStatus(two, 'left');
-    expect(view.conditions().unseenMs).toBeUndefined();
+    expect(view.conditions().unseenMs).toBe(7_000);
     setStatus(two, 'dead');
     view.setRecord(recordOf(two, 'h2'), 1);
     expect(view.conditions().unseenMs).toBeUndefined();

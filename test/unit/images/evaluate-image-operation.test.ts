@@ -90,11 +90,11 @@ describe('an image operation', () => {
       contains: 'h2: is dead',
     },
     {
-      name: 'fails when a host has left',
+      name: 'fails when a host has shut down',
       observation: at(99, done, { status: 'left', lostMs: 60_000 }),
       state: 'failed',
       code: 'host-unreachable',
-      contains: 'has left',
+      contains: 'has shut down',
     },
     {
       name: 'fails when a host was evicted',

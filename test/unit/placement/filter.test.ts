@@ -42,7 +42,8 @@ const choose = (list: readonly HostView[], seed = 1) => chooseCandidates(list, n
 describe('the filter excludes a host based on gossip', () => {
   it.each([
     { rule: 'not-alive', view: { status: 'dead' }, detail: 'the host is dead' },
-    { rule: 'not-alive', view: { status: 'left' }, detail: 'the host has left the mesh' },
+    { rule: 'not-alive', view: { status: 'left' }, detail: 'the host has shut down' },
+    { rule: 'not-alive', view: { isShuttingDown: true }, detail: 'the host is shutting down' },
     { rule: 'cordoned', view: { cordoned: true }, detail: 'the host is cordoned and accepts no new containers' },
     {
       rule: 'not-in-cluster',

@@ -131,7 +131,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.drain-images-left': '还有 {size} 的镜像未复制到其他主机',
   'apps.host-not-member': '该主机已不是成员',
   'apps.host-dead': '{host} 已失联',
-  'apps.host-left': '{host} 已离开网络',
+  'apps.host-left': '{host} 已关机',
   'apps.host-engine-unreachable': '{host} 上的 Docker 引擎无响应',
   'apps.move-no-replacement': '替代容器未能及时就绪',
   'apps.move-cancelled': '已取消',

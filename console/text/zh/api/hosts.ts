@@ -3,7 +3,7 @@ import type { hosts as english } from '../../../../protocol/messages/hosts.ts';
 export const hosts: Record<keyof typeof english, string> = {
   'hosts.not-found': '主机“{host}”不存在。',
   'hosts.dead': '主机 {host} 已失联。',
-  'hosts.left': '主机 {host} 已离开网格。',
+  'hosts.left': '主机 {host} 已关机。',
   'hosts.no-longer-member': '主机 {host} 已不再是网格成员。',
   'hosts.engine-unreachable': '{host} 上的 Docker 引擎无响应。',
   'hosts.view-incomplete': '{host} 尚未收到所有主机的容器列表。请稍后重试。',
@@ -53,7 +53,7 @@ export const hosts: Record<keyof typeof english, string> = {
   'hosts.event-token-revoked': '已吊销加入令牌 {id}',
   'hosts.event-alive': '{host} 在线',
   'hosts.event-dead': '{host} 已失联',
-  'hosts.event-left': '{host} 已离开网格',
+  'hosts.event-left': '{host} 已关机',
   'hosts.event-isolated': '{host} 与大多数主机失去联系。隔离期间它不会重新调度容器',
   'hosts.event-reconnected': '{host} 不再处于隔离状态：它已重新连上大多数主机，或已认定它们失联',
   'hosts.event-duplicate-identity':

@@ -2,7 +2,8 @@ import type { placement as english } from '../../../../protocol/messages/placeme
 
 export const placement: Record<keyof typeof english, string> = {
   'placement.host-dead': '主机已失联',
-  'placement.host-left': '主机已离开网络',
+  'placement.host-left': '主机已关机',
+  'placement.shutting-down': '主机正在关机',
   'placement.not-in-cluster': '集群 {cluster} {mismatch}',
   'placement.volumes-elsewhere': '该副本的卷在另一台主机上',
   'placement.draining': '主机正在排空',

@@ -1,0 +1,10 @@
+import type { Member } from '../../../protocol/schemas/host.ts';
+
+/** Describes the status of a host or member. The API's `left` would suggest that it is no longer a member. */
+export function hostStatusText({
+  status,
+  isShuttingDown,
+}: Pick<Member, 'status'> & { readonly isShuttingDown?: boolean }): string {
+  if (status === 'left') return 'shut down';
+  return isShuttingDown ? 'shutting down' : status;
+}

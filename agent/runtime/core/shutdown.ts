@@ -1,0 +1,23 @@
+import { extrasOf } from '../../../protocol/extra-containers.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { ContainerState } from '../../../protocol/schemas/host.ts';
+import type { ManagedContainer, ShutdownReason } from './container.ts';
+import { graceMs, STOP_GRACE_MS } from './transitions.ts';
+
+/** Limit on the wait for open connections. Clouds and UPSs cut the power soon, and the grace period matters more. */
+export const SHUTDOWN_DRAIN_MS = 10_000;
+/** Time for leaving routing, and for a busy engine. */
+const SLACK_MS = 50_000;
+
+export const SHUTDOWN_REASON: ShutdownReason = { code: 'host-shut-down', detail: msg('runtime.stopped-for-shutdown') };
+
+/** Returns how long a shutdown waits for these containers at most. Sidecars stop after their main container. */
+export function shutdownLimitMs(containers: readonly ManagedContainer[]): number {
+  const extrasMs = ({ identity }: ManagedContainer) =>
+    Math.max(0, ...extrasOf(identity.spec).map(({ stopGraceMs = STOP_GRACE_MS }) => stopGraceMs));
+  return Math.max(0, ...containers.map((c) => graceMs(c) + extrasMs(c))) + SHUTDOWN_DRAIN_MS + SLACK_MS;
+}
+
+/** Checks whether a container was stopped because the machine was shutting down. */
+export const wasShutDown = ({ reason }: { readonly reason?: ContainerState['reason'] }): boolean =>
+  reason?.code === SHUTDOWN_REASON.code;
