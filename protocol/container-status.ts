@@ -9,9 +9,10 @@ export function staleReason({
   return hostEngine === 'unreachable' ? 'engine-silent' : undefined;
 }
 
-/** Checks that the reported phase still holds. A container that its host stopped for a shutdown stays stopped. */
+/** Checks that the reported phase still holds. Nothing starts on a host that has shut down. */
 export const isPhaseKnown = (container: Pick<Container, 'phase' | 'hostStatus' | 'hostEngine'>): boolean =>
-  staleReason(container) === undefined || (container.hostStatus === 'left' && container.phase === 'stopped');
+  staleReason(container) === undefined ||
+  (container.hostStatus === 'left' && ['stopped', 'completed', 'failed'].includes(container.phase));
 
 /** Checks that a container is ready and that its state is current. */
 const isReady = (container: Pick<Container, 'ready' | 'hostStatus' | 'hostEngine'>): boolean =>

@@ -249,7 +249,7 @@ async function meshChecks(api: Api): Promise<Check[]> {
     return [
       ...hosts.map((host) => ({
         ok: host.status === 'alive' && host.engine.state === 'ready',
-        what: `host ${host.name}: ${hostStatusText(host)}, engine ${host.engine.state}`,
+        what: `host ${host.name}: ${hostStatusText(host)}${host.status === 'left' ? '' : `, engine ${host.engine.state}`}`,
         next: `shoal host show ${host.name}`,
       })),
       ...catalogChecks(mesh.catalogFullness),
