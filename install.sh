@@ -71,7 +71,8 @@ If you edit that file, run: systemctl restart shoal. For SHOAL_NETWORK and SHOAL
 
 Installer settings:
   SHOAL_NETWORK_RANGE         Same as --network-range
-  SHOAL_FIREWALL              Set to "off" to leave ufw and firewalld unchanged. It is saved like an agent setting
+  SHOAL_FIREWALL              Set to "off" to leave ufw and firewalld unchanged, and to open the ports of HTTP routes yourself.
+                              It is saved like an agent setting
   SHOAL_TOKEN_FILE            File that contains the join token
   INSTALL_SHOAL_NODE_MODULES  A node_modules directory that npm ci created from the same package-lock.json.
                               Use it to install without access to an npm registry. The build then has no ingress image
@@ -177,6 +178,7 @@ install_all() {
   check_restore
   read_token
   check_network_settings
+  check_web_ports
   check_space
   install_packages
   check_ports
@@ -218,6 +220,7 @@ This host is '$(setting SHOAL_NAME '')' in the mesh, at $ADVERTISE.
   API          $(api_url)   (the shoal command on this host uses it by default)
   firewall     allow $(peer_ports) from the other hosts$(client_ports)${FIREWALL:+   (done in $FIREWALL)}
 DONE
+  ! has_network || say '               in a cloud firewall, also allow TCP 30000-32767 for routes without a host name'
   say "  admin token  $STATE/admin.token   (keep it safe: it grants full access)"
   cat <<DONE
 

@@ -22,7 +22,7 @@ import { awaitedPortsOf } from './core/awaited-ports.ts';
 import { servedNames } from './core/desired-proxy.ts';
 import { reportsOf, rolloutWarnings } from './core/proxy-reports.ts';
 import type { ProxyState } from './core/proxy-state.ts';
-import { hostPortOf, proxyProtocolPortsOf, type RouteTable, readRouteTable } from './core/route-table.ts';
+import { occupiedPortsOf, type RouteTable, readRouteTable } from './core/route-table.ts';
 import { createHostQueries } from './host-queries.ts';
 import { createIngressReader } from './ingress-reader.ts';
 import { routeMetrics } from './metrics.ts';
@@ -33,6 +33,7 @@ import { ProxyController } from './proxy-controller.ts';
 import { ProxyHealth } from './proxy-health.ts';
 import { ingressSettingsRecord, routeRecords } from './records.ts';
 import { RouteMaintenance } from './route-maintenance.ts';
+import { createRouteProbes } from './route-probes.ts';
 import { ingressRoutes } from './routes.ts';
 import { TrafficMonitor } from './traffic-monitor.ts';
 
@@ -109,6 +110,7 @@ export function createIngressModule(base: IngressModuleDeps) {
     base.watchers.touch('apps');
   });
   network.extend(controller);
+  base.addNetworkCheck(createRouteProbes({ ...deps, ports, boundPorts: () => controller.boundPorts }));
   certificates.onChange(() => network.wake());
   catalog.onChange((keys) => {
     if (!keys.some((key) => [appRecords, ownerRecords, ...ingressModule.records].some((kind) => kind.owns(key))))
@@ -131,10 +133,7 @@ export function createIngressModule(base: IngressModuleDeps) {
   return {
     services: {
       /** Returns the host ports that routes occupy. No container may publish them. */
-      routePorts: (): readonly PortKey[] => [
-        ...table().served.flatMap((route) => hostPortOf(route) ?? []),
-        ...proxyProtocolPortsOf(table().settings),
-      ],
+      routePorts: (): readonly PortKey[] => occupiedPortsOf(table()),
       awaitedPorts: (container: ContainerIdentity) => awaitedPortsOf(catalogViewOf(catalog), container),
       proxyReport: () => health.report,
       /** Announces the routes whose requests this host's proxy logs, before the proxy gets them. */

@@ -55,6 +55,7 @@ export class ProxyController implements NetworkExtension {
   #applied: { readonly text: string; readonly atMs: number } | undefined;
   #status: ProxyStatus = { state: 'starting' };
   #boundPorts: readonly number[] | undefined;
+  #isDown = false;
 
   constructor(deps: ProxyControllerDeps) {
     this.#deps = deps;
@@ -69,9 +70,9 @@ export class ProxyController implements NetworkExtension {
     return (this.#desired?.state.routes.length ?? 0) > 0;
   }
 
-  /** The ports on which the proxy serves other machines. */
+  /** The ports on which the proxy serves other machines. It is empty while the proxy does not respond. */
   get boundPorts(): readonly number[] {
-    return this.#boundPorts ?? [];
+    return this.#isDown ? [] : (this.#boundPorts ?? []);
   }
 
   /** A port is opened only after the proxy has bound it, so that a route cannot expose another program. */
@@ -90,10 +91,11 @@ export class ProxyController implements NetworkExtension {
     if (isIdle) this.#status = { state: 'idle' };
     const wanted = publicPortsOf(state);
     // The port of a removed route closes even if the proxy does not respond.
-    this.#setBoundPorts(this.boundPorts.filter((port) => wanted.includes(port)));
+    this.#setBoundPorts((this.#boundPorts ?? []).filter((port) => wanted.includes(port)));
     try {
       const { takenPorts: ports, problem } = await proxy.apply(state, signal);
       this.#applied = { text, atMs: clock.monotonicMs() };
+      this.#isDown = false;
       this.#setBoundPorts(wanted.filter((port) => !ports.includes(port)));
       if (ports.length > 0) this.#fail('ingress.port-taken', msg('ingress.ports-taken', { ports, host }));
       else if (problem) this.#fail('ingress.failed', msg('ingress.proxy-failed', { host, reason: problem }));
@@ -101,6 +103,7 @@ export class ProxyController implements NetworkExtension {
       if (text !== before?.text) onApplied();
     } catch (error) {
       if (!(error instanceof ShoalError) || signal.aborted) throw error;
+      this.#isDown = true;
       // A host without HTTP routes does not need its proxy.
       if (isIdle) return;
       this.#fail('ingress.failed', msg('ingress.proxy-failed', { host, reason: messageOfError(error) }));
@@ -143,7 +146,7 @@ export class ProxyController implements NetworkExtension {
   }
 
   #setBoundPorts(ports: readonly number[]): void {
-    if (ports.join() === this.boundPorts.join()) return;
+    if (ports.join() === this.#boundPorts?.join()) return;
     this.#boundPorts = ports;
     this.#deps.network.wake();
   }

@@ -18,7 +18,7 @@ import { LanContainers } from './lan-containers.ts';
 import { LanLeases } from './lan-leases.ts';
 import { LocalContainers } from './local-containers.ts';
 import { NetworkController } from './network-controller.ts';
-import { NetworkDiagnostics } from './network-diagnostics.ts';
+import { type ExtraCheck, NetworkDiagnostics } from './network-diagnostics.ts';
 import type { NetworkHandle } from './network-extension.ts';
 import { lanLeaseRecords, networkRecords, serviceAddressRecords, subnetRecords } from './records.ts';
 import { networkRoutes, serviceRoutes } from './routes.ts';
@@ -96,9 +96,10 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
 
   const containerNetwork: ContainerNetwork | undefined = isOn ? local : undefined;
   const network: NetworkHandle = controller;
+  const diagnostics = new NetworkDiagnostics({ ...deps, controller, isOn });
   return {
-    services: { network, containerNetwork },
-    api: createNetworkApi(catalogView, network, new NetworkDiagnostics({ ...deps, controller, isOn })),
+    services: { addNetworkCheck: (check: ExtraCheck) => diagnostics.add(check), network, containerNetwork },
+    api: createNetworkApi(catalogView, network, diagnostics),
     start() {
       addressLoop.start();
       lan.start();

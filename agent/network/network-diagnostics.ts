@@ -23,13 +23,21 @@ export interface NetworkDiagnosticsDeps {
   readonly isOn: boolean;
 }
 
+/** A check that a later module adds. It must limit its own duration. */
+export type ExtraCheck = () => Promise<readonly NetworkCheck[]>;
+
 /** Checks this host's network service, and the tunnel, MTU and DNS to every other host. */
 export class NetworkDiagnostics {
   readonly #deps: NetworkDiagnosticsDeps;
+  readonly #extra: ExtraCheck[] = [];
   #running: Promise<readonly NetworkCheck[]> | undefined;
 
   constructor(deps: NetworkDiagnosticsDeps) {
     this.#deps = deps;
+  }
+
+  add(check: ExtraCheck): void {
+    this.#extra.push(check);
   }
 
   /** Runs the checks. Concurrent callers share one run, which limits the probes that API clients can cause. */
@@ -55,7 +63,7 @@ export class NetworkDiagnostics {
       return [
         checkOf('service', host, true, msg('network.check-service-ok', { host, subnet, range })),
         dnsCheck(host, subnet, await dataplane.probe(subnet, 'full', signal)),
-        ...(await this.#checkOthers(state, signal)),
+        ...(await Promise.all([this.#checkOthers(state, signal), ...this.#extra.map((check) => check())])).flat(),
       ];
     } catch (error) {
       return failed(messageOfError(error));

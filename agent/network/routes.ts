@@ -109,7 +109,7 @@ export const networkRoutes: Routes<NetworkPlatform> = (app, { platform }) => {
         operationId: 'checkNetwork',
         description:
           'Checks the network service of the host that serves the request, and the tunnel, MTU and DNS from there to every other ' +
-          'host. It takes up to 20 s.',
+          'host. Another host connects to the TCP ports of its routes. It takes up to 20 s.',
         tags,
         response: responses({ 200: Type.Object({ checks: Type.Array(ref(NetworkCheck)) }) }),
       },

@@ -63,6 +63,16 @@ export const ingress = {
     '{app} and {winner} were both assigned {what}. {winner} had it first, so the route {route} of {app} gets a new URL',
   'ingress.ports-taken':
     '{ports|Port|Ports} {ports} {ports|is|are} in use by another program on {host}. Stop that program, or exclude the host: shoal ingress set --selector LABEL==VALUE',
+  'ingress.probe-open': '{from} reaches the routes of {host} at {address}, on TCP {ports|port|ports} {ports}',
+  'ingress.probe-blocked':
+    "{from} cannot reach the routes of {host} at {address}, on TCP {ports|port|ports} {ports}. Allow {ports|it|them} in your cloud's firewall and on {host}, for example with 'ufw allow {port}/tcp' or 'firewall-cmd --add-port={port}/tcp' with and without --permanent. If you restrict access on purpose, allow the mesh's hosts too",
+  'ingress.probe-partial': 'Not all route ports of {host} were checked from another host: {count} skipped',
+  'ingress.probe-alone':
+    'The firewall of {host} was not checked, because no other host is alive. Try TCP {ports|port|ports} {ports} from another machine',
+  'ingress.probe-no-response':
+    'The firewall of {host} was not checked, because the hosts that were asked run an older release or did not respond. Try TCP {ports|port|ports} {ports} from another machine',
+  'ingress.probe-ipv4-only':
+    'TCP and UDP routes work only over IPv4, but {host} advertises an IPv6 address. Connect to an IPv4 address of the host',
   'ingress.proxy-failed': '{host} cannot update its HTTP routes. {reason}',
   'ingress.route-skipped':
     'The proxy on {host} cannot load the route {route} of {app}, which responds with 503: {reason}',

@@ -187,9 +187,16 @@ export type Service = Type.Static<typeof Service>;
 /** The result of one network check, run from the host that serves the request. */
 export const NetworkCheck = Type.Object(
   {
-    kind: Type.Union([Type.Literal('service'), Type.Literal('tunnel'), Type.Literal('mtu'), Type.Literal('dns')]),
+    kind: Type.Union([
+      Type.Literal('service'),
+      Type.Literal('tunnel'),
+      Type.Literal('mtu'),
+      Type.Literal('dns'),
+      Type.Literal('route'),
+    ]),
     hostName: Name,
     ok: Type.Boolean(),
+    isWarning: Type.Optional(Type.Boolean({ description: 'Nothing failed, but the check is incomplete.' })),
     detail: Type.String({ maxLength: 1_024 }),
     codedDetail,
   },

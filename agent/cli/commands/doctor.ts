@@ -254,8 +254,9 @@ async function meshChecks(api: Api): Promise<Check[]> {
       })),
       ...catalogChecks(mesh.catalogFullness),
       ...(await ifPermitted(api.list('listImageUsage'), [])).flatMap(storageChecks),
-      ...(await ifPermitted(api.call('checkNetwork'), { checks: [] })).checks.map(({ ok, detail }) => ({
+      ...(await ifPermitted(api.call('checkNetwork'), { checks: [] })).checks.map(({ ok, isWarning, detail }) => ({
         ok,
+        ...(isWarning && { isWarning }),
         what: detail,
       })),
       ...ingressChecks(await api.call('getIngress')),

@@ -167,3 +167,9 @@ export function assignAddress(
   }
   return undefined;
 }
+
+/** Returns the host ports that routes and the PROXY protocol occupy, apart from 80 and 443. */
+export const occupiedPortsOf = ({ served, settings }: RouteTable) => [
+  ...served.flatMap((route) => hostPortOf(route) ?? []),
+  ...proxyProtocolPortsOf(settings),
+];

@@ -13,7 +13,7 @@ const PORTS = ['7421/tcp', '7422/tcp', '7424/tcp', '7443/tcp', '5443/tcp', '7423
 function machineWith(fakes: readonly string[], files: Record<string, string> = {}) {
   const root = mkdtempSync(join(tmpdir(), 'shoal-install-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
-  for (const directory of ['bin', 'etc/shoal']) mkdirSync(join(root, directory), { recursive: true });
+  for (const directory of ['bin', 'etc/shoal', 'etc/ufw']) mkdirSync(join(root, directory), { recursive: true });
   for (const name of REAL_PROGRAMS) symlinkSync(`/usr/bin/${name}`, join(root, 'bin', name));
   for (const name of fakes) symlinkSync(join(import.meta.dirname, 'program-fake'), join(root, 'bin', name));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(root, name), text);
@@ -92,15 +92,55 @@ describe('firewalls', () => {
   ] as const)('opens ports in the firewalld zone of %s, now and permanently', ([ADVERTISE, zone]) => {
     const machine = machineWith(['firewall-cmd', 'ip'], { rules: '' });
     machine.run('open_firewall', { ADVERTISE });
-    const rules = [...PORTS.map((port) => `${zone} ${port}`), 'trusted shoalwg'];
+    const rules = [...PORTS.map((port) => `${zone} ${port}`), 'trusted shoalwg', 'trusted shoal0+'];
     expect(machine.lines('rules')).toEqual(rules.flatMap((rule) => [`permanent ${rule}`, `runtime ${rule}`]));
     expect(machine.run('open_firewall', { ADVERTISE })).toEqual(SILENT);
     machine.run('close_firewall');
     expect(machine.lines('rules')).toEqual([]);
   });
 
-  it('changes nothing in an inactive firewall, in a dry run, or when asked not to', () => {
-    expect(machineWith(['ufw', 'firewall-cmd']).run('open_firewall')).toEqual(SILENT);
+  it('also opens ports 80 and 443 in the zone of the default route', () => {
+    const machine = machineWith(['firewall-cmd', 'ip'], { 'default-route': '192.0.2.1 dev eth0 src 192.0.2.5 uid 0' });
+    machine.run('open_firewall', { ADVERTISE: '10.0.0.5' });
+    expect(machine.lines('rules').filter((rule) => rule.startsWith('runtime public'))).toEqual([
+      'runtime public 80/tcp',
+      'runtime public 443/tcp',
+    ]);
+  });
+
+  it.for([
+    ['ufw', '### tuple ### allow tcp 80,443 0.0.0.0/0 any 10.0.0.0/8 Nginx%20Full - in', false],
+    ['ufw', '### tuple ### deny any 443 0.0.0.0/0 any 0.0.0.0/0 in_eth0', false],
+    ['ufw', '### tuple ### allow tcp 443 0.0.0.0/0 any 0.0.0.0/0 out', true],
+    ['firewall-cmd', 'rule family="ipv4" source address="10.0.0.0/8" service name="https" accept', false],
+    ['firewall-cmd', 'rule family="ipv4" source address="10.0.0.0/8" port port="443" protocol="tcp" accept', false],
+  ] as const)('in %s with the rule %s, opens port 443: %s', ([program, rule, isOpened]) => {
+    const machine = machineWith([program, 'ip'], { 'etc/ufw/user6.rules': rule, 'rich-rules': rule });
+    machine.run('open_firewall', { ADVERTISE: '10.0.0.5' });
+    expect(machine.lines('rules').some((line) => /\b443\//.test(line))).toBe(isOpened);
+  });
+
+  it.for([
+    ['ufw', '7421/tcp'],
+    ['firewall-offline-cmd', 'permanent public 7421/tcp'],
+  ] as const)('prepares an inactive firewall with %s, also in an upgrade', ([program, rule]) => {
+    const machine = machineWith([program, 'ip'], { inactive: '' });
+    machine.run('open_firewall', { ADVERTISE: '192.0.2.5' }, 'upgrade');
+    expect(machine.lines('rules')).toContain(rule);
+    machine.run('close_firewall');
+    expect(machine.lines('rules')).toEqual([]);
+  });
+
+  it('names another web server, and continues', () => {
+    const machine = machineWith(['ss'], { sockets: 'LISTEN 0 511 *:80 *:* users:(("apache2",pid=71,fd=4))' });
+    const { status, output } = machine.run('check_web_ports');
+    expect(status).toBe(0);
+    expect(output).toMatch(/^warning: apache2 \(process 71\) uses port 80, .*\nnext: stop/);
+    expect(machine.run('check_web_ports', { SHOAL_NETWORK: 'off' })).toEqual(SILENT);
+  });
+
+  it('changes no active firewall in an upgrade, in a dry run, or when asked not to', () => {
+    expect(machineWith(['ufw']).run('open_firewall', {}, 'upgrade')).toEqual(SILENT);
     const machine = machineWith(['ufw'], { rules: '' });
     expect(machine.run('open_firewall', {}, '--dry-run').output).toContain('would: add the firewall rule');
     expect(machine.run('open_firewall', { SHOAL_FIREWALL: 'off' })).toEqual(SILENT);
