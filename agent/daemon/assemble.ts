@@ -1,3 +1,4 @@
+import type { NetworkReport } from '../../protocol/schemas/network-health.ts';
 import type { ProxyReport } from '../../protocol/schemas/route-health.ts';
 import { createAccessModule } from '../access/index.ts';
 import type { VolumePlacement } from '../apps/core/deploy/version-volumes.ts';
@@ -102,6 +103,7 @@ export function assemble(adapters: Adapters): Services {
       | 'routePorts'
       | 'awaitedPorts'
       | 'proxyReport'
+      | 'networkReport'
     > = {
     authorize: (...request) => services.access.authorize(...request),
     membership: () => services.view,
@@ -117,6 +119,7 @@ export function assemble(adapters: Adapters): Services {
     routePorts: (): readonly PortKey[] => services.routePorts(),
     awaitedPorts: (container): readonly number[] | undefined => services.awaitedPorts(container),
     proxyReport: (): ProxyReport | undefined => services.proxyReport(),
+    networkReport: (): NetworkReport | undefined => services.networkReport(),
   };
   const volumePlacement = (): VolumePlacement => services.volumeLocations;
   const { services, api, instances } = ModuleChain.from({

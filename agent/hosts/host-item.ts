@@ -34,6 +34,8 @@ export function hostItem(host: HostView, self: HostId): Host {
     agentVersion: record?.agentVersion ?? '',
     engine: record?.engine ?? { state: 'unreachable', version: '' },
     ...(host.status === 'alive' && record?.proxy?.problem && { proxyProblem: record.proxy.problem }),
+    ...(host.status === 'alive' && record?.network?.problem && { networkProblem: record.network.problem }),
+    ...(record?.network?.isCutOff && { isCutOff: true }),
     capacity: record?.capacity ?? unknownCapacity,
     containers: record?.containers.length ?? 0,
     unmanaged: record?.unmanaged ?? [],

@@ -11,6 +11,7 @@ import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
 import { readIfPresent, writePrivateFile } from '../lib/local-files.ts';
+import { readStartError } from '../lib/start-error.ts';
 import { encodeState, skipRoute } from './core/encode-state.ts';
 import {
   canBind,
@@ -207,7 +208,8 @@ export class NginxProxy implements HttpProxy {
       return await action(AbortSignal.any([signal, deadlineAfter(TIMEOUT_MS)]));
     } catch (error) {
       if (error instanceof ShoalError) throw error;
-      throw new ShoalError('not-ready', msg('proxy.unavailable', { reason: messageOfError(error) }));
+      const reason = (await readStartError(join(this.#directory, 'start-error'))) ?? messageOfError(error);
+      throw new ShoalError('not-ready', msg('proxy.unavailable', { reason }));
     }
   }
 

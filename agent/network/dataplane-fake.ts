@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
-import { verbatim } from '../../protocol/messages/message.ts';
+import { type Message, verbatim } from '../../protocol/messages/message.ts';
 import type { NetworkState } from './core/network-state.ts';
 import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult } from './dataplane.ts';
 
@@ -10,6 +10,9 @@ export class FakeDataplane implements Dataplane {
   /** How many times the state has changed. */
   reconfigurations = 0;
   isDown = false;
+  /** The subnets of the hosts that the tunnel cannot reach, although their agents can. */
+  readonly blocked = new Set<string>();
+  problem: Message | undefined;
   mtu = 1_420;
   /** Open connections, by container address. */
   readonly connections = new Map<string, number>();
@@ -30,6 +33,7 @@ export class FakeDataplane implements Dataplane {
       mtu: this.mtu,
       resolvConfPath: '/run/resolv.conf',
       hasState: this.state !== undefined,
+      ...(this.problem && { problem: this.problem }),
     };
   }
 
@@ -46,7 +50,7 @@ export class FakeDataplane implements Dataplane {
 
   async probe(subnet: string, depth: 'quick' | 'full'): Promise<ProbeResult> {
     this.#checkUp();
-    const isReachable = this.#canReach(subnet);
+    const isReachable = !this.blocked.has(subnet) && this.#canReach(subnet);
     return depth === 'quick'
       ? { isReachable }
       : { isReachable, passesFullPackets: isReachable, servesDns: isReachable };

@@ -12,16 +12,20 @@ export interface DataplaneStatus {
   readonly hasState: boolean;
   /** Why the state cannot be applied at the moment. */
   readonly problem?: Message;
+  /** Why a side task keeps failing, such as the monitor of the firewall. Traffic still flows. */
+  readonly warning?: Message;
 }
 
 /** What a peer's gateway returned through the tunnel. */
 export interface ProbeResult {
-  /** Seconds since the last WireGuard handshake. Absent if there never was one. */
+  /** Seconds since the last WireGuard handshake. Absent if there never was one. Checked only by a full probe. */
   readonly handshakeAgeS?: number;
   /** A small packet came back. */
   readonly isReachable: boolean;
   /** A packet as large as the tunnel's MTU came back. Checked only by a full probe. */
   readonly passesFullPackets?: boolean;
+  /** Why that could not be checked. */
+  readonly pingProblem?: Message;
   /** Its DNS server responded. Checked only by a full probe. */
   readonly servesDns?: boolean;
 }
@@ -47,7 +51,7 @@ export interface Dataplane {
   lastState(signal: AbortSignal): Promise<NetworkState | undefined>;
   /** Resolves once the state is in effect. Applying an unchanged state reconfigures nothing. */
   apply(state: NetworkState, signal: AbortSignal): Promise<void>;
-  /** Probes the host with this subnet, which may be this host. A quick probe takes at most a second. */
+  /** Probes the host with this subnet, which may be this host. A quick probe takes at most a second, and starts no program. */
   probe(subnet: string, depth: 'quick' | 'full', signal: AbortSignal): Promise<ProbeResult>;
   /** Delays DNS responses to a container until `routeToMesh`, so that it does not connect to another app too early. */
   expectRoute(address: string, signal: AbortSignal): Promise<void>;

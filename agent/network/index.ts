@@ -1,6 +1,7 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import type { NetworkReport } from '../../protocol/schemas/network-health.ts';
 import { specCommands } from '../apps/core/command-spec.ts';
 import { appRecords, versionRecords } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
@@ -20,6 +21,7 @@ import { LocalContainers } from './local-containers.ts';
 import { NetworkController } from './network-controller.ts';
 import { type ExtraCheck, NetworkDiagnostics } from './network-diagnostics.ts';
 import type { NetworkHandle } from './network-extension.ts';
+import { NetworkHealth } from './network-health.ts';
 import { lanLeaseRecords, networkRecords, serviceAddressRecords, subnetRecords } from './records.ts';
 import { networkRoutes, serviceRoutes } from './routes.ts';
 import { ServiceAddresses } from './service-addresses.ts';
@@ -52,13 +54,16 @@ const ADDRESSES_EVERY_MS = 60_000;
 /** Creates the services that connect this host's containers to the container network. */
 export function createNetworkModule(deps: NetworkModuleDeps) {
   const { tunnelPort, catalog, hostChanges } = deps;
+  const claims = new SubnetClaims(deps);
   const controller: NetworkController = new NetworkController({
     ...deps,
     tunnelPort: tunnelPort ?? 0,
-    claims: new SubnetClaims(deps),
+    claims,
+    isTunnelDown: (hostId) => health.isTunnelDown(hostId),
     attachedLocally: () => local.attached(),
     dnsClients: () => local.dnsClients(),
   });
+  const health: NetworkHealth = new NetworkHealth({ ...deps, tunnelPort: tunnelPort ?? 0, controller, claims });
   const lan = new LanContainers({ ...deps, controller, leases: new LanLeases(deps) });
   const local = new LocalContainers({
     ...deps,
@@ -95,20 +100,29 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
   for (const kind of specCommands) deps.runner.check(kind, (command) => checkAttachments(command, catalogView));
 
   const containerNetwork: ContainerNetwork | undefined = isOn ? local : undefined;
+  const networkReport = (): NetworkReport | undefined => (isOn ? health.report : { hasOwnFault: true });
   const network: NetworkHandle = controller;
   const diagnostics = new NetworkDiagnostics({ ...deps, controller, isOn });
   return {
-    services: { addNetworkCheck: (check: ExtraCheck) => diagnostics.add(check), network, containerNetwork },
+    services: {
+      addNetworkCheck: (check: ExtraCheck) => diagnostics.add(check),
+      network,
+      containerNetwork,
+      networkReport,
+    },
     api: createNetworkApi(catalogView, network, diagnostics),
     start() {
       addressLoop.start();
       lan.start();
-      if (isOn) controller.start();
+      if (!isOn) return;
+      controller.start();
+      health.start();
     },
     stop() {
       addressLoop.stop();
       lan.stop();
       controller.stop();
+      health.stop();
     },
   };
 }

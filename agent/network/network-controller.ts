@@ -32,6 +32,7 @@ export interface NetworkControllerDeps {
   /** Returns this host's containers that have an address, including those that its host record does not show yet. */
   readonly attachedLocally: () => readonly AttachedContainer[];
   readonly dnsClients: () => readonly DnsClient[];
+  readonly isTunnelDown: (hostId: HostId) => boolean;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -236,7 +237,8 @@ export class NetworkController implements NetworkHandle {
     const unreported = claim.hostId === hostId ? attachedLocally().filter(({ id }) => !listed.has(id)) : [];
     const isSilent = this.#isSilent(claim.hostId);
     // A host that has not reported since this agent started keeps its traffic for as long as it responds.
-    const isDegraded = record !== undefined && (isSilent || record.engine.state !== 'ready');
+    const isDegraded =
+      record !== undefined && (isSilent || this.#deps.isTunnelDown(claim.hostId) || record.engine.state !== 'ready');
     return {
       claim,
       address: view.addressesOf(claim.hostId)[0]?.split('/')[2],

@@ -1,6 +1,6 @@
 import { messageOfError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
-import { type Message, msg } from '../../protocol/messages/message.ts';
+import { fromDetail, type Message, msg } from '../../protocol/messages/message.ts';
 import type { NetworkCheck } from '../../protocol/schemas/network.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { compareText } from '../lib/core/order.ts';
@@ -17,8 +17,8 @@ const RUN_TIMEOUT_MS = 20_000;
 export interface NetworkDiagnosticsDeps {
   readonly hostId: HostId;
   readonly dataplane: Pick<Dataplane, 'status' | 'probe'>;
-  readonly controller: Pick<NetworkController, 'applied' | 'problem'>;
-  readonly view: Pick<MeshView, 'memberIds' | 'nameOf'>;
+  readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing'>;
+  readonly view: Pick<MeshView, 'memberIds' | 'nameOf' | 'recordOf'>;
   /** False if the container network is turned off on this host. */
   readonly isOn: boolean;
 }
@@ -58,7 +58,8 @@ export class NetworkDiagnostics {
     try {
       const { problem } = await dataplane.status(signal);
       const state = controller.applied?.state;
-      if (problem !== undefined || state === undefined) return failed(problem ?? controller.problem);
+      if (problem !== undefined || state === undefined || controller.isFailing)
+        return failed(problem ?? controller.problem);
       const { subnet, range } = state;
       return [
         checkOf('service', host, true, msg('network.check-service-ok', { host, subnet, range })),
@@ -90,7 +91,13 @@ export class NetworkDiagnostics {
     const peer = state.peers.find((each) => each.hostId === hostId);
     if (peer === undefined) return [checkOf('service', host, true, msg('network.check-no-subnet', { host }))];
     try {
-      return peerChecks(state, peer, host, await dataplane.probe(peer.subnet, 'full', signal));
+      const probe = await dataplane.probe(peer.subnet, 'full', signal);
+      const { hasOwnFault, problem } = view.recordOf(hostId)?.network ?? {};
+      if (probe.isReachable || peer.isLost || !hasOwnFault) return peerChecks(state, peer, host, probe);
+      if (problem === undefined) return [checkOf('service', host, true, msg('network.check-no-subnet', { host }))];
+      return [
+        checkOf('tunnel', host, false, msg('network.check-service-failed', { host, reason: fromDetail(problem) })),
+      ];
     } catch (error) {
       return [checkOf('tunnel', host, false, msg('network.check-not-run', { host, reason: messageOfError(error) }))];
     }

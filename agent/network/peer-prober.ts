@@ -7,8 +7,8 @@ import type { Dataplane } from './dataplane.ts';
 const PROBES_MAX = 16;
 
 /**
- * Finds out whether a host whose agent is dead has lost power, or only its agent. In the second case its containers still work, and
- * their connections must not be reset.
+ * Finds out which hosts respond through the tunnel. That tells a host without power from one whose agent is dead: the containers of the
+ * second still work, and their connections must not be reset.
  */
 export class PeerProber {
   readonly #dataplane: Pick<Dataplane, 'probe'>;
@@ -23,9 +23,9 @@ export class PeerProber {
   }
 
   /** Probes these hosts and forgets all others. Returns whether any result changed. */
-  async probe(silent: readonly SubnetRecord[], signal: AbortSignal): Promise<boolean> {
+  async probe(hosts: readonly SubnetRecord[], signal: AbortSignal): Promise<boolean> {
     const unreachable = new Set<HostId>();
-    const queue = [...silent];
+    const queue = [...hosts];
     const work = async (): Promise<void> => {
       for (let claim = queue.pop(); claim !== undefined; claim = queue.pop()) {
         if (!(await this.#isReachable(claim, signal))) unreachable.add(claim.hostId);

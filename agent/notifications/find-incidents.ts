@@ -27,6 +27,7 @@ export function findIncidents(sources: IncidentSources, nowMs: number): Incident
   const down = [...downApps(sources)];
   return [
     ...downHosts(view),
+    ...unhealthyHosts(view),
     ...down,
     ...degradedApps(sources, down),
     ...platform.certificates.list().flatMap((certificate) => expiryOf(certificate, nowMs) ?? []),
@@ -45,6 +46,15 @@ function* downHosts(view: MeshView): Generator<Incident> {
     if (hostStatus === 'dead') yield { id: hostId, kind: 'host.lost', message: `Host ${name} is not responding` };
     if (hostStatus === 'left')
       yield { id: `shut-down/${hostId}`, kind: 'host.shut-down', message: `Host ${name} has shut down` };
+  }
+}
+
+function* unhealthyHosts(view: MeshView): Generator<Incident> {
+  for (const { hostId, name, status, record } of view.hosts()) {
+    const problem = record?.network?.problem;
+    if (status !== 'alive' || problem === undefined) continue;
+    const message = `The network of ${name} has a problem. ${problem.detail}`;
+    yield { id: `network/${hostId}`, kind: 'host.unhealthy', message };
   }
 }
 

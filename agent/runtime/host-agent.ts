@@ -348,6 +348,7 @@ export class HostAgent implements HostService {
       tasks: this.#options.images?.tasks() ?? [],
       inventory: this.#inventoryPoller.inventory,
       proxy: this.#options.proxyReport?.(),
+      network: this.#options.networkReport?.(),
     });
     return this.#engine === 'unknown' ? { ...record, containers: [...this.#previousContainers] } : record;
   }

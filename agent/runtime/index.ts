@@ -37,6 +37,7 @@ export interface RuntimeAdapters
     | 'routePorts'
     | 'awaitedPorts'
     | 'proxyReport'
+    | 'networkReport'
     | 'beforeRemove'
   > {
   readonly name: string;
@@ -62,6 +63,7 @@ type FromLaterModules = Required<
     | 'routePorts'
     | 'awaitedPorts'
     | 'proxyReport'
+    | 'networkReport'
   >
 > & {
   readonly images: () => HostImages;

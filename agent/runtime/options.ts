@@ -3,6 +3,7 @@ import type { ContainerId, HostId, MeshId } from '../../protocol/ids.ts';
 import type { Message } from '../../protocol/messages/message.ts';
 import type { StoredFile } from '../../protocol/schemas/file.ts';
 import type { HostBlobs, HostTask, PullProgress } from '../../protocol/schemas/host.ts';
+import type { NetworkReport } from '../../protocol/schemas/network-health.ts';
 import type { ProxyReport } from '../../protocol/schemas/route-health.ts';
 import type { Engine, RegistryLogin } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -79,6 +80,7 @@ export interface HostAgentOptions {
   readonly awaitedPorts?: PortWaiterDeps['awaitedPorts'];
   /** Returns what is wrong with this host's proxy, for the host record. */
   readonly proxyReport?: () => ProxyReport | undefined;
+  readonly networkReport?: () => NetworkReport | undefined;
   /** Stores configuration files for Docker to mount. `contentOf` fetches their contents. */
   readonly mountFiles: MountFiles;
   readonly contentOf: ContainerFilesDeps['contentOf'];

@@ -46,6 +46,7 @@ export interface HostRecordInput {
   readonly tasks: readonly HostTask[];
   readonly inventory: HostInventory | undefined;
   readonly proxy?: HostRecord['proxy'];
+  readonly network?: HostRecord['network'];
 }
 
 /** Builds the host record. Lists are sorted, so that the same state always gives the same record. */
@@ -79,6 +80,7 @@ export function buildRecord(input: HostRecordInput): HostRecord {
     ...(input.inventory === undefined ? {} : { inventory: input.inventory }),
     ...(input.proxy === undefined ? {} : { proxy: input.proxy }),
     ...(input.isShuttingDown && { isShuttingDown: true }),
+    ...(input.network === undefined ? {} : { network: input.network }),
   };
 }
 

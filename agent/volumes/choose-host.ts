@@ -22,6 +22,7 @@ async function whyUnfit(
   if (stateOf(hostId) !== 'up') return msg('volumes.host-unavailable', { host });
   if (names.some((name) => currentCopy(records, group, name)?.hostId === hostId)) return undefined;
   if (!view.conditions().takesContainers(hostId)) return msg('volumes.host-cordoned', { host });
+  if (view.recordOf(hostId)?.network?.isCutOff) return msg('volumes.host-cut-off', { host });
   for (const use of usesOfAll(records, group, names).filter(({ app }) => app.mode !== 'global')) {
     const { app, cluster, version, numbers: replicas } = use;
     const deployment = { cluster, version: version.number, replicas: replicas.length, operationId: '' };

@@ -53,6 +53,7 @@ export function hostState(host: Host): StatusDisplay {
   if (host.status === 'suspect') return { tone: 'warn', label: 'host.suspect' };
   if (host.isShuttingDown) return { tone: 'busy', label: 'host.shuttingDown' };
   if (host.engine.state === 'unreachable') return { tone: 'bad', label: 'host.noEngine' };
+  if (host.networkProblem !== undefined) return { tone: 'bad', label: 'host.noNetwork' };
   if (host.proxyProblem !== undefined) return { tone: 'bad', label: 'host.staleProxy' };
   if (host.drainedBy !== undefined) return { tone: 'busy', label: 'host.draining' };
   if (host.drainedAt !== undefined) return { tone: 'idle', label: 'host.drained' };

@@ -627,6 +627,7 @@ export const en = {
   'host.left': 'shut down',
   'host.shuttingDown': 'shutting down',
   'host.noContainers': 'No containers on this host',
+  'host.noNetwork': 'network problem',
   'host.staleProxy': 'proxy out of date',
   'host.noEngine': 'Docker unreachable',
   'host.one': 'Host',

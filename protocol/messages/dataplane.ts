@@ -5,6 +5,9 @@ export const dataplane = {
   'dataplane.invalid-value': 'The network configuration contains the invalid value "{value}" and was not applied.',
   'dataplane.program-missing': 'The program {program} is not installed on this host. Run install.sh again.',
   'dataplane.program-failed': '{program} failed: {reason}',
+  'dataplane.program-timed-out': 'it did not end within {seconds} s',
+  'dataplane.tunnel-not-configured':
+    'The WireGuard tunnel cannot be configured, so containers cannot reach other hosts ({reason}). If AppArmor or SELinux denied it, the kernel log says so: journalctl -k',
   'dataplane.tunnel-down':
     'The WireGuard tunnel is down, so containers cannot reach other hosts ({reason}). Check it with: systemctl status shoal-wireguard',
   'dataplane.tunnel-rejected':

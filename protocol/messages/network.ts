@@ -39,6 +39,13 @@ export const network = {
   'network.field-second-macvlan': '"{first}" and "{name}" are both macvlan networks, and a container can join only one',
   'network.event-created': 'network {name} was created',
   'network.event-deleted': 'network {name} was deleted',
+  'network.reaches-no-host':
+    "Its tunnel reaches no other host. Allow UDP port {port} between all hosts, also in your cloud's firewall. For details, run `shoal doctor` on {host}.",
+  'network.reaches-not-all':
+    "Its tunnel does not reach {hosts}. Allow UDP port {port} between all hosts, also in your cloud's firewall. For details, run `shoal doctor` on {host}.",
+  'network.unhealthy': 'The network of {host} has a problem. {reason}',
+  'network.recovered': 'The network of {host} works again',
+  'network.check-mtu-not-run': 'The MTU to {host} could not be checked. {reason}',
   'network.check-off':
     'The container network is turned off on {host} (SHOAL_NETWORK=off), so the tunnels were not checked.',
   'network.check-no-subnet':

@@ -8,6 +8,7 @@ export const placement = {
   'placement.draining': 'the host is being drained',
   'placement.cordoned': 'the host is cordoned and accepts no new containers',
   'placement.moving-away': 'the replica is moving away from this host',
+  'placement.cut-off': 'its tunnel reaches no other host (see `shoal doctor`)',
   'placement.engine-unreachable': 'the Docker engine is not responding',
   'placement.platform': 'the image is built for {platforms}, but the host is {host}',
   'placement.low-disk': "Docker's disk has {free} free, and pulling the image needs at least {needed}",

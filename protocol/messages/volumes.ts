@@ -61,6 +61,8 @@ export const volumes = {
     'Container {container} writes to the volume, and Shoal does not manage it. Stop it first.',
   'volumes.still-running': 'A job or container that uses the volume did not end in time. Stop it and try again.',
   'volumes.host-unavailable': '{host} is unreachable or drained.',
+  'volumes.host-cut-off':
+    'The tunnel of {host} reaches no other host. Check it with `shoal doctor`, or choose another host.',
   'volumes.host-cordoned': '{host} is cordoned. Uncordon it, or choose another host.',
   'volumes.unfit': '{app} cannot run on {host}: {reason}',
   'volumes.timed-out': 'it timed out',

@@ -17,6 +17,7 @@ import { HostInventory } from './host-inventory.ts';
 import { BlobUsage, ResolvedImageName } from './image.ts';
 import { codedDetail } from './message.ts';
 import { containerNetworkFields, Ipv4 } from './network.ts';
+import { NetworkReport } from './network-health.ts';
 import { command, force, requestBody } from './request.ts';
 import { ProxyReport } from './route-health.ts';
 
@@ -232,6 +233,7 @@ export const HostRecord = Type.Object(
     proxy: Type.Optional(ProxyReport),
     /** Present from the moment that the machine begins to shut down. */
     isShuttingDown: Type.Optional(Type.Boolean()),
+    network: Type.Optional(NetworkReport),
   },
   { $id: 'HostRecord' },
 );
@@ -280,6 +282,10 @@ export const Host = Type.Object(
     engine: HostRecord.properties.engine,
     /** Present while the host's proxy is out of date. */
     proxyProblem: ProxyReport.properties.problem,
+    /** Present while the host's tunnel or network service fails. */
+    networkProblem: NetworkReport.properties.problem,
+    /** Present if its tunnel reaches no other host, and it takes no new replicas that need the tunnel. */
+    isCutOff: NetworkReport.properties.isCutOff,
     capacity: Capacity,
     containers: Type.Integer({ minimum: 0 }),
     unmanaged: Type.Array(UnmanagedContainer),

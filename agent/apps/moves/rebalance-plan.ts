@@ -29,7 +29,10 @@ export function rebalancePlan(
 ): readonly Move[] {
   const taking = view
     .hosts()
-    .filter(({ status, cordoned, record }) => status === 'alive' && !cordoned && record !== undefined);
+    .filter(
+      ({ status, cordoned, record }) =>
+        status === 'alive' && !cordoned && record !== undefined && !record.network?.isCutOff,
+    );
   const labels = new Map(taking.map((host) => [host.hostId, host.labels]));
   const hosts = taking.map(({ hostId, name, labels: own, record }): RebalanceHost => {
     const { allocatableBytes = 0, promisedBytes = 0 } = record?.capacity ?? {};

@@ -4,6 +4,7 @@ import { apiPath } from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { isAwaitedRoute } from '../../../protocol/route-ports.ts';
 import type { DanglingReference } from '../../../protocol/schemas/dangling-reference.ts';
+import type { Host } from '../../../protocol/schemas/host.ts';
 import type { HostImageUsage } from '../../../protocol/schemas/image.ts';
 import { PINNED_SHARE_MAX } from '../../../protocol/schemas/image.ts';
 import type { Ingress, Route } from '../../../protocol/schemas/route.ts';
@@ -242,6 +243,20 @@ async function ifPermitted<T>(response: Promise<T>, empty: NoInfer<T>): Promise<
   }
 }
 
+/** Returns the probes of the connected host, and the problems that hosts report about themselves if no probe has named them. */
+async function networkChecks(api: Api, hosts: readonly Host[]): Promise<Check[]> {
+  const { checks } = await ifPermitted(api.call('checkNetwork'), { checks: [] });
+  const reported = hosts.flatMap(({ name, networkProblem: problem }) =>
+    problem === undefined || checks.some(({ hostName, detail }) => hostName === name && detail.includes(problem.detail))
+      ? []
+      : { ok: false, what: `network of ${name}: ${problem.detail}`, next: `on ${name}: journalctl -u shoal-network` },
+  );
+  return [
+    ...checks.map(({ ok, isWarning, detail }) => ({ ok, ...(isWarning && { isWarning }), what: detail })),
+    ...reported,
+  ];
+}
+
 async function meshChecks(api: Api): Promise<Check[]> {
   try {
     const [mesh, hosts] = await Promise.all([api.call('getMesh'), api.list('listHosts')]);
@@ -254,11 +269,7 @@ async function meshChecks(api: Api): Promise<Check[]> {
       })),
       ...catalogChecks(mesh.catalogFullness),
       ...(await ifPermitted(api.list('listImageUsage'), [])).flatMap(storageChecks),
-      ...(await ifPermitted(api.call('checkNetwork'), { checks: [] })).checks.map(({ ok, isWarning, detail }) => ({
-        ok,
-        ...(isWarning && { isWarning }),
-        what: detail,
-      })),
+      ...(await networkChecks(api, hosts)),
       ...ingressChecks(await api.call('getIngress')),
       ...routeChecks(await listWithPorts(api, {})),
       ...(await api.list('listVolumes')).flatMap(volumeChecks),

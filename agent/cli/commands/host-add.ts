@@ -96,11 +96,12 @@ async function waitForHosts(session: Session, { id, maxUses }: JoinCommand): Pro
       if (!joinedAtMs.has(host.id)) session.info(`${host.name} joined the mesh`);
       const sinceMs = joinedAtMs.get(host.id) ?? Date.now();
       joinedAtMs.set(host.id, sinceMs);
-      if (host.status === 'alive' && host.engine.state === 'ready') {
+      const problem = await whyUnhealthy(session, host);
+      if (problem === undefined) {
         healthy.set(host.id, host);
         session.info(`${host.name} is healthy`);
       } else if (Date.now() - sinceMs > HEALTHY_TIMEOUT_MS) {
-        throw new CliError(exitCodes.failed, `${host.name} joined but is not healthy`, {
+        throw new CliError(exitCodes.failed, `${host.name} joined but is not healthy: ${problem}`, {
           next: `on ${host.name}: journalctl -u shoal`,
         });
       }
@@ -108,4 +109,16 @@ async function waitForHosts(session: Session, { id, maxUses }: JoinCommand): Pro
     if (healthy.size >= maxUses) return [...healthy.values()];
     await sleep(POLL_MS, undefined, { signal: session.signal });
   }
+}
+
+/** A new host has not probed its tunnel yet, so the connected member does. */
+async function whyUnhealthy(
+  session: Session,
+  { name, status, engine, networkProblem }: Host,
+): Promise<string | undefined> {
+  if (status !== 'alive') return `it is ${status}`;
+  if (engine.state !== 'ready') return 'its Docker engine is not responding';
+  if (networkProblem !== undefined) return networkProblem.detail;
+  const { checks } = await (await session.api()).call('checkNetwork');
+  return checks.find(({ hostName, kind, ok }) => hostName === name && kind === 'tunnel' && !ok)?.detail;
 }

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { hostProblems } from '../../../protocol/host-problems.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import { usageError, withNext } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
@@ -42,7 +43,8 @@ function stateOf(host: Host): string {
   if (host.status !== 'alive' || host.isShuttingDown) return hostStatusText(host);
   if (host.drainedBy !== undefined) return 'draining';
   if (host.drainedAt !== undefined) return 'drained';
-  return host.cordoned ? 'cordoned' : host.status;
+  if (host.cordoned) return 'cordoned';
+  return hostProblems(host).length > 0 ? 'unhealthy' : host.status;
 }
 
 async function listHosts(session: Session): Promise<void> {
@@ -86,6 +88,7 @@ async function showHost(session: Session, _flags: object, args: readonly string[
     ['id', host.id],
     ['state', stateOf(host)],
     ['state since', host.since],
+    ...hostProblems(host).map((problem) => ['problem', problem] as const),
     ['zone', host.zone],
     [
       'labels',

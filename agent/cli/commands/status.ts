@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { countReadyReplicas, isPhaseKnown } from '../../../protocol/container-status.ts';
 import { countFinished } from '../../../protocol/ended-replicas.ts';
+import { hostProblems } from '../../../protocol/host-problems.ts';
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
 import { nextStep } from '../cli-error.ts';
 import type { CommandModule, Handle } from '../command-module.ts';
@@ -36,9 +37,10 @@ async function showStatus(session: Session): Promise<void> {
     problem ? { app: `${group}/${app}`, detail: problem.detail } : [],
   );
   const degraded = new Set(failing.map(({ app }) => app)).size;
-  const unhealthy = hosts.flatMap(({ name, proxyProblem }) =>
-    proxyProblem ? { host: name, detail: proxyProblem.detail } : [],
-  );
+  const unhealthy = hosts.flatMap(({ name, networkProblem, proxyProblem }) => {
+    const problem = networkProblem ?? proxyProblem;
+    return problem ? { host: name, detail: problem.detail } : [];
+  });
   const running = operations.filter((operation) => operation.state === 'running');
   const self = hosts.find((host) => host.isSelf);
   const deployments = apps.flatMap((app) => app.deployments);
@@ -83,7 +85,7 @@ async function showStatus(session: Session): Promise<void> {
       'containers',
       `${countReadyReplicas(containers)} ready, ${wanted} desired${others(tally(containers, phaseOf), 'running')}`,
     ],
-    ...unhealthy.map(({ host, detail }) => ['unhealthy', `the proxy on ${host} is out of date: ${detail}`] as const),
+    ...hosts.flatMap(hostProblems).map((problem) => ['unhealthy', problem] as const),
     ...failing.map(({ detail }) => ['degraded', detail] as const),
     ...volumeProblems(volumes).map((problem) => ['warning', problem] as const),
   ] as const;

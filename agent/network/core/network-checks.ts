@@ -12,6 +12,7 @@ interface ProbeResult {
   readonly handshakeAgeS?: number;
   readonly isReachable: boolean;
   readonly passesFullPackets?: boolean;
+  readonly pingProblem?: Message;
   readonly servesDns?: boolean;
 }
 
@@ -41,7 +42,9 @@ export function peerChecks(state: NetworkState, peer: Peer, host: string, probe:
   ];
 }
 
-function mtuCheck(host: string, mtu: number, { passesFullPackets }: ProbeResult): NetworkCheck {
+function mtuCheck(host: string, mtu: number, { passesFullPackets, pingProblem }: ProbeResult): NetworkCheck {
+  if (pingProblem !== undefined)
+    return checkOf('mtu', host, false, msg('network.check-mtu-not-run', { host, reason: pingProblem }));
   if (passesFullPackets === undefined) return checkOf('mtu', host, false, msg('network.check-mtu-unknown', { host }));
   const code = passesFullPackets ? 'network.check-mtu-ok' : 'network.check-mtu-too-large';
   return checkOf('mtu', host, passesFullPackets, msg(code, { host, mtu }));

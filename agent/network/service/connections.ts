@@ -1,7 +1,7 @@
-import type { Log } from '../../lib/log.ts';
 import { BALANCED_MARK } from '../core/ruleset.ts';
 import type { StaleFlows } from '../core/stale-flows.ts';
 import { countLines, run } from './run.ts';
+import type { TaskFailures } from './task-failures.ts';
 
 /** Counts the established TCP connections that the table has sent to these endpoints. */
 export function countConnections(addresses: readonly string[]): Promise<number> {
@@ -13,12 +13,12 @@ export function countConnections(addresses: readonly string[]): Promise<number> 
 
 /** Ends stale connections in the background, so that a large conntrack table does not delay the next state. */
 export class FlowCleaner {
-  readonly #log: Log;
+  readonly #failures: TaskFailures;
   readonly #commands = new Set<string>();
   #isRunning = false;
 
-  constructor(log: Log) {
-    this.#log = log;
+  constructor(failures: TaskFailures) {
+    this.#failures = failures;
   }
 
   add({ filters, subnets }: StaleFlows): void {
@@ -29,13 +29,16 @@ export class FlowCleaner {
 
   /** Iterating over a set also visits what is added meanwhile. */
   async #drain(): Promise<void> {
-    const warn = (error: unknown): void => this.#log.warn({ error }, 'could not end stale connections');
     this.#isRunning = true;
     for (const command of this.#commands) {
       this.#commands.delete(command);
       const [program = '', ...args] = command.split(' ');
       // conntrack also fails when no connection matches.
-      await run(program, args).catch((error: unknown) => String(error).includes(' 0 flow entries') || warn(error));
+      await this.#failures.attempt(`ending stale connections with ${program}`, () =>
+        run(program, args).catch((error: unknown) => {
+          if (!String(error).includes(' 0 flow entries')) throw error;
+        }),
+      );
     }
     this.#isRunning = false;
   }

@@ -1,39 +1,51 @@
-import { spawn } from 'node:child_process';
-import { createInterface } from 'node:readline';
-import { setTimeout as sleep } from 'node:timers/promises';
+import type { Clock } from '../../lib/clock.ts';
+import { backoffMs } from '../../lib/core/backoff.ts';
+import { pause } from '../../lib/pause.ts';
 import { type AffectedPart, affectedPart } from '../core/kernel-events.ts';
+import { followLines } from './run.ts';
+import type { TaskFailures } from './task-failures.ts';
 
-type OnChange = (part: AffectedPart) => void;
-
-const RESTART_MS = 2_000;
-/** The memory of `nft monitor` grows with every replacement of the table, so the monitors are restarted this often. */
-const LIFETIME_MS = 300_000;
-/** These programs print a line for each change that may need a repair, and use no CPU in between. */
+const RETRY_FIRST_MS = 1_000;
+const RETRY_MAX_MS = 60_000;
+/** A monitor that has run for this long works. */
+const STABLE_AFTER_MS = 10_000;
+/** The memory of `nft monitor` grows with every replacement of the table, so a monitor is restarted after this many lines. */
+const LINES_MAX = 20_000;
+/**
+ * These programs print a line for each change that may need a repair, and use no CPU in between. nftables 1.1.3 cannot limit its monitor
+ * to deleted rules: it rejects `monitor destroy rules`.
+ */
 const MONITORS = {
-  firewall: ['nft', 'monitor', 'rules'],
-  links: ['ip', '-4', '-oneline', 'monitor', 'link', 'address', 'route'],
+  nft: ['monitor', 'rules'],
+  ip: ['-4', '-oneline', 'monitor', 'link', 'address', 'route'],
 } as const;
 
-/** Calls `onChange` whenever firewall rules are deleted, or interfaces, addresses or routes change, until the signal aborts. */
-export function monitorKernel(part: keyof typeof MONITORS, onChange: OnChange, signal: AbortSignal): void {
-  void keepRunning(MONITORS[part], onChange, signal);
+export interface MonitorDeps {
+  readonly clock: Clock;
+  readonly failures: TaskFailures;
+  readonly signal: AbortSignal;
 }
 
-async function keepRunning(command: readonly string[], onChange: OnChange, signal: AbortSignal): Promise<void> {
+/** Calls `onChange` whenever firewall rules are deleted (`nft`), or interfaces, addresses or routes change (`ip`), until the signal aborts. */
+export async function monitorKernel(
+  program: keyof typeof MONITORS,
+  { clock, failures, signal }: MonitorDeps,
+  onChange: (part: AffectedPart) => void,
+): Promise<void> {
+  const task = `${program} monitor`;
   while (!signal.aborted) {
-    // setpriv makes the kernel end the monitor if this process is killed.
-    const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command], {
-      stdio: ['ignore', 'pipe', 'ignore'],
-      timeout: LIFETIME_MS,
-      signal,
-    });
-    createInterface({ input: child.stdout }).on('line', (line) => {
+    const renewal = new AbortController();
+    let lines = 0;
+    const ended = followLines(program, MONITORS[program], AbortSignal.any([signal, renewal.signal]), (line) => {
       const part = affectedPart(line);
       if (part !== undefined) onChange(part);
+      if (++lines >= LINES_MAX) renewal.abort();
     });
     // Changes may have been missed while no monitor was running. If it cannot run at all, this amounts to polling.
     onChange('all');
-    await new Promise((resolve) => child.on('error', resolve).on('close', resolve));
-    await sleep(RESTART_MS, undefined, { ref: false });
+    const cancel = clock.after(STABLE_AFTER_MS, () => failures.clear(task));
+    const error = await ended;
+    cancel();
+    await pause(clock, backoffMs(error ? failures.add(task, error) : 1, RETRY_FIRST_MS, RETRY_MAX_MS), signal);
   }
 }

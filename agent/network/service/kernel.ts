@@ -3,7 +3,6 @@ import { iptablesRepairs } from '../core/iptables-rules.ts';
 import { bridgeChanges, type Interfaces, linkChanges } from '../core/link-changes.ts';
 import type { NetworkState } from '../core/network-state.ts';
 import { type Ruleset, TABLE } from '../core/ruleset.ts';
-import { syncIpv6Firewall } from './host-firewall.ts';
 import { run } from './run.ts';
 
 // Each function reads what the kernel has and changes only what differs. Applying a new state and repairing damage are the same thing.
@@ -37,19 +36,21 @@ export async function loadTable({ script }: Ruleset): Promise<void> {
   await run('nft', ['-f', '-'], script);
 }
 
+/** Only a missing object counts as empty. If every failure did, the table would be replaced over and over. */
+const listIfPresent = (...object: string[]): Promise<string> =>
+  run('nft', ['list', ...object]).catch((error: unknown) =>
+    /No such file|does not exist/.test(String(error)) ? '' : Promise.reject(error),
+  );
+
 export async function syncTable(ruleset: Ruleset, log: Log): Promise<void> {
-  const loaded = await run('nft', ['list', 'chain', 'ip', TABLE, 'forward']).catch(() => '');
-  const openPorts = ruleset.hasOpenPorts
-    ? await run('nft', ['list', 'table', 'inet', TABLE]).catch(() => '')
-    : undefined;
+  const loaded = await listIfPresent('chain', 'ip', TABLE, 'forward');
+  const openPorts = ruleset.hasOpenPorts ? await listIfPresent('table', 'inet', TABLE) : undefined;
   if (loaded.includes(ruleset.stamp) && openPorts?.includes('dport') !== false) return;
   log.info({}, 'restoring the nftables table');
   await loadTable(ruleset);
 }
 
 export async function syncIptables(log: Log): Promise<void> {
-  // Containers do not need IPv6, so this must not keep them from starting.
-  await syncIpv6Firewall().catch((error: unknown) => log.debug({ error }, 'could not open ports for IPv6'));
   const list = (table: string) => run('iptables', ['--wait', '--table', table, '--list-rules']);
   const [filter, raw] = await Promise.all([list('filter'), list('raw')]);
   const repairs = iptablesRepairs({ filter, raw });

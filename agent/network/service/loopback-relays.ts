@@ -2,7 +2,10 @@ import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { failure } from './run.ts';
+import type { TaskFailures } from './task-failures.ts';
 
+const TASK = 'port forwarding';
 const RELAYS_MAX = 512;
 /** The time for socat to connect to the port, and for the agent to connect to socat. */
 const SETUP_MS = 10_000;
@@ -12,9 +15,11 @@ const HALF_CLOSED_S = 60;
 /** Connects the agent, which may not enter namespaces, to ports on the loopback interfaces of containers. */
 export class LoopbackRelays {
   readonly #directory: string;
+  readonly #failures: TaskFailures;
   #count = 0;
 
-  constructor(directory: string) {
+  constructor(directory: string, failures: TaskFailures) {
+    this.#failures = failures;
     this.#directory = directory;
   }
 
@@ -37,13 +42,19 @@ export class LoopbackRelays {
     this.#count += 1;
     const timeout = setTimeout(() => child.kill(), SETUP_MS);
     return new Promise((resolve) => {
-      child.on('error', () => resolve(undefined));
+      child.on('error', (error) => {
+        this.#failures.add(TASK, failure('nsenter', error, ''));
+        resolve(undefined);
+      });
       child.once('close', () => {
         this.#count -= 1;
         clearTimeout(timeout);
         resolve(undefined);
       });
       createInterface(child.stderr).on('line', (line) => {
+        // A closed port, or a container that has gone, is no fault of the host.
+        if (/^(nsenter|socat): (?!cannot open)/.test(line)) this.#failures.add(TASK, failure('socat', undefined, line));
+        if (line.includes('opening connection')) this.#failures.clear(TASK);
         if (line.includes('listening on')) resolve(join(this.#directory, name));
         if (line.includes('starting data transfer')) clearTimeout(timeout);
       });

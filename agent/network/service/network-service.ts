@@ -1,25 +1,23 @@
-import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { gatewayOf } from '../../../protocol/ipv4.ts';
 import { formatMessage, type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { backoffMs } from '../../lib/core/backoff.ts';
 import { KeyedQueue } from '../../lib/keyed-queue.ts';
 import { readIfPresent, writePrivateFile } from '../../lib/local-files.ts';
 import type { Log } from '../../lib/log.ts';
-import { ReconcileLoop } from '../../lib/reconcile-loop.ts';
 import { tunnelMtu } from '../core/link-changes.ts';
-import { address as checkedAddress, cidr } from '../core/literals.ts';
+import { cidr } from '../core/literals.ts';
 import { type NetworkState, TUNNEL } from '../core/network-state.ts';
-import { ownResolvConfPath, renderResolvConf } from '../core/resolv-conf.ts';
 import { type Ruleset, renderRuleset } from '../core/ruleset.ts';
 import { staleFlows } from '../core/stale-flows.ts';
 import { parseEndpoint } from '../core/tunnel-changes.ts';
 import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult } from '../dataplane.ts';
 import { countConnections, FlowCleaner } from './connections.ts';
-import { DnsServer, probeDns } from './dns-server.ts';
+import { DnsServer } from './dns-server.ts';
 import { EndpointResolver } from './endpoint-resolver.ts';
-import { hostFirewall } from './host-firewall.ts';
+import { hostFirewall, syncIpv6Firewall } from './host-firewall.ts';
 import {
   loadTable,
   readInterfaces,
@@ -29,21 +27,16 @@ import {
   syncTable,
   usesLegacyIptables,
 } from './kernel.ts';
-import { monitorKernel } from './kernel-monitor.ts';
 import { LoopbackRelays } from './loopback-relays.ts';
-import { isReachable, passesPackets } from './probes.ts';
+import { isReachable, probeFully } from './probes.ts';
+import { RETRY_FIRST_MS, RETRY_MAX_MS, RepairSchedule } from './repair-schedule.ts';
+import { writeResolvConfs } from './resolv-conf-files.ts';
 import { run } from './run.ts';
+import { TaskFailures } from './task-failures.ts';
 import { Tunnel } from './tunnel.ts';
 
-/** How often everything is checked, for changes that the kernel does not announce. */
-const CHECK_EVERY_MS = 60_000;
-const LEGACY_CHECK_EVERY_MS = 4_000;
-const LINKS_SOON_MS = 200;
-/** Every deploy causes a burst of kernel events, because it replaces the table and adds interfaces. */
-const REPAIR_SOON_MS = 1_500;
-const RETRY_MS = 1_000;
 const WAITING_ROUNDS_MAX = 16;
-const DNS_PROBE_MS = 2_000;
+const LOADING = 'loading the nftables table';
 
 /** How much a round checks. Each scope includes the one before it, and starts more programs. */
 type Scope = 'names' | 'links' | 'all';
@@ -67,10 +60,8 @@ export class NetworkService implements Dataplane {
   readonly #relays: LoopbackRelays;
   readonly #cleaner: FlowCleaner;
   readonly #resolver: EndpointResolver;
-  readonly #repairs: ReconcileLoop;
-  readonly #linkRepairs: ReconcileLoop;
-  readonly #bridgeRepairs: ReconcileLoop;
-  readonly #tableRepairs: ReconcileLoop;
+  readonly #repairs: RepairSchedule;
+  readonly #failures: TaskFailures;
   readonly #rounds = new KeyedQueue(WAITING_ROUNDS_MAX);
   readonly #stopped = new AbortController();
   #current: { readonly state: NetworkState; readonly ruleset: Ruleset } | undefined;
@@ -78,61 +69,65 @@ export class NetworkService implements Dataplane {
   #served: NetworkState | undefined;
   #mtu = tunnelMtu({ links: [], routes: [] }, []);
   #problem: Message | undefined;
+  /** Present while that problem keeps containers from starting. */
+  #blocker: ShoalError | undefined;
+  #rejected: { readonly stamp: string; readonly error: unknown; readonly untilMs: number } | undefined;
+  #hasFailedProbe = false;
 
-  private constructor(deps: NetworkServiceDeps, tunnel: Tunnel, everyMs: number) {
+  private constructor(deps: NetworkServiceDeps, tunnel: Tunnel) {
     const { directory, clock, log } = deps;
     this.#deps = deps;
     this.#paths = { state: join(directory, 'state.json'), resolvConf: join(directory, 'resolv.conf') };
     this.#tunnel = tunnel;
     this.#dns = new DnsServer({ log });
-    this.#relays = new LoopbackRelays(directory);
-    this.#cleaner = new FlowCleaner(log);
-    this.#resolver = new EndpointResolver(clock, () => this.#linkRepairs.wake());
-    this.#repairs = new ReconcileLoop({
-      ...{ clock, log, what: 'network repair', soonMs: REPAIR_SOON_MS, everyMs, retryMs: RETRY_MS },
-      round: async () => {
-        await this.#inTurn(() => this.#sync('all'));
+    this.#failures = new TaskFailures(clock, log);
+    this.#relays = new LoopbackRelays(directory, this.#failures);
+    this.#cleaner = new FlowCleaner(this.#failures);
+    this.#resolver = new EndpointResolver(clock, () => this.#repairs.linksChanged());
+    const repair = (scope: Scope) =>
+      this.#inTurn(async () => {
+        await this.#sync(scope);
         if (this.#problem !== undefined) throw new ShoalError('not-ready', this.#problem);
+      });
+    const withState = (part: (ruleset: Ruleset) => Promise<void>) => () =>
+      this.#inTurn(async () => this.#current && part(this.#current.ruleset));
+    this.#repairs = new RepairSchedule(
+      { clock, log, failures: this.#failures, signal: this.#stopped.signal },
+      {
+        all: () => repair('all'),
+        links: () => repair('links'),
+        names: withState(() => this.#refresh()),
+        bridge: withState(syncBridge),
+        table: withState((ruleset) => syncTable(ruleset, log)),
+        iptables: withState(() => syncIptables(log)),
       },
-    });
-    this.#linkRepairs = new ReconcileLoop({
-      ...{ clock, log, what: 'interface repair', soonMs: LINKS_SOON_MS, everyMs: CHECK_EVERY_MS, retryMs: RETRY_MS },
-      round: () => this.#inTurn(() => this.#sync('links')),
-    });
-    this.#bridgeRepairs = this.#partialRepair('bridge repair', LINKS_SOON_MS, syncBridge);
-    this.#tableRepairs = this.#partialRepair('table repair', REPAIR_SOON_MS, (ruleset) => syncTable(ruleset, log));
+    );
   }
 
   /** Starts the service, and resumes the state that it had before a restart. */
   static async start(deps: NetworkServiceDeps): Promise<NetworkService> {
     const tunnel = await Tunnel.open(join(deps.directory, 'private-key'), deps.clock);
-    const everyMs = (await usesLegacyIptables()) ? LEGACY_CHECK_EVERY_MS : CHECK_EVERY_MS;
-    const service = new NetworkService(deps, tunnel, everyMs);
+    const service = new NetworkService(deps, tunnel);
     await service.#resume().catch((error: unknown) => deps.log.warn({ error }, 'could not resume the last state'));
-    const { signal } = service.#stopped;
-    monitorKernel('firewall', (part) => (part === 'table' ? service.#tableRepairs : service.#repairs).wake(), signal);
-    monitorKernel(
-      'links',
-      (part) => (part === 'bridge' ? service.#bridgeRepairs.wake() : service.#linksChanged()),
-      signal,
-    );
+    service.#repairs.start(await usesLegacyIptables());
     return service;
   }
 
   /** Stops serving DNS. The kernel keeps its configuration, so traffic continues. */
   async stop(): Promise<void> {
     this.#stopped.abort();
-    for (const loop of [this.#repairs, this.#linkRepairs, this.#bridgeRepairs, this.#tableRepairs]) loop.stop();
     await this.#inTurn(() => this.#dns.stop());
   }
 
   async status(): Promise<DataplaneStatus> {
+    const warning = this.#failures.lasting;
     return {
       publicKey: this.#tunnel.publicKey,
       mtu: this.#mtu,
       resolvConfPath: this.#paths.resolvConf,
       hasState: this.#current !== undefined,
       ...(this.#problem === undefined ? {} : { problem: this.#problem }),
+      ...(warning === undefined ? {} : { warning }),
     };
   }
 
@@ -145,13 +140,17 @@ export class NetworkService implements Dataplane {
       // A state that the kernel rejects is not kept, so repairs continue with the last good one.
       const ruleset = renderRuleset(state, hostFirewall());
       const before = this.#current;
-      if (ruleset.stamp !== before?.ruleset.stamp) await loadTable(ruleset);
+      // The agent repeats its state while there is a problem, which the repairs already retry.
+      if (this.#problem !== undefined && JSON.stringify(state) === JSON.stringify(before?.state))
+        return this.#blocker && Promise.reject(this.#blocker);
+      if (ruleset.stamp !== before?.ruleset.stamp) await this.#load(ruleset);
+      this.#failures.clear(LOADING);
       this.#current = { state, ruleset };
       if (before !== undefined) this.#cleaner.add(staleFlows(before.state, state));
       await writePrivateFile(this.#paths.state, JSON.stringify(state));
       const hasSameLinks = before !== undefined && linksOf(before.state) === linksOf(state);
       await this.#sync(hasSameLinks ? 'names' : 'all').finally(() => {
-        if (this.#problem !== undefined) this.#repairs.wake();
+        if (this.#problem !== undefined) this.#repairs.retry();
       });
     });
   }
@@ -172,38 +171,36 @@ export class NetworkService implements Dataplane {
 
   async probe(subnet: string, depth: 'quick' | 'full'): Promise<ProbeResult> {
     const gateway = gatewayOf(cidr(subnet));
-    const [reached, passesFullPackets, servesDns] = await Promise.all([
-      isReachable(gateway),
-      depth === 'full' ? passesPackets(gateway, this.#current?.state.mtu ?? this.#mtu) : undefined,
-      depth === 'full' ? probeDns(gateway, AbortSignal.timeout(DNS_PROBE_MS)) : undefined,
-    ]);
-    const handshakeAgeS = await this.#tunnel.handshakeAgeS(subnet);
-    return {
-      isReachable: reached,
-      ...(handshakeAgeS === undefined ? {} : { handshakeAgeS }),
-      ...(passesFullPackets === undefined ? {} : { passesFullPackets }),
-      ...(servesDns === undefined ? {} : { servesDns }),
-    };
+    if (depth === 'full') return probeFully(subnet, this.#current?.state.mtu ?? this.#mtu, this.#tunnel);
+    const result = { isReachable: await isReachable(gateway) };
+    this.#hasFailedProbe ||= !result.isReachable;
+    return result;
   }
 
-  countConnections(addresses: readonly string[]): Promise<number> {
-    return countConnections(addresses);
+  async countConnections(addresses: readonly string[]): Promise<number> {
+    return (await this.#failures.attempt('counting connections', () => countConnections(addresses))) ?? 0;
   }
 
-  /** Returns a loop that repairs one part. After a failure, a full check retries and reports the problem. */
-  #partialRepair(what: string, soonMs: number, repair: (ruleset: Ruleset) => Promise<void>): ReconcileLoop {
-    const { clock, log } = this.#deps;
-    return new ReconcileLoop({
-      ...{ clock, log, what, soonMs, everyMs: CHECK_EVERY_MS, retryMs: RETRY_MS },
-      round: () =>
-        this.#inTurn(async () => this.#current && repair(this.#current.ruleset)).catch(() => this.#linksChanged()),
+  /** Loads a new table. The agent keeps sending one that nft has rejected, so it is retried with backoff. */
+  async #load(ruleset: Ruleset): Promise<void> {
+    const nowMs = this.#deps.clock.monotonicMs();
+    if (this.#rejected?.stamp === ruleset.stamp && nowMs < this.#rejected.untilMs) throw this.#rejected.error;
+    await loadTable(ruleset).catch((error: unknown) => {
+      const delayMs = backoffMs(this.#failures.add(LOADING, error), RETRY_FIRST_MS, RETRY_MAX_MS);
+      this.#rejected = { stamp: ruleset.stamp, error, untilMs: nowMs + delayMs };
+      throw error;
     });
   }
 
-  /** Docker changes the firewall when it creates a bridge, and no monitor reports added rules. */
-  #linksChanged(): void {
-    this.#linkRepairs.wake();
-    this.#repairs.wake();
+  /** Follows what changes without an event: the host's resolvers, the addresses of peers, and the settings of a tunnel that fails. */
+  async #refresh(): Promise<void> {
+    if (this.#current === undefined) return;
+    const { state } = this.#current;
+    const endpoints = this.#resolver.resolve(state.peers);
+    await writeResolvConfs(this.#paths.resolvConf, state);
+    if (!this.#hasFailedProbe) return;
+    this.#hasFailedProbe = false;
+    await this.#tunnel.sync(state, endpoints);
   }
 
   #inTurn(task: () => Promise<void>): Promise<void> {
@@ -222,16 +219,18 @@ export class NetworkService implements Dataplane {
     try {
       // Only a round that checks everything can tell that a problem has ended.
       this.#report(await this.#check(this.#problem === undefined ? scope : 'all'));
+      this.#blocker = undefined;
     } catch (error) {
       this.#report(messageOfError(error));
-      throw new ShoalError('not-ready', messageOfError(error), { cause: error });
+      this.#blocker = new ShoalError('not-ready', messageOfError(error), { cause: error });
+      throw this.#blocker;
     }
   }
 
   async #check(scope: Scope): Promise<Message | undefined> {
     const { log } = this.#deps;
     if (scope === 'names' && this.#current !== undefined) {
-      await this.#syncResolvConf(this.#current.state);
+      await writeResolvConfs(this.#paths.resolvConf, this.#current.state);
       return (await failuresOf([this.#syncDns(this.#current.state)]))[0];
     }
     let interfaces = await readInterfaces();
@@ -245,9 +244,11 @@ export class NetworkService implements Dataplane {
     const [required] = await failuresOf([
       syncLinks(state, interfaces, log),
       ...(scope === 'all' ? [syncTable(ruleset, log), syncIptables(log)] : []),
-      this.#syncResolvConf(state),
+      writeResolvConfs(this.#paths.resolvConf, state),
     ]);
     const [optional] = await failuresOf([this.#tunnel.sync(state, endpoints), this.#syncDns(state)]);
+    // Containers do not need IPv6, so this must not keep them from starting.
+    if (scope === 'all') await this.#failures.attempt('opening ports for IPv6', syncIpv6Firewall);
     if (required !== undefined) throw new ShoalError('not-ready', required);
     return optional;
   }
@@ -260,19 +261,6 @@ export class NetworkService implements Dataplane {
     } catch (error) {
       const params = { address: gatewayOf(state.subnet), reason: messageOfError(error) };
       throw new ShoalError('not-ready', msg('dataplane.dns-down', params));
-    }
-  }
-
-  /** Writes in place, because containers have mounted these very files. There is at most one for each address of the subnet. */
-  async #syncResolvConf({ subnet, dnsClients = [] }: NetworkState): Promise<void> {
-    const shared = this.#paths.resolvConf;
-    const host = (await readIfPresent('/etc/resolv.conf'))?.toString() ?? '';
-    for (const client of [undefined, ...dnsClients]) {
-      const path = client === undefined ? shared : ownResolvConfPath(shared, checkedAddress(client.address));
-      const wanted = renderResolvConf(gatewayOf(subnet), host, client);
-      if (wanted === (await readIfPresent(path))?.toString()) continue;
-      await writeFile(path, wanted);
-      await chmod(path, 0o644);
     }
   }
 

@@ -2,14 +2,19 @@ import { execFile, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { deadlineAfter } from '../../lib/deadline-after.ts';
 
 const TIMEOUT_MS = 20_000;
 const OUTPUT_BYTES_MAX = 16 * 2 ** 20;
 const REASON_LENGTH_MAX = 300;
 
-function failure(program: string, error: Error | undefined, stderr: string): ShoalError {
+/** Describes the failure of a program by its error output, or else by how it ended. */
+export function failure(program: string, error: Error | undefined, stderr: string): ShoalError {
   const isMissing = error !== undefined && 'code' in error && error.code === 'ENOENT';
-  const reason = (stderr.trim() || (error?.message ?? '')).slice(0, REASON_LENGTH_MAX);
+  const hasTimedOut = error !== undefined && 'killed' in error && error.killed === true;
+  const reason = hasTimedOut
+    ? msg('dataplane.program-timed-out', { seconds: TIMEOUT_MS / 1_000 })
+    : (stderr.trim() || (error?.message ?? '')).trim().replaceAll(/\s+/g, ' ').slice(0, REASON_LENGTH_MAX);
   return new ShoalError(
     'not-ready',
     isMissing ? msg('dataplane.program-missing', { program }) : msg('dataplane.program-failed', { program, reason }),
@@ -40,19 +45,41 @@ function execute(program: string, [file, ...args]: readonly [string, ...string[]
   });
 }
 
-/** Like `run`, for output that may be too large to hold. Returns the number of lines that meet a condition. */
-export function countLines(program: string, args: readonly string[], isCounted: (line: string) => boolean) {
-  return new Promise<number>((resolve, reject) => {
-    const child = spawn(program, args, { timeout: TIMEOUT_MS, killSignal: 'SIGKILL' });
-    let count = 0;
-    let stderr = '';
-    createInterface(child.stdout).on('line', (line) => {
-      if (isCounted(line)) count += 1;
-    });
-    child.stderr.on('data', (chunk) => {
-      stderr ||= String(chunk);
-    });
-    child.on('error', (error) => reject(failure(program, error, '')));
-    child.on('close', (code) => (code === 0 ? resolve(count) : reject(failure(program, undefined, stderr))));
+/** Passes each line of a program's output to `onLine`. Resolves to its exit code, and to the error for a caller that did not expect it. */
+function stream(name: string, command: readonly string[], signal: AbortSignal, onLine: (line: string) => void) {
+  // setpriv makes the kernel end the program if this process is killed.
+  const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command], { signal, killSignal: 'SIGKILL' });
+  let stderr = '';
+  createInterface(child.stdout).on('line', onLine);
+  child.stderr.on('data', (chunk) => {
+    stderr = `${stderr}${chunk}`.slice(-REASON_LENGTH_MAX);
   });
+  return new Promise<{ code: number | null; error: ShoalError }>((resolve) => {
+    child.on('error', (error) => resolve({ code: null, error: failure(signal.aborted ? name : 'setpriv', error, '') }));
+    child.on('close', (code, killedBy) =>
+      resolve({ code, error: failure(name, new Error(killedBy ?? `exit code ${code}`), stderr) }),
+    );
+  });
+}
+
+/** Like `run`, for output that may be too large to hold. Returns the number of lines that meet a condition. */
+export async function countLines(program: string, args: readonly string[], isCounted: (line: string) => boolean) {
+  let count = 0;
+  const { code, error } = await stream(program, [program, ...args], deadlineAfter(TIMEOUT_MS), (line) => {
+    if (isCounted(line)) count += 1;
+  });
+  if (code !== 0) throw error;
+  return count;
+}
+
+/** Runs a program that is not meant to end. Resolves to the reason if it does, and to undefined once the signal aborts. */
+export async function followLines(
+  program: string,
+  args: readonly string[],
+  signal: AbortSignal,
+  onLine: (line: string) => void,
+): Promise<ShoalError | undefined> {
+  const command = [program, ...args];
+  const { error } = await stream(command.join(' '), command, signal, onLine);
+  return signal.aborted ? undefined : error;
 }

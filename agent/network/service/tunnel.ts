@@ -3,10 +3,13 @@ import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { readIfPresent, writePrivateFile } from '../../lib/local-files.ts';
+import { readStartError } from '../../lib/start-error.ts';
 import { type NetworkState, TUNNEL } from '../core/network-state.ts';
 import { parseTunnelDump, type TunnelConfig, tunnelChanges } from '../core/tunnel-changes.ts';
 import { run, runWithPipe } from './run.ts';
 
+/** Written by bin/shoal-wireguard. */
+const START_ERROR_PATH = `/run/wireguard/${TUNNEL}.start-error`;
 const KEY_BYTES = 32;
 /** What precedes an X25519 private key in PKCS #8 (RFC 8410, section 7). */
 const PKCS8_PREFIX = Buffer.from('302e020100300506032b656e04220420', 'hex');
@@ -67,7 +70,10 @@ export class Tunnel {
       if (changes.length > 0) await run('wg', ['set', TUNNEL, ...changes]);
     } catch (error) {
       const reason = messageOfError(error);
-      throw new ShoalError('not-ready', msg('dataplane.tunnel-rejected', { port: state.port, reason }));
+      const message = /in use/i.test(String(error))
+        ? msg('dataplane.tunnel-rejected', { port: state.port, reason })
+        : msg('dataplane.tunnel-not-configured', { reason });
+      throw new ShoalError('not-ready', message);
     }
     this.#endpoints = endpoints;
   }
@@ -83,7 +89,11 @@ export class Tunnel {
     try {
       return parseTunnelDump(await run('wg', ['show', TUNNEL, 'dump']));
     } catch (error) {
-      throw new ShoalError('not-ready', msg('dataplane.tunnel-down', { reason: messageOfError(error) }));
+      const output = await readStartError(START_ERROR_PATH);
+      const reason = output
+        ? msg('dataplane.program-failed', { program: 'wireguard-go', reason: output })
+        : messageOfError(error);
+      throw new ShoalError('not-ready', msg('dataplane.tunnel-down', { reason }));
     }
   }
 }

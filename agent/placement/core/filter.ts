@@ -35,6 +35,7 @@ export type HostView = Pick<
   | 'engine'
   | 'capacity'
   | 'containers'
+  | 'isCutOff'
 >;
 
 export interface Candidates {
@@ -94,6 +95,8 @@ export function refuseHost(host: HostView, requirement: Requirement, limited: Ho
   if (volumeHost === undefined) {
     if (host.drainedBy !== undefined) return refusal(host, 'draining', msg('placement.draining'));
     if (host.cordoned) return refusal(host, 'cordoned', msg('placement.cordoned'));
+    if (host.isCutOff && !requirement.canRunCutOff && unsuitable === undefined)
+      return refusal(host, 'network-unavailable', msg('placement.cut-off'));
     if (avoid.includes(host.id)) return refusal(host, 'draining', msg('placement.moving-away'));
   }
   if (host.engine.state === 'unreachable') {

@@ -28,6 +28,7 @@ export function requirementOf(
     ...(spec.maxPerHost === undefined ? {} : { maxPerHost: spec.maxPerHost }),
     ...(spec.affinity === undefined ? {} : { affinity: spec.affinity.map((rule) => withGroup(rule, app.group)) }),
     ...(spec.spread === undefined ? {} : { spread: spec.spread }),
+    ...((spec.networkMode === 'host' || spec.networkMode === 'none') && { canRunCutOff: true }),
   };
 }
 

@@ -25,6 +25,8 @@ export interface Requirement {
   readonly maxPerHost?: number;
   /** The asked host holds the replica's volumes. It bids even if it is cordoned, because the replica can run nowhere else. */
   readonly hasVolumesHere?: boolean;
+  /** The replica has the host's network or none, so it does not need the tunnel. Only the auctioneer checks this. */
+  readonly canRunCutOff?: boolean;
   /** Affinity rules, with apps named as `group/name`. */
   readonly affinity?: readonly Affinity[];
   /** The labels to spread replicas over, with weights. If absent, replicas are spread over zones. */

@@ -4,14 +4,19 @@ import { opendir } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import type { VolumeUsage } from '../volume-files.ts';
 
+const REASON_LENGTH_MAX = 300;
 const BLOCK_BYTES = 512;
 
 /** Measures a directory tree. Unlike a walk by path, `find` does not follow a symlink that replaces a directory meanwhile. */
 export async function measureDirectory(path: string, signal: AbortSignal): Promise<VolumeUsage> {
   if (!(await hasEntries(path))) return { sizeBytes: 0, isEmpty: true };
   const find = spawn('find', [path, '-xdev', '-ignore_readdir_race', '-printf', '%y %b %n\\n'], {
-    stdio: ['ignore', 'pipe', 'ignore'],
+    stdio: ['ignore', 'pipe', 'pipe'],
     signal,
+  });
+  let stderr = '';
+  find.stderr.on('data', (chunk) => {
+    stderr ||= String(chunk).slice(0, REASON_LENGTH_MAX);
   });
   let blocks = 0;
   let isEmpty = true;
@@ -23,7 +28,7 @@ export async function measureDirectory(path: string, signal: AbortSignal): Promi
   });
   const [status] = await once(find, 'close');
   // An incomplete walk gives a usable size, but does not prove that there are no files.
-  if (status !== 0 && isEmpty) throw new Error(`find exited with status ${status}`);
+  if (status !== 0 && isEmpty) throw new Error(`find exited with status ${status}: ${stderr.trim()}`);
   return { sizeBytes: Math.round(blocks) * BLOCK_BYTES, isEmpty };
 }
 

@@ -6,8 +6,9 @@ import { nowMs } from '../../store/clock.ts';
 import { useClusters, useHosts } from '../../store/lists.ts';
 import { useList } from '../../store/resource.ts';
 import { addHostText } from '../../text/add-host-text.ts';
-import { t } from '../../text/text.ts';
+import { detailText, t } from '../../text/text.ts';
 import { ActionDialog, closeDialog, openDialog } from '../../ui/dialog.tsx';
+import { Notices } from '../../ui/notices.tsx';
 import { Status } from '../../ui/status.tsx';
 import { ChoiceField, TextField } from '../../ui/text-field.tsx';
 import { labelChanges } from './label-changes.ts';
@@ -106,7 +107,9 @@ function JoinProgress({ created }: { readonly created: JoinCommand }) {
   const isOver = revoked || Date.parse(expiresAt) <= nowMs.value;
   return (
     <div role="status">
-      {hosts.map(({ id, name, status, engine }) => {
+      {hosts.map(({ id, name, status, engine, networkProblem }) => {
+        if (networkProblem !== undefined)
+          return <Notices key={id} of={[{ detail: `${name}: ${detailText(networkProblem)}` }]} />;
         const isHealthy = status === 'alive' && engine.state === 'ready';
         return (
           <p key={id}>

@@ -48,7 +48,7 @@ function HostView({ host }: { readonly host: Host }) {
         actions={<HostActions host={host} />}
       />
       <div class="stack">
-        <Notices of={host.proxyProblem ? [host.proxyProblem] : []} />
+        <Notices of={[host.networkProblem, host.proxyProblem].filter((problem) => problem !== undefined)} />
         <VolumeProblems of={{ host: host.id }} />
         {host.drainedBy !== undefined && <DrainPanel id={host.drainedBy} />}
         <div class="grid">

@@ -27,7 +27,8 @@ export function warningsOf(
   detailText = (source: Detail | undefined) => source?.detail ?? '',
 ): readonly Warning[] {
   const hostWarnings = hosts.map((host): Warning => {
-    const detail = host.proxyProblem === undefined ? host.zone : detailText(host.proxyProblem);
+    const problem = host.networkProblem ?? host.proxyProblem;
+    const detail = problem === undefined ? host.zone : detailText(problem);
     return { key: host.id, name: host.name, href: linkTo(['hosts', host.id]), shown: hostState(host), detail };
   });
   const appWarnings = apps.map((app): Warning => {

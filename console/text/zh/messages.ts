@@ -615,6 +615,7 @@ export const zh: Messages = {
   'host.left': '已关机',
   'host.shuttingDown': '正在关机',
   'host.noContainers': '此处尚无容器',
+  'host.noNetwork': '网络故障',
   'host.staleProxy': '代理未更新',
   'host.noEngine': '引擎无响应',
   'host.one': '主机',

@@ -11,6 +11,7 @@ let api: FakeApi;
 beforeEach(async () => {
   api = (await FakeApi.start())
     .json('POST /v1/join/commands', { ...token, command: 'LINE', platforms: ['linux-x64'] }, 201)
+    .json('GET /v1/network-checks', { checks: [] })
     .list('GET /v1/tokens', [token])
     .list('GET /v1/hosts', [{ id: 'id2', name: 'h2', status: 'alive', engine: { state: 'ready' } }]);
 });
@@ -29,6 +30,14 @@ it('waits in a terminal until the host is healthy or the token is revoked', asyn
   expect(await add()).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('h2 is healthy') });
   api.list('GET /v1/tokens', [{ ...token, usedBy: [], revoked: true }]);
   expect(await add()).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('was revoked') });
+});
+
+it('does not call a host healthy before its tunnel is up', async () => {
+  api.json('GET /v1/network-checks', { checks: [{ hostName: 'h2', kind: 'tunnel', ok: false, detail: 'down' }] });
+  const result = shoal(api.url, ['host', 'add'], { isTty: true });
+  await expect.poll(() => api.asked('GET /v1/network-checks').length, { timeout: 30_000 }).toBeGreaterThan(1);
+  api.json('GET /v1/network-checks', { checks: [] });
+  expect(await result).toMatchObject({ exitCode: 0 });
 });
 
 it('gives ssh the command on standard input, and revokes the token if it fails', async () => {

@@ -16,6 +16,7 @@ it.each([
   ['add rule ip shoal forward accept', undefined],
   ['insert rule ip filter FORWARD counter packets 0 bytes 0 jump DOCKER-USER', undefined],
   ['# new generation 7 by process 812 (nft)', undefined],
+  ['# ERROR: We lost some netlink events!', 'all'],
 ])('after "%s", checks %s', (line, part) => {
   expect(affectedPart(line)).toBe(part);
 });

@@ -25,8 +25,12 @@ async function diagnose(peers: readonly Peer[], probePeer: () => Promise<ProbeRe
       status: () => dataplane.status(),
       probe: async (subnet) => (subnet === state.subnet ? healthy : probePeer()),
     },
-    controller: { applied: { state, status: await dataplane.status() }, problem: msg('network.starting') },
-    view: { memberIds: () => members, nameOf: (hostId) => hostId },
+    controller: {
+      applied: { state, status: await dataplane.status() },
+      problem: msg('network.starting'),
+      isFailing: false,
+    },
+    view: { memberIds: () => members, nameOf: (hostId) => hostId, recordOf: () => undefined },
   });
   return { diagnostics, dataplane };
 }

@@ -5,6 +5,9 @@ export const dataplane: Record<keyof typeof english, string> = {
   'dataplane.invalid-value': '网络配置包含无效的值“{value}”，未被应用。',
   'dataplane.program-missing': '此主机未安装程序 {program}。请重新运行 install.sh。',
   'dataplane.program-failed': '{program} 执行失败：{reason}',
+  'dataplane.program-timed-out': '未在 {seconds} 秒内结束',
+  'dataplane.tunnel-not-configured':
+    '无法配置 WireGuard 隧道，容器无法访问其他主机（{reason}）。如果是 AppArmor 或 SELinux 拒绝了操作，内核日志中会有记录：journalctl -k',
   'dataplane.tunnel-down':
     'WireGuard 隧道已断开，容器无法访问其他主机（{reason}）。请运行 systemctl status shoal-wireguard 检查。',
   'dataplane.tunnel-rejected':

@@ -38,6 +38,13 @@ export const network: Record<keyof typeof english, string> = {
   'network.field-second-macvlan': '“{first}”和“{name}”都是 macvlan 网络，一个容器只能加入其中一个',
   'network.event-created': '已创建网络 {name}',
   'network.event-deleted': '已删除网络 {name}',
+  'network.reaches-no-host':
+    '其隧道无法连通任何其他主机。请在所有主机之间（包括云防火墙）放行 UDP 端口 {port}。详情请在 {host} 上运行 `shoal doctor`。',
+  'network.reaches-not-all':
+    '其隧道无法连通 {hosts}。请在所有主机之间（包括云防火墙）放行 UDP 端口 {port}。详情请在 {host} 上运行 `shoal doctor`。',
+  'network.unhealthy': '{host} 的网络有问题。{reason}',
+  'network.recovered': '{host} 的网络已恢复',
+  'network.check-mtu-not-run': '无法检查到 {host} 的 MTU。{reason}',
   'network.check-off': '{host} 已关闭容器网络（SHOAL_NETWORK=off），因此未检查隧道。',
   'network.check-no-subnet': '{host} 不在容器网络中。它设置了 SHOAL_NETWORK=off，或其网络服务从未启动。',
   'network.check-service-ok': '{host} 的网络服务正在运行，使用 {range} 中的子网 {subnet}。',

@@ -9,6 +9,7 @@ export const placement: Record<keyof typeof english, string> = {
   'placement.draining': '主机正在排空',
   'placement.cordoned': '主机已封锁，不接收新容器',
   'placement.moving-away': '该副本正在迁出此主机',
+  'placement.cut-off': '其隧道无法连通任何其他主机（请运行 `shoal doctor`）',
   'placement.engine-unreachable': 'Docker 引擎无响应',
   'placement.platform': '镜像的平台是 {platforms}，而主机是 {host}',
   'placement.low-disk': 'Docker 的磁盘仅剩 {free}，而拉取镜像至少需要 {needed}',

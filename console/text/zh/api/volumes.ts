@@ -50,6 +50,7 @@ export const volumes = {
   'volumes.unmanaged-writer': '容器 {container} 正在写入该卷，且不由 Shoal 管理。请先停止它。',
   'volumes.still-running': '使用该卷的任务或容器未能按时结束。请停止后重试。',
   'volumes.host-unavailable': '{host} 不可达或已排空。',
+  'volumes.host-cut-off': '{host} 的隧道无法连通任何其他主机。请运行 `shoal doctor` 检查，或选择其他主机。',
   'volumes.host-cordoned': '{host} 已被封锁。请解除封锁或选择其他主机。',
   'volumes.unfit': '{app} 无法在 {host} 上运行：{reason}',
   'volumes.timed-out': '已超时',

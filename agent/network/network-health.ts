@@ -1,0 +1,130 @@
+import type { HostId } from '../../protocol/ids.ts';
+import { fromDetail, msg } from '../../protocol/messages/message.ts';
+import type { SubnetRecord } from '../../protocol/schemas/network.ts';
+import type { NetworkReport } from '../../protocol/schemas/network-health.ts';
+import type { EventRecorder } from '../events/event-recorder.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
+import type { Clock } from '../lib/clock.ts';
+import type { Log } from '../lib/log.ts';
+import { ReconcileLoop } from '../lib/reconcile-loop.ts';
+import { DOWN_AFTER_PROBES, networkReport } from './core/tunnel-health.ts';
+import type { Dataplane } from './dataplane.ts';
+import type { NetworkController } from './network-controller.ts';
+import { PeerProber } from './peer-prober.ts';
+import type { SubnetClaims } from './subnet-claims.ts';
+
+const PROBE_EVERY_MS = 5_000;
+/** While its tunnel works, a host probes only this many peers per round, in turn, so that idle work does not grow with the mesh. */
+const SAMPLE_SIZE = 3;
+
+export interface NetworkHealthDeps {
+  readonly hostId: HostId;
+  readonly tunnelPort: number;
+  readonly dataplane: Pick<Dataplane, 'probe'>;
+  readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing' | 'wake'>;
+  readonly claims: Pick<SubnetClaims, 'winners'>;
+  readonly view: Pick<MeshView, 'aliveIds' | 'recordOf' | 'nameOf'>;
+  readonly events: Pick<EventRecorder, 'record'>;
+  readonly hostRecordChanged: () => void;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** Probes the tunnels to live hosts, and keeps the report on this host's network for the host record. */
+export class NetworkHealth {
+  readonly #deps: NetworkHealthDeps;
+  readonly #prober: PeerProber;
+  readonly #loop: ReconcileLoop;
+  readonly #stopped = new AbortController();
+  /** The failed probes in a row, for each peer whose last probe failed. */
+  #failures: ReadonlyMap<HostId, number> = new Map();
+  #hasReachedAny = true;
+  #hadProblem = false;
+  #turn = 0;
+  #report: NetworkReport | undefined;
+
+  constructor(deps: NetworkHealthDeps) {
+    this.#deps = deps;
+    this.#prober = new PeerProber(deps.dataplane);
+    this.#loop = new ReconcileLoop({
+      ...deps,
+      what: 'tunnel probing',
+      soonMs: PROBE_EVERY_MS,
+      everyMs: PROBE_EVERY_MS,
+      retryMs: PROBE_EVERY_MS,
+      round: () => this.#round(),
+    });
+  }
+
+  get report(): NetworkReport | undefined {
+    return this.#report;
+  }
+
+  start(): void {
+    this.#loop.start();
+  }
+
+  stop(): void {
+    this.#stopped.abort();
+    this.#loop.stop();
+  }
+
+  /** Checks whether the tunnel to another host is down, by this host's probes or by that host's own report. */
+  isTunnelDown(hostId: HostId): boolean {
+    if (hostId === this.#deps.hostId) return false;
+    const isReported = this.#deps.view.recordOf(hostId)?.network?.reachesNoHost === true;
+    return isReported || (this.#failures.get(hostId) ?? 0) >= DOWN_AFTER_PROBES;
+  }
+
+  async #round(): Promise<void> {
+    const { hostId, tunnelPort, controller, claims, view } = this.#deps;
+    const alive = new Set(view.aliveIds());
+    const all = [...claims.winners().values()];
+    const self = all.find((claim) => claim.hostId === hostId);
+    const peers = all.filter((claim) => claim !== self && alive.has(claim.hostId));
+    await this.#probe(peers);
+    if (this.#stopped.signal.aborted) return;
+    const { problem, warning } = controller.applied?.status ?? {};
+    // A problem that lasts for one round only is a restart of a service.
+    const fault = controller.isFailing ? controller.problem : this.#hadProblem ? problem : undefined;
+    this.#hadProblem = problem !== undefined;
+    const probed = peers.map((peer) => ({
+      name: view.nameOf(peer.hostId),
+      failures: this.#failures.get(peer.hostId) ?? 0,
+      isYounger: self !== undefined && peer.claimedAt + peer.hostId > self.claimedAt + hostId,
+      report: view.recordOf(peer.hostId)?.network,
+    }));
+    this.#publish(networkReport({ host: view.nameOf(hostId), port: tunnelPort, fault, warning, peers: probed }));
+  }
+
+  async #probe(peers: readonly SubnetRecord[]): Promise<void> {
+    const before = this.#failures;
+    this.#turn += SAMPLE_SIZE;
+    const due = peers.filter(
+      ({ hostId }, index) =>
+        !this.#hasReachedAny || before.has(hostId) || (index + this.#turn) % peers.length < SAMPLE_SIZE,
+    );
+    await this.#prober.probe(due, this.#stopped.signal);
+    const failed = due.filter(({ hostId }) => this.#prober.isUnreachable(hostId));
+    this.#hasReachedAny = failed.length < due.length;
+    this.#failures = new Map(failed.map(({ hostId }) => [hostId, (before.get(hostId) ?? 0) + 1]));
+    const hasFailed = this.#failures.values().some((count) => count === DOWN_AFTER_PROBES);
+    const hasRecovered = before.keys().some((hostId) => !this.#failures.has(hostId));
+    if (hasFailed || hasRecovered) this.#deps.controller.wake();
+  }
+
+  #publish(report: NetworkReport | undefined): void {
+    const { hostId, view, events, hostRecordChanged } = this.#deps;
+    const before = this.#report;
+    if (JSON.stringify(report) === JSON.stringify(before)) return;
+    this.#report = report;
+    hostRecordChanged();
+    const host = view.nameOf(hostId);
+    if (report?.problem === undefined) {
+      events.record({ kind: 'network.recovered', host: hostId, message: msg('network.recovered', { host }) });
+    } else if (before === undefined) {
+      const message = msg('network.unhealthy', { host, reason: fromDetail(report.problem) });
+      events.record({ kind: 'network.failed', host: hostId, message });
+    }
+  }
+}
