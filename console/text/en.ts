@@ -1,20 +1,5 @@
 /** The English messages of the console. Their keys define `MessageKey`, and `t()` fills in the `{placeholders}`. */
 export const en = {
-  'acme.ca': 'CA of the ACME server',
-  'acme.caHint': 'In PEM. Only for a private ACME server',
-  'acme.caKept': 'The saved CA is kept until you replace it or change the directory',
-  'acme.description':
-    'Gets and renews certificates for public names, from Let’s Encrypt or another ACME server. Each name must reach an ingress host on port 80.',
-  'acme.directory': 'Directory URL',
-  'acme.directoryError': 'Enter an https URL',
-  'acme.disable': 'Disable ACME',
-  'acme.disableDescription': 'Existing certificates are served until they expire, but are not renewed.',
-  'acme.disabled': 'disabled',
-  'acme.edit': 'ACME settings',
-  'acme.email': 'Email address',
-  'acme.enable': 'Enable ACME',
-  'acme.enabled': 'enabled',
-  'acme.terms': 'By enabling ACME, you accept the provider’s terms of service. Failed orders are retried immediately.',
   'action.all': 'View all',
   'action.cancel': 'Cancel',
   'action.close': 'Close',

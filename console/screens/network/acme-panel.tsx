@@ -3,6 +3,7 @@ import type { ApiBody } from '../../../protocol/api-client.ts';
 import type { AcmeSettings } from '../../../protocol/schemas/certificate.ts';
 import { call } from '../../api/client.ts';
 import { refresh, useItem } from '../../store/resource.ts';
+import { acmeText } from '../../text/acme-text.ts';
 import { t } from '../../text/text.ts';
 import { ConfirmDialog } from '../../ui/confirm-dialog.tsx';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
@@ -20,9 +21,9 @@ async function save(body: ApiBody<'setAcme'>): Promise<void> {
 
 const DisableDialog = () => (
   <ConfirmDialog
-    title={t('acme.disable')}
-    action={t('acme.disable')}
-    description={t('acme.disableDescription')}
+    title={acmeText('disable')}
+    action={acmeText('disable')}
+    description={acmeText('disableDescription')}
     onSubmit={() => save({ isEnabled: false })}
   />
 );
@@ -37,16 +38,14 @@ export function AcmePanel() {
           title={t('certificate.source.acme')}
           actions={
             <>
-              <Badge tone={acme.isEnabled ? 'ok' : 'idle'}>
-                {t(acme.isEnabled ? 'acme.enabled' : 'acme.disabled')}
-              </Badge>
+              <Badge tone={acme.isEnabled ? 'ok' : 'idle'}>{acmeText(acme.isEnabled ? 'enabled' : 'disabled')}</Badge>
               <IfAllowed permission="acme.set">
                 <button type="button" onClick={() => openDialog(() => <AcmeDialog acme={acme} />)}>
-                  {t(acme.isEnabled ? 'action.edit' : 'acme.enable')}
+                  {acme.isEnabled ? t('action.edit') : acmeText('enable')}
                 </button>
                 {acme.isEnabled && (
                   <button type="button" class="danger" onClick={() => openDialog(DisableDialog)}>
-                    {t('acme.disable')}
+                    {acmeText('disable')}
                   </button>
                 )}
               </IfAllowed>
@@ -54,12 +53,12 @@ export function AcmePanel() {
           }
         >
           <div class="stack">
-            <p class="muted">{t('acme.description')}</p>
+            <p class="muted">{acmeText('description')}</p>
             {acme.isEnabled && (
               <Facts
                 facts={[
-                  [t('acme.email'), acme.email],
-                  [t('acme.directory'), acme.directory],
+                  [acmeText('email'), acme.email],
+                  [acmeText('directory'), acme.directory],
                 ]}
               />
             )}
@@ -80,8 +79,8 @@ function AcmeDialog({ acme }: { readonly acme: AcmeSettings }) {
   const isCaKept = acme.caPem !== undefined && caPem.trim() === '' && directory.trim() === acme.directory;
   return (
     <ActionDialog
-      title={t(acme.isEnabled ? 'acme.edit' : 'acme.enable')}
-      action={t(acme.isEnabled ? 'action.save' : 'acme.enable')}
+      title={acmeText(acme.isEnabled ? 'edit' : 'enable')}
+      action={acme.isEnabled ? t('action.save') : acmeText('enable')}
       canSubmit={isEmail && isDirectory}
       onSubmit={() =>
         save({
@@ -91,26 +90,26 @@ function AcmeDialog({ acme }: { readonly acme: AcmeSettings }) {
       }
     >
       <TextField
-        label={t('acme.email')}
+        label={acmeText('email')}
         error={email === '' || isEmail ? undefined : t('form.invalid')}
         placeholder="ops@example.com"
         value={email}
         onText={setEmail}
       />
       <TextField
-        label={t('acme.directory')}
-        error={isDirectory ? undefined : t('acme.directoryError')}
+        label={acmeText('directory')}
+        error={isDirectory ? undefined : acmeText('directoryError')}
         value={directory}
         onText={setDirectory}
       />
       <TextField
-        label={t('acme.ca')}
-        hint={t(isCaKept ? 'acme.caKept' : 'acme.caHint')}
+        label={acmeText('ca')}
+        hint={acmeText(isCaKept ? 'caKept' : 'caHint')}
         rows={3}
         value={caPem}
         onText={setCaPem}
       />
-      <p class="note">{t('acme.terms')}</p>
+      <p class="note">{acmeText('terms')}</p>
     </ActionDialog>
   );
 }

@@ -3,21 +3,6 @@ import type { Messages } from '../messages.ts';
 
 /** The Chinese messages of the console. */
 export const zh: Messages = {
-  'acme.ca': 'ACME 服务器的 CA',
-  'acme.caHint': 'PEM 格式，仅私有 ACME 服务器需要',
-  'acme.caKept': '已保存的 CA 会保留，直到您替换它或更改目录 URL',
-  'acme.description':
-    '从 Let’s Encrypt 或其他 ACME 服务器为公网域名申请并续期证书。每个域名都必须能通过 80 端口访问到入口主机。',
-  'acme.directory': '目录 URL',
-  'acme.directoryError': '请输入 https URL',
-  'acme.disable': '停用 ACME',
-  'acme.disableDescription': '现有证书会继续使用到过期，但不再续期。',
-  'acme.disabled': '已停用',
-  'acme.edit': 'ACME 设置',
-  'acme.email': '电子邮箱',
-  'acme.enable': '启用 ACME',
-  'acme.enabled': '已启用',
-  'acme.terms': '启用 ACME 即表示您接受提供方的服务条款。失败的申请会立即重试。',
   'action.all': '查看全部',
   'action.cancel': '取消',
   'action.close': '关闭',
