@@ -8,6 +8,12 @@ const REAL_HOST_TIMEOUTS = {
   hookTimeout: 300_000,
   expect: { poll: { timeout: 30_000, interval: 100 } },
 };
+/** An emulated guest is slow, and frequent polling would slow it further. */
+const GUEST_TIMEOUTS = {
+  testTimeout: 1_800_000,
+  hookTimeout: 1_800_000,
+  expect: { poll: { timeout: 600_000, interval: 3_000 } },
+};
 /** Test files share worker processes. Our modules hold no state, and reloading them for each file doubled the run time. */
 const SHARED_WORKERS = { isolate: false };
 /** Node.js loads the modules itself. With vitest's module runner, simulations need a third more CPU time. */
@@ -37,8 +43,9 @@ export default defineConfig({
       level('browser', { ...REAL_HOST_TIMEOUTS, ...SHARED_WORKERS, maxWorkers: 2, sequence: { groupOrder: 2 } }),
       level('cluster', { ...REAL_HOST_TIMEOUTS, ...SHARED_WORKERS, maxWorkers: 2, sequence: { groupOrder: 2 } }),
       level('apps', { testTimeout: 1_200_000, hookTimeout: 1_200_000, maxConcurrency: 4, sequence: { groupOrder: 3 } }),
-      // Each of its tests builds on the one before it.
+      // In these two, each test builds on the one before it.
       level('upgrade', { ...REAL_HOST_TIMEOUTS, testTimeout: 900_000, hookTimeout: 1_800_000, bail: 1 }),
+      level('vm', { ...GUEST_TIMEOUTS, bail: 1 }),
     ],
   },
 });

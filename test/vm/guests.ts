@@ -1,0 +1,78 @@
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { glob, mkdtempDisposable, readFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { createInterface } from 'node:readline';
+import { promisify } from 'node:util';
+
+const SCRIPTS = resolve(import.meta.dirname, '../../scripts');
+const VM = join(SCRIPTS, 'vm');
+
+export const GUESTS = ['v1', 'v2'] as const;
+export type Guest = (typeof GUESTS)[number];
+export const ADDRESS = { v1: '10.77.0.11', v2: '10.77.0.12' };
+
+const isKeeping = () => process.env.SHOAL_VM_KEEP === '1';
+
+function run(args: readonly string[], input?: Buffer): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const child = execFile(VM, args, (error, out, err) =>
+      error ? reject(new Error(`${args.join(' ')} exited with ${error.code}\n${out}${err}`)) : resolve(out.trim()),
+    );
+    // The exit code explains a closed pipe better.
+    child.stdin?.on('error', () => {}).end(input);
+  });
+}
+
+/** Runs `scripts/vm` and returns its trimmed output. @throws Error if it fails */
+export const vm = (...args: string[]) => run(args);
+
+/** Runs a line in a guest's root shell. */
+export const on = (guest: Guest, line: string) => vm('exec', guest, `set -e; ${line}`);
+
+export const onAll = (line: string) => Promise.all(GUESTS.map((guest) => on(guest, line)));
+
+/** Runs the CLI outside, against v1. Only `line` is split into words. */
+export const shoal = (line: string, ...more: string[]) => vm('shoal', ...line.split(' '), ...more);
+
+/** Starts a program outside the guests, and collects the lines of its output. */
+export function startClient(...command: string[]) {
+  const child = spawn(VM, ['outside', ...command], { stdio: ['pipe', 'pipe', 'inherit'] });
+  const lines: string[] = [];
+  createInterface(child.stdout).on('line', (line) => lines.push(line));
+  const closed = once(child, 'close');
+  async function stop(): Promise<void> {
+    child.kill();
+    await closed;
+  }
+  return { input: child.stdin, lines, stop, [Symbol.asyncDispose]: stop };
+}
+
+/** Boots new guests. With `SHOAL_VM_KEEP=1`, it uses those that exist. */
+export async function startGuests(): Promise<void> {
+  await removeGuests();
+  const [exitCode] = await once(spawn(VM, ['up'], { stdio: ['ignore', 'inherit', 'inherit'] }), 'exit');
+  if (exitCode !== 0) throw new Error(`scripts/vm up exited with ${exitCode}`);
+  await onAll('ufw allow 22/tcp; ufw --force enable');
+}
+
+/** Removes the guests, unless `SHOAL_VM_KEEP=1` is set. */
+export async function removeGuests(): Promise<void> {
+  if (!isKeeping()) await vm('down');
+}
+
+/** Builds a release from the working tree, installs it on v1, and returns the installer's output. */
+export async function installFirstHost(): Promise<string> {
+  await using out = await mkdtempDisposable(join(tmpdir(), 'shoal-release-'));
+  await promisify(execFile)(join(SCRIPTS, 'package'), ['--fast', '--target', 'linux-x64', '--out', out.path]);
+  for await (const archive of glob(join(out.path, '*.tar.gz')))
+    await run(['exec', 'v1', 'cat >release.tar.gz'], await readFile(archive));
+  // The variable only saves the time to pack the release again.
+  const output = await on('v1', 'tar -xf release.tar.gz; INSTALL_SHOAL_ARCHIVE=~/release.tar.gz shoal-*/install.sh');
+  await shoal('upstream set docker.io --url http://registry.test:5000');
+  return output;
+}
+
+/** Pastes the line from `shoal host add` into v2, and returns its output. */
+export const joinSecondHost = async () => on('v2', await shoal('host add'));
