@@ -184,6 +184,8 @@ export class NginxProxy implements HttpProxy {
       } catch (error) {
         // nginx must be able to restart, also if it has refused this configuration.
         await this.#writeConfig(loaded);
+        // A slow reload may have read both versions. nginx would then hold ports that it does not report, and they would look taken.
+        process.kill(masterPid, 'SIGHUP');
         throw error;
       }
     }

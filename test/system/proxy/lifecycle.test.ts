@@ -1,4 +1,4 @@
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { waitFor } from '../../framework/wait.ts';
@@ -75,6 +75,27 @@ it('skips the ports that it cannot bind, without reloading, and takes them once 
   squatter.close();
   expect(await world.apply(routes)).toEqual({ takenPorts: [20_003] });
   expect((await world.fetch('shop.test')).status).toBe(200);
+});
+
+it('does not report its own port as taken after a reload has outlasted its deadline', async () => {
+  const routes = [route('shop', backendOf(await world.backend()), { listen: { port: 20_005 } })];
+  await world.apply([]);
+  const workers = await settledWorkers();
+  // This holds the master after it has parsed its listeners, and before the Lua code reads them.
+  const [module, paused] = [join(world.directory, 'worker.lua'), join(world.directory, 'paused')];
+  const code = readFileSync(module, 'utf8');
+  writeFileSync(module, `io.open("${paused}", "w"):close() repeat until os.remove("${paused}.end")\n${code}`);
+  const deadline = new AbortController();
+  const applied = world.proxy.apply({ servesNames: true, routes, certificates: [] }, deadline.signal);
+  await waitFor('the reload', () => existsSync(paused));
+  deadline.abort();
+  await expect(applied).rejects.toMatchObject({ code: 'not-ready' });
+  writeFileSync(module, code);
+  writeFileSync(`${paused}.end`, '');
+  await waitFor('new workers', () => world.workerPids().every((pid) => !workers.includes(pid)));
+
+  await expect.poll(() => world.apply(routes)).toEqual({ takenPorts: [] });
+  await expect.poll(() => world.fetch('any', { port: 20_005 })).toMatchObject({ status: 200 });
 });
 
 it('serves the last state after its master was killed, even if a port was taken meanwhile', async () => {
