@@ -12,6 +12,8 @@ export const dataplane = {
     'The WireGuard tunnel is down, so containers cannot reach other hosts ({reason}). Check it with: systemctl status shoal-wireguard',
   'dataplane.tunnel-rejected':
     'WireGuard rejected its configuration ({reason}). Check that UDP port {port} is free, or set SHOAL_NETWORK_PORT to another port.',
+  'dataplane.docker-rules-missing':
+    "Docker's firewall rules were deleted, for example by a restart of nftables, so published ports and builds can fail. Run: systemctl restart docker",
   'dataplane.dns-down':
     'The DNS server for containers cannot listen on {address}:53 ({reason}). If another DNS server listens on all addresses of this host, limit it to the addresses that it needs.',
 } as const;

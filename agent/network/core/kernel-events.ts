@@ -12,6 +12,8 @@ const CONTAINER_LINK = /^veth[0-9a-f]{7}$/;
  * prints many lines, and a full check runs six programs.
  */
 export function affectedPart(line: string): AffectedPart | undefined {
+  // Docker adds this rule when it starts.
+  if (line.startsWith('add rule ip nat PREROUTING ')) return 'all';
   if (/^(add|insert|replace|create) rule |^# new generation/.test(line)) return undefined;
   if (['ip', 'inet'].some((family) => line.startsWith(`delete rule ${family} ${TABLE} `))) return 'table';
   const [, deleted, name = '', flags = ''] = /^(Deleted )?\d+: ([^\s@:]+)\S*: <(.*?)>/.exec(line) ?? [];

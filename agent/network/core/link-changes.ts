@@ -62,6 +62,11 @@ function routeChanges(state: NetworkState, { links, routes }: Interfaces): strin
   // The tunnel's route vanishes with the tunnel. This one then keeps the traffic off the default route.
   if (!ours.some(({ dst, dev }) => dst === range && dev === undefined))
     changes.push(`route replace blackhole ${range} metric 999 proto ${ROUTE_PROTOCOL}`);
+  // Network managers delete routes that they do not know, and the kernel adds this one only with the address.
+  const bridge = links.find(({ ifname, flags }) => ifname === BRIDGE && flags.includes('UP'));
+  const hasBridgeRoute = routes.some(({ dst, dev }) => dst === state.subnet && dev === BRIDGE);
+  if (bridge?.addr_info?.some(({ local }) => local === gateway) && !hasBridgeRoute)
+    changes.push(`route replace ${cidr(state.subnet)} dev ${BRIDGE} src ${gateway} proto kernel`);
   const tunnel = links.find(({ ifname }) => ifname === TUNNEL);
   if (tunnel === undefined) return changes;
   if (tunnel.mtu !== mtu || !tunnel.flags.includes('UP')) changes.push(`link set ${TUNNEL} mtu ${mtu} up`);

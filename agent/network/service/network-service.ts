@@ -16,6 +16,7 @@ import { parseEndpoint } from '../core/tunnel-changes.ts';
 import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult } from '../dataplane.ts';
 import { countConnections, FlowCleaner } from './connections.ts';
 import { DnsServer } from './dns-server.ts';
+import { checkDockerRules } from './docker-rules.ts';
 import { EndpointResolver } from './endpoint-resolver.ts';
 import { hostFirewall, syncIpv6Firewall } from './host-firewall.ts';
 import {
@@ -247,8 +248,11 @@ export class NetworkService implements Dataplane {
       writeResolvConfs(this.#paths.resolvConf, state),
     ]);
     const [optional] = await failuresOf([this.#tunnel.sync(state, endpoints), this.#syncDns(state)]);
-    // Containers do not need IPv6, so this must not keep them from starting.
-    if (scope === 'all') await this.#failures.attempt('opening ports for IPv6', syncIpv6Firewall);
+    // Most containers need neither of these, so a failure must not keep them from starting.
+    if (scope === 'all' && required === undefined) {
+      await this.#failures.attempt('opening ports for IPv6', syncIpv6Firewall);
+      await this.#failures.attempt("the check of Docker's rules", () => checkDockerRules(this.#deps.directory));
+    }
     if (required !== undefined) throw new ShoalError('not-ready', required);
     return optional;
   }

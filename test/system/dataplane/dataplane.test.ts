@@ -271,6 +271,7 @@ describe('the service', () => {
     'nft delete table ip shoal',
     'iptables -F; iptables -t raw -F',
     'ip route flush 10.208.0.0/12',
+    'ip route flush dev shoal0',
     'nft flush ruleset',
   ])('repairs "%s"', async (damage) => {
     await h1.namespace.sh(damage);

@@ -98,3 +98,14 @@ it('the error of a wireguard-go that cannot start is logged once, and is the rep
   await reported(host, 'problem').toContain('wireguard-go failed: /dev/net/tun does not exist');
   expect(restarted.output()).toBe('');
 });
+
+it("a flush of Docker's rules is reported until Docker has restored them", async () => {
+  const startDocker = 'iptables -t nat -N DOCKER; iptables -t nat -A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER';
+  const host = await bed.addHost(1);
+  await host.namespace.sh(startDocker);
+  await bed.apply();
+  await host.namespace.sh('nft flush ruleset');
+  await reported(host, 'warning').toContain('systemctl restart docker');
+  await host.namespace.sh(startDocker);
+  await reported(host, 'warning').toBe('');
+});

@@ -12,6 +12,8 @@ export const dataplane: Record<keyof typeof english, string> = {
     'WireGuard 隧道已断开，容器无法访问其他主机（{reason}）。请运行 systemctl status shoal-wireguard 检查。',
   'dataplane.tunnel-rejected':
     'WireGuard 拒绝了配置（{reason}）。请确认 UDP 端口 {port} 未被占用，或将 SHOAL_NETWORK_PORT 设为其他端口。',
+  'dataplane.docker-rules-missing':
+    'Docker 的防火墙规则已被删除（例如重启了 nftables），发布的端口和构建可能会失败。请运行：systemctl restart docker',
   'dataplane.dns-down':
     '容器的 DNS 服务器无法监听 {address}:53（{reason}）。如果另一个 DNS 服务器监听了此主机的所有地址，请将其限制在所需的地址上。',
 };
