@@ -179,7 +179,7 @@ export function assemble(adapters: Adapters): Services {
       for (const instance of instances) await instance.start?.();
     },
     async shutDown(onLimit) {
-      await services.shutDownHost(onLimit);
+      await services.shutDownHost(services.dependenciesOfApp, onLimit);
       services.announceShutdown();
     },
     async stop() {

@@ -16,7 +16,6 @@ import { ContainerFiles } from './container-files.ts';
 import { type ContainerIdentity, engineIdOf, type ManagedContainer, runsOnce } from './core/container.ts';
 import type { ObservedState, PowerAction, TimelineKind } from './core/messages.ts';
 import { replicaSpec } from './core/replica-spec.ts';
-import { shutdownLimitMs } from './core/shutdown.ts';
 import { DesiredStateStore } from './desired-state-store.ts';
 import { EngineDisk } from './engine-disk.ts';
 import { type EngineSnapshot, EngineWatcher } from './engine-watcher.ts';
@@ -223,13 +222,16 @@ export class HostAgent implements HostService {
     this.#last.stop();
   }
 
-  /** Refuses new containers and begins to stop the others. Returns how long that may take, in milliseconds. */
-  beginShutdown(): number {
+  /** Refuses new containers from now on, and returns those that the host has. */
+  beginShutdown(): readonly ManagedContainer[] {
     this.#isShuttingDown = true;
-    const { containers } = this.#supervisor;
-    for (const { identity } of containers) this.#supervisor.apply(identity.containerId, { type: 'shut-down' });
     this.changed();
-    return shutdownLimitMs(containers);
+    return this.#supervisor.containers;
+  }
+
+  /** Stops a container until the next boot. */
+  stopForShutdown(containerId: ContainerId): void {
+    this.#supervisor.apply(containerId, { type: 'shut-down' });
   }
 
   /** Bids in an auction and reserves the offered resources, or returns a refusal that names the failed rule. */

@@ -120,7 +120,7 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
       /** Publishes the host record again, because something that another module adds to it has changed. */
       hostRecordChanged: () => host.changed(),
       setMemoryUse: (usedBytes: ReadonlyMap<ContainerId, number>) => host.setMemoryUse(usedBytes),
-      shutDownHost: (onLimit?: (limitMs: number) => void) => shutDownHost(host, deps, onLimit),
+      shutDownHost: shutDownHost.bind(undefined, host, deps),
       setSuspended: host.setSuspended.bind(host),
       claimReservation: host.claimReservation.bind(host),
       listeningPorts: host.listeningPorts.bind(host),

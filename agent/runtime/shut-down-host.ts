@@ -1,6 +1,7 @@
 import { mayBeRunning } from '../hosts/core/placed-container.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
+import { CLIENTS_WAIT_MS, type DependenciesOf, mayNeed, shutdownLimitMs } from './core/shutdown.ts';
 import type { HostAgent } from './host-agent.ts';
 
 const POLL_MS = 100;
@@ -8,25 +9,43 @@ const POLL_MS = 100;
 const REPORT_MS = 1_000;
 
 /**
- * Stops all containers because the machine is shutting down, and waits for that. The next agent process starts them again.
+ * Stops all containers because the machine is shutting down, clients first, and waits for that. The next agent process starts them again.
  *
  * @param onLimit receives the longest time that this will take
  */
 export async function shutDownHost(
-  host: Pick<HostAgent, 'beginShutdown' | 'record'>,
+  host: Pick<HostAgent, 'beginShutdown' | 'stopForShutdown' | 'record'>,
   { clock, log }: { readonly clock: Clock; readonly log: Log },
+  dependenciesOf: DependenciesOf,
   onLimit?: (limitMs: number) => void,
 ): Promise<void> {
   const sleep = (delayMs: number) => new Promise<void>((resolve) => clock.after(delayMs, resolve));
-  const limitMs = host.beginShutdown();
+  const all = host.beginShutdown();
+  const limitMs = shutdownLimitMs(all);
   log.info({ limitMs }, 'the machine is shutting down, so its containers leave routing and stop');
   onLimit?.(limitMs + REPORT_MS);
-  const deadlineMs = clock.monotonicMs() + limitMs;
-  let record = host.record();
-  while (record.engine.state === 'ready' && record.containers.some(mayBeRunning) && clock.monotonicMs() < deadlineMs) {
+  const startMs = clock.monotonicMs();
+  const identities = all.map(({ identity }) => identity);
+  const clientsOf = new Map(
+    identities.map((server) => [
+      server.containerId,
+      identities.filter((client) => mayNeed(client, server, dependenciesOf)),
+    ]),
+  );
+  for (;;) {
+    const { engine, containers } = host.record();
+    const elapsedMs = clock.monotonicMs() - startMs;
+    const running = new Set(engine.state === 'ready' ? containers.filter(mayBeRunning).map(({ id }) => id) : []);
+    for (const [id, clients] of clientsOf) {
+      const isNeeded = running.has(id) && clients.some(({ containerId }) => running.has(containerId));
+      if (isNeeded && elapsedMs < CLIENTS_WAIT_MS) continue;
+      clientsOf.delete(id);
+      host.stopForShutdown(id);
+    }
+    if (running.size === 0 || elapsedMs >= limitMs) break;
     await sleep(POLL_MS);
-    record = host.record();
   }
+  const record = host.record();
   const containers = record.containers.filter(mayBeRunning).map(({ name }) => name);
   if (containers.length === 0) log.info({}, 'stopped all containers');
   else log.warn({ containers, engine: record.engine.state }, 'Docker did not stop all containers');

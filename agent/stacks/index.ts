@@ -3,7 +3,7 @@ import { catalogViewOf } from '../catalog/catalog.ts';
 import type { StacksApi } from './api.ts';
 import { stackCommands } from './commands.ts';
 import type { StacksModuleDeps } from './deps.ts';
-import { presentOperation, presentStack } from './present.ts';
+import { dependenciesOf, presentOperation, presentStack } from './present.ts';
 import { chunkRecords, stackRecords } from './records.ts';
 import { stackRoutes } from './routes.ts';
 import { StackController } from './stack-controller.ts';
@@ -28,5 +28,9 @@ export function createStacksModule(base: StacksModuleDeps) {
       rollbackCommand: (...args) => planner.rollbackCommand(...args),
     },
   };
-  return { api, start: () => controller.start(), stop: () => controller.stop() };
+  const dependenciesOfApp = (group: string, app: string): readonly string[] => {
+    const stack = deps.records.get(stackRecords.key(group));
+    return (stack && dependenciesOf(deps, stack).get(app)) ?? [];
+  };
+  return { services: { dependenciesOfApp }, api, start: () => controller.start(), stop: () => controller.stop() };
 }

@@ -36,7 +36,7 @@ type Dependencies = ReadonlyMap<string, string[] | undefined>;
 const dependencyCache = new WeakMap<StackRecord, Dependencies>();
 
 /** Returns the dependencies of each service, or none while this member cannot read the latest revision. */
-function dependenciesOf(deps: StacksDeps, stack: StackRecord): Dependencies {
+export function dependenciesOf(deps: StacksDeps, stack: StackRecord): Dependencies {
   try {
     const dependencies =
       dependencyCache.get(stack) ??

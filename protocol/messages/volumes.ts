@@ -45,7 +45,7 @@ export const volumes = {
   'volumes.ways-out':
     'Restore a snapshot (shoal volume restore {volume}), or accept an empty volume (shoal volume reset {volume}).',
   'volumes.host-down':
-    'Volume "{volume}" is on {host}, which is unreachable. Its replicas wait until the host is back. {waysOut}',
+    'Volume "{volume}" is on {host}, which is shut down or unreachable. Its replicas wait until the host is back. Only if the host is lost for good: {waysOut}',
   'volumes.host-gone':
     'Volume "{volume}" was on {host}, which was removed from the mesh. Its replicas wait until that machine joins again. {waysOut}',
   'volumes.missing': 'The data of volume "{volume}" is missing from Docker on {host}. {waysOut}',

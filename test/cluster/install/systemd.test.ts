@@ -145,6 +145,11 @@ it('shuts down without failing a request, and gives containers their grace perio
     'h1',
     `shoal deploy shop/slow --image web:1 -v slow:/data --stop-signal SIGUSR1 --stop-grace 2m -- sh -c '${script}'`,
   );
+  // A client can still save its state in a database on the same host.
+  const store = 'trap exit TERM; httpd -f -vv -p 80 -h /data 2>>/data/log & wait';
+  const client = 'trap "sleep 3; timeout 5 wget -qO- store/saved; exit" TERM; sleep 9999 & wait';
+  await on('h1', `shoal deploy shop/store --image web:1 --constraint host==h2 -v store:/data -- sh -c '${store}'`);
+  await on('h1', `shoal deploy shop/client --image web:1 --constraint host==h2 -- sh -c '${client}'`);
   await on('h1', LOAD);
   // The shutdown may end the command before it returns.
   await runInCluster(cluster, 'h2', ['systemctl', 'reboot']);
@@ -156,6 +161,7 @@ it('shuts down without failing a request, and gives containers their grace perio
   // The boot has waited for the agent to report readiness.
   await on('h2', 'curl -sSf http://127.0.0.1:7420/livez');
   await eventually('h2', 'shoal exec shop/slow -- cat /data/last').toBe('shoal test image');
+  await eventually('h2', 'shoal exec shop/store -- cat /data/log').toContain('/saved');
 }, 400_000);
 
 it('brings back apps, secrets and volumes after the reboot', async () => {

@@ -56,7 +56,8 @@ describe.each(seeds(5))('a clean shutdown, seed %i', (seed) => {
 
       const done = shutDown(mesh, leaver);
       await settledAt(mesh, 'web', 2, [staying], 5_000);
-      expect(routedAtStop).toEqual([0, 0]);
+      // The database is still reachable while its client stops.
+      expect(routedAtStop).toEqual([1, 0]);
       await deployed(mesh, survivor, deployOf('new', 2));
       expect(onEngines(mesh, 'new', [staying])).toHaveLength(2);
       expect(onEngines(mesh, 'db')).toHaveLength(1);
@@ -162,7 +163,7 @@ describe.each(seeds(5))('a clean shutdown, seed %i', (seed) => {
       await deployed(mesh, 1, deployOf('web', 2));
       mesh.host(2).engine.freeze();
       void shutDown(mesh, 2);
-      await mesh.until('the host has shut down', () => seenBy(mesh, 1, 2)?.status === 'left', 80_000);
+      await mesh.until('the host has shut down', () => seenBy(mesh, 1, 2)?.status === 'left', 110_000);
       await settledAt(mesh, 'web', 2, [mesh.host(1)]);
     }));
 

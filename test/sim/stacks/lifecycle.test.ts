@@ -271,3 +271,26 @@ it(
     expect(await starts(mesh)).toBe(1);
   }),
 );
+
+it('a shutdown stops services in reverse dependency order, but does not let a slow client hold up its server', () =>
+  onMesh({ hosts: 1, latencyMs: 2 }, async (mesh) => {
+    const slow = (stop_grace_period: string) => ({ ...sh('trap "" TERM; sleep 9999'), stop_grace_period });
+    const services = {
+      db: {},
+      api: { ...slow('5m'), depends_on: ['db'] },
+      web: { ...slow('10s'), depends_on: ['api'] },
+    };
+    expect(await up(mesh, services)).toBeUndefined();
+    const { dataplane, services: agent } = mesh.host(1);
+    const done = agent.shutDown();
+    for (const [delayMs, reachable] of [
+      [5_000, ['api', 'db']],
+      [15_000, ['db']],
+      [15_000, []],
+    ] as const) {
+      await mesh.advance(delayMs);
+      expect(dataplane.state?.services.flatMap(({ app, endpoints }) => endpoints.map(() => app))).toEqual(reachable);
+    }
+    await mesh.advance(300_000);
+    await done;
+  }));

@@ -38,7 +38,8 @@ export const volumes = {
   'volumes.hides-data':
     '{target} 的数据位于卷“{old}”中，此挂载会用空卷取代它。挂载“{old}”可保留数据。如需从空卷启动，请先运行：shoal volume create {volume}',
   'volumes.ways-out': '请恢复快照（shoal volume restore {volume}），或接受空卷（shoal volume reset {volume}）。',
-  'volumes.host-down': '卷“{volume}”位于不可达的主机 {host} 上。其副本将等待主机恢复。{waysOut}',
+  'volumes.host-down':
+    '卷“{volume}”位于已关机或不可达的主机 {host} 上。其副本将等待主机恢复。仅当该主机永久丢失时：{waysOut}',
   'volumes.host-gone': '卷“{volume}”所在的主机 {host} 已从网格中移除。其副本将等待该机器重新加入。{waysOut}',
   'volumes.missing': '{host} 的 Docker 中找不到卷“{volume}”的数据。{waysOut}',
   'volumes.host-drained':
