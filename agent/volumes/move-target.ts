@@ -14,6 +14,8 @@ import type { LocalCopies } from './local-copies.ts';
 import { defineCall } from './volume-calls.ts';
 
 const SWITCH_MS = 60_000;
+/** Before it returns a ticket, the target runs a helper container, and may have to create that container's image. */
+const TICKET_MS = 60_000;
 
 /** A move to this host. */
 interface Incoming {
@@ -47,6 +49,7 @@ export class MoveTarget {
         const { dockerName } = await copies.stage(move.group, volume, id, signal);
         return context.volumeFiles.receive(dockerName, sizeBytes, signal);
       },
+      TICKET_MS,
     );
     this.hasImages = defineCall(
       context,

@@ -23,6 +23,7 @@ export function defineCall<Request extends Type.TSchema, Response extends Type.T
   method: string,
   schemas: { readonly request: Request; readonly response: Response },
   handle: (request: Type.Static<Request>, from: HostId) => Promise<Type.Static<Response>>,
+  timeoutMs = CALL_MS,
 ) {
   const encode = ({ group, volumes }: Subject, body: unknown): Uint8Array => {
     const keys = volumes.flatMap((name): string[] => {
@@ -58,7 +59,7 @@ export function defineCall<Request extends Type.TSchema, Response extends Type.T
     signal: AbortSignal,
   ): Promise<Type.Static<Response>> => {
     if (to === hostId) return handle(request, hostId);
-    const response = await transport.call(to, method, encode(subject, request), { timeoutMs: CALL_MS, signal });
+    const response = await transport.call(to, method, encode(subject, request), { timeoutMs, signal });
     return (await decode(response, schemas.response)).body;
   };
 }

@@ -14,6 +14,8 @@ export class FakeVolumeFiles implements VolumeFiles {
   freeBytes = Number.POSITIVE_INFINITY;
   /** How long each `send` takes. It copies the files as they were when it started. */
   passMs = 500;
+  /** How long `receive` takes. */
+  prepareMs = 0;
   readonly #engine: FakeEngine;
   readonly #clock: Clock;
   readonly #reachable: () => readonly FakeVolumeFiles[];
@@ -39,6 +41,7 @@ export class FakeVolumeFiles implements VolumeFiles {
   }
 
   async receive(volume: string, sizeBytes: number, signal: AbortSignal): Promise<string> {
+    if (this.prepareMs > 0) await new Promise<void>((resolve) => this.#clock.after(this.prepareMs, resolve));
     this.#files(volume, signal);
     this.#requireSpace(sizeBytes);
     const ticket = `ticket-${this.#clock.random()}`;

@@ -66,6 +66,14 @@ describe('moving a volume', () => {
     });
   });
 
+  it('waits for a busy target that is slow to prepare its copy', async () => {
+    await onMesh(three, async (mesh) => {
+      const { target, move } = await database(mesh);
+      target.volumeFiles.prepareMs = 30_000;
+      expect(await mesh.finished(1, await move())).toMatchObject({ state: 'succeeded' });
+    });
+  });
+
   const phases = ['copying', 'stopping', 'finalizing', 'starting', 'switched'];
   const faults = ['source agent', 'target host', 'stewards', 'network of the source'] as const;
   it.each(faults.flatMap((fault) => phases.map((phase) => [fault, phase] as const)))(
