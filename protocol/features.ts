@@ -6,11 +6,14 @@ export const COMPOSE_PARITY = 'compose-parity';
 /** The feature of agents that apply an app's host loss policy to a host that has shut down. Older ones replace all its replicas. */
 export const GRACEFUL_SHUTDOWN = 'graceful-shutdown';
 
+/** The feature of the controls between teams: allow-lists, narrow grants, second factors, immutable tags and the release key. */
+export const HARDENING = 'hardening';
+
 /**
  * The features of this build: additions to commands and records since the first release that an older agent would misread.
  * Never remove or rename one. See "Change a format" in CONTRIBUTING.md.
  */
-export const FEATURES: readonly string[] = ['route-policies', COMPOSE_PARITY, GRACEFUL_SHUTDOWN];
+export const FEATURES: readonly string[] = ['route-policies', COMPOSE_PARITY, GRACEFUL_SHUTDOWN, HARDENING];
 
 const PREFIX = 'Requires the feature ';
 

@@ -60,6 +60,8 @@ export interface NetworkContainer {
   readonly isInternal: boolean;
   /** It runs in host mode, and `address` is its host's gateway. It gets no firewall rules. */
   readonly isHostMode: boolean;
+  /** A mesh admin lets it send from other addresses than its own. */
+  readonly canUseAnyAddress?: boolean;
   readonly group: string;
   readonly app: string;
   readonly cluster: string;
