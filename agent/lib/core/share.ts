@@ -1,0 +1,24 @@
+/** The part of every pool that only mesh admins can use. */
+const ADMIN_RESERVE = 0.1;
+/** A user gets less than a team, so that one user leaves room for the rest of the team. */
+const DIVISORS = { team: 2, user: 3 } as const;
+
+interface ShareInput {
+  readonly capacity: number;
+  /** The use of the whole pool, without this holder's. */
+  readonly usedByOthers: number;
+  readonly holder: 'team' | 'user' | 'admin';
+  /** The number of teams in the mesh. With fewer than two, pools are not divided. */
+  readonly teamCount: number;
+}
+
+/**
+ * Returns the most that one holder may have of a shared pool: a fixed part of what the others and the reserve leave. Idle teams
+ * therefore cost nothing, and a team always leaves as much as it takes. This is the dynamic threshold of Choudhury and Hahne,
+ * "Dynamic queue length thresholds for shared-memory packet switches" (1998).
+ */
+export function shareOf({ capacity, usedByOthers, holder, teamCount }: ShareInput): number {
+  const available = capacity - usedByOthers;
+  if (holder === 'admin' || teamCount <= 1) return Math.max(0, available);
+  return Math.max(0, Math.ceil((available - Math.floor(capacity * ADMIN_RESERVE)) / DIVISORS[holder]));
+}
