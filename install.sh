@@ -193,6 +193,7 @@ install_all() {
   rejoin
   enrol
   install_network
+  install_ports
   service_install shoal
   start_agent
   is_trial || keep_version
@@ -217,7 +218,7 @@ print_summary() {
   cat <<DONE
 
 This host is '$(setting SHOAL_NAME '')' in the mesh, at $ADVERTISE.
-  API          $(api_url)   (the shoal command on this host uses it by default)
+  API          $(api_url)   (root's shoal command uses $STATE/api.sock)
   firewall     allow $(peer_ports) from the other hosts$(client_ports)${FIREWALL:+   (done in $FIREWALL)}
 DONE
   ! has_network || say '               in a cloud firewall, also allow TCP 30000-32767 for routes without a host name'
@@ -239,7 +240,7 @@ DONE
 main() {
   SOURCE=$(cd "$(dirname "$0")" && pwd -P)
   parse "$@"
-  for part in requirements packages firewall version settings services network agent upgrader restore registry uninstall; do
+  for part in requirements packages firewall version settings services network ports agent upgrader restore registry uninstall; do
     # shellcheck source=/dev/null
     . "$SOURCE/scripts/install.d/$part.sh"
   done

@@ -10,6 +10,8 @@ const ACK_BYTES = limits.shellWindowBytes / 8;
  */
 const SILENCE_MS = 50_000;
 const CHECK_INTERVAL_MS = 1_000;
+/** The `readyState` of an open WebSocket. */
+const OPEN = 1;
 
 /** The callbacks through which a `ShellLink` reports to its owner. */
 export interface ShellEvents {
@@ -31,9 +33,19 @@ export type LinkEnd =
   | { readonly type: 'problem'; readonly text: string }
   | { readonly type: 'broken' };
 
+/** What a browser's WebSocket and that of the `ws` package have in common. */
+export interface ShellSocket {
+  binaryType: string;
+  readonly readyState: number;
+  send(bytes: Uint8Array<ArrayBuffer>): void;
+  close(): void;
+  addEventListener(type: 'message', listener: (event: { readonly data: unknown }) => void): void;
+  addEventListener(type: 'open' | 'close' | 'error', listener: () => void): void;
+}
+
 /** A client's connection to a shell session. The session can outlive the connection. */
 export class ShellLink {
-  readonly #socket: WebSocket;
+  readonly #socket: ShellSocket;
   readonly #events: ShellEvents;
   readonly #over = new AbortController();
   readonly ended: Promise<LinkEnd>;
@@ -49,16 +61,17 @@ export class ShellLink {
   #hasHeartbeats = false;
   #deadAtMs = Date.now() + SILENCE_MS;
 
-  constructor(url: URL, offset: number, events: ShellEvents) {
+  constructor(socket: ShellSocket, offset: number, events: ShellEvents) {
     this.offset = offset;
     this.#next = offset;
     this.#acked = offset;
     this.#events = events;
-    this.#socket = new WebSocket(url);
+    this.#socket = socket;
     this.#socket.binaryType = 'arraybuffer';
     const over = this.#over;
     const { signal } = over;
-    const onMessage = ({ data }: MessageEvent): void => {
+    const onMessage = ({ data }: { readonly data: unknown }): void => {
+if (signal.aborted) return;
       const frame = data instanceof ArrayBuffer ? decodeShellFrame(new Uint8Array(data)) : undefined;
       this.#hasHeartbeats ||= frame?.type === 'output' && frame.bytes.length === 0;
       this.#deadAtMs = this.#hasHeartbeats ? Date.now() + SILENCE_MS : Number.POSITIVE_INFINITY;
@@ -68,9 +81,9 @@ export class ShellLink {
     const watch = setInterval(() => {
       if (Date.now() > this.#deadAtMs) over.abort();
     }, CHECK_INTERVAL_MS);
-    this.#socket.addEventListener('message', onMessage, { signal });
-    this.#socket.addEventListener('close', () => over.abort(), { signal });
-    this.#socket.addEventListener('error', () => over.abort(), { signal });
+    this.#socket.addEventListener('message', onMessage);
+    this.#socket.addEventListener('close', () => over.abort());
+    this.#socket.addEventListener('error', () => over.abort());
     this.ended = new Promise((resolve) => {
       signal.addEventListener('abort', () => {
         clearInterval(watch);
@@ -86,7 +99,7 @@ export class ShellLink {
   }
 
   send(frame: ShellFrame): void {
-    if (this.#socket.readyState !== WebSocket.OPEN) return;
+    if (this.#socket.readyState !== OPEN) return;
     if (frame.type === 'input') this.#sentInput += frame.bytes.length;
     this.#socket.send(encodeShellFrame(frame));
   }

@@ -3,6 +3,7 @@ import { exitCodes } from '../../protocol/errors.ts';
 import { TEAM_HEADER } from '../../protocol/team-values.ts';
 import { type CliError, usageError } from './cli-error.ts';
 import { Api } from './client/api.ts';
+import { localAgent } from './client/local-agent.ts';
 import { resolveTarget, type Target } from './client/target.ts';
 import { Transport } from './client/transport.ts';
 import type { Io } from './io.ts';
@@ -146,7 +147,8 @@ export class Session {
   connect(target: Target): Api {
     const { debug, team = this.io.env.SHOAL_TEAM } = this.options;
     const transport = new Transport(target, {
-      requestTimeoutMs: REQUEST_TIMEOUT_MS,
+      socketPathOf: localAgent(this.io.env).socketPathOf,
+requestTimeoutMs: REQUEST_TIMEOUT_MS,
       trace: (line) => debug === true && this.io.err.write(`debug: ${printable(line)}\n`),
       warn: (line) => this.io.err.write(`warning: ${printable(line)}\n`),
       signal: this.signal,

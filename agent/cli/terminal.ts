@@ -5,7 +5,7 @@ import { limits } from '../../protocol/limits.ts';
 import { PendingInput } from '../../protocol/pending-input.ts';
 import type { Problem } from '../../protocol/schemas/common.ts';
 import type { ShellTicket } from '../../protocol/schemas/shell.ts';
-import { ShellLink } from '../../protocol/shell-link.ts';
+import { ShellLink, type ShellSocket } from '../../protocol/shell-link.ts';
 import { CliError } from './cli-error.ts';
 import type { Api } from './client/api.ts';
 import type { Session } from './session.ts';
@@ -58,10 +58,11 @@ export class Terminal {
 
   /** Returns the exit code of the shell's process, or 0 if the user detached. */
   async run(first: ShellTicket): Promise<number> {
+    const open = await this.#api.transport.webSockets();
     const stopInput = this.#passInput();
     this.#session.signal.addEventListener('abort', () => this.#link?.close());
     try {
-      return await Promise.race([this.#stayAttached(first), this.#detached.promise]);
+      return await Promise.race([this.#stayAttached(first, open), this.#detached.promise]);
     } finally {
       clearTimeout(this.#reconnectTimer);
       stopInput();
@@ -70,7 +71,7 @@ export class Terminal {
   }
 
   /** Reconnects until the process exits, so that an agent restart or a network outage does not end the command. */
-  async #stayAttached(first: ShellTicket): Promise<number> {
+  async #stayAttached(first: ShellTicket, open: (path: string) => ShellSocket): Promise<number> {
     let ticket: ShellTicket | undefined = first;
     let offset = 0;
     for (;;) {
@@ -78,7 +79,8 @@ export class Terminal {
       this.#reconnectTimer ??= setTimeout(() => this.#detached.reject(this.#lastError), RECONNECT_TIMEOUT_MS).unref();
       if (ticket === undefined) await sleep(RETRY_DELAY_MS, undefined, { signal: this.#session.signal });
       try {
-        const link = this.#connect(ticket ?? (await this.#newTicket(first.sessionId)), offset);
+        const { url } = ticket ?? (await this.#newTicket(first.sessionId));
+const link = this.#connect(open(`${url}&offset=${offset}&client=${this.#client}`), offset);
         await link.opened();
         this.#resize();
         const end = await link.ended;
@@ -93,10 +95,9 @@ export class Terminal {
     }
   }
 
-  #connect(ticket: ShellTicket, offset: number): ShellLink {
+  #connect(socket: ShellSocket, offset: number): ShellLink {
     const { out, err, in: input } = this.#session.io;
-    const query = `&offset=${offset}&client=${this.#client}`;
-    const link = new ShellLink(this.#api.transport.socketUrl(ticket.url + query), offset, {
+    const link = new ShellLink(socket, offset, {
       output: async (bytes, isError) => {
         const stream = isError ? err : out;
         stream.write(bytes);

@@ -13,6 +13,7 @@ export const dataFiles = {
   /** Exists if another agent was running with this host's key. It has that agent's address. */
   duplicate: (dataDir: string) => join(dataDir, 'duplicate'),
   adminToken: (dataDir: string) => join(dataDir, 'admin.token'),
+  apiSocket: (dataDir: string) => join(dataDir, 'api.sock'),
   meshKey: (dataDir: string) => join(dataDir, 'mesh.key'),
   images: (dataDir: string) => join(dataDir, 'images'),
   /** This path is absolute because Docker bind-mounts files from it. */

@@ -11,6 +11,7 @@ import { httpAcme } from '../certificates/http-acme.ts';
 import { x509Signer } from '../certificates/x509-signer.ts';
 import { DockerEngine } from '../docker/dockerode/docker-engine.ts';
 import { listenHttps } from '../http/https-listener.ts';
+import { listenSocket } from '../http/socket-listener.ts';
 import type { Api } from '../http/typed.ts';
 import type { ListenAt } from '../images/thread/image-thread-contract.ts';
 import { type ImageThread, startImageThread } from '../images/thread/start-image-thread.ts';
@@ -69,6 +70,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
   const log = createPinoLog(config.logLevel);
   const started = new AsyncDisposableStack();
   try {
+    refuseSharedPort(config);
     const { meshId, name, labelMeshId, isRejoining } = await readMeshFile(config.dataDir);
     if (isRejoining) throw new ShoalError('conflict', msg('backups.rejoin-interrupted'));
     const identity = await loadIdentity(dataFiles.identity(config.dataDir));
@@ -139,6 +141,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     started.defer(() => thread.stopServing());
     const api = await createApi({ platform: services.platform, log, console: await readConsoleFiles() });
     started.defer(() => api.close());
+    started.use(await listenSocket(api.server, dataFiles.apiSocket(config.dataDir), log).catch(socketFailed));
     await listen(api, config.api);
     if (config.https !== undefined)
       started.use(await listenHttps(api.server, config.https, tls, log).catch(httpsFailed));
@@ -158,6 +161,13 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     await started.disposeAsync();
     throw error;
   }
+}
+
+/** These listeners use SO_REUSEPORT, so the kernel would spread connections over two that have the same address. */
+function refuseSharedPort({ api, images }: AgentConfig): void {
+  const addresses = [api, images.registry, images.mirror].flatMap((at) => (at?.port ? hostOf(at) : []));
+  const address = addresses.find((each, index) => addresses.indexOf(each) !== index);
+  if (address !== undefined) throw new ShoalError('conflict', msg('daemon.address-shared', { address }));
 }
 
 /** Starts the worker thread that stores and transfers image data. */
@@ -196,6 +206,10 @@ function httpsFailed(cause: unknown): never {
   throw new ShoalError('conflict', msg('trust.listen-failed', { reason: messageOfError(cause) }), { cause });
 }
 
+function socketFailed(cause: unknown): never {
+  throw new ShoalError('conflict', msg('daemon.socket-listen-failed', { reason: messageOfError(cause) }), { cause });
+}
+
 async function quarterOfDisk(path: string): Promise<number> {
   const { blocks, bsize } = await statfs(path);
   return Math.floor((blocks * bsize) / 4);
@@ -209,7 +223,9 @@ const meshListenAddresses = ({ address, port }: ListenAt): string[] =>
 
 async function listen(api: Api, { address, port }: AgentConfig['api']): Promise<void> {
   try {
-    await api.listen({ host: address, port });
+    // bin/shoal-ports holds the same address.
+    const options = { host: address, port, reusePort: port !== 0 };
+    await api.listen(options);
   } catch (cause) {
     throw new ShoalError('conflict', msg('daemon.api-listen-failed', { reason: messageOfError(cause) }), { cause });
   }

@@ -135,7 +135,7 @@ export class ShellAttachment {
     this.#isReady = false;
     const url = new URL(`${ticket.url}&offset=${offset}&client=${this.#client}`, location.href);
     url.protocol = url.protocol === 'https:' ? 'wss:' : 'ws:';
-    const link = new ShellLink(url, offset, {
+    const link = new ShellLink(new WebSocket(url), offset, {
       output: (bytes) => this.#display.output(bytes),
       inputDrained: () => this.#pass(),
       resized: (cols, rows) => {

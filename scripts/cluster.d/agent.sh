@@ -25,6 +25,7 @@ DOCKER_CONFIG=$DATA/$1/docker-client
 DOCKER_HOST=unix://$(host_socket "$1")
 PATH=$(dirname "$SHOAL"):$STATE/bin:$PATH
 SHOAL_API=http://127.0.0.1:7420
+SHOAL_DATA_DIR=$DATA/$1/agent
 SHOAL_TOKEN_FILE=$STATE/admin.token
 ENV
 }
@@ -72,12 +73,23 @@ agent_registry_login() { # HOST
   mv "$directory/new.json" "$directory/config.json"
 }
 
+# The reservations last until the host is off. An older release in SHOAL_BIN cannot listen on reserved ports.
+agent_reserve_ports() { # HOST
+  local action=hold init
+  [[ -x $SHOAL-ports ]] || action=release
+  init=$(host_pid "$1")
+  cgroup_join "$1" init
+  process_detach "$DATA/$1/agent.log"
+  exec nsenter --target "$init" --mount --pid --net -- "$REPO/bin/shoal-ports" "$action"
+}
+
 agent_start() { # HOST
   local host=$1 environment
   agent_registry_login "$host"
   if ! process_is_running "$STATE/$host/agent"; then
     cgroup_kill_all "$(cgroup_of "$host")/agent" # child processes of a killed agent
     mapfile -t environment < <(agent_environment "$host")
+    (agent_reserve_ports "$host")
     # Hosts have no outside network, so they cannot use this machine's proxy.
     host_spawn "$host" agent env -u HTTP_PROXY -u HTTPS_PROXY -u NO_PROXY -u http_proxy -u https_proxy -u no_proxy \
       "${environment[@]}" "$SHOAL" agent run --data-dir "$DATA/$host/agent"

@@ -25,7 +25,7 @@ export async function cliReference(): Promise<readonly Generated[]> {
     ...table(['Variable', 'Description'], ENVIRONMENT_VARIABLES.map(asCode)),
     '',
     'Flags override environment variables, which override the current context. If none of them is set, the CLI connects',
-    'to the local agent at `http://127.0.0.1:7420` with the token in `/var/lib/shoal/admin.token`.',
+    'to the local agent through `/var/lib/shoal/api.sock` with the token in `/var/lib/shoal/admin.token`.',
     '',
     '## Exit codes',
     '',

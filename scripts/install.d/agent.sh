@@ -90,8 +90,8 @@ console_url() {
   esac
 }
 
-# The flags override root's contexts, and SHOAL_TOKEN_FILE, which names the join token here.
-local_shoal() { "$LINK" "$@" --api "$(api_url)" --token-file "$STATE/admin.token" 2>/dev/null; }
+# The flags override root's contexts, and SHOAL_TOKEN_FILE, which names the join token here. The CLI reaches this address through the socket.
+local_shoal() { SHOAL_DATA_DIR=$STATE "$LINK" "$@" --api "$(api_url)" --token-file "$STATE/admin.token" 2>/dev/null; }
 
 # Prints how to reach the console, with a one-time link while the mesh has no admin user.
 print_sign_in() {
@@ -109,7 +109,7 @@ print_sign_in() {
   say "  first admin  $link   (works once; for another link: shoal user invite --admin --url $(console_url))"
 }
 
-# Bypass any proxy, because it cannot reach this machine's loopback address.
-agent_ready() { curl -sf --noproxy '*' --max-time 5 "$(api_url)/readyz" >/dev/null 2>&1; }
+# Unlike a port, the socket cannot be another account's. Root logs in to the registry only after this check.
+agent_ready() { socket_get "$STATE/api.sock" /readyz | grep -q '^HTTP/1.. 200 '; }
 agent_not_ready() { ! agent_ready; }
-agent_state() { curl -s --noproxy '*' --max-time 5 "$(api_url)/readyz" 2>/dev/null || echo 'its API does not respond'; }
+agent_state() { socket_get "$STATE/api.sock" /readyz | tail -n 1 | grep . || echo 'its API does not respond'; }

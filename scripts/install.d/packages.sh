@@ -41,7 +41,7 @@ find_missing() {
   need cmp diffutils
   need find findutils
   need ip iproute2 iproute
-  for program in nsenter prlimit setpriv setsid; do need "$program" util-linux; done
+  for program in flock nsenter prlimit setpriv setsid; do need "$program" util-linux; done
   need git git git-core
   need ssh openssh-client openssh-clients
   [ "$MANAGER" != apt ] || [ -e /etc/ssl/certs/ca-certificates.crt ] || add_missing ca-certificates

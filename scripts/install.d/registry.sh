@@ -9,7 +9,7 @@ registry_address() { setting SHOAL_REGISTRY_LISTEN 127.0.0.1:5000; }
 
 registry_login() {
   registry=$(registry_address)
-  if [ "$registry" = off ] || [ ! -e "$STATE/admin.token" ] || skips_start; then return 0; fi
+  if [ "$registry" = off ] || [ ! -e "$STATE/admin.token" ] || skips_start || agent_not_ready; then return 0; fi
   # Without a user name, Docker only checks the stored login.
   if root_docker login "$registry" </dev/null >/dev/null 2>&1; then return 0; fi
   change "log root in to the registry at $registry" || return 0

@@ -25,6 +25,7 @@ service_restart() { # NAME [ARGUMENT...]
   service=$1
   shift
   supervise --stop "$service"
+  [ "$service" != shoal ] || reserve_ports
   (umask 077 && with_settings supervise "$service" "$PREFIX/current/bin/$service" "$@")
 }
 

@@ -14,6 +14,7 @@ uninstall_all() {
   take_lock
   remove_upgrader
   service_remove shoal
+  remove_ports
   # Without --purge the firewall rules stay, because they isolate the containers that keep running.
   remove_network_services
   close_firewall ''

@@ -9,6 +9,7 @@ import { Forge } from '../framework/forge.ts';
 import { exposeOnHost, type PortForward } from '../framework/port-forward.ts';
 import { RealCluster, runInCluster, TEST_IMAGES } from '../framework/real-cluster.ts';
 import { rootShell } from '../framework/root-shell.ts';
+import { TAKE_PORTS } from '../framework/take-ports.ts';
 import { startVotingTraffic, type VotingTraffic } from '../framework/voting-traffic.ts';
 import { waitFor } from '../framework/wait.ts';
 import { buildReleases, CURRENT_VERSION, RELEASED } from './releases.ts';
@@ -198,6 +199,10 @@ it('ran no tick of the cron job twice', async () => {
   expect(containers.length).toBeLessThanOrEqual((await ticks()).length);
   expect(runs.filter(({ attempts }) => attempts.length > 1)).toEqual([]);
   expect(runs.filter(({ state }) => !['pending', 'running', 'succeeded'].includes(state))).toEqual([]);
+});
+
+it("keeps other accounts off a stopped agent's loopback ports", async () => {
+  expect(await on('h3', `systemctl kill -s KILL shoal; ${TAKE_PORTS}; systemctl start shoal`)).toBe('');
 });
 
 it('keeps the teams apart', async () => {

@@ -7,12 +7,10 @@ const HANDSHAKE_MS = 30_000;
 
 /** Opens a byte stream over a WebSocket to the member that responded last. @throws ApiError if the member refuses */
 export async function openTunnel(transport: Transport, path: string): Promise<Duplex> {
-  // The built-in WebSocket cannot pause reading, and hides the response to a refused upgrade.
-  const { WebSocket } = await import('ws');
-  const socket = new WebSocket(transport.socketUrl(path), {
+  const open = await transport.webSockets();
+  const socket = open(path, {
     headers: { authorization: `Bearer ${transport.target.token}` },
     handshakeTimeout: HANDSHAKE_MS,
-    perMessageDeflate: false,
   });
   return new Promise((resolve, reject) => {
     socket.on('error', reject);

@@ -11,6 +11,8 @@ export interface SendOptions {
   readonly body: string | Upload | undefined;
   readonly signal: AbortSignal;
   readonly ca?: string | undefined;
+  /** A unix socket to connect to instead of the URL's host and port. */
+  readonly socketPath?: string | undefined;
   readonly connectTimeoutMs: number;
 }
 
@@ -33,7 +35,8 @@ export async function sendRequest(url: URL, options: SendOptions): Promise<Incom
   // Node.js frames the body only for POST and PUT. Without a length, a DELETE body would be read as the next request.
   const length = typeof options.body === 'string' ? { 'content-length': Buffer.byteLength(options.body) } : {};
   const headers = { ...options.headers, ...length };
-  const settings: RequestOptions = { method: options.method, headers, signal: options.signal, ca: options.ca };
+  const { method, signal, ca, socketPath } = options;
+  const settings: RequestOptions = { method, headers, signal, ca, socketPath };
   return new Promise((resolve, reject) => {
     const outgoing: ClientRequest = request(url, settings);
     const tooSlow = () => outgoing.destroy(Object.assign(new Error('connection timed out'), { code: 'ETIMEDOUT' }));
@@ -44,7 +47,7 @@ export async function sendRequest(url: URL, options: SendOptions): Promise<Incom
       clearTimeout(timer);
     };
     const ready = url.protocol === 'https:' ? 'secureConnect' : 'connect';
-    outgoing.on('socket', (socket) => (socket.connecting ? socket.once(ready, connected) : connected()));
+    outgoing.on('socket', (socket) => (socket.pending ? socket.once(ready, connected) : connected()));
     outgoing.on('error', (error) => {
       clearTimeout(timer);
       reject(isConnected ? error : new NotConnectedError(error));

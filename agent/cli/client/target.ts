@@ -3,7 +3,7 @@ import { exitCodes } from '../../../protocol/errors.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import { systemReason } from '../local-file.ts';
 import { type Context, type Contexts, contextNotFound, readContexts } from './contexts.ts';
-import { hostSettings, localApiUrl } from './host-settings.ts';
+import { type LocalAgent, localAgent } from './local-agent.ts';
 
 /** The API addresses to try, in order, and the token to send. */
 export interface Target {
@@ -21,7 +21,6 @@ export interface TargetFlags {
   readonly tokenFile?: string;
 }
 
-const DEFAULT_TOKEN_FILE = '/var/lib/shoal/admin.token';
 const ADDRESSES_MAX = 32;
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -33,11 +32,12 @@ export async function resolveTarget(flags: TargetFlags, env: Env): Promise<Targe
   const tokenFile = flags.tokenFile ?? (flags.context === undefined ? env.SHOAL_TOKEN_FILE || undefined : undefined);
   const chosen =
     addresses !== undefined && tokenFile !== undefined ? undefined : chooseContext(await readContexts(env), named);
-  const urls =
-    addresses === undefined ? (chosen?.context.api ?? [localApiUrl(hostSettings(env))]) : addresses.split(',');
+  const local = localAgent(env);
+  const urls = parseApiUrls(addresses?.split(',') ?? chosen?.context.api ?? [local.url]);
+  const givenFile = tokenFile ?? chosen?.context.tokenFile;
   return {
-    urls: parseApiUrls(urls),
-    token: readToken(tokenFile ?? chosen?.context.tokenFile),
+    urls,
+    token: givenFile === undefined ? readRootToken(local, urls) : readToken(givenFile),
     ca: readCa(chosen?.context.caFile),
     source:
       addresses === undefined ? (chosen === undefined ? 'this host' : `context ${chosen.name}`) : 'SHOAL_API or --api',
@@ -78,16 +78,26 @@ function readCa(path: string | undefined): string | undefined {
   }
 }
 
+/** Reads root's token, which goes only through the agent's socket or over TLS unless the user names its file. */
+function readRootToken(local: LocalAgent, urls: readonly URL[]): string | undefined {
+  const token = readToken(local.tokenFile, { isDefault: true });
+  const exposed = urls.find((url) => url.protocol === 'http:' && local.socketPathOf(url) === undefined);
+  if (token === undefined || exposed === undefined) return token;
+  throw usageError(
+    `root's token is not sent to ${exposed.origin}, because another account could be listening there`,
+    'use an https address, or name a token: --token-file FILE',
+  );
+}
+
 /** Reads the token. A file that the user named must exist, but the default file may be missing. */
-export function readToken(file: string | undefined): string | undefined {
-  const path = file ?? DEFAULT_TOKEN_FILE;
+export function readToken(path: string, { isDefault = false } = {}): string | undefined {
   try {
     const token = readFileSync(path, 'utf8').trim();
     if (/^[\x21-\x7e]{1,4096}$/.test(token)) return token;
   } catch (cause) {
     const code = cause instanceof Error && 'code' in cause ? cause.code : undefined;
-    if (file === undefined && code === 'ENOENT') return undefined;
-    if (file !== undefined || code !== 'EACCES') {
+    if (isDefault && code === 'ENOENT') return undefined;
+    if (!isDefault || code !== 'EACCES') {
       throw new CliError(exitCodes.usage, `cannot read the token file ${path}: ${systemReason(cause)}`, { cause });
     }
     const next = 'run the command with sudo, or use your own token: --token-file FILE';

@@ -1,5 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { connect } from 'node:net';
+import type { ClientOptions, WebSocket } from 'ws';
+import type { LocalAgent } from './local-agent.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
@@ -16,7 +19,7 @@ export const BODY_MAX_BYTES = 64 * 1024 * 1024;
 const ROUNDS = 3;
 const BACKOFF_MS = 150;
 
-export interface TransportOptions {
+export interface TransportOptions extends Pick<LocalAgent, 'socketPathOf'> {
   /** The time limit for one request to one member. For a stream, it covers only the response headers. */
   readonly requestTimeoutMs: number;
   /** Receives one line per attempt, for --debug. */
@@ -77,11 +80,11 @@ export class Transport {
         if (code === 'not-ready') notReady = error;
         else if (code === 'not-replicated' && isSafeToRetry && isRepeatable(request)) unconfirmed = error;
         else throw error;
-        reasons.set(url.origin, error.message);
+        reasons.set(this.endpointOf(url), error.message);
       } catch (error) {
         if (error instanceof ApiError || this.#options.signal.aborted) throw error;
         if (!isSafeToRetry && !(error instanceof NotConnectedError)) throw outcomeUnknown(url, error);
-        reasons.set(url.origin, connectionReason(error));
+        reasons.set(this.endpointOf(url), connectionReason(error));
       }
       this.#current = index + 1;
     }
@@ -95,16 +98,29 @@ export class Transport {
     return new ApiError(problem, listHint(problem, path, this.#options.listings));
   }
 
-  /** Returns the WebSocket URL for a path on the member that responded last. */
-  socketUrl(path: string): URL {
+  /** Returns the address of the member that responded last. */
+  member(): URL {
     const { urls } = this.target;
     const member = urls[this.#current % urls.length];
     if (member === undefined) throw new CliError(exitCodes.unreachable, 'no API address is configured');
-    const url = resolve(member, path);
-    // The WebSocket class has no option for a CA.
-    if (this.target.ca !== undefined) process.getBuiltinModule('node:tls').setDefaultCACertificates([this.target.ca]);
-    url.protocol = member.protocol === 'https:' ? 'wss:' : 'ws:';
-    return url;
+    return member;
+  }
+
+  /** Returns where requests for a member really go, for messages. */
+  endpointOf(member: URL): string {
+    return this.#options.socketPathOf(member) ?? member.origin;
+  }
+
+  /** Loads the WebSocket client, and returns a function that connects to the member that responded last. */
+  async webSockets(): Promise<(path: string, options?: ClientOptions) => WebSocket> {
+    // The built-in client cannot use a unix socket or pause reading, and hides the response to a refused upgrade.
+    const ws = await import('ws');
+    return (path, options) => {
+      const member = this.member();
+      const socketPath = this.#options.socketPathOf(member);
+      const via = socketPath === undefined ? { ca: this.target.ca } : { createConnection: () => connect(socketPath) };
+      return new ws.WebSocket(resolve(member, path), { ...options, ...via, perMessageDeflate: false });
+    };
   }
 
   /** Sends one GET request to one address, without failover, and returns the response whatever its status. */
@@ -129,6 +145,7 @@ export class Transport {
         headers: { ...this.#options.headers, ...headers, ...auth, 'user-agent': 'shoal-cli' },
         signal: AbortSignal.any([signal, deadline.signal]),
         ca: this.target.ca,
+        socketPath: this.#options.socketPathOf(member),
         connectTimeoutMs: Math.min(requestTimeoutMs, this.target.urls.length > 1 ? 2_000 : 10_000),
       });
       trace(`${method} ${url.href} -> ${response.statusCode}`);
@@ -169,6 +186,7 @@ function connectionReason(error: unknown): string {
   if (!(error instanceof Error)) return 'failed';
   const code = 'code' in error ? String(error.code) : '';
   if (code === 'ECONNREFUSED') return 'connection refused';
+  if (code === 'ENOENT' && 'address' in error) return 'the agent is not running, or is older than this CLI';
   if (code === 'ECONNRESET') return 'connection reset';
   return error.message === '' ? code || 'failed' : error.message;
 }

@@ -17,6 +17,7 @@ import { listWithPorts } from '../deploy-routes.ts';
 import { configureEngine, readIfExists } from '../engine/configure.ts';
 import { readEngineInfo } from '../engine/engine-info.ts';
 import { type MeshRegistry, pullPathOf } from '../engine/pull-path.ts';
+import { portChecks } from '../port-checks.ts';
 import type { Session } from '../session.ts';
 import { formatBytes, printableLine } from '../view/format.ts';
 import { hostStatusText } from '../view/host-status.ts';
@@ -57,6 +58,7 @@ async function runDoctor(session: Session, flags: { readonly configureEngine?: b
   const api = await session.api();
   const checks = [
     ...localChecks(api),
+    ...portChecks(),
     ...(await engineChecks(session, flags.configureEngine === true)),
     ...(await memberChecks(api)),
     ...(await meshChecks(api)),
@@ -73,9 +75,10 @@ async function runDoctor(session: Session, flags: { readonly configureEngine?: b
   if (failed > 0) throw new CliError(exitCodes.failed, `${failed} of ${checks.length} checks failed`);
 }
 
-function localChecks({ transport: { target } }: Api): Check[] {
+function localChecks({ transport }: Api): Check[] {
+const { target } = transport;
   return [
-    { ok: true, what: `mesh: ${target.urls.map((url) => url.origin).join(', ')} (${target.source})` },
+    { ok: true, what: `mesh: ${target.urls.map((url) => transport.endpointOf(url)).join(', ')} (${target.source})` },
     {
       ok: target.token !== undefined,
       what: target.token === undefined ? 'no token' : 'token found',

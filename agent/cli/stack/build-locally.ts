@@ -31,7 +31,7 @@ export async function buildLocally(
 async function defaultRegistry(session: Session): Promise<string> {
   const { env } = session.io;
   if (env.SHOAL_REGISTRY) return env.SHOAL_REGISTRY;
-  const { hostname } = (await session.api()).transport.socketUrl('/');
+  const { hostname } = (await session.api()).transport.member();
   if (!LOOPBACK.test(hostname)) return `${hostname}:${TLS_PORT}`;
   const { SHOAL_REGISTRY_LISTEN: listen = '127.0.0.1:5000' } = hostSettings(env);
   return listen === 'off' ? `${hostname}:${TLS_PORT}` : listen;
@@ -40,7 +40,7 @@ async function defaultRegistry(session: Session): Promise<string> {
 /** Logs Docker in with the CLI's token. The token goes only to the host that already receives it for the API. */
 async function logIn(session: Session, registry: string): Promise<void> {
   const { transport } = await session.api();
-  const hosts = [transport.socketUrl('/').hostname, registry.replace(/:\d+$/, '')];
+  const hosts = [transport.member().hostname, registry.replace(/:\d+$/, '')];
   if (hosts[0] !== hosts[1] && !hosts.every((host) => LOOPBACK.test(host))) return;
   await runProgram(session, 'docker', ['login', '--username=shoal', '--password-stdin', '--', registry], {
     failure: `cannot log in to the mesh's registry at ${registry}`,

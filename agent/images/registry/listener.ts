@@ -65,7 +65,8 @@ export async function openListener({ address, port, tls }: Binding, handle: Hand
     socket.destroySoon();
   });
   try {
-    server.listen({ host: address, port });
+    // bin/shoal-ports holds the addresses of the plain listeners.
+    server.listen({ host: address, port, reusePort: tls === undefined && port !== 0 });
     await once(server, 'listening');
   } catch (error) {
     throw listenError(error, address, port);

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import { RealCluster, runInCluster, TEST_IMAGES } from '../../framework/real-cluster.ts';
 import { rootShell } from '../../framework/root-shell.ts';
+import { TAKE_PORTS } from '../../framework/take-ports.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 // Follows the README on two Debian machines with systemd as pid 1. It is the only test that runs Shoal in the units' sandbox.
@@ -131,9 +132,10 @@ it('upgrades the mesh without restarting a container or failing a request', asyn
     await eventually(host, 'systemctl show --value -p ActiveState shoal-upgrade').toBe('inactive');
 });
 
-it('leaves containers running when only the agent stops', async () => {
+it('leaves containers running and the loopback ports reserved when only the agent stops', async () => {
   const name = await notesOn('h2');
-  expect(await on('h2', 'systemctl stop shoal; docker ps; systemctl start shoal')).toContain(name);
+  expect(await on('h2', 'systemctl stop shoal; docker ps')).toContain(name);
+  expect(await on('h2', `${TAKE_PORTS}; systemctl start shoal`)).toBe('');
   await waitForRoutes();
 });
 

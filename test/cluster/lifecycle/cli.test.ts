@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseJoinToken } from '../../../protocol/token.ts';
 import { type CommandOutput, RealCluster, runInCluster } from '../../framework/real-cluster.ts';
+import { TAKE_PORTS } from '../../framework/take-ports.ts';
 import { waitFor } from '../../framework/wait.ts';
 
 describe('the command line client on a host', () => {
@@ -175,5 +176,19 @@ describe('the command line client on a host', () => {
     expect(ended).toMatchObject({ exitCode, err: expect.stringMatching(err) });
     expect(ended.err).toMatch(/^(error|note|next|[\w ]+):/m);
     expect(ended.err).not.toMatch(/node_modules|\n +at /);
+  });
+
+  it("does not use port 7420 for root's requests and shells", async () => {
+    const rule = 'OUTPUT -o lo -p tcp --syn --dport 7420 -j REJECT';
+    const line = `iptables -I ${rule} && shoal exec team/web -- echo inside; iptables -D ${rule}`;
+    expect(await runInCluster(cluster, 'h2', ['sh', '-c', line])).toMatchObject({ out: 'inside\n' });
+  });
+
+  it('keeps other accounts off the loopback ports while the agent is down', async () => {
+    await cluster.script('kill', 'h3', 'agent');
+    expect(await cluster.host(3).exec('sh', '-c', TAKE_PORTS)).toBe('');
+    expect(await on('h3', ['status'])).toMatchObject({ exitCode: 5, err: expect.stringContaining('api.sock') });
+    await cluster.script('start', 'h3', 'agent');
+    expect(await on('h3', ['host', 'ls'])).toMatchObject({ exitCode: 0 });
   });
 });

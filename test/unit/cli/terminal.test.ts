@@ -8,7 +8,6 @@ import { fakeIo } from './io-fake.ts';
 
 /** A fake WebSocket that the test opens and breaks. */
 class Socket extends EventTarget {
-  static readonly OPEN = 1;
   static last: Socket;
   readonly readyState = 1;
   readonly sent: (ShellFrame | undefined)[] = [];
@@ -33,32 +32,31 @@ class Socket extends EventTarget {
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] });
-  vi.stubGlobal('WebSocket', Socket);
 });
 afterEach(() => {
   vi.useRealTimers();
-  vi.unstubAllGlobals();
 });
 
 /** Attaches a terminal to a shell on a member that never responds to requests. */
-function terminal(flags: { readonly interactive?: boolean; readonly canDetach?: boolean }, isTty = true) {
+async function terminal(flags: { readonly interactive?: boolean; readonly canDetach?: boolean }, isTty = true) {
   const io = fakeIo({ isTty });
   const input = Object.assign(io.in, { isTTY: true });
   const session = new Session(io, { color: false }, []);
   const api = {
     call: () => new Promise(() => {}),
-    transport: { socketUrl: () => new URL('ws://h1/') },
+    transport: { webSockets: async () => () => new Socket() },
   } as unknown as Api;
   const exit = new Terminal(session, api, 'ct_1', { tty: true, ...flags })
     .run({ sessionId: 'sh_1', url: '/' } as ShellTicket)
     .catch(({ exitCode }: { exitCode: number }) => exitCode)
     .finally(() => session.end());
+  await vi.advanceTimersByTimeAsync(0);
   return { exit, type: (text: string) => input.emit('data', text) };
 }
 
 describe('a terminal whose only member loses power', () => {
   it('exits after 30 seconds, even though no request fails', async () => {
-    const { exit } = terminal({});
+    const { exit } = await terminal({});
     Socket.last.open();
     await vi.advanceTimersByTimeAsync(40_000);
     Socket.last.dispatchEvent(new Event('close'));
@@ -70,7 +68,7 @@ describe('a terminal whose only member loses power', () => {
     { name: 'Ctrl-C', key: '\u0003', canDetach: false, exitCode: 130 },
     { name: 'Ctrl-\\ in an attached shell', key: '\u001c', canDetach: true, exitCode: 0 },
   ])('exits immediately on $name', async ({ key, canDetach, exitCode }) => {
-    const { exit, type } = terminal({ interactive: true, canDetach });
+    const { exit, type } = await terminal({ interactive: true, canDetach });
     Socket.last.open();
     Socket.last.dispatchEvent(new Event('close'));
     await vi.advanceTimersByTimeAsync(1_000);
@@ -83,7 +81,7 @@ it.each([
   { name: 'a terminal reports its size', isTty: true, sizes: [{ type: 'resize', cols: 100, rows: 24 }] },
   { name: 'a pipe reports no size, which would shrink the shell for all viewers', isTty: false, sizes: [] },
 ])('$name', async ({ isTty, sizes }) => {
-  const { exit, type } = terminal({ interactive: true, canDetach: true }, isTty);
+  const { exit, type } = await terminal({ interactive: true, canDetach: true }, isTty);
   Socket.last.open();
   await vi.advanceTimersByTimeAsync(0);
   expect(Socket.last.sent).toEqual(sizes);

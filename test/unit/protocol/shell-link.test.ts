@@ -29,7 +29,7 @@ afterEach(() => {
 });
 
 it('a connection to a member that sends no heartbeats may stay idle', async () => {
-  const link = new ShellLink(new URL('ws://h1/'), 0, { output: async () => {}, inputDrained: () => {} });
+  const link = new ShellLink(new WebSocket('ws://h1/'), 0, { output: async () => {}, inputDrained: () => {} });
   let isOver = false;
   void link.ended.then(() => {
     isOver = true;
@@ -42,7 +42,7 @@ it('a connection to a member that sends no heartbeats may stay idle', async () =
 
 it('a connection ends when its heartbeats stop, and late output is not shown', async () => {
   let shown = '';
-  const link = new ShellLink(new URL('ws://h1/'), 0, {
+  const link = new ShellLink(new WebSocket('ws://h1/'), 0, {
     output: async (bytes) => {
       shown += Buffer.from(bytes).toString();
     },
