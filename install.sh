@@ -35,6 +35,8 @@ Options:
   --advertise ADDRESS  Address that other hosts use to reach this one. Useful if the machine has several
   --name NAME          Name of this host in the mesh. Default: the hostname. It cannot be changed after joining
   --network-range CIDR Address range of the container network, for a new mesh. Default: 10.208.0.0/12
+  --release-key KEY    Minisign public key, or its file, that a new mesh's upgrades must be signed with.
+                       Default: the key that signed this release, if it is signed
   --purge              With uninstall: also remove Shoal's containers, network, firewall rules and data. Volumes are kept
   --yes                With uninstall: do not ask for confirmation
   --dry-run            Print the changes without making them
@@ -108,24 +110,26 @@ change() { # WHAT
 }
 
 parse() {
-  ACTION=install JOIN=no REJOIN=no RESTORE='' PURGE=no YES=no DRY_RUN=no
+  ACTION=install JOIN=no REJOIN=no RESTORE='' RELEASE_KEY='' PURGE=no YES=no DRY_RUN=no
   while [ $# -gt 0 ]; do
     case $1 in
       install | upgrade | uninstall) ACTION=$1 ;;
       --join) JOIN=yes ;;
       --rejoin) REJOIN=yes ;;
       --restore=*) RESTORE=${1#*=} ;;
+      --release-key=?*) RELEASE_KEY=${1#*=} ;;
       --purge) PURGE=yes ;;
       --yes | -y) YES=yes ;;
       --dry-run) DRY_RUN=yes ;;
       --advertise=*) SHOAL_ADVERTISE=${1#*=} ;;
       --name=*) SHOAL_NAME=${1#*=} ;;
       --network-range=*) SHOAL_NETWORK_RANGE=${1#*=} ;;
-      --advertise | --name | --network-range | --restore)
+      --advertise | --name | --network-range | --restore | --release-key)
         [ $# -gt 1 ] || usage_error "$1 needs a value"
         case $1 in
           --advertise) SHOAL_ADVERTISE=$2 ;;
           --restore) RESTORE=$2 ;;
+          --release-key) if [ -n "$2" ]; then RELEASE_KEY=$2; else usage_error "$1 needs a value"; fi ;;
           --name) SHOAL_NAME=$2 ;;
           --network-range) SHOAL_NETWORK_RANGE=$2 ;;
         esac
@@ -141,6 +145,7 @@ parse() {
     shift
   done
   case $JOIN$REJOIN${RESTORE:+yes} in *yes*yes*) usage_error 'use only one of --join, --rejoin and --restore' ;; esac
+  [ -z "$RELEASE_KEY" ] || [ "$JOIN$REJOIN$RESTORE" = nono ] || usage_error '--release-key is only for a new mesh: other hosts get the key from their mesh'
   [ "$PURGE" = no ] || [ "$ACTION" = uninstall ] || usage_error '--purge can only be used with uninstall'
   [ "$JOIN" = no ] || [ -z "${SHOAL_NETWORK_RANGE:-}" ] || usage_error '--network-range cannot be used with --join: the first host sets the range'
 }

@@ -9,12 +9,21 @@ import { readLocal } from './local-file.ts';
 const AGENT_ARCHIVE_LINE = /^([0-9a-f]{64}) [ *](shoal-\d[^/\s]*-linux-\w+\.tar\.gz)$/gm;
 const SUMS_BYTES_MAX = 65_536;
 
+/** A release on this machine. */
+export interface LocalRelease {
+  readonly archives: readonly { readonly path: string; readonly sha256: string }[];
+  readonly checksums: string;
+  readonly signature: string | undefined;
+}
+
 /** Returns the agent archives of a release directory, or one archive, after checking them against SHA256SUMS. */
-export function verifiedArchives(source: string): { path: string; sha256: string }[] {
+export function verifiedArchives(source: string): LocalRelease {
   const isArchive = source.endsWith('.tar.gz');
   const directory = isArchive ? dirname(source) : source;
   const sums = join(directory, 'SHA256SUMS');
-  const archives = [...readLocal(sums, SUMS_BYTES_MAX).toString().matchAll(AGENT_ARCHIVE_LINE)]
+  const read = (path: string) => readLocal(path, SUMS_BYTES_MAX).toString();
+  const checksums = read(sums);
+  const archives = [...checksums.matchAll(AGENT_ARCHIVE_LINE)]
     .map(([, sha256 = '', name = '']) => ({ path: join(directory, name), sha256 }))
     .filter(({ path }) => (isArchive ? basename(path) === basename(source) : existsSync(path)));
   if (archives.length === 0) throw usageError(`found no agent archive at ${source} that ${sums} lists`);
@@ -24,5 +33,5 @@ export function verifiedArchives(source: string): { path: string; sha256: string
         next: 'download or build the release again',
       });
   }
-  return archives;
+  return { archives, checksums, signature: existsSync(`${sums}.minisig`) ? read(`${sums}.minisig`) : undefined };
 }

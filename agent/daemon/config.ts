@@ -61,6 +61,8 @@ export interface AgentConfig {
   readonly peers: readonly string[];
   /** The range of the container network. It is used only when a mesh is created. */
   readonly networkRange: string;
+  /** The minisign public key to pin. It is used only when a mesh is created. */
+  readonly releaseKey: string | undefined;
   /** Whether the first admin token outlives the eviction of its host. It is used only when a mesh is created. */
   readonly isAdminTokenShared: boolean;
   /** Overrides of the detected capacity. `cpuMilli` is in thousandths of a core. */
@@ -92,7 +94,7 @@ const logLevels = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent']
  */
 export function readConfig(
   variables: Environment,
-  flags: { dataDir?: string; name?: string; advertise?: string; networkRange?: string },
+  flags: { dataDir?: string; name?: string; advertise?: string; networkRange?: string; releaseKey?: string | undefined },
   interfaces?: Interfaces,
 ): AgentConfig {
   const env: Environment = Object.fromEntries(Object.entries(variables).filter(([, value]) => value !== ''));
@@ -121,6 +123,7 @@ export function readConfig(
     advertise,
     peers: readPeers(env.SHOAL_PEERS ?? ''),
     networkRange: readNetworkRange(env, flags.networkRange),
+    releaseKey: flags.releaseKey,
     isAdminTokenShared: env.SHOAL_SHARED_ADMIN_TOKEN === 'on',
     capacity: {
       ...present('memoryBytes', readSize(env, 'SHOAL_MEMORY')),

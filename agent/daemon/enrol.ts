@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import manifest from '../../package.json' with { type: 'json' };
 import { ShoalError } from '../../protocol/errors.ts';
-import { FEATURES } from '../../protocol/features.ts';
+import { FEATURES, HARDENING } from '../../protocol/features.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CredentialRecord } from '../../protocol/schemas/credential.ts';
@@ -10,7 +10,7 @@ import { parseJoinToken } from '../../protocol/token.ts';
 import { PROTOCOL_VERSION } from '../../protocol/version.ts';
 import { credentialRecords } from '../access/records.ts';
 import { MESH_KEY_BYTES } from '../catalog/secret-cipher.ts';
-import { memberRecords, networkSettingsRecord } from '../hosts/records.ts';
+import { activeFeatureRecords, memberRecords, networkSettingsRecord } from '../hosts/records.ts';
 import { makePrivateDirectory } from '../lib/local-files.ts';
 import { systemClock } from '../lib/system-clock.ts';
 import { joinReplyCodec, joinRequestCodec } from '../mesh/codec/join.ts';
@@ -23,6 +23,7 @@ import { dialJoin } from '../mesh/libp2p/join.ts';
 import { storeRecords } from '../mesh/mesh-disk.ts';
 import { findOverlappingRoute } from '../network/core/address-range.ts';
 import { readHostRoutes } from '../network/host-routes.ts';
+import { releaseKeyRecord } from '../releases/records.ts';
 import { type AgentConfig, multiaddrOf } from './config.ts';
 import { dataFiles, writeAdminToken, writeMeshFile, writeMeshKey } from './data-dir.ts';
 import { writeKnownPeers } from './known-peers.ts';
@@ -51,6 +52,7 @@ export async function initMesh(config: AgentConfig): Promise<MeshId> {
       { key: memberRecords.key(hostId), value: JSON.stringify(member) },
       { key: credentialRecords.key(admin.id), value: JSON.stringify(admin) },
       { key: networkSettingsRecord.key(), value: JSON.stringify({ range }) },
+      ...(config.releaseKey === undefined ? [] : pinWrites(config.releaseKey)),
     ],
     hostId,
     systemClock.nowMs(),
@@ -60,6 +62,12 @@ export async function initMesh(config: AgentConfig): Promise<MeshId> {
   await enrol(config, meshId, drafted.records);
   return meshId;
 }
+
+/** The active feature keeps out older agents, which would ignore the key. */
+const pinWrites = (publicKey: string) => [
+  { key: releaseKeyRecord.key(), value: JSON.stringify({ publicKey }) },
+  { key: activeFeatureRecords.key(HARDENING), value: JSON.stringify({ feature: HARDENING }) },
+];
 
 /**
  * Joins a mesh by presenting the token to one of the members listed in it.

@@ -41,6 +41,8 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   createJoinCommand: joinToken,
   drainHost: { moveVolumes: true },
   rebalance: { maxMoves: 10 },
+  setReleaseKey: { publicKey: 'RWQ'.padEnd(56, 'X') },
+  verifyRelease: { checksums: 'CHECKSUMS', signature: 'SIGNATURE' },
   upgradeMesh: { release: '0.2.1' },
 
   // Apps

@@ -3,7 +3,8 @@ import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource } from '../catalog/core/permission.ts';
 import { operationRecords } from '../catalog/records.ts';
 import { addArchive, controlUpgrade, startUpgrade } from './core/decisions.ts';
-import { latestUpgradeRecord } from './records.ts';
+import { recordSigner, setReleaseKey } from './core/trust.ts';
+import { archiveRecords, latestUpgradeRecord } from './records.ts';
 
 const controlEvents = {
   pause: 'releases.event-pause',
@@ -22,11 +23,27 @@ export const releaseCommands = [
       message: msg('releases.event-added', { release: id, platform }),
     }),
   }),
+  defineCommand('release.verify', {
+    ...common,
+    action: 'release.verify',
+    references: ({ archives }) => archives.map((sha256) => archiveRecords.key(sha256)),
+    decide: recordSigner,
+    event: ({ signedBy }) => ({ kind: 'release.verified', message: msg('releases.event-verified', { key: signedBy }) }),
+  }),
+  defineCommand('release-key.set', {
+    ...common,
+    action: 'release-key.set',
+    decide: setReleaseKey,
+    event: ({ publicKey: key }) => ({
+      kind: 'release-key.changed',
+      message: key === null ? msg('releases.event-key-removed') : msg('releases.event-key-set', { key }),
+    }),
+  }),
   defineCommand('mesh-upgrade.start', {
     ...common,
     action: 'mesh-upgrade.start',
     decide: startUpgrade,
-    event: ({ release }) => ({ kind: 'mesh-upgrade.started', message: msg('releases.event-started', { release }) }),
+    event: ({ release, unverified }) => ({ kind: 'mesh-upgrade.started', message: msg(unverified === undefined ? 'releases.event-started' : 'releases.event-started-unverified', { release }) }),
   }),
   defineCommand('mesh-upgrade.control', {
     action: 'mesh-upgrade.control',

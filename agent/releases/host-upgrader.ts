@@ -5,6 +5,7 @@ import type { HostId, OperationId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { OperationIdSchema } from '../../protocol/schemas/common.ts';
 import { CodedMessage } from '../../protocol/schemas/message.ts';
+import type { MeshUpgradeRecord } from '../../protocol/schemas/operation.ts';
 import { ReleaseManifest } from '../../protocol/schemas/release.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import { decodeJson, encodeJson } from '../catalog/record-body.ts';
@@ -14,6 +15,7 @@ import { KeyedQueue } from '../lib/keyed-queue.ts';
 import type { Transport } from '../mesh/transport.ts';
 import { currentHost, type HostProgress } from './core/advance-upgrade.ts';
 import { runningUpgrade } from './core/decisions.ts';
+import { isTrusted } from './core/trust.ts';
 import type { Installation } from './installation.ts';
 import type { ReleaseStore } from './release-store.ts';
 
@@ -101,7 +103,7 @@ export class HostUpgrader {
     const { release } = upgrade;
     if (installation.release?.id === release) return { state: 'done' };
     if (this.#download?.attempt !== attempt) {
-      if (this.#download?.progress.state !== 'busy') this.#startDownload(attempt, release);
+      if (this.#download?.progress.state !== 'busy') this.#startDownload(attempt, this.#checksumFor(upgrade));
       return { state: 'busy' };
     }
     const { progress, sha256 } = this.#download;
@@ -110,13 +112,18 @@ export class HostUpgrader {
     return { state: 'busy' };
   }
 
-  #startDownload(attempt: string, release: string): void {
+  /** Chooses this host's archive. The key may have changed since the plan, or another archive may claim the same release. */
+  #checksumFor({ release, unverified = [] }: MeshUpgradeRecord): string {
+    const platform = this.#deps.installation.release?.platform ?? '';
+    const archives = this.#store.uploaded().filter((each) => each.id === release && each.platform === platform);
+    if (archives.length === 0) throw new ShoalError('not-found', msg('releases.not-found', { release }));
+    const archive = archives.find((each) => isTrusted(each, this.#store.pinnedKey()) || unverified.includes(each.sha256));
+    if (archive === undefined) throw new ShoalError('conflict', msg('releases.unverified', { release, platform }));
+    return archive.sha256;
+  }
+
+  #startDownload(attempt: string, sha256: string): void {
     const { installation } = this.#deps;
-    const archive = this.#store
-      .uploaded()
-      .find(({ id, platform }) => id === release && platform === installation.release?.platform);
-    if (archive === undefined) throw new ShoalError('not-found', msg('releases.not-found', { release }));
-    const { sha256 } = archive;
     const report = (progress: HostProgress): void => {
       this.#download = { attempt, sha256, progress };
     };

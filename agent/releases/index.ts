@@ -12,12 +12,12 @@ import { runningUpgrade } from './core/decisions.ts';
 import { planUpgrade } from './core/plan-upgrade.ts';
 import { type DriveDeps, driveUpgrade } from './drive-upgrade.ts';
 import { HostUpgrader, type HostUpgraderDeps } from './host-upgrader.ts';
-import { archiveRecords, latestUpgradeRecord } from './records.ts';
+import { archiveRecords, latestUpgradeRecord, releaseKeyRecord } from './records.ts';
 import { ReleaseStore, type ReleaseStoreDeps } from './release-store.ts';
 import { releaseRoutes } from './routes.ts';
 
 export const releasesModule = {
-  records: [archiveRecords, latestUpgradeRecord],
+  records: [archiveRecords, latestUpgradeRecord, releaseKeyRecord],
   commands: releaseCommands,
   routes: [releaseRoutes],
 };
@@ -49,9 +49,9 @@ export function createReleasesModule(deps: Deps) {
           installed: found.get(hostId),
         }))
         .sort((a, b) => Number(a.hostId === deps.hostId) - Number(b.hostId === deps.hostId));
-      const steps = planUpgrade(request, releases.uploaded(), hosts);
-      if (!Array.isArray(steps)) throw new ShoalError(steps.code, steps.codedDetail);
-      return { kind: 'mesh-upgrade.start', release: request.release, steps };
+      const plan = planUpgrade(request, releases.uploaded(), hosts, releases.pinnedKey());
+      if ('ok' in plan) throw new ShoalError(plan.code, plan.codedDetail);
+      return plan;
     },
   };
   return {

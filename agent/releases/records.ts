@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { OperationIdSchema } from '../../protocol/schemas/common.ts';
-import { ReleaseArchive } from '../../protocol/schemas/release.ts';
+import { PublicKey, ReleaseArchive } from '../../protocol/schemas/release.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 /** The uploaded archives. Their content is in private blobs. */
@@ -16,4 +16,11 @@ export const archiveRecords = defineRecordKind({
 export const latestUpgradeRecord = defineRecordKind({
   name: 'upgrades/latest',
   schema: Type.Object({ operationId: OperationIdSchema }),
+});
+
+/** The pinned key. Without this record, any release is accepted. */
+export const releaseKeyRecord = defineRecordKind({
+  name: 'settings/release-key',
+  schema: Type.Object({ publicKey: PublicKey }),
+  topics: ['members'],
 });

@@ -1,7 +1,9 @@
 import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { type ReleaseArchive, releaseLimits } from '../../protocol/schemas/release.ts';
+import { checkSignature } from '../../protocol/minisign.ts';
+import type { CommandOf } from '../../protocol/schemas/commands.ts';
+import { type ReleaseArchive, type ReleaseSignature, releaseLimits } from '../../protocol/schemas/release.ts';
 import type { CommandContext } from '../catalog/api.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
@@ -9,7 +11,8 @@ import type { PrivateBlobs } from '../images/private-blobs.ts';
 import type { Clock } from '../lib/clock.ts';
 import { archivesOf } from './core/decisions.ts';
 import type { Chunks, Installation } from './installation.ts';
-import { archiveRecords } from './records.ts';
+import { isTrusted } from './core/trust.ts';
+import { archiveRecords, releaseKeyRecord } from './records.ts';
 
 export interface ReleaseStoreDeps extends Pick<CatalogServices, 'catalog' | 'runner'> {
   readonly privateBlobs: PrivateBlobs;
@@ -40,15 +43,32 @@ export class ReleaseStore {
     return archivesOf(catalogViewOf(this.#deps.catalog));
   }
 
-  /** Returns one archive per platform for the version that this host runs. Its own file comes first. */
+  pinnedKey(): string | undefined {
+    return this.#deps.catalog.get(releaseKeyRecord.key())?.value.publicKey;
+  }
+
+  /** Returns the command that marks the listed archives as signed. @throws ShoalError unless the pinned key signed the list */
+  verify({ checksums, signature }: ReleaseSignature): CommandOf<'release.verify'> {
+    const signedBy = this.pinnedKey();
+    if (signedBy === undefined) throw new ShoalError('conflict', msg('releases.no-key'));
+    const result = checkSignature(signedBy, checksums, signature);
+    if (result === 'other-signer') throw new ShoalError('conflict', msg('releases.other-signer'));
+    if (result === 'invalid') throw new ShoalError('invalid-request', msg('releases.invalid-signature'));
+    const listed = new Set(checksums.match(/^[0-9a-f]{64}(?= )/gm));
+    const archives = this.uploaded().flatMap(({ sha256 }) => (listed.has(sha256) ? sha256 : []));
+    return { kind: 'release.verify', archives, signedBy };
+  }
+
+  /** Returns one trusted archive per platform for the version that this host runs. Its own file comes first. */
   async archives(): Promise<Omit<ReleaseArchive, 'createdAt'>[]> {
     const { installation, agentVersion } = this.#deps;
     const { release } = installation;
     const own = await installation.archive();
+    const trusted = this.uploaded().filter((archive) => isTrusted(archive, this.pinnedKey()));
     const all = [
       ...(release === undefined || own === undefined ? [] : [{ ...release, ...own }]),
-      ...this.uploaded().filter(({ id }) => id === release?.id),
-      ...this.uploaded().filter(({ version }) => version === agentVersion),
+      ...trusted.filter(({ id }) => id === release?.id),
+      ...trusted.filter(({ version }) => version === agentVersion),
     ];
     return all.filter((archive) => archive === all.find(({ platform }) => platform === archive.platform));
   }

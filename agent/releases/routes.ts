@@ -1,9 +1,9 @@
 import Type from 'typebox';
 import { OperationIdSchema } from '../../protocol/schemas/common.ts';
 import { Operation } from '../../protocol/schemas/operation.ts';
-import { ReleaseArchive, UpgradeRequest } from '../../protocol/schemas/release.ts';
+import { ReleaseArchive, ReleaseKey, ReleaseSignature, UpgradeRequest } from '../../protocol/schemas/release.ts';
 import { NoRequest } from '../../protocol/schemas/request.ts';
-import { actorOf } from '../http/command.ts';
+import { actorOf, run } from '../http/command.ts';
 import { pageOfItems } from '../http/pages.ts';
 import { requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
@@ -62,19 +62,73 @@ export const releaseRoutes: Routes<ReleasesApi & OperationsPlatform> = (app, { p
   );
 
   app.post(
+    '/v1/release-signatures',
+    {
+      config: requires('release.verify', 'mesh'),
+      schema: {
+        operationId: 'verifyRelease',
+        description: "Verifies a release's checksums with the pinned key, and sets `signedBy` on the uploaded archives that they list.",
+        tags,
+        body: ref(ReleaseSignature),
+        response: responses({ 200: ref(ReleaseKey) }),
+      },
+    },
+    async (request, reply) => {
+      const command = platform.releases.verify(request.body);
+      await run(platform, request, reply, command);
+      return { publicKey: command.signedBy };
+    },
+  );
+
+  app.get(
+    '/v1/release-key',
+    {
+      config: requires('read', 'mesh'),
+      schema: {
+        operationId: 'getReleaseKey',
+        description: 'Returns the key that releases must be signed with.',
+        tags,
+        response: responses({ 200: ref(ReleaseKey) }),
+      },
+    },
+    () => ({ publicKey: platform.releases.pinnedKey() ?? null }),
+  );
+
+  app.put(
+    '/v1/release-key',
+    {
+      config: requires('release-key.set', 'mesh'),
+      schema: {
+        operationId: 'setReleaseKey',
+        description: 'Pins, replaces or removes the key that releases must be signed with.',
+        tags,
+        body: ref(ReleaseKey),
+        response: responses({ 200: ref(ReleaseKey) }),
+      },
+    },
+    async (request, reply) => {
+      await run(platform, request, reply, { kind: 'release-key.set', ...request.body });
+      return request.body;
+    },
+  );
+
+  app.post(
     '/v1/upgrades',
     {
       config: requires('mesh-upgrade.start', 'mesh'),
       schema: {
         operationId: 'upgradeMesh',
         description:
-          'Upgrades one host at a time to an uploaded release. A host that does not become healthy is rolled back, and the operation pauses.',
+          'Upgrades one host at a time to an uploaded release. A host that does not become healthy is rolled back, and the operation pauses. If no key is pinned, the response has `X-Shoal-Warning: no-release-key`.',
         tags,
         body: ref(UpgradeRequest),
         response: responses({ 202: ref(Operation) }),
       },
     },
-    async (request, reply) => runOperation(platform, request, reply, await platform.planMeshUpgrade(request.body)),
+    async (request, reply) => {
+      if (platform.releases.pinnedKey() === undefined) reply.header('x-shoal-warning', 'no-release-key');
+      return runOperation(platform, request, reply, await platform.planMeshUpgrade(request.body));
+    },
   );
 
   for (const [action, description] of controls) {

@@ -15,7 +15,7 @@ import { Role } from './credential.ts';
 import { ContainerPhase, PullProgress } from './host.ts';
 import { DigestSchema, RepositoryName } from './image.ts';
 import { CodedMessage, codedDetail, detailOf } from './message.ts';
-import { ReleaseId, UpgradeStep } from './release.ts';
+import { ReleaseId, UpgradeStep, unverified } from './release.ts';
 import { RolloutView } from './rollout.ts';
 import { AwaitedPorts } from './route-health.ts';
 import { RunId } from './run.ts';
@@ -378,6 +378,7 @@ export const MeshUpgradeRecord = Type.Object({
   kind: Type.Literal('mesh-upgrade'),
   release: ReleaseId,
   steps: Type.Array(UpgradeStep, { maxItems: limits.members }),
+  unverified,
   stepStartedAt: Timestamp,
   /** Increases when the upgrade is resumed, so that a failed host tries again. */
   attempt: Type.Integer({ minimum: 1 }),

@@ -9,6 +9,7 @@ enrol() {
   ! is_member || {
     [ "$JOIN" = no ] || note 'this host is already a member of a mesh, so the token was not used'
     [ -z "${SHOAL_NETWORK_RANGE:-}" ] || note 'this host is already a member of a mesh, so the network range was not used'
+    [ -z "$RELEASE_KEY" ] || note 'this host is already a member of a mesh, so the key was not used. Run: shoal mesh release key set KEY'
     return 0
   }
   if [ "$JOIN" = yes ]; then what='join the mesh'; else what='start a new mesh'; fi
@@ -25,6 +26,8 @@ enrol() {
     [ -e "$STATE/mesh.json" ] || rm "$STATE/restored"
   else
     [ -z "${SHOAL_NETWORK_RANGE:-}" ] || set -- "$@" --network-range "$SHOAL_NETWORK_RANGE"
+    [ ! -e "$TARGET/release.pub" ] || RELEASE_KEY=${RELEASE_KEY:-$TARGET/release.pub}
+    [ -z "$RELEASE_KEY" ] || set -- "$@" --release-key "$RELEASE_KEY"
     with_settings "$LINK" agent init "$@" || status=$?
   fi
   # Exit code 4 means any conflict, including a name in use. If mesh.json exists, an earlier run joined and was then interrupted.

@@ -65,7 +65,7 @@ place_version() {
 
 # Every user and every joining host can read the copy, so it must not include a backup, passphrase or token next to install.sh.
 readonly RELEASE_FILES='LICENSE THIRD-PARTY-NOTICES agent bin console dist ingress install.sh node node_modules package.json
-  release.json release.tar.gz sbom.cdx.json scripts'
+  release.json release.pub release.tar.gz sbom.cdx.json scripts'
 
 # Unlike mv, cp gives the files root as their owner and the SELinux label of /opt.
 copy_release() {

@@ -5,13 +5,14 @@ import { Command } from 'commander';
 import manifest from '../../package.json' with { type: 'json' };
 import { checksums } from './files.ts';
 import { buildAgentBase, buildCliBase, packAgent, packCli, packNpm, type ReleaseOptions } from './release.ts';
+import { sign } from './sign.ts';
 
 const AGENT_PLATFORMS = ['linux-x64', 'linux-arm64'] as const;
 const CLI_PLATFORMS = [...AGENT_PLATFORMS, 'darwin-x64', 'darwin-arm64'] as const;
 const TARGETS = [...AGENT_PLATFORMS, ...CLI_PLATFORMS.map((platform) => `cli-${platform}`), 'npm'];
 
 async function buildRelease(targets: readonly string[], options: ReleaseOptions): Promise<void> {
-  const { out } = options;
+  const { out, signKey, version } = options;
   mkdirSync(out, { recursive: true });
   const agents = AGENT_PLATFORMS.filter((platform) => targets.includes(platform));
   if (agents.length > 0) {
@@ -26,6 +27,8 @@ async function buildRelease(targets: readonly string[], options: ReleaseOptions)
   }
   const files = readdirSync(out).filter((file) => /^shoal-.*\.(tar\.gz|tgz|cdx\.json)$/.test(file));
   writeFileSync(join(out, 'SHA256SUMS'), checksums(out, files.sort()));
+  rmSync(join(out, 'SHA256SUMS.minisig'), { force: true });
+  if (signKey !== undefined) sign(signKey, join(out, 'SHA256SUMS'), version);
 }
 
 const command = new Command('scripts/package')
@@ -33,11 +36,12 @@ const command = new Command('scripts/package')
   .option('--out <directory>', 'where to write the files', 'release')
   .option('--target <list>', 'what to build, separated by commas', TARGETS.join(','))
   .option('--version <version>', 'the version that the agent and the CLI report', manifest.version)
+  .option('--sign-key <file>', 'sign SHA256SUMS with this minisign secret key')
   .option('--no-ingress-image', 'leave out the ingress image, which needs Debian 12 and its mirror')
   .option('--fast', 'for tests: compress less, and leave out the ingress image', false)
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .parse();
-const flags = command.opts<{ out: string; target: string; version: string; ingressImage: boolean; fast: boolean }>();
+const flags = command.opts<{ out: string; target: string; version: string; ingressImage: boolean; fast: boolean; signKey?: string }>();
 const targets = flags.target.split(',');
 for (const target of targets)
   if (!TARGETS.includes(target)) command.error(`error: unknown target "${target}". Choose from ${TARGETS.join(', ')}`);
@@ -52,6 +56,7 @@ try {
     out: resolve(flags.out),
     work,
     version: flags.version,
+    signKey: flags.signKey,
     gzipLevel: flags.fast ? 1 : 6,
     hasIngressImage: flags.ingressImage && !flags.fast,
   });

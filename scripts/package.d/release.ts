@@ -8,6 +8,7 @@ import { bundledComponents, type Component, describeContents, readManifest, SBOM
 import { archive, checksums, copy, listFiles, writeJson } from './files.ts';
 import { addIngressImage } from './ingress-image.ts';
 import { addNativePackages, addNode, type Platform } from './runtime.ts';
+import { writePublicKey } from './sign.ts';
 
 export interface ReleaseOptions {
   readonly out: string;
@@ -16,6 +17,8 @@ export interface ReleaseOptions {
   readonly version: string;
   readonly gzipLevel: number;
   readonly hasIngressImage: boolean;
+  /** The file of a minisign secret key. */
+  readonly signKey: string | undefined;
 }
 
 /** The files that all platforms share. */
@@ -39,9 +42,11 @@ throw usageError('this package has only the CLI. To run an agent, use install.sh
 const versionPlugin = (version: string) => replaceFile('package.json', JSON.stringify({ version }));
 
 /** Builds the agent and the console. It does not reuse dist/, which may be stale or have another version. */
-export async function buildAgentBase({ work, version }: ReleaseOptions): Promise<Base> {
+export async function buildAgentBase({ work, version, signKey }: ReleaseOptions): Promise<Base> {
   const directory = join(work, 'agent');
   for (const file of AGENT_FILES) copy(join(ROOT, file), join(directory, file));
+  // install.sh pins this key in a new mesh.
+  if (signKey !== undefined) writePublicKey(signKey, join(directory, 'release.pub'));
   writeJson(join(directory, 'package.json'), { name: 'shoal', version, type: 'module' });
   const sources = await Promise.all([
     bundleAgent(join(directory, 'dist'), { plugins: [versionPlugin(version)] }),

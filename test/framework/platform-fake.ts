@@ -161,6 +161,8 @@ export class FakePlatform implements Platform {
   secrets: Platform['secrets'] = { list: (group) => listSecrets(this.world, group), encrypt: () => 'encrypted' };
   releases: Platform['releases'] = {
     uploaded: () => [],
+    pinnedKey: () => undefined,
+    verify: () => ({ kind: 'release.verify', archives: [], signedBy: 'RWQ'.padEnd(56, 'X') }),
     add: () => Promise.reject(new ShoalError('invalid-request', msg('releases.invalid-archive'))),
   };
   planMeshUpgrade: Platform['planMeshUpgrade'] = async ({ release }) => ({

@@ -5,6 +5,7 @@ import { CliError, nextStep, usageError } from '../cli-error.ts';
 import type { CommandModule, Handle } from '../command-module.ts';
 import type { Io } from '../io.ts';
 import { readText } from '../local-file.ts';
+import { readReleaseKey } from '../release-signature.ts';
 
 const TOKEN_MAX_BYTES = 64 * 1024;
 
@@ -13,7 +14,7 @@ const SUBCOMMANDS = [
   [
     'init',
     'Create a new mesh with this host as its first member',
-    '[--name NAME] [--advertise ADDRESS] [--network-range CIDR]',
+    '[--name NAME] [--advertise ADDRESS] [--network-range CIDR] [--release-key KEY]',
   ],
   ['join', 'Join this host to an existing mesh', '--token-file FILE --advertise ADDRESS [--name NAME]'],
   [
@@ -29,6 +30,7 @@ const HELP = `Usage: shoal agent COMMAND [--data-dir DIR] [--name NAME] [--adver
 Commands:
   init                     Create a new mesh with this host as its first member
     --network-range CIDR   Addresses for the container network, /8 to /24 (default: SHOAL_NETWORK_RANGE or 10.208.0.0/12)
+    --release-key KEY      Minisign public key, or its file, that upgrades must be signed with
   join --token-file FILE   Join this host to the mesh that issued the token ("-" reads it from stdin)
   rejoin --token-file FILE Move this host, with its containers and data, into a restored mesh (stop the agent first)
   run                      Run the agent in the foreground
@@ -45,6 +47,7 @@ const options = {
   name: { type: 'string' },
   advertise: { type: 'string' },
   'network-range': { type: 'string' },
+  'release-key': { type: 'string' },
   'token-file': { type: 'string' },
   help: { type: 'boolean', short: 'h' },
 } as const;
@@ -87,6 +90,9 @@ export async function runAgentCommand(args: readonly string[], io: Io): Promise<
     const networkRange = values['network-range'];
     if (networkRange !== undefined && subcommand !== 'init')
       throw usageError('--network-range works only with "shoal agent init": the first host sets the range');
+    const key = values['release-key'];
+    if (key !== undefined && subcommand !== 'init')
+      throw usageError('--release-key works only with "shoal agent init"', 'shoal mesh release key set KEY');
     // The daemon takes many times longer to load than the CLI, so it is imported on demand.
     const daemon = await import('../../daemon/main.ts');
     const config = daemon.readConfig(io.env, {
@@ -94,10 +100,12 @@ export async function runAgentCommand(args: readonly string[], io: Io): Promise<
       ...(values.name === undefined ? {} : { name: values.name }),
       ...(values.advertise === undefined ? {} : { advertise: values.advertise }),
       ...(networkRange === undefined ? {} : { networkRange }),
+      releaseKey: key === undefined ? undefined : readReleaseKey(key),
     });
     if (subcommand === 'init') {
       const { meshId, adminTokenFile } = await daemon.initAgent(config);
       io.out.write(`created mesh ${meshId}; the admin token is in ${adminTokenFile}\n`);
+      if (config.releaseKey !== undefined) io.out.write(`pinned the release key ${config.releaseKey}\n`);
     } else if (subcommand === 'join') {
       const meshId = await daemon.joinAgent(config, () => readJoinToken(io, values['token-file']));
       io.out.write(`joined mesh ${meshId} as ${config.name}\n`);

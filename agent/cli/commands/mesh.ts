@@ -5,14 +5,21 @@ import type { ReleaseArchive } from '../../../protocol/schemas/release.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import { type CommandModule, positionals } from '../command-module.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detach.ts';
+import { readReleaseKey, signatureToSend } from '../release-signature.ts';
 import type { Session } from '../session.ts';
 import { verifiedArchives } from '../verified-archives.ts';
 import { formatBytes, printable } from '../view/format.ts';
 import { operationFrame } from '../view/operation-frame.ts';
 
 const RELEASE = 'A release directory, or one agent archive with SHA256SUMS next to it';
+const UNVERIFIED = 'Accept a release that is unsigned, or signed with another key than the pinned one';
 
-interface UpgradeFlags extends DetachFlag {
+interface UploadFlags {
+  readonly allowUnverified?: boolean;
+}
+
+interface UpgradeFlags extends DetachFlag, UploadFlags {
+  readonly allowDowngrade?: boolean;
   readonly force?: boolean;
   readonly skipOffline?: boolean;
 }
@@ -24,7 +31,9 @@ export const meshCommands: CommandModule = {
       .command('upgrade')
       .description('Upgrade one host at a time; containers keep running')
       .argument('<release>', RELEASE)
-      .option('--force', 'Accept a release that lacks features of the running one')
+      .option('--force', 'Accept a release that lacks features of the running one; implies --allow-downgrade')
+.option('--allow-downgrade', 'Accept an older version')
+.option('--allow-unverified', UNVERIFIED)
       .option('--skip-offline', 'Leave out the hosts that do not respond');
     handle(withDetachFlag(upgrade), upgradeMesh);
     handle(mesh.command('status').description('Show the progress of the latest upgrade'), showStatus);
@@ -41,29 +50,53 @@ export const meshCommands: CommandModule = {
     );
     const release = mesh.command('release').description('Manage the archives from which hosts install and upgrade');
     handle(
-      release.command('add').description('Upload a release without upgrading').argument('<release>', RELEASE),
-      async (session, _flags, args) => session.done('release uploaded', await upload(session, positionals(args)[0])),
+      release.command('add').description('Upload a release without upgrading').argument('<release>', RELEASE).option('--allow-unverified', UNVERIFIED),
+      async (session, flags: UploadFlags, args) => session.done('release uploaded', await upload(session, positionals(args)[0], flags)),
     );
     handle(release.command('ls').description('List uploaded archives'), listReleases);
+    const key = release.command('key').description('Manage the key that releases must be signed with');
+    handle(key.command('show').description('Print the pinned key'), showKey);
+    handle(
+      key.command('set').description('Pin a key, or replace the pinned one').argument('<key>', 'A minisign public key, or its file'),
+      (session, _flags, args) => setKey(session, readReleaseKey(positionals(args)[0])),
+    );
+    handle(key.command('rm').description('Remove the pinned key, and accept any release'), (session) => setKey(session, null));
   },
 };
 
-async function upload(session: Session, source: string): Promise<ReleaseArchive[]> {
-  const files = verifiedArchives(source);
+async function showKey(session: Session): Promise<void> {
+  const key = await (await session.api()).call('getReleaseKey');
+  if (session.options.json === true) session.json(key);
+  else if (key.publicKey === null) session.info('no key is pinned; to pin one: shoal mesh release key set KEY');
+  else session.print(printable(key.publicKey));
+}
+
+async function setKey(session: Session, publicKey: string | null): Promise<void> {
+  const key = await (await session.api()).call('setReleaseKey', { body: { publicKey } });
+  session.done(publicKey === null ? 'release key removed' : `release key ${publicKey} pinned`, key);
+}
+
+async function upload(session: Session, source: string, flags: UploadFlags): Promise<ReleaseArchive[]> {
+  const local = verifiedArchives(source);
+  const body = await signatureToSend(session, local, flags.allowUnverified === true);
   const api = await session.api();
   const archives: ReleaseArchive[] = [];
-  for (const { path, sha256 } of files) {
+  for (const { path, sha256 } of local.archives) {
     session.info(printable(`uploading ${path}`));
     archives.push(await api.upload('addRelease', () => createReadStream(path), { query: { sha256 } }));
   }
-  return archives;
+  if (body === undefined) return archives;
+  const signedBy = (await api.call('verifyRelease', { body })).publicKey ?? '';
+  session.info(printable(`verified the signature of the key ${signedBy}`));
+  return archives.map((archive) => ({ ...archive, signedBy }));
 }
 
 async function upgradeMesh(session: Session, flags: UpgradeFlags, args: readonly string[]): Promise<void> {
   const [source] = positionals(args);
-  const [release, other] = new Set((await upload(session, source)).map(({ id }) => id));
+  const [release, other] = new Set((await upload(session, source, flags)).map(({ id }) => id));
   if (release === undefined || other !== undefined) throw usageError(`${source} must contain exactly one release`);
-  const body = { release, force: flags.force, skipOffline: flags.skipOffline };
+  const { force, skipOffline, allowDowngrade, allowUnverified } = flags;
+  const body = { release, force, skipOffline, allowDowngrade, allowUnverified };
   await followOperation(session, flags, await (await session.api()).send('upgradeMesh', { body }), 'mesh upgraded');
 }
 
@@ -106,6 +139,7 @@ async function listReleases(session: Session): Promise<void> {
       { title: 'PLATFORM', cell: ({ platform }) => platform },
       { title: 'SIZE', cell: ({ sizeBytes }) => formatBytes(sizeBytes), isNumber: true },
       { title: 'SHA256', cell: ({ sha256 }) => sha256 },
+      { title: 'SIGNED BY', cell: ({ signedBy }) => signedBy ?? '-' },
     ],
     await (await session.api()).list('listReleases'),
     ({ sha256 }) => sha256,

@@ -41,7 +41,8 @@ export function addArchive({ archive }: CommandOf<'release.add'>, view: CatalogV
     )
     .map(({ sha256 }) => ({ key: archiveRecords.key(sha256), value: undefined }));
   const key = archiveRecords.key(archive.sha256);
-  return { ok: true, writes: [...removed, { key, value: archive }], body: archive, primaryKey: key };
+  // The same bytes keep their signer.
+  return { ok: true, writes: [...removed, { key, value: { ...view.get(key), ...archive } }], body: archive, primaryKey: key };
 }
 
 function store(operation: MeshUpgradeRecord): Accepted {
@@ -50,7 +51,7 @@ function store(operation: MeshUpgradeRecord): Accepted {
 }
 
 export function startUpgrade(
-  { release, steps }: CommandOf<'mesh-upgrade.start'>,
+  { kind: _kind, ...plan }: CommandOf<'mesh-upgrade.start'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
@@ -65,8 +66,7 @@ export function startUpgrade(
     createdAt,
     actor: context.actor.id,
     acceptedBy: context.acceptedBy,
-    release,
-    steps,
+    ...plan,
     attempt: 1,
     stepStartedAt: createdAt,
   });

@@ -1,8 +1,11 @@
+import { useState } from 'preact/hooks';
+import { CheckField } from '../../ui/check-field.tsx';
+import { Field } from '../../ui/field.tsx';
 import type { ReleaseArchive } from '../../../protocol/schemas/release.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
-import { useList } from '../../store/resource.ts';
+import { refresh, useItem, useList } from '../../store/resource.ts';
 import { goTo } from '../../store/router.ts';
 import { upgradeText as text } from '../../text/upgrade-text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
@@ -11,19 +14,29 @@ import { Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 
+interface Pinned {
+  readonly pinned: string | null;
+}
+
 const keyOf = ({ sha256 }: ReleaseArchive) => sha256;
 
 /** Lists the uploaded releases of Shoal, and lets an admin upgrade the mesh to one. */
 export function ReleasesTab() {
+  const key = useItem('getReleaseKey', { topics: ['members'] });
+  return <ResourceView of={key}>{({ publicKey }) => <Releases pinned={publicKey} />}</ResourceView>;
+}
+
+function Releases({ pinned }: Pinned) {
   const archives = useList('listReleases', { topics: ['members'], keyOf });
   const columns: readonly Column<ReleaseArchive>[] = [
     { label: text('release'), cell: ({ id }) => id },
     { label: text('archive'), cell: ({ platform, sizeBytes }) => `${platform}, ${formatBytes(sizeBytes)}` },
+    { label: text('signature'), cell: ({ signedBy }) => text(signedBy === pinned ? 'verified' : 'unverified') },
     {
       label: text('upgrade'),
       cell: ({ id }) => (
         <IfAllowed permission="mesh-upgrade.start">
-          <button type="button" onClick={() => openDialog(() => <UpgradeDialog release={id} />)}>
+          <button type="button" onClick={() => openDialog(() => <UpgradeDialog release={id} pinned={pinned} />)}>
             {text('upgrade')}
           </button>
         </IfAllowed>
@@ -32,6 +45,12 @@ export function ReleasesTab() {
   ];
   return (
     <Panel title={text('releases')} isFlush>
+      <p class="panel-body">
+        {pinned === null ? text('noKey') : <>{text('key')} <code>{pinned}</code></>}{' '}
+        <IfAllowed permission="release-key.set">
+          <button type="button" onClick={() => openDialog(() => <KeyDialog pinned={pinned} />)}>{text('changeKey')}</button>
+        </IfAllowed>
+      </p>
       <p class="panel-body muted">
         {text('toUpload')} <code>shoal mesh release add RELEASE</code>
       </p>
@@ -44,12 +63,34 @@ export function ReleasesTab() {
   );
 }
 
-const UpgradeDialog = ({ release }: { readonly release: string }) => (
-  <ActionDialog
-    title={`${text('upgrade')}: ${release}`}
-    action={text('upgrade')}
-    onSubmit={async () => goTo(linkTo(['operations', (await call('upgradeMesh', { body: { release } })).id]))}
-  >
-    <p>{text('upgradeDescription')}</p>
-  </ActionDialog>
-);
+function KeyDialog({ pinned }: Pinned) {
+  const [key, setKey] = useState(pinned ?? '');
+  const save = async () => {
+    await call('setReleaseKey', { body: { publicKey: key.trim() || null } });
+    refresh('getReleaseKey');
+  };
+  return (
+    <ActionDialog title={text('changeKey')} action={text('save')} onSubmit={save}>
+      <Field label={text('key')} hint={text('keyHint')} isWide>
+        {(props) => <input {...props} value={key} spellcheck={false} onInput={({ currentTarget }) => setKey(currentTarget.value)} />}
+      </Field>
+    </ActionDialog>
+  );
+}
+
+function UpgradeDialog({ release, pinned }: Pinned & { readonly release: string }) {
+  const [allowDowngrade, setAllowDowngrade] = useState(false);
+  const [allowUnverified, setAllowUnverified] = useState(false);
+  const body = { release, allowDowngrade, allowUnverified };
+  return (
+    <ActionDialog
+      title={`${text('upgrade')}: ${release}`}
+      action={text('upgrade')}
+      onSubmit={async () => goTo(linkTo(['operations', (await call('upgradeMesh', { body })).id]))}
+    >
+      <p>{text('upgradeDescription')}</p>
+      {pinned === null ? <p>{text('noKey')}</p> : <CheckField label={text('allowUnverified')} isChecked={allowUnverified} onCheck={setAllowUnverified} />}
+      <CheckField label={text('allowDowngrade')} isChecked={allowDowngrade} onCheck={setAllowDowngrade} />
+    </ActionDialog>
+  );
+}

@@ -39,9 +39,11 @@ async function notesOn(host: string): Promise<string> {
 }
 
 async function buildReleases(folder: string): Promise<void> {
+  const key = join(folder, 'minisign.key');
+  await promisify(execFile)('minisign', ['-GW', '-s', key, '-p', join(folder, 'minisign.pub')]);
   for (const version of [OLD, NEW]) {
     const flags = ['--fast', '--target', 'linux-x64', '--version', version, '--out', join(folder, version)];
-    await promisify(execFile)(PACKAGE, flags);
+    await promisify(execFile)(PACKAGE, [...flags, '--sign-key', key]);
   }
 }
 
@@ -116,6 +118,13 @@ it("moves a volume and restores its snapshot, with the files' owners and modes",
 it('keeps sending messages to the systemd watchdog', async () => {
   const lastFed = 'systemctl show --value -p WatchdogTimestampMonotonic shoal';
   await eventually('h1', lastFed).not.toBe(await on('h1', lastFed));
+});
+
+it('has pinned the key of its release, and refuses a tampered or unsigned one', async () => {
+  expect(await on('h2', 'shoal mesh release key show')).toBe(await on('h2', 'tail -n 1 /mnt/minisign.pub'));
+  await on('h2', `cp -r /mnt/${NEW} forged; cd forged; truncate -s +1 *.tar.gz; sha256sum *.tar.gz >SHA256SUMS`);
+  await expect(on('h2', 'shoal mesh upgrade forged --allow-unverified')).rejects.toThrow('tampered');
+  await expect(on('h2', 'rm forged/*.minisig; shoal mesh upgrade forged')).rejects.toThrow('has no SHA256SUMS.minisig');
 });
 
 it('upgrades the mesh without restarting a container or failing a request', async () => {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { FEATURES } from '../../../protocol/features.ts';
+import { checkSignature, parsePublicKey } from '../../../protocol/minisign.ts';
 import pins from '../../../scripts/package.d/node-pins.json' with { type: 'json' };
 
 const ROOT = join(import.meta.dirname, '../../..');
@@ -22,13 +23,31 @@ const componentsOf = async (name: string): Promise<string[]> =>
 
 beforeAll(async () => {
   out = await mkdtemp(join(tmpdir(), 'shoal-release-'));
-  await run(PACKAGE, ...FLAGS, '--out', '.', '--target', 'linux-x64,npm');
+  for (const name of ['own', 'other']) await run('minisign', '-GW', '-s', `${name}.key`, '-p', `${name}.pub`);
+  await run(PACKAGE, ...FLAGS, '--sign-key', 'own.key', '--out', '.', '--target', 'linux-x64,npm');
   for (const file of [`${AGENT}.tar.gz`, `${NPM}.tgz`]) await run('tar', '-xzf', file);
 }, 240_000);
 afterAll(() => rm(out, { recursive: true, force: true }));
 
 it('lists the checksum of every file', async () => {
   expect((await run('sha256sum', '--check', 'SHA256SUMS')).trim().split('\n')).toHaveLength(4);
+});
+
+it('signs the checksums, and ships the public key', async () => {
+  expect(await run('minisign', '-Vm', 'SHA256SUMS', '-p', `${AGENT}/release.pub`)).toContain('Shoal 9.8.7');
+  expect(await read(`${AGENT}/release.pub`)).toBe(await read('own.pub'));
+  expect(parsePublicKey(await read('own.key'))).toBeUndefined();
+});
+
+it.each(['-S', '-Sl'])('verifies what minisign %s signs, and detects any change', async (flag) => {
+  await run('minisign', flag, '-s', 'own.key', '-m', 'SHA256SUMS', '-x', 'by-hand', '-t', 'für 1.0');
+  const [sums, signature] = [await read('SHA256SUMS'), await read('by-hand')];
+  const [key = '', other = ''] = [await read('own.pub'), await read('other.pub')].map(parsePublicKey);
+  expect(checkSignature(key, sums, signature)).toBe('valid');
+  expect(checkSignature(other, sums, signature)).toBe('other-signer');
+  expect(checkSignature(key, `${sums}\n`, signature)).toBe('invalid');
+  for (const changed of [signature.replace('1.0', '2.0'), signature.slice(0, -9), ''])
+    expect(checkSignature(key, sums, changed)).toBe('invalid');
 });
 
 it('builds an agent that runs without the checkout', async () => {

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { type ReleaseManifest, releaseLimits, type UpgradeRequest } from '../../../protocol/schemas/release.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
+import { releaseSigner } from '../../framework/release-signer.ts';
 import { begin, deployed, deployOf, onMesh, settledAt } from '../framework/agent-scenario.ts';
 
 const OLD: ReleaseManifest = { id: '1-a', version: '1', platform: 'linux-x64', features: ['one'] };
@@ -129,4 +130,51 @@ it('refuses an upgrade that cannot succeed on every host', () =>
     await requested(mesh);
     expect(steps(mesh)).toBe('h2 restarting, h3 skipped, h1 waiting');
     expect(installation.staged?.platform).toBe('linux-arm64');
+  }));
+
+const [publisher, stranger] = [releaseSigner('publisher'), releaseSigner('stranger')];
+const FORGED = { ...NEW, features: ['one', 'backdoor'] };
+const sumsOf = (manifest: ReleaseManifest) => `${createHash('sha256').update(JSON.stringify(manifest)).digest('hex')}  shoal.tar.gz\n`;
+const pin = (mesh: MemoryMesh, publicKey: string | null) => mesh.run(1, { kind: 'release-key.set', publicKey });
+const verify = async (mesh: MemoryMesh, manifest: ReleaseManifest, signature = publisher.sign(sumsOf(NEW))) =>
+  mesh.run(1, mesh.host(1).platform.releases.verify({ checksums: sumsOf(manifest), signature }));
+
+it('refuses an unsigned, foreign or tampered release until an admin confirms it', () =>
+  onInstalledMesh(2, async (mesh) => {
+    await pin(mesh, publisher.publicKey);
+    await verify(mesh, NEW);
+    await upload(mesh, FORGED);
+    await expect(verify(mesh, NEW)).rejects.toThrow('lists no uploaded archive');
+    await expect(verify(mesh, FORGED)).rejects.toThrow('tampered');
+    await expect(verify(mesh, FORGED, stranger.sign(sumsOf(FORGED)))).rejects.toThrow('another key');
+    await expect(start(mesh, { force: true })).rejects.toThrow('not signed with the pinned key');
+    await start(mesh, { allowUnverified: true });
+    await requested(mesh);
+    expect(mesh.host(2).installation.staged).toEqual(FORGED);
+  }));
+
+it('has each host check the signer, because the key and the archives can change during an upgrade', () =>
+  onInstalledMesh(2, async (mesh) => {
+    await pin(mesh, publisher.publicKey);
+    await verify(mesh, NEW);
+    await upload(mesh, NEW);
+    await start(mesh);
+    await requested(mesh);
+    await upload(mesh, FORGED);
+    await pin(mesh, stranger.publicKey);
+    await switchHost(mesh, 2);
+    await mesh.until('the pause', () => latest(mesh).paused !== undefined);
+    expect(latest(mesh).paused?.detail).toMatch(/h1 failed: .* not signed/);
+    await pin(mesh, publisher.publicKey);
+    await control(mesh, 'resume');
+    await requested(mesh);
+    expect(mesh.host(1).installation.staged).toEqual(NEW);
+  }));
+
+it('refuses a downgrade of any host until an admin confirms it', () =>
+  onInstalledMesh(2, async (mesh) => {
+    mesh.host(2).installation.release = { ...OLD, version: '10' };
+    await expect(start(mesh, { allowUnverified: true })).rejects.toThrow('2 is older than 10, which h2 runs');
+    await start(mesh, { allowDowngrade: true });
+    await requested(mesh);
   }));

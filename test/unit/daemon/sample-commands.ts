@@ -144,6 +144,8 @@ export const sampleCommands: readonly AnyCommand[] = [
       createdAt: '2026-01-01T00:00:00.000Z',
     },
   },
+  { kind: 'release.verify', archives: ['a'.repeat(64)], signedBy: 'RWQ'.padEnd(56, 'X') },
+  { kind: 'release-key.set', publicKey: null },
   { kind: 'mesh-upgrade.start', release: '1-a', steps: [] },
   { kind: 'mesh-upgrade.control', operationId, action: 'pause' },
   { kind: 'key.rotate' },
