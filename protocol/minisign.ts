@@ -10,7 +10,11 @@ const SIGNATURE_FILE =
 export const parsePublicKey = (text: string): string | undefined => KEY_FILE.exec(text.trim())?.[1];
 
 /** Verifies a `.minisig` file, prehashed or legacy, including its trusted comment. */
-export function checkSignature(publicKey: string, text: string, signatureFile: string): 'valid' | 'other-signer' | 'invalid' {
+export function checkSignature(
+  publicKey: string,
+  text: string,
+  signatureFile: string,
+): 'valid' | 'other-signer' | 'invalid' {
   const [, line, comment = '', commentLine = ''] = SIGNATURE_FILE.exec(signatureFile) ?? [];
   if (line === undefined) return 'invalid';
   const [keyBytes, bytes] = [Buffer.from(publicKey, 'base64'), Buffer.from(line, 'base64')];

@@ -71,7 +71,7 @@ export class ShellLink {
     const over = this.#over;
     const { signal } = over;
     const onMessage = ({ data }: { readonly data: unknown }): void => {
-if (signal.aborted) return;
+      if (signal.aborted) return;
       const frame = data instanceof ArrayBuffer ? decodeShellFrame(new Uint8Array(data)) : undefined;
       this.#hasHeartbeats ||= frame?.type === 'output' && frame.bytes.length === 0;
       this.#deadAtMs = this.#hasHeartbeats ? Date.now() + SILENCE_MS : Number.POSITIVE_INFINITY;

@@ -44,9 +44,13 @@ export async function signatureToSend(
     const result = checkSignature(key, checksums, signature);
     if (result === 'valid') return { checksums, signature };
     if (result === 'invalid')
-      throw new CliError(exitCodes.failed, 'SHA256SUMS does not match its signature: the release was damaged or tampered with', {
-        next: 'download the release again',
-      });
+      throw new CliError(
+        exitCodes.failed,
+        'SHA256SUMS does not match its signature: the release was damaged or tampered with',
+        {
+          next: 'download the release again',
+        },
+      );
   }
   const found = signature === undefined ? 'has no SHA256SUMS.minisig' : 'is signed with another key';
   const problem = `the release ${found}, but this mesh has pinned the key ${key}`;

@@ -148,7 +148,7 @@ export class Session {
     const { debug, team = this.io.env.SHOAL_TEAM } = this.options;
     const transport = new Transport(target, {
       socketPathOf: localAgent(this.io.env).socketPathOf,
-requestTimeoutMs: REQUEST_TIMEOUT_MS,
+      requestTimeoutMs: REQUEST_TIMEOUT_MS,
       trace: (line) => debug === true && this.io.err.write(`debug: ${printable(line)}\n`),
       warn: (line) => this.io.err.write(`warning: ${printable(line)}\n`),
       signal: this.signal,

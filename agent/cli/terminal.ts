@@ -80,7 +80,7 @@ export class Terminal {
       if (ticket === undefined) await sleep(RETRY_DELAY_MS, undefined, { signal: this.#session.signal });
       try {
         const { url } = ticket ?? (await this.#newTicket(first.sessionId));
-const link = this.#connect(open(`${url}&offset=${offset}&client=${this.#client}`), offset);
+        const link = this.#connect(open(`${url}&offset=${offset}&client=${this.#client}`), offset);
         await link.opened();
         this.#resize();
         const end = await link.ended;

@@ -94,7 +94,13 @@ const logLevels = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent']
  */
 export function readConfig(
   variables: Environment,
-  flags: { dataDir?: string; name?: string; advertise?: string; networkRange?: string; releaseKey?: string | undefined },
+  flags: {
+    dataDir?: string;
+    name?: string;
+    advertise?: string;
+    networkRange?: string;
+    releaseKey?: string | undefined;
+  },
   interfaces?: Interfaces,
 ): AgentConfig {
   const env: Environment = Object.fromEntries(Object.entries(variables).filter(([, value]) => value !== ''));

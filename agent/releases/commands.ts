@@ -43,7 +43,12 @@ export const releaseCommands = [
     ...common,
     action: 'mesh-upgrade.start',
     decide: startUpgrade,
-    event: ({ release, unverified }) => ({ kind: 'mesh-upgrade.started', message: msg(unverified === undefined ? 'releases.event-started' : 'releases.event-started-unverified', { release }) }),
+    event: ({ release, unverified }) => ({
+      kind: 'mesh-upgrade.started',
+      message: msg(unverified === undefined ? 'releases.event-started' : 'releases.event-started-unverified', {
+        release,
+      }),
+    }),
   }),
   defineCommand('mesh-upgrade.control', {
     action: 'mesh-upgrade.control',

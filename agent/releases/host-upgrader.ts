@@ -117,7 +117,9 @@ export class HostUpgrader {
     const platform = this.#deps.installation.release?.platform ?? '';
     const archives = this.#store.uploaded().filter((each) => each.id === release && each.platform === platform);
     if (archives.length === 0) throw new ShoalError('not-found', msg('releases.not-found', { release }));
-    const archive = archives.find((each) => isTrusted(each, this.#store.pinnedKey()) || unverified.includes(each.sha256));
+    const archive = archives.find(
+      (each) => isTrusted(each, this.#store.pinnedKey()) || unverified.includes(each.sha256),
+    );
     if (archive === undefined) throw new ShoalError('conflict', msg('releases.unverified', { release, platform }));
     return archive.sha256;
   }

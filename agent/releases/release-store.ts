@@ -10,8 +10,8 @@ import type { CatalogServices } from '../catalog/index.ts';
 import type { PrivateBlobs } from '../images/private-blobs.ts';
 import type { Clock } from '../lib/clock.ts';
 import { archivesOf } from './core/decisions.ts';
-import type { Chunks, Installation } from './installation.ts';
 import { isTrusted } from './core/trust.ts';
+import type { Chunks, Installation } from './installation.ts';
 import { archiveRecords, releaseKeyRecord } from './records.ts';
 
 export interface ReleaseStoreDeps extends Pick<CatalogServices, 'catalog' | 'runner'> {

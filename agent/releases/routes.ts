@@ -67,7 +67,8 @@ export const releaseRoutes: Routes<ReleasesApi & OperationsPlatform> = (app, { p
       config: requires('release.verify', 'mesh'),
       schema: {
         operationId: 'verifyRelease',
-        description: "Verifies a release's checksums with the pinned key, and sets `signedBy` on the uploaded archives that they list.",
+        description:
+          "Verifies a release's checksums with the pinned key, and sets `signedBy` on the uploaded archives that they list.",
         tags,
         body: ref(ReleaseSignature),
         response: responses({ 200: ref(ReleaseKey) }),

@@ -113,6 +113,8 @@ interface Schemas {
   RebalanceRequest: Static<typeof import('../schemas/move.ts').RebalanceRequest>;
   Recording: Static<typeof import('../schemas/recording.ts').Recording>;
   ReleaseArchive: Static<typeof import('../schemas/release.ts').ReleaseArchive>;
+  ReleaseKey: Static<typeof import('../schemas/release.ts').ReleaseKey>;
+  ReleaseSignature: Static<typeof import('../schemas/release.ts').ReleaseSignature>;
   Repository: Static<typeof import('../schemas/image.ts').Repository>;
   RepositoryChange: Static<typeof import('../schemas/image-requests.ts').RepositoryChange>;
   RestartRequest: Static<typeof import('../schemas/app.ts').RestartRequest>;
@@ -623,6 +625,10 @@ export interface RouteTypes {
   getQuota: {
     request: { params: { team: string | number }; query?: never; body?: never };
     response: Schemas['QuotaStatus'];
+  };
+  getReleaseKey: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['ReleaseKey'];
   };
   getRepository: {
     request: { params: { repository: string | number }; query?: never; body?: never };
@@ -1165,6 +1171,10 @@ export interface RouteTypes {
     request: { params: { kind: 'group' | 'namespace' | 'cluster' | 'network' | 'domain'; name: string | number }; query?: never; body: Schemas['OwnerChange'] };
     response: Schemas['Ownership'];
   };
+  setReleaseKey: {
+    request: { params?: never; query?: never; body: Schemas['ReleaseKey'] };
+    response: Schemas['ReleaseKey'];
+  };
   setRolloutTraffic: {
     request: { params: { group: string | number; app: string | number }; query?: never; body: Schemas['TrafficRequest'] };
     response: Schemas['Operation'];
@@ -1240,6 +1250,10 @@ export interface RouteTypes {
   verifyImages: {
     request: { params?: never; query?: never; body?: Schemas['VerifyRequest'] };
     response: Schemas['Operation'];
+  };
+  verifyRelease: {
+    request: { params?: never; query?: never; body: Schemas['ReleaseSignature'] };
+    response: Schemas['ReleaseKey'];
   };
   watchChanges: {
     request: { params?: never; query?: never; body?: never };
@@ -1374,6 +1388,7 @@ export const routes = {
   getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
   getPrices: { method: 'GET', path: '/v1/prices' },
   getQuota: { method: 'GET', path: '/v1/teams/{team}/quota' },
+  getReleaseKey: { method: 'GET', path: '/v1/release-key' },
   getRepository: { method: 'GET', path: '/v1/repositories/{repository}' },
   getRestore: { method: 'GET', path: '/v1/restore' },
   getRoute: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
@@ -1497,6 +1512,7 @@ export const routes = {
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
   setOidc: { method: 'PUT', path: '/v1/oidc', hasBody: true },
   setOwner: { method: 'PUT', path: '/v1/owners/{kind}/{name}', hasBody: true },
+  setReleaseKey: { method: 'PUT', path: '/v1/release-key', hasBody: true },
   setRolloutTraffic: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/rollout/traffic', hasBody: true },
   setSecret: { method: 'PUT', path: '/v1/groups/{group}/secrets/{secret}', hasBody: true },
   setSnapshotSchedule: { method: 'PUT', path: '/v1/groups/{group}/volumes/{volume}/schedule', hasBody: true },
@@ -1516,6 +1532,7 @@ export const routes = {
   uploadContainerFiles: { method: 'POST', path: '/v1/containers/{container}/files' },
   verifyAudit: { method: 'GET', path: '/v1/audit/verification' },
   verifyImages: { method: 'POST', path: '/v1/images/verify', hasBody: true, hasIdempotencyKey: true },
+  verifyRelease: { method: 'POST', path: '/v1/release-signatures', hasBody: true, hasIdempotencyKey: true },
   watchChanges: { method: 'GET', path: '/v1/changes' },
   watchEvents: { method: 'GET', path: '/v1/events/stream' },
   watchOperation: { method: 'GET', path: '/v1/operations/{operation}/events' },

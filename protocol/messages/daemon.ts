@@ -7,8 +7,10 @@ export const daemon = {
   'daemon.mesh-file-corrupt': '{path} is damaged. Restore it from a backup, or join the mesh again.',
   'daemon.data-lost':
     "This host's key or database is missing from {dataDir}. Evict the host, delete the directory and join again.",
-  'daemon.socket-listen-failed': 'Cannot create the API socket: {reason}. The data directory must be writable, and its path at most 98 bytes long.',
-  'daemon.address-shared': 'Two listeners have the address {address}. Give SHOAL_API_LISTEN, SHOAL_REGISTRY_LISTEN and SHOAL_MIRROR_LISTEN different ports.',
+  'daemon.socket-listen-failed':
+    'Cannot create the API socket: {reason}. The data directory must be writable, and its path at most 98 bytes long.',
+  'daemon.address-shared':
+    'Two listeners have the address {address}. Give SHOAL_API_LISTEN, SHOAL_REGISTRY_LISTEN and SHOAL_MIRROR_LISTEN different ports.',
   'daemon.api-listen-failed': 'Cannot start the API server: {reason}. Set SHOAL_API_LISTEN to another address.',
   'daemon.token-expired': 'The join token has expired.',
   'daemon.advertise-required': 'Other members need an address to reach this host. Pass it with --advertise ADDRESS.',

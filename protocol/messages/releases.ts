@@ -21,12 +21,17 @@ export const releases = {
   'releases.timed-out': 'it did not finish in time. Check its services shoal.service and shoal-upgrade.service.',
   'releases.unreachable': 'it does not respond. Start it, or remove it from the mesh.',
   'releases.cancelled': 'Hosts that were already upgraded keep the new release.',
-  'releases.unverified': 'The archive of {release} for {platform} is not signed with the pinned key. Upload the release with its SHA256SUMS.minisig, or confirm with shoal mesh upgrade --allow-unverified.',
-  'releases.other-signer': 'The release is signed with another key than the pinned one. If its publisher has a new key, pin it with shoal mesh release key set.',
-  'releases.invalid-signature': 'SHA256SUMS does not match its signature, so the release was damaged or tampered with. Download it again.',
+  'releases.unverified':
+    'The archive of {release} for {platform} is not signed with the pinned key. Upload the release with its SHA256SUMS.minisig, or confirm with shoal mesh upgrade --allow-unverified.',
+  'releases.other-signer':
+    'The release is signed with another key than the pinned one. If its publisher has a new key, pin it with shoal mesh release key set.',
+  'releases.invalid-signature':
+    'SHA256SUMS does not match its signature, so the release was damaged or tampered with. Download it again.',
   'releases.nothing-signed': 'SHA256SUMS lists no uploaded archive. Upload the archives first.',
-  'releases.no-key': 'This mesh has no pinned release key, so it cannot verify who built a release. Pin one with shoal mesh release key set.',
-  'releases.downgrade': 'Version {version} is older than {installed}, which {host} runs, and may lack security fixes. To confirm, use shoal mesh upgrade --allow-downgrade.',
+  'releases.no-key':
+    'This mesh has no pinned release key, so it cannot verify who built a release. Pin one with shoal mesh release key set.',
+  'releases.downgrade':
+    'Version {version} is older than {installed}, which {host} runs, and may lack security fixes. To confirm, use shoal mesh upgrade --allow-downgrade.',
   'releases.event-verified': 'Release verified with the key {key}',
   'releases.event-key-set': 'Release key {key} pinned',
   'releases.event-key-removed': 'Release key removed',

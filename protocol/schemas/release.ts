@@ -71,9 +71,13 @@ export type UpgradeStep = Type.Static<typeof UpgradeStep>;
 export const UpgradeRequest = Type.Object(
   {
     release: ReleaseId,
-    force: Type.Optional(Type.Boolean({ description: 'Accept a release that lacks features of the running one. Implies allowDowngrade.' })),
+    force: Type.Optional(
+      Type.Boolean({ description: 'Accept a release that lacks features of the running one. Implies allowDowngrade.' }),
+    ),
     allowDowngrade: Type.Optional(Type.Boolean({ description: 'Accept a version that is older than that of a host.' })),
-    allowUnverified: Type.Optional(Type.Boolean({ description: 'Accept a release that the pinned key has not signed.' })),
+    allowUnverified: Type.Optional(
+      Type.Boolean({ description: 'Accept a release that the pinned key has not signed.' }),
+    ),
     skipOffline: Type.Optional(Type.Boolean({ description: 'Leave out the hosts that do not respond.' })),
   },
   { additionalProperties: false, $id: 'UpgradeRequest' },
@@ -82,9 +86,19 @@ export type UpgradeRequest = Type.Static<typeof UpgradeRequest>;
 
 export const releaseCommands = [
   command('release.add', { archive: ReleaseArchive }),
-  command('mesh-upgrade.start', { release: ReleaseId, steps: Type.Array(UpgradeStep, { maxItems: limits.members }), unverified }),
-  Type.Object({ kind: Type.Literal('release.verify'), archives: Archives, signedBy: PublicKey }, { additionalProperties: false, ...since }),
-  Type.Object({ kind: Type.Literal('release-key.set'), ...ReleaseKey.properties }, { additionalProperties: false, ...since }),
+  command('mesh-upgrade.start', {
+    release: ReleaseId,
+    steps: Type.Array(UpgradeStep, { maxItems: limits.members }),
+    unverified,
+  }),
+  Type.Object(
+    { kind: Type.Literal('release.verify'), archives: Archives, signedBy: PublicKey },
+    { additionalProperties: false, ...since },
+  ),
+  Type.Object(
+    { kind: Type.Literal('release-key.set'), ...ReleaseKey.properties },
+    { additionalProperties: false, ...since },
+  ),
   command('mesh-upgrade.control', {
     operationId: OperationIdSchema,
     action: Type.Union([Type.Literal('pause'), Type.Literal('resume'), Type.Literal('cancel')]),

@@ -41,7 +41,14 @@ const command = new Command('scripts/package')
   .option('--fast', 'for tests: compress less, and leave out the ingress image', false)
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .parse();
-const flags = command.opts<{ out: string; target: string; version: string; ingressImage: boolean; fast: boolean; signKey?: string }>();
+const flags = command.opts<{
+  out: string;
+  target: string;
+  version: string;
+  ingressImage: boolean;
+  fast: boolean;
+  signKey?: string;
+}>();
 const targets = flags.target.split(',');
 for (const target of targets)
   if (!TARGETS.includes(target)) command.error(`error: unknown target "${target}". Choose from ${TARGETS.join(', ')}`);

@@ -1,8 +1,7 @@
 import type { IncomingMessage } from 'node:http';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientOptions, WebSocket } from 'ws';
-import type { LocalAgent } from './local-agent.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
@@ -10,6 +9,7 @@ import type { Problem } from '../../../protocol/schemas/common.ts';
 import { ApiError, CliError } from '../cli-error.ts';
 import type { Listing } from '../listing.ts';
 import { listHint } from './list-hint.ts';
+import type { LocalAgent } from './local-agent.ts';
 import { readProblem } from './read-problem.ts';
 import { NotConnectedError, readBody, sendRequest, type Upload } from './send-request.ts';
 import type { Target } from './target.ts';

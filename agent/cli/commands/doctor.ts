@@ -76,7 +76,7 @@ async function runDoctor(session: Session, flags: { readonly configureEngine?: b
 }
 
 function localChecks({ transport }: Api): Check[] {
-const { target } = transport;
+  const { target } = transport;
   return [
     { ok: true, what: `mesh: ${target.urls.map((url) => transport.endpointOf(url)).join(', ')} (${target.source})` },
     {

@@ -32,8 +32,8 @@ export const meshCommands: CommandModule = {
       .description('Upgrade one host at a time; containers keep running')
       .argument('<release>', RELEASE)
       .option('--force', 'Accept a release that lacks features of the running one; implies --allow-downgrade')
-.option('--allow-downgrade', 'Accept an older version')
-.option('--allow-unverified', UNVERIFIED)
+      .option('--allow-downgrade', 'Accept an older version')
+      .option('--allow-unverified', UNVERIFIED)
       .option('--skip-offline', 'Leave out the hosts that do not respond');
     handle(withDetachFlag(upgrade), upgradeMesh);
     handle(mesh.command('status').description('Show the progress of the latest upgrade'), showStatus);
@@ -50,17 +50,27 @@ export const meshCommands: CommandModule = {
     );
     const release = mesh.command('release').description('Manage the archives from which hosts install and upgrade');
     handle(
-      release.command('add').description('Upload a release without upgrading').argument('<release>', RELEASE).option('--allow-unverified', UNVERIFIED),
-      async (session, flags: UploadFlags, args) => session.done('release uploaded', await upload(session, positionals(args)[0], flags)),
+      release
+        .command('add')
+        .description('Upload a release without upgrading')
+        .argument('<release>', RELEASE)
+        .option('--allow-unverified', UNVERIFIED),
+      async (session, flags: UploadFlags, args) =>
+        session.done('release uploaded', await upload(session, positionals(args)[0], flags)),
     );
     handle(release.command('ls').description('List uploaded archives'), listReleases);
     const key = release.command('key').description('Manage the key that releases must be signed with');
     handle(key.command('show').description('Print the pinned key'), showKey);
     handle(
-      key.command('set').description('Pin a key, or replace the pinned one').argument('<key>', 'A minisign public key, or its file'),
+      key
+        .command('set')
+        .description('Pin a key, or replace the pinned one')
+        .argument('<key>', 'A minisign public key, or its file'),
       (session, _flags, args) => setKey(session, readReleaseKey(positionals(args)[0])),
     );
-    handle(key.command('rm').description('Remove the pinned key, and accept any release'), (session) => setKey(session, null));
+    handle(key.command('rm').description('Remove the pinned key, and accept any release'), (session) =>
+      setKey(session, null),
+    );
   },
 };
 

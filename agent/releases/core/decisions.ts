@@ -42,7 +42,12 @@ export function addArchive({ archive }: CommandOf<'release.add'>, view: CatalogV
     .map(({ sha256 }) => ({ key: archiveRecords.key(sha256), value: undefined }));
   const key = archiveRecords.key(archive.sha256);
   // The same bytes keep their signer.
-  return { ok: true, writes: [...removed, { key, value: { ...view.get(key), ...archive } }], body: archive, primaryKey: key };
+  return {
+    ok: true,
+    writes: [...removed, { key, value: { ...view.get(key), ...archive } }],
+    body: archive,
+    primaryKey: key,
+  };
 }
 
 function store(operation: MeshUpgradeRecord): Accepted {

@@ -8,7 +8,8 @@ function parse(version: string) {
 function compareParts([a, ...restOfA]: readonly string[], [b, ...restOfB]: readonly string[]): number {
   if (a === undefined || b === undefined) return Number(a !== undefined) - Number(b !== undefined);
   const [isNumberA, isNumberB] = [/^\d+$/.test(a), /^\d+$/.test(b)];
-  const order = isNumberA && isNumberB ? Number(a) - Number(b) : Number(isNumberB) - Number(isNumberA) || compareText(a, b);
+  const order =
+    isNumberA && isNumberB ? Number(a) - Number(b) : Number(isNumberB) - Number(isNumberA) || compareText(a, b);
   return order || compareParts(restOfA, restOfB);
 }
 

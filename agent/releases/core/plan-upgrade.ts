@@ -1,6 +1,11 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { ReleaseArchive, ReleaseManifest, UpgradeRequest, UpgradeStep } from '../../../protocol/schemas/release.ts';
+import type {
+  ReleaseArchive,
+  ReleaseManifest,
+  UpgradeRequest,
+  UpgradeStep,
+} from '../../../protocol/schemas/release.ts';
 import { type Refused, refuse } from '../../catalog/core/verdict.ts';
 import { isOlderVersion } from './is-older-version.ts';
 import { isTrusted } from './trust.ts';
@@ -50,10 +55,12 @@ export function planUpgrade(
     if (features !== '' && force !== true)
       return refuse('conflict', msg('releases.lacks-features', { features, host }));
   }
-  const steps = hosts.map(({ hostId, hostName, installed }): UpgradeStep => ({
-    hostId,
-    hostName,
-    step: installed === undefined ? 'skipped' : installed.id === release ? 'done' : 'waiting',
-  }));
+  const steps = hosts.map(
+    ({ hostId, hostName, installed }): UpgradeStep => ({
+      hostId,
+      hostName,
+      step: installed === undefined ? 'skipped' : installed.id === release ? 'done' : 'waiting',
+    }),
+  );
   return { kind: 'mesh-upgrade.start', release, steps, ...(unverified.size > 0 && { unverified: [...unverified] }) };
 }

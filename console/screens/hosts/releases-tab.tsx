@@ -1,6 +1,4 @@
 import { useState } from 'preact/hooks';
-import { CheckField } from '../../ui/check-field.tsx';
-import { Field } from '../../ui/field.tsx';
 import type { ReleaseArchive } from '../../../protocol/schemas/release.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import { call } from '../../api/client.ts';
@@ -8,7 +6,9 @@ import { linkTo } from '../../store/link.ts';
 import { refresh, useItem, useList } from '../../store/resource.ts';
 import { goTo } from '../../store/router.ts';
 import { upgradeText as text } from '../../text/upgrade-text.ts';
+import { CheckField } from '../../ui/check-field.tsx';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
+import { Field } from '../../ui/field.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
@@ -46,9 +46,17 @@ function Releases({ pinned }: Pinned) {
   return (
     <Panel title={text('releases')} isFlush>
       <p class="panel-body">
-        {pinned === null ? text('noKey') : <>{text('key')} <code>{pinned}</code></>}{' '}
+        {pinned === null ? (
+          text('noKey')
+        ) : (
+          <>
+            {text('key')} <code>{pinned}</code>
+          </>
+        )}{' '}
         <IfAllowed permission="release-key.set">
-          <button type="button" onClick={() => openDialog(() => <KeyDialog pinned={pinned} />)}>{text('changeKey')}</button>
+          <button type="button" onClick={() => openDialog(() => <KeyDialog pinned={pinned} />)}>
+            {text('changeKey')}
+          </button>
         </IfAllowed>
       </p>
       <p class="panel-body muted">
@@ -72,7 +80,14 @@ function KeyDialog({ pinned }: Pinned) {
   return (
     <ActionDialog title={text('changeKey')} action={text('save')} onSubmit={save}>
       <Field label={text('key')} hint={text('keyHint')} isWide>
-        {(props) => <input {...props} value={key} spellcheck={false} onInput={({ currentTarget }) => setKey(currentTarget.value)} />}
+        {(props) => (
+          <input
+            {...props}
+            value={key}
+            spellcheck={false}
+            onInput={({ currentTarget }) => setKey(currentTarget.value)}
+          />
+        )}
       </Field>
     </ActionDialog>
   );
@@ -89,7 +104,11 @@ function UpgradeDialog({ release, pinned }: Pinned & { readonly release: string 
       onSubmit={async () => goTo(linkTo(['operations', (await call('upgradeMesh', { body })).id]))}
     >
       <p>{text('upgradeDescription')}</p>
-      {pinned === null ? <p>{text('noKey')}</p> : <CheckField label={text('allowUnverified')} isChecked={allowUnverified} onCheck={setAllowUnverified} />}
+      {pinned === null ? (
+        <p>{text('noKey')}</p>
+      ) : (
+        <CheckField label={text('allowUnverified')} isChecked={allowUnverified} onCheck={setAllowUnverified} />
+      )}
       <CheckField label={text('allowDowngrade')} isChecked={allowDowngrade} onCheck={setAllowDowngrade} />
     </ActionDialog>
   );

@@ -6,7 +6,9 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 
 const CHECKOUT = resolve(import.meta.dirname, '../../..');
 const REAL_PROGRAMS =
-  'awk cat cmp cut dirname find flock git grep gzip nsenter prlimit rm sed setpriv setsid sort ssh tail tar tr wc'.split(' ');
+  'awk cat cmp cut dirname find flock git grep gzip nsenter prlimit rm sed setpriv setsid sort ssh tail tar tr wc'.split(
+    ' ',
+  );
 const PORTS = ['7421/tcp', '7422/tcp', '7424/tcp', '7443/tcp', '5443/tcp', '7423/tcp', '7423/udp', '80/tcp', '443/tcp'];
 
 /** Runs single steps of install.sh in a temporary directory. Apart from basic tools, only the named fake programs exist. */

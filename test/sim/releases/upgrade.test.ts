@@ -134,7 +134,8 @@ it('refuses an upgrade that cannot succeed on every host', () =>
 
 const [publisher, stranger] = [releaseSigner('publisher'), releaseSigner('stranger')];
 const FORGED = { ...NEW, features: ['one', 'backdoor'] };
-const sumsOf = (manifest: ReleaseManifest) => `${createHash('sha256').update(JSON.stringify(manifest)).digest('hex')}  shoal.tar.gz\n`;
+const sumsOf = (manifest: ReleaseManifest) =>
+  `${createHash('sha256').update(JSON.stringify(manifest)).digest('hex')}  shoal.tar.gz\n`;
 const pin = (mesh: MemoryMesh, publicKey: string | null) => mesh.run(1, { kind: 'release-key.set', publicKey });
 const verify = async (mesh: MemoryMesh, manifest: ReleaseManifest, signature = publisher.sign(sumsOf(NEW))) =>
   mesh.run(1, mesh.host(1).platform.releases.verify({ checksums: sumsOf(manifest), signature }));

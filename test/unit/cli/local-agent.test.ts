@@ -40,7 +40,10 @@ it('never falls back to the port, under any of its names', async () => {
   const { path, url, seen, cli } = await host();
   rmSync(path('api.sock'));
   for (const result of await Promise.all(['', url.origin, `localhost:${url.port}`].map((api) => cli('host ls', api))))
-    expect(result).toMatchObject({ exitCode: 5, stderr: expect.stringContaining('api.sock: the agent is not running') });
+    expect(result).toMatchObject({
+      exitCode: 5,
+      stderr: expect.stringContaining('api.sock: the agent is not running'),
+    });
   expect(seen.onPort).toBe(0);
 });
 

@@ -7,7 +7,8 @@ export const daemon: Record<keyof typeof english, string> = {
   'daemon.mesh-file-corrupt': '{path} 已损坏。请从备份恢复，或重新加入网格。',
   'daemon.data-lost': '{dataDir} 中缺少此主机的密钥或数据库。请驱逐该主机、删除该目录，然后重新加入。',
   'daemon.socket-listen-failed': '无法创建 API 套接字：{reason}。数据目录必须可写，且路径不超过 98 字节。',
-  'daemon.address-shared': '两个监听器使用了同一地址 {address}。请为 SHOAL_API_LISTEN、SHOAL_REGISTRY_LISTEN 和 SHOAL_MIRROR_LISTEN 设置不同的端口。',
+  'daemon.address-shared':
+    '两个监听器使用了同一地址 {address}。请为 SHOAL_API_LISTEN、SHOAL_REGISTRY_LISTEN 和 SHOAL_MIRROR_LISTEN 设置不同的端口。',
   'daemon.api-listen-failed': '无法启动 API 服务器：{reason}。请将 SHOAL_API_LISTEN 设为其他地址。',
   'daemon.token-expired': '加入令牌已过期。',
   'daemon.advertise-required': '其他成员需要一个地址来访问此主机。请用 --advertise ADDRESS 指定。',

@@ -19,12 +19,15 @@ export const releases: Record<keyof typeof english, string> = {
   'releases.timed-out': '未能按时完成。请检查其 shoal 和 shoal-upgrade 服务。',
   'releases.unreachable': '主机无响应。请启动它，或将其移出网格。',
   'releases.cancelled': '已升级的主机保留新发行版。',
-  'releases.unverified': '{release} 的 {platform} 归档未经固定的密钥签名。请连同 SHA256SUMS.minisig 一起上传，或使用 shoal mesh upgrade --allow-unverified 确认。',
-  'releases.other-signer': '该发行版的签名密钥与固定的密钥不同。如果发布者更换了密钥，请使用 shoal mesh release key set 固定新密钥。',
+  'releases.unverified':
+    '{release} 的 {platform} 归档未经固定的密钥签名。请连同 SHA256SUMS.minisig 一起上传，或使用 shoal mesh upgrade --allow-unverified 确认。',
+  'releases.other-signer':
+    '该发行版的签名密钥与固定的密钥不同。如果发布者更换了密钥，请使用 shoal mesh release key set 固定新密钥。',
   'releases.invalid-signature': 'SHA256SUMS 与其签名不符，发行版已损坏或被篡改。请重新下载。',
   'releases.nothing-signed': 'SHA256SUMS 中没有已上传的归档。请先上传归档。',
   'releases.no-key': '此网格未固定发行密钥，无法验证发行版的来源。请使用 shoal mesh release key set 固定密钥。',
-  'releases.downgrade': '版本 {version} 低于 {host} 正在运行的 {installed}，可能缺少安全修复。如需继续，请使用 shoal mesh upgrade --allow-downgrade。',
+  'releases.downgrade':
+    '版本 {version} 低于 {host} 正在运行的 {installed}，可能缺少安全修复。如需继续，请使用 shoal mesh upgrade --allow-downgrade。',
   'releases.event-verified': '已使用密钥 {key} 验证发行版',
   'releases.event-key-set': '已固定发行密钥 {key}',
   'releases.event-key-removed': '已移除发行密钥',
