@@ -35,8 +35,9 @@ Options:
   --advertise ADDRESS  Address that other hosts use to reach this one. Useful if the machine has several
   --name NAME          Name of this host in the mesh. Default: the hostname. It cannot be changed after joining
   --network-range CIDR Address range of the container network, for a new mesh. Default: 10.208.0.0/12
-  --release-key KEY    Minisign public key, or its file, that a new mesh's upgrades must be signed with.
-                       Default: the key that signed this release, if it is signed
+  --release-key KEY    Minisign public key, or its file, that this release must be signed with. A new mesh pins it.
+                       Default: the mesh's pinned key, or else the key in this release
+  --allow-unverified   Accept a release that this key has not signed
   --purge              With uninstall: also remove Shoal's containers, network, firewall rules and data. Volumes are kept
   --yes                With uninstall: do not ask for confirmation
   --dry-run            Print the changes without making them
@@ -78,8 +79,8 @@ Installer settings:
   SHOAL_TOKEN_FILE            File that contains the join token
   INSTALL_SHOAL_NODE_MODULES  A node_modules directory that npm ci created from the same package-lock.json.
                               Use it to install without access to an npm registry. The build then has no ingress image
-  INSTALL_SHOAL_ARCHIVE       The archive that this release was unpacked from. It is kept for hosts that join later.
-                              Default: pack the release again
+  INSTALL_SHOAL_ARCHIVE       The archive that this release was unpacked from. It is verified, and kept for hosts that join later.
+                              Default: a signed archive next to this directory, or else pack the release again
   INSTALL_SHOAL_READY_SECONDS How long to wait for the agent to become healthy. Default: 90
   INSTALL_SHOAL_SKIP_CGROUP   Set to "true" to install on a machine that cannot limit the memory of containers
   INSTALL_SHOAL_SKIP_START    Set to "true" to install without starting Docker or any service
@@ -110,7 +111,7 @@ change() { # WHAT
 }
 
 parse() {
-  ACTION=install JOIN=no REJOIN=no RESTORE='' RELEASE_KEY='' PURGE=no YES=no DRY_RUN=no
+  ACTION=install JOIN=no REJOIN=no RESTORE='' RELEASE_KEY='' ALLOW_UNVERIFIED=no PURGE=no YES=no DRY_RUN=no
   while [ $# -gt 0 ]; do
     case $1 in
       install | upgrade | uninstall) ACTION=$1 ;;
@@ -118,6 +119,7 @@ parse() {
       --rejoin) REJOIN=yes ;;
       --restore=*) RESTORE=${1#*=} ;;
       --release-key=?*) RELEASE_KEY=${1#*=} ;;
+      --allow-unverified) ALLOW_UNVERIFIED=yes ;;
       --purge) PURGE=yes ;;
       --yes | -y) YES=yes ;;
       --dry-run) DRY_RUN=yes ;;
@@ -145,7 +147,7 @@ parse() {
     shift
   done
   case $JOIN$REJOIN${RESTORE:+yes} in *yes*yes*) usage_error 'use only one of --join, --rejoin and --restore' ;; esac
-  [ -z "$RELEASE_KEY" ] || [ "$JOIN$REJOIN$RESTORE" = nono ] || usage_error '--release-key is only for a new mesh: other hosts get the key from their mesh'
+  [ -z "$RELEASE_KEY" ] || [ "$JOIN$REJOIN$RESTORE" = nono ] || usage_error '--release-key cannot be used with --join, --rejoin or --restore: the mesh has its own key'
   [ "$PURGE" = no ] || [ "$ACTION" = uninstall ] || usage_error '--purge can only be used with uninstall'
   [ "$JOIN" = no ] || [ -z "${SHOAL_NETWORK_RANGE:-}" ] || usage_error '--network-range cannot be used with --join: the first host sets the range'
 }
@@ -179,6 +181,7 @@ install_all() {
   take_lock
   RESTART=no
   check_name
+  check_release_key
   choose_target
   check_restore
   read_token
@@ -245,7 +248,7 @@ DONE
 main() {
   SOURCE=$(cd "$(dirname "$0")" && pwd -P)
   parse "$@"
-  for part in requirements packages firewall version settings services network ports agent upgrader restore registry uninstall; do
+  for part in requirements packages firewall signature version settings services network ports agent upgrader restore registry uninstall; do
     # shellcheck source=/dev/null
     . "$SOURCE/scripts/install.d/$part.sh"
   done

@@ -2,6 +2,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { OperationId } from '../../protocol/ids.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import { operationRecords } from '../catalog/records.ts';
+import { activeFeatureRecords } from '../hosts/records.ts';
 import type { Log } from '../lib/log.ts';
 import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { OperationsServices } from '../operations/index.ts';
@@ -49,7 +50,10 @@ export function createReleasesModule(deps: Deps) {
           installed: found.get(hostId),
         }))
         .sort((a, b) => Number(a.hostId === deps.hostId) - Number(b.hostId === deps.hostId));
-      const plan = planUpgrade(request, releases.uploaded(), hosts, releases.pinnedKey());
+      const plan = planUpgrade(request, releases.uploaded(), hosts, {
+        pinnedKey: releases.pinnedKey(),
+        activeFeatures: deps.catalog.list(activeFeatureRecords.prefix()).map(({ value }) => value.feature),
+      });
       if ('ok' in plan) throw new ShoalError(plan.code, plan.codedDetail);
       return plan;
     },

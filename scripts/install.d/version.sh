@@ -44,6 +44,7 @@ install_version() {
   work=$(mktemp -d "$PREFIX/.build.XXXXXX")
   CLEANUP="$CLEANUP $work"
   staged=$work/.package
+  ! is_release || verify_release
   if is_release; then copy_release; else build; fi
   TARGET=$PREFIX/$(json_field "$staged/release.json" id)
   is_version_installed || place_version

@@ -1,4 +1,4 @@
-import { accessSync, constants } from 'node:fs';
+import { accessSync, constants, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { hostSettings, localApiUrl } from './host-settings.ts';
 
@@ -8,11 +8,17 @@ const LOCALHOST = ['127.0.0.1', 'localhost', '[::1]'];
 export interface LocalAgent {
   readonly url: string;
   readonly tokenFile: string;
+  /** Checks whether an address is the agent's loopback port. */
+  isOwn(url: URL): boolean;
   /** Returns the unix socket to use instead of an address, if it is the agent's loopback port and this user is its owner. */
   socketPathOf(url: URL): string | undefined;
 }
 
-export function localAgent(env: Readonly<Record<string, string | undefined>>): LocalAgent {
+/** @param installed the directory of the release that install.sh has activated */
+export function localAgent(
+  env: Readonly<Record<string, string | undefined>>,
+  installed = '/opt/shoal/current',
+): LocalAgent {
   const settings = hostSettings(env);
   const dataDir = env.SHOAL_DATA_DIR || '/var/lib/shoal';
   const tokenFile = join(dataDir, 'admin.token');
@@ -22,7 +28,14 @@ export function localAgent(env: Readonly<Record<string, string | undefined>>): L
   const isOwner = isReadable(tokenFile);
   const isOwn = ({ protocol, hostname, port }: URL): boolean =>
     protocol === 'http:' && port === own?.port && (hostname === own.hostname || LOCALHOST.includes(hostname));
-  return { url, tokenFile, socketPathOf: (to) => (isOwner && isOwn(to) ? join(dataDir, 'api.sock') : undefined) };
+  // The agent of 0.2.0 has only the port. A downgrade switches to it while the CLI watches, so each request checks again.
+  const hasOnlyPort = () => !existsSync(join(installed, 'bin/shoal-ports')) && existsSync(join(installed, 'bin/shoal'));
+  return {
+    url,
+    tokenFile,
+    isOwn,
+    socketPathOf: (to) => (isOwner && isOwn(to) && !hasOnlyPort() ? join(dataDir, 'api.sock') : undefined),
+  };
 }
 
 function isReadable(path: string): boolean {

@@ -78,10 +78,10 @@ function readCa(path: string | undefined): string | undefined {
   }
 }
 
-/** Reads root's token, which goes only through the agent's socket or over TLS unless the user names its file. */
+/** Reads root's token, which goes only to the local agent or over TLS unless the user names its file. */
 function readRootToken(local: LocalAgent, urls: readonly URL[]): string | undefined {
   const token = readToken(local.tokenFile, { isDefault: true });
-  const exposed = urls.find((url) => url.protocol === 'http:' && local.socketPathOf(url) === undefined);
+  const exposed = urls.find((url) => url.protocol === 'http:' && !local.isOwn(url));
   if (token === undefined || exposed === undefined) return token;
   throw usageError(
     `root's token is not sent to ${exposed.origin}, because another account could be listening there`,

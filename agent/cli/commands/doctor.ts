@@ -56,7 +56,7 @@ function addDoctor(program: Command, handle: Handle): void {
 
 async function runDoctor(session: Session, flags: { readonly configureEngine?: boolean }): Promise<void> {
   const api = await session.api();
-  const checks = [
+  const checks: Check[] = [
     ...localChecks(api),
     ...portChecks(),
     ...(await engineChecks(session, flags.configureEngine === true)),

@@ -16,6 +16,12 @@ interface Candidate extends Omit<UpgradeStep, 'step'> {
   readonly installed: ReleaseManifest | undefined;
 }
 
+interface MeshState {
+  readonly pinnedKey: string | undefined;
+  /** The features that the mesh has used. An agent that lacks one cannot run in it. */
+  readonly activeFeatures: readonly string[];
+}
+
 const NAMES_MAX = 10;
 const namesOf = (hosts: readonly Candidate[]) => ({
   hosts:
@@ -30,7 +36,7 @@ export function planUpgrade(
   { release, force, skipOffline, allowDowngrade, allowUnverified }: UpgradeRequest,
   uploaded: readonly ReleaseArchive[],
   hosts: readonly Candidate[],
-  pinnedKey: string | undefined,
+  { pinnedKey, activeFeatures }: MeshState,
 ): CommandOf<'mesh-upgrade.start'> | Refused {
   const archives = uploaded.filter(({ id }) => id === release);
   if (archives.length === 0) return refuse('not-found', msg('releases.not-found', { release }));
@@ -51,7 +57,8 @@ export function planUpgrade(
     const { version } = archive;
     if (isOlderVersion(version, installed.version) && allowDowngrade !== true && force !== true)
       return refuse('conflict', msg('releases.downgrade', { version, installed: installed.version, host }));
-    const features = installed.features.filter((feature) => !archive.features.includes(feature)).join(', ');
+    const needed = allowDowngrade === true ? activeFeatures : installed.features;
+    const features = needed.filter((feature) => !archive.features.includes(feature)).join(', ');
     if (features !== '' && force !== true)
       return refuse('conflict', msg('releases.lacks-features', { features, host }));
   }

@@ -73,6 +73,7 @@ it('installs from a release, and adds a host with the printed command', async ()
   const archive = `/mnt/${OLD}/shoal-${OLD}-linux-x64.tar.gz`;
   // The variable only saves the time to pack the release again.
   const output = await on('h1', `tar -xf ${archive}; cd shoal*; INSTALL_SHOAL_ARCHIVE=${archive} ./install.sh`);
+  expect(output).toContain('verified the signature');
   expect(output).toContain(`https://${cluster.host(1).ip}:7443`);
   await on('h2', await on('h1', 'shoal host add'));
   await eventually('h2', 'shoal host ls').toMatch(/h1.*alive.*\n.*h2.*alive/);

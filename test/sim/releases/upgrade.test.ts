@@ -172,9 +172,16 @@ it('has each host check the signer, because the key and the archives can change 
     expect(mesh.host(1).installation.staged).toEqual(NEW);
   }));
 
+it('refuses a confirmed downgrade to a release that lacks a feature in use', () =>
+  onInstalledMesh(1, async (mesh) => {
+    await pin(mesh, publisher.publicKey);
+    await verify(mesh, NEW);
+    await expect(start(mesh, { allowDowngrade: true })).rejects.toThrow(/lacks features.*hardening/);
+  }));
+
 it('refuses a downgrade of any host until an admin confirms it', () =>
   onInstalledMesh(2, async (mesh) => {
-    mesh.host(2).installation.release = { ...OLD, version: '10' };
+    mesh.host(2).installation.release = { ...OLD, version: '10', features: ['one', 'unused'] };
     await expect(start(mesh, { allowUnverified: true })).rejects.toThrow('2 is older than 10, which h2 runs');
     await start(mesh, { allowDowngrade: true });
     await requested(mesh);

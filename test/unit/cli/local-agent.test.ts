@@ -1,7 +1,8 @@
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { localAgent } from '../../../agent/cli/client/local-agent.ts';
 import { createApi } from '../../../agent/daemon/api.ts';
 import { listenSocket } from '../../../agent/http/socket-listener.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
@@ -45,6 +46,16 @@ it('never falls back to the port, under any of its names', async () => {
       stderr: expect.stringContaining('api.sock: the agent is not running'),
     });
   expect(seen.onPort).toBe(0);
+});
+
+it('follows a downgrade to a release without the socket', async () => {
+  const { path } = await host();
+  mkdirSync(path('bin'));
+  for (const program of ['shoal', 'shoal-ports']) writeFileSync(path(`bin/${program}`), '');
+  const { socketPathOf, url } = localAgent({ SHOAL_DATA_DIR: path('.') }, path('.'));
+  expect(socketPathOf(new URL(url))).toBe(path('api.sock'));
+  rmSync(path('bin/shoal-ports'));
+  expect(socketPathOf(new URL(url))).toBeUndefined();
 });
 
 it("does not send root's token to another plain address", async () => {

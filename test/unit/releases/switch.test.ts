@@ -25,7 +25,7 @@ async function hostSwitchingTo(installer: string) {
   writeFileSync(at('new/release.json'), JSON.stringify(MANIFEST));
   execFileSync('tar', ['-czf', ARCHIVE, 'new'], { cwd: root });
   writeFileSync(at('SHA256SUMS'), execFileSync('sha256sum', [ARCHIVE], { cwd: root }));
-  const sha256 = verifiedArchives(root)[0]?.sha256 ?? '';
+  const sha256 = verifiedArchives(root).archives[0]?.sha256 ?? '';
   const installation = await openInstallation(at('var/lib/shoal/upgrade'), at('opt/shoal/1-a'));
   await installation.stage(createReadStream(at(ARCHIVE)));
   await installation.requestSwitch({ attempt: 'one', release: '2-b', sha256, hasPeers: false });

@@ -1,0 +1,76 @@
+# shellcheck shell=sh
+# shellcheck disable=SC2034,SC2154 # variables are shared with install.sh
+# Part of install.sh: verifies a release before it is installed. It uses only the machine's programs, none of the release's.
+# The formats are those of https://jedisct1.github.io/minisign/: an algorithm (2 bytes), a key ID (8), and the key or signature.
+
+# The DER header of an Ed25519 public key (RFC 8410), in base64.
+readonly ED25519_HEADER=MCowBQYDK2VwAyEA
+
+# Prints the base64 line of a public key.
+public_key() { # KEY-OR-FILE
+  if [ -f "$1" ]; then cat "$1"; else say "$1"; fi | tr -d '\r' | grep -m 1 -xE 'RW[Q-T][A-Za-z0-9+/]{53}'
+}
+
+check_release_key() {
+  [ -z "$RELEASE_KEY" ] || RELEASE_KEY=$(public_key "$RELEASE_KEY") ||
+    usage_error '--release-key needs a minisign public key: the .pub file, or its line that starts with RW'
+}
+
+# Checks the signature of SHA256SUMS, then the archive's checksum, then the unpacked files. Temporary files go to $work.
+verify_release() {
+  # The agents have verified an upgrade's archive, and the join script has checked the one that it got from the mesh.
+  if is_trial || [ "$JOIN" = yes ]; then return 0; fi
+  required_key=$RELEASE_KEY
+  if [ -z "$required_key" ] && is_member; then
+    # While the agent is down, the key of the installed release stands in for the pinned one.
+    required_key=$(local_shoal mesh release key show || public_key "$PREFIX/current/release.pub" || :)
+  fi
+  archive=${INSTALL_SHOAL_ARCHIVE:-${SOURCE%/*}/shoal-$(json_field "$SOURCE/release.json" version)-$PLATFORM.tar.gz}
+  sums=$(dirname "$archive")/SHA256SUMS
+  if ! key=$(public_key "${required_key:-$SOURCE/release.pub}"); then
+    unverified 'it names no signing key'
+  elif [ ! -e "$archive" ] || [ ! -e "$sums" ] || [ ! -e "$sums.minisig" ]; then
+    unverified "that needs $archive, with SHA256SUMS and SHA256SUMS.minisig next to it"
+  elif ! openssl pkeyutl -help 2>&1 | grep -q -- -rawin; then
+    unverified 'that needs OpenSSL 3'
+  else
+    verify_signed
+  fi
+}
+
+verify_signed() {
+  say "$key" | base64 -d >"$work/key"
+  sed -n 2p "$sums.minisig" | base64 -di >"$work/signature" 2>/dev/null || tampered "$sums.minisig is not a signature"
+  if ! cmp -s -i 2 -n 8 "$work/key" "$work/signature"; then
+    unverified "it is signed with another key than $key"
+    return
+  fi
+  is_signed || tampered "$sums does not match its signature"
+  grep -q "^$(sha256sum <"$archive" | cut -c 1-64) " "$sums" || tampered "$archive does not match its checksum"
+  mkdir "$work/signed"
+  quietly tar -xzf "$archive" -C "$work/signed" --strip-components 1
+  for path in $RELEASE_FILES; do
+    [ -e "$work/signed/$path" ] || [ -e "$SOURCE/$path" ] || continue
+    diff -qr "$work/signed/$path" "$SOURCE/$path" >/dev/null 2>&1 || tampered "$SOURCE/$path differs from the archive"
+  done
+  rm -rf "$work/signed"
+  INSTALL_SHOAL_ARCHIVE=$archive
+  say "  verified the signature of the key $key"
+}
+
+is_signed() {
+  { say "$ED25519_HEADER" | base64 -d && tail -c 32 "$work/key"; } >"$work/key.der"
+  tail -c +11 "$work/signature" >"$work/signature.raw"
+  if [ "$(head -c 2 "$work/signature")" = ED ]; then openssl dgst -blake2b512 -binary; else cat; fi <"$sums" >"$work/message"
+  openssl pkeyutl -verify -rawin -pubin -keyform DER -inkey "$work/key.der" -sigfile "$work/signature.raw" \
+    -in "$work/message" >/dev/null 2>&1
+}
+
+tampered() { die "the release was damaged or tampered with: $1" 'download it again, and unpack it into an empty directory'; }
+
+# Only a key from the user or the mesh makes the signature mandatory.
+unverified() { # REASON
+  [ -z "$required_key" ] || [ "$ALLOW_UNVERIFIED" = yes ] || die "cannot verify the release: $1" \
+    "use a signed release (INSTALL_SHOAL_ARCHIVE names its archive), or accept this one: sh install.sh $ACTION --allow-unverified"
+  note "warning: the release is not verified: $1"
+}
