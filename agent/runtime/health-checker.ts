@@ -11,7 +11,7 @@ import type { ProbeResult, Prober, ProbeTarget } from './prober.ts';
 
 /** Limit on concurrent checks. Further checks are queued. */
 const CHECKS_MAX = 64;
-/** The address to check for a container that has no IP address, such as one on the host network. */
+/** The address to check for a container on the host network. */
 const LOOPBACK = '127.0.0.1';
 
 export interface HealthCheckerDeps {
@@ -64,7 +64,8 @@ export class HealthChecker {
     const { signal } = this.#stopped;
     const health = spec.health ?? {};
     try {
-      const address = await this.#addressOf(check);
+      const address = await this.#addressOf(spec, check);
+      if (address === undefined) return { isHealthy: false, detail: msg('runtime.check-no-address') };
       const target = targetOf(health, address);
       if (target === undefined) return { isHealthy: true, detail: msg('runtime.check-none') };
       const found = await prober.probe(target, health.timeoutMs ?? healthDefaults.timeoutMs, signal);
@@ -82,19 +83,26 @@ export class HealthChecker {
     return (await this.#deps.engine.inspect(engineId, this.#stopped.signal))?.state === 'paused';
   }
 
-  async #addressOf({ engineId, runMs }: Check): Promise<string> {
+  async #addressOf(spec: ContainerIdentity['spec'], { engineId, runMs }: Check): Promise<string | undefined> {
     const known = this.#addresses.get(engineId);
     if (known?.runMs === runMs) return known.address;
     const container = await this.#deps.engine.inspect(engineId, this.#stopped.signal);
-    const address = probeAddressOf(container);
-    this.#addresses.set(engineId, { runMs, address });
+    const address = probeAddressOf(spec, container);
+    if (address !== undefined) this.#addresses.set(engineId, { runMs, address });
     return address;
   }
 }
 
-/** Returns the address to probe. A host cannot reach the macvlan address of its own container, so the address in the label comes first. */
-export const probeAddressOf = (container: EngineContainer | undefined): string =>
-  (container && (decodeAddresses(container).address ?? container.address)) || LOOPBACK;
+/**
+ * Returns the address to probe, if the container has one. A host cannot reach the macvlan address of its own container, so the
+ * address in the label comes first.
+ */
+export const probeAddressOf = (
+  { networkMode }: ContainerIdentity['spec'],
+  container: EngineContainer | undefined,
+): string | undefined =>
+  (container && (decodeAddresses(container).address ?? container.address)) ||
+  (networkMode === 'host' ? LOOPBACK : undefined);
 
 function targetOf({ http, tcp }: HealthSpec, address: string): ProbeTarget | undefined {
   if (tcp !== undefined) return { kind: 'tcp', address, port: tcp.port };

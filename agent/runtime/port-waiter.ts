@@ -146,7 +146,8 @@ export class PortWaiter {
       }
       if (inspected?.container === undefined || inspected.runMs !== run.issuedAtMs)
         inspected = { runMs: run.issuedAtMs, container: await this.#inspect(run) };
-      if (inspected.container && (await prober.accepts(probeAddressOf(inspected.container), port, signal))) {
+      const address = inspected.container && probeAddressOf(container.identity.spec, inspected.container);
+      if (address !== undefined && (await prober.accepts(address, port, signal))) {
         wait.open.add(port);
         continue;
       }

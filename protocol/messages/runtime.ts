@@ -102,4 +102,5 @@ export const runtime = {
   'runtime.fetch-cancelled': 'The pull was cancelled because the container is being removed.',
   'runtime.award-mismatch': 'The award does not match an open reservation.',
   'runtime.queue-full': 'Too many requests are waiting. Try again later.',
+  'runtime.check-no-address': 'the container has no network address',
 } as const;

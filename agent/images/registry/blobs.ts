@@ -1,5 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { readCheckedBlob } from './engine-content.ts';
 import type { HandlerDeps } from './handler-deps.ts';
 import { parseRange } from './range.ts';
 import { notAllowed, RegistryError } from './registry-error.ts';
@@ -78,7 +79,7 @@ async function sendBlob(
     range === undefined ? 200 : 206,
     headers,
     end - start,
-    store.read(digest, { start, end }, context.signal),
+    readCheckedBlob(context, store, { digest, sizeBytes: size }, { start, end }),
   );
 }
 

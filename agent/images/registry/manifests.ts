@@ -3,6 +3,7 @@ import { isTag } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { hasDigest } from '../blob-store/has-digest.ts';
 import type { Caller } from '../registry-backend.ts';
+import { checkDocument } from './engine-content.ts';
 import type { HandlerDeps } from './handler-deps.ts';
 import { notAllowed, RegistryError } from './registry-error.ts';
 import type { RequestContext } from './request-context.ts';
@@ -53,6 +54,7 @@ async function getManifest(
   }
   const reader = context.request.headers['user-agent']?.startsWith(ENGINE) ? 'engine' : undefined;
   const bytes = await backend.manifest(name.repository, found.digest, context.signal, reader);
+  checkDocument(context, bytes);
   context.send(200, headers, bytes);
 }
 

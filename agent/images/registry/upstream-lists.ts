@@ -1,4 +1,5 @@
 import type { ListPath } from '../upstream/upstream.ts';
+import { checkDocument } from './engine-content.ts';
 import type { HandlerDeps } from './handler-deps.ts';
 import { linkTo } from './pages.ts';
 import type { RequestContext } from './request-context.ts';
@@ -23,6 +24,7 @@ export async function serveUpstreamList(
   const requested = new URLSearchParams(query);
   requested.delete('ns');
   const { bytes, next } = await backend.upstreamList(name.repository, path, requested.toString(), context.signal);
+  checkDocument(context, bytes);
   const link = next === undefined ? {} : linkTo(pathIn(name, path, Object.fromEntries(new URLSearchParams(next))));
   context.send(200, { 'Content-Type': mediaType, ...link }, bytes);
 }

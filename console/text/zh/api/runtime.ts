@@ -97,4 +97,5 @@ export const runtime: Record<keyof typeof english, string> = {
   'runtime.fetch-cancelled': '容器正在删除，拉取已取消。',
   'runtime.award-mismatch': '授标与任何有效的预留都不匹配。',
   'runtime.queue-full': '等待中的请求过多，请稍后重试。',
+  'runtime.check-no-address': '容器没有网络地址',
 };
