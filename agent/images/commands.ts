@@ -52,6 +52,7 @@ export const imageCommands = [
     ...onRepository,
     action: 'image.push',
     references: ({ repository, tag, manifest }) => [
+      repositoryRecords.key(repository),
       manifestRecords.key(repository, manifest.digest),
       namespaceRecords.key(namespaceOf(repository)),
       ...(tag === undefined ? [] : [tagRecords.key(repository, tag)]),
@@ -68,14 +69,17 @@ export const imageCommands = [
   defineCommand('image.untag', {
     ...onRepository,
     action: 'image.untag',
-    references: ({ repository, tag }) => [tagRecords.key(repository, tag)],
+    references: ({ repository, tag }) => [repositoryRecords.key(repository), tagRecords.key(repository, tag)],
     decide: untagImage,
     event: ({ repository, tag }) => ({ kind: 'image.untagged', message: msg('images.untagged', { repository, tag }) }),
   }),
   defineCommand('image.delete', {
     ...onRepository,
     action: 'image.delete',
-    references: ({ repository, digest }) => [manifestRecords.key(repository, digest)],
+    references: ({ repository, digest }) => [
+      repositoryRecords.key(repository),
+      manifestRecords.key(repository, digest),
+    ],
     decide: deleteImage,
     event: ({ repository, digest }) => ({
       kind: 'image.deleted',

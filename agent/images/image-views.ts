@@ -249,6 +249,7 @@ export class ImageViews implements ImagePlatform {
       name,
       origin: upstreamOf(parseCachedName(name)?.source ?? name)?.host ?? 'mesh',
       ...(settings?.description === undefined ? {} : { description: settings.description }),
+      ...(settings?.immutableTags && { immutableTags: settings.immutableTags }),
       ...(settings?.isBase && { isBase: true }),
       ...(settings?.retention === undefined ? {} : { retention: settings.retention }),
       tags,

@@ -33,6 +33,7 @@ import { namespaceRoutes } from './routes/namespaces.ts';
 import { repositoryRoutes } from './routes/repositories.ts';
 import { transferRoutes } from './routes/transfers.ts';
 import { upstreamRoutes } from './routes/upstreams.ts';
+import { createTagSettler } from './tag-settler.ts';
 
 export const imagesModule = {
   records: [
@@ -95,6 +96,7 @@ export function createImagesModule(deps: ImagesModuleDeps) {
     changed: deps.hostRecordChanged,
   });
   subscribe(images, deps);
+  const tagSettler = createTagSettler(deps);
   deps.presentOperations((record, hasSteps) => {
     if (!isImageOperation(record)) return undefined;
     const operation = composeImageOperation(
@@ -114,8 +116,14 @@ export function createImagesModule(deps: ImagesModuleDeps) {
     ),
     // Before the runtime starts, so that the first host record already reports the blob store.
     init: () => images.start(),
-    start: () => images.resume(),
-    stop: () => images.stop(),
+    start() {
+      images.resume();
+      tagSettler.start();
+    },
+    stop() {
+      tagSettler.stop();
+      images.stop();
+    },
   };
 }
 

@@ -167,4 +167,12 @@ export const images = {
   'images.field-unsupported-media-type': 'is {mediaType}, which is not a supported manifest type',
   'images.field-schema-version': 'must be 2',
   'images.field-schema-1': 'is 1, which is obsolete. Push with a client from 2017 or later',
+  'images.tag-immutable':
+    'The tag {repository}:{tag} is immutable. Use another tag, or ask an admin to change the rule with "shoal image set --immutable-tags".',
+  'images.delete-immutable':
+    'The tag {repository}:{tag} is immutable. To delete it or its image, first change the rule with "shoal image set --immutable-tags" or "shoal image set --mutable".',
+  'images.upstream-immutable':
+    'The tags of {repository} follow its upstream registry, so they cannot be immutable. Deploy a digest instead.',
+  'images.tag-restored':
+    'Both sides of a partition pushed the immutable tag {repository}:{tag}. It keeps the first image, {digest}. Push the other one under a new tag.',
 } as const;

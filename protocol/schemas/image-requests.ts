@@ -24,6 +24,7 @@ export const RepositoryChange = requestBody(
   {
     description: Type.Optional(Description),
     isBase: RepositoryRecord.properties.isBase,
+    immutableTags: RepositoryRecord.properties.immutableTags,
     retention: Type.Optional(orNull(Retention)),
   },
   NULLABLE_UPDATE,

@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { DIGEST_LENGTH_MAX, DIGEST_PATTERN, type Digest } from '../digest.ts';
+import { HARDENING, requiresFeature } from '../features.ts';
 import { REPOSITORY_LENGTH_MAX, REPOSITORY_PATTERN, RESOLVED_IMAGE_PATTERN, TAG_PATTERN } from '../image-reference.ts';
 import { limits } from '../limits.ts';
 import { Bytes, Description, EncryptedSecret, HostIdSchema, Name, Timestamp } from './common.ts';
@@ -130,6 +131,16 @@ export const RepositoryRecord = Type.Object(
     description: Type.Optional(Description),
     isBase: Type.Optional(Type.Boolean({ description: 'Its tags are offered as base images for builds.' })),
     retention: Type.Optional(Retention),
+    immutableTags: Type.Optional(
+      Type.Array(TagGlob, {
+        maxItems: 32,
+        description:
+          'Patterns of the tags that cannot be moved or deleted, such as `v*`. An empty list allows all changes.',
+        ...requiresFeature(HARDENING),
+      }),
+    ),
+    /** When `immutableTags` last changed. Earlier conflicts between pushes stay as they were decided. */
+    immutableSince: Type.Optional(Type.String({ ...Timestamp, ...requiresFeature(HARDENING) })),
     updatedAt: Timestamp,
   },
   { $id: 'RepositoryRecord' },
@@ -206,6 +217,7 @@ export const Repository = Type.Object(
     origin: Type.String(),
     description: Type.Optional(Description),
     isBase: RepositoryRecord.properties.isBase,
+    immutableTags: RepositoryRecord.properties.immutableTags,
     retention: Type.Optional(Retention),
     tags: Type.Integer({ minimum: 0 }),
     manifests: Type.Integer({ minimum: 0 }),

@@ -300,8 +300,9 @@ it('sets and shows a quota, an upstream registry, a bandwidth limit and a retent
   await page.goto(`${proxy.url}/#/images/team%2Fbig`);
   await page.getByRole('button', { name: 'Settings' }).click();
   await dialog().getByLabel('Number of newest tags to keep').fill('3');
+  await dialog().getByLabel('Immutable tags').fill('v*');
   await dialog().getByRole('button', { name: 'Save' }).click();
-  await page.getByText('keeps the newest 3 tags').waitFor();
+  await page.getByText('keeps the newest 3 tags · Immutable tags: v*').waitFor();
 });
 
 it('has no script errors or Content-Security-Policy violations', () => expect(errors).toEqual([]));

@@ -19,6 +19,8 @@ interface SettingFlags {
   readonly keepLast?: number;
   readonly keepTags?: readonly string[];
   readonly keepAll?: boolean;
+  readonly immutableTags?: readonly string[];
+  readonly mutable?: boolean;
   readonly base?: boolean;
   readonly description?: string;
 }
@@ -44,7 +46,7 @@ export function addImageChanges(image: Command, handle: Handle): void {
   );
   const set = image
     .command('set')
-    .description("Set a repository's description, base image mark and tag retention rules");
+    .description("Set a repository's description, base image mark, immutable tags and retention rules");
   handle(
     set
       .argument('<repository>')
@@ -57,6 +59,14 @@ export function addImageChanges(image: Command, handle: Handle): void {
       )
       .addOption(option('--keep-tags <globs>', "Always keep matching tags, such as 'v*,release-*'", parseTagGlobs))
       .option('--keep-all', 'Remove the retention rules and keep all tags')
+      .addOption(
+        option(
+          '--immutable-tags <globs>',
+          "Refuse to move or delete matching tags, such as 'v*' or '*'",
+          parseTagGlobs,
+        ),
+      )
+      .option('--mutable', 'Allow all tags to be moved and deleted again')
       .option('--base', 'Offer its tags as base images for builds')
       .option('--no-base', 'Remove the base image mark')
       .option('--description <text>', 'Description of the repository')
@@ -86,13 +96,13 @@ async function removeImage(session: Session, flags: RemoveFlags, args: readonly 
     );
   }
   const isTag = reference !== undefined && !reference.includes(':');
-  if (isTag && flags.force === true) throw usageError('--force does not apply to a tag, which can always be removed');
+  if (isTag && flags.force === true) throw usageError('--force does not apply to a tag');
   const what =
     reference === undefined
       ? `the repository ${text} and all its images`
       : isTag
         ? `the tag ${text}. Unreferenced images are garbage-collected after 2 hours`
-        : `the image ${text}`;
+        : `the image ${text}, with its signatures and attestations`;
   await confirm(session, flags, text, `This removes ${what}.`);
   const api = await session.api();
   const query = { force: flags.force };
@@ -110,14 +120,18 @@ async function setRepository(session: Session, flags: SettingFlags, args: readon
   const { keepLast, keepTags, keepAll, description, base: isBase } = flags;
   const hasRules = keepLast !== undefined || keepTags !== undefined;
   if (hasRules && keepAll === true) throw usageError('--keep-all cannot be used with --keep-last or --keep-tags');
-  if (!hasRules && keepAll !== true && description === undefined && isBase === undefined) {
-    throw usageError('specify at least one of --keep-last, --keep-tags, --keep-all, --base and --description');
+  if (flags.mutable && flags.immutableTags) throw usageError('--mutable cannot be used with --immutable-tags');
+  const immutableTags = flags.mutable ? [] : flags.immutableTags;
+  if (!hasRules && [keepAll, description, isBase, immutableTags].every((flag) => flag === undefined)) {
+    throw usageError(
+      'specify at least one of --keep-last, --keep-tags, --keep-all, --immutable-tags, --mutable, --base and --description',
+    );
   }
   const retention = hasRules ? { keepLast, keepTags } : keepAll === true ? null : undefined;
   const api = await session.api();
   const body = await api.call('changeRepository', {
     params: { repository: name },
-    body: { retention, description, isBase },
+    body: { retention, description, isBase, immutableTags },
   });
   session.done(`repository ${name} updated`, body);
 }

@@ -36,6 +36,7 @@ export const repositoryColumns = (nowMs: number): readonly Column<Repository>[] 
   { title: 'ORIGIN', cell: (repository) => repository.origin },
   { title: 'BASE', cell: (repository) => (repository.isBase ? 'yes' : '') },
   { title: 'RETENTION', cell: rulesOf },
+  { title: 'IMMUTABLE', cell: (repository) => repository.immutableTags?.join(', ') },
   { title: 'DESCRIPTION', cell: (repository) => repository.description },
 ];
 

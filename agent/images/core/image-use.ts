@@ -80,7 +80,7 @@ export function findDependent(
 }
 
 /** Returns a manifest and all indexes that list it, directly or indirectly. */
-function indexesAbove(digest: Digest, manifests: readonly ManifestRecord[]): ReadonlySet<Digest> {
+export function indexesAbove(digest: Digest, manifests: readonly ManifestRecord[]): ReadonlySet<Digest> {
   const found = new Set([digest]);
   for (const below of found) {
     for (const index of manifests) if (index.manifests.some((child) => child.digest === below)) found.add(index.digest);

@@ -10,10 +10,11 @@ import {
   type Write,
 } from '../../catalog/core/verdict.ts';
 import { manifestRecords, tagRecords } from '../records.ts';
-import { findDependent, versionsUsing } from './image-use.ts';
+import { withAttachments } from './attachments.ts';
+import { findDependent, indexesAbove, versionsUsing } from './image-use.ts';
+import { refuseImmutable } from './immutable-tags.ts';
 import { checkQuota } from './quotas.ts';
 import { manifestsOf, tagsOf } from './repository-contents.ts';
-import { subjectOf } from './retention.ts';
 import { setTag } from './tags.ts';
 
 /**
@@ -21,6 +22,8 @@ import { setTag } from './tags.ts';
  * garbage collection must treat it as new. The value is well below the grace period.
  */
 const RENEWED_MS = 30 * 60_000;
+/** Garbage collection deletes the attached artifacts beyond this number. */
+const DELETED_MANIFESTS_MAX = 256;
 
 /** Records a manifest whose content and blobs the mesh already has, and points the given tag at it. Unchanged records are not rewritten. */
 export function pushImage(command: CommandOf<'image.push'>, view: CatalogView, context: DecideContext): Verdict {
@@ -53,7 +56,10 @@ function renewed(before: ManifestRecord, context: DecideContext): ManifestRecord
   return unneededSince === undefined ? before : rest;
 }
 
-/** Deletes a manifest and all its tags. Refuses if an app version or an index depends on it, unless `force` is set. */
+/**
+ * Deletes a manifest with its tags, signatures and attestations. Refuses if an immutable tag leads to it, and without `force` also
+ * if an app version or an index depends on it.
+ */
 export function deleteImage(command: CommandOf<'image.delete'>, view: CatalogView): Verdict {
   const { repository, digest } = command;
   const key = manifestRecords.key(repository, digest);
@@ -62,16 +68,24 @@ export function deleteImage(command: CommandOf<'image.delete'>, view: CatalogVie
     return refuse('not-found', msg('images.manifest-not-found', { repository, digest }), fieldErrors);
   }
   const tags = tagsOf(view, repository);
-  const dependent =
-    command.force === true
-      ? undefined
-      : findDependent(digest, manifestsOf(view, repository), tags, versionsUsing(view, repository));
+  const manifests = manifestsOf(view, repository);
+  const affected = indexesAbove(digest, manifests);
+  const refusal = refuseImmutable(
+    view,
+    repository,
+    tags.filter((tag) => affected.has(tag.digest)),
+  );
+  if (refusal !== undefined) return refusal;
+  const users = versionsUsing(view, repository);
+  const dependent = command.force === true ? undefined : findDependent(digest, manifests, tags, users);
   if (dependent !== undefined) {
     return refuse('conflict', msg('images.image-in-use', { repository, digest, dependent }));
   }
-  // Also delete the tags of artifacts that are attached to the image, such as its signature.
-  const own = tags.filter(({ tag, digest: named }) => named === digest || subjectOf(tag) === digest);
-  const writes = [key, ...own.map(({ tag }) => tagRecords.key(repository, tag))].map((each) => ({
+  const gone = withAttachments([digest], manifests, tags, users.keys());
+  const writes = [
+    ...[...gone.digests].slice(0, DELETED_MANIFESTS_MAX).map((each) => manifestRecords.key(repository, each)),
+    ...gone.tags.map((tag) => tagRecords.key(repository, tag)),
+  ].map((each) => ({
     key: each,
     value: undefined,
     ...(command.force && { isFinal: true }),

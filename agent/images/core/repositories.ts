@@ -1,9 +1,11 @@
+import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RepositoryRecord } from '../../../protocol/schemas/image.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { manifestRecords, repositoryRecords, tagRecords } from '../records.ts';
 import { versionsUsing } from './image-use.ts';
+import { refuseImmutable } from './immutable-tags.ts';
 import { manifestsOf, tagsOf } from './repository-contents.ts';
 
 const REPOSITORIES_MAX = 10_000;
@@ -21,6 +23,12 @@ export function putRepository(
   if (before === undefined && view.list(repositoryRecords.prefix()).length >= REPOSITORIES_MAX) {
     return refuse('conflict', msg('images.too-many-repositories', { max: REPOSITORIES_MAX }));
   }
+  const immutableTags = command.immutableTags ?? before?.immutableTags ?? [];
+  if (immutableTags.length > 0 && upstreamOf(command.repository) !== undefined) {
+    const detail = msg('images.upstream-immutable', { repository: command.repository });
+    return refuse('invalid-request', detail, [{ pointer: '/immutableTags', detail }]);
+  }
+  const keptSince = before?.immutableTags?.join() === immutableTags.join() ? before.immutableSince : undefined;
   const retention = command.retention === undefined ? before?.retention : command.retention;
   const description = command.description ?? before?.description;
   const repository: RepositoryRecord = {
@@ -28,6 +36,7 @@ export function putRepository(
     ...(description === undefined ? {} : { description }),
     ...((command.isBase ?? before?.isBase) && { isBase: true }),
     ...(retention === undefined || retention === null ? {} : { retention }),
+    ...(immutableTags.length > 0 && { immutableTags, immutableSince: keptSince ?? timestamp(context) }),
     updatedAt: timestamp(context),
   };
   return { ok: true, writes: [{ key, value: repository }], body: repository, primaryKey: key };
@@ -39,9 +48,12 @@ export function deleteRepository(command: CommandOf<'repository.delete'>, view: 
   const key = repositoryRecords.key(name);
   const record = view.get(key);
   const manifests = manifestsOf(view, name);
+  const tags = tagsOf(view, name);
+  const refusal = refuseImmutable(view, name, tags);
+  if (refusal !== undefined) return refusal;
   const found = [
     ...(record === undefined ? [] : [key]),
-    ...tagsOf(view, name).map(({ tag }) => tagRecords.key(name, tag)),
+    ...tags.map(({ tag }) => tagRecords.key(name, tag)),
     ...manifests.map(({ digest }) => manifestRecords.key(name, digest)),
   ];
   if (found.length === 0) {

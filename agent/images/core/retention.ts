@@ -6,24 +6,18 @@ import { compareText } from '../../lib/core/order.ts';
  * Returns the tags that are neither among the newest `keepLast` nor match a pattern in `keepTags`. Without any rule, all tags
  * are kept. If two tags were pushed at the same time, the later name counts as newer. Tags of attached artifacts, such as
  * signatures, are not counted and are kept as long as their image.
- *
- * @param gone the images that are being deleted
  */
 export function tagsToDelete(
   tags: readonly Pick<TagRecord, 'tag' | 'pushedAt'>[],
   retention: Retention | undefined,
-  gone: ReadonlySet<Digest>,
 ): readonly string[] {
   const { keepLast, keepTags } = retention ?? {};
   if (keepLast === undefined && keepTags === undefined) return [];
   const newestFirst = tags
     .filter(({ tag }) => subjectOf(tag) === undefined)
     .sort((a, b) => Date.parse(b.pushedAt) - Date.parse(a.pushedAt) || compareText(b.tag, a.tag));
-  const ofGone = tags.filter(({ tag }) => {
-    const subject = subjectOf(tag);
-    return subject !== undefined && gone.has(subject);
-  });
-  return [...newestFirst.slice(keepLast ?? 0), ...ofGone]
+  return newestFirst
+    .slice(keepLast ?? 0)
     .map(({ tag }) => tag)
     .filter((tag) => !(keepTags ?? []).some((glob) => matchesGlob(tag, glob)));
 }

@@ -13,7 +13,8 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
-import { manifestRecords, tagRecords } from '../records.ts';
+import { manifestRecords, repositoryRecords, tagRecords } from '../records.ts';
+import { isImmutable, refuseImmutable } from './immutable-tags.ts';
 import { isRenewalDue } from './reachable.ts';
 import { manifestsOf, tagsOf } from './repository-contents.ts';
 import { reachedFrom } from './sizes.ts';
@@ -32,6 +33,12 @@ export function setTag(
   const { digest } = manifest;
   const key = tagRecords.key(repository, tag);
   const before = view.get(key);
+  if (before !== undefined && isImmutable(view.get(repositoryRecords.key(repository)), tag)) {
+    // Its push time stays too, because that decides a conflict after a partition.
+    return before.digest === digest
+      ? { ok: true, writes: [] }
+      : refuse('forbidden', msg('images.tag-immutable', names));
+  }
   const push = { pushedAt: timestamp(context), pushedBy: context.actor.id, pushedTo: context.acceptedBy };
   if (before?.digest === digest) {
     const isWriteDue = upstreamOf(repository) === undefined || isRenewalDue(before, context.nowMs);
@@ -56,6 +63,16 @@ export function setTag(
 const historyAfter = ({ digest, pushedAt, pushedBy, history }: TagRecord): TagRecord['history'] =>
   [{ digest, pushedAt, pushedBy }, ...history].slice(0, limits.tagHistory);
 
+/** Returns the value that an immutable tag must get back, if the push that lost a conflict was the earlier one. */
+export function restoredTag(view: CatalogView, loser: TagRecord): TagRecord | undefined {
+  const { repository, tag, digest, pushedAt } = loser;
+  const settings = view.get(repositoryRecords.key(repository));
+  if (!isImmutable(settings, tag) || pushedAt < (settings?.immutableSince ?? '')) return undefined;
+  const winner = view.get(tagRecords.key(repository, tag));
+  if (winner === undefined || winner.pushedAt <= pushedAt) return undefined;
+  return { ...loser, history: winner.digest === digest ? winner.history : historyAfter(winner) };
+}
+
 /** Deletes a tag. The manifest stays until it is garbage-collected. */
 export function untagImage(command: CommandOf<'image.untag'>, view: CatalogView, context: DecideContext): Verdict {
   const key = tagRecords.key(command.repository, command.tag);
@@ -68,6 +85,8 @@ export function untagImage(command: CommandOf<'image.untag'>, view: CatalogView,
       fieldErrors,
     );
   }
+  const refusal = refuseImmutable(view, command.repository, [command]);
+  if (refusal !== undefined) return refusal;
   const writes = [{ key, value: undefined }, ...markUnneeded(command, digest, [], view, context)];
   return { ok: true, writes, body: {}, primaryKey: key };
 }

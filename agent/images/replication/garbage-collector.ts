@@ -15,6 +15,8 @@ import { stewardOf } from '../../mesh/core/rendezvous.ts';
 import { digestsOf, type ImageUse } from '../../runtime/core/image-digests.ts';
 import type { StoredBlob } from '../blob-store/blob-store.ts';
 import type { Blobs } from '../blobs.ts';
+import { withAttachments } from '../core/attachments.ts';
+import { isImmutable } from '../core/immutable-tags.ts';
 import { isExpired, isKeptByTags, mark, type Reachable, reachable } from '../core/reachable.ts';
 import { tagsToDelete } from '../core/retention.ts';
 import { fingerprintOf } from '../core/sizes.ts';
@@ -76,8 +78,7 @@ export class GarbageCollector {
     this.#isSettled = deps.images.memoize((repository) => {
       if (upstreamOf(repository) !== undefined) return false;
       const tags = deps.images.tags(repository);
-      const retention = deps.images.settingsOf(repository)?.retention;
-      if (retention !== undefined && tagsToDelete(tags, retention, new Set()).length > 0) return false;
+      if (this.#unretained(repository, tags).length > 0) return false;
       return isKeptByTags(deps.images.manifests(repository), tags);
     });
   }
@@ -150,27 +151,41 @@ export class GarbageCollector {
     return count;
   }
 
+  /** Returns the tags that the retention rules delete. */
+  #unretained(repository: string, tags: readonly TagRecord[]): readonly string[] {
+    const settings = this.#deps.images.settingsOf(repository);
+    return tagsToDelete(tags, settings?.retention).filter((tag) => !isImmutable(settings, tag));
+  }
+
   #writesFor(repository: string, graceMs: number): readonly Write[] {
     const { images, clock } = this.#deps;
-    const retention = images.settingsOf(repository)?.retention;
     const manifests = images.manifests(repository);
     const tags = images.tags(repository);
-    const evaluate = (kept: readonly TagRecord[]) => {
-      const result = this.#reachable(graceMs, manifests, kept);
-      return { ...result, gone: new Set(result.unreachable.map(({ digest }) => digest)) };
-    };
-    // Evaluate again without the tags that retention deletes, so that their images are handled in the same sweep.
-    const untagged = new Set(retention === undefined ? [] : tagsToDelete(tags, retention, evaluate(tags).gone));
-    const { gone, outdated } = evaluate(tags.filter(({ tag }) => !untagged.has(tag)));
-    const deletions = [...gone].map((digest) => ({ key: manifestRecords.key(repository, digest), value: undefined }));
-    const dangling = tags.filter(
-      (tag) => untagged.has(tag.tag) || gone.has(tag.digest) || isExpired(tag, clock.nowMs()),
+    const expired = tags.filter((tag) => isExpired(tag, clock.nowMs())).map(({ tag }) => tag);
+    const untagged = new Set([...this.#unretained(repository, tags), ...expired]);
+    // Mark without those tags, so that their images are handled in the same sweep.
+    const kept = tags.filter(({ tag }) => !untagged.has(tag));
+    const { unreachable, outdated } = this.#reachable(graceMs, manifests, kept);
+    const gone = withAttachments(
+      unreachable.map(({ digest }) => digest),
+      manifests,
+      kept,
+      digestsOf(this.#uses()),
     );
-    const untags = dangling.map(({ tag }) => ({ key: tagRecords.key(repository, tag), value: undefined }));
-    const corrections = outdated.map((manifest) => ({
-      key: manifestRecords.key(repository, manifest.digest),
-      value: manifest,
+    const deletions = [...gone.digests].map((digest) => ({
+      key: manifestRecords.key(repository, digest),
+      value: undefined,
     }));
+    const untags = [...untagged, ...gone.tags].map((tag) => ({
+      key: tagRecords.key(repository, tag),
+      value: undefined,
+    }));
+    const corrections = outdated
+      .filter(({ digest }) => !gone.digests.has(digest))
+      .map((manifest) => ({
+        key: manifestRecords.key(repository, manifest.digest),
+        value: manifest,
+      }));
     return [...untags, ...deletions, ...corrections].slice(0, WRITES_MAX);
   }
 

@@ -127,7 +127,8 @@ export const imageRoutes: Routes<ImagesPlatform> = (app, context) => {
         operationId: 'deleteImage',
         description:
           'Given a tag, deletes only the tag. The image is garbage-collected once it is unreferenced. Given a digest, deletes the ' +
-          'image and all its tags. This is refused if an app version or an index depends on it, unless `force` is set.',
+          'image with its tags, signatures and attestations. This is refused if an app version or an index depends on it, unless ' +
+          '`force` is set. An immutable tag and its image are never deleted.',
         tags,
         params,
         querystring: query(force),

@@ -16,6 +16,9 @@ import { DeleteDialog } from './delete-dialog.tsx';
 
 const KEEP_MAX = 10_000;
 
+const globsIn = (text: string) => text.split(/[\s,]+/).filter((glob) => glob !== '');
+const isGlob = (glob: string) => /^[a-zA-Z0-9_.*-]{1,128}$/.test(glob);
+
 /** The buttons to edit a repository's settings and to delete it. */
 export function RepositoryActions({ repository }: { readonly repository: Repository }) {
   const { name } = repository;
@@ -68,19 +71,21 @@ export function describeRetention({ retention }: Repository): string {
 }
 
 function Settings({ repository }: { readonly repository: Repository }) {
-  const { name, description: before, retention, isBase: wasBase = false } = repository;
+  const { name, description: before, retention, isBase: wasBase = false, immutableTags = [] } = repository;
   const [isBase, setBase] = useState(wasBase);
   const [description, setDescription] = useState(before ?? '');
   const [last, setLast] = useState(retention?.keepLast === undefined ? '' : String(retention.keepLast));
   const [tags, setTags] = useState((retention?.keepTags ?? []).join(' '));
-  const globs = tags.split(/[\s,]+/).filter((tag) => tag !== '');
+  const [immutable, setImmutable] = useState(immutableTags.join(' '));
+  const globs = globsIn(tags);
   const isLast = last.trim() === '' || isCount(last, KEEP_MAX);
-  const areTags = globs.every((tag) => /^[a-zA-Z0-9_.*-]{1,128}$/.test(tag));
+  const areTags = globs.every(isGlob);
+  const isImmutableValid = globsIn(immutable).every(isGlob);
   return (
     <ActionDialog
       title={t('repository.settings')}
       action={t('action.save')}
-      canSubmit={isLast && areTags}
+      canSubmit={isLast && areTags && isImmutableValid}
       onSubmit={async () => {
         const rules = {
           ...(last.trim() === '' ? {} : { keepLast: Number(last) }),
@@ -89,9 +94,13 @@ function Settings({ repository }: { readonly repository: Repository }) {
         const typed = {
           description: description.trim(),
           isBase,
+          immutableTags: globsIn(immutable),
           retention: Object.keys(rules).length === 0 ? null : rules,
         };
-        const body = changesOf({ description: before ?? '', isBase: wasBase, retention: retention ?? null }, typed);
+        const body = changesOf(
+          { description: before ?? '', isBase: wasBase, immutableTags, retention: retention ?? null },
+          typed,
+        );
         await call('changeRepository', { params: { repository: name }, body });
         refresh('getRepository');
       }}
@@ -112,6 +121,14 @@ function Settings({ repository }: { readonly repository: Repository }) {
         placeholder="v* latest"
         value={tags}
         onText={setTags}
+      />
+      <TextField
+        label={lineageText('immutableTags')}
+        hint={lineageText('immutableTagsHint')}
+        error={isImmutableValid ? undefined : t('form.invalid')}
+        placeholder="v*"
+        value={immutable}
+        onText={setImmutable}
       />
     </ActionDialog>
   );

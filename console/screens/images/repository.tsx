@@ -31,6 +31,7 @@ export function RepositoryScreen({ name }: { readonly name: string }) {
                 found.isBase ? lineageText('base') : '',
                 formatBytes(found.sizeBytes),
                 describeRetention(found),
+                found.immutableTags ? `${lineageText('immutableTags')}: ${found.immutableTags.join(', ')}` : '',
                 found.description ?? '',
               ]
                 .filter((part) => part !== '')

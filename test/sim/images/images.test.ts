@@ -155,6 +155,30 @@ describe('a pushed image', () => {
     });
   });
 
+  it('keeps its immutable tag against a later push in a partition, until the rule changes', async () => {
+    await onMesh({ hosts: 4 }, async (mesh) => {
+      const other = testImage('other', MiB);
+      const setRule = (...immutableTags: string[]) =>
+        mesh.run(1, { kind: 'repository.put', repository: 'team/app', immutableTags });
+      const isTagged = ({ digest }: typeof image) =>
+        mesh.hosts.every(({ platform }) => platform.images.image('team/app', '1')?.digest === digest);
+      await setRule('*');
+      await mesh.advance(2_000);
+      mesh.partition([1, 2], [3, 4]);
+      await mesh.advance(15_000);
+      await push(mesh, 1, image, 'team/app', '1');
+      await push(mesh, 3, other, 'team/app', '1');
+      mesh.heal();
+      await mesh.until('the first push wins', () => isTagged(image));
+      await expect(push(mesh, 3, other, 'team/app', '1')).rejects.toThrow('is immutable');
+      await setRule();
+      await push(mesh, 1, other, 'team/app', '1');
+      await setRule('*');
+      await mesh.advance(5_000);
+      expect(isTagged(other)).toBe(true);
+    });
+  });
+
   it('replaces the previous image of its tag, which moves to the history', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       const other = testImage('other', MiB);

@@ -9,6 +9,7 @@ const push = (manifest: ManifestFacts, tag?: string, name = repository) =>
   ({ kind: 'image.push', repository: name, manifest, ...(tag === undefined ? {} : { tag }) }) as const;
 const remove = (number: number, force?: boolean) =>
   ({ kind: 'image.delete', repository, digest: digestOf(number), ...(force === undefined ? {} : { force }) }) as const;
+const attached = (subject: number, suffix: string) => digestOf(subject).replace(':', '-') + suffix;
 const tagOf = (world: World, tag: string) => world.get<TagRecord>(`tags/${repository}/${tag}`);
 const keysOf = (world: World) =>
   [...world.records.keys()].filter((key) => /^(tags|manifests|repositories)\//.test(key)).sort();
@@ -158,12 +159,23 @@ describe('deleting', () => {
     expect(world.ask({ kind: 'image.untag', repository, tag: 'v1' })).toMatchObject({ ok: false, code: 'not-found' });
   });
 
-  it('an image also deletes the tags of attached artifacts, such as its signature', () => {
+  it('an image also deletes its signatures and attestations, unless something else needs them', () => {
     const world = newWorld();
+    const about = (subject: number, number: number) => ({ ...factsOf(number), subject: digestOf(subject) });
     world.do(push(factsOf(1), 'v1'));
-    world.do(push(factsOf(2), `${digestOf(1).replace(':', '-')}.sig`));
+    world.do(push(factsOf(2), attached(1, '.sig')));
+    world.do(push(about(1, 3)));
+    world.do(push(indexOf(4, 3), attached(1, '')));
+    world.do(push(factsOf(5), attached(3, '.sig')));
+    world.do(push(about(1, 6), 'own'));
+    for (const subject of [1, 6]) world.do(push(factsOf(7), attached(subject, '.att')));
     world.do(remove(1));
-    expect(keysOf(world)).toEqual([`manifests/team/app/${digestOf(2)}`]);
+    expect(keysOf(world)).toEqual([
+      `manifests/team/app/${digestOf(6)}`,
+      `manifests/team/app/${digestOf(7)}`,
+      'tags/team/app/own',
+      `tags/team/app/${attached(6, '.att')}`,
+    ]);
   });
 
   it('a manifest also deletes its tags, and no others', () => {
@@ -303,4 +315,47 @@ it('bandwidth limits are set individually and removed with null', () => {
   const settings = world.get('settings/images');
   expect(settings).toEqual({ uploadBytesPerS: 1e6, downloadBytesPerS: 3e6, updatedAt: expect.any(String) });
   expect(validateRecord('settings/images', settings)).toBeUndefined();
+});
+
+describe('an immutable tag', () => {
+  function released(): World {
+    const world = newWorld();
+    world.do({ kind: 'repository.put', repository, immutableTags: ['v*', 's*'] });
+    world.do({ kind: 'repository.put', repository, description: 'keeps the rule' });
+    world.do(push(factsOf(1)));
+    for (const tag of ['v1', 'latest']) world.do(push(indexOf(2, 1), tag));
+    return world;
+  }
+
+  it.each([
+    ['a push of another image', push(factsOf(3), 'v1')],
+    ['its deletion', { kind: 'image.untag', repository, tag: 'v1' }],
+    ['a forced deletion of its image', remove(2, true)],
+    ['a forced deletion of one platform', remove(1, true)],
+    ['a forced deletion of the repository', { kind: 'repository.delete', repository, force: true }],
+  ] as const)('refuses %s until the rule is removed', (_name, command) => {
+    const world = released();
+    expect(world.ask(command)).toMatchObject({
+      ok: false,
+      detail: expect.stringContaining('team/app:v1 is immutable'),
+    });
+    world.do({ kind: 'repository.put', repository, immutableTags: [] });
+    expect(world.ask(command)).toMatchObject({ ok: true });
+  });
+
+  it('allows a repeated push, further signatures and changes of other tags', () => {
+    const world = released();
+    world.do(push(factsOf(3), attached(2, '.sig')));
+    for (const command of [
+      push(indexOf(2, 1), 'v1'),
+      push(factsOf(4), attached(2, '.sig')),
+      push(factsOf(5), 'latest'),
+    ])
+      expect(world.ask(command)).toMatchObject({ ok: true });
+  });
+
+  it('cannot be in an upstream repository', () => {
+    const verdict = newWorld().ask({ kind: 'repository.put', repository: 'ghcr.io/a/b', immutableTags: ['*'] });
+    expect(verdict).toMatchObject({ ok: false, code: 'invalid-request' });
+  });
 });

@@ -144,3 +144,21 @@ it('keeps an image that lost its tag in a partition for as long as the history h
   await clock.advance(3 * HOUR_MS);
   expect(await sweep()).toEqual(['manifests/team/app/1']);
 });
+
+it('deletes signatures with their image without retention rules, but not those of images in other repositories', async () => {
+  const { world, clock, sweep } = collecting(Date.parse('2030-03-01T00:00:00Z'));
+  const signatureOf = (number: number) => `${digestOf(number).replace(':', '-')}.sig`;
+  world.do({ kind: 'image.push', repository: 'team/app', manifest: factsOf(1) });
+  for (const number of [1, 2])
+    world.do({ kind: 'image.push', repository: 'team/app', manifest: factsOf(number + 4), tag: signatureOf(number) });
+  await sweep();
+  await clock.advance(3 * HOUR_MS);
+  expect(await sweep()).toEqual(['manifests/team/app/6', `tags/team/app/${signatureOf(2)}`]);
+});
+
+it('retention keeps immutable tags', async () => {
+  const { world, sweep } = collecting(Date.parse('2030-03-01T00:00:00Z'));
+  world.do({ kind: 'repository.put', repository: 'team/app', retention: { keepTags: [] }, immutableTags: ['v*'] });
+  for (const tag of ['v1', 'test']) world.do({ kind: 'image.push', repository: 'team/app', manifest: factsOf(1), tag });
+  expect(await sweep()).toEqual(['manifests/team/app/1', 'tags/team/app/v1']);
+});

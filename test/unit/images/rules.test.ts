@@ -72,17 +72,15 @@ describe('retention', () => {
     ['deletes all tags if the list of patterns is empty', { keepTags: [] }, tags.map(({ tag }) => tag)],
   ];
   it.each(rows)('%s', (_name, retention, deleted) => {
-    expect([...tagsToDelete(tags, retention, new Set())].sort()).toEqual([...deleted].sort());
+    expect([...tagsToDelete(tags, retention)].sort()).toEqual([...deleted].sort());
   });
 
-  it('keeps attached artifacts as long as their image, and does not count them', () => {
-    const [kept, gone] = [digestOf(1), digestOf(2)];
-    const about = [kept, gone].flatMap((digest) => ['', '.sig', '.att'].map((end) => digest.replace(':', '-') + end));
+  it('keeps attached artifacts, and does not count them', () => {
+    const about = [digestOf(1), digestOf(2)].flatMap((digest) =>
+      ['', '.sig', '.att'].map((end) => digest.replace(':', '-') + end),
+    );
     const all = [...tags, ...about.map((tag) => ({ tag, pushedAt: '2030-02-01T00:00:00Z' }))];
-    expect(tagsToDelete(all, { keepLast: 5 }, new Set())).toEqual([]);
-    expect(tagsToDelete(all, { keepLast: 4 }, new Set([gone]))).toEqual(['1.0', ...about.slice(3)]);
-    expect(tagsToDelete(all, { keepTags: ['*'] }, new Set([gone]))).toEqual([]);
-    expect(tagsToDelete(all, undefined, new Set([gone]))).toEqual([]);
+    expect(tagsToDelete(all, { keepLast: 4 })).toEqual(['1.0']);
   });
 
   it.each([

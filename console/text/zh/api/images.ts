@@ -141,4 +141,11 @@ export const images: Record<keyof typeof english, string> = {
   'images.field-unsupported-media-type': '为 {mediaType}，不是受支持的清单类型',
   'images.field-schema-version': '必须为 2',
   'images.field-schema-1': '为 1，该版本已废弃。请使用 2017 年或之后的客户端推送',
+  'images.tag-immutable':
+    '标签 {repository}:{tag} 不可变。请使用其他标签，或让管理员用“shoal image set --immutable-tags”修改规则。',
+  'images.delete-immutable':
+    '标签 {repository}:{tag} 不可变。要删除它或其镜像，请先用“shoal image set --immutable-tags”或“shoal image set --mutable”修改规则。',
+  'images.upstream-immutable': '{repository} 的标签跟随上游镜像仓库，因此不能设为不可变。请改用摘要部署。',
+  'images.tag-restored':
+    '网络分区的两侧都推送了不可变标签 {repository}:{tag}。该标签保留先推送的镜像 {digest}。请用新标签推送另一个镜像。',
 };
