@@ -7,6 +7,7 @@ import { formatMessage, type Message, verbatim } from './messages/message.ts';
 export const errors = {
   'invalid-request': { status: 400, exit: 2, retryable: false, title: 'The request is not valid' },
   unauthenticated: { status: 401, exit: 6, retryable: false, title: 'A valid token is required' },
+  'code-required': { status: 401, exit: 6, retryable: false, title: 'A valid code is required' },
   forbidden: { status: 403, exit: 6, retryable: false, title: 'Not allowed' },
   'not-found': { status: 404, exit: 3, retryable: false, title: 'Not found' },
   timeout: { status: 504, exit: 7, retryable: true, title: 'Timed out' },

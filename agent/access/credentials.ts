@@ -75,7 +75,7 @@ export class Credentials {
   /** Checks whether an actor's token is no longer valid, or now has other permissions. */
   isOutdated(actor: Actor): boolean {
     return this.isRevoked(actor, (current) =>
-      isDeepStrictEqual([current.role, current.teams], [actor.role, actor.teams]),
+      isDeepStrictEqual([current.role, current.teams, current.suspension], [actor.role, actor.teams, actor.suspension]),
     );
   }
 
@@ -88,7 +88,7 @@ export class Credentials {
     const { catalog, clock } = this.#deps;
     const keyId = sshKeyIdOf(holder);
     if (keyId !== undefined) {
-      const owner = sshKeyActor(catalogViewOf(catalog), keyId);
+      const owner = sshKeyActor(catalogViewOf(catalog), keyId, clock.nowMs());
       return catalog.record(sshKeyRecords.key(keyId)) !== undefined && (owner?.id !== holder.id || !isEnough(owner));
     }
     const tokenId = accessTokenIdOf(holder);

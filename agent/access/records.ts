@@ -1,4 +1,5 @@
 import { CredentialRecord } from '../../protocol/schemas/credential.ts';
+import { LastSignIn, SecondFactorRecord, SignInPolicyRecord } from '../../protocol/schemas/second-factor.ts';
 import { SshKeyRecord } from '../../protocol/schemas/ssh.ts';
 import { Membership, type OwnedKind, Ownership, TeamRecord } from '../../protocol/schemas/team.ts';
 import { AccessTokenRecord, User, UserRemoval } from '../../protocol/schemas/user.ts';
@@ -65,6 +66,29 @@ export const accessTokenRecords = defineRecordKind({
   idOf: (token) => [token.id] as const,
   topics: ['members'],
   retention: { isEssential: true },
+});
+
+/** A sign-in never writes this record, so that it cannot undo a reset on the other side of a partition. */
+export const secondFactorRecords = defineRecordKind({
+  name: 'secondfactors',
+  schema: SecondFactorRecord,
+  path: (userId: string) => userId,
+  topics: ['members'],
+  retention: { isEssential: true },
+});
+
+/** When each single sign-on user last signed in. */
+export const lastSignInRecords = defineRecordKind({
+  name: 'lastsignins',
+  schema: LastSignIn,
+  path: (userId: string) => userId,
+  retention: { isEssential: true },
+});
+
+export const signInPolicyRecord = defineRecordKind({
+  name: 'settings/sign-in',
+  schema: SignInPolicyRecord,
+  topics: ['members'],
 });
 
 /** The fingerprints of SSH public keys. The id is the first half of the key's SHA-256. */

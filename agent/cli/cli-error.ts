@@ -44,7 +44,7 @@ export function forFlag<T>(flag: string, parse: (text: string) => T): (text: str
 export class ApiError extends CliError {
   override readonly problem: Problem;
 
-  constructor(problem: Problem, next = nextStep(problem.code)) {
+  constructor(problem: Problem, next = hasOwnNextStep(problem) ? '' : nextStep(problem.code)) {
     const lines = (problem.errors ?? [])
       .filter(({ detail }) => !problem.detail.toLowerCase().includes(detail.toLowerCase()))
       .map(({ pointer, detail }) => `${pointer || '/'}: ${detail}`);
@@ -53,6 +53,16 @@ export class ApiError extends CliError {
     this.problem = problem;
   }
 }
+
+/** These messages say what to do, and the default next step of their error code would contradict them. */
+const hasOwnNextStep = ({ codedDetail }: Problem): boolean =>
+  [
+    'users.setup-required',
+    'users.sso-expired',
+    'users.codes-locked',
+    'users.session-required',
+    'users.wrong-current-password',
+  ].includes(codedDetail?.code ?? '');
 
 export const hasCode = (error: unknown, code: ErrorCode): boolean =>
   error instanceof ApiError && error.problem.code === code;

@@ -90,7 +90,8 @@ export function createImagesModule(deps: ImagesModuleDeps) {
     },
     accounts: {
       actorOf: (token) => credentials.authenticate(token),
-      signIn: async (...login) => (await deps.signIn.withPassword(...login)).token,
+      signIn: async (...login) => (await deps.signIn.toRegistry(...login)).token,
+      isPasswordEnough: (user) => deps.signIn.isPasswordEnough(user),
       claim: deps.claimNamespace,
     },
     changed: deps.hostRecordChanged,

@@ -5,6 +5,7 @@ import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { hashOf, newApiToken } from '../access/api-token.ts';
 import { may } from '../access/core/access.ts';
+import { checkNotSuspended } from '../access/core/suspension.ts';
 import type { CommandContext } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
@@ -25,6 +26,8 @@ export interface RegistryAccounts {
   actorOf(token: string): Actor | undefined;
   /** Verifies a user's password and returns the token of a new session. @throws ShoalError unauthenticated, rate-limited */
   signIn(user: string, password: string, address: string): Promise<string>;
+  /** Checks that a user neither has nor needs a second factor. */
+  isPasswordEnough(user: string): boolean;
   /** Gives a namespace to the actor's team, if the name is free and the actor may push. */
   claim(namespace: string, context: CommandContext): Promise<void>;
 }
@@ -63,17 +66,23 @@ export class RegistryGate {
 
   /** Implements `RegistryBackend.login`. */
   async login(username: string, password: string, address: string): Promise<string> {
-    if (this.#actorOf(password) !== undefined) return password;
+    const holder = this.#actorOf(password);
+    if (holder !== undefined) {
+      checkNotSuspended(holder);
+      return password;
+    }
     if (API_TOKEN.test(password)) throw loginRequired();
+    const { accounts } = this.#deps;
     const key = `${address} ${username}`;
     const passwordHash = hashOf(this.engineToken + password);
     const known = this.#sessions.get(key);
     if (known !== undefined && timingSafeEqual(known.passwordHash, passwordHash)) {
       const token = await known.token.catch(() => undefined);
-      if (token !== undefined && this.#actorOf(token) !== undefined) return token;
+      const actor = token === undefined ? undefined : this.#actorOf(token);
+      if (token !== undefined && actor !== undefined && accounts.isPasswordEnough(actor.id)) return token;
     }
     // A wrong password replaces the entry too. Otherwise guesses could be tested against it without a rate limit.
-    const token = this.#deps.accounts.signIn(username, password, address);
+    const token = accounts.signIn(username, password, address);
     this.#sessions.set(key, { passwordHash, token });
     const [oldest] = this.#sessions.size > SESSIONS_MAX ? this.#sessions.keys() : [];
     if (oldest !== undefined) this.#sessions.delete(oldest);
@@ -84,6 +93,7 @@ export class RegistryGate {
   authenticate({ token }: RegistryClient): Actor {
     const actor = token === undefined ? undefined : this.#actorOf(token);
     if (actor === undefined) throw loginRequired();
+    checkNotSuspended(actor);
     return actor;
   }
 

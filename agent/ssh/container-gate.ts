@@ -1,5 +1,6 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { checkNotSuspended } from '../access/core/suspension.ts';
 import type { AccessServices } from '../access/index.ts';
 import type { AuditServices } from '../audit/index.ts';
 import { type Actor, appResource } from '../catalog/core/permission.ts';
@@ -48,6 +49,7 @@ export class ContainerGate {
     const attempt = { actor: actor.id, source, action, details, target: path, teams: team === undefined ? [] : [team] };
     let isDenied = target !== undefined;
     try {
+      checkNotSuspended(actor);
       if (credentials.isOutdated(actor)) throw new ShoalError('forbidden', msg('ssh.access-changed'));
       if (target === undefined || !access.may(actor, 'read', appResource(target.container))) {
         throw new ShoalError('not-found', msg('ssh.target-not-found', { target: targetName.slice(0, 200) }));

@@ -31,7 +31,13 @@ export function createSshModule(deps: SshModuleDeps) {
   const gate = new ContainerGate(deps);
   const hostKey = new HostKey(deps);
   const portForwards = new PortForwards({ ...deps, gate });
-  const ssh: SshBackend = { ...deps, gate, hostKey, portForwards, actorOfKey: (id) => sshKeyActor(records, id) };
+  const ssh: SshBackend = {
+    ...deps,
+    gate,
+    hostKey,
+    portForwards,
+    actorOfKey: (id) => sshKeyActor(records, id, deps.clock.nowMs()),
+  };
   const api: SshApi = { portForwards, sshHostKey: hostKey, sshKeysManagedBy: (actor) => keysManagedBy(records, actor) };
   return { services: { ssh }, api };
 }

@@ -5,6 +5,8 @@ import {
   credentialRecords,
   membershipRecords,
   ownerRecords,
+  secondFactorRecords,
+  signInPolicyRecord,
   sshKeyRecords,
   userRecords,
 } from '../access/records.ts';
@@ -32,6 +34,8 @@ const permissionKinds = [
   credentialRecords,
   accessTokenRecords,
   sshKeyRecords,
+  secondFactorRecords,
+  signInPolicyRecord,
   userRecords,
   membershipRecords,
   ownerRecords,

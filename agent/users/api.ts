@@ -1,10 +1,13 @@
-import type { AccessToken, Invitation, User } from '../../protocol/schemas/user.ts';
+import type { SignInPolicy } from '../../protocol/schemas/second-factor.ts';
+import type { Invitation, ListedAccessToken, User } from '../../protocol/schemas/user.ts';
 import { newAccessToken } from '../access/api-token.ts';
 import { findUser, listUsers } from '../access/core/users.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import { sessionOf, tokensManagedBy } from './core/access-tokens.ts';
 import { invitationsManagedBy } from './core/invitations.ts';
+import { signInPolicyOf } from './core/sign-in-policy.ts';
 import { Oidc, type OidcDeps } from './oidc.ts';
+import { SecondFactors } from './second-factors.ts';
 import { SignIn, type SignInDeps } from './sign-in.ts';
 
 /** What routes use of the users module. */
@@ -12,22 +15,27 @@ export interface UsersApi {
   readonly users: {
     readonly signIn: SignIn;
     readonly oidc: Oidc;
+    readonly secondFactors: SecondFactors;
+    signInPolicy(): SignInPolicy;
     list(): readonly User[];
     /** Returns the session that authenticated an actor, if it was one, and how its user signs in. */
     sessionOf(actor: Actor): { readonly id: string; readonly method: 'password' | 'oidc' } | undefined;
-    tokensManagedBy(actor: Actor): readonly AccessToken[];
+    tokensManagedBy(actor: Actor): readonly ListedAccessToken[];
     invitationsManagedBy(actor: Actor): readonly Invitation[];
     newSecret(): ReturnType<typeof newAccessToken>;
   };
 }
 
 /** Creates the API on this member's copy of the catalog. */
-export function createUsersApi(deps: OidcDeps & Omit<SignInDeps, 'oidc'>): UsersApi['users'] {
+export function createUsersApi(deps: OidcDeps & Omit<SignInDeps, 'oidc' | 'secondFactors'>): UsersApi['users'] {
   const { records, clock } = deps;
   const oidc = new Oidc(deps);
+  const secondFactors = new SecondFactors(deps);
   return {
     oidc,
-    signIn: new SignIn({ ...deps, oidc }),
+    secondFactors,
+    signInPolicy: () => signInPolicyOf(records),
+    signIn: new SignIn({ ...deps, oidc, secondFactors }),
     list: () => listUsers(records),
     sessionOf(actor) {
       const session = sessionOf(records, actor);

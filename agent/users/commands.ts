@@ -1,13 +1,28 @@
 import { msg } from '../../protocol/messages/message.ts';
-import { accessTokenRecords, credentialRecords, teamRecords, userRecords } from '../access/records.ts';
+import {
+  accessTokenRecords,
+  credentialRecords,
+  secondFactorRecords,
+  signInPolicyRecord,
+  teamRecords,
+  userRecords,
+} from '../access/records.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource, type Resource } from '../catalog/core/permission.ts';
 import { createPersonalToken, createRobot } from './core/access-tokens.ts';
 import { acceptInvitation, createInvitation, invitationResource, resetPassword } from './core/invitations.ts';
+import { disableFactor, enableFactor, renewCodes, resetFactor, spendCode } from './core/second-factors.ts';
 import { changePassword, createOidcSession, createSession } from './core/sessions.ts';
+import { setSignInPolicy } from './core/sign-in-policy.ts';
 import { deleteUser, updateUser } from './core/users.ts';
 import { accept } from './core/writes.ts';
-import { invitationRecords, oidcRecord, passwordRecords } from './records.ts';
+import {
+  codeAttemptRecords,
+  invitationRecords,
+  oidcRecord,
+  passwordRecords,
+  usedRecoveryCodeRecords,
+} from './records.ts';
 
 /** One steward decides all of these and the credentials, so that names are unique, a link works once, and one admin remains. */
 const stewardKey = () => credentialRecords.key('all');
@@ -17,6 +32,11 @@ const onUser = {
   resource: meshResource,
   stewardKey,
   references: ({ user }: { readonly user: string }) => [userRecords.key(user)],
+};
+const onFactor = {
+  resource: self,
+  stewardKey,
+  references: ({ userId }: { readonly userId: string }) => [secondFactorRecords.key(userId)],
 };
 const onOidc = { resource: meshResource, stewardKey, references: () => [oidcRecord.key()] };
 /** `SignIn` submits these commands itself, after it has verified a password, a link or an ID token. */
@@ -113,6 +133,50 @@ export const usersCommands = [
     references: ({ accessToken }) => [accessTokenRecords.key(accessToken)],
     decide: ({ accessToken }) => accept({}, { key: accessTokenRecords.key(accessToken), value: undefined }),
     event: ({ accessToken: id }) => ({ kind: 'access-token.revoked', message: msg('users.token-revoked', { id }) }),
+  }),
+  defineCommand('second-factor.enable', {
+    ...onFactor,
+    action: 'second-factor.enable',
+    references: ({ userId, session }) => [secondFactorRecords.key(userId), accessTokenRecords.key(session)],
+    decide: enableFactor,
+    event: ({ user }) => ({ kind: 'user.second-factor-enabled', message: msg('users.factor-enabled', { user }) }),
+  }),
+  defineCommand('second-factor.use', {
+    ...signIn,
+    action: 'second-factor.use',
+    references: ({ userId, factorId, codeHash }) => [
+      secondFactorRecords.key(userId),
+      codeAttemptRecords.key(userId, factorId),
+      usedRecoveryCodeRecords.key(userId, codeHash),
+    ],
+    decide: spendCode,
+  }),
+  defineCommand('second-factor.renew-codes', {
+    ...onFactor,
+    action: 'second-factor.renew-codes',
+    decide: renewCodes,
+    event: ({ user }) => ({ kind: 'user.recovery-codes-renewed', message: msg('users.codes-renewed', { user }) }),
+  }),
+  defineCommand('second-factor.disable', {
+    ...onFactor,
+    action: 'second-factor.disable',
+    decide: disableFactor,
+    event: ({ user }) => ({ kind: 'user.second-factor-disabled', message: msg('users.factor-disabled', { user }) }),
+  }),
+  defineCommand('second-factor.reset', {
+    ...onFactor,
+    action: 'second-factor.reset',
+    resource: meshResource,
+    decide: resetFactor,
+    event: ({ user }) => ({ kind: 'user.second-factor-reset', message: msg('users.factor-reset', { user }) }),
+  }),
+  defineCommand('sign-in-policy.set', {
+    action: 'sign-in-policy.set',
+    resource: meshResource,
+    stewardKey,
+    references: () => [signInPolicyRecord.key()],
+    decide: setSignInPolicy,
+    event: () => ({ kind: 'sign-in-policy.set', message: msg('users.policy-set') }),
   }),
   defineCommand('oidc.set', {
     ...onOidc,

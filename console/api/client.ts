@@ -8,7 +8,7 @@ import {
   type UntypedRequest,
 } from '../../protocol/api-client.ts';
 import { noteServerTime } from '../store/clock.ts';
-import { forgetToken, token } from '../store/session.ts';
+import { forgetToken, isSetupRequired, token } from '../store/session.ts';
 import { t } from '../text/text.ts';
 import { ApiProblem, isProblem, problemOf, unexpectedResponse, unreachable } from './problem.ts';
 
@@ -59,7 +59,10 @@ export async function send(name: RouteName, request: UntypedRequest & RequestOpt
   if (response.ok) return response;
   const problem = await problemIn(response);
   // A late response to an earlier session must not end the current one.
-  if (problemOf(problem).code === 'unauthenticated' && token.peek() === sentToken) forgetToken();
+  if (token.peek() !== sentToken) throw problem;
+  const { code, codedDetail } = problemOf(problem);
+  if (code === 'unauthenticated') forgetToken();
+  if (codedDetail?.code === 'users.setup-required') isSetupRequired.value = true;
   throw problem;
 }
 

@@ -15,7 +15,8 @@ export async function signInWith(value: string): Promise<void> {
     await open('getMesh', { headers });
   } catch (error) {
     // The API's message is written for API clients, so the sign-in form shows its own.
-    throw problemOf(error).code === 'unauthenticated' ? refused() : error;
+    const { code, codedDetail } = problemOf(error);
+    throw code === 'unauthenticated' && codedDetail?.code !== 'users.sso-expired' ? refused() : error;
   }
   adoptToken({ token: value });
 }
@@ -27,9 +28,9 @@ export function adoptToken({ token }: { readonly token: string }): void {
 }
 
 /** Starts a session. @throws ApiProblem */
-export async function signInWithPassword(user: string, password: string): Promise<void> {
+export async function signInWithPassword(user: string, password: string, code?: string): Promise<void> {
   try {
-    adoptToken(await call('createSession', { body: { user, password } }));
+    adoptToken(await call('createSession', { body: { user, password, code } }));
   } catch (error) {
     throw new ApiProblem({ ...problemOf(error), title: t('signIn.failed') });
   }

@@ -9,6 +9,7 @@ const steps: Readonly<Record<string, MessageKey>> = {
   'no-answer': 'next.unreachable',
   'console-failed': 'next.reload',
   unauthenticated: 'next.signIn',
+  'code-required': 'next.fix',
   forbidden: 'next.forbidden',
   'invalid-request': 'next.fix',
   unplaceable: 'next.unplaceable',

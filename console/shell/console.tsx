@@ -1,7 +1,7 @@
 import { useEffect, useLayoutEffect } from 'preact/hooks';
 import { usePermissions } from '../store/permissions.ts';
 import { route } from '../store/router.ts';
-import { token } from '../store/session.ts';
+import { isSetupRequired, token } from '../store/session.ts';
 import { t } from '../text/text.ts';
 import { closeDialog, DialogOutlet } from '../ui/dialog.tsx';
 import { lazy } from '../ui/lazy.tsx';
@@ -14,6 +14,7 @@ import { registerShortcuts } from './shortcuts.tsx';
 import { SignIn } from './sign-in.tsx';
 
 const AcceptInvitation = lazy(async () => (await import('../screens/users/accept-invitation.tsx')).AcceptInvitation);
+const RequiredSetup = lazy(async () => (await import('../screens/users/second-factor-setup.tsx')).RequiredSetup);
 const RouteSignIn = lazy(async () => (await import('../screens/network/route-sign-in.tsx')).RouteSignIn);
 
 /** The root component. It shows the sign-in form, or the layout with the screen that the URL selects. */
@@ -23,6 +24,7 @@ export function Console() {
   // The name is shown above the password field, so a link must not be able to put a sentence there.
   const host = noun === 'route-sign-in' ? route.value.query.get('host')?.match(/^[a-z\d.-]{1,253}$/)?.[0] : undefined;
   if (token.value === undefined) return <SignIn host={host} />;
+  if (isSetupRequired.value) return <RequiredSetup />;
   return host === undefined ? <Layout /> : <RouteSignIn key={location.hash} host={host} />;
 }
 

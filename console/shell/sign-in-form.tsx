@@ -3,21 +3,29 @@ import { useState } from 'preact/hooks';
 import type { Problem } from '../../protocol/schemas/common.ts';
 import { problemOf } from '../api/problem.ts';
 import { t } from '../text/text.ts';
+import { lazy } from '../ui/lazy.tsx';
 import { ProblemBox } from '../ui/problem-box.tsx';
 import { LanguageChoice, ThemeChoice } from './preferences.tsx';
 
-/** Tracks a sign-in attempt and its error. */
+const CodeField = lazy(async () => (await import('../screens/users/code-field.tsx')).CodeField);
+
+/** Tracks a sign-in attempt and its error. `code` is defined once the API has asked for a second factor. */
 export function useAttempt() {
   const [isBusy, setBusy] = useState(false);
   const [problem, setProblem] = useState<Problem>();
+  const [code, setCode] = useState<string>();
   const run = (attempt: () => Promise<void>): void => {
     setBusy(true);
     setProblem(undefined);
     void attempt()
-      .catch((error) => setProblem(problemOf(error)))
+      .catch((error) => {
+        const found = problemOf(error);
+        if (found.codedDetail?.code === 'users.code-required' && code === undefined) setCode('');
+        else setProblem(found);
+      })
       .finally(() => setBusy(false));
   };
-  return { isBusy, problem, run };
+  return { isBusy, problem, run, code, setCode };
 }
 
 interface SignInFormProps {
@@ -51,6 +59,7 @@ export function SignInForm({ title, action, attempt, canSubmit, onSubmit, childr
         </div>
         <h1>{title}</h1>
         {children}
+        {attempt.code !== undefined && <CodeField value={attempt.code} onText={attempt.setCode} />}
         {attempt.problem !== undefined && <ProblemBox problem={attempt.problem} />}
         <button type="submit" class="primary" disabled={attempt.isBusy || !canSubmit}>
           {attempt.isBusy ? t('state.working') : action}

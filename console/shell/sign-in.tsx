@@ -29,6 +29,7 @@ export function SignIn({ host }: { readonly host: string | undefined }) {
     localStorage.setItem(METHOD_KEY, isToken ? 'password' : 'token');
     setIsToken(!isToken);
     setSecret('');
+    attempt.setCode(undefined);
   };
   return (
     <SignInForm
@@ -36,7 +37,7 @@ export function SignIn({ host }: { readonly host: string | undefined }) {
       action={t('signIn.action')}
       attempt={attempt}
       canSubmit={secret !== '' && (isToken || user !== '')}
-      onSubmit={() => (isToken ? signInWith(secret.trim()) : signInWithPassword(user.trim(), secret))}
+      onSubmit={() => (isToken ? signInWith(secret.trim()) : signInWithPassword(user.trim(), secret, attempt.code))}
       footer={
         <>
           {hasOidc && (

@@ -9,7 +9,11 @@ export const token = signal<string | undefined>(sessionStorage.getItem(KEY) ?? u
 /** True if the user was signed out because the API rejected the token. */
 export const wasRefused = signal(false);
 
+/** True once the API has said that this session must first set up a second factor. */
+export const isSetupRequired = signal(false);
+
 export function signIn(value: string): void {
+  isSetupRequired.value = false;
   sessionStorage.setItem(KEY, value);
   wasRefused.value = false;
   token.value = value;

@@ -11,7 +11,7 @@ interface TextFieldProps {
   readonly rows?: number;
   readonly isSecret?: boolean;
   /** Lets a password manager fill in the field. */
-  readonly autocomplete?: 'username' | 'current-password';
+  readonly autocomplete?: 'username' | 'current-password' | 'one-time-code';
   readonly isReadOnly?: boolean;
   readonly isWide?: boolean;
   /** Values that a single-line field offers. The user may enter others. */

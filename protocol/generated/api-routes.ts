@@ -5,7 +5,6 @@ interface Schemas {
   AccessLogEntry: Static<typeof import('../schemas/access-log.ts').AccessLogEntry>;
   AccessLogLine: Static<typeof import('../schemas/access-log.ts').AccessLogLine>;
   AccessLogNotice: Static<typeof import('../schemas/access-log.ts').AccessLogNotice>;
-  AccessToken: Static<typeof import('../schemas/user.ts').AccessToken>;
   AcmeChange: Static<typeof import('../schemas/certificate.ts').AcmeChange>;
   AcmeSettings: Static<typeof import('../schemas/certificate.ts').AcmeSettings>;
   App: Static<typeof import('../schemas/app.ts').App>;
@@ -32,6 +31,7 @@ interface Schemas {
   ClaimRequest: Static<typeof import('../schemas/team-requests.ts').ClaimRequest>;
   Cluster: Static<typeof import('../schemas/cluster.ts').Cluster>;
   ClusterChange: Static<typeof import('../schemas/cluster.ts').ClusterChange>;
+  CodeRequest: Static<typeof import('../schemas/second-factor.ts').CodeRequest>;
   CollectRequest: Static<typeof import('../schemas/image-requests.ts').CollectRequest>;
   CommitRequest: Static<typeof import('../schemas/container-files.ts').CommitRequest>;
   CommitResult: Static<typeof import('../schemas/container-files.ts').CommitResult>;
@@ -72,6 +72,8 @@ interface Schemas {
   InvitationRequest: Static<typeof import('../schemas/user.ts').InvitationRequest>;
   JoinCommand: Static<typeof import('../schemas/join-token.ts').JoinCommand>;
   KillRequest: Static<typeof import('../schemas/app.ts').KillRequest>;
+  ListedAccessToken: Static<typeof import('../schemas/user.ts').ListedAccessToken>;
+  ListedUser: Static<typeof import('../schemas/user.ts').ListedUser>;
   LogEntry: Static<typeof import('../schemas/logs.ts').LogEntry>;
   LogForward: Static<typeof import('../schemas/log-forward.ts').LogForward>;
   LogForwardChange: Static<typeof import('../schemas/log-forward.ts').LogForwardChange>;
@@ -112,6 +114,7 @@ interface Schemas {
   QuotaStatus: Static<typeof import('../schemas/quota.ts').QuotaStatus>;
   RebalanceRequest: Static<typeof import('../schemas/move.ts').RebalanceRequest>;
   Recording: Static<typeof import('../schemas/recording.ts').Recording>;
+  RecoveryCodes: Static<typeof import('../schemas/second-factor.ts').RecoveryCodes>;
   ReleaseArchive: Static<typeof import('../schemas/release.ts').ReleaseArchive>;
   ReleaseKey: Static<typeof import('../schemas/release.ts').ReleaseKey>;
   ReleaseSignature: Static<typeof import('../schemas/release.ts').ReleaseSignature>;
@@ -132,6 +135,8 @@ interface Schemas {
   Run: Static<typeof import('../schemas/run.ts').Run>;
   RunRequest: Static<typeof import('../schemas/run-request.ts').RunRequest>;
   ScaleRequest: Static<typeof import('../schemas/app.ts').ScaleRequest>;
+  SecondFactorRequest: Static<typeof import('../schemas/second-factor.ts').SecondFactorRequest>;
+  SecondFactorStatus: Static<typeof import('../schemas/second-factor.ts').SecondFactorStatus>;
   Secret: Static<typeof import('../schemas/secret.ts').Secret>;
   SecretChange: Static<typeof import('../schemas/secret.ts').SecretChange>;
   SecretUpdate: Static<typeof import('../schemas/secret.ts').SecretUpdate>;
@@ -142,6 +147,8 @@ interface Schemas {
   ShellSettings: Static<typeof import('../schemas/recording.ts').ShellSettings>;
   ShellSettingsChange: Static<typeof import('../schemas/recording.ts').ShellSettingsChange>;
   ShellTicket: Static<typeof import('../schemas/shell.ts').ShellTicket>;
+  SignInPolicy: Static<typeof import('../schemas/second-factor.ts').SignInPolicy>;
+  SignInPolicyUpdate: Static<typeof import('../schemas/second-factor.ts').SignInPolicyUpdate>;
   Snapshot: Static<typeof import('../schemas/snapshot.ts').Snapshot>;
   SnapshotRequest: Static<typeof import('../schemas/snapshot.ts').SnapshotRequest>;
   SnapshotSchedule: Static<typeof import('../schemas/snapshot.ts').SnapshotSchedule>;
@@ -158,6 +165,7 @@ interface Schemas {
   TeamChange: Static<typeof import('../schemas/team-requests.ts').TeamChange>;
   Token: Static<typeof import('../schemas/join-token.ts').Token>;
   TokenRequest: Static<typeof import('../schemas/join-token.ts').TokenRequest>;
+  TotpSecret: Static<typeof import('../schemas/second-factor.ts').TotpSecret>;
   TrafficRequest: Static<typeof import('../schemas/app.ts').TrafficRequest>;
   Transfer: Static<typeof import('../schemas/image.ts').Transfer>;
   UpgradeRequest: Static<typeof import('../schemas/release.ts').UpgradeRequest>;
@@ -312,6 +320,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['TokenRequest'] };
     response: Schemas['CreatedToken'];
   };
+  createTotpSecret: {
+    request: { params?: never; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['TotpSecret'];
+  };
   createVersion: {
     request: { params: { group: string | number; app: string | number }; query?: { keepImageOf?: string }; body: Schemas['VersionRequest'] };
     response: Schemas['Version'];
@@ -444,12 +456,20 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number; from: string | number; to: string | number }; query?: never; body?: never };
     response: Schemas['VersionDiff'];
   };
+  disableSecondFactor: {
+    request: { params?: never; query?: never; body: Schemas['CodeRequest'] };
+    response: undefined;
+  };
   downloadContainerFiles: {
     request: { params: { container: string | number }; query: { path: string; container?: string; user?: string }; body?: never };
   };
   drainHost: {
     request: { params: { host: string | number }; query?: never; body?: Schemas['DrainRequest'] };
     response: Schemas['Operation'];
+  };
+  enableSecondFactor: {
+    request: { params?: never; query?: never; body: Schemas['SecondFactorRequest'] };
+    response: Schemas['RecoveryCodes'];
   };
   evictMember: {
     request: { params: { member: string | number }; query?: never; body?: Schemas['EvictRequest'] };
@@ -646,6 +666,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number; run: string | number }; query?: never; body?: never };
     response: Schemas['Run'];
   };
+  getSecondFactor: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['SecondFactorStatus'];
+  };
   getSecret: {
     request: { params: { group: string | number; secret: string | number }; query?: never; body?: never };
     response: Schemas['Secret'];
@@ -661,6 +685,10 @@ export interface RouteTypes {
   getSignInMethods: {
     request: { params?: never; query?: never; body?: never };
     response: { hasOidc: boolean };
+  };
+  getSignInPolicy: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['SignInPolicy'];
   };
   getSshHostKey: {
     request: { params?: never; query?: never; body?: never };
@@ -708,8 +736,8 @@ export interface RouteTypes {
   };
   listAccessTokens: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
-    response: { items: Array<Schemas['AccessToken']>; nextCursor?: string };
-    item: Schemas['AccessToken'];
+    response: { items: Array<Schemas['ListedAccessToken']>; nextCursor?: string };
+    item: Schemas['ListedAccessToken'];
   };
   listApps: {
     request: { params?: never; query?: { limit?: number; cursor?: string; group?: string }; body?: never };
@@ -923,8 +951,8 @@ export interface RouteTypes {
   };
   listUsers: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
-    response: { items: Array<Schemas['User']>; nextCursor?: string };
-    item: Schemas['User'];
+    response: { items: Array<Schemas['ListedUser']>; nextCursor?: string };
+    item: Schemas['ListedUser'];
   };
   listVersions: {
     request: { params: { group: string | number; app: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
@@ -1067,6 +1095,10 @@ export interface RouteTypes {
     request: { params: { host: string | number }; query?: { force?: boolean }; body?: never };
     response: { hostId: string };
   };
+  renewRecoveryCodes: {
+    request: { params?: never; query?: never; body: Schemas['CodeRequest'] };
+    response: Schemas['RecoveryCodes'];
+  };
   replaceCa: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['MeshAuthority'];
@@ -1078,6 +1110,10 @@ export interface RouteTypes {
   resetPassword: {
     request: { params: { user: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['CreatedInvitation'];
+  };
+  resetSecondFactor: {
+    request: { params: { user: string | number }; query?: never; body?: never };
+    response: undefined;
   };
   resetVolume: {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['VolumeResetRequest'] };
@@ -1223,6 +1259,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
   };
+  updateSignInPolicy: {
+    request: { params?: never; query?: never; body?: Schemas['SignInPolicyUpdate'] };
+    response: Schemas['SignInPolicy'];
+  };
   updateUser: {
     request: { params: { user: string | number }; query?: never; body: Schemas['UserUpdate'] };
     response: Schemas['User'];
@@ -1307,6 +1347,7 @@ export const routes = {
   createShellTicket: { method: 'POST', path: '/v1/containers/{container}/shells/{session}/tickets', hasBody: true },
   createSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/snapshots', hasBody: true, hasIdempotencyKey: true },
   createToken: { method: 'POST', path: '/v1/tokens', hasBody: true, hasIdempotencyKey: true },
+  createTotpSecret: { method: 'POST', path: '/v1/me/second-factor/secret', hasBody: true },
   createVersion: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/versions', hasBody: true, hasIdempotencyKey: true },
   createVolume: { method: 'POST', path: '/v1/groups/{group}/volumes', hasBody: true, hasIdempotencyKey: true },
   deleteApp: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}' },
@@ -1340,8 +1381,10 @@ export const routes = {
   deploy: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
   deployStack: { method: 'PUT', path: '/v1/stacks/{group}', hasBody: true },
   diffVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{from}/diff/{to}' },
+  disableSecondFactor: { method: 'POST', path: '/v1/me/second-factor/disable', hasBody: true },
   downloadContainerFiles: { method: 'GET', path: '/v1/containers/{container}/files' },
   drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
+  enableSecondFactor: { method: 'PUT', path: '/v1/me/second-factor', hasBody: true },
   evictMember: { method: 'DELETE', path: '/v1/members/{member}', hasBody: true },
   exportAudit: { method: 'GET', path: '/v1/audit/export' },
   exportBackup: { method: 'GET', path: '/v1/backup' },
@@ -1393,10 +1436,12 @@ export const routes = {
   getRestore: { method: 'GET', path: '/v1/restore' },
   getRoute: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
   getRun: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/runs/{run}' },
+  getSecondFactor: { method: 'GET', path: '/v1/me/second-factor' },
   getSecret: { method: 'GET', path: '/v1/groups/{group}/secrets/{secret}' },
   getService: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/service' },
   getShellSettings: { method: 'GET', path: '/v1/shell-settings' },
   getSignInMethods: { method: 'GET', path: '/v1/sign-in' },
+  getSignInPolicy: { method: 'GET', path: '/v1/sign-in-policy' },
   getSshHostKey: { method: 'GET', path: '/v1/ssh-host-key' },
   getStack: { method: 'GET', path: '/v1/stacks/{group}' },
   getTeam: { method: 'GET', path: '/v1/teams/{team}' },
@@ -1486,9 +1531,11 @@ export const routes = {
   removeClusterHost: { method: 'DELETE', path: '/v1/clusters/{cluster}/hosts/{host}' },
   removeContainer: { method: 'DELETE', path: '/v1/containers/{container}' },
   removeHost: { method: 'DELETE', path: '/v1/hosts/{host}' },
+  renewRecoveryCodes: { method: 'PUT', path: '/v1/me/second-factor/recovery-codes', hasBody: true },
   replaceCa: { method: 'POST', path: '/v1/ca/replacements', hasIdempotencyKey: true },
   rerunBuild: { method: 'POST', path: '/v1/groups/{group}/builds/{build}/rerun', hasBody: true, hasIdempotencyKey: true },
   resetPassword: { method: 'POST', path: '/v1/users/{user}/password-reset', hasBody: true },
+  resetSecondFactor: { method: 'DELETE', path: '/v1/users/{user}/second-factor' },
   resetVolume: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/reset', hasBody: true, hasIdempotencyKey: true },
   restartApp: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/restarts', hasBody: true, hasIdempotencyKey: true },
   restartContainer: { method: 'POST', path: '/v1/containers/{container}/restart', hasBody: true, hasIdempotencyKey: true },
@@ -1525,6 +1572,7 @@ export const routes = {
   stopRun: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/runs/{run}/stop', hasBody: true, hasIdempotencyKey: true },
   testNotificationChannel: { method: 'POST', path: '/v1/notification-channels/{channel}/test', hasIdempotencyKey: true },
   undeploy: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}' },
+  updateSignInPolicy: { method: 'PATCH', path: '/v1/sign-in-policy', hasBody: true },
   updateUser: { method: 'PATCH', path: '/v1/users/{user}', hasBody: true },
   updateVolume: { method: 'PATCH', path: '/v1/groups/{group}/volumes/{volume}', hasBody: true },
   upgradeMesh: { method: 'POST', path: '/v1/upgrades', hasBody: true, hasIdempotencyKey: true },

@@ -28,6 +28,26 @@ export const users = {
   'users.wrong-current-password': 'The current password is incorrect.',
   'users.invalid-link': 'This link is invalid, has expired or was already used. Ask an admin for a new one.',
   'users.session-required': 'A token cannot do this. Sign in as a user, in the console or with shoal login.',
+  'users.factor-enabled': '{user} set up a second factor',
+  'users.factor-disabled': '{user} turned off their second factor',
+  'users.factor-reset': 'The second factor of {user} was reset',
+  'users.codes-renewed': '{user} replaced their recovery codes',
+  'users.policy-set': 'The sign-in policy was changed',
+  'users.code-required': 'Enter the code from your authenticator app, or a recovery code.',
+  'users.wrong-code': "The code is incorrect. Check your device's clock, and enter the current code.",
+  'users.code-used': 'This code was already used. Wait for the next one, or enter an unused recovery code.',
+  'users.codes-locked':
+    'Too many incorrect codes. Try again in {time}, or use a recovery code. If you did not enter them, change your password.',
+  'users.factor-exists': 'You already have a second factor. To replace it, turn it off first.',
+  'users.no-factor': '"{name}" has no second factor.',
+  'users.factor-changed': 'Your second factor has just changed. Try again.',
+  'users.factor-at-provider': 'You sign in through OpenID Connect. Set up a second factor at the provider.',
+  'users.setup-required':
+    'This mesh requires a second factor. Set one up in the console, or with shoal user totp enable.',
+  'users.token-required':
+    'This account needs a second factor, so the registry does not accept its password. Use a personal token as the password: shoal access-token create NAME --registry-only',
+  'users.sso-expired':
+    'Your last single sign-on is too old. Sign in to the console again, and your tokens and SSH keys will work again.',
   'users.oidc-off': 'OpenID Connect is not configured.',
   'users.oidc-expired': 'This sign-in has expired. Start again.',
   'users.oidc-not-admitted':

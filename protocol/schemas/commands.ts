@@ -24,6 +24,7 @@ import { shellCommands } from './recording.ts';
 import { releaseCommands } from './release.ts';
 import { routeCommands } from './route.ts';
 import { runCommands } from './run-request.ts';
+import { secondFactorCommands } from './second-factor.ts';
 import { secretCommands } from './secret.ts';
 import { snapshotCommands } from './snapshot.ts';
 import { sshCommands } from './ssh.ts';
@@ -52,6 +53,7 @@ export const Command = Type.Union([
   ...joinTokenCommands,
   ...credentialCommands,
   ...userCommands,
+  ...secondFactorCommands,
   ...imageCommands,
   ...networkCommands,
   ...certificateCommands,

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { HARDENING, requiresFeature } from '../features.ts';
 import { limits } from '../limits.ts';
 import { EncryptedSecret, Name, Timestamp } from './common.ts';
 import { Role } from './credential.ts';
@@ -7,10 +8,16 @@ import { TeamRole, UserName } from './team.ts';
 
 /** The id of a user, a token or an invitation: 128 bits in hex. */
 export const HexId = Type.String({ pattern: '^[0-9a-f]{32}$' });
-const SecretHash = Type.String({ pattern: '^[0-9a-f]{64}$' });
+export const SecretHash = Type.String({ pattern: '^[0-9a-f]{64}$' });
 const PasswordHash = Type.String({ maxLength: 256 });
-const Password = Type.String({ maxLength: 1_024 });
+export const Password = Type.String({ maxLength: 1_024 });
 const NewPassword = Type.String({ minLength: limits.passwordLengthMin, maxLength: 1_024 });
+export const OneTimeCode = Type.String({
+  maxLength: 64,
+  description: 'A code from the authenticator app, or a recovery code.',
+});
+/** The second factor whose code was accepted at sign-in. */
+const factorId = Type.Optional(Type.String({ ...HexId, ...requiresFeature(HARDENING) }));
 const Url = Type.String({ pattern: '^https?://[^\\s?#@]+$', maxLength: 1_024 });
 const shownOnce = Type.String({ description: 'Returned only in this response.' });
 const lifetime = (maximum: number, description: string) =>
@@ -24,6 +31,12 @@ export const User = Type.Object(
   { $id: 'User' },
 );
 export type User = Type.Static<typeof User>;
+
+export const ListedUser = Type.Object(
+  { ...User.properties, hasSecondFactor: Type.Optional(Type.Boolean({ description: 'Shown only to mesh admins.' })) },
+  { $id: 'ListedUser' },
+);
+export type ListedUser = Type.Static<typeof ListedUser>;
 
 export const PasswordRecord = Type.Object({ passwordHash: PasswordHash });
 export const UserRemoval = Type.Object({ removedAt: Timestamp });
@@ -50,7 +63,18 @@ export const AccessToken = Type.Object(
 );
 export type AccessToken = Type.Static<typeof AccessToken>;
 
-export const AccessTokenRecord = Type.Object({ ...AccessToken.properties, ...stored });
+export const SessionOrigin = Type.Object({ session: HexId, address: Type.String({ maxLength: 64 }) });
+export const ListedAccessToken = Type.Object(
+  {
+    ...AccessToken.properties,
+    address: Type.Optional(Type.String({ description: 'The IP address from which a session was started.' })),
+    isCurrent: Type.Optional(Type.Boolean({ description: 'Whether this request was sent with it.' })),
+  },
+  { $id: 'ListedAccessToken' },
+);
+export type ListedAccessToken = Type.Static<typeof ListedAccessToken>;
+
+export const AccessTokenRecord = Type.Object({ ...AccessToken.properties, ...stored, factorId });
 export type AccessTokenRecord = Type.Static<typeof AccessTokenRecord>;
 
 export const CreatedAccessToken = Type.Object(
@@ -74,9 +98,17 @@ export const RobotRequest = requestBody('RobotRequest', {
 export const SessionRequest = requestBody('SessionRequest', {
   user: Type.String({ maxLength: 100 }),
   password: Password,
+  code: Type.Optional(OneTimeCode),
 });
 export const UserSession = Type.Object(
-  { user: UserName, token: shownOnce, expiresAt: Timestamp },
+  {
+    user: UserName,
+    token: shownOnce,
+    expiresAt: Timestamp,
+    isSetupRequired: Type.Optional(
+      Type.Boolean({ description: 'The session can do nothing until it sets up a second factor.' }),
+    ),
+  },
   { $id: 'UserSession' },
 );
 export type UserSession = Type.Static<typeof UserSession>;
@@ -117,6 +149,7 @@ export const InvitationAcceptance = requestBody('InvitationAcceptance', {
   secret: Type.String({ maxLength: 128 }),
   user: UserName,
   password: NewPassword,
+  code: Type.Optional(OneTimeCode),
 });
 
 const provider = {
@@ -161,8 +194,15 @@ export const userCommands = [
     user: UserName,
     passwordHash: PasswordHash,
     secretHash: SecretHash,
+    factorId,
   }),
-  command('session.create', { user: UserName, userId: HexId, passwordHash: PasswordHash, secretHash: SecretHash }),
+  command('session.create', {
+    user: UserName,
+    userId: HexId,
+    passwordHash: PasswordHash,
+    secretHash: SecretHash,
+    factorId,
+  }),
   command('session.create-oidc', { user: UserName, oidc: OidcIdentity, secretHash: SecretHash }),
   command('access-token.create', { ...PersonalTokenRequest.properties, session: HexId, secretHash: SecretHash }),
   command('access-token.revoke', { accessToken: HexId }),

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import Provider from 'oidc-provider';
+import { TOTP } from 'otpauth';
 import type { Page } from 'playwright-core';
 import ssh2 from 'ssh2';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -230,5 +231,40 @@ it('refuses an unverified address, and a callback that this tab did not start', 
   await page.getByText('no verified e-mail address').waitFor();
   await page.goto(`${url}/?code=stolen&state=other`);
   await page.getByText('This sign-in has expired').waitFor();
+  expect(errors).toEqual([]);
+});
+
+it('sets up a second factor, signs in with it, and must set up another once it is required', async () => {
+  const signIn = () => submit({ 'User name or e-mail': ANN, Password: 'second password' }, 'Sign in');
+  const setUp = async () => {
+    await page.getByRole('img', { name: 'QR code' }).waitFor();
+    const secret = await page.getByText(/^[A-Z2-7]{32}$/).innerText();
+    const code = new TOTP({ secret }).generate({ timestamp: mesh.clock.nowMs() });
+    await submit({ 'Current password': 'second password', Code: code }, 'Turn on');
+    return (await page.getByText(/^(\w{5}-){3}/).innerText()).split('\n');
+  };
+  await signIn();
+  await visit('Account');
+  await click('Set up a second factor');
+  const [recoveryCode = ''] = await setUp();
+  await click('Close');
+  await click('Sign out');
+  await signIn();
+  await submit({ Code: 'wrong' }, 'Sign in');
+  await page.getByText('The code is incorrect').waitFor();
+  await submit({ Code: recoveryCode }, 'Sign in');
+  await page.getByText('Recovery codes left: 9').waitFor();
+  await page.getByRole('row', { name: /this session.*127.0.0.1/ }).waitFor();
+  await checkRules('account');
+  await visit('Users');
+  await click('Edit policy');
+  await page.getByLabel('Require a second factor').check();
+  await submit({ 'Time limit of a single sign-on': '12h' }, 'Save');
+  await click('Reset 2FA');
+  await page.getByRole('dialog').getByRole('button', { name: 'Reset 2FA' }).click();
+  await signIn();
+  await setUp();
+  await click('I have saved them');
+  await page.getByRole('cell', { name: 'Password and code' }).waitFor();
   expect(errors).toEqual([]);
 });

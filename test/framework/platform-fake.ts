@@ -92,6 +92,7 @@ export class FakePlatform implements Platform {
   readonly access = new AccessControl(this.world);
   readonly images = new FakeImages(this.world);
   readonly users = createUsersApi({
+    tryWrite: async () => undefined,
     records: this.world,
     clock: systemClock,
     cipher: new SecretCipher(new Uint8Array(32)),

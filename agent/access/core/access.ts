@@ -7,11 +7,12 @@ import type { Actor, Resource } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { ownerRecords } from '../records.ts';
 import { isIssuingAction, isRegistryAction, roleAllows, roleNeededFor } from './roles.ts';
+import { refuseSuspended } from './suspension.ts';
 
 /** The result of an access check. What the actor may not even see is `not-found`, whether or not it exists. */
 export type AccessVerdict =
   | { readonly ok: true }
-  | { readonly ok: false; readonly code: 'forbidden' | 'not-found'; readonly reason: Message };
+  | { readonly ok: false; readonly code: 'unauthenticated' | 'forbidden' | 'not-found'; readonly reason: Message };
 
 type Records = Pick<CatalogView, 'get'>;
 
@@ -20,6 +21,8 @@ const forbidden = (reason: Message): AccessVerdict => ({ ok: false, code: 'forbi
 
 /** Decides whether an actor may perform an action. All access checks go through this function. */
 export function may(actor: Actor, action: AccessAction, resource: Resource, records: Records): AccessVerdict {
+  const suspended = refuseSuspended(actor, action);
+  if (suspended !== undefined) return suspended;
   if (actor.scope === 'registry' && !isRegistryAction(action)) return forbidden(msg('access.registry-only'));
   if (actor.isDelegated && isIssuingAction(action)) return forbidden(msg('users.session-required'));
   if (actor.role === 'admin' || resource.type === 'self') return allowed;

@@ -111,6 +111,8 @@ const issuingActions = new Set<AccessAction>([
   'user.reset-password',
   'user.update',
   'oidc.set',
+  'second-factor.reset',
+  'sign-in-policy.set',
 ]);
 
 /** Checks whether an action hands out access. A token may not, or it could obtain a wider or longer-lived one. */

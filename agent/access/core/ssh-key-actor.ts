@@ -1,6 +1,7 @@
 import type { Actor } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { credentialRecords, sshKeyRecords } from '../records.ts';
+import { suspendedActor } from './suspension.ts';
 import { findUser, userActor } from './users.ts';
 
 const REVISION_PREFIX = 'ssh-key:';
@@ -17,10 +18,18 @@ export function findKeyOwner(view: CatalogView, name: string): { uid: string; ac
   return credential && { uid: credential.secretHash, actor: { id: name, role: credential.role } };
 }
 
-/** Returns what an SSH key may do now, or undefined if the key or its owner no longer exists. */
-export function sshKeyActor(view: CatalogView, id: string): Actor | undefined {
+/** Returns the owner of an SSH key, or undefined if the key or its owner no longer exists. */
+export function ownerOfKey(view: CatalogView, id: string): Actor | undefined {
   const key = view.get(sshKeyRecords.key(id));
   const owner = key && findKeyOwner(view, key.owner);
-  if (owner === undefined || owner.uid !== key?.ownerUid) return undefined;
-  return { ...owner.actor, isDelegated: true, revision: `${REVISION_PREFIX}${id}` };
+  return owner?.uid === key?.ownerUid ? owner?.actor : undefined;
+}
+
+/** Returns what an SSH key may do now, or undefined if it has no owner. */
+export function sshKeyActor(view: CatalogView, id: string, nowMs: number): Actor | undefined {
+  const owner = ownerOfKey(view, id);
+  if (owner === undefined) return undefined;
+  const user = findUser(view, owner.id);
+  const suspended = user && suspendedActor(view, user, nowMs);
+  return { ...(suspended ?? owner), isDelegated: true, revision: `${REVISION_PREFIX}${id}` };
 }

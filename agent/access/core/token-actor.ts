@@ -3,6 +3,7 @@ import type { AccessTokenRecord } from '../../../protocol/schemas/user.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { teamRecords } from '../records.ts';
+import { lacksSecondFactor, suspendedActor } from './suspension.ts';
 import { findUser, userActor } from './users.ts';
 
 const REVISION_PREFIX = 'token:';
@@ -39,7 +40,9 @@ export function tokenActor(view: CatalogView, token: AccessTokenRecord, nowMs: n
   }
   const user = findUser(view, token.user ?? '');
   if (user === undefined || user.id !== token.userId) return undefined;
-  return { ...restrict(userActor(view, user), token), ...common };
+  const session = type === 'session' ? token : undefined;
+  if (session !== undefined && lacksSecondFactor(view, user, session)) return undefined;
+  return { ...(suspendedActor(view, user, nowMs, session) ?? restrict(userActor(view, user), token)), ...common };
 }
 
 /** Returns the permissions that both the user and the token's restrictions allow. */

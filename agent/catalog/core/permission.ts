@@ -11,6 +11,8 @@ export interface Actor {
   readonly chosenTeam?: string;
   /** Restricts a token to pulling, pushing and deleting images. */
   readonly scope?: 'registry';
+  /** Why the sign-in policy withholds all permissions until the user acts. */
+  readonly suspension?: 'setup-required' | 'sso-expired';
   /** Marks a personal token or a robot. */
   readonly isDelegated?: boolean;
   /** Identifies the token that authenticated the actor, so that any member can check whether it is still valid. */

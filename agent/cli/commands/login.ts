@@ -1,8 +1,9 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { Option } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
+import type { UserSession } from '../../../protocol/schemas/user.ts';
 import { ask, canAsk } from '../ask.ts';
-import { CliError, hasCode, usageError } from '../cli-error.ts';
+import { CliError, hasCode, usageError, withNext } from '../cli-error.ts';
 import {
   contextNotFound,
   readContexts,
@@ -18,11 +19,13 @@ import { readInput } from '../io.ts';
 import type { Session } from '../session.ts';
 import { printable } from '../view/format.ts';
 import { askToken } from './context.ts';
+import { askCode, codeOption } from './user-totp.ts';
 
 interface LoginFlags {
   readonly caFingerprint?: string;
   readonly user?: string;
   readonly passwordStdin?: boolean;
+  readonly code?: string;
   readonly tokenStdin?: boolean;
 }
 
@@ -38,11 +41,12 @@ export const loginCommands: CommandModule = {
       .option('--ca-fingerprint <sha256>', 'Trust the CA with this fingerprint, without a prompt')
       .option('-u, --user <name>', 'User name')
       .option('--password-stdin', 'Read the password from stdin')
+      .addOption(codeOption())
       .addOption(
         new Option(
           '--token-stdin',
           'Read an API token from stdin instead, for single sign-on users and robots',
-        ).conflicts(['user', 'passwordStdin']),
+        ).conflicts(['user', 'passwordStdin', 'code']),
       );
     handle(command, login);
     handle(
@@ -68,8 +72,8 @@ async function login(session: Session, flags: LoginFlags, args: readonly string[
   const { contexts } = await readContexts(env);
   const ca = url.protocol === 'https:' ? await chooseCa(session, url, flags, contexts[name]?.caFile) : undefined;
   const anonymous: Target = { urls, ca, token: undefined, source: 'shoal login' };
-  const token = await obtainToken(session, flags, anonymous);
-  const { id } = await session.connect({ ...anonymous, token }).call('getMe');
+  const { token, user, isSetupRequired } = await obtainToken(session, flags, anonymous);
+  const id = user ?? (await session.connect({ ...anonymous, token }).call('getMe')).id;
 
   if (ca !== undefined) writePrivate(caFile, ca);
   const context = {
@@ -78,8 +82,9 @@ async function login(session: Session, flags: LoginFlags, args: readonly string[
     ...(ca === undefined ? {} : { caFile }),
   };
   await writeContexts(env, { current: name, contexts: { ...contexts, [name]: context } });
-  const result = { context: name, user: id, ...context, caFingerprint: ca && fingerprintOf(ca) };
+  const result = { context: name, user: id, isSetupRequired, ...context, caFingerprint: ca && fingerprintOf(ca) };
   session.done(printable(`signed in as ${id}; the current context is ${name}`), result);
+  if (isSetupRequired) session.info('this mesh requires a second factor; set it up first: shoal user totp enable');
   if (ca !== undefined) session.info(`to let Docker trust the registry: ${dockerTrustCommand(url, caFile)}`);
   if (env.SHOAL_API || env.SHOAL_TOKEN_FILE)
     session.info(`warning: SHOAL_API and SHOAL_TOKEN_FILE take precedence; unset them, or pass --context ${name}`);
@@ -125,19 +130,30 @@ async function chooseCa(
   throw usageError('the CA was not trusted; nothing was saved');
 }
 
-async function obtainToken(session: Session, flags: LoginFlags, target: Target): Promise<string> {
+async function obtainToken(
+  session: Session,
+  flags: LoginFlags,
+  target: Target,
+): Promise<Partial<UserSession> & { token: string }> {
   const { tokenFile } = session.options;
-  if (tokenFile !== undefined) return readToken(tokenFile) ?? '';
-  if (flags.tokenStdin === true) return askToken(session, flags);
+  if (tokenFile !== undefined) return { token: readToken(tokenFile) ?? '' };
+  if (flags.tokenStdin === true) return { token: await askToken(session, flags) };
   if (!canAsk(session) && (flags.user === undefined || flags.passwordStdin !== true))
     throw usageError('--user with --password-stdin, or --token-stdin, is required');
   const user = flags.user ?? (await ask(session, 'User (leave empty to paste a token): ')).trim();
-  if (user === '') return askToken(session, flags);
+  if (user === '') return { token: await askToken(session, flags) };
   const password =
     flags.passwordStdin === true
       ? (await readInput(session.io.in, PASSWORD_MAX_BYTES)).replace(/\r?\n$/, '')
       : await ask(session, 'Password: ', { isHidden: true });
-  return (await session.connect(target).call('createSession', { body: { user, password } })).token;
+  const signIn = (code?: string) => session.connect(target).call('createSession', { body: { user, password, code } });
+  try {
+    return await signIn(flags.code);
+  } catch (error) {
+    if (flags.code !== undefined || !hasCode(error, 'code-required')) throw error;
+    if (!canAsk(session) || flags.passwordStdin) throw withNext(error, 'code-required', 'shoal login URL --code CODE');
+    return signIn(await askCode(session));
+  }
 }
 
 async function logout(session: Session): Promise<void> {

@@ -8,6 +8,8 @@ import { type CommandModule, type Handle, positionals } from '../command-module.
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { parseDuration } from '../parse/values.ts';
 import type { Session } from '../session.ts';
+import { addSessions } from './user-sessions.ts';
+import { addTotp } from './user-totp.ts';
 
 interface LinkFlags {
   readonly url?: string;
@@ -56,6 +58,8 @@ function addUser(program: Command, handle: Handle): void {
   handle(withConfirmFlags(add('rm <name>', 'Remove a user with all memberships and tokens')), removeUser);
   handle(add('invitations', 'List unused one-time links'), listInvitations);
   handle(add('uninvite <id>', 'Revoke an unused one-time link'), revokeInvitation);
+  addTotp(user, handle);
+  addSessions(user, handle);
 }
 
 async function invite(session: Session, flags: InviteFlags, [name]: readonly string[]): Promise<void> {
@@ -86,7 +90,10 @@ async function listUsers(session: Session): Promise<void> {
     [
       { title: 'USER', cell: ({ name }) => name },
       { title: 'ROLE', cell: ({ role }) => role },
-      { title: 'SIGN-IN', cell: ({ oidc }) => oidc?.issuer ?? 'password' },
+      {
+        title: 'SIGN-IN',
+        cell: ({ oidc, hasSecondFactor }) => oidc?.issuer ?? (hasSecondFactor ? 'password+totp' : 'password'),
+      },
       { title: 'CREATED', cell: ({ createdAt }) => createdAt },
     ],
     await api.list('listUsers'),

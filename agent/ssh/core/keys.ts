@@ -1,7 +1,7 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { SshKey, SshKeyRecord } from '../../../protocol/schemas/ssh.ts';
-import { findKeyOwner, sshKeyActor } from '../../access/core/ssh-key-actor.ts';
+import { findKeyOwner, ownerOfKey } from '../../access/core/ssh-key-actor.ts';
 import { sshKeyRecords } from '../../access/records.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
@@ -17,7 +17,7 @@ export const keysManagedBy = (view: CatalogView, actor: Actor): readonly SshKey[
   view
     .list(sshKeyRecords.prefix())
     .filter(({ value }) => actor.role === 'admin' || (value.owner === actor.id && !actor.isDelegated))
-    .flatMap(({ value }) => (sshKeyActor(view, value.id) === undefined ? [] : keyView(value)));
+    .flatMap(({ value }) => (ownerOfKey(view, value.id) === undefined ? [] : keyView(value)));
 
 /** Registers a key for the actor, and deletes the keys of owners that no longer exist. */
 export function addKey(
@@ -28,7 +28,7 @@ export function addKey(
   const owner = context.actor.id;
   const ownerUid = findKeyOwner(view, owner)?.uid;
   if (ownerUid === undefined) return refuse('forbidden', msg('users.session-required'));
-  if (sshKeyActor(view, id) !== undefined) return refuse('already-exists', msg('ssh.key-exists'));
+  if (ownerOfKey(view, id) !== undefined) return refuse('already-exists', msg('ssh.key-exists'));
   if (
     view.list(sshKeyRecords.prefix()).filter(({ value }) => value.ownerUid === ownerUid).length >= KEYS_PER_OWNER_MAX
   ) {
@@ -41,7 +41,7 @@ export function addKey(
     ...deleteWhere(
       view,
       sshKeyRecords.prefix(),
-      (other) => other.id !== id && sshKeyActor(view, other.id) === undefined,
+      (other) => other.id !== id && ownerOfKey(view, other.id) === undefined,
     ),
   );
 }

@@ -1,12 +1,13 @@
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { AccessToken, AccessTokenRecord } from '../../../protocol/schemas/user.ts';
+import type { AccessToken, AccessTokenRecord, ListedAccessToken } from '../../../protocol/schemas/user.ts';
 import { may } from '../../access/core/access.ts';
 import { accessTokenIdOf, isInEffect } from '../../access/core/token-actor.ts';
 import { accessTokenRecords } from '../../access/records.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../catalog/core/verdict.ts';
+import { sessionOriginRecords } from '../records.ts';
 import { expiredTokens } from './sessions.ts';
 import { accept, issuedFields, teamFields } from './writes.ts';
 
@@ -16,6 +17,7 @@ const tokenView = ({
   secretHash: _hash,
   userId: _user,
   teamCreatedAt: _team,
+  factorId: _factor,
   ...token
 }: AccessTokenRecord): AccessToken => token;
 
@@ -29,13 +31,23 @@ export function sessionOf(view: CatalogView, actor: Actor): AccessTokenRecord | 
 }
 
 /** Returns the tokens that an actor may see and revoke: its own, and the robots of the teams that it administers. */
-export function tokensManagedBy(view: CatalogView, actor: Actor, nowMs: number): readonly AccessToken[] {
+export function tokensManagedBy(view: CatalogView, actor: Actor, nowMs: number): readonly ListedAccessToken[] {
+  if (actor.suspension !== undefined) return [];
   const ownId = sessionOf(view, actor)?.userId;
   const isManaged = ({ type, team, userId }: AccessTokenRecord) =>
     type === 'robot'
       ? may(actor, 'robot.create', { type: 'team', team }, view).ok
       : actor.role === 'admin' || userId === ownId;
-  return validTokens(view, nowMs).filter(isManaged).map(tokenView);
+  return validTokens(view, nowMs)
+    .filter(isManaged)
+    .map((token) => {
+      const origin = view.get(sessionOriginRecords.key(token.userId ?? '', token.id));
+      return {
+        ...tokenView(token),
+        ...(origin && { address: origin.address }),
+        isCurrent: token.id === accessTokenIdOf(actor),
+      };
+    });
 }
 
 /** Creates a token that acts as the user of a session. */

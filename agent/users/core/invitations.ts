@@ -107,7 +107,7 @@ export function acceptInvitation(
   if (invitation === undefined || !isUsable(view, invitation, context.nowMs) || (invitation.user ?? name) !== name)
     return invalid;
   const signIn = (user: User, writes: readonly Write[]) =>
-    startSession(user, secretHash, view, context, [
+    startSession(user, command, view, context, [
       ...writes,
       { key, value: undefined },
       { key: passwordRecords.key(user.id), value: { passwordHash } },

@@ -7,6 +7,7 @@ import { findUser, listUsers } from '../../access/core/users.ts';
 import {
   accessTokenRecords,
   credentialRecords,
+  lastSignInRecords,
   membershipRecords,
   teamRecords,
   userRecords,
@@ -21,7 +22,8 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
-import { passwordRecords } from '../records.ts';
+import { passwordRecords, sessionOriginRecords } from '../records.ts';
+import { deleteFactor } from './second-factors.ts';
 import { accept, deleteWhere } from './writes.ts';
 
 /** The actor ids that the agents use for their own changes. Each host also has a credential `root-HOST`. */
@@ -78,6 +80,9 @@ export function deleteUser(
     { key: passwordRecords.key(user.id), value: undefined },
     ...deleteWhere(view, membershipRecords.prefix(name), () => true),
     ...deleteWhere(view, accessTokenRecords.prefix(), ({ userId }) => userId === user.id),
+    ...deleteWhere(view, sessionOriginRecords.prefix(user.id), () => true),
+    ...deleteFactor(view, user.id),
+    { key: lastSignInRecords.key(user.id), value: undefined },
   );
 }
 

@@ -5,9 +5,9 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { Me } from '../../../protocol/schemas/credential.ts';
 import {
-  AccessToken,
   CreatedAccessToken,
   HexId,
+  ListedAccessToken,
   PasswordChange,
   PersonalTokenRequest,
   RobotRequest,
@@ -90,7 +90,7 @@ export const accountRoutes: Routes<UsersApi & CatalogApi> = (app, { platform }) 
           'Lists your sessions and personal tokens, and the robots of the teams that you administer. A mesh admin sees all.',
         tags,
         querystring: query(pageQuery),
-        response: responses({ 200: pageOf(AccessToken) }),
+        response: responses({ 200: pageOf(ListedAccessToken) }),
       },
     },
     (request) =>

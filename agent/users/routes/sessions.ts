@@ -46,7 +46,8 @@ export const sessionRoutes: Routes<UsersApi & CatalogApi> = (app, { platform }) 
       schema: {
         operationId: 'createSession',
         summary: 'Sign in',
-        description: 'Signs in with a password. The token is valid on every member for 7 days.',
+        description:
+          'Signs in with a password. A user with a second factor gets the error `code-required` without `code`. The token is valid on every member for 7 days.',
         tags,
         security: [],
         body: ref(SessionRequest),
@@ -54,7 +55,7 @@ export const sessionRoutes: Routes<UsersApi & CatalogApi> = (app, { platform }) 
       },
     },
     async ({ body, ip }, reply) =>
-      sendSession(reply, await platform.users.signIn.withPassword(body.user, body.password, ip)),
+      sendSession(reply, await platform.users.signIn.withPassword(body.user, body.password, ip, body.code)),
   );
 
   app.post(
@@ -71,7 +72,10 @@ export const sessionRoutes: Routes<UsersApi & CatalogApi> = (app, { platform }) 
       },
     },
     async ({ body, ip }, reply) =>
-      sendSession(reply, await platform.users.signIn.withInvitation(body.secret, body.user, body.password, ip)),
+      sendSession(
+        reply,
+        await platform.users.signIn.withInvitation(body.secret, body.user, body.password, ip, body.code),
+      ),
   );
 
   app.post(

@@ -8,6 +8,7 @@ import {
   HexId,
   Invitation,
   InvitationRequest,
+  ListedUser,
   User,
   UserUpdate,
 } from '../../../protocol/schemas/user.ts';
@@ -40,10 +41,18 @@ export const userRoutes: Routes<UsersApi & CatalogApi> = (app, { platform }) => 
         description: 'Lists all users.',
         tags,
         querystring: query(pageQuery),
-        response: responses({ 200: pageOf(User) }),
+        response: responses({ 200: pageOf(ListedUser) }),
       },
     },
-    (request) => pageOfItems(platform.users.list(), ({ name }) => name, request.query),
+    (request) => {
+      const page = pageOfItems(platform.users.list(), ({ name }) => name, request.query);
+      if (actorOf(request).role !== 'admin') return page;
+      const { secondFactors } = platform.users;
+      return {
+        ...page,
+        items: page.items.map((user) => ({ ...user, hasSecondFactor: secondFactors.status(user.name).isEnabled })),
+      };
+    },
   );
 
   app.patch(

@@ -16,7 +16,7 @@ export function AcceptInvitation() {
   const attempt = useAttempt();
   const user = fixedName ?? name.trim().toLowerCase();
   const onSubmit = async (): Promise<void> => {
-    adoptToken(await call('acceptInvitation', { body: { secret, user, password } }));
+    adoptToken(await call('acceptInvitation', { body: { secret, user, password, code: attempt.code } }));
     location.replace('#/');
   };
   const title = userText(purpose === 'reset' ? 'resetPassword' : 'createAccount');

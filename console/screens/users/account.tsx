@@ -7,6 +7,7 @@ import { ActionDialog } from '../../ui/dialog.tsx';
 import { Empty, Facts, PageHead, Panel } from '../../ui/panel.tsx';
 import { TextField } from '../../ui/text-field.tsx';
 import { DialogButton, useNewPassword } from './parts.tsx';
+import { SecondFactorPanel } from './second-factor-panel.tsx';
 import { SshKeysPanel, SshServerPanel } from './ssh-panels.tsx';
 import { TokensPanel } from './tokens-panel.tsx';
 
@@ -38,6 +39,7 @@ export function AccountScreen() {
             ]}
           />
         </Panel>
+        {signedInWith === 'password' && <SecondFactorPanel />}
         <TokensPanel />
         <SshKeysPanel />
         <SshServerPanel />

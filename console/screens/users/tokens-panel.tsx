@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import { limits } from '../../../protocol/limits.ts';
 import { isName } from '../../../protocol/names.ts';
 import type { TeamRole } from '../../../protocol/schemas/team.ts';
-import type { AccessToken } from '../../../protocol/schemas/user.ts';
+import type { ListedAccessToken } from '../../../protocol/schemas/user.ts';
 import { call } from '../../api/client.ts';
 import { isCount } from '../../format/name.ts';
 import { formatDateTime } from '../../format/time.ts';
@@ -27,8 +27,23 @@ const DAYS_MAX = limits.accessTokenMaxMs / DAY_MS;
 /** Lists the sessions, personal tokens and robots that the user may revoke. */
 export function TokensPanel() {
   const tokens = useList('listAccessTokens', { topics: ['members'], keyOf: ({ id }) => id });
+  const others = (tokens.value ?? []).filter(
+    ({ type, user, isCurrent }) => type === 'session' && user === me.value?.id && !isCurrent,
+  );
+  const endOthers = () =>
+    Promise.all(others.map(({ id }) => call('revokeAccessToken', { params: { accessToken: id } })));
   const actions = (
     <div class="row">
+      {others.length > 0 && (
+        <DialogButton label={userText('endOthers')}>
+          <ConfirmDialog
+            title={userText('endOthers')}
+            action={userText('endOthers')}
+            description={userText('endOthersDescription')}
+            onSubmit={endOthers}
+          />
+        </DialogButton>
+      )}
       {me.value?.signedInWith !== undefined && (
         <DialogButton label={userText('createToken')}>
           <NewToken isRobot={false} />
@@ -56,10 +71,14 @@ export function TokensPanel() {
   );
 }
 
-const columns = (): readonly Column<AccessToken>[] => [
-  { label: userText('type'), cell: ({ type }) => userText(type) },
+const columns = (): readonly Column<ListedAccessToken>[] => [
+  {
+    label: userText('type'),
+    cell: ({ type, isCurrent }) => userText(isCurrent && type === 'session' ? 'thisSession' : type),
+  },
   { label: t('form.name'), cell: ({ name }) => name },
   { label: userText('user'), cell: ({ user }) => user },
+  { label: userText('address'), cell: ({ address }) => address },
   {
     label: userText('scope'),
     cell: ({ team, role, scope }) =>

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { User } from '../../../protocol/schemas/user.ts';
+import type { ListedUser, User } from '../../../protocol/schemas/user.ts';
 import { call } from '../../api/client.ts';
 import { can, canReadMesh } from '../../store/permissions.ts';
 import { useList } from '../../store/resource.ts';
@@ -14,6 +14,7 @@ import { type Column, Table } from '../../ui/table.tsx';
 import { InvitationsPanel, showLink } from './invitations-panel.tsx';
 import { OidcPanel } from './oidc-panel.tsx';
 import { DialogButton, meshRoles, RoleField } from './parts.tsx';
+import { SignInPolicyPanel } from './sign-in-policy-panel.tsx';
 
 /** Manages users, invitations and single sign-on. A team admin sees only the invitations. */
 export function UsersScreen() {
@@ -23,6 +24,7 @@ export function UsersScreen() {
       <div class="stack">
         {canReadMesh() && <UsersPanel />}
         <InvitationsPanel />
+        {canReadMesh() && <SignInPolicyPanel />}
         {canReadMesh() && <OidcPanel />}
       </div>
     </>
@@ -46,19 +48,33 @@ function UsersPanel() {
   );
 }
 
-const columns = (): readonly Column<User>[] => [
+const columns = (): readonly Column<ListedUser>[] => [
   { label: userText('user'), cell: ({ name }) => name },
   { label: userText('meshRole'), cell: ({ role }) => userText(role) },
-  { label: userText('method'), cell: ({ oidc }) => oidc?.issuer ?? t('signIn.password') },
+  {
+    label: userText('method'),
+    cell: ({ oidc, hasSecondFactor }) =>
+      oidc?.issuer ?? (hasSecondFactor ? userText('passwordAndCode') : t('signIn.password')),
+  },
   { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
   { label: t('column.actions'), isActions: true, cell: (user) => can('user.update') && <Actions user={user} /> },
 ];
 
-function Actions({ user }: { readonly user: User }) {
+function Actions({ user }: { readonly user: ListedUser }) {
   const { name, oidc } = user;
   const params = { user: name };
   return (
     <>
+      {user.hasSecondFactor && (
+        <DialogButton label={userText('resetFactor')}>
+          <ConfirmDialog
+            title={userText('resetFactor')}
+            action={userText('resetFactor')}
+            description={userText('resetFactorDescription', { name })}
+            onSubmit={() => call('resetSecondFactor', { params })}
+          />
+        </DialogButton>
+      )}{' '}
       {oidc === undefined && (
         <DialogButton label={userText('resetPassword')}>
           <ConfirmDialog

@@ -1341,6 +1341,7 @@ export const zh: Messages = {
 /** The titles of the API's problems, by error code. */
 export const problemTitles: Readonly<Record<ErrorCode, string>> = {
   'invalid-request': '请求无效',
+  'code-required': '需要有效的验证码',
   unauthenticated: '需要有效的令牌',
   forbidden: '没有权限',
   'not-found': '未找到',

@@ -46,6 +46,10 @@ async function userWithKey(role?: TeamRole, user = `user${users++}`) {
   await mesh.run(1, { kind: 'invitation.create', secretHash: link });
   await acceptLink(user, link);
   if (role !== undefined) await mesh.run(1, { kind: 'membership.put', team: 'red', user, role });
+  return addKey(user);
+}
+
+async function addKey(user: string) {
   const pair = ssh2.utils.generateKeyPairSync('ed25519');
   const described = await readPublicKey(pair.public);
   await mesh.run(1, { kind: 'ssh-key.add', ...described }, { actor: { id: user, role: 'member' } });
@@ -133,4 +137,22 @@ it('forgets keys after a password reset, and when a name is used again', async (
   await mesh.run(1, { kind: 'user.reset-password', user, secretHash: link });
   await acceptLink(user, link);
   await expect(connect(key)).rejects.toThrow('authentication methods failed');
+});
+
+it('suspends the key of a single sign-on user until they sign in again, and says so', async () => {
+  const [user, oidc] = ['sso', { issuer: 'https://id.test', subject: '1' }];
+  const signIn = () => mesh.run(1, { kind: 'session.create-oidc', user, oidc, secretHash: newHash() });
+  await signIn();
+  await mesh.run(1, { kind: 'membership.put', team: 'red', user, role: 'developer' });
+  const { key } = await addKey(user);
+  await mesh.run(1, { kind: 'sign-in-policy.set', ssoMaxAgeMs: 10_000 });
+  const closed = once((await forward(await connect(key), 'localhost', 7)).resume(), 'close');
+  await mesh.advance(11_000);
+  await closed;
+  expect(await exec(await connect(key))).toMatchObject({
+    exitCode: 255,
+    err: expect.stringContaining('Sign in to the console again'),
+  });
+  await signIn();
+  expect((await exec(await connect(key))).exitCode).toBe(0);
 });

@@ -10,6 +10,7 @@ import type { MemoryHost } from '../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { deployed, deployOf, onEngines, onMesh, scaleOf, settledAt } from '../framework/agent-scenario.ts';
 import { pulling, push, testImage } from '../images/image-scenario.ts';
+import { addAnn, enrol, tryCode } from '../users/enrol.ts';
 import { data, dockerVolumes, onData, onlyReplica, otherThan, replicasOf } from '../volumes/scenario.ts';
 
 /** h1 and h2 are the old mesh, and h3 is the fresh host. */
@@ -152,4 +153,14 @@ it('recovers from the file alone, and keeps the duplicates of a host that return
     await rejoin(mesh, host);
     expect(containers(mesh)).toEqual(before);
     expect(status(mesh).unmatched).toMatchObject([{ reason: 'extra-replica' }, { reason: 'extra-replica' }]);
+  }));
+
+it('keeps second factors and the uses of their recovery codes', () =>
+  scenario(async (mesh) => {
+    const { code, recoveryCodes } = await enrol(mesh, await addAnn(mesh));
+    await tryCode(mesh, [2], recoveryCodes[0]);
+    await mesh.run(1, { kind: 'key.rotate' });
+    await (await backUp(mesh))();
+    expect(await tryCode(mesh, [FRESH], code())).toEqual(['ok']);
+    expect(await tryCode(mesh, [FRESH], recoveryCodes[0])).toEqual(['users.code-used']);
   }));
