@@ -9,6 +9,7 @@ import { openApiProxy } from '../framework/api-proxy.ts';
 import { openBrowser, openPage, signIn } from '../framework/browser.ts';
 import { imageOf, randomLayer } from '../framework/random-image.ts';
 import { RealCluster } from '../framework/real-cluster.ts';
+import { releaseSigner } from '../framework/release-signer.ts';
 
 /** Tests a new user's first tasks in the console, on two real hosts. The tests depend on each other. */
 
@@ -234,6 +235,19 @@ it('creates a guest token that can watch but not change anything, and signs the 
   await wall.getByLabel('API token').waitFor();
   expect(wallErrors).toEqual([]);
   await wall.close();
+});
+
+it('pins a release key, and refuses an invalid one', async () => {
+  const { publicKey } = releaseSigner('publisher');
+  const dialog = page.getByRole('dialog');
+  await page.goto(`${proxy.url}/#/hosts?tab=releases`);
+  await page.getByText('No release key is pinned').waitFor();
+  await page.getByRole('button', { name: 'Set release key' }).click();
+  await dialog.getByRole('textbox').fill('secret');
+  await dialog.getByText('not a minisign public key').waitFor();
+  await dialog.getByRole('textbox').fill(publicKey);
+  await dialog.getByRole('button', { name: 'Save' }).click();
+  await page.getByText(publicKey).waitFor();
 });
 
 it('has no script errors or Content-Security-Policy violations', () => expect(errors).toEqual([]));

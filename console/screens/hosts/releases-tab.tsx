@@ -73,13 +73,14 @@ function Releases({ pinned }: Pinned) {
 
 function KeyDialog({ pinned }: Pinned) {
   const [key, setKey] = useState(pinned ?? '');
+  const isValid = /^(RW[Q-T][A-Za-z0-9+/]{53})?$/.test(key.trim());
   const save = async () => {
     await call('setReleaseKey', { body: { publicKey: key.trim() || null } });
     refresh('getReleaseKey');
   };
   return (
-    <ActionDialog title={text('changeKey')} action={text('save')} onSubmit={save}>
-      <Field label={text('key')} hint={text('keyHint')} isWide>
+    <ActionDialog title={text('changeKey')} action={text('save')} canSubmit={isValid} onSubmit={save}>
+      <Field label={text('key')} hint={text('keyHint')} error={isValid ? undefined : text('invalidKey')} isWide>
         {(props) => (
           <input
             {...props}
