@@ -7,9 +7,34 @@ export type ClaimableKind = (typeof claimableKinds)[number];
 
 export const ownedKinds = [...claimableKinds, 'domain'] as const;
 
-/** What a mesh admin can grant to a team in a cluster. */
-export const privileges = ['host-access', 'low-ports', 'macvlan', 'nfs', 'adopt-volumes', 'unconfined-builds'] as const;
-export type Privilege = (typeof privileges)[number];
+/** The privileges of 0.2.0. Grants store all others in a field of their own. */
+export const firstPrivileges = [
+  'host-access',
+  'low-ports',
+  'macvlan',
+  'nfs',
+  'adopt-volumes',
+  'unconfined-builds',
+] as const;
+
+/** What a mesh admin can grant to a team in a cluster, besides single paths and devices. */
+export const privileges = [...firstPrivileges, 'gpus'] as const;
+
+/** The kinds of privileges that name a file on the hosts, as in `path:/srv/models`. */
+export const namedPrivilegeKinds = ['path', 'device'] as const;
+export type NamedPrivilege = `${(typeof namedPrivilegeKinds)[number]}:${string}`;
+export type Privilege = (typeof privileges)[number] | NamedPrivilege;
+
+export const isNamedPrivilege = (text: string): text is NamedPrivilege =>
+  namedPrivilegeKinds.some((kind) => text.startsWith(`${kind}:`));
+
+export const pathOfPrivilege = (privilege: NamedPrivilege): string => privilege.slice(privilege.indexOf(':') + 1);
+
+const isPartOfHostAccess = (privilege: Privilege): boolean => privilege === 'gpus' || isNamedPrivilege(privilege);
+
+/** Checks whether one of the held privileges is the needed one, or includes it. */
+export const includesPrivilege = (held: readonly Privilege[], needed: Privilege): boolean =>
+  held.includes(needed) || (held.includes('host-access') && isPartOfHostAccess(needed));
 
 /** The request header that chooses the team for which new names are claimed. */
 export const TEAM_HEADER = 'x-shoal-team';

@@ -99,7 +99,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       store,
       transport,
       engine,
-      machine: createMachine(),
+      machine: createMachine([config.dataDir]),
       prober: new NetProber(),
       mountFiles: new DiskMountFiles(dataFiles.files(config.dataDir)),
       secretFiles: new TmpfsSecretFiles(config.secretsDir),

@@ -165,6 +165,8 @@ export interface CreateContainer {
   readonly scratch?: readonly EngineVolume[];
   /** Host files to mount, by absolute path. Each start mounts the file that is at that path at the time. */
   readonly files: readonly { readonly source: string; readonly target: string; readonly isWritable?: boolean }[];
+  /** Host paths to mount read-only, without the mounts below them. Docker neither creates nor relabels them. */
+  readonly grantedPaths?: readonly { readonly source: string; readonly target: string }[];
   /** `none` disables the image's own health check. */
   readonly health?: 'none' | EngineHealthcheck;
   /** Overrides the timing of the image's health check, if `health` is absent. */

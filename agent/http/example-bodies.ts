@@ -30,6 +30,7 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   addSshKey: { name: 'laptop', publicKey: 'ssh-ed25519 PUBLIC_KEY' },
   putTeam: { description: 'The online shop' },
   putTeamMember: { role: 'developer' },
+  stopGrantUses: { privileges: ['low-ports'] },
   setGrant: { privileges: ['low-ports'] },
   claimName: { kind: 'group', name: 'shop' },
   setOwner: { team: 'retail' },

@@ -271,5 +271,9 @@ const headOf = ({ app, deployment, version }: PlacementRequest): AwardHead => ({
   cluster: deployment.cluster,
   version: version.number,
   specHash: version.specHash,
-  spec: { ...resolvedSpec(version), ...healthyDeadlineOf(app, deployment, version.number) },
+  spec: {
+    ...resolvedSpec(version),
+    ...healthyDeadlineOf(app, deployment, version.number),
+    ...(version.confinedTo && { confinedTo: version.confinedTo }),
+  },
 });

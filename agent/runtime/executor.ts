@@ -22,6 +22,7 @@ import { STOP_GRACE_MS } from './core/transitions.ts';
 import type { ExtraCreator } from './extra-creator.ts';
 import type { ExtraRemover } from './extra-remover.ts';
 import type { ExtraSupervisor } from './extra-supervisor.ts';
+import { confine, GrantChecker } from './grant-checker.ts';
 import type { ImageFetcher } from './image-fetcher.ts';
 import { encodeLabels } from './labels.ts';
 import type { Machine } from './machine.ts';
@@ -59,7 +60,7 @@ export interface ExecutorDeps {
   readonly isShuttingDown: () => boolean;
   /** Returns the host's CPU count. */
   readonly processors: () => number;
-  readonly machine: Pick<Machine, 'runnable'>;
+  readonly machine: Pick<Machine, 'runnable' | 'inspectGrantedFile'>;
   readonly log: Log;
   /** Delivers the result of a call to the container's state machine. */
   readonly onResult: (identity: ContainerIdentity, event: ContainerEvent) => void;
@@ -72,6 +73,7 @@ export interface ExecutorDeps {
 /** Performs the state machines' effects as engine calls, and reports exactly one result for each call. */
 export class Executor {
   readonly #deps: ExecutorDeps;
+  readonly #grants: GrantChecker;
   readonly #createsAndStarts = new Limiter(CREATES_AND_STARTS_MAX);
   readonly #stopsAndRemovals = new Limiter(STOPS_AND_REMOVALS_MAX);
   readonly #starting = new Limiter(() => this.#startConcurrency());
@@ -80,6 +82,7 @@ export class Executor {
 
   constructor(deps: ExecutorDeps) {
     this.#deps = deps;
+    this.#grants = new GrantChecker(deps.engine, deps.machine);
   }
 
   /** Aborts all calls in flight. The next agent process discovers their outcome from the engine. */
@@ -157,7 +160,10 @@ export class Executor {
     const { volumes: declared = [] } = await images.ensure(identity.spec, () => {}, signal);
     const imagePaths = declared.filter((path) => mounts.every(({ target }) => target !== path));
     const volumes = (await this.#deps.volumes()?.mounts(identity, imagePaths, signal)) ?? [];
-    return { ...createRequest(identity, images.engineName(identity.spec), mounts), env, volumes };
+    return confine(
+      { ...createRequest(identity, images.engineName(identity.spec), mounts), env, volumes },
+      identity.spec,
+    );
   }
 
   async #startMain(identity: ContainerIdentity, engineId: string): Promise<void> {
@@ -188,6 +194,7 @@ export class Executor {
       log.warn(fields, 'restored missing or modified container files');
     }
     await this.#deps.secrets()?.writeFiles(identity, signal);
+    await this.#grants.check(identity.spec, signal);
     await network?.beforeStart(identity, engineId, signal);
     const start = () => this.#withStartSlot(() => this.#createsAndStarts.run(() => engine.start(engineId, signal)));
     await (this.#deps.volumes()?.guardStart(identity, engineId, start, signal) ?? start());

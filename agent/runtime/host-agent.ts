@@ -253,7 +253,9 @@ export class HostAgent implements HostService {
     for (const claim of result.claims) {
       const replica = replicas.get(claim.containerId) ?? 0;
       const identity = identityOf(request, claim, replica, this.#options.clock.nowMs());
-      this.#supervisor.add({ ...identity, spec: replicaSpec(identity, host) });
+      const { confinedTo: recorded, ...spec } = replicaSpec(identity, host);
+      const confinedTo = this.#options.confinementOf ? this.#options.confinementOf(identity) : recorded;
+      this.#supervisor.add({ ...identity, spec: { ...spec, ...(confinedTo && { confinedTo }) } });
       this.#changedFiles.watch(identity);
     }
     return result;

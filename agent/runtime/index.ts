@@ -30,6 +30,7 @@ export interface RuntimeAdapters
     | 'images'
     | 'contentOf'
     | 'copyOf'
+    | 'confinementOf'
     | 'isCopyChanged'
     | 'containerNetwork'
     | 'containerSecrets'
@@ -56,6 +57,7 @@ type FromLaterModules = Required<
     HostAgentOptions,
     | 'contentOf'
     | 'copyOf'
+    | 'confinementOf'
     | 'isCopyChanged'
     | 'containerNetwork'
     | 'containerSecrets'

@@ -123,6 +123,7 @@ export function extraOf({ labels }: Pick<EngineContainer, 'labels'>, meshId: Mes
 
 const keptReplica = (spec: ResolvedSpec): ResolvedSpec => ({
   ...keptSpec(spec),
+  ...(spec.confinedTo && { confinedTo: spec.confinedTo }),
   ...mapExtras(spec, (extra) => ({ ...keptSpec(extra), name: extra.name })),
 });
 

@@ -1,3 +1,4 @@
+import type { Message } from '../../protocol/messages/message.ts';
 import type { HostInventory } from '../../protocol/schemas/host-inventory.ts';
 import type { PortKey } from '../placement/core/ports.ts';
 import type { Machine, MachineFacts } from './machine.ts';
@@ -6,6 +7,7 @@ import type { Machine, MachineFacts } from './machine.ts';
 export class FakeMachine implements Machine {
   readonly taken = new Set<PortKey>();
   readonly ownAddresses: string[] = [];
+  readonly grantProblems = new Map<string, Message>();
   busyTasks = 1;
   diskFreeBytes = 100 * 1024 ** 3;
   inventory: HostInventory = {};
@@ -38,6 +40,10 @@ export class FakeMachine implements Machine {
 
   async freeDiskBytes(): Promise<number> {
     return this.diskFreeBytes;
+  }
+
+  async inspectGrantedFile(grant: string): Promise<Message | undefined> {
+    return this.grantProblems.get(grant);
   }
 
   addresses(): readonly string[] {

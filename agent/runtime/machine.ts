@@ -1,4 +1,6 @@
+import type { Message } from '../../protocol/messages/message.ts';
 import type { HostInventory } from '../../protocol/schemas/host-inventory.ts';
+import type { NamedPrivilege } from '../../protocol/team-values.ts';
 import type { PortKey } from '../placement/core/ports.ts';
 
 /** The machine properties that capacity and built-in labels are based on. They are read once, at startup. */
@@ -24,6 +26,8 @@ export interface Machine {
   takenPorts(): Promise<ReadonlySet<PortKey>>;
   /** Returns the free space of the file system that holds a path, or undefined if the path cannot be read. */
   freeDiskBytes(path: string): Promise<number | undefined>;
+  /** Returns why a container must not get a granted path or device, or undefined if it may. */
+  inspectGrantedFile(grant: NamedPrivilege, dockerRoot: string, signal: AbortSignal): Promise<Message | undefined>;
   /** Returns the IP addresses of all interfaces that are up. */
   addresses(): readonly string[];
   /** Returns the number of tasks that are currently running or waiting for a CPU. */

@@ -75,6 +75,8 @@ export interface HostAgentOptions {
   readonly containerSecrets?: () => ContainerSecrets;
   /** Connects to the volumes module. Not called before `start`. */
   readonly containerVolumes?: () => ContainerVolumes;
+  /** Returns the `confinedTo` of a new replica, given its team's current grants. */
+  readonly confinementOf?: (replica: ContainerIdentity) => string[] | undefined;
   /** Returns the host ports that routes occupy. Not called before `start`. */
   readonly routePorts?: () => readonly PortKey[];
   readonly awaitedPorts?: PortWaiterDeps['awaitedPorts'];

@@ -4,6 +4,7 @@ import { cpus, networkInterfaces, release, totalmem } from 'node:os';
 import { readIfPresent } from '../lib/local-files.ts';
 import { distroOf, isVirtual } from '../lib/machine-files.ts';
 import type { PortKey } from '../placement/core/ports.ts';
+import { inspectGrantedFile } from './inspect-granted-file.ts';
 import type { Machine, MachineFacts } from './machine.ts';
 import { type Protocol, parseTakenPorts } from './proc-net.ts';
 
@@ -14,8 +15,16 @@ const tables: readonly { readonly file: string; readonly protocol: Protocol }[] 
   { file: '/proc/net/udp6', protocol: 'udp' },
 ];
 
-/** Creates the Machine adapter for the local Linux host. */
-export const createMachine = (): Machine => ({ facts, readInventory, takenPorts, freeDiskBytes, addresses, runnable });
+/** Creates the Machine adapter for the local Linux host. `dataPaths` are the agent's own directories. */
+export const createMachine = (dataPaths: readonly string[] = []): Machine => ({
+  facts,
+  readInventory,
+  takenPorts,
+  freeDiskBytes,
+  addresses,
+  runnable,
+  inspectGrantedFile: (grant, dockerRoot, signal) => inspectGrantedFile(grant, [dockerRoot, ...dataPaths], signal),
+});
 
 /** Loads `systeminformation` on first use, so that it does not delay the agent's start. */
 const readInventory: Machine['readInventory'] = async (section) =>

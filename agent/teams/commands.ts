@@ -7,12 +7,13 @@ import { meshResource, type Resource } from '../catalog/core/permission.ts';
 import { onCluster, onHost } from '../hosts/commands.ts';
 import { clusterRecords } from '../hosts/records.ts';
 import { claimName } from './core/claims.ts';
-import { setGrant } from './core/grants.ts';
+import { grantOf, setGrant } from './core/grants.ts';
 import { keyOfNamed } from './core/names.ts';
 import { addHost, removeHost, requestHost } from './core/private-clusters.ts';
-import { deleteMember, deleteTeam, putMember, putTeam } from './core/teams.ts';
+import { addOrInvite, answerInvitation, removeOrWithdraw } from './core/team-invitations.ts';
+import { deleteTeam, putTeam } from './core/teams.ts';
 import { deleteOwner, setOwner } from './core/transfers.ts';
-import { hostRequestRecords, TEAMS_STEWARD_KEY, usedNameRecords } from './records.ts';
+import { hostRequestRecords, TEAMS_STEWARD_KEY, teamInvitationRecords, usedNameRecords } from './records.ts';
 
 interface OnTeam {
   readonly team: string;
@@ -39,6 +40,7 @@ const onMember = {
     teamRecords.key(team),
     membershipRecords.key(user, team),
     userRecords.key(user),
+    teamInvitationRecords.key(team, user),
   ],
 };
 const onName = {
@@ -61,7 +63,7 @@ export const teamCommands = [
     action: 'team.put',
     references: ({ team, owner }) => [
       teamRecords.key(team),
-      ...(owner ? [userRecords.key(owner)] : []),
+      ...(owner ? [userRecords.key(owner), membershipRecords.key(owner, team)] : []),
       ...keysOfName({ type: 'group', name: team }),
     ],
     decide: putTeam,
@@ -76,7 +78,7 @@ export const teamCommands = [
   defineCommand('membership.put', {
     ...onMember,
     action: 'membership.put',
-    decide: putMember,
+    decide: addOrInvite,
     event: ({ team, user, role }) => ({
       kind: 'team.member-set',
       message: msg('teams.event-member-set', { team, user, role }),
@@ -85,10 +87,20 @@ export const teamCommands = [
   defineCommand('membership.delete', {
     ...onMember,
     action: 'membership.delete',
-    decide: deleteMember,
+    decide: removeOrWithdraw,
     event: ({ team, user }) => ({
       kind: 'team.member-removed',
       message: msg('teams.event-member-removed', { team, user }),
+    }),
+  }),
+  defineCommand('membership.answer', {
+    ...onMember,
+    action: 'membership.answer',
+    resource: () => ({ type: 'self' }),
+    decide: answerInvitation,
+    event: ({ team, user, isAccepted }) => ({
+      kind: isAccepted ? 'team.invitation-accepted' : 'team.invitation-declined',
+      message: msg(isAccepted ? 'teams.event-accepted' : 'teams.event-declined', { team, user }),
     }),
   }),
   defineCommand('owner.claim', {
@@ -126,9 +138,9 @@ export const teamCommands = [
     action: 'grant.set',
     references: ({ team, cluster }) => [teamRecords.key(team), clusterRecords.key(cluster)],
     decide: setGrant,
-    event: ({ team, cluster, privileges }) => ({
+    event: (command) => ({
       kind: 'team.grant-set',
-      message: msg('teams.event-grant-set', { team, cluster, privileges }),
+      message: msg('teams.event-grant-set', grantOf(command)),
     }),
   }),
   defineCommand('cluster.request-host', {

@@ -7,19 +7,24 @@ import type { TeamsApi } from './api.ts';
 import { type ClaimSettlerDeps, createClaimSettler } from './claim-settler.ts';
 import { teamCommands } from './commands.ts';
 import { claimedBy } from './core/claims.ts';
+import { confinementOf } from './core/confinement.ts';
+import { grantUses } from './core/grant-uses.ts';
 import { listTeams } from './core/list-teams.ts';
 import { recordUsedNames } from './core/names.ts';
+import { pendingInvitations } from './core/team-invitations.ts';
 import { checkAdoption, checkHostIsVacant } from './host-checks.ts';
 import { NameClaims } from './name-claims.ts';
-import { grantRecords, hostRequestRecords, usedNameRecords } from './records.ts';
+import { grantRecords, hostRequestRecords, teamInvitationRecords, usedNameRecords } from './records.ts';
 import { clusterHostRoutes } from './routes/cluster-hosts.ts';
+import { grantRoutes } from './routes/grants.ts';
 import { ownerRoutes } from './routes/owners.ts';
+import { teamInvitationRoutes } from './routes/team-invitations.ts';
 import { teamRoutes } from './routes/teams.ts';
 
 export const teamsModule = {
-  records: [grantRecords, hostRequestRecords, usedNameRecords],
+  records: [grantRecords, hostRequestRecords, teamInvitationRecords, usedNameRecords],
   commands: teamCommands,
-  routes: [teamRoutes, ownerRoutes, clusterHostRoutes],
+  routes: [teamRoutes, teamInvitationRoutes, grantRoutes, ownerRoutes, clusterHostRoutes],
 };
 
 type TeamsModuleDeps = ClaimSettlerDeps &
@@ -49,6 +54,16 @@ export function createTeamsModule(deps: TeamsModuleDeps) {
   });
   for (const kind of ['cluster.add-host', 'cluster.remove-host'] as const)
     runner.check(kind, (command) => checkHostIsVacant({ records, view }, command));
-  const api: TeamsApi = { teams: (isSelected) => listTeams(records, isSelected) };
-  return { services: { ownership }, api, start: () => settler.start(), stop: () => settler.stop() };
+  const api: TeamsApi = {
+    teams: (isSelected) => listTeams(records, isSelected),
+    teamInvitations: (team) => pendingInvitations(records, clock.nowMs(), team),
+    grantUses: (revoked) =>
+      grantUses(records, revoked, ({ group, name }) => deps.hostsApi.containers({ group, app: name })),
+  };
+  return {
+    services: { ownership, confinementOf: confinementOf.bind(undefined, records) },
+    api,
+    start: () => settler.start(),
+    stop: () => settler.stop(),
+  };
 }

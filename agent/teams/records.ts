@@ -1,5 +1,5 @@
 import type { OwnedKind } from '../../protocol/schemas/team.ts';
-import { Grant, HostRequestRecord, UsedName } from '../../protocol/schemas/team-requests.ts';
+import { GrantRecord, HostRequestRecord, TeamInvitation, UsedName } from '../../protocol/schemas/team-requests.ts';
 import { teamRecords } from '../access/records.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
@@ -8,10 +8,21 @@ export const TEAMS_STEWARD_KEY = teamRecords.prefix();
 
 export const grantRecords = defineRecordKind({
   name: 'grants',
-  schema: Grant,
+  schema: GrantRecord,
   path: (team: string, cluster: string) => `${team}/${cluster}`,
   idOf: ({ team, cluster }) => [team, cluster] as const,
   topics: ['members'],
+});
+
+export const TEAM_INVITATION_MS = 7 * 86_400_000;
+
+export const teamInvitationRecords = defineRecordKind({
+  name: 'teaminvitations',
+  schema: TeamInvitation,
+  path: (team: string, user: string) => `${team}/${user}`,
+  idOf: ({ team, user }) => [team, user] as const,
+  topics: ['members'],
+  retention: { maxAgeMs: TEAM_INVITATION_MS },
 });
 
 export const hostRequestRecords = defineRecordKind({

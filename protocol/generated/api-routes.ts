@@ -51,8 +51,8 @@ interface Schemas {
   DrainRequest: Static<typeof import('../schemas/move.ts').DrainRequest>;
   Event: Static<typeof import('../schemas/event.ts').Event>;
   EvictRequest: Static<typeof import('../schemas/member.ts').EvictRequest>;
-  Grant: Static<typeof import('../schemas/team-requests.ts').Grant>;
   GrantChange: Static<typeof import('../schemas/team-requests.ts').GrantChange>;
+  GrantUse: Static<typeof import('../schemas/team-requests.ts').GrantUse>;
   Group: Static<typeof import('../schemas/group.ts').Group>;
   GroupChange: Static<typeof import('../schemas/group.ts').GroupChange>;
   GroupDefaults: Static<typeof import('../schemas/group.ts').GroupDefaults>;
@@ -163,6 +163,7 @@ interface Schemas {
   StartBuildRequest: Static<typeof import('../schemas/build.ts').StartBuildRequest>;
   Team: Static<typeof import('../schemas/team-requests.ts').Team>;
   TeamChange: Static<typeof import('../schemas/team-requests.ts').TeamChange>;
+  TeamInvitation: Static<typeof import('../schemas/team-requests.ts').TeamInvitation>;
   Token: Static<typeof import('../schemas/join-token.ts').Token>;
   TokenRequest: Static<typeof import('../schemas/join-token.ts').TokenRequest>;
   TotpSecret: Static<typeof import('../schemas/second-factor.ts').TotpSecret>;
@@ -192,6 +193,10 @@ export interface RouteTypes {
   acceptInvitation: {
     request: { params?: never; query?: never; body: Schemas['InvitationAcceptance'] };
     response: Schemas['UserSession'];
+  };
+  acceptTeamInvitation: {
+    request: { params: { team: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Membership'];
   };
   actOnRollout: {
     request: { params: { group: string | number; app: string | number; action: 'continue' | 'pause' | 'resume' | 'abort' }; query?: never; body?: Schemas['RolloutRequest'] };
@@ -331,6 +336,10 @@ export interface RouteTypes {
   createVolume: {
     request: { params: { group: string | number }; query?: never; body: Schemas['VolumeRequest'] };
     response: Schemas['Volume'];
+  };
+  declineTeamInvitation: {
+    request: { params: { team: string | number }; query?: never; body?: never };
+    response: undefined;
   };
   deleteApp: {
     request: { params: { group: string | number; app: string | number }; query?: never; body?: never };
@@ -561,6 +570,10 @@ export interface RouteTypes {
   };
   getFile: {
     request: { params: { group: string | number; app: string | number; sha256: string | number }; query?: never; body?: never };
+  };
+  getGrantUses: {
+    request: { params: { team: string | number; cluster: string | number }; query: { privilege: string }; body?: never };
+    response: { uses: Array<Schemas['GrantUse']> };
   };
   getGroup: {
     request: { params: { group: string | number }; query?: never; body?: never };
@@ -929,6 +942,11 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Stack']>; nextCursor?: string };
     item: Schemas['Stack'];
   };
+  listTeamInvitations: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['TeamInvitation']>; nextCursor?: string };
+    item: Schemas['TeamInvitation'];
+  };
   listTeams: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Team']>; nextCursor?: string };
@@ -1046,7 +1064,7 @@ export interface RouteTypes {
   };
   putTeamMember: {
     request: { params: { team: string | number; user: string | number }; query?: never; body: Schemas['MembershipChange'] };
-    response: Schemas['Membership'];
+    response: Schemas['Membership'] | Schemas['TeamInvitation'];
   };
   putUpstream: {
     request: { params: { host: string | number }; query?: { team?: string }; body?: Schemas['UpstreamChange'] };
@@ -1193,7 +1211,7 @@ export interface RouteTypes {
   };
   setGrant: {
     request: { params: { team: string | number; cluster: string | number }; query?: never; body: Schemas['GrantChange'] };
-    response: Schemas['Grant'];
+    response: { team: string; cluster: string; privileges: Array<string>; uses: Array<Schemas['GrantUse']> };
   };
   setIngress: {
     request: { params?: never; query?: never; body?: Schemas['IngressChange'] };
@@ -1246,6 +1264,10 @@ export interface RouteTypes {
   stopContainer: {
     request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Container'];
+  };
+  stopGrantUses: {
+    request: { params: { team: string | number; cluster: string | number }; query?: never; body: Schemas['GrantChange'] };
+    response: { uses: Array<Schemas['GrantUse']> };
   };
   stopRun: {
     request: { params: { group: string | number; app: string | number; run: string | number }; query?: never; body?: Schemas['NoRequest'] };
@@ -1315,6 +1337,7 @@ export interface RouteTypes {
 
 export const routes = {
   acceptInvitation: { method: 'POST', path: '/v1/sessions/invitation', hasBody: true },
+  acceptTeamInvitation: { method: 'POST', path: '/v1/me/team-invitations/{team}/accept', hasBody: true, hasIdempotencyKey: true },
   actOnRollout: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollout/{action}', hasBody: true, hasIdempotencyKey: true },
   addClusterHost: { method: 'PUT', path: '/v1/clusters/{cluster}/hosts/{host}' },
   addRelease: { method: 'POST', path: '/v1/releases' },
@@ -1350,6 +1373,7 @@ export const routes = {
   createTotpSecret: { method: 'POST', path: '/v1/me/second-factor/secret', hasBody: true },
   createVersion: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/versions', hasBody: true, hasIdempotencyKey: true },
   createVolume: { method: 'POST', path: '/v1/groups/{group}/volumes', hasBody: true, hasIdempotencyKey: true },
+  declineTeamInvitation: { method: 'DELETE', path: '/v1/me/team-invitations/{team}' },
   deleteApp: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}' },
   deleteAutoscaler: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
   deleteBuildDefinition: { method: 'DELETE', path: '/v1/groups/{group}/build-definitions/{definition}' },
@@ -1409,6 +1433,7 @@ export const routes = {
   getContainer: { method: 'GET', path: '/v1/containers/{container}' },
   getContainerMetrics: { method: 'GET', path: '/v1/containers/{container}/metrics' },
   getFile: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/files/{sha256}' },
+  getGrantUses: { method: 'GET', path: '/v1/teams/{team}/grants/{cluster}/uses' },
   getGroup: { method: 'GET', path: '/v1/groups/{group}' },
   getGroupDefaults: { method: 'GET', path: '/v1/group-defaults' },
   getHost: { method: 'GET', path: '/v1/hosts/{host}' },
@@ -1492,6 +1517,7 @@ export const routes = {
   listSnapshots: { method: 'GET', path: '/v1/snapshots' },
   listSshKeys: { method: 'GET', path: '/v1/ssh-keys' },
   listStacks: { method: 'GET', path: '/v1/stacks' },
+  listTeamInvitations: { method: 'GET', path: '/v1/me/team-invitations' },
   listTeams: { method: 'GET', path: '/v1/teams' },
   listTokens: { method: 'GET', path: '/v1/tokens' },
   listTransfers: { method: 'GET', path: '/v1/transfers' },
@@ -1569,6 +1595,7 @@ export const routes = {
   startOidcSignIn: { method: 'POST', path: '/v1/sign-in/oidc', hasBody: true },
   startRun: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/runs', hasBody: true, hasIdempotencyKey: true },
   stopContainer: { method: 'POST', path: '/v1/containers/{container}/stop', hasBody: true, hasIdempotencyKey: true },
+  stopGrantUses: { method: 'POST', path: '/v1/teams/{team}/grants/{cluster}/stop', hasBody: true, hasIdempotencyKey: true },
   stopRun: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/runs/{run}/stop', hasBody: true, hasIdempotencyKey: true },
   testNotificationChannel: { method: 'POST', path: '/v1/notification-channels/{channel}/test', hasIdempotencyKey: true },
   undeploy: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}' },

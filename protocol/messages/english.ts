@@ -17,6 +17,7 @@ import { dataplane } from './dataplane.ts';
 import { docker } from './docker.ts';
 import { events } from './events.ts';
 import { files } from './files.ts';
+import { grants } from './grants.ts';
 import { health } from './health.ts';
 import { hosts } from './hosts.ts';
 import { http } from './http.ts';
@@ -102,6 +103,7 @@ export const english = {
   ...jobs,
   ...builds,
   ...teams,
+  ...grants,
   ...terminal,
   ...ssh,
   ...triggers,

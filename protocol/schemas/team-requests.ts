@@ -1,6 +1,7 @@
 import Type from 'typebox';
-import { claimableKinds, privileges } from '../team-values.ts';
-import { Description, HostIdSchema, Name, Timestamp } from './common.ts';
+import { HARDENING, requiresFeature } from '../features.ts';
+import { claimableKinds, firstPrivileges, namedPrivilegeKinds, type Privilege, privileges } from '../team-values.ts';
+import { AppName, Description, HostIdSchema, Name, Timestamp } from './common.ts';
 import { command, orNull, PARTIAL_UPDATE, requestBody } from './request.ts';
 import { Membership, OwnedKind, Ownership, TeamRecord, TeamRole, UserName } from './team.ts';
 
@@ -16,11 +17,47 @@ export const teamLimits = {
 
 export const OwnedName = Type.String({ pattern: '^[a-z0-9][a-z0-9._-]*$', maxLength: 253 });
 const ClaimableKind = Type.Enum(claimableKinds);
-const Privileges = Type.Array(Type.Enum(privileges), { maxItems: privileges.length });
+
+export const PrivilegeSchema = Type.Unsafe<Privilege>(
+  Type.String({
+    pattern: `^(${privileges.join('|')}|(${namedPrivilegeKinds.join('|')}):.+)$`,
+    maxLength: 256,
+    description: `One of ${privileges.join(', ')}, or \`path:/PATH\` or \`device:/dev/NAME\`.`,
+  }),
+);
+const Privileges = Type.Array(PrivilegeSchema, { maxItems: 64 });
 
 /** What a mesh admin allows a team in one cluster. */
 export const Grant = Type.Object({ team: Name, cluster: Name, privileges: Privileges }, { $id: 'Grant' });
 export type Grant = Type.Static<typeof Grant>;
+
+/** A grant as it is stored. An agent of 0.2.0 rejects a record with an unknown name in `privileges`. */
+export const GrantRecord = Type.Object({
+  ...Grant.properties,
+  privileges: Type.Array(Type.Enum(firstPrivileges), { maxItems: firstPrivileges.length }),
+  laterPrivileges: Type.Optional(Type.Array(PrivilegeSchema, { ...Privileges, ...requiresFeature(HARDENING) })),
+});
+export type GrantRecord = Type.Static<typeof GrantRecord>;
+
+/** A deployment, run, route or running build that uses privileges which its team does not have. */
+export const GrantUse = Type.Object(
+  {
+    kind: Type.Enum(['app', 'run', 'route', 'build']),
+    group: Name,
+    name: Type.Optional(Type.String({ ...AppName, description: 'The app, or the build definition.' })),
+    id: Type.Optional(Type.String({ description: 'The id of the run, route or build.' })),
+    privileges: Type.Array(Type.String()),
+  },
+  { $id: 'GrantUse' },
+);
+export type GrantUse = Type.Static<typeof GrantUse>;
+
+/** A team admin's request that an existing user joins the team. */
+export const TeamInvitation = Type.Object(
+  { ...Membership.properties, invitedBy: Type.String({ maxLength: 256 }), expiresAt: Timestamp },
+  { $id: 'TeamInvitation' },
+);
+export type TeamInvitation = Type.Static<typeof TeamInvitation>;
 
 const clusterHost = { cluster: Name, hostId: HostIdSchema };
 
@@ -34,6 +71,7 @@ export const Team = Type.Object(
   {
     ...TeamRecord.properties,
     members: Type.Array(Membership),
+    invitations: Type.Optional(Type.Array(TeamInvitation)),
     owned: Type.Array(Ownership),
     grants: Type.Array(Grant),
     hosts: Type.Array(
@@ -69,10 +107,14 @@ export const teamCommands = [
   command('team.delete', { team: Name }),
   command('membership.put', { team: Name, user: UserName, role: TeamRole }),
   command('membership.delete', { team: Name, user: UserName }),
+  Type.Object(command('membership.answer', { team: Name, user: UserName, isAccepted: Type.Boolean() }).properties, {
+    additionalProperties: false,
+    ...requiresFeature(HARDENING),
+  }),
   command('owner.claim', { type: ClaimableKind, name: OwnedName, team: Name }),
   command('owner.set', { type: OwnedKind, name: OwnedName, team: Name, from: orNull(Name) }),
   command('owner.delete', { type: OwnedKind, name: OwnedName }),
-  command('grant.set', Grant.properties),
+  command('grant.set', GrantRecord.properties),
   command('cluster.request-host', clusterHost),
   command('cluster.add-host', clusterHost),
   command('cluster.remove-host', clusterHost),

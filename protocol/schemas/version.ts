@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { COMPOSE_PARITY, requiresFeature } from '../features.ts';
+import { COMPOSE_PARITY, HARDENING, requiresFeature } from '../features.ts';
 import { limits } from '../limits.ts';
 import { APP_NAME } from '../names.ts';
 import {
@@ -412,12 +412,20 @@ export const extraPlatforms = Type.Optional(
   Type.Record(ExtraName, Platforms, { maxProperties: limits.sidecars + limits.initContainers }),
 );
 
+const confinedTo = Type.Optional(
+  Type.Array(Type.String({ maxLength: 256 }), {
+    ...requiresFeature(HARDENING),
+    description: 'The path and device grants that the version uses. Hosts check them at every start.',
+  }),
+);
+
 /** The spec that a host runs, with the memory defaults and the image resolved. `reservationOf` returns its reservation. */
 export const ResolvedSpec = Type.Object(
   {
     ...StoredSpec.properties,
     resolvedImage,
     extraImages,
+    confinedTo,
     /** The time within which a new container must become healthy. It comes from the rollout policy, not from the version. */
     healthyDeadlineMs: Type.Optional(Type.Integer({ minimum: 0 })),
   },
@@ -443,6 +451,7 @@ export const Version = Type.Object(
     platforms: Type.Optional(Platforms),
     extraImages,
     extraPlatforms,
+    confinedTo,
     /** A short hash of the spec. Containers carry it as a Docker label. */
     specHash: Type.String({ maxLength: 64 }),
     /** Present if a rolling restart created this version: the number of the version that it copies. */

@@ -112,6 +112,28 @@ it('shows a new token and a new invitation once', async () => {
   await click('Close');
 });
 
+it('accepts an invitation to a team, revokes a grant, and stops the app that uses it', async () => {
+  const team = 'lab';
+  const actor = { id: 'robot:lab/ci', role: 'member', teams: [{ team, role: 'admin' }] } as const;
+  await mesh.begin(1, { kind: 'team.put', team });
+  await mesh.begin(1, { kind: 'membership.put', team, user: ANN, role: 'guest' }, { actor });
+  await visit('Teams');
+  await click('Accept');
+  await page.getByRole('dialog').getByRole('button', { name: 'Accept' }).click();
+  await visit(team);
+  await page.getByRole('cell', { name: ANN, exact: true }).waitFor();
+  await click('Add grant');
+  await submit({ 'Read-only host paths': '/srv/models' }, 'Save');
+  await page.getByText('path:/srv/models').waitFor();
+  const spec = { image: 'test:1', binds: ['/srv/models:/models:ro'] };
+  await mesh.begin(1, { kind: 'app.deploy', group: team, app: 'web', cluster: 'default', spec }, { actor });
+  await click('Add grant');
+  await submit({ 'Read-only host paths': '' }, 'Save');
+  await page.getByRole('dialog').getByText('lab/web').waitFor();
+  await click('Stop them');
+  await expect.poll(() => mesh.host(1).platform.app(team, 'web')?.item.deployments, { timeout: 30_000 }).toEqual([]);
+});
+
 it('defines a build of a private repository, follows its log, and finds it again from its image', async () => {
   const gitUrl = 'https://forge.test/web.git';
   const repository = mesh.git.repository(gitUrl);

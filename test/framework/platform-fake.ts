@@ -21,7 +21,9 @@ import { systemClock } from '../../agent/lib/system-clock.ts';
 import type { NetworkService } from '../../agent/network/core/network-state.ts';
 import { createNetworkApi } from '../../agent/network/create-api.ts';
 import { listSecrets } from '../../agent/secrets/core/secrets.ts';
+import { grantUses } from '../../agent/teams/core/grant-uses.ts';
 import { listTeams } from '../../agent/teams/core/list-teams.ts';
+import { pendingInvitations } from '../../agent/teams/core/team-invitations.ts';
 import type { ShellPlatform } from '../../agent/terminal/api.ts';
 import { createUsersApi } from '../../agent/users/api.ts';
 import type { Digest } from '../../protocol/digest.ts';
@@ -338,6 +340,9 @@ export class FakePlatform implements Platform {
   services = this.#network.services;
   service = this.#network.service;
   teams: Platform['teams'] = (isSelected) => listTeams(this.world, isSelected);
+  teamInvitations: Platform['teamInvitations'] = (team) =>
+    pendingInvitations(this.world, this.world.context().nowMs, team);
+  grantUses: Platform['grantUses'] = (revoked) => grantUses(this.world, revoked, () => []);
   danglingReferences: Platform['danglingReferences'] = () => [];
   checkNetwork = this.#network.checkNetwork;
 

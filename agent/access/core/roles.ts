@@ -108,6 +108,7 @@ const issuingActions = new Set<AccessAction>([
   'robot.create',
   'credential.create',
   'invitation.create',
+  'membership.answer',
   'user.reset-password',
   'user.update',
   'oidc.set',

@@ -81,6 +81,8 @@ export interface CommandGuard {
   /** Returns the keys that `refuse` reads and the steward may not have received yet. */
   references(command: AnyCommand, resource: Resource, view: CatalogView): readonly string[];
   refuse(command: AnyCommand, resource: Resource, view: CatalogView, actor: Actor): Refused | undefined;
+  /** Changes the writes of an accepted command. */
+  amend(accepted: Accepted, view: CatalogView): Accepted;
   /** Returns writes to add to an accepted command. */
   extraWrites(command: AnyCommand, view: CatalogView, context: DecideContext): readonly Write[];
 }
@@ -128,7 +130,7 @@ export class CommandTable {
     if (!verdict.ok) return verdict;
     return refuseOversizedWrites({
       ...verdict,
-      writes: [...verdict.writes, ...this.#guard.extraWrites(command, view, context)],
+      writes: [...this.#guard.amend(verdict, view).writes, ...this.#guard.extraWrites(command, view, context)],
     });
   }
 

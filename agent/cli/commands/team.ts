@@ -1,18 +1,13 @@
 import { Argument, type Command, Option } from 'commander';
 import type { OwnedKind, TeamRole } from '../../../protocol/schemas/team.ts';
 import type { Team } from '../../../protocol/schemas/team-requests.ts';
-import {
-  type ClaimableKind,
-  claimableKinds,
-  ownedKinds,
-  privileges,
-  teamRoles,
-} from '../../../protocol/team-values.ts';
-import { type CommandModule, type Handle, type Handler, positionals } from '../command-module.ts';
+import { type ClaimableKind, claimableKinds, ownedKinds, teamRoles } from '../../../protocol/team-values.ts';
+import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { fieldLines } from '../view/table.ts';
+import { addGrantCommands } from './team-grants.ts';
 
 type Args = readonly string[];
 
@@ -30,10 +25,6 @@ function addTeam(program: Command, handle: Handle): void {
       .description(description)
       .addArgument(new Argument('<kind>', 'What the name refers to').choices(kinds))
       .argument('<name>');
-  const onGrant = (name: string, description: string) =>
-    onTeam(name, description)
-      .addArgument(new Argument('<privilege...>', 'One or more privileges').choices(privileges))
-      .option('--cluster <name>', 'Cluster in which they apply', 'default');
 
   handle(team.command('ls').description('List teams'), listTeams);
   handle(
@@ -45,12 +36,15 @@ function addTeam(program: Command, handle: Handle): void {
   handle(onTeam('show', "Show a team's members, what it owns, its grants and its hosts"), showTeam);
   handle(withConfirmFlags(onTeam('rm', 'Remove a team that has no groups, images, clusters or networks')), removeTeam);
   handle(
-    onTeam('add-member', "Add a user to a team, or change the user's role")
+    onTeam('add-member', "Invite a user to a team, or change a member's role; a mesh admin adds the user directly")
       .argument('<user>')
       .addOption(new Option('--role <role>', 'Role in the team').choices(teamRoles).default('developer')),
     addMember,
   );
-  handle(onTeam('rm-member', 'Remove a user from a team').argument('<user>'), removeMember);
+  handle(onTeam('rm-member', 'Remove a user from a team, or withdraw an invitation').argument('<user>'), removeMember);
+  handle(team.command('invitations').description('List your invitations to teams'), listInvitations);
+  handle(onTeam('accept', 'Join a team that has invited you'), acceptInvitation);
+  handle(onTeam('decline', 'Decline an invitation to a team'), declineInvitation);
   handle(onName('claim', 'Reserve a free name for a team', claimableKinds).argument('<team>'), claim);
   handle(
     onName('transfer', 'Give a group, namespace, cluster, network or domain to a team', ownedKinds)
@@ -59,8 +53,7 @@ function addTeam(program: Command, handle: Handle): void {
     transfer,
   );
   handle(onName('release', 'Return what a team owns to the mesh admins', ownedKinds), release);
-  handle(onGrant('grant', 'Give a team privileges in a cluster'), changeGrant(true));
-  handle(onGrant('revoke', 'Take privileges from a team; running containers are not stopped'), changeGrant(false));
+  addGrantCommands(team, handle);
 }
 
 const joined = (items: Args): string | undefined => items.join(', ') || undefined;
@@ -106,6 +99,7 @@ async function showTeam(session: Session, _flags: object, args: Args): Promise<v
     ['description', team.description],
     ['owner', team.owner],
     ['members', joined(team.members.map(({ user, role }) => `${user} (${role})`))],
+    ['invited', joined((team.invitations ?? []).map(({ user, role }) => `${user} (${role})`))],
     ...ownedKinds.map((kind) => [`${kind}s`, namesOf(team, kind)] as const),
     ['grants', joined(team.grants.map((grant) => `${grant.privileges.join(' ')} (${grant.cluster})`))],
     ['hosts', hostsOf(team, true)],
@@ -124,6 +118,11 @@ async function removeTeam(session: Session, flags: ConfirmFlags, args: Args): Pr
 async function addMember(session: Session, { role }: { readonly role: TeamRole }, args: Args): Promise<void> {
   const [team, user] = positionals(args);
   const membership = await (await session.api()).call('putTeamMember', { params: { team, user }, body: { role } });
+  if ('invitedBy' in membership)
+    return session.done(
+      `${user} is invited, and can join in the console or with: shoal team accept ${team}`,
+      membership,
+    );
   session.done(`${user} has the role ${role} in team ${team}`, membership);
 }
 
@@ -153,13 +152,26 @@ async function release(session: Session, _flags: object, args: Args): Promise<vo
   session.done(`${kind} ${name} returned to the mesh admins`);
 }
 
-const changeGrant =
-  (isGranted: boolean): Handler<{ readonly cluster: string }> =>
-  async (session, { cluster }, [team = '', ...given]) => {
-    const api = await session.api();
-    const { grants } = await api.call('getTeam', { params: { team } });
-    const before = grants.find((grant) => grant.cluster === cluster)?.privileges ?? [];
-    const after = privileges.filter((each) => (given.includes(each) ? isGranted : before.includes(each)));
-    const grant = await api.call('setGrant', { params: { team, cluster }, body: { privileges: after } });
-    session.done(`grants of team ${team} in cluster ${cluster}: ${joined(after) ?? 'none'}`, grant);
-  };
+async function listInvitations(session: Session): Promise<void> {
+  session.table(
+    [
+      { title: 'TEAM', cell: ({ team }) => team },
+      { title: 'ROLE', cell: ({ role }) => role },
+      { title: 'INVITED BY', cell: ({ invitedBy }) => invitedBy },
+      { title: 'EXPIRES', cell: ({ expiresAt }) => expiresAt },
+    ],
+    await (await session.api()).list('listTeamInvitations'),
+    ({ team }) => team,
+    'no team has invited you',
+  );
+}
+
+async function acceptInvitation(session: Session, _flags: object, [team = '']: Args): Promise<void> {
+  const membership = await (await session.api()).call('acceptTeamInvitation', { params: { team }, body: {} });
+  session.done(`you have the role ${membership.role} in team ${team}`, membership);
+}
+
+async function declineInvitation(session: Session, _flags: object, [team = '']: Args): Promise<void> {
+  await (await session.api()).call('declineTeamInvitation', { params: { team } });
+  session.done(`invitation to team ${team} declined`);
+}

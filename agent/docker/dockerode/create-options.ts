@@ -6,6 +6,8 @@ import { configOf, hostConfigOf } from './run-options.ts';
 const NANOS_PER_MS = 1e6;
 const LOG_FILES = 2;
 const RESOLV_CONF = '/etc/resolv.conf';
+/** Before Docker 25, the mounts below a read-only bind mount stay writable. */
+const NO_SUBMOUNTS = { NonRecursive: true, Propagation: 'rprivate' } as const;
 const NO_COPY = { NoCopy: true, Labels: {}, DriverConfig: { Name: 'local', Options: {} } };
 /**
  * The kernel kills the process with the highest score, which is its share of the host's memory in thousandths plus this
@@ -20,7 +22,11 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
   const shared = typeof network === 'object' && 'container' in network ? network : undefined;
   // Such a container can forge its address anyway, and iptables needs NET_RAW.
   const isNetAdmin = options.capAdd?.some((name) => /^(CAP_)?NET_ADMIN$/i.test(name));
-  const targets = [...files.map(({ target }) => target), ...(options.binds ?? []).map((bind) => bind.split(':')[1])];
+  const { grantedPaths = [] } = container;
+  const targets = [
+    ...[...files, ...grantedPaths].map(({ target }) => target),
+    ...(options.binds ?? []).map((bind) => bind.split(':')[1]),
+  ];
   const resolvConfPath = targets.includes(RESOLV_CONF) ? undefined : resolver?.resolvConfPath;
   return {
     name: container.name,
@@ -67,6 +73,10 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
         })),
         // Unlike `Binds`, a mount does not create a directory when the source is missing.
         ...files.map(({ source, target, isWritable }) => mount('bind', source, target, !isWritable)),
+        ...grantedPaths.map(({ source, target }) => ({
+          ...mount('bind', source, target, true),
+          BindOptions: NO_SUBMOUNTS,
+        })),
         ...(resolvConfPath === undefined ? [] : [mount('bind', resolvConfPath, RESOLV_CONF, true)]),
       ],
       // Without an init, a program that was not written to be PID 1 ignores SIGTERM.

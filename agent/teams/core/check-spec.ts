@@ -1,6 +1,8 @@
 import { extrasWithPointers } from '../../../protocol/extra-containers.ts';
+import { GPU_VARIABLE, hasGpuVariable, privilegeOfBind, privilegeOfDevice } from '../../../protocol/host-grants.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import type { Privilege } from '../../../protocol/team-values.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import { type CatalogView, type Refused, refuse } from '../../catalog/core/verdict.ts';
 import { SHOAL_PORTS } from '../../ingress/core/route-validation.ts';
@@ -18,17 +20,14 @@ interface SpecTarget {
 
 /** Returns the fields with which a container could take control of its host, or read other containers' data. */
 function hostAccessFields(spec: Omit<VersionSpec, 'files'>): string[] {
-  const { binds = [], capAdd = [], devices = [], securityOpt = [], ulimits = [] } = spec;
+  const { capAdd = [], securityOpt = [], ulimits = [] } = spec;
   const used = {
-    binds: binds.length > 0,
     capAdd: capAdd.length > 0,
-    devices: devices.length > 0,
-    gpus: spec.gpus !== undefined,
     ipc: spec.ipc === 'host',
     networkMode: spec.networkMode === 'host',
     pid: spec.pid !== undefined,
     privileged: spec.privileged === true,
-    runtime: spec.runtime !== undefined,
+    runtime: spec.runtime !== undefined && spec.runtime !== 'nvidia',
     securityOpt: securityOpt.some((option) => !option.startsWith('no-new-privileges')),
     // A real-time process can starve the agent.
     ulimits: ulimits.some((limit) => limit.startsWith('rtprio=')),
@@ -42,9 +41,30 @@ const pointersWhere = <T>(
   isSelected: (item: T) => boolean,
 ): string[] => (items ?? []).flatMap((item, index) => (isSelected(item) ? `${pointer}/${index}` : []));
 
-/** Refuses a spec that names another team's network or app, or that needs a grant which the team lacks. */
-export function refuseSpec(view: CatalogView, spec: VersionSpec, target: SpecTarget): Refused | undefined {
-  const containers = [{ extra: spec, pointer: '/spec' }, ...extrasWithPointers(spec)];
+/** A field of a spec, and the narrowest privilege that allows it. */
+interface Need {
+  readonly privilege: Privilege;
+  readonly pointer: string;
+}
+
+const needing = (privilege: Privilege, pointers: readonly string[]): Need[] =>
+  pointers.map((pointer) => ({ privilege, pointer }));
+
+const containersOf = (spec: VersionSpec) => [{ extra: spec, pointer: '/spec' }, ...extrasWithPointers(spec)];
+
+/** Returns the fields that request GPUs through NVIDIA's variable. */
+export const gpuVariablesOf = (spec: VersionSpec): string[] =>
+  containersOf(spec).flatMap(({ extra, pointer }) => (hasGpuVariable(extra) ? `${pointer}/env/${GPU_VARIABLE}` : []));
+
+/** Lists the fields of a spec that need a grant. */
+export function needsOfSpec(view: CatalogView, spec: VersionSpec, group: string): Need[] {
+  const containers = containersOf(spec);
+  const narrow = containers.flatMap(({ extra: { binds = [], devices = [], gpus, runtime }, pointer }) => [
+    ...binds.map((bind, at) => ({ privilege: privilegeOfBind(bind), pointer: `${pointer}/binds/${at}` })),
+    ...devices.map((device, at) => ({ privilege: privilegeOfDevice(device), pointer: `${pointer}/devices/${at}` })),
+    ...needing('gpus', gpus === undefined ? [] : [`${pointer}/gpus`]),
+    ...needing('gpus', runtime === 'nvidia' ? [`${pointer}/runtime`] : []),
+  ]);
   const hostAccess = containers.flatMap(({ extra, pointer }) =>
     hostAccessFields(extra).map((field) => `${pointer}/${field}`),
   );
@@ -58,16 +78,31 @@ export function refuseSpec(view: CatalogView, spec: VersionSpec, target: SpecTar
     pointersWhere(
       extra.volumes,
       `${pointer}/volumes`,
-      ({ name }) => view.get(volumeRecords.key(target.group, name))?.nfs !== undefined,
+      ({ name }) => view.get(volumeRecords.key(group, name))?.nfs !== undefined,
     ),
   );
-  return (
-    refuseForeignNames(view, spec, target) ??
-    refuseUngranted(view, target, 'host-access', hostAccess) ??
-    refuseUngranted(view, target, 'low-ports', lowPorts) ??
-    refuseUngranted(view, target, 'macvlan', macvlans) ??
-    refuseUngranted(view, target, 'nfs', shares)
-  );
+  return [
+    ...needing('host-access', hostAccess),
+    ...narrow,
+    ...needing('low-ports', lowPorts),
+    ...needing('macvlan', macvlans),
+    ...needing('nfs', shares),
+  ];
+}
+
+/** Refuses a spec that needs a grant which the team lacks. */
+export function refuseNeeds(view: CatalogView, spec: VersionSpec, target: SpecTarget): Refused | undefined {
+  for (const [privilege, needs] of Map.groupBy(needsOfSpec(view, spec, target.group), (need) => need.privilege)) {
+    const pointers = needs.map(({ pointer }) => pointer);
+    const refused = refuseUngranted(view, target, privilege, pointers);
+    if (refused !== undefined) return refused;
+  }
+  return undefined;
+}
+
+/** Refuses a spec that names another team's network or app, or that needs a grant which the team lacks. */
+export function refuseSpec(view: CatalogView, spec: VersionSpec, target: SpecTarget): Refused | undefined {
+  return refuseForeignNames(view, spec, target) ?? refuseNeeds(view, spec, target);
 }
 
 const isMacvlan = (view: CatalogView, name: string): boolean =>

@@ -1,6 +1,14 @@
+import { isGrantable, isPlainPath, withoutTrailingSlash } from '../../../protocol/host-grants.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { Privilege } from '../../../protocol/team-values.ts';
+import type { Grant, GrantRecord } from '../../../protocol/schemas/team-requests.ts';
+import {
+  firstPrivileges,
+  includesPrivilege,
+  isNamedPrivilege,
+  type Privilege,
+  pathOfPrivilege,
+} from '../../../protocol/team-values.ts';
 import { teamRecords } from '../../access/records.ts';
 import { type CatalogView, type Refused, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { clusterRecords } from '../../hosts/records.ts';
@@ -10,17 +18,46 @@ import { noSuchTeam } from './teams.ts';
 /** Ports below this one need the grant `low-ports`. */
 export const FIRST_UNPRIVILEGED_PORT = 1_024;
 
+/** Converts a grant to the form of its command and record. */
+export function grantRecordOf({ team, cluster, privileges: given }: Grant): GrantRecord {
+  const privileges = firstPrivileges.filter((each) => given.includes(each)).sort();
+  const later = new Set(given.map(withoutTrailingSlash)).difference(new Set(privileges));
+  return { team, cluster, privileges, ...(later.size > 0 && { laterPrivileges: [...later].sort() }) };
+}
+
+export const grantOf = ({ team, cluster, privileges, laterPrivileges = [] }: GrantRecord): Grant => ({
+  team,
+  cluster,
+  privileges: [...privileges, ...laterPrivileges],
+});
+
+/** Lists a team's privileges in one cluster, or in any cluster. */
+export const privilegesOf = (view: CatalogView, team: string, cluster?: string): Privilege[] =>
+  view
+    .list(grantRecords.prefix(team))
+    .flatMap(({ value }) => (value.cluster === (cluster ?? value.cluster) ? grantOf(value).privileges : []));
+
 /** Replaces what a team is granted in a cluster. */
-export function setGrant({ team, cluster, privileges }: CommandOf<'grant.set'>, view: CatalogView): Verdict {
+export function setGrant(command: CommandOf<'grant.set'>, view: CatalogView): Verdict {
+  const { team, cluster, privileges } = grantOf(command);
   if (view.get(teamRecords.key(team)) === undefined) return noSuchTeam(team);
   if (privileges.length > 0 && cluster !== 'default' && view.get(clusterRecords.key(cluster)) === undefined)
     return refuse('not-found', msg('hosts.cluster-not-found', { cluster }));
+  const invalid = privileges.filter(isNamedPrivilege).find((each) => !isGrantable(each));
+  if (invalid !== undefined) {
+    const path = pathOfPrivilege(invalid);
+    const protectedCode = invalid.startsWith('path:') ? 'grants.protected-path' : 'grants.protected-device';
+    return refuse(
+      'invalid-request',
+      msg(isPlainPath(path) || path === '/' ? protectedCode : 'grants.invalid-path', { path: path.toWellFormed() }),
+    );
+  }
   const key = grantRecords.key(team, cluster);
-  const grant = { team, cluster, privileges: [...new Set(privileges)].sort() };
+  const grant = grantRecordOf({ team, cluster, privileges });
   return {
     ok: true,
     writes: [{ key, value: privileges.length === 0 ? undefined : grant }],
-    body: grant,
+    body: grantOf(grant),
     primaryKey: key,
   };
 }
@@ -29,7 +66,7 @@ export function setGrant({ team, cluster, privileges }: CommandOf<'grant.set'>, 
 export const grantedClusters = (view: CatalogView, team: string, privilege: Privilege): string[] =>
   view
     .list(grantRecords.prefix(team))
-    .flatMap(({ value }) => (value.privileges.includes(privilege) ? value.cluster : []));
+    .flatMap(({ value }) => (includesPrivilege(grantOf(value).privileges, privilege) ? value.cluster : []));
 
 export const mayBuildUnconfined = (view: CatalogView, team: string, cluster: string): boolean =>
   grantedClusters(view, team, 'unconfined-builds').includes(cluster);

@@ -1,6 +1,8 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { privateSelector } from '../../../protocol/private-cluster.ts';
+import { isJob } from '../../../protocol/run-state.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
 import { may, ownerOf } from '../../access/core/access.ts';
 import { ownerRecords } from '../../access/records.ts';
 import { specOfCommand } from '../../apps/core/command-spec.ts';
@@ -13,8 +15,9 @@ import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import { networkRecords } from '../../network/records.ts';
 import { grantRecords, hostRequestRecords } from '../records.ts';
 import { refuseRoute } from './check-route.ts';
-import { refuseSpec } from './check-spec.ts';
+import { refuseNeeds, refuseSpec } from './check-spec.ts';
 import { claimantsOf, namedBy } from './claims.ts';
+import { confineNewVersion, refuseGpuVariable } from './confinement.ts';
 import { refuseUngranted } from './grants.ts';
 import { domainOf, isFree, ownerWrite } from './names.ts';
 import { refuseWithHosts } from './transfers.ts';
@@ -55,6 +58,8 @@ export const isolationGuard: CommandGuard = {
     const refused = refuseForAnyone(command, view, team, actor);
     return refused !== undefined || actor.role === 'admin' ? refused : refuseForTeam(command, view, team ?? '', actor);
   },
+
+  amend: confineNewVersion,
 
   extraWrites(command, view, context) {
     if (command.kind === 'cluster.delete') {
@@ -121,6 +126,18 @@ function refuseForAnyone(
   }
 }
 
+/** Keeps a team from resuming what was stopped because its grant was revoked. */
+function refuseResume(
+  view: CatalogView,
+  team: string,
+  { group, name: app }: App,
+  { cluster, version }: App['deployments'][number],
+): Refused | undefined {
+  const spec = view.get(versionRecords.key(group, app, version))?.spec;
+  const target = { team, group, app, cluster };
+  return spec && (refuseNeeds(view, spec, target) ?? refuseGpuVariable(view, spec, target));
+}
+
 function refuseForTeam(command: AnyCommand, view: CatalogView, team: string, actor: Actor): Refused | undefined {
   switch (command.kind) {
     case 'version.create':
@@ -128,7 +145,9 @@ function refuseForTeam(command: AnyCommand, view: CatalogView, team: string, act
     case 'app.deploy':
     case 'app.rollback': {
       const spec = specOfCommand(command, view);
-      return spec && refuseSpec(view, spec, { ...command, team });
+      return (
+        spec && (refuseSpec(view, spec, { ...command, team }) ?? refuseGpuVariable(view, spec, { ...command, team }))
+      );
     }
     case 'app.scale':
     case 'app.restart':
@@ -138,7 +157,22 @@ function refuseForTeam(command: AnyCommand, view: CatalogView, team: string, act
       if (deployment === undefined || (command.kind === 'app.scale' && command.replicas <= deployment.replicas))
         return undefined;
       const spec = view.get(versionRecords.key(group, app, deployment.version))?.spec;
-      return spec && refuseSpec(view, spec, { team, group, cluster });
+      return (
+        spec &&
+        (refuseSpec(view, spec, { team, group, cluster }) ?? refuseGpuVariable(view, spec, { ...command, team }))
+      );
+    }
+    case 'operation.cancel': {
+      // Cancelling the removal of a deployment starts its containers again.
+      const app = view.get(appRecords.key(command.group, command.app));
+      const deployment = app?.deployments.find((each) => each.operationId === command.operationId);
+      return app && !isJob(app) && deployment?.replicas === 0 ? refuseResume(view, team, app, deployment) : undefined;
+    }
+    case 'app.put': {
+      const app = view.get(appRecords.key(command.group, command.app));
+      const deployment = app?.deployments[0];
+      const isResumed = app?.cron?.suspended === true && command.suspended === false;
+      return isResumed && deployment ? refuseResume(view, team, app, deployment) : undefined;
     }
     case 'route.put':
       return refuseRoute(view, command, team);

@@ -9,6 +9,7 @@ import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { activeMember } from '../../hosts/core/members.ts';
 import { hostIntentRecords } from '../../hosts/records.ts';
 import { grantRecords, hostRequestRecords } from '../records.ts';
+import { grantOf } from './grants.ts';
 import { teamOwnerOf } from './teams.ts';
 
 /** Lists the selected teams as the API returns them. It reads each record kind once, however many teams there are. */
@@ -31,7 +32,7 @@ export function listTeams(view: CatalogView, isSelected: (team: string) => boole
         ...(owner && { owner }),
         members: current,
         owned: owned.get(team.name) ?? [],
-        grants: grants.get(team.name) ?? [],
+        grants: (grants.get(team.name) ?? []).map(grantOf),
         hosts: hosts.get(team.name) ?? [],
       };
     });

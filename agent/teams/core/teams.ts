@@ -18,7 +18,7 @@ import {
 } from '../../catalog/core/verdict.ts';
 import { upstreamRecords } from '../../images/records.ts';
 import { compareText } from '../../lib/core/order.ts';
-import { grantRecords } from '../records.ts';
+import { grantRecords, teamInvitationRecords } from '../records.ts';
 import { hasUnrecordedHistory, isFree, isInUse, ownedBy, ownerWrite, releaseWrites } from './names.ts';
 
 /** How many things an error message names. */
@@ -39,6 +39,11 @@ const membersOf = (view: CatalogView, team: string): Membership[] =>
   view
     .list(membershipRecords.prefix())
     .flatMap(({ value }) => (value.team === team && isCurrentMembership(view, value) ? value : []));
+
+export function isMember(view: CatalogView, team: string, user: string): boolean {
+  const membership = view.get(membershipRecords.key(user, team));
+  return membership !== undefined && isCurrentMembership(view, membership);
+}
 
 /** Returns a team's owner. If the recorded one is no longer its admin, the admin who joined first takes over. */
 export function teamOwnerOf({ owner }: TeamRecord, members: readonly Membership[]): string | undefined {
@@ -71,6 +76,8 @@ export function putTeam(
   const owner = before && teamOwnerOf(before, membersOf(view, name));
   if (actor.role !== 'admin' && actor.id !== owner && change.owner !== owner)
     return refuse('forbidden', msg('teams.owner-required'));
+  if (actor.role !== 'admin' && !isMember(view, name, change.owner))
+    return refuse('conflict', msg('teams.owner-not-a-member', { user: change.owner, team: name }));
   const joined = putMember(
     { kind: 'membership.put', team: name, user: change.owner, role: 'admin' },
     overlay(view, [write]),
@@ -89,6 +96,7 @@ export function deleteTeam({ team }: CommandOf<'team.delete'>, view: CatalogView
   const dependents = [
     ...membersOf(view, team).map(({ user }) => membershipRecords.key(user, team)),
     ...view.list(grantRecords.prefix(team)).map((grant) => grant.key),
+    ...view.list(teamInvitationRecords.prefix(team)).map((invitation) => invitation.key),
     ...view.list(upstreamRecords.prefix()).flatMap((login) => (login.value.team === team ? login.key : [])),
   ];
   return accept(

@@ -3,7 +3,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
 import { Membership, UserName } from '../../../protocol/schemas/team.ts';
-import { Grant, GrantChange, MembershipChange, Team, TeamChange } from '../../../protocol/schemas/team-requests.ts';
+import { MembershipChange, Team, TeamChange, TeamInvitation } from '../../../protocol/schemas/team-requests.ts';
 import { run } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { requires } from '../../http/permission.ts';
@@ -16,12 +16,12 @@ const params = Type.Object({ team: Name });
 const memberParams = Type.Object({ team: Name, user: UserName });
 const tags = ['teams'];
 
-/** Registers the routes for teams, their members and their grants. */
+/** Registers the routes for teams and their members. */
 export const teamRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
   const find = (name: string): Team => {
     const [team] = platform.teams((each) => each === name);
     if (team === undefined) throw new ShoalError('not-found', msg('access.not-found', { kind: 'team', name }));
-    return team;
+    return { ...team, invitations: [...platform.teamInvitations(name)] };
   };
 
   app.get(
@@ -103,11 +103,12 @@ export const teamRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
       config: requires('membership.put', 'team'),
       schema: {
         operationId: 'putTeamMember',
-        description: "Adds a user to a team, or changes the user's role in it.",
+        description:
+          "Adds a user to a team, or changes the user's role in it. Unless a mesh admin asks, a new user is only invited (202).",
         tags,
         params: memberParams,
         body: ref(MembershipChange),
-        response: responses({ 200: ref(Membership), 201: ref(Membership) }),
+        response: responses({ 200: ref(Membership), 201: ref(Membership), 202: ref(TeamInvitation) }),
       },
     },
     async (request, reply) => {
@@ -116,6 +117,7 @@ export const teamRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
         ...request.params,
         ...request.body,
       });
+      if ('invitedBy' in (body as Membership | TeamInvitation)) return reply.code(202).send(body);
       return reply.code(isNew ? 201 : 200).send(body);
     },
   );
@@ -126,7 +128,8 @@ export const teamRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
       config: requires('membership.delete', 'team'),
       schema: {
         operationId: 'deleteTeamMember',
-        description: "Removes a user from a team. Only a mesh admin can remove the team's owner.",
+        description:
+          "Removes a user from a team, or withdraws an invitation. Only a mesh admin can remove the team's owner.",
         tags,
         params: memberParams,
         response: responses({ 204: Type.Null() }),
@@ -136,24 +139,5 @@ export const teamRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
       await run(platform, request, reply, { kind: 'membership.delete', ...request.params });
       return reply.code(204).removeHeader('etag').send();
     },
-  );
-
-  app.put(
-    `${path}/grants/:cluster`,
-    {
-      config: requires('grant.set', 'team'),
-      schema: {
-        operationId: 'setGrant',
-        summary: 'Grant privileges to a team',
-        description:
-          "Replaces a team's privileges in a cluster. An empty list revokes them all. Running containers are not stopped.",
-        tags,
-        params: Type.Object({ team: Name, cluster: Name }),
-        body: ref(GrantChange),
-        response: responses({ 200: ref(Grant) }),
-      },
-    },
-    async (request, reply) =>
-      (await run(platform, request, reply, { kind: 'grant.set', ...request.params, ...request.body })).body,
   );
 };

@@ -1,12 +1,14 @@
 import { useState } from 'preact/hooks';
-import { privileges } from '../../../protocol/team-values.ts';
+import type { GrantUse } from '../../../protocol/schemas/team-requests.ts';
+import { isNamedPrivilege, namedPrivilegeKinds, pathOfPrivilege, privileges } from '../../../protocol/team-values.ts';
 import { call } from '../../api/client.ts';
 import { useClusters } from '../../store/lists.ts';
 import { teamText } from '../../text/team-text.ts';
 import { t } from '../../text/text.ts';
 import { CheckField } from '../../ui/check-field.tsx';
-import { ActionDialog } from '../../ui/dialog.tsx';
-import { ChoiceField } from '../../ui/text-field.tsx';
+import { ConfirmDialog } from '../../ui/confirm-dialog.tsx';
+import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
+import { ChoiceField, TextField } from '../../ui/text-field.tsx';
 import { choicesOf, DialogButton, isMeshAdmin, ListPanel, type TeamProps } from './parts.tsx';
 
 export function GrantsPanel({ team }: TeamProps) {
@@ -30,7 +32,7 @@ export function GrantsPanel({ team }: TeamProps) {
           cell: (grant) => (
             <ul class="labels">
               {grant.privileges.map((each) => (
-                <li key={each} title={teamText(`privilege.${each}`)}>
+                <li key={each} title={isNamedPrivilege(each) ? undefined : teamText(`privilege.${each}`)}>
                   {each}
                 </li>
               ))}
@@ -45,18 +47,30 @@ export function GrantsPanel({ team }: TeamProps) {
 
 function GrantDialog({ team, initialCluster }: TeamProps & { readonly initialCluster: string }) {
   const clusters = (useClusters().value ?? []).map(({ name }) => name);
-  const stateOf = (cluster: string) => ({
-    cluster,
-    granted: team.grants.find((grant) => grant.cluster === cluster)?.privileges ?? [],
-  });
-  const [{ cluster, granted }, setState] = useState(stateOf(initialCluster));
+  const stateOf = (cluster: string) => {
+    const held = team.grants.find((grant) => grant.cluster === cluster)?.privileges ?? [];
+    const linesOf = (kind: string) =>
+      held
+        .filter(isNamedPrivilege)
+        .filter((each) => each.startsWith(kind))
+        .map(pathOfPrivilege)
+        .join('\n');
+    const granted = privileges.filter((each) => held.includes(each));
+    return { cluster, held, granted, path: linesOf('path'), device: linesOf('device') };
+  };
+  const [state, setState] = useState(stateOf(initialCluster));
+  const { cluster, held, granted } = state;
+  const save = async () => {
+    const named = namedPrivilegeKinds.flatMap((kind) =>
+      state[kind].split('\n').flatMap((line) => (line.trim() === '' ? [] : (`${kind}:${line.trim()}` as const))),
+    );
+    const params = { team: team.name, cluster };
+    const { uses } = await call('setGrant', { params, body: { privileges: [...granted, ...named] } });
+    const stop = () => call('stopGrantUses', { params, body: { privileges: held } });
+    if (uses.length > 0) openDialog(() => <UsesDialog uses={uses} onStop={stop} />);
+  };
   return (
-    <ActionDialog
-      title={teamText('grants')}
-      action={t('action.save')}
-      canSubmit
-      onSubmit={() => call('setGrant', { params: { team: team.name, cluster }, body: { privileges: granted } })}
-    >
+    <ActionDialog title={teamText('grants')} action={t('action.save')} canSubmit onSubmit={save}>
       <ChoiceField
         label={t('cluster.one')}
         value={cluster}
@@ -70,12 +84,48 @@ function GrantDialog({ team, initialCluster }: TeamProps & { readonly initialClu
           isChecked={granted.includes(privilege)}
           onCheck={(isChecked) =>
             setState({
-              cluster,
+              ...state,
               granted: isChecked ? [...granted, privilege] : granted.filter((each) => each !== privilege),
             })
           }
         />
       ))}
+      {namedPrivilegeKinds.map((kind) => (
+        <TextField
+          key={kind}
+          label={teamText(`named.${kind}`)}
+          hint={teamText(`namedHint.${kind}`)}
+          rows={2}
+          value={state[kind]}
+          onText={(text) => setState({ ...state, [kind]: text })}
+        />
+      ))}
     </ActionDialog>
   );
 }
+
+const UsesDialog = ({
+  uses,
+  onStop,
+}: {
+  readonly uses: readonly GrantUse[];
+  readonly onStop: () => Promise<unknown>;
+}) => (
+  <ConfirmDialog
+    title={teamText('stillUsed')}
+    action={teamText('stopUses')}
+    description={teamText('stopUsesDescription')}
+    onSubmit={onStop}
+  >
+    <ul>
+      {uses.map(({ kind, group, name, id, privileges: used }) => {
+        const path = [group, name, id].filter(Boolean).join('/');
+        return (
+          <li key={path}>
+            {teamText(`use.${kind}`)} <strong>{path}</strong>: {used.join(', ')}
+          </li>
+        );
+      })}
+    </ul>
+  </ConfirmDialog>
+);

@@ -5,8 +5,9 @@ import { call } from '../../api/client.ts';
 import { teamText } from '../../text/team-text.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog } from '../../ui/dialog.tsx';
+import { Badge } from '../../ui/status.tsx';
 import { ChoiceField, TextField } from '../../ui/text-field.tsx';
-import { ConfirmButton, DialogButton, ListPanel, roleIn, type TeamProps } from './parts.tsx';
+import { ConfirmButton, DialogButton, isMeshAdmin, ListPanel, roleIn, type TeamProps } from './parts.tsx';
 
 export function MembersPanel({ team }: TeamProps) {
   const isAdmin = roleIn(team) === 'admin';
@@ -14,7 +15,7 @@ export function MembersPanel({ team }: TeamProps) {
     <ListPanel
       title={teamText('members')}
       empty={teamText('noMembers')}
-      items={team.members}
+      items={[...team.members, ...(team.invitations ?? [])]}
       keyOf={({ user }) => user}
       actions={
         isAdmin && (
@@ -24,7 +25,14 @@ export function MembersPanel({ team }: TeamProps) {
         )
       }
       columns={[
-        { label: teamText('user'), cell: ({ user }) => user },
+        {
+          label: teamText('user'),
+          cell: (member) => (
+            <>
+              {member.user} {'invitedBy' in member && <Badge tone="busy">{teamText('invited')}</Badge>}
+            </>
+          ),
+        },
         { label: t('role.one'), cell: ({ user, role }) => teamText(user === team.owner ? 'owner' : `role.${role}`) },
       ]}
       rowActions={(member) =>
@@ -56,7 +64,13 @@ function MemberDialog({ team, member }: TeamProps & { readonly member?: Membersh
       canSubmit={user !== ''}
       onSubmit={() => call('putTeamMember', { params: { team: team.name, user }, body: { role } })}
     >
-      <TextField label={teamText('user')} value={user} isReadOnly={member !== undefined} onText={setUser} />
+      <TextField
+        label={teamText('user')}
+        hint={member || isMeshAdmin() ? undefined : teamText('inviteHint')}
+        value={user}
+        isReadOnly={member !== undefined}
+        onText={setUser}
+      />
       <ChoiceField
         label={t('role.one')}
         hint={teamText('roleHint')}

@@ -6,6 +6,7 @@ import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { Badge } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
+import { InvitationsPanel } from './invitations-panel.tsx';
 import { DialogButton, isMeshAdmin, useTeams } from './parts.tsx';
 import { TeamDialog } from './team-dialog.tsx';
 
@@ -23,17 +24,20 @@ export function TeamsScreen() {
           )
         }
       />
-      <ResourceView of={useTeams()}>
-        {(teams) => (
-          <Panel title={teamText('all')} isFlush>
-            {teams.length === 0 ? (
-              <Empty title={teamText('none')}>{teamText('noneDescription')}</Empty>
-            ) : (
-              <Table caption={t('nav.teams')} columns={columns()} items={teams} keyOf={({ name }) => name} />
-            )}
-          </Panel>
-        )}
-      </ResourceView>
+      <div class="stack">
+        <InvitationsPanel />
+        <ResourceView of={useTeams()}>
+          {(teams) => (
+            <Panel title={teamText('all')} isFlush>
+              {teams.length === 0 ? (
+                <Empty title={teamText('none')}>{teamText('noneDescription')}</Empty>
+              ) : (
+                <Table caption={t('nav.teams')} columns={columns()} items={teams} keyOf={({ name }) => name} />
+              )}
+            </Panel>
+          )}
+        </ResourceView>
+      </div>
     </>
   );
 }

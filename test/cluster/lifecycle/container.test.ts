@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
 import type { Event } from '../../../protocol/schemas/event.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
-import { containersOf, type DeployOptions, deleteApp, deployed, itemsOf } from '../../framework/deploys.ts';
+import { containersOf, type DeployOptions, deleteApp, deploy, deployed, itemsOf } from '../../framework/deploys.ts';
 import { RealCluster, runInCluster, spawnInCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
 import { waitFor } from '../../framework/wait.ts';
@@ -343,6 +343,34 @@ describe('a container', () => {
       return events.some(({ kind, message }) => kind === 'container.oom' || message.includes('code 137'));
     });
     await deleteApp(host, 'team/neighbor');
+  });
+
+  it('of a team gets its granted path read-only, its granted device and no GPUs', async () => {
+    const host = cluster.host(1);
+    const shoal = (line: string) => host.exec('shoal', ...line.split(' '));
+    await host.exec(
+      'sh',
+      '-ec',
+      'mount -t tmpfs -o mode=755 tmpfs /media; cd /media; mkdir models alias; echo weights > models/file; echo secret > outside; ln -s /media/outside models/link; mount --bind /etc alias',
+    );
+    await shoal('team create lab');
+    await shoal('team grant lab path:/media/models path:/media/alias device:/dev/zero');
+    await host.api('PUT', '/v1/groups/lab', { body: {} });
+    const spec = { constraints: [onHost('h1')], binds: ['/media/models:/models:ro'], devices: ['/dev/zero:/dev/mine'] };
+    const container = await one('lab/web', spec);
+    const script = 'cat /models/file /models/link; touch /models/new; ls /dev/mine; echo $NVIDIA_VISIBLE_DEVICES';
+    expect(await host.exec('docker', 'exec', container.name, 'sh', '-c', `exec 2>&1; ${script}`)).toMatch(
+      /^weights\n.*No such file.*\n.*Read-only.*\n\/dev\/mine\nvoid/,
+    );
+    expect((await inspect(container)).HostConfig.Mounts).toContainEqual(
+      expect.objectContaining({ Target: '/models', BindOptions: { NonRecursive: true, Propagation: 'rprivate' } }),
+    );
+
+    const refused = await deploy(host, 'lab/alias', { spec: { ...spec, binds: ['/media/alias:/alias:ro'] } });
+    expect(refused.problem?.detail).toContain('exposes files of /etc');
+    expect(await shoal('team revoke lab path:/media/models')).toContain('app lab/web still uses');
+    await shoal('team revoke lab path:/media/models --stop');
+    await waitFor('the app to stop', async () => (await containersOf(host, 'lab/web')).length === 0);
   });
 
   it('that becomes unhealthy is restarted and becomes healthy again', async () => {

@@ -123,6 +123,8 @@ beforeAll(async () => {
       if (commands === undefined) return real.run(command, context);
       const { action, resource } = commandTable.definitionOf(command);
       real.access.authorize(context.actor, action, resource(command));
+      // Only its decision knows who is invited, and nobody is.
+      if (command.kind === 'membership.answer') return real.run(command, context);
       commands.push(command.kind);
       throw new ShoalError('conflict', verbatim('not executed'));
     },

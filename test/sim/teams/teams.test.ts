@@ -2,6 +2,9 @@ import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { idOfHash } from '../../../agent/access/core/token-actor.ts';
 import type { Actor } from '../../../agent/catalog/core/permission.ts';
+import { activeFeatureRecords } from '../../../agent/hosts/records.ts';
+import { HARDENING } from '../../../protocol/features.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { StackDocument } from '../../../protocol/schemas/stack-document.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
@@ -165,5 +168,58 @@ it(
       state: 'failed',
       problem: { detail: expect.stringContaining('may no longer deploy') },
     });
+  }),
+);
+
+it(
+  'a host checks a granted path at every start, also after the grant is revoked and the agent restarts',
+  scenario(async (mesh) => {
+    const [path, where] = ['path:/srv/a', { team: 'red', cluster: 'default' }] as const;
+    const deploy = (spec: Parameters<typeof deployOf>[2]) => ({ ...deployOf('web', 1, spec), group: 'red' });
+    await mesh.run(1, { kind: 'grant.set', ...where, privileges: [], laterPrivileges: [path] });
+    await refused(mesh.run(1, deploy({ env: { NVIDIA_VISIBLE_DEVICES: 'all' } }), bob), 'forbidden');
+    await succeeds(mesh, deploy({ binds: ['/srv/a:/a:ro'] }), bob);
+    await mesh.run(1, { kind: 'grant.set', ...where, privileges: [] });
+    for (const { machine, number } of mesh.hosts) {
+      machine.grantProblems.set(path, msg('grants.is-link', { path: '/srv/a' }));
+      mesh.kill(number);
+      await mesh.restart(number);
+    }
+    for (const { engine } of mesh.hosts) for (const { engineId } of engine.containers) engine.exit(engineId, 1);
+    await mesh.advance(20_000);
+    expect(onEngines(mesh, 'web')).toEqual([]);
+    for (const { machine } of mesh.hosts) machine.grantProblems.clear();
+    await settledAt(mesh, 'web', 1, mesh.hosts, 600_000);
+
+    const uses = () => mesh.host(1).platform.grantUses({ ...where, privileges: [path] });
+    expect(uses()).toMatchObject([{ name: 'web' }]);
+    for (const { stop } of uses()) await deployed(mesh, 1, stop);
+    expect([uses(), onEngines(mesh, 'web')]).toEqual([[], []]);
+  }),
+);
+
+it(
+  "a team's app gets only the GPUs that it requests, and only a new grant rules out a downgrade",
+  scenario(async (mesh) => {
+    const deploy = (spec = {}) => succeeds(mesh, { ...deployOf('web', 1, spec), group: 'red' }, bob);
+    const variables = () =>
+      mesh.hosts.flatMap(({ engine }) =>
+        engine.containers.map(({ engineId }) => engine.startedWith(engineId).env.NVIDIA_VISIBLE_DEVICES),
+      );
+    const isActive = () => mesh.host(1).services.catalog.get(activeFeatureRecords.key(HARDENING)) !== undefined;
+    const grant = { kind: 'grant.set', team: 'red', cluster: 'default' } as const;
+    await mesh.run(1, { ...grant, privileges: ['nfs'] });
+    await mesh.run(
+      1,
+      { kind: 'membership.put', team: 'blue', user: 'bob', role: 'guest' },
+      as('robot:blue/ci', 'admin', 'blue'),
+    );
+    await mesh.run(1, { kind: 'membership.answer', team: 'blue', user: 'bob', isAccepted: true }, bob);
+    await deploy();
+    expect([variables(), isActive()]).toEqual([['void'], false]);
+    await mesh.run(1, { ...grant, privileges: [], laterPrivileges: ['gpus'] });
+    await deploy({ gpus: 'all' });
+    await settledAt(mesh, 'web', 1);
+    expect([variables(), isActive()]).toEqual([[undefined], true]);
   }),
 );

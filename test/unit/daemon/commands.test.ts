@@ -193,7 +193,7 @@ describe('groups, apps and clusters', () => {
     const first = world.do({ kind: 'app.put', group: 'web', app: 'shop' }).body as App;
     world.apply([{ key: 'apps/web/shop', value: undefined }]);
     const second = world.do({ kind: 'app.put', group: 'web', app: 'shop' }).body as App;
-    expect(second.uid).toMatch(/^ap_/);
+    expect(second.uid).toMatch(/^app_/);
     expect(second.uid).not.toBe(first.uid);
   });
 

@@ -133,6 +133,7 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'stack-operation.cancel', group: 'shop', operationId },
   { kind: 'team.put', team: 'red' },
   { kind: 'team.delete', team: 'red' },
+  { kind: 'membership.answer', team: 'red', user: 'ann', isAccepted: true },
   { kind: 'membership.put', team: 'red', user: 'ann', role: 'guest' },
   { kind: 'membership.delete', team: 'red', user: 'ann' },
   { kind: 'owner.claim', type: 'group', name: 'web', team: 'red' },

@@ -1,10 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { ownerOf } from '../../../agent/access/core/access.ts';
 import { teamsOf } from '../../../agent/access/core/users.ts';
+import { appRecords } from '../../../agent/apps/records.ts';
 import type { CatalogView } from '../../../agent/catalog/core/verdict.ts';
 import { commandTable } from '../../../agent/daemon/modules.ts';
 import { routeIdOf } from '../../../agent/ingress/core/route-decisions.ts';
 import { routeRecords } from '../../../agent/ingress/records.ts';
+import { confinementOf } from '../../../agent/teams/core/confinement.ts';
+import { grantUses } from '../../../agent/teams/core/grant-uses.ts';
+import { grantRecordOf } from '../../../agent/teams/core/grants.ts';
 import { listTeams } from '../../../agent/teams/core/list-teams.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { RouteRequest } from '../../../protocol/schemas/route.ts';
@@ -34,9 +38,7 @@ const give = (type: OwnedKind, name: string, team: string, from: string | null =
 const claim = (type: ClaimableKind, name: string): Command => ({ kind: 'owner.claim', type, name, team: 'red' });
 const grant = (cluster: string, ...privileges: Privilege[]): Command => ({
   kind: 'grant.set',
-  team: 'red',
-  cluster,
-  privileges,
+  ...grantRecordOf({ team: 'red', cluster, privileges }),
 });
 const nfs = { server: 'nas', path: '/' };
 const macvlan = { parent: 'eth0', subnet: '192.168.1.0/24', range: '192.168.1.128/25' };
@@ -114,6 +116,10 @@ describe("a developer's command", () => {
     ['low-ports', deploy({ ports: [{ container: 80, host: 1023 }] })],
     ['low-ports', route({ protocol: 'tcp', port: 25 })],
     ['low-ports', deploy({ ports: [{ container: 80, host: 7420 }] })],
+    ['gpus', deploy({ gpus: 'all', runtime: 'nvidia' })],
+    ['device:/dev/fuse', deploy({ devices: ['/dev/fuse:/dev/other:rw'] })],
+    ['path:/srv/a', deploy({ initContainers: [{ name: 'a', image: 'a', binds: ['/srv/a/:/a:ro'] }] })],
+    ['host-access', deploy({ gpus: 'all', devices: ['/dev/fuse'], binds: ['/srv/a:/a:ro'] })],
     ['macvlan', deploy({ networks: [{ name: 'lan' }] })],
     ['nfs', deploy({ sidecars: [{ name: 'a', image: 'a', volumes: [{ name: 'share', target: '/a' }] }] })],
   ])('needs the grant %s in its own cluster', (privilege, command) => {
@@ -122,6 +128,48 @@ describe("a developer's command", () => {
     expect(outcome(world, 'bob', command)).toBe('forbidden');
     world.do(grant('default', privilege));
     expect(outcome(world, 'bob', command)).toBe('ok');
+
+    world.do(command);
+    const uses = () => grantUses(world, { team: 'red', cluster: 'default', privileges: [privilege] }, () => []);
+    expect(uses()).toEqual([]);
+    world.do(grant('default'));
+    expect(uses()).toMatchObject([{ group: 'red', name: 'web' }]);
+    for (const { stop } of uses()) world.do(stop);
+  });
+
+  it.each<Partial<VersionSpec>>([
+    ...['', ':rw', ':ro,rw', ':ro,z', ':ro,rslave'].map((mode) => ({ binds: [`/srv/a:/a${mode}`] })),
+    ...['/srv/ab', '/srv/a/link', '/srv/a/../..', '/dev/fuse'].map((path) => ({ binds: [`${path}:/a:ro`] })),
+    { devices: ['/srv/a'] },
+    { devices: ['/dev/sda:/dev/fuse'] },
+    { runtime: 'other' },
+  ])('cannot use %j with narrow grants', (spec) => {
+    const world = twoTeams();
+    world.do(grant('default', 'gpus', 'path:/srv/a', 'device:/dev/fuse'));
+    expect(outcome(world, 'bob', deploy(spec))).toBe('forbidden');
+  });
+
+  it.each([
+    ['app_1', 'forbidden', []],
+    ['ap_1', 'ok', undefined],
+  ])('keeps GPUs without a grant only for an app from 0.2.0 (%s)', (uid, code, confinedTo) => {
+    const world = twoTeams();
+    const key = appRecords.key('red', 'web');
+    world.apply([{ key, value: { ...world.get(key), uid } }]);
+    expect(outcome(world, 'bob', deploy({ env: { NVIDIA_VISIBLE_DEVICES: 'all' } }))).toBe(code);
+    expect(confinementOf(world, { ...deploy(), spec: { image: 'nginx' }, appUid: uid })).toEqual(confinedTo);
+  });
+
+  it('cannot resume a cron job that was stopped with its revoked grant', () => {
+    const world = twoTeams();
+    const resume = { kind: 'app.put', group: 'red', app: 'nightly', suspended: false } as const;
+    const uses = () => grantUses(world, { team: 'red', cluster: 'default', privileges: ['gpus'] }, () => []);
+    world.do({ ...deploy({ gpus: 'all' }), app: 'nightly', mode: 'cron', schedule: '@daily', startsRun: true });
+    expect(uses()).toMatchObject([{ kind: 'app' }, { kind: 'run' }]);
+    for (const { stop } of uses()) world.do(stop);
+    expect(outcome(world, 'bob', resume)).toBe('forbidden');
+    world.do(grant('default', 'gpus'));
+    expect(outcome(world, 'bob', resume)).toBe('ok');
   });
 
   it.each(['red', 'blue'])('cannot take a name with a route id that collides with one of team %s', (group) => {
@@ -158,6 +206,15 @@ describe("a developer's command", () => {
 });
 
 describe('a team', () => {
+  it.each([
+    ...['/', '/var', '/etc/ssl', '/srv/../etc', '//etc', 'srv', '/srv/{{.Task.Slot}}', '/a\0'].map(
+      (path) => `path:${path}` as const,
+    ),
+    ...['/dev', '/dev/sda1', '/dev/nvme0', '/dev/mem', '/dev/shm/a', '/srv/a'].map((path) => `device:${path}` as const),
+  ])('cannot be granted %j', (privilege) => {
+    expect(twoTeams().ask(grant('default', privilege))).toMatchObject({ code: 'invalid-request' });
+  });
+
   it('keeps its owner as an admin until it has a new one', () => {
     const world = twoTeams();
     const leave = { kind: 'membership.delete', team: 'red', user: 'ann' } as const;

@@ -50,6 +50,28 @@ beforeAll(async () => {
 
 afterAll(() => api.close().finally(() => mesh.stop()));
 
+it('an existing user joins by their own consent, or because a mesh admin adds them', async () => {
+  const { token: kim } = await accept(await ask(boss, 'POST invitations', {}), 'kim');
+  const add = (token: string) => status(token, 'PUT teams/red/members/kim', { role: 'guest' });
+  const join = (token: string) => status(token, 'POST me/team-invitations/red/accept', {});
+  const remove = () => status(ann, 'DELETE teams/red/members/kim');
+  expect([await add(ann), await add(ann), await join(ann), await status(kim, 'GET teams/red')]).toEqual([
+    202, 202, 404, 404,
+  ]);
+  expect(await status(ann, 'PUT teams/red', { owner: 'kim' })).toBe(409);
+  expect((await ask(kim, 'GET me/team-invitations')).items).toMatchObject([{ team: 'red', invitedBy: 'ann' }]);
+  expect((await ask(bob, 'GET me/team-invitations')).items).toEqual([]);
+  expect([await status(kim, 'DELETE me/team-invitations/red'), await join(kim)]).toEqual([204, 404]);
+  expect([await add(ann), await remove(), await join(kim)]).toEqual([202, 204, 404]);
+  await setRole('admin');
+  expect(await add(bob)).toBe(202);
+  await setRole('developer');
+  expect(await join(kim)).toBe(404);
+  expect([await add(ann), await join(kim), await status(kim, 'GET teams/red')]).toEqual([202, 200, 200]);
+  expect([await remove(), await join(kim), await add(boss)]).toEqual([204, 404, 201]);
+  await ask(boss, 'DELETE users/kim');
+});
+
 it('a team admin invites only new members, to their own team', async () => {
   expect(await status(ann, 'POST invitations', {})).toBe(403);
   expect(await status(ann, 'POST invitations', { team: 'red', role: 'admin' })).toBe(403);
