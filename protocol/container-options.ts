@@ -3,6 +3,9 @@ import { PLACEHOLDER } from './swarm-templates.ts';
 
 export type OptionName = keyof ContainerOptions;
 
+/** The limit on the processes and threads of a container that sets none. JVMs and databases often reach Podman's 2,048. */
+export const DEFAULT_PIDS_LIMIT = 4_096;
+
 interface TextFormat {
   /** How the value is written, for help and error messages. */
   readonly syntax: string;

@@ -30,7 +30,8 @@ import { createUsageMeter } from '../metrics/proc/usage-meter.ts';
 import { SocketDataplane } from '../network/socket-dataplane.ts';
 import { postWebhook } from '../notifications/post-webhook.ts';
 import { openInstallation } from '../releases/disk-installation.ts';
-import { DiskMountFiles } from '../runtime/disk-mount-files.ts';
+import { SystemDiskMeter } from '../runtime/disk-guard/system-disk-meter.ts';
+import { COPIES, DiskMountFiles } from '../runtime/disk-mount-files.ts';
 import { NetProber } from '../runtime/net-prober.ts';
 import { createMachine } from '../runtime/system-machine.ts';
 import { TmpfsSecretFiles } from '../secrets/tmpfs-secret-files.ts';
@@ -100,6 +101,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       transport,
       engine,
       machine: createMachine([config.dataDir]),
+      diskMeter: new SystemDiskMeter(engine, config.dataDir, join(dataFiles.files(config.dataDir), COPIES)),
       prober: new NetProber(),
       mountFiles: new DiskMountFiles(dataFiles.files(config.dataDir)),
       secretFiles: new TmpfsSecretFiles(config.secretsDir),

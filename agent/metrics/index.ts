@@ -1,4 +1,6 @@
 import type { ContainerId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import type { EventsServices } from '../events/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import { counter, gauge, type MetricDefinition } from '../lib/module.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../runtime/index.ts';
@@ -20,6 +22,7 @@ export interface MetricsAdapters {
 
 export type MetricsModuleDeps = MetricsAdapters &
   RuntimeAdapters &
+  EventsServices &
   HostsServices &
   RuntimeServices & {
     /** The metrics that the other modules declare. */
@@ -28,7 +31,21 @@ export type MetricsModuleDeps = MetricsAdapters &
 
 /** Creates the sampler of host and container usage, and the Prometheus endpoint. */
 export function createMetricsModule(deps: MetricsModuleDeps) {
-  const sampler = new UsageSampler({ ...deps, containers: deps.localContainers });
+  const sampler = new UsageSampler({
+    ...deps,
+    containers: deps.localContainers,
+    onPidsLimit: ({ id, name, group, app }, max) => {
+      const message = msg('runtime.process-limit', { name, max });
+      deps.events.record({
+        kind: 'container.process-limited',
+        message,
+        group,
+        app,
+        container: id,
+        host: deps.transport.hostId,
+      });
+    },
+  });
   const usage = new MeshUsage({ ...deps, sampler, containers: () => deps.view.containers() });
   const registry = createRegistry([
     ...processMetrics().map(({ name, help, isTotal, read }) =>

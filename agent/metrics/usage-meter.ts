@@ -7,6 +7,8 @@ export interface UsageCounters {
   readonly sentBytes: number;
   readonly readBytes: number;
   readonly writtenBytes: number;
+  /** A container's process limit, if the kernel has refused it a process or thread since it started. */
+  readonly reachedPidsLimit?: number | undefined;
 }
 
 /** Reads the resource usage of the host and of individual containers. */

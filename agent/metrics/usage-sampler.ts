@@ -26,6 +26,8 @@ interface Track {
   /** Identifies one run of a container. When it changes, `pid` (the container's main process) is looked up again. */
   run: string;
   pid: number | undefined;
+  /** The last run that reached its process limit. */
+  limitedRun?: string;
   counters: UsageCounters | undefined;
   /** The monotonic time of the last reading. */
   readAtMs: number;
@@ -38,6 +40,8 @@ export interface UsageSamplerDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly containers: () => readonly ContainerState[];
+  /** Called once for each run of a container in which it reaches its process limit. */
+  readonly onPidsLimit: (container: ContainerState, max: number) => void;
   /** Receives the memory use of the running containers after each round. */
   readonly setMemoryUse: (usedBytes: ReadonlyMap<ContainerId, number>) => void;
 }
@@ -156,10 +160,11 @@ export class UsageSampler {
 
   /** Returns the new sample, or undefined if the container is not running or this is its first reading. */
   async #sampleContainer(
-    { phase, engineId, startedAt = '', restarts }: ContainerState,
+    container: ContainerState,
     tracks: Map<string, Track>,
     key: string,
   ): Promise<UsageSample | undefined> {
+    const { phase, engineId, startedAt = '', restarts } = container;
     if (!['running', 'paused'].includes(phase) || engineId === undefined) return undefined;
     const { meter, engine, clock } = this.#deps;
     const track = tracks.get(key) ?? newTrack();
@@ -171,6 +176,10 @@ export class UsageSampler {
       track.run = run;
     }
     const counters = track.pid === undefined ? undefined : await meter.container(track.pid);
+    if (counters?.reachedPidsLimit && track.limitedRun !== run) {
+      track.limitedRun = run;
+      this.#deps.onPidsLimit(container, counters.reachedPidsLimit);
+    }
     if (counters === undefined) track.pid = undefined;
     else this.#addReading(track, counters);
     return counters && track.latest?.sample;

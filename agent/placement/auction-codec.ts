@@ -43,6 +43,7 @@ const Requirement = Type.Object({
   ports: Type.Array(PortSpec, { maxItems: limits.ports }),
   // The cluster's selector plus the version's own constraints.
   constraints: Type.Array(Constraint, { maxItems: 2 * limits.constraints }),
+  revision: Type.Optional(Type.String({ maxLength: 128 })),
   hasVolumesHere: Type.Optional(Type.Boolean()),
   maxPerHost: Type.Optional(replicas),
   affinity: Type.Optional(Type.Array(Affinity, { maxItems: limits.affinities })),

@@ -51,6 +51,7 @@ export interface BidderDeps {
   readonly networkProblem: () => Message | undefined;
   readonly hasImage: (image: Pick<Requirement, 'image' | 'resolvedImage'>) => Promise<boolean>;
   readonly diskFreeBytes: () => Promise<number | undefined>;
+  readonly hasFilledDisk: (requirement: Requirement) => boolean;
   readonly changed: () => void;
 }
 
@@ -129,6 +130,7 @@ export class Bidder {
       routePorts: new Set(ports.length === 0 ? [] : this.#deps.routePorts()),
       hasImage: isPresent,
       diskFreeBytes,
+      hasFilledDisk: this.#deps.hasFilledDisk(requirement),
       recentFailures: countFailures(this.#failures, appUid, clock.nowMs()),
     };
   }

@@ -16,7 +16,7 @@ import {
 } from './mount-files.ts';
 
 const MODE_BITS = 0o7777;
-const COPIES = 'copies';
+export const COPIES = 'copies';
 
 /**
  * Stores files for containers in a directory that only root can access. Docker bind-mounts each entry, so containers do not need

@@ -25,6 +25,11 @@ export class EngineDisk {
     }
   }
 
+  /** Docker's data directory, once it is known. */
+  get dataRoot(): string | undefined {
+    return this.#directories[0];
+  }
+
   stop(): void {
     this.#stopped.abort();
   }

@@ -17,6 +17,7 @@ import { type ContainerIdentity, engineIdOf, type ManagedContainer, runsOnce } f
 import type { ObservedState, PowerAction, TimelineKind } from './core/messages.ts';
 import { replicaSpec } from './core/replica-spec.ts';
 import { DesiredStateStore } from './desired-state-store.ts';
+import { DiskGuard } from './disk-guard/disk-guard.ts';
 import { EngineDisk } from './engine-disk.ts';
 import { type EngineSnapshot, EngineWatcher } from './engine-watcher.ts';
 import { Executor } from './executor.ts';
@@ -46,6 +47,7 @@ export class HostAgent implements HostService {
   readonly #options: HostAgentOptions;
   readonly #bidder: Bidder;
   readonly #disk: EngineDisk;
+  readonly #diskGuard: DiskGuard | undefined;
   readonly #files: ContainerFiles;
   readonly #changedFiles: ChangedFilesPoller;
   readonly #imageFetcher: ImageFetcher;
@@ -83,6 +85,15 @@ export class HostAgent implements HostService {
     const images = new ImageFetcher(engine, clock, options.images);
     this.#imageFetcher = images;
     this.#disk = new EngineDisk(engine, machine);
+    this.#diskGuard =
+      options.diskMeter &&
+      new DiskGuard({
+        ...options,
+        meter: options.diskMeter,
+        dataRoot: () => (this.#engine === 'ready' ? this.#disk.dataRoot : undefined),
+        containers: () => this.#supervisor.containers,
+        discard: (containerId, reason) => this.#supervisor.apply(containerId, { type: 'discard', reason }),
+      });
     this.#bidder = new Bidder({
       clock,
       machine,
@@ -95,6 +106,7 @@ export class HostAgent implements HostService {
       isEngineReady: () => this.#engine === 'ready',
       networkProblem: () => options.containerNetwork?.()?.problem(),
       diskFreeBytes: () => this.#disk.freeBytes(),
+      hasFilledDisk: (requirement) => this.#diskGuard?.barred.has(requirement) ?? false,
       hasImage: async (image) => {
         const name = images.engineName(image);
         const lookup = images.has(name);
@@ -188,7 +200,12 @@ export class HostAgent implements HostService {
     const { machine, capacity = {} } = this.#options;
     this.#oldImages?.start();
     this.#inventoryPoller.start();
-    const [facts, previous] = await Promise.all([machine.facts(), this.#last.load(), this.#wanted.load()]);
+    const [facts, previous] = await Promise.all([
+      machine.facts(),
+      this.#last.load(),
+      this.#wanted.load(),
+      this.#diskGuard?.barred.load(),
+    ]);
     this.#facts = facts;
     this.#previousContainers = previous;
     const memoryBytes = capacity.memoryBytes ?? facts.memoryBytes;
@@ -199,6 +216,7 @@ export class HostAgent implements HostService {
     });
     await this.#watcher.start();
     this.#isStarted = true;
+    void this.#diskGuard?.run();
     this.#feed.listen((record) => this.#last.keep(record));
     this.#feed.changed();
   }
@@ -218,6 +236,7 @@ export class HostAgent implements HostService {
     this.#supervisor.stop();
     this.#bidder.stop();
     this.#disk.stop();
+    this.#diskGuard?.stop();
     this.#feed.stop();
     this.#last.stop();
   }

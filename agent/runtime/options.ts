@@ -16,6 +16,7 @@ import type { ContainerSecrets } from './container-secrets.ts';
 import type { ContainerVolumes } from './container-volumes.ts';
 import type { ContainerIdentity } from './core/container.ts';
 import type { TimelineKind } from './core/messages.ts';
+import type { DiskMeter } from './disk-guard/disk-meter.ts';
 import type { Machine, MachineFacts } from './machine.ts';
 import type { MountFiles } from './mount-files.ts';
 import type { PortWaiterDeps } from './port-waiter.ts';
@@ -23,7 +24,7 @@ import type { Prober } from './prober.ts';
 
 /** A timeline event that originates on this host. */
 export interface HostEvent {
-  readonly kind: TimelineKind | 'engine.lost' | 'engine.back';
+  readonly kind: TimelineKind | 'engine.lost' | 'engine.back' | 'host.disk-low';
   readonly message: Message;
   readonly container?: ContainerId;
   readonly group?: string;
@@ -53,6 +54,8 @@ export interface HostAgentOptions {
   readonly identity: HostIdentity;
   readonly engine: Engine;
   readonly machine: Machine;
+  /** Without it, no container is removed for filling a disk. */
+  readonly diskMeter?: DiskMeter;
   readonly prober: Prober;
   readonly store: Store;
   readonly clock: Clock;

@@ -212,6 +212,9 @@ export namespace shoal {
             /** Requirement hasVolumesHere. */
             hasVolumesHere?: (boolean|null);
 
+            /** Requirement revision. */
+            revision?: (string|null);
+
             /**
              * Encodes the specified Requirement message. Does not implicitly {@link shoal.auction.Requirement.verify|verify} messages.
              * @param message Requirement message or plain object to encode
@@ -277,6 +280,9 @@ export namespace shoal {
 
                 /** Requirement hasVolumesHere */
                 hasVolumesHere?: (boolean|null);
+
+                /** Requirement revision */
+                revision?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -283,6 +283,7 @@ export const shoal = $root.shoal = (() => {
             Requirement.prototype.affinity = $util.emptyArray;
             Requirement.prototype.spread = $util.emptyArray;
             Requirement.prototype.hasVolumesHere = null;
+            Requirement.prototype.revision = null;
 
             let $oneOfFields;
 
@@ -301,6 +302,12 @@ export const shoal = $root.shoal = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Requirement.prototype, "_hasVolumesHere", {
                 get: $util.oneOfGetter($oneOfFields = ["hasVolumesHere"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Requirement.prototype, "_revision", {
+                get: $util.oneOfGetter($oneOfFields = ["revision"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -343,6 +350,8 @@ export const shoal = $root.shoal = (() => {
                         $root.shoal.auction.Spread.encode(message.spread[i], writer.uint32(106).fork(), _depth + 1).ldelim();
                 if (message.hasVolumesHere != null && $Object.hasOwnProperty.call(message, "hasVolumesHere"))
                     writer.uint32(112).bool(message.hasVolumesHere);
+                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision"))
+                    writer.uint32(122).string(message.revision);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -490,6 +499,13 @@ export const shoal = $root.shoal = (() => {
                                 break;
                             message.hasVolumesHere = reader.bool();
                             message._hasVolumesHere = "hasVolumesHere";
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 2)
+                                break;
+                            message.revision = reader.stringVerify();
+                            message._revision = "revision";
                             continue;
                         }
                     }

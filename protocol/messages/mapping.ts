@@ -10,6 +10,7 @@ export const mapping = {
   'mapping.expected': 'This value is invalid or not supported. Use a value such as: {example}',
   'mapping.out-of-range': 'Shoal cannot use this value: {field} {problem}.',
   'mapping.too-many': 'There are too many entries. The maximum is {max}.',
+  'mapping.pids-limited': 'Every container has a process limit. Set a number if it needs more than {max}.',
   'mapping.reduced': 'Reduced to the maximum of {max}.',
   'mapping.no-services': 'There is no service to deploy. Add one, or activate a profile.',
   'mapping.undefined': '"{name}" is not among the active {section}.',

@@ -11,6 +11,8 @@ export const placement = {
   'placement.cut-off': 'its tunnel reaches no other host (see `shoal doctor`)',
   'placement.engine-unreachable': 'the Docker engine is not responding',
   'placement.platform': 'the image is built for {platforms}, but the host is {host}',
+  'placement.filled-disk':
+    "this version filled the host's disk in the last hour. Deploy a fix, or try again with shoal restart {app}",
   'placement.low-disk': "Docker's disk has {free} free, and pulling the image needs at least {needed}",
   'placement.failed-before': 'the previous attempt on this host failed: {reason}',
   'placement.no-response': 'the host did not respond in time',

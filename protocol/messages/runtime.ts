@@ -18,6 +18,10 @@ export const runtime = {
   'runtime.removed': '{name} was removed ({reason})',
   'runtime.removed-externally': '{name} was removed outside Shoal',
   'runtime.failed-expired': 'Failed container {name} is no longer listed',
+  'runtime.disk-low':
+    '{path} on {host} has only {free} free. Delete unused volumes or images, or add disk space. A container that fills the rest will be removed',
+  'runtime.process-limit':
+    '{name} could not start a process or thread, because it reached its limit of {max}. Raise it with shoal deploy --pids-limit, or pids_limit in a Compose file',
   'runtime.engine-lost': 'Docker on {host} is not responding',
   'runtime.engine-back': 'Docker on {host} is responding again',
   'runtime.start-requested': 'Start requested for a container of {app}',
@@ -41,6 +45,15 @@ export const runtime = {
   'runtime.removal-disconnected': 'it was disconnected from its network outside Shoal',
   'runtime.removal-evicted': 'the host was evicted from the mesh',
   // Status reasons
+  'runtime.filled-disk':
+    'removed because it was filling the disk of {host}: it held {used}, mostly in {place}, and left {free} free. Make the app write less, or add disk space',
+  'runtime.disk-layer': 'its writable layer',
+  'runtime.disk-logs': 'its logs or /etc/hosts',
+  'runtime.disk-scratch': 'a scratch volume',
+  'runtime.disk-deleted': 'deleted files that were still open',
+  'runtime.disk-copy': 'a writable file, which was kept',
+  'runtime.disk-copy-reset': 'a writable file, which was reset',
+  'runtime.inodes': '{count} {count|inode|inodes}',
   'runtime.exit-code': 'exited with code {code}',
   'runtime.exit-oom': 'ran out of memory',
   'runtime.exit-oom-host': 'was killed because it has no memory limit and its host ran out of memory',

@@ -25,6 +25,10 @@ export const teams = {
   'teams.grant-required':
     'Team {team} needs the grant {privilege} for this. Ask a mesh admin to run: shoal team grant {team} {privilege} --cluster {cluster}',
   'teams.field-grant': 'needs the grant {privilege}',
+  'teams.field-ceiling': '{value} needs the grant kernel-tuning. Without it, the maximum is {max}',
+  'teams.field-swap':
+    'needs the grant kernel-tuning. Without it, set a memory limit, and at most twice that for memory plus swap',
+  'teams.field-sysctl': '{value} is not among the allowed sysctls, and needs the grant kernel-tuning',
   'teams.field-foreign-group': 'team {team} has no group {group}',
   'teams.default-route':
     "The default route is reserved for mesh admins, because it receives requests for every team's names.",

@@ -28,7 +28,11 @@ export const ContainerOptions = Type.Object({
   readOnly: toggle('Mount the root file system read-only'),
   ulimits: list('Resource limit'),
   pidsLimit: Type.Optional(
-    Type.Integer({ minimum: 2, maximum: 4_194_304, description: 'Maximum number of processes and threads' }),
+    Type.Integer({
+      minimum: 2,
+      maximum: 4_194_304,
+      description: 'Maximum number of processes and threads (default: 4096)',
+    }),
   ),
   memorySwap: text('Limit of memory plus swap, if the container has a memory limit'),
   cpuShares: Type.Optional(Type.Integer({ minimum: 2, maximum: 262_144, description: 'Relative CPU weight' })),

@@ -39,6 +39,7 @@ import { jsonLines } from './json-lines.ts';
 import { engineTime, LogFrameReader, printable, textOfLog } from './log-frames.ts';
 import { failureOf, PullMeter } from './pull-progress.ts';
 import { relabelFiles } from './relabel-files.ts';
+import { type ContainerStorage, storageOf } from './storage.ts';
 import { createOptionsWithSubpaths } from './subpaths.ts';
 import { declaredPaths, isVolumeName, usersOf, volumeOf } from './volumes.ts';
 
@@ -103,6 +104,15 @@ export class DockerEngine implements Engine {
 
   inspect(engineId: string, signal: AbortSignal): Promise<EngineContainer | undefined> {
     return this.#inspect(engineId, READ_MS, signal);
+  }
+
+  /** Returns undefined if the container does not exist. With `hasSize`, Docker walks its writable layer. */
+  async storageOf(engineId: string, hasSize: boolean, signal: AbortSignal): Promise<ContainerStorage | undefined> {
+    const container = this.#docker.getContainer(engineId);
+    const options = { size: hasSize };
+    return this.#call('read', LIST_INSPECT_MS, signal, (abortSignal) =>
+      container.inspect({ ...options, abortSignal }),
+    ).then(storageOf, (error: unknown) => undefinedIf('not-found', error));
   }
 
   async #inspect(engineId: string, timeoutMs: number, signal: AbortSignal): Promise<EngineContainer | undefined> {

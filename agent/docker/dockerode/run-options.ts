@@ -1,4 +1,5 @@
 import type Docker from 'dockerode';
+import { DEFAULT_PIDS_LIMIT } from '../../../protocol/container-options.ts';
 import type { ContainerOptions } from '../../../protocol/schemas/container-options.ts';
 
 /** Translates container options to the fields of a create request outside `HostConfig`. */
@@ -25,7 +26,7 @@ export const hostConfigOf = (options: ContainerOptions): Docker.HostConfig =>
     ShmSize: options.shmSizeBytes,
     ReadonlyRootfs: options.readOnly,
     Ulimits: options.ulimits?.map(ulimitOf),
-    PidsLimit: options.pidsLimit,
+    PidsLimit: options.pidsLimit ?? DEFAULT_PIDS_LIMIT,
     CpuShares: options.cpuShares,
     CpusetCpus: options.cpusetCpus,
     Runtime: options.runtime,

@@ -45,7 +45,9 @@ async function container(pid: number): Promise<UsageCounters | undefined> {
   const unified = directories.get('');
   const isUnified = !directories.has('memory') && unified !== undefined;
   const usage = isUnified ? fromUnified(`${CGROUPS}${unified}`) : fromControllers(directories);
-  return { ...usage, ...networkBytes(read(`/proc/${pid}/net/dev`)) };
+  const pids = `${CGROUPS}/${directories.get('pids') ?? unified}/pids`;
+  const reachedPidsLimit = keyed(read(`${pids}.events`), 'max') > 0 ? numberOf(read(`${pids}.max`)) : undefined;
+  return { ...usage, ...networkBytes(read(`/proc/${pid}/net/dev`)), reachedPidsLimit };
 }
 
 type CgroupUsage = Omit<UsageCounters, 'receivedBytes' | 'sentBytes'>;

@@ -40,6 +40,8 @@ export interface HostFacts {
   readonly hasImage: boolean;
   /** The disk space that Docker has left for images. Undefined if it is unknown. */
   readonly diskFreeBytes?: number | undefined;
+  /** Whether the requested version has filled this host's disk in the last hour. */
+  readonly hasFilledDisk?: boolean;
   /** Failures of the requested app on this host in the last five minutes. */
   readonly recentFailures: number;
 }
@@ -179,6 +181,8 @@ function hostWideLimit(requirement: Requirement, facts: HostFacts): Limit | unde
   if (isReservedForOther(facts.labels, requirement.cluster)) return never('not-in-cluster', msg('teams.host-private'));
   const matched = match(facts.labels, requirement.constraints);
   if (!matched.ok) return never('constraint', matched.detail);
+  if (facts.hasFilledDisk)
+    return never('low-disk', msg('placement.filled-disk', { app: `${requirement.group}/${requirement.app}` }));
   const { hasImage, diskFreeBytes = PULL_FREE_BYTES_MIN } = facts;
   if (hasImage || diskFreeBytes >= PULL_FREE_BYTES_MIN) return undefined;
   const [free, needed] = [formatBytesRoundedDown(diskFreeBytes), formatBytesRoundedDown(PULL_FREE_BYTES_MIN)];

@@ -17,6 +17,7 @@ export function requirementOf(
     group: app.group,
     app: app.name,
     appUid: app.uid,
+    revision: revisionOf(version.number, version.specHash),
     cluster: deployment.cluster,
     image: spec.image,
     ...(version.resolvedImage === undefined ? {} : { resolvedImage: version.resolvedImage }),
@@ -31,6 +32,9 @@ export function requirementOf(
     ...((spec.networkMode === 'host' || spec.networkMode === 'none') && { canRunCutOff: true }),
   };
 }
+
+/** Identifies a version of an app. The number alone does not, because that of a failed deploy is used again. */
+export const revisionOf = (version: number, specHash: string): string => `${version}/${specHash}`;
 
 /** Qualifies the app of an affinity rule. A name without a group refers to the same group. */
 const withGroup = (rule: Affinity, group: string): Affinity =>

@@ -9,6 +9,8 @@ export interface Requirement {
   readonly group: string;
   readonly app: string;
   readonly appUid: string;
+  /** Identifies the app's version. See `revisionOf`. */
+  readonly revision?: string;
   readonly cluster: string;
   readonly image: string;
   /** The digest that `image` resolved to, as `repository@digest` in the mesh's registry. */

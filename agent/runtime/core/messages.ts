@@ -70,6 +70,8 @@ export type ContainerEvent =
   | { readonly type: 'absent' }
   /** One of the replica's extra containers has failed for good. */
   | { readonly type: 'fail'; readonly reason: Reason }
+  /** The replica fills the disk, so it must go even if it is not running. */
+  | { readonly type: 'discard'; readonly reason: Reason }
   /** The machine is shutting down. */
   | { readonly type: 'shut-down' }
   // User requests

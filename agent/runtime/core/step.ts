@@ -67,6 +67,10 @@ export function step(c: ManagedContainer, event: ContainerEvent, ctx: Context): 
       return c.lifecycle.phase === 'running' || c.lifecycle.phase === 'backoff'
         ? toDiscarding(c, c.lifecycle.engineId, event.reason)
         : [];
+    case 'discard':
+      return 'engineId' in c.lifecycle && c.lifecycle.phase !== 'removing' && c.lifecycle.phase !== 'discarding'
+        ? toDiscarding(c, c.lifecycle.engineId, event.reason)
+        : [];
     case 'shut-down':
       return onShutDown(c);
     case 'power':

@@ -1,4 +1,4 @@
-import { type OptionName, optionFormats } from '../../container-options.ts';
+import { DEFAULT_PIDS_LIMIT, type OptionName, optionFormats } from '../../container-options.ts';
 import { limits } from '../../limits.ts';
 import { msg } from '../../messages/message.ts';
 import { type HealthSpec, KEY_PATTERN } from '../../schemas/version.ts';
@@ -105,6 +105,8 @@ function resourcesOf(service: Field) {
   const resources = service.get('deploy', 'resources');
   const limit = (key: string, alternative: string) => resources.get('limits', key).or(service.get(alternative));
   const quota = (service.get('cpu_quota').number() ?? 0) / (service.get('cpu_period').number() || CPU_PERIOD_US);
+  const pids = limit('pids', 'pids_limit');
+  if ((pids.number() ?? 0) < 0) pids.warn(msg('mapping.pids-limited', { max: DEFAULT_PIDS_LIMIT }));
   const reserved = positive(resources.get('reservations', 'memory').or(service.get('mem_reservation')).bytes());
   return {
     memoryBytes: positive(limit('memory', 'mem_limit').bytes()),
@@ -112,7 +114,7 @@ function resourcesOf(service: Field) {
     memorySwap: (service.get('memswap_limit').bytes() || undefined)?.toString(),
     cpuMilli: positive(Math.round((limit('cpus', 'cpus').number() || quota) * 1_000)),
     cpuShares: positive(service.get('cpu_shares').number()),
-    pidsLimit: positive(limit('pids', 'pids_limit').number()),
+    pidsLimit: positive(pids.number()),
     shmSizeBytes: positive(service.get('shm_size').bytes()),
     gpus: gpusOf([...service.get('gpus').items(), ...resources.get('reservations', 'devices').items()]),
   };

@@ -83,6 +83,7 @@ describe('a container', () => {
       NanoCpus: 250 * 1e6,
       RestartPolicy: { Name: 'no' },
       Privileged: false,
+      PidsLimit: 4_096,
       Init: true,
     });
     expect(State).toMatchObject({ Running: true, Health: { Status: 'healthy' } });

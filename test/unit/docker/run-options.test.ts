@@ -8,7 +8,10 @@ describe('a create request', () => {
     ['2', { Count: 2 }],
     ['device=0,GPU-3a23', { DeviceIDs: ['0', 'GPU-3a23'] }],
   ])('asks for the GPUs %s', (gpus, selection) => {
-    expect(hostConfigOf({ gpus })).toEqual({ DeviceRequests: [{ ...selection, Capabilities: [['gpu']] }] });
+    expect(hostConfigOf({ gpus })).toEqual({
+      PidsLimit: 4_096,
+      DeviceRequests: [{ ...selection, Capabilities: [['gpu']] }],
+    });
   });
 });
 

@@ -15,10 +15,10 @@ export abstract class FakeAuctioneer {
   /** The default image. */
   readonly image: string = 'app:1';
 
-  ask(spec: ResolvedSpec, replicas = 1): Promise<Bid> {
+  ask(spec: ResolvedSpec, replicas = 1, revision = '1/abc'): Promise<Bid> {
     const { image, ports = [], constraints = [] } = spec;
     const app = { group: 'shop', app: 'web', appUid: 'ap_1', cluster: 'default' };
-    const requirement = { ...app, image, ...replicaReservationOf(spec), ports, constraints };
+    const requirement = { ...app, revision, image, ...replicaReservationOf(spec), ports, constraints };
     return this.agent.ask({ auctionId: this.#id('operation'), requirement, replicas });
   }
 

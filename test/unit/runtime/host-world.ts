@@ -2,6 +2,7 @@ import { FakeEngine, type FakeEngineOptions } from '../../../agent/docker/engine
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { FakeStore } from '../../../agent/mesh/store-fake.ts';
+import { FakeDiskMeter } from '../../../agent/runtime/disk-guard/disk-meter-fake.ts';
 import { HostAgent } from '../../../agent/runtime/host-agent.ts';
 import { FakeMachine } from '../../../agent/runtime/machine-fake.ts';
 import { FakeMountFiles } from '../../../agent/runtime/mount-files-fake.ts';
@@ -22,6 +23,7 @@ export class HostWorld extends FakeAuctioneer {
   readonly clock = new FakeClock();
   readonly store = new FakeStore();
   readonly machine = new FakeMachine();
+  readonly diskMeter = new FakeDiskMeter();
   readonly prober = new FakeProber();
   readonly engine: FakeEngine;
   readonly events: HostEvent[] = [];
@@ -48,6 +50,7 @@ export class HostWorld extends FakeAuctioneer {
       identity: { hostId, hostName: 'h1', meshId: mesh, agentVersion: '1', zone: 'z1', labels: { disk: 'ssd' } },
       engine: this.engine,
       machine: this.machine,
+      diskMeter: this.diskMeter,
       prober: this.prober,
       store: this.store,
       clock: this.clock,

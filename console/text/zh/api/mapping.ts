@@ -9,6 +9,7 @@ export const mapping = {
   'mapping.expected': '该值无效或不受支持。可用的值如：{example}',
   'mapping.out-of-range': 'Shoal 无法使用该值：{field} {problem}。',
   'mapping.too-many': '条目过多，最多 {max} 个。',
+  'mapping.pids-limited': '每个容器都有进程数上限。如需超过 {max}，请设置具体数值。',
   'mapping.reduced': '已降至最大值 {max}。',
   'mapping.no-services': '没有可部署的服务。请添加服务或启用 profile。',
   'mapping.undefined': '已启用的 {section} 中没有“{name}”。',

@@ -12,6 +12,7 @@ export const placement: Record<keyof typeof english, string> = {
   'placement.cut-off': '其隧道无法连通任何其他主机（请运行 `shoal doctor`）',
   'placement.engine-unreachable': 'Docker 引擎无响应',
   'placement.platform': '镜像的平台是 {platforms}，而主机是 {host}',
+  'placement.filled-disk': '此版本在过去一小时内曾写满该主机的磁盘。请部署修复后的版本，或用 shoal restart {app} 重试',
   'placement.low-disk': 'Docker 的磁盘仅剩 {free}，而拉取镜像至少需要 {needed}',
   'placement.failed-before': '上一次在此主机上的尝试失败：{reason}',
   'placement.no-response': '主机未及时响应',

@@ -18,6 +18,10 @@ export const runtime: Record<keyof typeof english, string> = {
   'runtime.removed': '{name} 已删除（{reason}）',
   'runtime.removed-externally': '{name} 在 Shoal 之外被删除',
   'runtime.failed-expired': '失败的容器 {name} 已从列表中移除',
+  'runtime.disk-low':
+    '{host} 上的 {path} 仅剩 {free}。请删除不用的卷或镜像，或增加磁盘空间。写满剩余空间的容器将被移除',
+  'runtime.process-limit':
+    '{name} 已达到 {max} 的上限，无法再启动进程或线程。请用 shoal deploy --pids-limit 或 Compose 文件中的 pids_limit 提高上限',
   'runtime.engine-lost': '{host} 上的 Docker 无响应',
   'runtime.engine-back': '{host} 上的 Docker 已恢复响应',
   'runtime.start-requested': '已请求启动 {app} 的一个容器',
@@ -41,6 +45,15 @@ export const runtime: Record<keyof typeof english, string> = {
   'runtime.removal-disconnected': '它在 Shoal 之外被断开了网络',
   'runtime.removal-evicted': '主机已被逐出网格',
   // Status reasons
+  'runtime.filled-disk':
+    '因即将写满 {host} 的磁盘而被移除：它占用了 {used}，主要位于{place}，磁盘仅剩 {free}。请减少应用的写入量，或增加磁盘空间',
+  'runtime.disk-layer': '可写层',
+  'runtime.disk-logs': '日志或 /etc/hosts',
+  'runtime.disk-scratch': '临时卷',
+  'runtime.disk-deleted': '已删除但仍打开的文件',
+  'runtime.disk-copy': '可写文件（已保留）',
+  'runtime.disk-copy-reset': '可写文件（已重置）',
+  'runtime.inodes': '{count} 个 inode',
   'runtime.exit-code': '以退出码 {code} 退出',
   'runtime.exit-oom': '内存耗尽',
   'runtime.exit-oom-host': '因未设置内存限制且主机内存耗尽而被终止',

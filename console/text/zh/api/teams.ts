@@ -20,6 +20,9 @@ export const teams: Record<keyof typeof english, string> = {
   'teams.grant-required':
     '团队 {team} 需要 {privilege} 授权。请让网格管理员运行：shoal team grant {team} {privilege} --cluster {cluster}',
   'teams.field-grant': '需要 {privilege} 授权',
+  'teams.field-ceiling': '{value} 需要 kernel-tuning 授权。没有该授权时，最大值为 {max}',
+  'teams.field-swap': '需要 kernel-tuning 授权。没有该授权时，请设置内存限制，且内存加交换空间不超过其两倍',
+  'teams.field-sysctl': '{value} 不在允许的 sysctl 之列，需要 kernel-tuning 授权',
   'teams.field-foreign-group': '团队 {team} 没有组 {group}',
   'teams.default-route': '默认路由会收到发往所有团队域名的请求，因此仅限网格管理员设置。',
   'teams.address-taken': '{address} 已被你的团队之外的路由占用。请换一个名称或端口。',

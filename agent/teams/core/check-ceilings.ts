@@ -1,0 +1,33 @@
+import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import { earlierVersion } from '../../apps/core/rollouts.ts';
+import { appRecords, groupRecords, versionRecords } from '../../apps/records.ts';
+import type { CatalogView, Refused } from '../../catalog/core/verdict.ts';
+import { excessesOf } from './ceilings.ts';
+import { refuseUngranted } from './grants.ts';
+
+interface AppTarget {
+  readonly team: string;
+  readonly group: string;
+  readonly app: string;
+  readonly cluster?: string | undefined;
+}
+
+/** Refuses options above the ceilings. A deployment keeps those that it has, because 0.2.0 allowed them without a grant. */
+export function refuseExcesses(view: CatalogView, spec: VersionSpec, target: AppTarget): Refused | undefined {
+  const excesses = excessesOf(spec, view.get(groupRecords.key(target.group))?.defaultMemoryBytes);
+  if (excesses.length === 0) return undefined;
+  const kept = deployedSettings(view, target);
+  const fieldErrors = excesses.flatMap(({ setting, ...error }) => (kept.includes(setting) ? [] : error));
+  const pointers = fieldErrors.map(({ pointer }) => pointer);
+  const refused = refuseUngranted(view, target, 'kernel-tuning', pointers);
+  return refused && { ...refused, fieldErrors };
+}
+
+/** Includes the version to which a rollback would return. */
+function deployedSettings(view: CatalogView, { group, app, cluster }: AppTarget): string[] {
+  return (view.get(appRecords.key(group, app))?.deployments ?? [])
+    .filter((deployment) => deployment.cluster === (cluster ?? deployment.cluster))
+    .flatMap((deployment) => [deployment.version, earlierVersion(deployment) ?? deployment.version])
+    .flatMap((number) => view.get(versionRecords.key(group, app, number)) ?? [])
+    .flatMap(({ spec, memoryLimitBytes }) => excessesOf(spec, memoryLimitBytes).map(({ setting }) => setting));
+}
