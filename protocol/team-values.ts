@@ -18,7 +18,7 @@ export const firstPrivileges = [
 ] as const;
 
 /** What a mesh admin can grant to a team in a cluster, besides single paths and devices. */
-export const privileges = [...firstPrivileges, 'gpus'] as const;
+export const privileges = [...firstPrivileges, 'gpus', 'kernel-tuning'] as const;
 
 /** The kinds of privileges that name a file on the hosts, as in `path:/srv/models`. */
 export const namedPrivilegeKinds = ['path', 'device'] as const;
@@ -30,7 +30,8 @@ export const isNamedPrivilege = (text: string): text is NamedPrivilege =>
 
 export const pathOfPrivilege = (privilege: NamedPrivilege): string => privilege.slice(privilege.indexOf(':') + 1);
 
-const isPartOfHostAccess = (privilege: Privilege): boolean => privilege === 'gpus' || isNamedPrivilege(privilege);
+const isPartOfHostAccess = (privilege: Privilege): boolean =>
+  privilege === 'gpus' || privilege === 'kernel-tuning' || isNamedPrivilege(privilege);
 
 /** Checks whether one of the held privileges is the needed one, or includes it. */
 export const includesPrivilege = (held: readonly Privilege[], needed: Privilege): boolean =>

@@ -45,6 +45,7 @@ export const enTeams = {
   ownerHint: 'Optional. This user becomes an admin of the team.',
   'privilege.unconfined-builds': 'Unconfined builds',
   'privilege.adopt-volumes': 'Adopting Docker volumes',
+  'privilege.kernel-tuning': 'Higher limits and all sysctls',
   'privilege.gpus': 'GPUs',
   'privilege.host-access': 'Host access (gives control of the whole mesh)',
   'privilege.low-ports': 'Ports below 1024',

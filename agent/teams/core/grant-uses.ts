@@ -14,6 +14,7 @@ import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { isPortForward } from '../../ingress/core/route-validation.ts';
 import { routeRecords } from '../../ingress/records.ts';
 import { copyRecords } from '../../volumes/records.ts';
+import { excessesOf } from './ceilings.ts';
 import { gpuVariablesOf, needsOfSpec } from './check-spec.ts';
 import { FIRST_UNPRIVILEGED_PORT, privilegesOf } from './grants.ts';
 import { ownedBy } from './names.ts';
@@ -47,9 +48,10 @@ export function grantUses(view: CatalogView, revoked: Grant, containersOf: Conta
     .filter(({ privileges }) => privileges.length > 0);
 }
 
-function needsOfVersion(view: CatalogView, { group, spec }: Version): Privilege[] {
+function needsOfVersion(view: CatalogView, { group, spec, memoryLimitBytes }: Version): Privilege[] {
   const needs = needsOfSpec(view, spec, group).map(({ privilege }) => privilege);
   if (gpuVariablesOf(spec).length > 0) needs.push('gpus');
+  if (excessesOf(spec, memoryLimitBytes).length > 0) needs.push('kernel-tuning');
   const copies = fromAllContainers(spec, ({ volumes }) => volumes).flatMap(({ name }) =>
     view.list(copyRecords.prefix(group, name)),
   );

@@ -14,6 +14,7 @@ import { mayUseHost } from '../../hosts/core/hosts.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import { networkRecords } from '../../network/records.ts';
 import { grantRecords, hostRequestRecords } from '../records.ts';
+import { refuseExcesses } from './check-ceilings.ts';
 import { refuseRoute } from './check-route.ts';
 import { refuseNeeds, refuseSpec } from './check-spec.ts';
 import { claimantsOf, namedBy } from './claims.ts';
@@ -141,12 +142,17 @@ function refuseResume(
 function refuseForTeam(command: AnyCommand, view: CatalogView, team: string, actor: Actor): Refused | undefined {
   switch (command.kind) {
     case 'version.create':
-      return refuseSpec(view, command.spec, { team, group: command.group });
+      return (
+        refuseSpec(view, command.spec, { team, group: command.group }) ??
+        refuseExcesses(view, command.spec, { ...command, team })
+      );
     case 'app.deploy':
     case 'app.rollback': {
       const spec = specOfCommand(command, view);
+      const target = { ...command, team };
       return (
-        spec && (refuseSpec(view, spec, { ...command, team }) ?? refuseGpuVariable(view, spec, { ...command, team }))
+        spec &&
+        (refuseSpec(view, spec, target) ?? refuseGpuVariable(view, spec, target) ?? refuseExcesses(view, spec, target))
       );
     }
     case 'app.scale':

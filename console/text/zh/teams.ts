@@ -45,6 +45,7 @@ export const zhTeams: Readonly<Record<keyof typeof enTeams, string>> = {
   ownerHint: '可选。该用户将成为团队管理员。',
   'privilege.unconfined-builds': '不受限的构建',
   'privilege.adopt-volumes': '接管 Docker 卷',
+  'privilege.kernel-tuning': '更高的限制和全部 sysctl',
   'privilege.gpus': 'GPU 设备',
   'privilege.host-access': '主机访问（可控制整个网格）',
   'privilege.low-ports': '1024 以下的端口',

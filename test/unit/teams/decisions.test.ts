@@ -258,3 +258,54 @@ describe('a team', () => {
     expect(world.ask(give('group', 'blue', 'red', 'blue'))).toMatchObject({ code: 'conflict' });
   });
 });
+
+describe('the ceilings', () => {
+  const memoryBytes = 1024 ** 3;
+
+  it.each<Partial<VersionSpec>>([
+    { ulimits: ['memlock=-1:-1', 'nofile=65536:1048576', 'nproc=65535'], shmSizeBytes: 2 * memoryBytes },
+    { sysctls: ['net.core.somaxconn=65535', 'net.ipv4.ip_local_port_range=1024 65000'] },
+    { sysctls: ['net.ipv6.conf.all.disable_ipv6=1'], tmpfs: ['/run', '/tmp:mode=1777,size=512M'] },
+    { memoryBytes, memorySwap: '2g', cpuShares: 2_048, pidsLimit: 16_384 },
+  ])('allow %j', (spec) => expect(outcome(twoTeams(), 'bob', deploy(spec))).toBe('ok'));
+
+  it.each<Partial<VersionSpec>>([
+    { cpuShares: 2_049 },
+    { pidsLimit: 16_385 },
+    { memorySwap: '-1' },
+    { memorySwap: '3g' },
+    { shmSizeBytes: 3 * memoryBytes },
+    ...['size=0', 'size=90%', 'size=1m,size=3G'].map((size) => ({ tmpfs: [`/tmp:${size}`] })),
+    ...['nice=40', 'nofile=1024:-1', 'msgqueue=-1'].map((limit) => ({ ulimits: [limit] })),
+    ...[
+      'ipv4.ip_forward=1',
+      'ipv4.conf.all.proxy_arp=1',
+      'ipv6.conf.all.disable_ipv6=0',
+      'ipv4.tcp_rmem=1 1 0x7fffffff',
+    ].map((entry) => ({ sysctls: [`net.${entry}`] })),
+    { sidecars: [{ name: 'side', image: 'nginx', cpuShares: 9_000 }] },
+  ])('refuse %j until the team has a grant', (spec) => {
+    const world = twoTeams();
+    const command = deploy({ memoryBytes, ...spec });
+    expect(ask(world, 'bob', command)).toMatchObject({
+      detail: expect.stringContaining('shoal team grant red kernel-tuning'),
+      fieldErrors: [{ pointer: expect.stringContaining(`/spec/${Object.keys(spec)[0]}`) }],
+    });
+    for (const privilege of ['kernel-tuning', 'host-access'] as const) {
+      world.do(grant('default', privilege));
+      expect(outcome(world, 'bob', command)).toBe('ok');
+    }
+  });
+
+  it('let a deployment keep its values, but not raise them or take them elsewhere', () => {
+    const world = twoTeams();
+    const old = { ...deploy({ cpuShares: 4_096 }), app: 'old' };
+    world.do(old);
+    const version = { kind: 'version.create', group: 'red', app: 'old' } as const;
+    expect(outcome(world, 'bob', { ...version, spec: { ...old.spec, image: 'nginx:2' } })).toBe('ok');
+    expect(outcome(world, 'bob', old)).toBe('ok');
+    expect(outcome(world, 'bob', { ...old, spec: { ...old.spec, cpuShares: 5_000 } })).toBe('forbidden');
+    expect(outcome(world, 'bob', { ...old, cluster: 'edge' })).toBe('forbidden');
+    expect(outcome(world, 'bob', { ...old, app: 'new' })).toBe('forbidden');
+  });
+});
