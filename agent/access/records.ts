@@ -1,4 +1,5 @@
 import { CredentialRecord } from '../../protocol/schemas/credential.ts';
+import { AllowListRecord } from '../../protocol/schemas/egress.ts';
 import { LastSignIn, SecondFactorRecord, SignInPolicyRecord } from '../../protocol/schemas/second-factor.ts';
 import { SshKeyRecord } from '../../protocol/schemas/ssh.ts';
 import { Membership, type OwnedKind, Ownership, TeamRecord } from '../../protocol/schemas/team.ts';
@@ -38,6 +39,15 @@ export const ownerRecords = defineRecordKind({
   path: (kind: OwnedKind, name: string) => `${kind}/${name}`,
   idOf: ({ kind, name }) => [kind, name] as const,
   topics: ['members'],
+});
+
+/** The egress limits of teams and networks. They also bind what a host fetches for a team; the `network` module sets them. */
+export const allowListRecords = defineRecordKind({
+  name: 'allowlists',
+  schema: AllowListRecord,
+  path: (type: AllowListRecord['type'], name: string) => `${type}/${name}`,
+  idOf: ({ type, name }) => [type, name] as const,
+  topics: ['members', 'apps'],
 });
 
 /** Read these with `findUser` or `listUsers`, which skip removed users. */

@@ -1,6 +1,7 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { Build, BuildResult } from '../../protocol/schemas/build.ts';
 import { ownerOf } from '../access/core/access.ts';
+import { allowListOf } from '../access/core/allow-lists.ts';
 import { pause } from '../lib/pause.ts';
 import { buildImage } from './builder/build-image.ts';
 import { imageTag } from './core/image-tag.ts';
@@ -39,6 +40,7 @@ export async function executeBuild(
       ...{ group, recipe, repository, limits, secrets, context, tag, annotations, onLog, signal },
       actor: buildActor(records, build),
       cacheScope: `${team ?? ''}/${group}`,
+      allowList: () => allowListOf(records, 'team', team),
       cacheDigest: cacheSourceOf(records, build)?.result?.digest,
       isUnconfined: team === undefined || deps.mayBuildUnconfined(records, team, build.cluster),
     });

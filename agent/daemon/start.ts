@@ -125,7 +125,11 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       tunnelPort: config.network.tunnelPort,
       proxy: new NginxProxy(config.ingressDir),
       git: new GitProgram({ directory: join(config.dataDir, 'git'), proxies: config.images.proxies }),
-      imageBuilder: new DockerImageBuilder(config.dockerSocket, log),
+      imageBuilder: new DockerImageBuilder(
+        config.dockerSocket,
+        config.network.tunnelPort === undefined ? undefined : dataplane,
+        log,
+      ),
       collectors: new NetCollectors(),
       postWebhook,
       signer: x509Signer,

@@ -4,6 +4,7 @@ import { appRecords } from '../apps/records.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import type { NetworkApi } from './api.ts';
 import { deployedAttachments } from './core/desired-state.ts';
+import { exceptionsOf } from './core/egress-policy.ts';
 import { listNetworks } from './core/networks.ts';
 import type { NetworkDiagnostics } from './network-diagnostics.ts';
 import type { NetworkHandle } from './network-extension.ts';
@@ -27,6 +28,7 @@ export function createNetworkApi(
       networks: [...deployedAttachments(catalog, app)],
       ...(routed?.isDnsrr && { endpointMode: 'dnsrr' }),
       endpoints: [...(routed?.endpoints ?? [])],
+      ...exceptionsOf(catalog, { group, app: name, appUid: app.uid }),
     };
   };
   return {

@@ -75,6 +75,15 @@ export class FakeDataplane implements Dataplane {
     return addresses.reduce((sum, address) => sum + (this.connections.get(address) ?? 0), 0);
   }
 
+  async bridgePorts(): Promise<[]> {
+    this.#checkUp();
+    return [];
+  }
+
+  async guardBuilds(): Promise<void> {
+    this.#checkUp();
+  }
+
   #checkUp(): void {
     if (this.isDown) throw new ShoalError('not-ready', verbatim('the fake network service is down'));
   }

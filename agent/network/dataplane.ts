@@ -1,4 +1,5 @@
 import type { Message } from '../../protocol/messages/message.ts';
+import type { BridgePort, BuildGuard } from './core/build-rules.ts';
 import type { NetworkState } from './core/network-state.ts';
 
 export interface DataplaneStatus {
@@ -8,6 +9,8 @@ export interface DataplaneStatus {
   readonly mtu: number;
   /** The file that containers mount as `/etc/resolv.conf`. It exists once a state has been applied. */
   readonly resolvConfPath: string;
+  /** The host's own DNS servers. Absent if the service is of 0.2.0. */
+  readonly resolvers?: readonly string[];
   /** False until the first state after a reboot is applied. */
   readonly hasState: boolean;
   /** Why the state cannot be applied at the moment. */
@@ -61,4 +64,8 @@ export interface Dataplane {
   relayToLoopback(namespacePath: string, port: number, signal: AbortSignal): Promise<string | undefined>;
   /** Counts the established TCP connections that this host has sent to these containers through a service address or a forwarded port. */
   countConnections(addresses: readonly string[], signal: AbortSignal): Promise<number>;
+  /** Lists the ports of Docker's default bridge, except those that Docker is still setting up. */
+  bridgePorts(bridge: string, signal: AbortSignal): Promise<readonly BridgePort[]>;
+  /** Replaces or removes the rules for build steps. They expire unless they are sent again within a minute. */
+  guardBuilds(guard: BuildGuard | undefined, signal: AbortSignal): Promise<void>;
 }

@@ -2,6 +2,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { NetworkReport } from '../../protocol/schemas/network-health.ts';
+import { allowListRecords, ownerRecords } from '../access/records.ts';
 import { specCommands } from '../apps/core/command-spec.ts';
 import { appRecords, versionRecords } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
@@ -13,8 +14,10 @@ import type { ContainerNetwork } from '../runtime/container-network.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../runtime/index.ts';
 import { networkCommands } from './commands.ts';
 import { checkAttachments } from './core/check-attachments.ts';
+import { legacyAccessChecks } from './core/egress-policy.ts';
 import { createNetworkApi } from './create-api.ts';
 import type { Dataplane } from './dataplane.ts';
+import { egressRoutes } from './egress-routes.ts';
 import { LanContainers } from './lan-containers.ts';
 import { LanLeases } from './lan-leases.ts';
 import { LocalContainers } from './local-containers.ts';
@@ -22,16 +25,16 @@ import { NetworkController } from './network-controller.ts';
 import { type ExtraCheck, NetworkDiagnostics } from './network-diagnostics.ts';
 import type { NetworkHandle } from './network-extension.ts';
 import { NetworkHealth } from './network-health.ts';
-import { lanLeaseRecords, networkRecords, serviceAddressRecords, subnetRecords } from './records.ts';
+import { exceptionRecords, lanLeaseRecords, networkRecords, serviceAddressRecords, subnetRecords } from './records.ts';
 import { networkRoutes, serviceRoutes } from './routes.ts';
 import { ServiceAddresses } from './service-addresses.ts';
 import { SubnetClaims } from './subnet-claims.ts';
 import { Withdrawals } from './withdrawals.ts';
 
 export const networkModule = {
-  records: [networkRecords, subnetRecords, serviceAddressRecords, lanLeaseRecords],
+  records: [networkRecords, subnetRecords, serviceAddressRecords, lanLeaseRecords, allowListRecords, exceptionRecords],
   commands: networkCommands,
-  routes: [networkRoutes, serviceRoutes],
+  routes: [networkRoutes, serviceRoutes, egressRoutes],
 };
 
 /** What the network module needs from the machine and from the agent's configuration. */
@@ -82,7 +85,11 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
   catalog.onChange((keys) => {
     if (keys.some((key) => lanLeaseRecords.owns(key) || networkRecords.owns(key))) lan.wake();
     if (keys.some((key) => appRecords.owns(key) || serviceAddressRecords.owns(key))) addressLoop.wake();
-    if (keys.some((key) => [appRecords, versionRecords, ...networkModule.records].some((kind) => kind.owns(key))))
+    if (
+      keys.some((key) =>
+        [appRecords, versionRecords, ownerRecords, ...networkModule.records].some((kind) => kind.owns(key)),
+      )
+    )
       wake();
   });
   hostChanges.record.on(wake);
@@ -103,6 +110,7 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
   const networkReport = (): NetworkReport | undefined => (isOn ? health.report : { hasOwnFault: true });
   const network: NetworkHandle = controller;
   const diagnostics = new NetworkDiagnostics({ ...deps, controller, isOn });
+  diagnostics.add(async () => legacyAccessChecks(catalogView, deps.view.nameOf(deps.hostId)));
   return {
     services: {
       addNetworkCheck: (check: ExtraCheck) => diagnostics.add(check),

@@ -184,7 +184,8 @@ export class NetworkController implements NetworkHandle {
     });
     this.#previous ??= (await dataplane.lastState(signal)) ?? { containers: [] };
     const self = await claims.ensure({ publicKey: status.publicKey, mtu: status.mtu, port: tunnelPort });
-    if (this.#isStale || this.#desired === undefined) this.#desired = this.#compute(self);
+    this.#isStale ||= status.resolvers?.join() !== this.#desired?.state.resolvers?.join();
+    if (this.#isStale || this.#desired === undefined) this.#desired = this.#compute(self, status);
     const { state, text } = this.#desired;
     const isInEffect = status.hasState && status.problem === undefined && text === this.#applied?.text;
     const [kernel, ...extensions] = await Promise.allSettled([
@@ -200,7 +201,7 @@ export class NetworkController implements NetworkHandle {
     for (const result of [kernel, ...extensions]) if (result.status === 'rejected') throw result.reason;
   }
 
-  #compute(self: SubnetRecord): { state: NetworkState; text: string } {
+  #compute(self: SubnetRecord, { resolvers }: DataplaneStatus): { state: NetworkState; text: string } {
     const { catalog, claims } = this.#deps;
     this.#isStale = false;
     const rules = this.#extensions.map((extension) => extension.rules(this.#previous?.openPorts ?? []));
@@ -215,7 +216,7 @@ export class NetworkController implements NetworkHandle {
       proxyRedirects: rules.flatMap(({ proxyRedirects }) => proxyRedirects),
       dnsClients: this.#dnsClients(),
     });
-    const state = openPorts.length === 0 ? base : { ...base, openPorts };
+    const state = { ...base, ...(openPorts.length > 0 && { openPorts }), ...(resolvers && { resolvers }) };
     const text = JSON.stringify(state);
     if (text !== this.#desired?.text)
       this.#services = new Map(state.services.map((service) => [`${service.group}/${service.app}`, service]));

@@ -1,4 +1,5 @@
 import type { ContainerId, HostId } from '../../protocol/ids.ts';
+import { NetworkExceptionsRecord } from '../../protocol/schemas/egress.ts';
 import { LanLeaseRecord, NetworkRecord, ServiceAddressRecord, SubnetRecord } from '../../protocol/schemas/network.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
@@ -36,4 +37,13 @@ export const lanLeaseRecords = defineRecordKind({
   schema: LanLeaseRecord,
   path: (network: string, containerId: ContainerId) => `${network}/${containerId}`,
   idOf: (lease) => [lease.network, lease.containerId] as const,
+});
+
+/** The network exceptions of apps. They are stored apart from the app, so that no deploy or rollback changes them. */
+export const exceptionRecords = defineRecordKind({
+  name: 'networkexceptions',
+  schema: NetworkExceptionsRecord,
+  path: (group: string, app: string) => `${group}/${app}`,
+  idOf: ({ group, app }) => [group, app] as const,
+  topics: ['apps'],
 });

@@ -9,7 +9,7 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import { chooseServiceAddress } from './core/address-plan.ts';
 import { serviceAddressWinners } from './core/desired-state.ts';
-import { serviceAddressRecords } from './records.ts';
+import { exceptionRecords, serviceAddressRecords } from './records.ts';
 import { rangeOf } from './subnet-claims.ts';
 
 /** Limit on the records written in one round. The writes trigger another round. */
@@ -40,11 +40,11 @@ export class ServiceAddresses {
     if (writes.length > 0) await catalog.commit(catalog.draft(writes));
   }
 
+  /** Deletes the claims and the network exceptions of deleted apps. */
   #releases(): Write[] {
     const { catalog } = this.#deps;
     // A claim can arrive before its app, so only a tombstone proves that the app is gone.
-    return catalog
-      .list(serviceAddressRecords.prefix())
+    return [...catalog.list(serviceAddressRecords.prefix()), ...catalog.list(exceptionRecords.prefix())]
       .filter(
         ({ value: { group, app } }) =>
           catalog.record(appRecords.key(group, app))?.deleted === true && this.#isSteward(group, app),

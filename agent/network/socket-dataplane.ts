@@ -1,6 +1,7 @@
 import { connect } from 'node:net';
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import type { BridgePort, BuildGuard } from './core/build-rules.ts';
 import type { NetworkState } from './core/network-state.ts';
 import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult } from './dataplane.ts';
 import { type ControlRequest, type ControlResponse, controlSocketIn, readJson } from './service/control-protocol.ts';
@@ -47,6 +48,14 @@ export class SocketDataplane implements Dataplane {
 
   countConnections(addresses: readonly string[], signal: AbortSignal): Promise<number> {
     return this.#call({ method: 'countConnections', addresses }, signal);
+  }
+
+  bridgePorts(bridge: string, signal: AbortSignal): Promise<readonly BridgePort[]> {
+    return this.#call({ method: 'bridgePorts', bridge }, signal, APPLY_TIMEOUT_MS);
+  }
+
+  guardBuilds(guard: BuildGuard | undefined, signal: AbortSignal): Promise<void> {
+    return this.#call({ method: 'guardBuilds', guard }, signal, APPLY_TIMEOUT_MS);
   }
 
   async #call<T>(request: ControlRequest, signal: AbortSignal, timeoutMs = READ_TIMEOUT_MS): Promise<T> {

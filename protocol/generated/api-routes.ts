@@ -49,6 +49,7 @@ interface Schemas {
   Deployment: Static<typeof import('../schemas/app.ts').Deployment>;
   DeploymentPlan: Static<typeof import('../schemas/plan.ts').DeploymentPlan>;
   DrainRequest: Static<typeof import('../schemas/move.ts').DrainRequest>;
+  EgressSettings: Static<typeof import('../schemas/egress.ts').EgressSettings>;
   Event: Static<typeof import('../schemas/event.ts').Event>;
   EvictRequest: Static<typeof import('../schemas/member.ts').EvictRequest>;
   GrantChange: Static<typeof import('../schemas/team-requests.ts').GrantChange>;
@@ -91,6 +92,7 @@ interface Schemas {
   NamespaceChange: Static<typeof import('../schemas/image-requests.ts').NamespaceChange>;
   Network: Static<typeof import('../schemas/network.ts').Network>;
   NetworkCheck: Static<typeof import('../schemas/network.ts').NetworkCheck>;
+  NetworkExceptions: Static<typeof import('../schemas/egress.ts').NetworkExceptions>;
   NetworkRequest: Static<typeof import('../schemas/network.ts').NetworkRequest>;
   NoRequest: Static<typeof import('../schemas/request.ts').NoRequest>;
   NotificationChannel: Static<typeof import('../schemas/notification.ts').NotificationChannel>;
@@ -1217,6 +1219,14 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: Schemas['IngressChange'] };
     response: Schemas['Ingress'];
   };
+  setNetworkEgress: {
+    request: { params: { network: string | number }; query?: never; body: Schemas['EgressSettings'] };
+    response: Schemas['EgressSettings'];
+  };
+  setNetworkExceptions: {
+    request: { params: { group: string | number; app: string | number }; query?: never; body?: Schemas['NetworkExceptions'] };
+    response: Schemas['NetworkExceptions'];
+  };
   setOidc: {
     request: { params?: never; query?: never; body: Schemas['OidcRequest'] };
     response: Schemas['OidcSettings'];
@@ -1240,6 +1250,10 @@ export interface RouteTypes {
   setSnapshotSchedule: {
     request: { params: { group: string | number; volume: string | number }; query?: never; body: Schemas['SnapshotScheduleRequest'] };
     response: Schemas['SnapshotSchedule'];
+  };
+  setTeamEgress: {
+    request: { params: { team: string | number }; query?: never; body: Schemas['EgressSettings'] };
+    response: Schemas['EgressSettings'];
   };
   signInToRoute: {
     request: { params: { group: string | number; app: string | number; route: string | number }; query?: never; body: Schemas['RouteSignInRequest'] };
@@ -1583,12 +1597,15 @@ export const routes = {
   setConsole: { method: 'PUT', path: '/v1/console', hasBody: true },
   setGrant: { method: 'PUT', path: '/v1/teams/{team}/grants/{cluster}', hasBody: true },
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
+  setNetworkEgress: { method: 'PUT', path: '/v1/networks/{network}/egress', hasBody: true },
+  setNetworkExceptions: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/network-exceptions', hasBody: true },
   setOidc: { method: 'PUT', path: '/v1/oidc', hasBody: true },
   setOwner: { method: 'PUT', path: '/v1/owners/{kind}/{name}', hasBody: true },
   setReleaseKey: { method: 'PUT', path: '/v1/release-key', hasBody: true },
   setRolloutTraffic: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/rollout/traffic', hasBody: true },
   setSecret: { method: 'PUT', path: '/v1/groups/{group}/secrets/{secret}', hasBody: true },
   setSnapshotSchedule: { method: 'PUT', path: '/v1/groups/{group}/volumes/{volume}/schedule', hasBody: true },
+  setTeamEgress: { method: 'PUT', path: '/v1/teams/{team}/egress', hasBody: true },
   signInToRoute: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes/{route}/sign-in', hasBody: true, hasIdempotencyKey: true },
   startBuild: { method: 'POST', path: '/v1/groups/{group}/build-definitions/{definition}/builds', hasBody: true, hasIdempotencyKey: true },
   startContainer: { method: 'POST', path: '/v1/containers/{container}/start', hasBody: true, hasIdempotencyKey: true },

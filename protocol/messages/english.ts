@@ -15,6 +15,7 @@ import { cron } from './cron.ts';
 import { daemon } from './daemon.ts';
 import { dataplane } from './dataplane.ts';
 import { docker } from './docker.ts';
+import { egress } from './egress.ts';
 import { events } from './events.ts';
 import { files } from './files.ts';
 import { grants } from './grants.ts';
@@ -91,6 +92,7 @@ export const english = {
   ...releases,
   ...imageAccess,
   ...network,
+  ...egress,
   ...dataplane,
   ...certificates,
   ...ingress,

@@ -9,6 +9,7 @@ import { buildWebhookCommands } from './build-trigger.ts';
 import { certificateCommands } from './certificate.ts';
 import { clusterCommands } from './cluster.ts';
 import { credentialCommands } from './credential.ts';
+import { egressCommands } from './egress.ts';
 import { groupCommands } from './group.ts';
 import { hostCommands } from './host.ts';
 import { imageCommands } from './image-requests.ts';
@@ -56,6 +57,7 @@ export const Command = Type.Union([
   ...secondFactorCommands,
   ...imageCommands,
   ...networkCommands,
+  ...egressCommands,
   ...certificateCommands,
   ...releaseCommands,
   ...meshKeyCommands,

@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { AppName, ContainerIdSchema, Description, HostIdSchema, Name, Timestamp } from './common.ts';
+import { Destinations, NetworkExceptions } from './egress.ts';
 import { codedDetail } from './message.ts';
 import { command, requestBody } from './request.ts';
 
@@ -106,6 +107,7 @@ export const Network = Type.Object(
   {
     ...NetworkRecord.properties,
     group: Type.Optional(Name),
+    allowList: Type.Optional(Destinations),
     apps: Type.Array(Type.String(), { description: 'The deployed apps on this network, as GROUP/APP.' }),
   },
   { $id: 'Network' },
@@ -179,6 +181,7 @@ export const Service = Type.Object(
     /** Present if its names resolve to the endpoints, not to `address`. */
     endpointMode: Type.Optional(Type.Literal('dnsrr')),
     endpoints: Type.Array(ServiceEndpoint),
+    ...NetworkExceptions.properties,
   },
   { $id: 'Service' },
 );
@@ -193,10 +196,13 @@ export const NetworkCheck = Type.Object(
       Type.Literal('mtu'),
       Type.Literal('dns'),
       Type.Literal('route'),
+      Type.Literal('egress'),
     ]),
     hostName: Name,
     ok: Type.Boolean(),
-    isWarning: Type.Optional(Type.Boolean({ description: 'Nothing failed, but the check is incomplete.' })),
+    isWarning: Type.Optional(
+      Type.Boolean({ description: 'Nothing failed, but the check is incomplete or found a risk.' }),
+    ),
     detail: Type.String({ maxLength: 1_024 }),
     codedDetail,
   },

@@ -2,6 +2,7 @@ import Type from 'typebox';
 import { HARDENING, requiresFeature } from '../features.ts';
 import { claimableKinds, firstPrivileges, namedPrivilegeKinds, type Privilege, privileges } from '../team-values.ts';
 import { AppName, Description, HostIdSchema, Name, Timestamp } from './common.ts';
+import { Destinations } from './egress.ts';
 import { command, orNull, PARTIAL_UPDATE, requestBody } from './request.ts';
 import { Membership, OwnedKind, Ownership, TeamRecord, TeamRole, UserName } from './team.ts';
 
@@ -73,6 +74,7 @@ export const Team = Type.Object(
     members: Type.Array(Membership),
     invitations: Type.Optional(Type.Array(TeamInvitation)),
     owned: Type.Array(Ownership),
+    allowList: Type.Optional(Destinations),
     grants: Type.Array(Grant),
     hosts: Type.Array(
       Type.Object({

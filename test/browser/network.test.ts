@@ -196,6 +196,24 @@ it('creates internal and macvlan networks, and deletes one', async () => {
   await deleteRow('private');
 });
 
+it('limits the egress of a network, and exempts an app', async () => {
+  mesh.world.do({ kind: 'network.create', network: 'payments' });
+  await page.reload();
+  await button('Limit egress', row('payments')).click();
+  await field('Allow only listed destinations').check();
+  await field('Destinations').fill('example.com');
+  await dialog().getByText('Not an IPv4 address').waitFor();
+  await field('Destinations').fill('10.0.0.0/8\n192.0.2.7:443');
+  await submit('Save');
+  await row('payments').getByText('192.0.2.7:443').waitFor();
+
+  await visit('apps/shop/web?tab=network');
+  await button('Edit exceptions').click();
+  await field('Send from any address').check();
+  await submit('Save');
+  expect(mesh.service('shop', 'web')).toMatchObject({ canUseAnyAddress: true });
+});
+
 it('warns about certificates, uploads and deletes one, and downloads the CA', async () => {
   await visit('network?tab=certificates');
   await row('Uploaded').getByText('soon, in 9d').waitFor();

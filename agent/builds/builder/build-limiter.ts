@@ -1,9 +1,10 @@
-import { readdir, readFile, statfs } from 'node:fs/promises';
+import { readFile, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import type { BuildInput } from './image-builder.ts';
+import { bundlesIn, listBundles, readBundle } from './step-bundles.ts';
 import { ignoreMissing, StepCgroup } from './step-cgroup.ts';
 
 export const CHECK_EVERY_MS = 50;
@@ -85,19 +86,12 @@ export class BuildLimiter {
   }
 
   async #findSteps(): Promise<void> {
-    const bundles = join(this.#options.dataRoot, 'buildkit', 'executor');
-    const ids = (await readdir(bundles, { withFileTypes: true }))
-      .filter((each) => each.isDirectory())
-      .map(({ name }) => name);
+    const bundles = bundlesIn(this.#options.dataRoot);
+    const ids = await listBundles(bundles);
     for (const id of this.#steps.keys()) if (!ids.includes(id)) this.#steps.delete(id);
     for (const id of ids.filter((each) => !this.#steps.has(each))) {
-      const config = await readFile(join(bundles, id, 'config.json'), 'utf8').catch(ignoreMissing);
-      // The file ends with a newline once it is complete.
-      if (!config?.endsWith('\n')) continue;
-      const { mounts } = JSON.parse(config) as { mounts: { source?: string }[] };
-      const path = mounts.find(({ source }) => source?.startsWith(join(bundles, 'hosts')))?.source;
-      const hosts = path && ((await readFile(path, 'utf8').catch(ignoreMissing)) ?? '');
-      this.#steps.set(id, { hosts, misses: 0 });
+      const bundle = await readBundle(bundles, id);
+      if (bundle !== undefined) this.#steps.set(id, { hosts: bundle.hosts, misses: 0 });
     }
   }
 

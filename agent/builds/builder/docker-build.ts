@@ -10,6 +10,7 @@ import { DockerApi, followProgress } from './docker-api.ts';
 import type { BuildRequest } from './image-builder.ts';
 import { type BuildHost, prepareDockerfile } from './prepare-dockerfile.ts';
 import { ProgressPrinter } from './progress-printer.ts';
+import type { StepNetwork } from './step-network.ts';
 import { DOCKERFILE_NAME, withDockerfile } from './with-dockerfile.ts';
 
 /** The API of Docker 23, whose own frontend knows heredocs. */
@@ -20,7 +21,12 @@ const HEREDOC_API_MINOR = 42;
  *
  * @param markers the marker addresses of this host's running builds
  */
-export async function dockerBuild(socketPath: string, request: BuildRequest, markers: Set<string>): Promise<void> {
+export async function dockerBuild(
+  socketPath: string,
+  request: BuildRequest,
+  markers: Set<string>,
+  network: StepNetwork,
+): Promise<void> {
   const stop = new AbortController();
   const signal = AbortSignal.any([request.signal, stop.signal]);
   const docker = new DockerApi(socketPath, signal);
@@ -38,6 +44,7 @@ export async function dockerBuild(socketPath: string, request: BuildRequest, mar
       disk: () => diskOf(dataRoot),
     });
     await limiter.check();
+    await network.guard(dataRoot, { markerName: marker.name, allowList: request.allowList, fail, signal });
     const built = new AbortController();
     enforce(limiter, built.signal).catch(fail);
     await solve(docker, request, marker, fail).finally(() => built.abort());

@@ -3,9 +3,11 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { STAGING_TAG_PREFIX } from '../../images/engine-pushes.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import type { Log } from '../../lib/log.ts';
+import type { Dataplane } from '../../network/dataplane.ts';
 import { diskOf } from './build-limiter.ts';
 import { DockerApi } from './docker-api.ts';
 import type { BuildRequest, ImageBuilder } from './image-builder.ts';
+import { StepNetwork } from './step-network.ts';
 
 const CLEANUP_TIMEOUT_MS = 120_000;
 /** The part of Docker's file system that the build cache may keep. */
@@ -19,9 +21,12 @@ const ABANDONED_MS = 12 * 3_600_000;
 export class DockerImageBuilder implements ImageBuilder {
   readonly #socketPath: string;
   readonly #markers = new Set<string>();
+  readonly #network: StepNetwork;
   readonly #log: Log;
 
-  constructor(socketPath: string, log: Log) {
+  /** @param dataplane undefined if the container network is turned off on this host */
+  constructor(socketPath: string, dataplane: Dataplane | undefined, log: Log) {
+    this.#network = new StepNetwork(socketPath, dataplane);
     this.#socketPath = socketPath;
     this.#log = log;
   }
@@ -30,7 +35,7 @@ export class DockerImageBuilder implements ImageBuilder {
     const { dockerBuild } = await import('./docker-build.ts');
     let cacheShare = CACHE_SHARE;
     try {
-      await dockerBuild(this.#socketPath, request, this.#markers);
+      await dockerBuild(this.#socketPath, request, this.#markers, this.#network);
     } catch (error) {
       if (error instanceof ShoalError && error.code === 'disk-full') cacheShare = 0;
       throw error;

@@ -1,3 +1,4 @@
+import type { AllowList } from '../../../protocol/egress.ts';
 import type { BuildLimits, BuildRecipe } from '../../../protocol/schemas/build-definition.ts';
 import type { PushTarget } from '../../images/engine-pushes.ts';
 
@@ -14,6 +15,8 @@ export interface BuildInput {
   readonly limits: Omit<BuildLimits, 'timeoutMs'>;
   /** Whether the build may use the features that need the grant `unconfined-builds`. */
   readonly isUnconfined: boolean;
+  /** Returns the destinations that the steps are limited to at the moment, if they are. */
+  readonly allowList: () => AllowList | undefined;
   /** Receives the log in whole lines, with secrets masked. The caller limits its size. */
   readonly onLog: (text: string) => void;
   readonly signal: AbortSignal;

@@ -7,6 +7,7 @@ import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.t
 import { parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { fieldLines } from '../view/table.ts';
+import { addEgress, addExempt, formatAllowList, formatExceptions } from './egress.ts';
 
 interface CreateFlags {
   readonly description?: string;
@@ -50,6 +51,8 @@ function addNetwork(program: Command, handle: Handle): void {
   handle(show.argument('<network>'), showNetwork);
   const remove = network.command('rm').description('Remove a network that no deployed app uses').argument('<network>');
   handle(withConfirmFlags(remove), removeNetwork);
+  addEgress(network, handle, 'network');
+  addExempt(network, handle);
 }
 
 const nameOf = ({ name, group }: Network): string => (group === undefined ? name : `${group}/${name}`);
@@ -80,6 +83,7 @@ export const serviceFields = (service: Service) =>
         : Object.values(serviceNamesOf(service)).join(' '),
     ],
     ['networks', formatAttachments(service.networks)],
+    ['exceptions', formatExceptions(service)],
     [
       'endpoints',
       service.endpoints.map(({ address, isCanary }) => (isCanary ? `${address} (canary)` : address)).join(', '),
@@ -132,6 +136,7 @@ async function showNetwork(session: Session, _flags: object, args: readonly stri
     ['description', network.description],
     ['driver', driverOf(network)],
     ['internal', network.internal === true ? 'yes' : 'no'],
+    ['egress', formatAllowList(network.allowList)],
     ['parent', macvlan?.parent],
     ['subnet', macvlan?.subnet],
     ['gateway', macvlan?.gateway],

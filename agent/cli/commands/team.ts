@@ -7,6 +7,7 @@ import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.t
 import { parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { fieldLines } from '../view/table.ts';
+import { addEgress, formatAllowList } from './egress.ts';
 import { addGrantCommands } from './team-grants.ts';
 
 type Args = readonly string[];
@@ -45,6 +46,7 @@ function addTeam(program: Command, handle: Handle): void {
   handle(team.command('invitations').description('List your invitations to teams'), listInvitations);
   handle(onTeam('accept', 'Join a team that has invited you'), acceptInvitation);
   handle(onTeam('decline', 'Decline an invitation to a team'), declineInvitation);
+  addEgress(team, handle, 'team');
   handle(onName('claim', 'Reserve a free name for a team', claimableKinds).argument('<team>'), claim);
   handle(
     onName('transfer', 'Give a group, namespace, cluster, network or domain to a team', ownedKinds)
@@ -98,6 +100,7 @@ async function showTeam(session: Session, _flags: object, args: Args): Promise<v
     ['team', team.name],
     ['description', team.description],
     ['owner', team.owner],
+    ['egress', formatAllowList(team.allowList)],
     ['members', joined(team.members.map(({ user, role }) => `${user} (${role})`))],
     ['invited', joined((team.invitations ?? []).map(({ user, role }) => `${user} (${role})`))],
     ...ownedKinds.map((kind) => [`${kind}s`, namesOf(team, kind)] as const),

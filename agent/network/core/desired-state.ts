@@ -1,4 +1,3 @@
-import type { HostId } from '../../../protocol/ids.ts';
 import { contains, gatewayOf } from '../../../protocol/ipv4.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
@@ -15,6 +14,7 @@ import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { networkRecords, serviceAddressRecords } from '../records.ts';
 import { serviceRangeOf, winningClaims } from './address-plan.ts';
+import { policyOf } from './egress-policy.ts';
 import type { NetworkContainer, NetworkService, NetworkState, Peer } from './network-state.ts';
 import { splitTraffic } from './traffic-split.ts';
 
@@ -140,11 +140,11 @@ function peerOf({ claim: { hostId, publicKey, subnet, port }, address, condition
 
 function containersOf(
   { claim, containers }: NetworkHost,
-  { catalog, previous }: DesiredStateInput,
+  { catalog, previous, self }: DesiredStateInput,
 ): readonly NetworkContainer[] {
   const { hostId, subnet } = claim;
   const all =
-    containers?.flatMap((container) => networkContainerOf(container, hostId, subnet, catalog) ?? []) ??
+    containers?.flatMap((container) => networkContainerOf(container, claim, catalog, hostId === self.hostId) ?? []) ??
     previous.filter((container) => container.hostId === hostId);
   // After a host has lost its subnet to another, its old addresses belong to the other host's containers.
   return all.filter(({ address }) => contains(subnet, address));
@@ -152,9 +152,9 @@ function containersOf(
 
 function networkContainerOf(
   container: AttachedContainer,
-  hostId: HostId,
-  subnet: string,
+  { hostId, subnet }: SubnetRecord,
   catalog: CatalogView,
+  isLocal: boolean,
 ): NetworkContainer | undefined {
   const { id, group, app, appUid, cluster, replica, version, isReady, hostname } = container;
   const isHostMode = container.networkMode === 'host';
@@ -174,6 +174,7 @@ function networkContainerOf(
     networks: names.map((name) => qualifiedName(group, name)).sort(),
     isInternal: !isHostMode && !names.some(hasRouteOut),
     isReady: isReady && isOfApp,
+    ...(isLocal && !isHostMode && policyOf(catalog, container, names)),
     ...(phase && { phase }),
     ...(hostname && { hostname }),
   };

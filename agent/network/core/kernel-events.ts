@@ -1,3 +1,4 @@
+import { BUILDS_TABLE } from './build-rules.ts';
 import { BRIDGE } from './network-state.ts';
 import { TABLE } from './ruleset.ts';
 
@@ -5,13 +6,15 @@ import { TABLE } from './ruleset.ts';
 export type AffectedPart = 'bridge' | 'table' | 'all';
 
 /** The name that Docker gives to both ends of a container's link. */
-const CONTAINER_LINK = /^veth[0-9a-f]{7}$/;
+export const CONTAINER_LINK = /^veth[0-9a-f]{7}$/;
 
 /**
  * Returns what to check after a line of `ip -oneline monitor` or `nft monitor`, or undefined if nothing. Every container start and stop
  * prints many lines, and a full check runs six programs.
  */
 export function affectedPart(line: string): AffectedPart | undefined {
+  // The agent reloads these tables for as long as it needs them.
+  if (line.includes(` ${BUILDS_TABLE} `)) return undefined;
   // Docker adds this rule when it starts.
   if (line.startsWith('add rule ip nat PREROUTING ')) return 'all';
   if (/^(add|insert|replace|create) rule |^# new generation/.test(line)) return undefined;

@@ -30,3 +30,8 @@ export const integer = (value: number, min: number, max: number): number =>
 export const port = (value: number): number => integer(value, 1, 65_535);
 
 export const protocol = (value: string): string => (value === 'tcp' || value === 'udp' ? value : reject(value));
+
+export const interfaceName = (value: string): string => (/^\w[\w.-]{0,14}$/.test(value) ? value : reject(value));
+
+export const macAddress = (value: string): string =>
+  /^[0-9a-f]{2}(:[0-9a-f]{2}){5}$/.test(value) ? value : reject(value);

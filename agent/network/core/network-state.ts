@@ -1,3 +1,4 @@
+import type { AllowList } from '../../../protocol/egress.ts';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
 import type { ContainerOptions } from '../../../protocol/schemas/container-options.ts';
 import type { NetworkAttachment, ServiceEndpoint } from '../../../protocol/schemas/network.ts';
@@ -32,6 +33,15 @@ export interface NetworkState {
   readonly openPorts?: readonly number[];
   /** The local containers that have DNS settings of their own. Absent if there are none. */
   readonly dnsClients?: readonly DnsClient[];
+  /** The host's own DNS servers. No egress policy blocks their port 53. */
+  readonly resolvers?: readonly string[];
+}
+
+/** What a container or a build step can reach outside the container network. */
+export interface EgressPolicy {
+  readonly canReachMetadata: boolean;
+  /** Any other destination must be on all of these lists. */
+  readonly allowLists: readonly AllowList[];
 }
 
 /** A container's own DNS settings. Service names resolve for it as for any other. */
@@ -62,6 +72,8 @@ export interface NetworkContainer {
   readonly isHostMode: boolean;
   /** A mesh admin lets it send from other addresses than its own. */
   readonly canUseAnyAddress?: boolean;
+  /** Only local containers have it. A state from 0.2.0 has none and limits nothing, so an upgrade interrupts no app that keeps its access. */
+  readonly egress?: EgressPolicy;
   readonly group: string;
   readonly app: string;
   readonly cluster: string;

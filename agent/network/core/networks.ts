@@ -10,6 +10,7 @@ import {
   type NetworkRecord,
   networkLimits,
 } from '../../../protocol/schemas/network.ts';
+import { allowListDeletion, allowListField } from '../../access/core/allow-lists.ts';
 import { appRecords, groupRecords } from '../../apps/records.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { networkSettingsRecord } from '../../hosts/records.ts';
@@ -24,7 +25,11 @@ const APPS_NAMED_MAX = 5;
 export function listNetworks(view: CatalogView): readonly Network[] {
   const apps = appsByNetwork(view);
   return [
-    ...view.list(networkRecords.prefix()).map(({ value }) => ({ ...value, apps: apps.get(value.name) ?? [] })),
+    ...view.list(networkRecords.prefix()).map(({ value }) => ({
+      ...value,
+      ...allowListField(view, 'network', value.name),
+      apps: apps.get(value.name) ?? [],
+    })),
     ...view.list(groupRecords.prefix()).map(({ value: { name: group, createdAt } }) => ({
       name: DEFAULT_NETWORK,
       group,
@@ -72,14 +77,20 @@ export function createNetwork(
 }
 
 /** Deletes a named network, unless a deployed app is on it. */
-export function deleteNetwork({ network: name }: CommandOf<'network.delete'>, view: CatalogView): Verdict {
+export function deleteNetwork(
+  { network: name }: CommandOf<'network.delete'>,
+  view: CatalogView,
+  { actor }: DecideContext,
+): Verdict {
   const key = networkRecords.key(name);
   if (name === DEFAULT_NETWORK) return refuse('conflict', msg('network.default-undeletable'));
   if (view.get(key) === undefined) return refuse('not-found', msg('network.not-found', { name }));
   const apps = appsByNetwork(view).get(name) ?? [];
   if (apps.length > 0)
     return refuse('conflict', msg('network.in-use', { name, count: apps.length, apps: apps.slice(0, APPS_NAMED_MAX) }));
-  return { ok: true, writes: [{ key, value: undefined }], body: {}, primaryKey: key };
+  // A team must not lift a limit by creating its network again.
+  const limit = actor.role === 'admin' ? allowListDeletion(view, 'network', name) : [];
+  return { ok: true, writes: [{ key, value: undefined }, ...limit], body: {}, primaryKey: key };
 }
 
 function validateMacvlan(macvlan: Macvlan, meshRange: string, others: readonly NetworkRecord[]): FieldError[] {

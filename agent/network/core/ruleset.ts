@@ -1,5 +1,6 @@
 import { contains, gatewayOf } from '../../../protocol/ipv4.ts';
 import { hashHex } from '../../lib/core/hash.ts';
+import { egressChains } from './egress-rules.ts';
 import { address, cidr, integer, port, protocol } from './literals.ts';
 import {
   BRIDGE,
@@ -9,6 +10,7 @@ import {
   reachableFrom,
   TUNNEL,
 } from './network-state.ts';
+import { chain, elements, REFUSE_CHAIN, replaceTable, set } from './nft-syntax.ts';
 import { type HostFirewall, openPortChains } from './open-ports.ts';
 
 export const TABLE = 'shoal';
@@ -48,16 +50,15 @@ export function renderRuleset(state: NetworkState, firewall: HostFirewall = 'ipt
   const sets: NetworkSets = new Map([...names].map((name, index) => [name, `network_${index}`]));
   const body = [
     isolation(state, containers, local, sets),
+    egressChains(local, [gatewayOf(subnet), ...(state.resolvers ?? [])]),
     balancing(state, sets),
     addressTranslation(state),
     filters(state),
   ].join('\n');
   const openPorts = openPortChains(state, firewall, ALLOWED_MARK);
   const stamp = hashHex(body + openPorts);
-  const replace = (table: string, content: string) =>
-    `table ${table}\ndelete table ${table}\ntable ${table} {\n${content}\n}\n`;
   return {
-    script: replace(`ip ${TABLE}`, body.replace(STAMP, stamp)) + replace(`inet ${TABLE}`, openPorts),
+    script: replaceTable(`ip ${TABLE}`, body.replace(STAMP, stamp)) + replaceTable(`inet ${TABLE}`, openPorts),
     stamp,
     hasOpenPorts: openPorts !== '',
   };
@@ -74,13 +75,6 @@ export const namedEndpoints = (service: NetworkService): NetworkService['endpoin
 /** Indexes the services by `group/app`. */
 export const servicesByName = (state: NetworkState): ReadonlyMap<string, NetworkService> =>
   new Map(state.services.map((service) => [`${service.group}/${service.app}`, service]));
-
-const chain = (name: string, rules: readonly string[]): string => `chain ${name} {\n  ${rules.join('\n  ')}\n}`;
-
-const elements = (list: readonly string[]): string => (list.length === 0 ? '' : ` elements = { ${list.join(', ')} };`);
-
-const set = (name: string, type: string, list: readonly string[]): string =>
-  `set ${name} { type ${type};${elements([...new Set(list)])} }`;
 
 /** Renders a verdict map and the chain of each key. A repeated key would fail the whole script, so only its last entry is kept. */
 function dispatch(name: string, keyType: string, entries: readonly (readonly [string, readonly string[]])[]): string {
@@ -109,7 +103,7 @@ function isolation(
   const toItself = addressesOf(local).map((own) => `${own} . ${own}`);
   return [
     chain('allow', [`meta mark set meta mark | ${ALLOWED_MARK} accept`]),
-    chain('refuse', ['meta l4proto tcp reject with tcp reset', 'reject']),
+    REFUSE_CHAIN,
     set('known', 'ipv4_addr', addressesOf(containers)),
     set('gateways', 'ipv4_addr', gateways),
     set('has_route_out', 'ipv4_addr', addressesOf(local.filter(({ isInternal }) => !isInternal))),
@@ -203,6 +197,9 @@ function addressTranslation(state: NetworkState): string {
   ].join('\n');
 }
 
+const checkEgress = (exceptRange: string): string =>
+  `ct original ip daddr != ${exceptRange} ct direction original iifname "${BRIDGE}" jump egress`;
+
 function filters(state: NetworkState): string {
   const [range, subnet, serviceRange] = [cidr(state.range), cidr(state.subnet), cidr(state.serviceRange)];
   const gateway = gatewayOf(subnet);
@@ -223,6 +220,7 @@ function filters(state: NetworkState): string {
     // `allow` also opens the host's own firewall. `accept` leaves the decision to it.
     chain('input', [
       'type filter hook input priority -10;',
+      checkEgress(serviceRange),
       'ct state established,related accept',
       `ct status dnat ct original ip daddr ${serviceRange} ct mark & ${BALANCED_MARK} == 0 goto allow`,
       `ip daddr ${gateway} tcp dport @proxy_ports goto refuse`,
@@ -248,6 +246,7 @@ function filters(state: NetworkState): string {
     chain('forward', [
       'type filter hook forward priority -10;',
       `iifname != ${OURS} oifname != ${OURS} accept`,
+      checkEgress(range),
       'tcp flags syn tcp option maxseg size set rt mtu',
       'ct state vmap { established : goto allow, related : goto allow, invalid : drop }',
       `iifname "${BRIDGE}" jump from_container`,

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Message } from '../../../protocol/messages/message.ts';
+import type { BuildGuard } from '../core/build-rules.ts';
 import type { NetworkState } from '../core/network-state.ts';
 import type { MeshRoute } from '../dataplane.ts';
 
@@ -19,6 +20,8 @@ export type ControlRequest =
   | { readonly method: 'expectRoute'; readonly address: string }
   | { readonly method: 'routeToMesh'; readonly route: MeshRoute }
   | { readonly method: 'relayToLoopback'; readonly namespacePath: string; readonly port: number }
+  | { readonly method: 'bridgePorts'; readonly bridge: string }
+  | { readonly method: 'guardBuilds'; readonly guard: BuildGuard | undefined }
   | { readonly method: 'countConnections'; readonly addresses: readonly string[] };
 
 export type ControlResponse<T> = { readonly result: T } | { readonly error: Message };

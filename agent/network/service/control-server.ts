@@ -49,6 +49,10 @@ function call(dataplane: Dataplane, request: ControlRequest, signal: AbortSignal
       return dataplane.relayToLoopback(request.namespacePath, request.port, signal);
     case 'countConnections':
       return dataplane.countConnections(request.addresses, signal);
+    case 'bridgePorts':
+      return dataplane.bridgePorts(request.bridge, signal);
+    case 'guardBuilds':
+      return dataplane.guardBuilds(request.guard, signal);
     default:
       // A newer agent may know more methods.
       throw new RangeError('unknown method');

@@ -148,7 +148,7 @@ export class DnsServer {
       case 'refuse':
         return encodeError(query, rcodes.refused);
       case 'forward': {
-        const servers = this.#state && serversOf(this.#state, client);
+        const servers = this.#state && serversOf(this.#state, client, transport);
         const response = await this.#forwards.run(client, () =>
           this.#forwarder.forward(bytes, transport, gateway, servers),
         );

@@ -7,6 +7,7 @@ import { backoffMs } from '../../lib/core/backoff.ts';
 import { KeyedQueue } from '../../lib/keyed-queue.ts';
 import { readIfPresent, writePrivateFile } from '../../lib/local-files.ts';
 import type { Log } from '../../lib/log.ts';
+import type { BridgePort, BuildGuard } from '../core/build-rules.ts';
 import { tunnelMtu } from '../core/link-changes.ts';
 import { cidr } from '../core/literals.ts';
 import { type NetworkState, TUNNEL } from '../core/network-state.ts';
@@ -14,7 +15,9 @@ import { type Ruleset, renderRuleset } from '../core/ruleset.ts';
 import { staleFlows } from '../core/stale-flows.ts';
 import { parseEndpoint } from '../core/tunnel-changes.ts';
 import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult } from '../dataplane.ts';
+import { readHostResolvers } from '../host-resolvers.ts';
 import { countConnections, FlowCleaner } from './connections.ts';
+import { DefaultBridge } from './default-bridge.ts';
 import { DnsServer } from './dns-server.ts';
 import { checkDockerRules } from './docker-rules.ts';
 import { EndpointResolver } from './endpoint-resolver.ts';
@@ -59,6 +62,7 @@ export class NetworkService implements Dataplane {
   readonly #tunnel: Tunnel;
   readonly #dns: DnsServer;
   readonly #relays: LoopbackRelays;
+  readonly #defaultBridge: DefaultBridge;
   readonly #cleaner: FlowCleaner;
   readonly #resolver: EndpointResolver;
   readonly #repairs: RepairSchedule;
@@ -83,6 +87,7 @@ export class NetworkService implements Dataplane {
     this.#dns = new DnsServer({ log });
     this.#failures = new TaskFailures(clock, log);
     this.#relays = new LoopbackRelays(directory, this.#failures);
+    this.#defaultBridge = new DefaultBridge(directory, clock, this.#failures);
     this.#cleaner = new FlowCleaner(this.#failures);
     this.#resolver = new EndpointResolver(clock, () => this.#repairs.linksChanged());
     const repair = (scope: Scope) =>
@@ -126,6 +131,7 @@ export class NetworkService implements Dataplane {
       publicKey: this.#tunnel.publicKey,
       mtu: this.#mtu,
       resolvConfPath: this.#paths.resolvConf,
+      resolvers: await readHostResolvers(),
       hasState: this.#current !== undefined,
       ...(this.#problem === undefined ? {} : { problem: this.#problem }),
       ...(warning === undefined ? {} : { warning }),
@@ -180,6 +186,14 @@ export class NetworkService implements Dataplane {
 
   async countConnections(addresses: readonly string[]): Promise<number> {
     return (await this.#failures.attempt('counting connections', () => countConnections(addresses))) ?? 0;
+  }
+
+  bridgePorts(bridge: string): Promise<readonly BridgePort[]> {
+    return this.#defaultBridge.ports(bridge);
+  }
+
+  guardBuilds(guard: BuildGuard | undefined): Promise<void> {
+    return this.#defaultBridge.guard(guard);
   }
 
   /** Loads a new table. The agent keeps sending one that nft has rejected, so it is retried with backoff. */

@@ -2,6 +2,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/private-cluster.ts';
 import type { Team } from '../../../protocol/schemas/team-requests.ts';
 import { ownerOf } from '../../access/core/access.ts';
+import { allowListField } from '../../access/core/allow-lists.ts';
 import { isCurrentMembership } from '../../access/core/users.ts';
 import { membershipRecords, ownerRecords, teamRecords } from '../../access/records.ts';
 import type { KeyPrefix } from '../../catalog/core/record-kind.ts';
@@ -29,6 +30,7 @@ export function listTeams(view: CatalogView, isSelected: (team: string) => boole
       const owner = teamOwnerOf(record, current);
       return {
         ...team,
+        ...allowListField(view, 'team', team.name),
         ...(owner && { owner }),
         members: current,
         owned: owned.get(team.name) ?? [],

@@ -3,6 +3,7 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Membership, TeamRecord } from '../../../protocol/schemas/team.ts';
 import { teamLimits } from '../../../protocol/schemas/team-requests.ts';
 import { cacheNamespace } from '../../../protocol/upstream-cache.ts';
+import { allowListDeletion } from '../../access/core/allow-lists.ts';
 import { findUser, isCurrentMembership } from '../../access/core/users.ts';
 import { membershipRecords, teamRecords } from '../../access/records.ts';
 import { overlay } from '../../catalog/core/overlay.ts';
@@ -102,6 +103,7 @@ export function deleteTeam({ team }: CommandOf<'team.delete'>, view: CatalogView
   return accept(
     { key, value: undefined },
     ...dependents.map((each) => ({ key: each, value: undefined })),
+    ...allowListDeletion(view, 'team', team),
     ...owned.flatMap((each) => releaseWrites(view, each, nowMs)),
   );
 }

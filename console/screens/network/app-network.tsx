@@ -8,6 +8,7 @@ import { Facts, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { dnsNames } from './display.ts';
 import { EndpointsPanel } from './endpoints-panel.tsx';
+import { ExceptionsPanel } from './exceptions-panel.tsx';
 import { RoutesPanel } from './routes-panel.tsx';
 
 /** Shows how to reach an app: its service address, DNS names, routes and endpoints. */
@@ -23,6 +24,7 @@ export function AppNetwork({ app, containers }: { readonly app: AppName; readonl
           <EndpointsPanel
             endpoints={service.endpoints.map((one) => ({ ...one, hostName: hostNames.get(one.hostId) ?? one.hostId }))}
           />
+          {service.networks.length > 0 && <ExceptionsPanel service={service} />}
         </div>
       )}
     </ResourceView>

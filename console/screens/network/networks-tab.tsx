@@ -2,6 +2,7 @@ import type { Network } from '../../../protocol/schemas/network.ts';
 import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
 import { refresh, useList } from '../../store/resource.ts';
+import { egressText } from '../../text/egress-text.ts';
 import { t } from '../../text/text.ts';
 import { openDialog } from '../../ui/dialog.tsx';
 import { DeleteButton } from '../../ui/edit-and-delete.tsx';
@@ -9,6 +10,7 @@ import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Empty, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
+import { AllowList, AllowListButton } from './allow-list.tsx';
 import { NetworkDialog } from './network-dialog.tsx';
 
 const nameOf = ({ group, name }: Network): string => (group === undefined ? name : `${group}/${name}`);
@@ -62,22 +64,26 @@ const AppLinks = ({ apps }: Pick<Network, 'apps'>) => (
 const columns = (): readonly Column<Network>[] => [
   { label: t('form.name'), cell: (network) => <strong>{nameOf(network)}</strong> },
   { label: t('network.kind'), cell: kindOf },
+  { label: egressText('egress'), cell: (network) => (network.allowList ? <AllowList of={network} /> : '–') },
   { label: t('nav.apps'), cell: ({ apps }) => (apps.length === 0 ? '–' : <AppLinks apps={apps} />) },
   { label: t('column.description'), cell: ({ description }) => <span class="wrap">{description}</span> },
   {
     label: t('column.actions'),
     isActions: true,
-    cell: ({ name, group }) =>
-      group === undefined && (
-        <DeleteButton
-          deletes="network.delete"
-          title={t('network.deleteTitle', { name })}
-          description={t('network.deleteDescription')}
-          onDelete={async () => {
-            await call('deleteNetwork', { params: { network: name } });
-            refresh('listNetworks');
-          }}
-        />
+    cell: (network) =>
+      network.group === undefined && (
+        <>
+          {network.macvlan === undefined && <AllowListButton type="network" of={network} />}
+          <DeleteButton
+            deletes="network.delete"
+            title={t('network.deleteTitle', { name: network.name })}
+            description={t('network.deleteDescription')}
+            onDelete={async () => {
+              await call('deleteNetwork', { params: { network: network.name } });
+              refresh('listNetworks');
+            }}
+          />
+        </>
       ),
   },
 ];

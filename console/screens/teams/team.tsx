@@ -6,6 +6,7 @@ import { teamText } from '../../text/team-text.ts';
 import { t } from '../../text/text.ts';
 import { PageHead } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
+import { AllowListPanel } from '../network/allow-list.tsx';
 import { GrantsPanel } from './grants-panel.tsx';
 import { HostsPanel } from './hosts-panel.tsx';
 import { MembersPanel } from './members-panel.tsx';
@@ -52,6 +53,7 @@ function TeamView({ team }: TeamProps) {
         <MembersPanel team={team} />
         <OwnedPanel team={team} />
         <GrantsPanel team={team} />
+        <AllowListPanel type="team" of={team} />
         <HostsPanel team={team} />
       </div>
     </>

@@ -89,6 +89,22 @@ describe('a push to a private repository', () => {
 });
 
 describe('a build step', () => {
+  it('is refused at a metadata address', async () => {
+    // Only a step that Shoal has identified gets a refusal. Without rules, the host's SSH server would respond.
+    for (const host of cluster.hosts)
+      await host.exec('ip', 'address', 'add', '169.254.169.254', 'dev', 'lo', 'scope', 'host');
+    const buildScript = 'timeout 60 nc 169.254.169.254 7423 2>&1 </dev/null | grep refused && exit 3';
+    const commit = forge.repository('metadata').commit({ page: 'metadata' });
+    const webhook = await defineBuild(cluster, 'team/metadata', {
+      git: { url: `${forward.baseUrl}/metadata.git` },
+      recipe: { type: 'script', baseImage: 'team/base:1', buildScript },
+      repository: 'team/metadata',
+      limits,
+    });
+    await deliverPush(cluster.host(1), webhook);
+    expect((await buildEnded(cluster.host(1), commit)).detail).toContain('exited with code 3');
+  });
+
   it('gets its secret and its memory limit', async () => {
     const host = cluster.host(1);
     await host.api('PUT', '/v1/groups/team/secrets/npm', { body: { value: 'npm-token' } });

@@ -145,6 +145,8 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'cluster.remove-host', cluster: 'eu', hostId },
   { kind: 'network.create', network: 'backend' },
   { kind: 'network.delete', network: 'backend' },
+  { kind: 'egress.set', type: 'network', name: 'backend', allowList: ['192.0.2.0/24:443'] },
+  { kind: 'network-exceptions.set', group: 'web', app: 'shop', canReachMetadata: true },
   { kind: 'certificate.put', certificate: 'shop', names: ['shop.example.com'], stored },
   { kind: 'certificate.delete', certificate: 'shop' },
   { kind: 'acme.set', isEnabled: true, newAccount: { encryptedKey: 'key', thumbprint: 'thumbprint' } },

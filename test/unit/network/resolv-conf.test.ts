@@ -14,9 +14,30 @@ describe("a container's own DNS settings", () => {
     const state: NetworkState = {
       ...{ range: '10.210.0.0/16', serviceRange: '10.210.128.0/17', subnet: '10.210.0.0/24', port: 7423, mtu: 1420 },
       ...{ peers: [], containers: [], services: [], portForwards: [], proxyRedirects: [] },
-      dnsClients: [{ address, dns: ['127.0.0.53', '0.0.0.0', '10.210.1.7', '192.0.2.53'] }],
+      dnsClients: [{ address, dns: ['127.0.0.53', '0.0.0.0', '::1', '::ffff:127.0.0.1', '10.210.1.7', '192.0.2.53'] }],
     };
-    expect(serversOf(state, address)).toEqual(['192.0.2.53']);
-    expect(serversOf(state, '10.210.0.3')).toBeUndefined();
+    expect(serversOf(state, address, 'udp')).toEqual(['192.0.2.53']);
+    expect(serversOf(state, '10.210.0.3', 'udp')).toBeUndefined();
+  });
+
+  it.each([
+    ['a metadata address', {}, ['168.63.129.16', '192.0.2.53'], ['192.0.2.53']],
+    ['only metadata addresses', {}, ['169.254.169.253'], undefined],
+    ['an exempt app', { canReachMetadata: true }, ['168.63.129.16'], ['168.63.129.16']],
+    ["the host's resolver", { allowLists: [[]] }, ['169.254.169.254', '192.0.2.53'], ['169.254.169.254']],
+    [
+      'a list',
+      { allowLists: [['192.0.2.1:53', '192.0.2.2:80', '192.0.2.3/tcp']] },
+      ['192.0.2.1', '192.0.2.2', '192.0.2.3'],
+      ['192.0.2.1'],
+    ],
+  ])('follow its egress policy with %s', (_what, policy, dns, expected) => {
+    const state = {
+      range: '10.210.0.0/16',
+      resolvers: ['169.254.169.254'],
+      containers: [{ address, egress: { canReachMetadata: false, allowLists: [], ...policy } }],
+      dnsClients: [{ address, dns }],
+    };
+    expect(serversOf(state as unknown as NetworkState, address, 'udp')).toEqual(expected);
   });
 });

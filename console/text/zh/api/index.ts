@@ -16,6 +16,7 @@ import { cron } from './cron.ts';
 import { daemon } from './daemon.ts';
 import { dataplane } from './dataplane.ts';
 import { docker } from './docker.ts';
+import { egress } from './egress.ts';
 import { events } from './events.ts';
 import { files } from './files.ts';
 import { grants } from './grants.ts';
@@ -92,6 +93,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...releases,
   ...imageAccess,
   ...network,
+  ...egress,
   ...dataplane,
   ...certificates,
   ...ingress,
