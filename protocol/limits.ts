@@ -173,8 +173,8 @@ export const limits = {
   accessLogBytes: 256 * MiB,
   /** The largest `tail` of an access log. The serving member holds that many lines in memory. */
   accessLogTailLines: 2_000,
-  /** Concurrent streams that one member serves for one peer. */
-  streamsPerPeer: 256,
+  /** Concurrent streams that one member serves for one peer. It exceeds the sum of one team's shares of all kinds of streams. */
+  streamsPerPeer: 768,
   /** The header that opens a stream between members. */
   streamHeaderBytes: 64 * KiB,
   /** Shell sessions on one host. */

@@ -1,9 +1,11 @@
 import type { AccessAction } from '../../protocol/actions.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { OwnedKind, RoleInTeam } from '../../protocol/schemas/team.ts';
+import type { Tenant } from '../../protocol/schemas/tenant.ts';
 import type { Actor, Resource } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import { may, ownerOf } from './core/access.ts';
+import { tenantOf, tenantOfGroup } from './core/tenants.ts';
 import { teamsOf } from './core/users.ts';
 import { ownerRecords } from './records.ts';
 
@@ -36,6 +38,15 @@ export class AccessControl {
   /** Returns the team that owns something, if any. */
   ownerOf(kind: OwnedKind, name: string): string | undefined {
     return ownerOf(this.#records, kind, name);
+  }
+
+  /** Returns whose shares of a host's pools a request uses. */
+  tenantOf(actor: Actor, group?: string): Tenant {
+    return tenantOf(this.#records, actor, group);
+  }
+
+  tenantOfGroup(group: string): Tenant {
+    return tenantOfGroup(this.#records, group);
   }
 
   /** Returns the sorted names of a team's things of one kind. */

@@ -25,7 +25,8 @@ export function createAccessModule({ catalog, runner, clock }: CatalogServices &
     isRevoked: (actor) => credentials.isOutdated(actor),
     credentials: () => credentials.list(),
   };
-  return { services: { access, credentials }, api };
+  const teamOf = (group: string) => access.ownerOf('group', group);
+  return { services: { access, credentials, teamOf }, api };
 }
 
 export type AccessServices = ReturnType<typeof createAccessModule>['services'];

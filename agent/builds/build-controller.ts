@@ -135,10 +135,14 @@ export class BuildController {
   async #write(before: Build, after: Build): Promise<void> {
     const { steward, events } = this.#deps;
     let isWritten = false;
-    await steward.change(queueKey(before), () => {
-      isWritten = this.#isCurrent(before);
-      return isWritten ? [buildWrite(after)] : [];
-    });
+    await steward.change(
+      queueKey(before),
+      () => {
+        isWritten = this.#isCurrent(before);
+        return isWritten ? [buildWrite(after)] : [];
+      },
+      { isGuarded: after.state === 'running' },
+    );
     const { group, number, state, repository, result, detail = '', codedDetail } = after;
     if (!isWritten || (state !== 'succeeded' && state !== 'failed')) return;
     const name = queueName(after);

@@ -1,3 +1,4 @@
+import type { AccessServices } from '../access/index.ts';
 import type { AppsModuleDeps } from '../apps/index.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import type { ImagesModuleDeps } from '../images/index.ts';
@@ -17,6 +18,7 @@ export interface BuildsAdapters {
 
 export type BuildsModuleDeps = BuildsAdapters &
   AppsModuleDeps &
+  AccessServices &
   SecretsServices &
   BuildImageDeps &
   Pick<ImagesModuleDeps, 'claimNamespace'> &

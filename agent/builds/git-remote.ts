@@ -20,15 +20,16 @@ export async function readSecrets(
 
 /** Returns a git repository with its decrypted login. */
 export async function remoteOf(
-  deps: WithSecrets,
+  deps: Pick<BuildsDeps, 'secretValues' | 'teamOf'>,
   group: string,
   { url, auth }: Pick<BuildDefinitionSpec['git'], 'url' | 'auth'>,
   signal: AbortSignal,
 ): Promise<GitRemote> {
-  if (auth?.secret === undefined) return { url };
+  const team = deps.teamOf(group);
+  if (auth?.secret === undefined) return { url, team };
   const value = String((await readSecrets(deps, group, [auth.secret], signal)).get(auth.secret));
-  if (auth.type === 'deploy-key') return { url, login: { type: 'deploy-key', privateKey: value } };
-  return { url, login: { type: 'token', token: value.trim(), username: auth.username } };
+  if (auth.type === 'deploy-key') return { url, team, login: { type: 'deploy-key', privateKey: value } };
+  return { url, team, login: { type: 'token', token: value.trim(), username: auth.username } };
 }
 
 /** Looks up the commit of a branch or tag. @throws ShoalError not-found, or the error of git */

@@ -2,15 +2,19 @@ import type { ReservationId } from '../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../protocol/messages/message.ts';
 import type { Build } from '../../protocol/schemas/build.ts';
 import type { Constraint } from '../../protocol/schemas/common.ts';
+import { teamCountOf } from '../access/core/tenants.ts';
 import { timestamp } from '../catalog/core/verdict.ts';
 import { readCluster } from '../hosts/core/clusters.ts';
 import { match } from '../hosts/core/constraints.ts';
 import { Auctioneer } from '../placement/auctioneer.ts';
+import { BUILDS_APP_UID } from '../placement/core/share-limits.ts';
 import type { Requirement } from '../placement/core/types.ts';
 import { fitLimits } from './core/fit-limits.ts';
+import { mustYield } from './core/must-yield.ts';
 import type { Attempt } from './core/progress.ts';
-import { cacheSourceOf } from './core/queue.ts';
+import { buildWrite, cacheSourceOf } from './core/queue.ts';
 import type { BuildsDeps } from './deps.ts';
+import { buildRecords } from './records.ts';
 
 const BUILDS_PER_HOST_MAX = 4;
 const REASONS_MAX = 3;
@@ -31,6 +35,11 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
   const { group, cluster } = build;
   const selector = cluster === 'default' ? [] : readCluster(records, cluster)?.selector;
   if (selector === undefined) return { ok: false, reasons: [msg('apps.cluster-not-found', { cluster })] };
+  const refusal = deps.steward.refusalOf([buildWrite({ ...build, state: 'running' })]);
+  if (refusal !== undefined) return { ok: false, reasons: [refusal.codedDetail] };
+  const isDivided = teamCountOf(records) > 1;
+  const all = isDivided ? records.list(buildRecords.prefix()).map(({ value }) => value) : [];
+  if (mustYield(build, all, clock.nowMs())) return { ok: false, reasons: [msg('builds.other-team-first')] };
   const constraints = [...selector, allowsBuilds];
   const eligible = view.hosts().filter(({ labels }) => match(labels, constraints).ok);
   const limits = fitLimits(
@@ -39,10 +48,10 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
   );
   const requirement: Requirement = {
     group,
-    // Hosts count all builds as replicas of one app, which spreads and limits them.
     app: 'shoal-builds',
-    appUid: 'builds',
-    maxPerHost: BUILDS_PER_HOST_MAX,
+    appUid: BUILDS_APP_UID,
+    // One more slot is the reserve of the mesh admins.
+    maxPerHost: BUILDS_PER_HOST_MAX + Number(isDivided && build.team === undefined),
     cluster,
     image: `shoal-build:${build.id}`,
     memoryBytes: limits.memoryBytes,

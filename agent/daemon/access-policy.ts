@@ -23,6 +23,7 @@ export function accessPolicyOf(platform: Pick<Platform, 'access' | 'container' |
   return {
     may: (actor, action, resource) => platform.access.may(actor, action, resolve(actor, resource)),
     authorize: (actor, action, resource) => platform.access.authorize(actor, action, resolve(actor, resource)),
+    tenantOf: (actor) => platform.access.tenantOf(actor),
     visibleTo(actor, body, resource) {
       if (platform.access.may(actor, 'config.read', { type: 'mesh' })) return body;
       const mayRead = (group: string) => platform.access.may(actor, 'config.read', { type: 'group', group });

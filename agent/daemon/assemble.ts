@@ -159,10 +159,10 @@ export function assemble(adapters: Adapters): Services {
       createMetricsModule({ ...deps, moduleMetrics: earlier.flatMap(({ metrics = [] }) => metrics) }),
     )
     .add(createAutoscalingModule)
-    .add(createQuotasModule)
     .add((deps, _earlier, platform) => createStacksModule({ ...deps, platform, isDeployedByBuild }))
     .add((deps) => createBuildsModule({ ...deps, claimNamespace: upcalls.claimNamespace, mayBuildUnconfined }))
     .add((deps, _earlier, platform) => createBuildTriggersModule({ ...deps, platform }))
+    .add(createQuotasModule)
     .add(createIntegrityModule)
     .add(createTeamsModule)
     .add(createBootstrapModule)

@@ -7,9 +7,11 @@ import { msg } from '../../protocol/messages/message.ts';
 import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
 import { FileAccess } from '../../protocol/schemas/container-files.ts';
 import type { ContainerState } from '../../protocol/schemas/host.ts';
+import { Tenant } from '../../protocol/schemas/tenant.ts';
 import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { HostLoss } from '../hosts/host-loss.ts';
+import { SharedPool } from '../lib/shared-pool.ts';
 import type { Transport } from '../mesh/transport.ts';
 import { requireContainer } from '../runtime/require-container.ts';
 import { encodeExport } from './commit-image.ts';
@@ -25,6 +27,7 @@ const StreamRequest = Type.Object({
   purpose: Type.Union([Type.Literal('script'), Type.Literal('export')]),
   containerId: ContainerIdSchema,
   ...FileAccess.properties,
+  tenant: Type.Optional(Tenant),
 });
 export type StreamRequest = Type.Static<typeof StreamRequest>;
 
@@ -39,7 +42,10 @@ export interface ContainerStreamsDeps {
 /** Connects to `FILE_SCRIPT` in a container on any host, or to an export of its file system. The caller checks permissions. */
 export class ContainerStreams {
   readonly #deps: ContainerStreamsDeps;
-  readonly #counts = { script: 0, export: 0 };
+  readonly #pools = {
+    script: new SharedPool('file-transfers', STREAMS_MAX.script),
+    export: new SharedPool('commits', STREAMS_MAX.export),
+  };
 
   constructor(deps: ContainerStreamsDeps) {
     this.#deps = deps;
@@ -71,12 +77,7 @@ export class ContainerStreams {
     const { engineId, name, phase } = requireContainer(replica, request.container);
     if (engineId === undefined || (purpose === 'script' && phase !== 'running'))
       throw new ShoalError('conflict', msg('files.not-running', { container: name }));
-    if (this.#counts[purpose] >= STREAMS_MAX[purpose])
-      throw new ShoalError('rate-limited', msg('files.busy', { host }));
-    this.#counts[purpose] += 1;
-    const release = () => {
-      this.#counts[purpose] -= 1;
-    };
+    const { release } = this.#pools[purpose].take(request.tenant);
     try {
       const stream = await (purpose === 'script'
         ? this.#script(engineId, user, signal)

@@ -12,6 +12,7 @@ import type { HostsServices } from '../hosts/index.ts';
 import type { Blobs } from '../images/blobs.ts';
 import type { Images } from '../images/images.ts';
 import type { Clock } from '../lib/clock.ts';
+import { SharedPool } from '../lib/shared-pool.ts';
 import type { FileContext, FilePath, FilesPlatform } from './api.ts';
 import { commitImage } from './commit-image.ts';
 import { ContainerStreams, type ContainerStreamsDeps, type StreamRequest } from './container-streams.ts';
@@ -34,7 +35,7 @@ export type MeshFilesDeps = ContainerStreamsDeps &
 export class MeshFiles implements FilesPlatform {
   readonly #deps: MeshFilesDeps;
   readonly #streams: ContainerStreams;
-  readonly #sessions = new Set<FileContext>();
+  readonly #sessions = new SharedPool('file-transfers', SESSIONS_MAX, { perUser: SESSIONS_PER_ACTOR_MAX });
 
   constructor(deps: MeshFilesDeps) {
     this.#deps = deps;
@@ -101,15 +102,12 @@ export class MeshFiles implements FilesPlatform {
 
   /** Opens a stream that lasts until the context's signal aborts or its actor loses the permission. */
   async #open({ id, hostId, group }: Container, request: Omit<StreamRequest, 'containerId'>, context: FileContext) {
-    const { clock, credentials, access, name: host } = this.#deps;
+    const { clock, credentials, access } = this.#deps;
     const { actor, signal } = context;
-    const own = [...this.#sessions].filter((other) => other.actor.id === actor.id);
-    if (this.#sessions.size >= SESSIONS_MAX || own.length >= SESSIONS_PER_ACTOR_MAX)
-      throw new ShoalError('rate-limited', msg('files.busy', { host }));
     signal.throwIfAborted();
-    this.#sessions.add(context);
-    signal.addEventListener('abort', () => this.#sessions.delete(context));
-    const stream = await this.#streams.open(hostId, { ...request, containerId: id }, signal);
+    const tenant = access.tenantOf(actor, group);
+    signal.addEventListener('abort', this.#sessions.take(tenant).release);
+    const stream = await this.#streams.open(hostId, { ...request, containerId: id, tenant }, signal);
     const isAllowed = (current: Actor) => access.may(current, 'shell.open', { type: 'group', group });
     const stopChecking = clock.every(REVOCATION_CHECK_MS, () => {
       if (credentials.isRevoked(actor, isAllowed)) stream.destroy(new ShoalError('forbidden', msg('files.revoked')));

@@ -4,7 +4,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CatalogApi } from '../catalog/api.ts';
-import type { Actor } from '../catalog/core/permission.ts';
+import { SharedPool } from '../lib/shared-pool.ts';
 import type { Authenticator } from './auth.ts';
 
 /** The interval of heartbeat comments. They keep proxies from closing an idle stream, and let each side detect a dead peer. */
@@ -83,6 +83,7 @@ export class EventStreams {
   readonly #platform: Pick<CatalogApi & Authenticator, 'watch' | 'isRevoked'>;
   /** The open streams and the request of each. */
   readonly #open = new Map<EventStream | Readable, FastifyRequest>();
+  readonly #pool = new SharedPool('api-streams', limits.apiStreams);
   #unwatch: (() => void) | undefined;
   #isClosed = false;
 
@@ -97,7 +98,7 @@ export class EventStreams {
    */
   sendEvents(reply: FastifyReply, begin: (stream: EventStream) => () => void): FastifyReply {
     const { actor } = reply.request;
-    this.#checkCanOpen(actor);
+    this.#checkCanOpen(reply.request);
     const stream = new EventStream(actor && ((data) => reply.request.redact(data)));
     this.#track(stream, reply);
     stream.once('close', begin(stream));
@@ -114,7 +115,7 @@ export class EventStreams {
     type: string,
     make: (signal: AbortSignal) => AsyncIterable<string | Uint8Array>,
   ): FastifyReply {
-    this.#checkCanOpen(reply.request.actor);
+    this.#checkCanOpen(reply.request);
     const gone = new AbortController();
     const stream = Readable.from(make(gone.signal), { objectMode: false, highWaterMark: TEXT_BUFFER_BYTES });
     this.#track(stream, reply);
@@ -131,6 +132,7 @@ export class EventStreams {
   #track(stream: EventStream | Readable, { raw, request }: FastifyReply): void {
     this.#open.set(stream, request);
     raw.once('close', () => stream.destroy());
+    stream.once('close', this.#pool.take(request.actor && request.tenant()).release);
     this.#unwatch ??= this.#watchPermissions();
     stream.once('close', () => {
       this.#open.delete(stream);
@@ -157,15 +159,16 @@ export class EventStreams {
   }
 
   /** Enforces the stream limit, of which guests may use half. Also catches a token that was revoked after authentication. */
-  #checkCanOpen(actor: Actor | undefined): void {
+  #checkCanOpen(request: FastifyRequest): void {
+    const { actor } = request;
     if (this.#isClosed) throw new ShoalError('not-ready', msg('http.stopping'));
     if (actor !== undefined && this.#platform.isRevoked(actor)) {
       throw new ShoalError('unauthenticated', msg('http.token-revoked'));
     }
     const guests = () => [...this.#open.values()].filter((other) => other.actor?.role === 'guest').length;
-    const isFull =
-      this.#open.size >= limits.apiStreams || (actor?.role === 'guest' && guests() >= limits.apiStreams / 2);
-    if (!isFull) return;
+    const tenant = actor && request.tenant();
+    if (!this.#pool.hasRoomFor(tenant)) throw new ShoalError('rate-limited', this.#pool.refusalOf(tenant));
+    if (actor?.role !== 'guest' || guests() < limits.apiStreams / 2) return;
     throw new ShoalError('rate-limited', msg('http.too-many-streams', { max: limits.apiStreams }));
   }
 }

@@ -1,6 +1,7 @@
 import type { FastifyRequest } from 'fastify';
 import type { AccessAction } from '../../protocol/actions.ts';
 import { namespaceOf } from '../../protocol/image-reference.ts';
+import type { Tenant } from '../../protocol/schemas/tenant.ts';
 import type { Actor, Resource, ResourceType } from '../catalog/core/permission.ts';
 import { actorOf } from './command.ts';
 import type { Api } from './typed.ts';
@@ -13,6 +14,7 @@ export interface AccessPolicy {
   may(actor: Actor, action: AccessAction, resource: Resource): boolean;
   /** @throws ShoalError forbidden, not-found */
   authorize(actor: Actor, action: AccessAction, resource: Resource): void;
+  tenantOf(actor: Actor): Tenant;
   /** Hides the fields of a body that the actor may not see. `resource` is what the request is about. */
   visibleTo(actor: Actor, body: unknown, resource: Resource): unknown;
 }
@@ -25,6 +27,8 @@ declare module 'fastify' {
     authorize(action: AccessAction, resource: Resource): void;
     /** Checks that the sender still has the route's permission. A transfer can take it away while a stream is open. */
     isPermitted(): boolean;
+    /** Returns whose shares of a host's pools the request uses. */
+    tenant(): Tenant;
     /** Returns a response body or a stream event as the sender may see it. */
     redact(body: unknown): unknown;
   }
@@ -51,6 +55,9 @@ export function registerPermissions(app: Api, policy: AccessPolicy): void {
   app.decorateRequest('isPermitted', function () {
     const needed = permissionOf(this);
     return needed === undefined || this.may(needed.action, needed.resource);
+  });
+  app.decorateRequest('tenant', function () {
+    return policy.tenantOf(actorOf(this));
   });
   app.decorateRequest('redact', function (body) {
     if (this.actor === undefined) return body;

@@ -6,7 +6,6 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CatalogApi } from '../catalog/api.ts';
-import { ConnectionLimit } from '../lib/connection-limit.ts';
 import type { Log } from '../lib/log.ts';
 import { type Authenticator, registerAuth } from './auth.ts';
 import { changeRoutes } from './change-routes.ts';
@@ -14,6 +13,7 @@ import { checkOrigin } from './check-origin.ts';
 import { onClientError } from './client-errors.ts';
 import { type ConsoleFiles, consoleRoutes } from './console-routes.ts';
 import { EventStreams } from './event-stream.ts';
+import { limitConnections } from './limit-connections.ts';
 import { openApiOptions } from './openapi.ts';
 import { type AccessPolicy, registerPermissions } from './permission.ts';
 import { errorHandler, sendProblem } from './problems.ts';
@@ -98,18 +98,6 @@ function newServer(log: Log): Api {
     log.debug({ operationId, status: reply.statusCode, tookMs, requestId: request.id }, 'API request completed');
   });
   return app;
-}
-
-/** Limits the connections. Only an authenticated request protects its connection from being closed for a new one. */
-function limitConnections(app: Api): void {
-  const connections = new ConnectionLimit(app.server, limits.apiConnections);
-  app.addHook('onRequest', async (request, reply) => {
-    if (request.actor !== undefined) reply.raw.once('close', connections.hold(request.socket));
-  });
-  // A WebSocket route checks its ticket before the upgrade. On any other route, the WebSocket is closed immediately.
-  app.websocketServer.on('connection', (socket, request) => {
-    setImmediate(() => socket.readyState === socket.OPEN && connections.hold(request.socket));
-  });
 }
 
 /**

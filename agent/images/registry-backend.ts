@@ -1,4 +1,5 @@
 import type { Digest } from '../../protocol/digest.ts';
+import type { Tenant } from '../../protocol/schemas/tenant.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { ListPath, UpstreamList } from './upstream/upstream.ts';
 
@@ -45,6 +46,7 @@ export interface Caller {
 
 /** The permission for one request. */
 export interface Permit extends Caller {
+  readonly tenant?: Tenant;
   /** The repository to use. For an upstream name, it is the one in the caller's cache. */
   readonly repository: string;
 }

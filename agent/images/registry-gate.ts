@@ -6,6 +6,7 @@ import { msg } from '../../protocol/messages/message.ts';
 import { hashOf, newApiToken } from '../access/api-token.ts';
 import { may } from '../access/core/access.ts';
 import { checkNotSuspended } from '../access/core/suspension.ts';
+import { tenantOf } from '../access/core/tenants.ts';
 import type { CommandContext } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
@@ -34,7 +35,7 @@ export interface RegistryAccounts {
 
 export interface RegistryGateDeps {
   readonly accounts: RegistryAccounts;
-  readonly records: Pick<CatalogView, 'get'>;
+  readonly records: CatalogView;
 }
 
 /** Authenticates and authorizes every registry request, so a revoked token or membership stops working immediately. */
@@ -101,9 +102,14 @@ export class RegistryGate {
   async authorize(client: RegistryClient, action: RegistryAction, name: string): Promise<Permit> {
     const isAnonymous = client.token === undefined && action === 'image.pull';
     const caller = { actor: isAnonymous ? anonymous : this.authenticate(client), address: client.address };
-    if (action === 'image.pull') return { ...caller, repository: this.#readable(caller.actor, name, client) };
+    const tenant = {
+      ...tenantOf(this.#deps.records, caller.actor),
+      ...(isAnonymous && { user: client.address }),
+      ...(caller.actor === engine && { isAdmin: true }),
+    };
+    if (action === 'image.pull') return { ...caller, tenant, repository: this.#readable(caller.actor, name, client) };
     await this.checkWrite(caller, action, name);
-    return { ...caller, repository: name };
+    return { ...caller, tenant, repository: name };
   }
 
   #readable(actor: Actor, name: string, { isMirrored }: RegistryClient): string {

@@ -1,6 +1,7 @@
 import { containerKey } from '../../protocol/extra-containers.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import type { Container } from '../../protocol/schemas/host.ts';
+import type { AccessServices } from '../access/index.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
@@ -37,6 +38,7 @@ export interface LogsAdapters {
 export type LogsModuleDeps = LogsAdapters &
   RuntimeAdapters &
   CatalogServices &
+  AccessServices &
   EventsServices &
   HostsServices &
   IngressAdapters &

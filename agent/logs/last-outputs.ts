@@ -6,6 +6,7 @@ import { msg } from '../../protocol/messages/message.ts';
 import { LastOutput, LogRecord, type LogRequest } from '../../protocol/schemas/logs.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
+import { fairEvictions } from '../lib/core/fair-evictions.ts';
 import type { Folder } from '../lib/folder.ts';
 import type { Log } from '../lib/log.ts';
 import { LineJoiner } from './core/line-joiner.ts';
@@ -26,6 +27,7 @@ const [head, logRecord] = [Compile(LastOutput), Compile(LogRecord)];
 
 export interface LastOutputsDeps {
   readonly folder: Folder;
+  readonly teamOf: (group: string) => string | undefined;
   readonly engine: Pick<Engine, 'logs'>;
   readonly clock: Clock;
   readonly log: Log;
@@ -141,14 +143,21 @@ export class LastOutputs {
 
   async #prune(): Promise<void> {
     await this.#load();
-    let bytes = [...this.#entries.values()].reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
     const oldestFirst = [...this.#entries.values()].sort((a, b) =>
       a.metadata.removedAt < b.metadata.removedAt ? -1 : 1,
     );
-    for (const { metadata, sizeBytes } of oldestFirst) {
-      if (!this.#isExpired(metadata) && bytes <= limits.lastOutputsBytes) continue;
+    const { expired = [], kept = [] } = Object.groupBy(oldestFirst, ({ metadata }) =>
+      this.#isExpired(metadata) ? 'expired' : 'kept',
+    );
+    const excessBytes = kept.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) - limits.lastOutputsBytes;
+    const evicted = fairEvictions(
+      kept,
+      excessBytes,
+      ({ metadata }) => this.#deps.teamOf(metadata.group),
+      ({ sizeBytes }) => sizeBytes,
+    );
+    for (const { metadata } of [...expired, ...evicted]) {
       this.#entries.delete(fileOf(metadata));
-      bytes -= sizeBytes;
       await this.#deps.folder.remove(fileOf(metadata)).catch(() => {});
     }
   }

@@ -1,7 +1,6 @@
 import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
 import { selectContainer } from '../../protocol/extra-containers.ts';
-import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { ContainerState } from '../../protocol/schemas/host.ts';
 import { type LogRecord, LogRequest } from '../../protocol/schemas/logs.ts';
@@ -14,6 +13,7 @@ import { type Line, LineJoiner } from './core/line-joiner.ts';
 import { TailBuffer } from './core/tail-buffer.ts';
 import { hasText } from './has-text.ts';
 import type { LastOutputs } from './last-outputs.ts';
+import { ReaderPool } from './reader-pool.ts';
 import { sendRecords } from './record-stream.ts';
 import { tailLines } from './tail-lines.ts';
 
@@ -38,8 +38,7 @@ export interface LogSourceDeps {
 /** Serves the logs of this host's containers to this member and to others. It reads from Docker only on demand. */
 export class LogSource {
   readonly #deps: LogSourceDeps;
-  #open = 0;
-  #openToGuests = 0;
+  readonly #readers = new ReaderPool('log-streams');
 
   constructor(deps: LogSourceDeps) {
     this.#deps = deps;
@@ -61,12 +60,7 @@ export class LogSource {
     if (request.previous !== true && this.#find(request) === undefined) {
       throw new ShoalError('not-found', msg('logs.container-gone'));
     }
-    const { isGuest = false } = request;
-    if (this.#open >= limits.logStreams || (isGuest && this.#openToGuests >= limits.logStreams / 2)) {
-      throw new ShoalError('rate-limited', msg('logs.too-many-streams', { max: limits.logStreams }));
-    }
-    this.#count(isGuest, 1);
-    signal.addEventListener('abort', () => this.#count(isGuest, -1), { once: true });
+    this.#readers.add(request, signal);
     return request.previous === true ? lastOutputs.records(request) : this.#records(request, signal);
   }
 
@@ -82,11 +76,6 @@ export class LogSource {
   #find({ containerId, extra }: LogRequest): ContainerState | undefined {
     const replica = this.#deps.find(containerId);
     return replica && selectContainer(replica, extra);
-  }
-
-  #count(isGuest: boolean, change: 1 | -1): void {
-    this.#open += change;
-    if (isGuest) this.#openToGuests += change;
   }
 
   async *#records(

@@ -2,7 +2,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { NetworkReport } from '../../protocol/schemas/network-health.ts';
-import { allowListRecords, ownerRecords } from '../access/records.ts';
+import { allowListRecords, ownerRecords, teamRecords } from '../access/records.ts';
 import { specCommands } from '../apps/core/command-spec.ts';
 import { appRecords, versionRecords } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
@@ -87,7 +87,9 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
     if (keys.some((key) => appRecords.owns(key) || serviceAddressRecords.owns(key))) addressLoop.wake();
     if (
       keys.some((key) =>
-        [appRecords, versionRecords, ownerRecords, ...networkModule.records].some((kind) => kind.owns(key)),
+        [appRecords, versionRecords, ownerRecords, teamRecords, ...networkModule.records].some((kind) =>
+          kind.owns(key),
+        ),
       )
     )
       wake();

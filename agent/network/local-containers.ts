@@ -83,6 +83,11 @@ export class LocalContainers implements ContainerNetwork {
     return subnet !== undefined && this.#leases.size >= capacityOf(subnet) ? exhausted(subnet) : undefined;
   }
 
+  addressCount(): number | undefined {
+    const subnet = this.#deps.controller.applied?.state.subnet;
+    return subnet === undefined ? undefined : capacityOf(subnet);
+  }
+
   async attach(identity: ContainerIdentity, signal: AbortSignal): Promise<NetworkSetup> {
     if (identity.spec.networkMode === 'none') return {};
     const { state, status } = await this.#waitFor(({ subnet }) => this.stranded(subnet).length === 0);

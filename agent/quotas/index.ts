@@ -8,9 +8,10 @@ import type { QuotasApi } from './api.ts';
 import { quotaCommands } from './commands.ts';
 import { namesByTeam } from './core/admission.ts';
 import { groupsDemand } from './core/demand.ts';
+import { holdingsOf } from './core/holdings.ts';
 import { teamIn } from './core/report.ts';
 import { quotaDeletions } from './core/settings.ts';
-import { allShards, dayOf, readUsage, shardOf } from './core/usage-days.ts';
+import { allShards, dayOf, HOLDINGS_SHARD, readUsage, shardOf } from './core/usage-days.ts';
 import { createImageStorage, type ImageStorage } from './image-storage.ts';
 import { QuotaGuard, type QuotaGuardDeps } from './quota-guard.ts';
 import { pricesRecord, usageRecords } from './records.ts';
@@ -50,7 +51,8 @@ function createApi({ catalog, clock }: QuotasModuleDeps, imageStorage: ImageStor
       const statuses = [];
       for (const team of teams) {
         const imageBytes = await imageStorage(namespaces.get(team) ?? []);
-        const used = { ...groupsDemand(view, groups.get(team) ?? []), imageBytes };
+        const owned = groups.get(team) ?? [];
+        const used = { ...groupsDemand(view, owned), ...holdingsOf(view, owned), imageBytes };
         statuses.push({ team, ...view.get(quotaRecords.key(team)), used });
       }
       return statuses;
@@ -58,9 +60,15 @@ function createApi({ catalog, clock }: QuotasModuleDeps, imageStorage: ImageStor
     prices: () => view.get(pricesRecord.key()) ?? {},
     today: () => dayOf(clock.nowMs()),
     usageOn: (day, teams) =>
-      [...new Set(teams?.map(shardOf) ?? allShards)]
-        .flatMap((shard) => [...readUsage(view, day, shard).rows])
-        .filter(([name]) => teams?.includes(teamIn(name)) ?? true)
-        .map(([name, amounts]) => ({ day, name, amounts })),
+      [...new Set(teams?.map(shardOf) ?? allShards), HOLDINGS_SHARD]
+        .flatMap((shard) =>
+          [...readUsage(view, day, shard).rows].map(([name, amounts]) => ({
+            day,
+            name,
+            amounts,
+            ...(shard === HOLDINGS_SHARD && { isHolding: true }),
+          })),
+        )
+        .filter(({ name }) => teams?.includes(teamIn(name)) ?? true),
   };
 }

@@ -6,6 +6,7 @@ import { isReachable } from '../hosts/core/placed-container.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import { namesByTeam } from './core/admission.ts';
+import { holdingSpans } from './core/holdings.ts';
 import { expiredUsage, type Span, usageWrites } from './core/usage-days.ts';
 import type { ImageStorage } from './image-storage.ts';
 import { usageRecords } from './records.ts';
@@ -97,8 +98,11 @@ export class UsageRecorder {
   }
 
   async #storageSpans(fromMs: number, toMs: number): Promise<Span[]> {
-    const spans: Span[] = [];
-    for (const [team, namespaces] of namesByTeam(catalogViewOf(this.#deps.catalog), 'namespace')) {
+    const records = catalogViewOf(this.#deps.catalog);
+    const spans = [...namesByTeam(records, 'group')].flatMap(([team, groups]) =>
+      holdingSpans(records, groups, { team, fromMs, toMs }),
+    );
+    for (const [team, namespaces] of namesByTeam(records, 'namespace')) {
       const sizeBytes = await this.#deps.imageStorage(namespaces);
       if (sizeBytes > 0) spans.push({ team, rates: [0, 0, sizeBytes / MiB], fromMs, toMs });
     }

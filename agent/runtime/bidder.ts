@@ -1,5 +1,6 @@
 import type { ContainerId, ReservationId } from '../../protocol/ids.ts';
 import type { Message } from '../../protocol/messages/message.ts';
+import { PRIVATE_CLUSTER_LABEL } from '../../protocol/private-cluster.ts';
 import { replicaReservationOf } from '../../protocol/replica-resources.ts';
 import type { Capacity, UnmanagedContainer } from '../../protocol/schemas/host.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -25,6 +26,7 @@ import type { Ask, Award, Bid, Requirement } from '../placement/core/types.ts';
 import type { ContainerIdentity } from './core/container.ts';
 import type { Machine } from './machine.ts';
 import type { CapacityOptions, HostIdentity } from './options.ts';
+import { type HostTeams, TeamShares } from './team-shares.ts';
 
 /** The range of automatic host ports. It is below Linux's ephemeral range (32768 and up), which outgoing connections use. */
 export const defaultPortRange: PortRange = { first: 20_000, last: 29_999 };
@@ -49,6 +51,7 @@ export interface BidderDeps {
   /** True once the engine's containers have been listed, for as long as it is reachable. */
   readonly isEngineReady: () => boolean;
   readonly networkProblem: () => Message | undefined;
+  readonly teams: () => HostTeams | undefined;
   readonly hasImage: (image: Pick<Requirement, 'image' | 'resolvedImage'>) => Promise<boolean>;
   readonly diskFreeBytes: () => Promise<number | undefined>;
   readonly hasFilledDisk: (requirement: Requirement) => boolean;
@@ -59,6 +62,7 @@ export interface BidderDeps {
 export class Bidder {
   readonly ledger: Ledger = createLedger({ allocatableBytes: 0, cpuMilli: 0 });
   readonly #deps: BidderDeps;
+  readonly #shares = new TeamShares(this.ledger, () => (this.#deps.isEngineReady() ? this.#deps.teams() : undefined));
   readonly #failures: RecentFailures = new Map();
   #capacity: CapacityOptions = { memoryBytes: 0, reserveBytes: 0, cpuMilli: 0 };
   #unmanagedBytes = 0;
@@ -128,6 +132,8 @@ export class Bidder {
       unmanagedContainers: this.#unmanagedCount,
       takenPorts: new Set([...listening, ...this.#unmanagedPorts]),
       routePorts: new Set(ports.length === 0 ? [] : this.#deps.routePorts()),
+      // The host of a private cluster serves only one team.
+      shares: PRIVATE_CLUSTER_LABEL in labels ? undefined : this.#shares.factsFor(appUid, clock.nowMs()),
       hasImage: isPresent,
       diskFreeBytes,
       hasFilledDisk: this.#deps.hasFilledDisk(requirement),
@@ -159,6 +165,7 @@ export class Bidder {
 
   /** Frees the resources of a container that has failed or been removed. */
   free({ containerId }: ContainerIdentity): void {
+    this.#shares.beforeFree(containerId, this.#deps.clock.nowMs());
     free(this.ledger, containerId);
   }
 

@@ -10,6 +10,8 @@ export type NetworkSetup = Pick<CreateContainer, 'network' | 'resolver'>;
 export interface ContainerNetwork {
   /** Returns why this host should not bid for containers at the moment, or undefined. */
   problem(): Message | undefined;
+  /** Returns how many containers fit in this host's subnet, once that is known. */
+  addressCount(): number | undefined;
   /**
    * Assigns the addresses of a container that is about to be created. Repeating it returns the same ones.
    *

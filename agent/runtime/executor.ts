@@ -46,6 +46,7 @@ const LAST_OUTPUT_LINES = 20;
 export type EngineEffect = Exclude<Effect, { type: 'free' | 'timeline' | 'check' }>;
 
 export interface ExecutorDeps {
+  readonly teamOf?: ((group: string) => string | undefined) | undefined;
   readonly clock: Clock;
   readonly engine: Engine;
   readonly images: ImageFetcher;
@@ -125,7 +126,7 @@ export class Executor {
       case 'remove':
         return this.#afterWithdrawal(identity, effect.graceMs, () => this.#remove(identity, effect));
       case 'discard':
-        return this.#stopsAndRemovals.run(() => this.#discard(identity, effect));
+        return this.#stopsAndRemovals.run(() => this.#discard(identity, effect), this.#deps.teamOf?.(identity.group));
     }
   }
 
@@ -133,7 +134,7 @@ export class Executor {
   async #afterWithdrawal(identity: ContainerIdentity, graceMs: number, stop: () => Promise<Result>): Promise<Result> {
     const drainMs = this.#deps.isShuttingDown() ? Math.min(graceMs, SHUTDOWN_DRAIN_MS) : graceMs;
     await this.#deps.network()?.beforeStop(identity, drainMs);
-    return this.#stopsAndRemovals.run(stop);
+    return this.#stopsAndRemovals.run(stop, this.#deps.teamOf?.(identity.group));
   }
 
   async #create(identity: ContainerIdentity): Promise<Result> {
@@ -145,7 +146,10 @@ export class Executor {
     const labels = encodeLabels(identity, meshId, network?.addressesOf(identity.containerId));
     const alone = { ...request, ...setup, labels };
     const wanted = await extraCreator.create(identity, alone, (extra) => this.#requestOf(extra), signal);
-    return this.#createsAndStarts.run(async () => ({ engineId: await engine.create(wanted, signal) }));
+    return this.#createsAndStarts.run(
+      async () => ({ engineId: await engine.create(wanted, signal) }),
+      this.#deps.teamOf?.(identity.group),
+    );
   }
 
   async #requestOf(identity: ContainerIdentity): Promise<CreateContainer> {
@@ -196,7 +200,9 @@ export class Executor {
     await this.#deps.secrets()?.writeFiles(identity, signal);
     await this.#grants.check(identity.spec, signal);
     await network?.beforeStart(identity, engineId, signal);
-    const start = () => this.#withStartSlot(() => this.#createsAndStarts.run(() => engine.start(engineId, signal)));
+    const team = this.#deps.teamOf?.(identity.group);
+    const start = () =>
+      this.#withStartSlot(() => this.#createsAndStarts.run(() => engine.start(engineId, signal), team), team);
     await (this.#deps.volumes()?.guardStart(identity, engineId, start, signal) ?? start());
     await network?.afterStart(identity, engineId, signal);
   }
@@ -210,7 +216,7 @@ export class Executor {
     return machine.runnable() > OVERLOAD_TASKS_PER_CPU * processors() ? 1 : Math.max(STARTS_MIN, processors());
   }
 
-  async #withStartSlot(start: () => Promise<void>): Promise<void> {
+  async #withStartSlot(start: () => Promise<void>, team: string | undefined): Promise<void> {
     const { clock } = this.#deps;
     let started = Promise.resolve();
     await this.#starting.run(() => {
@@ -218,7 +224,7 @@ export class Executor {
       const { promise: isLate, resolve } = Promise.withResolvers<void>();
       const cancel = clock.after(START_SLOT_MS, resolve);
       return Promise.race([started, isLate]).finally(cancel);
-    });
+    }, team);
     await started;
   }
 

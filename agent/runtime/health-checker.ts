@@ -15,6 +15,7 @@ const CHECKS_MAX = 64;
 const LOOPBACK = '127.0.0.1';
 
 export interface HealthCheckerDeps {
+  readonly teamOf?: ((group: string) => string | undefined) | undefined;
   readonly engine: Pick<Engine, 'inspect'>;
   readonly prober: Prober;
   readonly onResult: (identity: ContainerIdentity, event: ContainerEvent) => void;
@@ -48,7 +49,7 @@ export class HealthChecker {
   /** Runs one check and reports the result as a `checked` event, whether it passes or fails. */
   check(identity: ContainerIdentity, { engineId, runMs }: Check): void {
     void this.#limiter
-      .run(() => this.#probe(identity, { engineId, runMs }))
+      .run(() => this.#probe(identity, { engineId, runMs }), this.#deps.teamOf?.(identity.group))
       .then(({ isHealthy, detail }) => {
         if (!this.#stopped.signal.aborted) this.#deps.onResult(identity, { type: 'checked', runMs, isHealthy, detail });
       });

@@ -105,6 +105,7 @@ export class HostAgent implements HostService {
       isShuttingDown: () => this.#isShuttingDown,
       isEngineReady: () => this.#engine === 'ready',
       networkProblem: () => options.containerNetwork?.()?.problem(),
+      teams: () => options.teams?.(),
       diskFreeBytes: () => this.#disk.freeBytes(),
       hasFilledDisk: (requirement) => this.#diskGuard?.barred.has(requirement) ?? false,
       hasImage: async (image) => {
@@ -136,6 +137,7 @@ export class HostAgent implements HostService {
       resyncSoon: () => this.#watcher.resyncSoon(),
     });
     this.#executor = new Executor({
+      teamOf: options.teamOf,
       extras: this.#extras,
       extraCreator: new ExtraCreator({ engine, meshId: identity.meshId, arch: () => this.#facts?.arch ?? '' }),
       extraRemover: this.#extraRemover,
@@ -156,6 +158,7 @@ export class HostAgent implements HostService {
       onLost: () => this.#watcher.resyncSoon(),
     });
     this.#checker = new HealthChecker({
+      teamOf: options.teamOf,
       engine,
       prober: options.prober,
       onResult: ({ containerId }, event) => this.#supervisor.apply(containerId, event),

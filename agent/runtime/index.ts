@@ -3,7 +3,10 @@ import type { ContainerId, HostId, MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { HostRecord } from '../../protocol/schemas/host.ts';
+import { teamCountOf } from '../access/core/tenants.ts';
+import type { AccessServices } from '../access/index.ts';
 import type { CommandResult } from '../catalog/api.ts';
+import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
@@ -26,6 +29,8 @@ export interface RuntimeAdapters
     | 'identity'
     | 'addresses'
     | 'intent'
+    | 'teams'
+    | 'teamOf'
     | 'onEvent'
     | 'images'
     | 'contentOf'
@@ -75,6 +80,7 @@ export type RuntimeModuleDeps = RuntimeAdapters &
   FromLaterModules &
   MeshServices &
   CatalogServices &
+  AccessServices &
   EventsServices &
   HostsServices & { readonly hostId: HostId };
 
@@ -94,6 +100,11 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
       const intent = view.intentOf(hostId);
       return { labels: intent?.labels ?? {}, isCordoned: intent?.cordoned ?? false };
     },
+    teams: () => ({
+      teamCount: teamCountOf(catalogViewOf(deps.catalog)),
+      teamOf: deps.teamOf,
+      addressCount: deps.containerNetwork()?.addressCount(),
+    }),
     onEvent: (event) => events.record({ ...event, host: hostId }),
     beforeRemove: async (...args) => void (await Promise.all(preRemoveHooks.map((hook) => hook(...args)))),
   });

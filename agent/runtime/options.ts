@@ -21,6 +21,7 @@ import type { Machine, MachineFacts } from './machine.ts';
 import type { MountFiles } from './mount-files.ts';
 import type { PortWaiterDeps } from './port-waiter.ts';
 import type { Prober } from './prober.ts';
+import type { HostTeams } from './team-shares.ts';
 
 /** A timeline event that originates on this host. */
 export interface HostEvent {
@@ -82,6 +83,8 @@ export interface HostAgentOptions {
   readonly confinementOf?: (replica: ContainerIdentity) => string[] | undefined;
   /** Returns the host ports that routes occupy. Not called before `start`. */
   readonly routePorts?: () => readonly PortKey[];
+  readonly teams?: () => HostTeams;
+  readonly teamOf?: (group: string) => string | undefined;
   readonly awaitedPorts?: PortWaiterDeps['awaitedPorts'];
   /** Returns what is wrong with this host's proxy, for the host record. */
   readonly proxyReport?: () => ProxyReport | undefined;

@@ -5,6 +5,7 @@ import type { AccessServices } from '../access/index.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { EventsServices } from '../events/index.ts';
 import { ReconcileLoop } from '../lib/reconcile-loop.ts';
+import { SharedPool } from '../lib/shared-pool.ts';
 import { currentCopy } from '../volumes/core/copies.ts';
 import type { VolumesServices } from '../volumes/index.ts';
 import type { SnapshotsApi } from './api.ts';
@@ -97,8 +98,12 @@ function addChecks({ access, runner, catalog, view }: SnapshotsModuleDeps): void
   });
 }
 
-function createApi({ catalog, events, clock }: SnapshotsModuleDeps, store: SnapshotStore): SnapshotsApi {
+/** A part of the uploads that the blob store allows. */
+const IMPORTS_MAX = 48;
+
+function createApi({ access, catalog, events, clock }: SnapshotsModuleDeps, store: SnapshotStore): SnapshotsApi {
   const records = catalogViewOf(catalog);
+  const imports = new SharedPool('snapshot-imports', IMPORTS_MAX, { hasOuterLimit: true });
   return {
     snapshots: {
       list: (group, volume) => snapshotsOf(records, group, volume).map(describeSnapshot),
@@ -117,11 +122,12 @@ function createApi({ catalog, events, clock }: SnapshotsModuleDeps, store: Snaps
         });
         return archive;
       },
-      import(group, volume, archive, actor, signal) {
+      async import(group, volume, archive, actor, signal) {
+        using _slot = imports.take(access.tenantOf(actor, group));
         const id = newId('snapshot', clock.nowMs(), () => clock.random());
         const createdAt = new Date(clock.nowMs()).toISOString();
         const snapshot = { id, group, volume, origin: 'imported', createdAt, createdBy: actor.id } as const;
-        return store.add(snapshot, (write) => write(archive), signal, actor);
+        return await store.add(snapshot, (write) => write(archive), signal, actor);
       },
     },
   };

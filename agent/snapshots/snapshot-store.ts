@@ -4,19 +4,22 @@ import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Snapshot, SnapshotRecord } from '../../protocol/schemas/snapshot.ts';
 import { formatBytesRoundedDown } from '../../protocol/units.ts';
+import { catalogViewOf } from '../catalog/catalog.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { PrivateBlobs } from '../images/private-blobs.ts';
-import { describeSnapshot } from './core/snapshots.ts';
+import { describeSnapshot, expiredBy } from './core/snapshots.ts';
 import { decrypt, encrypt, KEY_BYTES } from './encryption.ts';
 import { snapshotRecords } from './records.ts';
 
 export type Archive = AsyncIterable<Uint8Array>;
 type NewSnapshot = Omit<Snapshot, 'sizeBytes' | 'storedBytes'>;
 
-export interface SnapshotStoreDeps extends Pick<CatalogServices, 'catalog' | 'cipher' | 'runner'> {
+export interface SnapshotStoreDeps extends Pick<CatalogServices, 'catalog' | 'cipher' | 'runner' | 'steward'> {
   readonly privateBlobs: PrivateBlobs;
 }
+
+const QUOTA_CHECK_BYTES = 16 * 1024 ** 2;
 
 /** Binds a data key to its snapshot, so that it is useless in another record. */
 const purposeOf = ({ group, id }: NewSnapshot): string => snapshotRecords.key(group, id);
@@ -51,6 +54,7 @@ export class SnapshotStore {
     actor: Actor = { id: snapshot.createdBy, role: 'admin' },
   ): Promise<Snapshot> {
     const { privateBlobs, cipher, runner } = this.#deps;
+    this.#checkQuota(snapshot, 1);
     const key = randomBytes(KEY_BYTES);
     const encryptedKey = cipher.encrypt(key.toString('base64'), purposeOf(snapshot));
     using leases = new DisposableStack();
@@ -66,7 +70,7 @@ export class SnapshotStore {
           msg('snapshots.too-large', { max: formatBytesRoundedDown(limits.snapshotBytes) }),
         );
       });
-      const blob = leases.use(await privateBlobs.write(encrypt(limited, key)));
+      const blob = leases.use(await privateBlobs.write(this.#withinQuota(snapshot, encrypt(limited, key))));
       record = { ...snapshot, encryptedKey, sizeBytes, digest: blob.digest, storedBytes: blob.sizeBytes };
     });
     if (record === undefined) throw new Error('no archive was written');
@@ -75,6 +79,24 @@ export class SnapshotStore {
       .catch(rethrowForSnapshot);
     await runner.run({ kind: 'snapshot.add', group: snapshot.group, record }, { actor, signal });
     return describeSnapshot(record);
+  }
+
+  /** Ends a snapshot that cannot fit before it fills the disk. */
+  #withinQuota(snapshot: NewSnapshot, stored: Archive): Archive {
+    let checkedBytes = 0;
+    return counted(stored, (bytes) => {
+      if (bytes - checkedBytes < QUOTA_CHECK_BYTES) return;
+      checkedBytes = bytes;
+      this.#checkQuota(snapshot, bytes);
+    });
+  }
+
+  #checkQuota(snapshot: NewSnapshot, storedBytes: number): void {
+    const { catalog, steward } = this.#deps;
+    const keyOf = ({ group, id }: NewSnapshot) => snapshotRecords.key(group, id);
+    const expired = expiredBy(snapshot, catalogViewOf(catalog)).map((each) => ({ key: keyOf(each), value: undefined }));
+    const refusal = steward.refusalOf([{ key: keyOf(snapshot), value: { ...snapshot, storedBytes } }, ...expired]);
+    if (refusal !== undefined) throw new ShoalError(refusal.code, refusal.codedDetail);
   }
 
   /** Fetches a snapshot to this host and verifies its digest. @throws ShoalError not-found, or conflict if no copy is intact */

@@ -1,19 +1,27 @@
 import type { Duplex } from 'node:stream';
 import { ShoalError } from '../../protocol/errors.ts';
+import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Container } from '../../protocol/schemas/host.ts';
 import type { ShellRequest, ShellSession, ShellTicket } from '../../protocol/schemas/shell.ts';
 import type { AccessControl } from '../access/access-control.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import { checkHostAvailable } from '../hosts/check-host-available.ts';
+import { SharedPool } from '../lib/shared-pool.ts';
 import type { ShellAttach, ShellContext, ShellPlatform } from './api.ts';
 import type { ShellCalls } from './shell-calls.ts';
+
+/** Leaves the other half of the connections to the rest of the API. */
+const CONNECTIONS_MAX = limits.apiConnections / 2;
 
 /** Implements the shell API: finds the container's host, checks the actor's permission, and calls that host. */
 export class MeshShells implements ShellPlatform {
   readonly #calls: ShellCalls;
   readonly #find: (container: string) => Container | undefined;
   readonly #access: AccessControl;
+  readonly #connections = new SharedPool('shell-connections', CONNECTIONS_MAX, { hasOuterLimit: true });
+  /** The latest tickets of mesh admins. A connection carries no token, so any other counts for the container's team. */
+  readonly #adminTickets = new Set<string>();
 
   constructor(calls: ShellCalls, find: (container: string) => Container | undefined, access: AccessControl) {
     this.#access = access;
@@ -22,19 +30,25 @@ export class MeshShells implements ShellPlatform {
   }
 
   async open(container: string, request: ShellRequest, { actor, signal }: ShellContext): Promise<ShellTicket> {
-    const { id, hostId } = this.#get(container, actor);
+    const { id, hostId, group } = this.#get(container, actor);
     const session = await this.#calls.open(
       hostId,
-      { ...request, containerId: id, actor: actor.id, revision: actor.revision },
+      {
+        ...request,
+        containerId: id,
+        actor: actor.id,
+        revision: actor.revision,
+        tenant: this.#access.tenantOf(actor, group),
+      },
       signal,
     );
-    return withRecordedFlag(await this.#calls.ticket(hostId, session.id, pathOf(id), actor), session);
+    return withRecordedFlag(await this.#ticket({ id, hostId, group }, session.id, actor), session);
   }
 
   async ticket(container: string, sessionId: string, actor: Actor): Promise<ShellTicket> {
-    const { id, hostId } = this.#get(container, actor);
+    const { id, hostId, group } = this.#get(container, actor);
     const [ticket, sessions] = await Promise.all([
-      this.#calls.ticket(hostId, sessionId, pathOf(id), actor),
+      this.#ticket({ id, hostId, group }, sessionId, actor),
       this.#calls.list(hostId, id),
     ]);
     return withRecordedFlag(
@@ -53,7 +67,25 @@ export class MeshShells implements ShellPlatform {
   }
 
   async attach(container: string, sessionId: string, attach: ShellAttach): Promise<Duplex> {
-    return this.#calls.attach(this.#get(container).hostId, { sessionId, ...attach });
+    const { hostId, group } = this.#get(container);
+    // The ticket is checked first, so that a stranger cannot use a team's share.
+    const stream = await this.#calls.attach(hostId, { sessionId, ...attach });
+    if (this.#adminTickets.delete(attach.ticket) || stream.destroyed) return stream;
+    try {
+      return stream.once('close', this.#connections.take(this.#access.tenantOfGroup(group)).release);
+    } catch (error) {
+      stream.destroy();
+      throw error;
+    }
+  }
+
+  async #ticket({ id, hostId, group }: Pick<Container, 'id' | 'hostId' | 'group'>, sessionId: string, actor: Actor) {
+    const tenant = this.#access.tenantOf(actor, group);
+    const issued = await this.#calls.ticket(hostId, sessionId, pathOf(id), actor, tenant);
+    if (tenant.isAdmin) this.#adminTickets.add(issued.ticket);
+    const [oldest] = this.#adminTickets.size > limits.shells ? this.#adminTickets : [];
+    if (oldest !== undefined) this.#adminTickets.delete(oldest);
+    return issued;
   }
 
   #get(idOrName: string, actor?: Actor): Container {

@@ -11,6 +11,7 @@ import {
   ShellSession,
   type ShellTicket,
 } from '../../protocol/schemas/shell.ts';
+import { Tenant } from '../../protocol/schemas/tenant.ts';
 import type { Holder } from '../access/credentials.ts';
 import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import type { HostLoss } from '../hosts/host-loss.ts';
@@ -28,6 +29,7 @@ const WAITING_MAX = 2 * limits.shells;
 const ATTACH = 'shell.attach';
 
 const holder = {
+  tenant: Type.Optional(Tenant),
   actor: Type.String({ maxLength: 128 }),
   /** The revision of the actor's credential. */
   revision: Type.Optional(Type.String({ maxLength: 128 })),
@@ -82,16 +84,28 @@ export class ShellCalls {
   async open(hostId: HostId, request: OpenShell, signal: AbortSignal): Promise<ShellSession> {
     if (this.#isOwn(hostId)) return this.#own.open(request, signal);
     // Queue the call. A member rejects calls above its concurrency limit, even if it has capacity for more shells.
-    const body = await this.#opening.run(() => this.#call(hostId, 'shell.open', request, OPEN_TIMEOUT_MS));
+    const body = await this.#opening.run(
+      () => this.#call(hostId, 'shell.open', request, OPEN_TIMEOUT_MS),
+      request.tenant?.teams[0],
+    );
     return read(shapes.session, body);
   }
 
   /** Requests a ticket from the session's host. `path` is the API path of the container's shells. */
-  async ticket(hostId: HostId, sessionId: string, path: string, { id: actor, revision }: Holder): Promise<ShellTicket> {
-    const request = { sessionId, actor, ...(revision === undefined ? {} : { revision }) };
+  async ticket(
+    hostId: HostId,
+    sessionId: string,
+    path: string,
+    { id: actor, revision }: Holder,
+    tenant: Tenant,
+  ): Promise<ShellTicket> {
+    const request = { sessionId, actor, tenant, ...(revision === undefined ? {} : { revision }) };
     const { ticket, expiresAtMs } = this.#isOwn(hostId)
       ? issue(this.#own, request)
-      : read(shapes.ticket, await this.#opening.run(() => this.#call(hostId, 'shell.ticket', request)));
+      : read(
+          shapes.ticket,
+          await this.#opening.run(() => this.#call(hostId, 'shell.ticket', request), tenant.teams[0]),
+        );
     const url = `${path}/${sessionId}/stream?ticket=${ticket}`;
     return { sessionId, ticket, url, expiresAt: new Date(expiresAtMs).toISOString() };
   }
@@ -137,8 +151,8 @@ export class ShellCalls {
   }
 }
 
-const issue = (own: Shells, { sessionId, actor = '', revision }: Type.Static<typeof TicketRequest>) =>
-  own.ticket(sessionId, { id: actor, ...(revision === undefined ? {} : { revision }) });
+const issue = (own: Shells, { sessionId, actor = '', revision, tenant }: Type.Static<typeof TicketRequest>) =>
+  own.ticket(sessionId, { id: actor, ...(revision === undefined ? {} : { revision }) }, tenant);
 
 function serve(transport: Transport, own: Shells): void {
   transport.handle('shell.open', async (_from, body, signal) =>

@@ -5,12 +5,14 @@ import { limits } from '../../protocol/limits.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
 import type { ContainerState } from '../../protocol/schemas/host.ts';
 import type { ShellRequest, ShellSession as ShellSessionView } from '../../protocol/schemas/shell.ts';
+import type { Tenant } from '../../protocol/schemas/tenant.ts';
 import type { Holder } from '../access/credentials.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Limiter } from '../lib/limiter.ts';
 import type { Log } from '../lib/log.ts';
+import { type PoolSlot, SharedPool } from '../lib/shared-pool.ts';
 import { requireContainer } from '../runtime/require-container.ts';
 import type { ExecTracker } from './exec-tracker.ts';
 import { findEndReason } from './find-end-reason.ts';
@@ -53,9 +55,11 @@ export interface OpenShell extends ShellRequest {
   readonly actor: string;
   /** The revision of the actor's credential. */
   readonly revision?: string | undefined;
+  readonly tenant?: Tenant;
 }
 
 interface Entry {
+  readonly slot: PoolSlot;
   readonly session: ShellSession;
   readonly container: ContainerState;
   readonly request: OpenShell;
@@ -77,7 +81,7 @@ export class Shells {
   readonly #tickets: Tickets;
   /** The open connections, and the user of each. */
   readonly #viewers = new Map<Duplex, { readonly holder: Holder; readonly group: string }>();
-  #opening = 0;
+  readonly #pool = new SharedPool('shells', limits.shells);
   readonly #starting = new Limiter(START_CONCURRENCY);
   readonly #stopSweeping: () => void;
   readonly #stopped = new AbortController();
@@ -104,22 +108,19 @@ export class Shells {
         msg('terminal.container-not-running', { container: container.name, phase: container.phase }),
       );
     }
-    if (this.#entries.size + this.#opening >= limits.shells) this.#evictOldestEnded();
-    if (this.#entries.size + this.#opening >= limits.shells) {
-      throw new ShoalError('rate-limited', msg('terminal.too-many-shells', { host: hostName, max: limits.shells }));
-    }
-    this.#opening += 1;
+    this.#evictEnded(request);
+    const slot = this.#pool.take(request.tenant);
     try {
-      return await this.#start(container, container.engineId, request, signal);
-    } finally {
-      this.#opening -= 1;
+      return await this.#start({ container, request, slot }, container.engineId, signal);
+    } catch (error) {
+      slot.release();
+      throw error;
     }
   }
 
   async #start(
-    container: ContainerState,
+    { container, request, slot }: Pick<Entry, 'container' | 'request' | 'slot'>,
     engineId: string,
-    request: OpenShell,
     signal: AbortSignal,
   ): Promise<ShellSessionView> {
     const { engine, clock, recordings, execTracker, hostName } = this.#deps;
@@ -140,7 +141,7 @@ export class Shells {
         if (this.#stopped.signal.aborted)
           throw new ShoalError('cancelled', msg('terminal.agent-stopping', { host: hostName }));
         return engine.exec(engineId, execRequest, signal);
-      })
+      }, request.tenant?.teams[0])
       .catch(async (error: unknown) => {
         await recorder?.discard();
         throw error;
@@ -154,6 +155,7 @@ export class Shells {
     if (isRecorded && tty) session.announce(`${RECORDING_NOTICE}\r\n`);
     const openedAtMs = clock.nowMs();
     const entry: Entry = {
+      slot,
       session,
       container,
       request,
@@ -187,9 +189,13 @@ export class Shells {
   }
 
   /** Issues a single-use ticket to attach to a session. @throws ShoalError not-found */
-  ticket(sessionId: string, holder: Holder): { readonly ticket: string; readonly expiresAtMs: number } {
+  ticket(
+    sessionId: string,
+    holder: Holder,
+    tenant?: Tenant,
+  ): { readonly ticket: string; readonly expiresAtMs: number } {
     this.#get(sessionId);
-    return this.#tickets.issue(sessionId, holder);
+    return this.#tickets.issue(sessionId, holder, tenant);
   }
 
   /**
@@ -258,14 +264,20 @@ export class Shells {
     throw new ShoalError('not-found', msg('terminal.shell-not-found', { host: this.#deps.hostName }));
   }
 
-  /** Frees a slot by removing the session that ended first and has no viewers. */
-  #evictOldestEnded(): void {
-    let first: { readonly id: string; readonly endedAtMs: number } | undefined;
-    for (const [id, { session, endedAtMs }] of this.#entries) {
-      if (endedAtMs === undefined || session.viewers > 0) continue;
-      if (first === undefined || endedAtMs < first.endedAtMs) first = { id, endedAtMs };
+  /** Makes room by removing ended sessions without viewers, oldest first. Other teams keep theirs unless the host is full. */
+  #evictEnded({ tenant }: OpenShell): void {
+    const ended = [...this.#entries]
+      .filter(([, { session, endedAtMs }]) => endedAtMs !== undefined && session.viewers === 0)
+      .sort(([, a], [, b]) => (a.endedAtMs ?? 0) - (b.endedAtMs ?? 0));
+    for (const [id, { request }] of ended) {
+      if (this.#pool.hasRoomFor(tenant)) return;
+      if (request.tenant?.teams[0] === tenant?.teams[0] || !this.#pool.hasRoomFor()) this.#remove(id);
     }
-    if (first !== undefined) this.#entries.delete(first.id);
+  }
+
+  #remove(id: string): void {
+    this.#entries.get(id)?.slot.release();
+    this.#entries.delete(id);
   }
 
   #sweep(): void {
@@ -275,10 +287,10 @@ export class Shells {
     this.endRevoked();
     for (const [id, { session, endedAtMs }] of this.#entries) {
       if (endedAtMs !== undefined) {
-        if (nowMs - endedAtMs > ENDED_RETENTION_MS && session.viewers === 0) this.#entries.delete(id);
+        if (nowMs - endedAtMs > ENDED_RETENTION_MS && session.viewers === 0) this.#remove(id);
         if (nowMs - endedAtMs > 2 * ENDED_RETENTION_MS) {
           session.disconnectViewers();
-          this.#entries.delete(id);
+          this.#remove(id);
         }
       } else if (session.viewers === 0 && nowMs - session.leftAtMs > DETACHED_TIMEOUT_MS) void session.close();
     }

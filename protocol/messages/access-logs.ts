@@ -16,7 +16,6 @@ export const accessLogs = {
   'access-logs.rotated': '{host} has deleted lines from before {at} to stay within its size limit.',
   // Errors
   'access-logs.invalid-time': '`{field}` is not a valid time: {text}. Use a time such as 2026-01-31T12:00:00Z, or 10m.',
-  'access-logs.too-many-readers': 'Too many access logs are being read. Close one, or try again later.',
   'access-logs.follow-with-until':
     'A log that ends at a given time cannot be followed. Use either `follow` or `until`.',
 } as const;

@@ -18,6 +18,7 @@ export const builds = {
   'builds.superseded': 'Replaced by build #{number}.',
   'builds.cancelled': 'Cancelled by {actor}.',
   'builds.stopped': 'The build was stopped.',
+  'builds.other-team-first': 'the build of another team goes first',
   'builds.waiting': 'Waiting for a host. {reasons*; }',
   'builds.no-host':
     'No host could take the build. Lower its memory or CPU, or add a host that allows builds. {reasons*; }',

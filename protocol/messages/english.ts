@@ -20,6 +20,7 @@ import { events } from './events.ts';
 import { files } from './files.ts';
 import { grants } from './grants.ts';
 import { health } from './health.ts';
+import { hostPools } from './host-pools.ts';
 import { hosts } from './hosts.ts';
 import { http } from './http.ts';
 import { imageAccess } from './image-access.ts';
@@ -70,6 +71,7 @@ export const english = {
   ...events,
   ...files,
   ...health,
+  ...hostPools,
   ...hosts,
   ...bootstrap,
   ...builder,

@@ -19,7 +19,6 @@ export const files = {
   'files.no-tools':
     'Cannot run the file tools in the container. Check that the user exists, and that the image has /bin/sh with BusyBox or coreutils.',
   'files.not-running': '{container} is not running. Start it first.',
-  'files.busy': '{host} has too many file transfers or commits in progress. Try again when one has finished.',
   'files.revoked': 'Your access to this container was revoked.',
   'files.bad-image': 'The image must be REPOSITORY[:TAG] without a registry host, such as shop/web:debug.',
   'files.config-too-large': 'The configuration of the image is larger than the limit of 1 MiB.',

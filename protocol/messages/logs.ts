@@ -7,8 +7,6 @@ export const logs = {
   'logs.app-not-found': 'App "{app}" does not exist.',
   'logs.container-gone': 'The container is no longer on this host.',
   'logs.request-cancelled': 'The log request was cancelled.',
-  'logs.too-many-streams':
-    'The host is serving too many log streams. The limit is {max}, and half of that for guests. Try again later.',
   'logs.read-failed': 'Cannot read the log because of an unexpected error.',
   'logs.connection-lost': 'The connection to the host was lost.',
   'logs.invalid-stream': 'Cannot read the log because the host sent invalid data.',

@@ -18,6 +18,5 @@ export const ssh = {
   'ssh.recorded': 'This shell is recorded.',
   'ssh.shell-lost': 'The connection to the container was lost. Connect again.',
   'ssh.own-ports-only': 'Only ports of the container itself can be forwarded. Use localhost as the destination.',
-  'ssh.too-many-forwards': 'Too many forwarded connections are open on this member. Close some, or use another member.',
   'ssh.port-closed': 'Cannot connect to port {port} of {container}. Check that the app listens on it.',
 } as const;

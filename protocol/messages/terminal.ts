@@ -13,9 +13,7 @@ export const terminal = {
   'terminal.recording-disk-failed': 'the recording could not be written to disk',
   // Opening and attaching
   'terminal.container-not-running': 'Cannot open a shell because {container} is not running (phase: {phase}).',
-  'terminal.too-many-shells': '{host} already has {max} open shells, which is the limit. Close one and try again.',
   'terminal.too-many-viewers': 'The shell already has {max} viewers, which is the limit.',
-  'terminal.too-many-tickets': 'The host has too many unused shell tickets. Try again in a minute.',
   'terminal.agent-stopping': 'Cannot open a shell because the agent on {host} is stopping.',
   'terminal.shell-not-found': 'The shell no longer exists on {host}. Open a new one.',
   'terminal.ticket-invalid':

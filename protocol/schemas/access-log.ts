@@ -4,6 +4,7 @@ import { Name, Timestamp } from './common.ts';
 import { logQuery } from './logs.ts';
 import { codedDetail } from './message.ts';
 import { RouteId } from './route.ts';
+import { Tenant } from './tenant.ts';
 
 const Count = Type.Integer({ minimum: 0 });
 const optionalText = (description: string) => Type.Optional(Type.String({ description }));
@@ -97,6 +98,7 @@ export const AccessLogRequest = Type.Object({
   cursor: Type.Optional(AccessLogCursor),
   follow: Type.Boolean(),
   isGuest: Type.Boolean(),
+  tenant: Type.Optional(Tenant),
 });
 export type AccessLogRequest = Type.Static<typeof AccessLogRequest>;
 

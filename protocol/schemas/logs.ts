@@ -2,6 +2,7 @@ import Type from 'typebox';
 import { limits } from '../limits.ts';
 import { AppName, ContainerIdSchema, containerChoice, ExtraName, HostIdSchema, Name, Timestamp } from './common.ts';
 import { codedDetail } from './message.ts';
+import { Tenant } from './tenant.ts';
 
 /** One line that a container wrote. */
 export const LogLine = Type.Object(
@@ -103,8 +104,9 @@ export const LogRequest = Type.Object({
   previous: Type.Optional(Type.Boolean()),
   /** With `follow`, ends the log when the container exits. The container must have started. */
   untilExit: Type.Optional(Type.Boolean()),
-  /** True if the reader is a guest. Guests may use only a share of a host's log streams. */
+  /** True unless the reader is a mesh admin. */
   isGuest: Type.Optional(Type.Boolean()),
+  tenant: Type.Optional(Tenant),
 });
 export type LogRequest = Type.Static<typeof LogRequest>;
 

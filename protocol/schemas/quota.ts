@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { HARDENING, requiresFeature } from '../features.ts';
 import { AppName, Bytes, memoryLimit, Name } from './common.ts';
 import { command, NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
 
@@ -12,6 +13,22 @@ const totals = {
   containers: total('The number of containers, including sidecars.'),
   imageBytes: total("The size of the images in all of the team's namespaces."),
 };
+const holdings = {
+  volumes: total('The number of volumes, including those that deployed apps will create.'),
+  volumeBytes: total('The measured size of all local volumes. At this quota, no volume can be added.'),
+  snapshotBytes: total('The size of all snapshots, after compression.'),
+  builds: total('The number of builds that run at the same time. Further builds wait.'),
+};
+/** Older members would not enforce these quotas. */
+const gated = (schema: Type.TInteger) => Type.Integer({ ...schema, ...requiresFeature(HARDENING) });
+const holdingQuotas = {
+  volumes: gated(holdings.volumes),
+  volumeBytes: gated(holdings.volumeBytes),
+  snapshotBytes: gated(holdings.snapshotBytes),
+  builds: gated(holdings.builds),
+};
+const gatedRemovable = (schema: Type.TInteger) =>
+  Type.Optional(Type.Union([schema, Type.Null()], requiresFeature(HARDENING)));
 const defaults = {
   defaultMemoryBytes: memoryLimit('Under a memory quota, the limit of a container that has none. Default: 256 MiB.'),
   defaultCpuMilli: Type.Integer({
@@ -22,7 +39,10 @@ const defaults = {
 };
 
 /** The quotas of one team. An absent total is unlimited. */
-export const Quota = Type.Object({ team: Name, ...optional({ ...totals, ...defaults }) }, { $id: 'Quota' });
+export const Quota = Type.Object(
+  { team: Name, ...optional({ ...totals, ...holdingQuotas, ...defaults }) },
+  { $id: 'Quota' },
+);
 export type Quota = Type.Static<typeof Quota>;
 
 /** A team's quotas, and what counts towards them now. */
@@ -31,6 +51,7 @@ export const QuotaStatus = Type.Object(
     ...Quota.properties,
     used: Type.Object({
       ...totals,
+      ...holdings,
       withoutMemoryLimit: total('Containers without a memory limit. Their reservation counts instead.'),
       withoutCpuLimit: total('Containers without a CPU limit.'),
     }),
@@ -46,6 +67,10 @@ export const QuotaChange = requestBody(
     cpuMilli: removable(totals.cpuMilli),
     containers: removable(totals.containers),
     imageBytes: removable(totals.imageBytes),
+    volumes: gatedRemovable(holdings.volumes),
+    volumeBytes: gatedRemovable(holdings.volumeBytes),
+    snapshotBytes: gatedRemovable(holdings.snapshotBytes),
+    builds: gatedRemovable(holdings.builds),
     defaultMemoryBytes: removable(defaults.defaultMemoryBytes),
     defaultCpuMilli: removable(defaults.defaultCpuMilli),
   },
@@ -81,7 +106,7 @@ export const UsageDay = Type.Object({
   shard: Type.Integer({ minimum: 0 }),
   /** The time up to which usage is included, since the Unix epoch. */
   untilMs: Type.Integer({ minimum: 0 }),
-  /** By `team/group/app` or `team`: MiB-seconds of memory, millicore-seconds, and MiB-seconds of image storage. */
+  /** By `team/group/app` or `team`: MiB-seconds of memory, millicore-seconds, and MiB-seconds of image storage. For the last shard, see `HOLDINGS_SHARD`. */
   rows: Type.Record(Type.String({ maxLength: 191 }), Type.Tuple([Bytes, Bytes, Bytes])),
 });
 export type UsageDay = Type.Static<typeof UsageDay>;
@@ -95,6 +120,8 @@ export const UsageRow = Type.Object(
     memoryGibHours: Amount,
     cpuHours: Amount,
     storageGibDays: Amount,
+    /** These are only in a team's row without an app, and have no price. */
+    ...optional({ volumeGibDays: Amount, snapshotGibDays: Amount, buildHours: Amount }),
     cost: Type.Optional(Type.Number({ description: 'At the current prices. Absent if no price is set.' })),
   },
   { $id: 'UsageRow' },

@@ -3,6 +3,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { Build } from '../../../protocol/schemas/build.ts';
 import type { BuildLimits } from '../../../protocol/schemas/build-definition.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import { quotaOfOwner } from '../../apps/core/team-quota.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -71,6 +72,8 @@ type Origin = Pick<Build, 'group' | 'team' | 'definition' | 'revision' | 'trigge
 function enqueue(origin: Origin, settings: BuildSettings, view: CatalogView, context: DecideContext): Verdict {
   const refused = refuseSettings(view, origin, settings);
   if (refused !== undefined) return refused;
+  const quota = quotaOfOwner(view, 'group', origin.group);
+  if (quota?.builds === 0) return refuse('quota-exceeded', msg('quotas.no-builds', { team: quota.team }));
   const queue = buildsOf(view, origin);
   // A rerun may be of an old commit, so it replaces nothing.
   const canSupersede = origin.source.type === 'git' && origin.trigger !== 'rerun';

@@ -31,6 +31,7 @@ export const uploadRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
         request.params.group,
         uploadOf(request, reply),
         untilClosed(reply),
+        request.tenant(),
       );
       return reply.code(201).send({ ticket });
     },

@@ -98,7 +98,7 @@ export class GitProgram implements Git {
     });
   }
 
-  async #inTurn<T>({ url }: GitRemote, task: () => Promise<T>): Promise<T> {
+  async #inTurn<T>({ url, team }: GitRemote, task: () => Promise<T>): Promise<T> {
     const { host } = parseGitUrl(url);
     const forge = this.#forges.get(host) ?? {
       limiter: new Limiter(QUERIES_PER_FORGE_MAX, QUERIES_WAITING_MAX),
@@ -107,7 +107,7 @@ export class GitProgram implements Git {
     this.#forges.set(host, forge);
     forge.users += 1;
     try {
-      return await forge.limiter.run(() => this.#queries.run(task));
+      return await forge.limiter.run(() => this.#queries.run(task, team), team);
     } finally {
       if (--forge.users === 0) this.#forges.delete(host);
     }

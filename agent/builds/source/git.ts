@@ -6,6 +6,8 @@ export type GitLogin =
   | { readonly type: 'deploy-key'; readonly privateKey: string };
 
 export interface GitRemote {
+  /** The team that asks. Teams take turns when queries have to wait. */
+  readonly team?: string | undefined;
   readonly url: string;
   readonly login?: GitLogin | undefined;
 }

@@ -4,11 +4,13 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Build } from '../../../protocol/schemas/build.ts';
+import type { Tenant } from '../../../protocol/schemas/tenant.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import type { CatalogServices } from '../../catalog/index.ts';
 import type { PrivateBlobs } from '../../images/private-blobs.ts';
 import type { SizedBlob } from '../../images/replication/replication.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { SharedPool } from '../../lib/shared-pool.ts';
 import { fromArchiveFile } from '../../snapshots/archive-file.ts';
 import { type Archive, counted } from '../../snapshots/snapshot-store.ts';
 import { buildRecords } from '../records.ts';
@@ -18,8 +20,10 @@ const SALT_BYTES = 16;
 const TICKET_MS = 600_000;
 /** How many finished uploads of a group can be built again. */
 const KEPT_PER_GROUP = 5;
-/** For each group on this host, so that one team cannot block the uploads of another. */
+/** For each group on this host. */
 const PARALLEL_MAX = 8;
+/** A part of the uploads that the blob store allows. */
+const UPLOADS_MAX = 48;
 
 export interface UploadedContextsDeps extends Pick<CatalogServices, 'catalog' | 'cipher'> {
   readonly privateBlobs: PrivateBlobs;
@@ -31,6 +35,7 @@ const purposeOf = (group: string) => `build-context/${group}`;
 /** Stores uploaded build contexts as replicated blobs, so that any host can build them. */
 export class UploadedContexts {
   readonly #deps: UploadedContextsDeps;
+  readonly #pool = new SharedPool('build-uploads', UPLOADS_MAX, { hasOuterLimit: true });
   readonly #receiving = new Set<{ readonly group: string }>();
 
   constructor(deps: UploadedContextsDeps) {
@@ -47,10 +52,11 @@ export class UploadedContexts {
   }
 
   /** Stores a .tar.gz file. Returns a ticket, because a digest would let a caller name any blob of the mesh. */
-  async add(group: string, file: Archive, signal: AbortSignal): Promise<string> {
+  async add(group: string, file: Archive, signal: AbortSignal, tenant?: Tenant): Promise<string> {
     const { privateBlobs, cipher, clock } = this.#deps;
     if ([...this.#receiving].filter((each) => each.group === group).length >= PARALLEL_MAX)
       throw new ShoalError('rate-limited', msg('build-source.too-many-uploads', { group }));
+    using _slot = this.#pool.take(tenant);
     const upload = { group };
     this.#receiving.add(upload);
     try {

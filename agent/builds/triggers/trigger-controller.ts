@@ -1,9 +1,11 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { BuildDefinition } from '../../../protocol/schemas/build-definition.ts';
+import { tenantOfGroup } from '../../access/core/tenants.ts';
 import { isRestoreWaiting } from '../../apps/core/restore-pause.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import { tagRecords } from '../../images/records.ts';
 import { ReconcileLoop } from '../../lib/reconcile-loop.ts';
+import { SharedPool } from '../../lib/shared-pool.ts';
 import { buildRecords, definitionRecords } from '../records.ts';
 import { rebuildCandidate } from './core/build-history.ts';
 import { isPending } from './core/deliveries.ts';
@@ -38,6 +40,7 @@ type Work = (task: TriggerTask) => Promise<void>;
 /** Starts builds and deploys for the definitions that this member is the steward of. */
 export class TriggerController {
   readonly #deps: TriggersDeps;
+  readonly #pool = new SharedPool('trigger-tasks', RUNNING_MAX);
   readonly #loop: ReconcileLoop;
   /** By steward key, with the least recently served definition first. */
   readonly #schedules = new Map<string, Schedule>();
@@ -83,11 +86,12 @@ export class TriggerController {
     this.#syncSchedules();
     for (const [key, schedule] of [...this.#schedules]) {
       const inGroup = [...this.#running.values()].filter((group) => group === schedule.definition.group);
-      if (this.#running.has(key) || this.#running.size >= RUNNING_MAX || inGroup.length >= RUNNING_PER_GROUP_MAX)
-        continue;
+      if (this.#running.has(key) || inGroup.length >= RUNNING_PER_GROUP_MAX) continue;
+      const tenant = tenantOfGroup(this.#deps.records, schedule.definition.group);
+      if (!this.#pool.hasRoomFor(tenant)) continue;
       const task = new TriggerTask(this.#deps, schedule.definition, schedule.abort.signal);
       const work = this.#takeWork(schedule, task);
-      if (work !== undefined) void this.#run(schedule, task, work);
+      if (work !== undefined) void this.#run(schedule, task, work).finally(this.#pool.take(tenant).release);
     }
     await this.#deleteOrphans();
   }

@@ -39,6 +39,16 @@ function addQuota(program: Command, handle: Handle): void {
       ),
     )
     .addOption(option('--images <size>', "Image storage in all of the team's namespaces", parseQuota))
+    .addOption(option('--volumes <number>', 'Number of volumes', orNone(wholeNumber('number of volumes', 0, 1e6))))
+    .addOption(option('--volume-storage <size>', 'Data in local volumes at which no volume can be added', parseQuota))
+    .addOption(option('--snapshots <size>', 'Size of all snapshots, after compression', parseQuota))
+    .addOption(
+      option(
+        '--builds <number>',
+        'Number of builds that run at the same time',
+        orNone(wholeNumber('number of builds', 0, 1e6)),
+      ),
+    )
     .addOption(
       option('--default-memory <size>', 'Memory limit of a container without one (default: 256m)', parseMemoryOrNone),
     )
@@ -48,7 +58,7 @@ function addQuota(program: Command, handle: Handle): void {
   handle(set, setQuota);
   const usage = quota
     .command('usage')
-    .description('Report the memory-hours, CPU-hours, image storage and cost of one month')
+    .description('Report the memory-hours, CPU-hours, storage, build time and cost of one month')
     .argument('[team]')
     .option('--month <month>', 'Month in UTC, such as 2027-01 (default: the current month)')
     .addOption(
@@ -82,6 +92,10 @@ const totals = [
   ['CPU', 'cpuMilli', writeCores],
   ['CONTAINERS', 'containers', String],
   ['IMAGES', 'imageBytes', formatBytes],
+  ['VOLUMES', 'volumes', String],
+  ['VOLUME STORAGE', 'volumeBytes', formatBytes],
+  ['SNAPSHOTS', 'snapshotBytes', formatBytes],
+  ['BUILDS', 'builds', String],
 ] as const;
 
 async function listQuotas(session: Session): Promise<void> {
@@ -89,7 +103,8 @@ async function listQuotas(session: Session): Promise<void> {
   const columns = totals.map(
     ([title, field, format]): Column<QuotaStatus> => ({
       title,
-      cell: ({ used, [field]: limit }) => `${format(used[field])} / ${limit === undefined ? '-' : format(limit)}`,
+      cell: ({ used, [field]: limit }) =>
+        `${field in used ? format(used[field]) : '-'} / ${limit === undefined ? '-' : format(limit)}`,
     }),
   );
   session.table([{ title: 'TEAM', cell: ({ team }) => team }, ...columns], statuses, ({ team }) => team, 'no teams');
@@ -109,7 +124,18 @@ function warnAbout(session: Session, status: QuotaStatus): void {
 
 async function setQuota(
   session: Session,
-  flags: Flags<'memory' | 'cpu' | 'containers' | 'images' | 'defaultMemory' | 'defaultCpu'>,
+  flags: Flags<
+    | 'memory'
+    | 'cpu'
+    | 'containers'
+    | 'images'
+    | 'volumes'
+    | 'volumeStorage'
+    | 'snapshots'
+    | 'builds'
+    | 'defaultMemory'
+    | 'defaultCpu'
+  >,
   args: readonly string[],
 ): Promise<void> {
   const [team] = positionals(args);
@@ -118,10 +144,14 @@ async function setQuota(
     cpuMilli: flags.cpu,
     containers: flags.containers,
     imageBytes: flags.images,
+    volumes: flags.volumes,
+    volumeBytes: flags.volumeStorage,
+    snapshotBytes: flags.snapshots,
+    builds: flags.builds,
     defaultMemoryBytes: flags.defaultMemory,
     defaultCpuMilli: flags.defaultCpu,
   });
-  if (body === undefined) throw usageError('nothing to change: give --memory, --cpu, --containers or --images');
+  if (body === undefined) throw usageError('nothing to change: give a quota, such as --memory or --volumes');
   const api = await session.api();
   session.done(`set the quotas of team ${team}`, await api.call('putQuota', { params: { team }, body }));
   warnAbout(session, await api.call('getQuota', { params: { team } }));
@@ -148,6 +178,9 @@ async function reportUsage(
     { title: 'MEMORY GiB-h', cell: (row) => row.memoryGibHours.toFixed(3), isNumber: true },
     { title: 'CPU h', cell: (row) => row.cpuHours.toFixed(3), isNumber: true },
     { title: 'IMAGES GiB-d', cell: (row) => row.storageGibDays.toFixed(3), isNumber: true },
+    { title: 'VOLUMES GiB-d', cell: (row) => row.volumeGibDays?.toFixed(3) ?? '-', isNumber: true },
+    { title: 'SNAPSHOTS GiB-d', cell: (row) => row.snapshotGibDays?.toFixed(3) ?? '-', isNumber: true },
+    { title: 'BUILDS h', cell: (row) => row.buildHours?.toFixed(3) ?? '-', isNumber: true },
     {
       title: `COST ${report.prices.currency ?? ''}`.trim(),
       cell: (row) => row.cost?.toFixed(2) ?? '-',

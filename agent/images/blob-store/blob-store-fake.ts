@@ -13,7 +13,7 @@ import { hasDigest } from './has-digest.ts';
 import { hashLike } from './hash-like.ts';
 
 const CHUNK_BYTES = 512 * 1024;
-const UPLOADS_MAX = 64;
+const UPLOADS_MAX = 256;
 const UPLOAD_IDLE_MS = 10 * 60_000;
 const UPLOAD_STALLED_MS = 60_000;
 

@@ -12,7 +12,7 @@ import type { DiskSpace } from './disk-space.ts';
 import { CHUNK_BYTES, hashFile, writeFully } from './file-bytes.ts';
 import type { Layout } from './layout.ts';
 
-const UPLOADS_MAX = 64;
+const UPLOADS_MAX = 256;
 /** When space or an upload slot is needed, uploads that stalled this long ago are aborted. Their clients have probably gone. */
 const STALLED_MS = 60_000;
 const IDLE_MS = 10 * 60_000;

@@ -1,4 +1,5 @@
 import type { Clock } from '../../lib/clock.ts';
+import type { SharedPool } from '../../lib/shared-pool.ts';
 import type { BlobStore } from '../blob-store/blob-store.ts';
 import type { RegistryBackend } from '../registry-backend.ts';
 import type { SentBlobs } from './sent-blobs.ts';
@@ -9,6 +10,7 @@ export interface HandlerDeps {
   readonly backend: RegistryBackend;
   readonly store: BlobStore;
   readonly uploads: UploadSessions;
+  readonly requests: SharedPool;
   readonly sent: SentBlobs;
   readonly clock: Clock;
 }

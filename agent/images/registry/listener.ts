@@ -10,7 +10,7 @@ import { type TlsKeyPair, type TlsSource, withTlsSource } from '../../lib/tls-so
 import { RegistryError } from './registry-error.ts';
 
 /** Each connection can buffer a blob chunk of up to 1 MiB for a slow client. */
-const CONNECTIONS_MAX = 512;
+export const CONNECTIONS_MAX = 512;
 const HEADER_BYTES_MAX = 16 * 1024;
 const HEADERS_MS = 15_000;
 const KEEP_ALIVE_MS = 30_000;

@@ -3,12 +3,13 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { assertNever } from '../../lib/core/context.ts';
 import type { Log } from '../../lib/log.ts';
+import { SharedPool } from '../../lib/shared-pool.ts';
 import type { BlobStore } from '../blob-store/blob-store.ts';
 import type { RegistryAction, RegistryBackend, RegistryClient } from '../registry-backend.ts';
 import { serveBlob } from './blobs.ts';
 import { serveCatalog } from './catalog.ts';
 import type { HandlerDeps } from './handler-deps.ts';
-import { type Binding, type ListenAddress, type Listener, openListener } from './listener.ts';
+import { type Binding, CONNECTIONS_MAX, type ListenAddress, type Listener, openListener } from './listener.ts';
 import { challenge, checkOrigin, isTls, serveToken, tokenOf } from './login.ts';
 import { serveManifest } from './manifests.ts';
 import { servePing } from './ping.ts';
@@ -53,7 +54,8 @@ export function createRegistry({ backend, store, clock, log }: RegistryOptions):
   const deps: HandlerDeps = {
     backend,
     store,
-    uploads: new UploadSessions(store),
+    uploads: new UploadSessions(store, clock),
+    requests: new SharedPool('registry-requests', CONNECTIONS_MAX, { hasOuterLimit: true }),
     sent: new SentBlobs(store, clock),
     clock,
   };
@@ -130,7 +132,8 @@ async function serveRepository(
   deps: HandlerDeps,
 ): Promise<void> {
   const action = actionOf(context, requested);
-  const { repository, ...caller } = await deps.backend.authorize(client, action, requested.name.repository);
+  const { repository, tenant, ...caller } = await deps.backend.authorize(client, action, requested.name.repository);
+  using _slot = deps.requests.take(tenant);
   const route = { ...requested, name: { ...requested.name, repository } };
   switch (route.kind) {
     case 'tags':
@@ -140,7 +143,7 @@ async function serveRepository(
     case 'blob':
       return await serveBlob(context, route, deps);
     case 'uploads':
-      return await serveUploads(context, route.name, query, client, deps);
+      return await serveUploads(context, route.name, query, { client, tenant }, deps);
     case 'upload':
       return await serveUpload(context, route, query, deps);
     case 'referrers':

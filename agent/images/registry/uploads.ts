@@ -1,6 +1,7 @@
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import { errors, ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
+import type { Tenant } from '../../../protocol/schemas/tenant.ts';
 import type { RegistryClient } from '../registry-backend.ts';
 import type { HandlerDeps } from './handler-deps.ts';
 import { type ByteRange, parseContentRange, uploadedRange } from './range.ts';
@@ -18,7 +19,7 @@ export async function serveUploads(
   context: RequestContext,
   name: Name,
   query: URLSearchParams,
-  client: RegistryClient,
+  { client, tenant }: { readonly client: RegistryClient; readonly tenant: Tenant | undefined },
   deps: HandlerDeps,
 ): Promise<void> {
   if (context.request.method !== 'POST') throw notAllowed('POST');
@@ -27,7 +28,7 @@ export async function serveUploads(
   const from = await mountSource(query.get('from'), client, deps);
   if (mounted !== null && from !== undefined && (await mount(context, name, mounted, from, deps))) return;
   await admit(context, name, 0, deps);
-  const session = await deps.uploads.begin(name.repository);
+  const session = await deps.uploads.begin(name.repository, tenant);
   if (digest === undefined) {
     context.send(202, progressOf(name, session, deps));
     return;

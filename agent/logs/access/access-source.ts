@@ -1,6 +1,5 @@
 import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import {
   type AccessLogCursor,
@@ -8,13 +7,12 @@ import {
   type AccessLogRecord,
   AccessLogRequest,
 } from '../../../protocol/schemas/access-log.ts';
-import { ownerOf } from '../../access/core/access.ts';
-import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { decodeJson } from '../../catalog/record-body.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { Limiter } from '../../lib/limiter.ts';
 import type { Transport } from '../../mesh/transport.ts';
 import { type AccessFilter, accessLineOf, LINE_FEED, type Page, scanPage } from '../core/access-lines.ts';
+import { ReaderPool } from '../reader-pool.ts';
 import { sendRecords } from '../record-stream.ts';
 import { type AccessSegment, type AccessStore, logKeyOf } from './access-store.ts';
 
@@ -39,7 +37,6 @@ export const noticeOf = (kind: AccessLogNotice['kind'], hostName: string, messag
 export interface AccessSourceDeps {
   readonly transport: Pick<Transport, 'handleStream'>;
   readonly files: AccessStore;
-  readonly records: CatalogView;
   readonly hostName: string;
   readonly clock: Clock;
 }
@@ -48,8 +45,7 @@ export interface AccessSourceDeps {
 export class AccessSource {
   readonly #deps: AccessSourceDeps;
   readonly #scans = new Limiter(1);
-  /** The open reads. Those of guests have the team whose log they read. */
-  readonly #open = new Set<{ readonly team: string | undefined }>();
+  readonly #readers = new ReaderPool('access-log-streams');
 
   constructor(deps: AccessSourceDeps) {
     this.#deps = deps;
@@ -67,15 +63,7 @@ export class AccessSource {
    */
   read(request: AccessLogRequest, signal: AbortSignal): AsyncIterable<Records> {
     if (signal.aborted) throw new ShoalError('cancelled', msg('logs.request-cancelled'));
-    const read = { team: request.isGuest ? (ownerOf(this.#deps.records, 'group', request.group) ?? '') : undefined };
-    const guests = [...this.#open].filter(({ team }) => team !== undefined);
-    const isShareUsed =
-      guests.length >= limits.logStreams / 2 ||
-      guests.filter(({ team }) => team === read.team).length >= limits.logStreams / 8;
-    if (this.#open.size >= limits.logStreams || (request.isGuest && isShareUsed))
-      throw new ShoalError('rate-limited', msg('access-logs.too-many-readers'));
-    this.#open.add(read);
-    signal.addEventListener('abort', () => this.#open.delete(read), { once: true });
+    this.#readers.add(request, signal);
     return this.#records(request, signal);
   }
 

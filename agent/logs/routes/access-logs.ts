@@ -59,6 +59,7 @@ export const accessLogRoutes: Routes<LogsPlatform & IngressApi> = (app, { platfo
         ...(until !== undefined && { untilMs: timeOf('until', until) }),
         follow: follow === 'true',
         isGuest: request.actor?.role !== 'admin',
+        tenant: request.tenant(),
       };
       return sendEntries(streams, reply, options.follow, (signal) => platform.accessLog(options, signal));
     },

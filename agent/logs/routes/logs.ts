@@ -155,6 +155,7 @@ function optionsOf({ follow, previous: _, since, until, ...rest }: LogsQuery, { 
   return {
     ...rest,
     ...(request.actor?.role === 'admin' ? {} : { isGuest: true }),
+    tenant: request.tenant(),
     ...(agoMs === undefined ? {} : { agoMs }),
     follow: follow === 'true',
     ...(since === undefined ? {} : { since: resolveTime(since, nowMs) }),

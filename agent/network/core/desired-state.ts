@@ -8,6 +8,8 @@ import {
   type SubnetRecord,
 } from '../../../protocol/schemas/network.ts';
 import type { StoredSpec } from '../../../protocol/schemas/version.ts';
+import { ownerOf } from '../../access/core/access.ts';
+import { teamCountOf } from '../../access/core/tenants.ts';
 import { readVersion } from '../../apps/core/versions.ts';
 import { appRecords } from '../../apps/records.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
@@ -125,12 +127,21 @@ export function desiredState(input: DesiredStateInput): NetworkState {
       .map(peerOf)
       .sort((a, b) => compareText(a.hostId, b.hostId)),
     containers,
+    ...(teamCountOf(input.catalog) > 1 && { dnsTeams: localTeamsOf(input, containers) }),
     services: servicesOf(input, containers),
     portForwards,
     proxyRedirects,
     ...(dnsClients.length === 0 ? {} : { dnsClients }),
   };
 }
+
+const localTeamsOf = ({ catalog, self }: DesiredStateInput, containers: readonly NetworkContainer[]) =>
+  Object.fromEntries(
+    containers.flatMap(({ hostId, isHostMode, address, group }) => {
+      const team = hostId === self.hostId && !isHostMode ? ownerOf(catalog, 'group', group) : undefined;
+      return team === undefined ? [] : [[address, team] as const];
+    }),
+  );
 
 function peerOf({ claim: { hostId, publicKey, subnet, port }, address, condition }: NetworkHost): Peer {
   const endpoint =

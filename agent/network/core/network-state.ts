@@ -33,6 +33,8 @@ export interface NetworkState {
   readonly openPorts?: readonly number[];
   /** The local containers that have DNS settings of their own. Absent if there are none. */
   readonly dnsClients?: readonly DnsClient[];
+  /** The team of each local container that has one, by address. Absent if the mesh has fewer than two teams. */
+  readonly dnsTeams?: Readonly<Record<string, string>>;
   /** The host's own DNS servers. No egress policy blocks their port 53. */
   readonly resolvers?: readonly string[];
 }

@@ -3,7 +3,9 @@ import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import { gatewayOf } from '../../../protocol/ipv4.ts';
+import { formatMessage } from '../../../protocol/messages/message.ts';
 import type { Log } from '../../lib/log.ts';
+import { SharedPool } from '../../lib/shared-pool.ts';
 import { NameResolver } from '../core/name-resolver.ts';
 import type { NetworkState } from '../core/network-state.ts';
 import { serversOf } from '../core/resolv-conf.ts';
@@ -29,6 +31,7 @@ export const dnsLimits = {
 /** How long a hold lasts if it is never released. */
 const HOLD_MS = 30_000;
 const TCP_IDLE_MS = 10_000;
+const WARN_EVERY_MS = 60_000;
 const PROBE_TIMEOUT_MS = 1_000;
 const PROBE_ATTEMPTS = 2;
 
@@ -42,8 +45,13 @@ export interface DnsServerDeps {
 export class DnsServer {
   readonly #log: Log;
   readonly #forwarder: DnsForwarder;
-  readonly #forwards = new Quota(dnsLimits.forwards);
-  readonly #connections = new Quota(dnsLimits.connections);
+  readonly #forwards = new SharedPool('dns-forwards', dnsLimits.forwards.total, {
+    perUser: dnsLimits.forwards.perClient,
+  });
+  readonly #connections = new SharedPool('dns-connections', dnsLimits.connections.total, {
+    perUser: dnsLimits.connections.perClient,
+  });
+  #warnAtMs = 0;
   readonly #sockets = new Set<Socket>();
   readonly #holds = new Map<string, { readonly released: Promise<void>; readonly release: () => void }>();
   #state: NetworkState | undefined;
@@ -95,6 +103,22 @@ export class DnsServer {
     await Promise.all([new Promise<void>((done) => udp.close(done)), new Promise((done) => tcp.close(done))]);
   }
 
+  /** Runs a task, or resolves to undefined at once if the container or its team has used its share. */
+  async #within<T>(pool: SharedPool, client: string, task: () => Promise<T>): Promise<T | undefined> {
+    const team = this.#state?.dnsTeams?.[client];
+    // Shares are the same for any number of teams from two on.
+    const tenant = { user: client, teams: team === undefined ? [] : [team], isAdmin: team === undefined, teamCount: 2 };
+    if (pool.hasRoomFor(tenant)) {
+      using _slot = pool.take(tenant);
+      return await task();
+    }
+    if (performance.now() >= this.#warnAtMs) {
+      this.#warnAtMs = performance.now() + WARN_EVERY_MS;
+      this.#log.warn({ reason: formatMessage(pool.refusalOf(tenant)) }, 'refused a DNS request');
+    }
+    return undefined;
+  }
+
   async #listen(gateway: string): Promise<void> {
     const logFailure = (error: unknown): void => this.#log.debug({ error }, 'DNS request failed');
     const udp = createSocket('udp4', (bytes, { address, port }) => {
@@ -116,7 +140,7 @@ export class DnsServer {
     this.#sockets.add(socket.setTimeout(TCP_IDLE_MS, () => socket.destroy()));
     try {
       if (this.#resolver?.isClient(client) !== true) return;
-      await this.#connections.run(client, () => pipeline(this.#responses(socket, client, gateway), socket));
+      await this.#within(this.#connections, client, () => pipeline(this.#responses(socket, client, gateway), socket));
     } finally {
       this.#sockets.delete(socket.destroy());
     }
@@ -135,7 +159,7 @@ export class DnsServer {
     if (query === undefined || this.#resolver === undefined) return undefined;
     const hold = this.#holds.get(client);
     // A query beyond the quota is dropped.
-    if (hold !== undefined && !(await this.#forwards.run(client, () => hold.released.then(() => true))))
+    if (hold !== undefined && !(await this.#within(this.#forwards, client, () => hold.released.then(() => true))))
       return undefined;
     const resolution = this.#resolver.resolve(client, query.question.name);
     switch (resolution.kind) {
@@ -149,7 +173,7 @@ export class DnsServer {
         return encodeError(query, rcodes.refused);
       case 'forward': {
         const servers = this.#state && serversOf(this.#state, client, transport);
-        const response = await this.#forwards.run(client, () =>
+        const response = await this.#within(this.#forwards, client, () =>
           this.#forwarder.forward(bytes, transport, gateway, servers),
         );
         return response ?? encodeError(query, rcodes.serverFailure);
@@ -166,34 +190,4 @@ export async function probeDns(address: string, signal: AbortSignal): Promise<bo
     if (response !== undefined) return true;
   }
   return false;
-}
-
-/** Limits concurrent tasks, so that one container cannot use up what all of them share. */
-class Quota {
-  readonly #limits: { readonly perClient: number; readonly total: number };
-  readonly #running = new Map<string, number>();
-  #total = 0;
-
-  constructor(limits: { readonly perClient: number; readonly total: number }) {
-    this.#limits = limits;
-  }
-
-  /** Runs a task, or resolves to undefined at once if a limit is reached. */
-  async run<T>(client: string, task: () => Promise<T>): Promise<T | undefined> {
-    if (this.#total >= this.#limits.total || (this.#running.get(client) ?? 0) >= this.#limits.perClient)
-      return undefined;
-    this.#count(client, 1);
-    try {
-      return await task();
-    } finally {
-      this.#count(client, -1);
-    }
-  }
-
-  #count(client: string, change: number): void {
-    const running = (this.#running.get(client) ?? 0) + change;
-    this.#total += change;
-    if (running === 0) this.#running.delete(client);
-    else this.#running.set(client, running);
-  }
 }

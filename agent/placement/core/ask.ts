@@ -10,6 +10,7 @@ import type { Context } from '../../lib/core/context.ts';
 import { affinityLimits, countIn, preferredAffinityCounts } from './affinity.ts';
 import { award, expire, type Ledger, portsInUse, RESERVATION_MS, type Reservation, totals } from './ledger.ts';
 import { choosePorts, fitsSpecs, missingAddress, type PortKey, type PortRange, portKey } from './ports.ts';
+import { type ShareFacts, shareLimits } from './share-limits.ts';
 import { type Limit, slotLimits } from './slot-limits.ts';
 import type { Ask, Bid, Requirement } from './types.ts';
 
@@ -44,6 +45,8 @@ export interface HostFacts {
   readonly hasFilledDisk?: boolean;
   /** Failures of the requested app on this host in the last five minutes. */
   readonly recentFailures: number;
+  /** Absent if the host's pools are not divided between teams. */
+  readonly shares?: ShareFacts | undefined;
 }
 
 /**
@@ -60,7 +63,11 @@ export function ask(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context
   if (hostWide !== undefined) return refuse(facts, hostWide, ledger, auctionId);
 
   const wanted = Math.max(replicas, held?.slots.length ?? 0, 1);
-  const counted = [...slotLimits(ledger, requirement), ...affinityLimits(requirement, (app) => countIn(ledger, app))];
+  const counted = [
+    ...slotLimits(ledger, requirement),
+    ...affinityLimits(requirement, (app) => countIn(ledger, app)),
+    ...(facts.shares ? shareLimits(ledger, request, facts.shares, facts.portRange) : []),
+  ];
   const reachable = Math.min(wanted, ...counted.map((each) => each.slots));
   const { slots, ports } = choosePortsOfSlots(ledger, requirement, facts, held, reachable, ctx.rng);
   // Ports come last, so that they lose ties: the port may belong to the container that is being replaced.

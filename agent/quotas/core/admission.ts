@@ -14,6 +14,7 @@ import { countedBlobs, countedIn } from '../../images/core/quotas.ts';
 import { uniqueSizeBytes } from '../../images/core/sizes.ts';
 import { manifestRecords } from '../../images/records.ts';
 import { appDemand, groupsDemand, hasGrown, sizesOf } from './demand.ts';
+import { groupsWrittenBy, type Holding, heldBy, holdingFields } from './holdings.ts';
 
 /** A change that may use more of a team's quota. */
 export interface Growth {
@@ -26,10 +27,27 @@ export interface Growth {
 /** Finds the growth in a batch of writes, without adding up a whole team. One batch concerns at most one team. */
 export function growthOf(before: CatalogView, writes: readonly Write[]): Growth | undefined {
   const after = overlay(before, writes);
-  return writes
-    .values()
-    .map(({ key }) => growthAt(before, after, key))
-    .find((growth) => growth !== undefined);
+  return (
+    writes
+      .values()
+      .map(({ key }) => growthAt(before, after, key))
+      .find((growth) => growth !== undefined) ?? holdingsGrowth(before, after, writes)
+  );
+}
+
+/** The number of volumes also matters under a quota for their size. */
+const limitedHoldings = (quota: Quota): Holding[] =>
+  holdingFields.filter(
+    (field) => quota[field] !== undefined || (field === 'volumes' && quota.volumeBytes !== undefined),
+  );
+
+function holdingsGrowth(before: CatalogView, after: CatalogView, writes: readonly Write[]): Growth | undefined {
+  for (const group of groupsWrittenBy(writes)) {
+    const growth = growthIn(after, 'group', group);
+    const isLarger = (field: Holding) => heldBy(after, [group], field) > heldBy(before, [group], field);
+    if (growth !== undefined && limitedHoldings(growth.quota).some(isLarger)) return growth;
+  }
+  return undefined;
 }
 
 function growthAt(before: CatalogView, after: CatalogView, key: string): Growth | undefined {
@@ -64,6 +82,7 @@ function growthIn(view: CatalogView, kind: OwnedKind, name: string): Growth | un
   if (quota === undefined) return undefined;
   const isLimited =
     (kind === 'group' && (quota.memoryBytes ?? quota.cpuMilli ?? quota.containers) !== undefined) ||
+    (kind === 'group' && limitedHoldings(quota).length > 0) ||
     (kind === 'namespace' && quota.imageBytes !== undefined);
   return isLimited
     ? { quota, kind, references: [quotaRecords.key(quota.team), ownerRecords.key(kind, name)] }
@@ -80,6 +99,10 @@ const refusals = {
   memoryBytes: ['quotas.memory-exceeded', formatBytes],
   cpuMilli: ['quotas.cpu-exceeded', writeCores],
   containers: ['quotas.containers-exceeded', String],
+  volumes: ['quotas.volumes-exceeded', String],
+  volumeBytes: ['quotas.volume-storage-exceeded', formatBytes],
+  snapshotBytes: ['quotas.snapshots-exceeded', formatBytes],
+  builds: ['quotas.builds-exceeded', String],
   imageBytes: ['quotas.images-exceeded', formatBytes],
 } as const;
 
@@ -107,6 +130,11 @@ export function refuseOverQuota(before: CatalogView, writes: readonly Write[]): 
       owned(view).reduce((sum, namespace) => sum + uniqueSizeBytes(countedBlobs(view, namespace)), 0);
     return refuseTotal(quota, 'imageBytes', bytesIn(before), bytesIn(after));
   }
+  const overHoldings = refuseHoldings(quota, (field) => [
+    heldBy(before, owned(before), field),
+    heldBy(after, owned(after), field),
+  ]);
+  if (overHoldings !== undefined) return overHoldings;
   const [used, wanted] = [groupsDemand(before, owned(before)), groupsDemand(after, owned(after))];
   if (quota.memoryBytes !== undefined && wanted.withoutMemoryLimit > used.withoutMemoryLimit)
     return refuse('quota-exceeded', msg('quotas.memory-limit-required', { team }));
@@ -115,4 +143,21 @@ export function refuseOverQuota(before: CatalogView, writes: readonly Write[]): 
   return (['memoryBytes', 'cpuMilli', 'containers'] as const)
     .map((field) => refuseTotal(quota, field, used[field], wanted[field]))
     .find((refusal) => refusal !== undefined);
+}
+
+function refuseHoldings(
+  quota: Quota,
+  measure: (field: Holding) => readonly [used: number, after: number],
+): Refused | undefined {
+  const refusal = limitedHoldings(quota)
+    .map((field) => refuseTotal(quota, field, ...measure(field)))
+    .find((each) => each !== undefined);
+  const { team, volumeBytes } = quota;
+  if (refusal !== undefined || volumeBytes === undefined) return refusal;
+  const [[usedBytes], [count, countAfter]] = [measure('volumeBytes'), measure('volumes')];
+  if (usedBytes < volumeBytes || countAfter <= count) return undefined;
+  return refuse(
+    'quota-exceeded',
+    msg('quotas.volume-storage-full', { team, used: formatBytes(usedBytes), quota: formatBytes(volumeBytes) }),
+  );
 }

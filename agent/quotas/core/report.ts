@@ -8,17 +8,32 @@ export interface DailyUsage {
   /** `team/group/app` or `team`. */
   readonly name: string;
   readonly amounts: Amounts;
+  /** The amounts are those of `HOLDINGS_SHARD`. */
+  readonly isHolding?: boolean;
 }
 
 export const teamIn = (name: string): string => name.split('/')[0] ?? '';
 
 const rounded = (value: number): number => Math.round(value * 1e6) / 1e6;
 
+const gibDays = (mibSeconds: number): number => rounded(mibSeconds / 1_024 / 86_400);
+
+const holdingColumns = (amounts: Amounts | undefined) =>
+  amounts && {
+    volumeGibDays: gibDays(amounts[0]),
+    snapshotGibDays: gibDays(amounts[1]),
+    buildHours: rounded(amounts[2] / 3_600),
+  };
+
 /** Adds up usage to the requested detail, and prices it. */
 export function reportRows(usage: readonly DailyUsage[], by: UsageDetail, prices: Prices): UsageRow[] {
   const sums = new Map<string, Amounts>();
-  for (const { day, name, amounts } of usage)
-    mergeRow(sums, `${by === 'day' ? day : ''}/${by === 'team' ? teamIn(name) : name}`, amounts, (a, b) => a + b);
+  const holdings = new Map<string, Amounts>();
+  for (const { day, name, amounts, isHolding } of usage) {
+    const key = `${by === 'day' ? day : ''}/${by === 'team' ? teamIn(name) : name}`;
+    mergeRow(sums, key, isHolding ? [0, 0, 0] : amounts, (a, b) => a + b);
+    if (isHolding) mergeRow(holdings, key, amounts, (a, b) => a + b);
+  }
   const hasPrice = (prices.memoryGibHour ?? prices.cpuHour ?? prices.storageGibDay) !== undefined;
   const { memoryGibHour = 0, cpuHour = 0, storageGibDay = 0 } = prices;
   return [...sums]
@@ -27,10 +42,17 @@ export function reportRows(usage: readonly DailyUsage[], by: UsageDetail, prices
       const [day, team = '', group, app] = key.split('/');
       const memoryGibHours = rounded(memory / 1_024 / 3_600);
       const cpuHours = rounded(cpu / 1_000 / 3_600);
-      const storageGibDays = rounded(storage / 1_024 / 86_400);
+      const storageGibDays = gibDays(storage);
       const cost = rounded(memoryGibHours * memoryGibHour + cpuHours * cpuHour + storageGibDays * storageGibDay);
       const names = { ...(day && { day }), team, ...(group && app && { group, app }) };
-      return { ...names, memoryGibHours, cpuHours, storageGibDays, ...(hasPrice && { cost }) };
+      return {
+        ...names,
+        memoryGibHours,
+        cpuHours,
+        storageGibDays,
+        ...holdingColumns(holdings.get(key)),
+        ...(hasPrice && { cost }),
+      };
     });
 }
 
@@ -41,9 +63,25 @@ function csvCell(value: string | number = ''): string {
 }
 
 export function reportCsv({ month, prices, rows }: UsageReport): string {
-  const header = 'period,team,group,app,memory_gib_hours,cpu_hours,storage_gib_days,cost,currency';
-  const lines = rows.map(({ day = month, team, group, app, memoryGibHours, cpuHours, storageGibDays, cost }) =>
-    [day, team, group, app, memoryGibHours, cpuHours, storageGibDays, cost, prices.currency].map(csvCell).join(','),
+  const header =
+    'period,team,group,app,memory_gib_hours,cpu_hours,storage_gib_days,cost,currency,volume_gib_days,snapshot_gib_days,build_hours';
+  const lines = rows.map(({ day = month, team, group, app, memoryGibHours, cpuHours, storageGibDays, cost, ...held }) =>
+    [
+      day,
+      team,
+      group,
+      app,
+      memoryGibHours,
+      cpuHours,
+      storageGibDays,
+      cost,
+      prices.currency,
+      held.volumeGibDays,
+      held.snapshotGibDays,
+      held.buildHours,
+    ]
+      .map(csvCell)
+      .join(','),
   );
   return `${[header, ...lines].join('\r\n')}\r\n`;
 }

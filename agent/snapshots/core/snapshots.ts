@@ -95,7 +95,10 @@ const settingsOf = ({ sharing, multiWriter, image }: VolumeRecord) => ({
 });
 
 /** Only a new scheduled snapshot expires older ones, so a schedule that keeps failing deletes nothing. */
-function expiredBy({ id, group, volume, origin }: SnapshotRecord, view: CatalogView): readonly SnapshotRecord[] {
+export function expiredBy(
+  { id, group, volume, origin }: Pick<Snapshot, 'id' | 'group' | 'volume' | 'origin'>,
+  view: CatalogView,
+): readonly SnapshotRecord[] {
   const schedule = scheduleOf(view, group, volume);
   if (origin !== 'scheduled' || schedule === undefined) return [];
   return snapshotsOf(view, group, volume)

@@ -4,12 +4,14 @@ import { Check } from 'typebox/value';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { joinStreams } from '../../../protocol/join-streams.ts';
-import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { ContainerIdSchema } from '../../../protocol/schemas/common.ts';
+import { Tenant } from '../../../protocol/schemas/tenant.ts';
+import type { AccessControl } from '../../access/access-control.ts';
 import { decodeJson, encodeJson } from '../../catalog/record-body.ts';
 import type { HostsServices } from '../../hosts/index.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
+import { SharedPool } from '../../lib/shared-pool.ts';
 import type { Transport } from '../../mesh/transport.ts';
 import type { RuntimeServices } from '../../runtime/index.ts';
 import type { Caller, ContainerGate } from '../container-gate.ts';
@@ -17,24 +19,32 @@ import type { PortDialer } from './port-dialer.ts';
 
 const METHOD = 'port.connect';
 const OPEN_MS = 15_000;
-/** Leaves half of the streams between two members for logs and shells. */
-const CONNECTIONS_MAX = limits.streamsPerPeer / 2;
+/** The connections to the containers of one host, which is what its network service relays. */
+const RELAYS_MAX = 512;
+/** The connections of the clients of one member. */
+const CONNECTIONS_MAX = 128;
 const PER_ACTOR_MAX = CONNECTIONS_MAX / 2;
 const loopbackNames: readonly string[] = ['localhost', '127.0.0.1', '::1'];
 
-const Request = Type.Object({ containerId: ContainerIdSchema, port: Type.Integer({ minimum: 1, maximum: 65_535 }) });
+const Request = Type.Object({
+  containerId: ContainerIdSchema,
+  port: Type.Integer({ minimum: 1, maximum: 65_535 }),
+  tenant: Type.Optional(Tenant),
+});
 type Request = Type.Static<typeof Request>;
 
 export interface PortForwardsDeps extends Pick<HostsServices, 'losses'>, Pick<RuntimeServices, 'findLocalContainer'> {
   readonly transport: Transport;
   readonly portDialer: PortDialer;
   readonly gate: ContainerGate;
+  readonly access: Pick<AccessControl, 'tenantOf'>;
 }
 
 /** Connects clients to the TCP ports of containers on any host. */
 export class PortForwards {
   readonly #deps: PortForwardsDeps;
-  readonly #open = new Set<{ readonly actorId: string }>();
+  readonly #open = new SharedPool('port-forwards', CONNECTIONS_MAX, { perUser: PER_ACTOR_MAX });
+  readonly #relays = new SharedPool('port-forwards', RELAYS_MAX);
 
   constructor(deps: PortForwardsDeps) {
     this.#deps = deps;
@@ -56,12 +66,12 @@ export class PortForwards {
    * @throws ShoalError conflict if nothing listens, forbidden if `host` is not the container's loopback, rate-limited
    */
   connect(caller: Caller, port: number, host = 'localhost'): Promise<Duplex> {
-    const { gate } = this.#deps;
+    const { gate, access } = this.#deps;
     return gate.enter(caller, 'forwardPort', [`host=${host}`, `port=${port}`], async ({ container }) => {
-      const request = { containerId: container.id, port };
+      const request = { containerId: container.id, port, tenant: access.tenantOf(caller.actor, container.group) };
       if (!loopbackNames.includes(host) || !Check(Request, request))
         throw new ShoalError('forbidden', msg('ssh.own-ports-only'));
-      const release = this.#reserve(caller.actor.id);
+      const { release } = this.#open.take(request.tenant);
       try {
         const stream = await this.#openOn(container.hostId, request);
         const unwatch = gate.watch(caller.actor, [container.group], () => stream.destroy());
@@ -76,15 +86,6 @@ export class PortForwards {
     });
   }
 
-  #reserve(actorId: string): () => void {
-    const own = [...this.#open].filter((slot) => slot.actorId === actorId);
-    if (this.#open.size >= CONNECTIONS_MAX || own.length >= PER_ACTOR_MAX)
-      throw new ShoalError('rate-limited', msg('ssh.too-many-forwards'));
-    const slot = { actorId };
-    this.#open.add(slot);
-    return () => this.#open.delete(slot);
-  }
-
   async #openOn(hostId: HostId, request: Request): Promise<Duplex> {
     const { transport, losses } = this.#deps;
     if (hostId === transport.hostId) return this.#dial(request);
@@ -95,11 +96,14 @@ export class PortForwards {
     );
   }
 
-  async #dial({ containerId, port }: Request): Promise<Duplex> {
+  async #dial({ containerId, port, tenant }: Request): Promise<Duplex> {
     const { findLocalContainer, portDialer } = this.#deps;
     const { engineId, name = containerId } = findLocalContainer(containerId) ?? {};
+    using dialing = new DisposableStack();
+    const { release } = dialing.use(this.#relays.take(tenant));
     const socket = engineId && (await portDialer.dial(engineId, port, deadlineAfter(OPEN_MS)));
     if (!socket) throw new ShoalError('conflict', msg('ssh.port-closed', { container: name, port: String(port) }));
-    return socket;
+    if (!socket.destroyed) dialing.move();
+    return socket.once('close', release);
   }
 }

@@ -1,8 +1,10 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
-import { msg } from '../../../protocol/messages/message.ts';
+import { formatMessage, msg } from '../../../protocol/messages/message.ts';
+import type { Actor } from '../../catalog/core/permission.ts';
 import { ConnectionLimit } from '../../lib/connection-limit.ts';
+import { SharedPool } from '../../lib/shared-pool.ts';
 import type { SshBackend } from './ssh-backend.ts';
 
 const CONNECTIONS_MAX = 256;
@@ -17,18 +19,20 @@ export async function listenSsh(
 ): Promise<Disposable & { readonly port: number }> {
   const server = createServer({ noDelay: true, pauseOnConnect: true });
   const limit = new ConnectionLimit(server, CONNECTIONS_MAX);
-  const actorIds = new Map<Socket, string | undefined>();
+  const pool = new SharedPool('ssh-connections', CONNECTIONS_MAX, { perUser: PER_ACTOR_MAX });
+  const sockets = new Set<Socket>();
   server.on('connection', (socket) => {
     const cancelTimeout = backend.clock.after(LOGIN_MS, () => socket.destroy());
-    actorIds.set(socket, undefined);
+    sockets.add(socket);
     socket.on('error', () => {}).once('close', cancelTimeout);
-    socket.once('close', () => actorIds.delete(socket));
-    const admit = (actorId: string): boolean => {
-      if ([...actorIds.values()].filter((id) => id === actorId).length >= PER_ACTOR_MAX) return false;
-      actorIds.set(socket, actorId);
+    socket.once('close', () => sockets.delete(socket));
+    const admit = (actor: Actor): string | undefined => {
+      const tenant = backend.access.tenantOf(actor);
+      if (!pool.hasRoomFor(tenant)) return formatMessage(pool.refusalOf(tenant));
+      if (!socket.destroyed) socket.once('close', pool.take(tenant).release);
       limit.hold(socket);
       cancelTimeout();
-      return true;
+      return undefined;
     };
     import('./serve-socket.ts')
       .then(({ serveSocket }) => serveSocket(socket, backend, admit))
@@ -45,7 +49,7 @@ export async function listenSsh(
     port: (server.address() as AddressInfo).port,
     [Symbol.dispose]() {
       server.close();
-      for (const socket of actorIds.keys()) socket.destroy();
+      for (const socket of sockets) socket.destroy();
     },
   };
 }

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import ssh2, { type Algorithms, type Connection, type PublicKeyAuthContext } from 'ssh2';
+import type { Actor } from '../../catalog/core/permission.ts';
 import { identifyKey } from '../public-key.ts';
 import { SshConnection } from './connection.ts';
 import type { SshBackend } from './ssh-backend.ts';
@@ -24,9 +25,9 @@ const algorithms: Algorithms = {
   compress: ['none'],
 };
 
-type Admit = (actorId: string) => boolean;
+type Admit = (actor: Actor) => string | undefined;
 
-/** Runs the SSH protocol on a paused socket. `admit` returns false if a user who has signed in has too many connections. */
+/** Runs the SSH protocol on a paused socket. `admit` returns the reason if a user who has signed in has too many connections. */
 export async function serveSocket(socket: Socket, backend: SshBackend, admit: Admit): Promise<void> {
   const hostKeys = [await backend.hostKey.privateKey()];
   if (socket.destroyed) return;
@@ -69,12 +70,29 @@ function authenticate(client: Connection, socket: Socket, backend: SshBackend, a
     // Without a signature, the client only asks whether this key would be accepted.
     if (context.signature === undefined) return context.accept();
     if (!hasValidSignature(context)) return reject();
-    refused = admit(actor.id) ? undefined : { ...offer, code: 'rate-limited' };
-    if (refused !== undefined) return client.end();
+    const reason = admit(actor);
+    refused = reason === undefined ? undefined : { ...offer, code: 'rate-limited' };
+    if (reason !== undefined) {
+      explainRefusal(client, reason);
+      return context.accept();
+    }
     backend.audit.record({ ...attempt, ...offer, actor: actor.id, result: 'succeeded' });
     new SshConnection(socket, backend, { keyId: id, actor, targetName: context.username }).serve(client);
     return context.accept();
   });
+}
+
+/**
+ * Prints the reason in the client's first session, because ssh2 cannot send text with a failed sign-in. The connection still
+ * counts as idle, and ends at the login timeout.
+ */
+function explainRefusal(client: Connection, reason: string): void {
+  const explain = (accept: () => ssh2.ServerChannel) => {
+    const channel = accept().on('error', () => {});
+    channel.stderr.write(`${reason}\r\n`, () => client.end());
+  };
+  client.once('session', (accept) => accept().once('shell', explain).once('exec', explain).once('subsystem', explain));
+  client.once('tcpip', () => client.end());
 }
 
 function hasValidSignature({ key, blob, signature, hashAlgo }: PublicKeyAuthContext): boolean {

@@ -1,3 +1,4 @@
+import type { AccessControl } from '../../access/access-control.ts';
 import type { AuditApi } from '../../audit/api.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import type { FilesPlatform } from '../../files/api.ts';
@@ -12,6 +13,7 @@ import type { PortForwards } from '../ports/port-forwards.ts';
 export interface SshBackend {
   readonly hostKey: HostKey;
   readonly gate: ContainerGate;
+  readonly access: Pick<AccessControl, 'tenantOf'>;
   readonly shells: ShellPlatform;
   readonly containerFiles: FilesPlatform;
   readonly portForwards: PortForwards;

@@ -8,6 +8,7 @@ import { Recording } from '../../../protocol/schemas/recording.ts';
 import { encodeJson } from '../../catalog/record-body.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { fairEvictions } from '../../lib/core/fair-evictions.ts';
 import type { Folder } from '../../lib/folder.ts';
 import type { Log } from '../../lib/log.ts';
 import { Recorder } from './recorder.ts';
@@ -20,6 +21,7 @@ const recording = Compile(Recording);
 
 export interface RecordingsDeps {
   readonly folder: Folder;
+  readonly teamOf: (group: string) => string | undefined;
   readonly clock: Clock;
   readonly log: Log;
   readonly events: Pick<EventRecorder, 'record'>;
@@ -195,18 +197,20 @@ export class Recordings {
     return this.#deps.folder.put(metaOf(metadata.id), encodeJson(metadata));
   }
 
-  /** Deletes the oldest finished recordings until the host is within its limits. */
+  /** Deletes finished recordings, of the teams that have the most, until the host is within its limits. */
   async #prune(): Promise<void> {
+    await this.#pruneTo(limits.recordingsBytes, ({ sizeBytes }) => sizeBytes);
+    await this.#pruneTo(limits.recordings, () => 1);
+  }
+
+  async #pruneTo(max: number, sizeOf: (recording: Recording) => number): Promise<void> {
     const all = await this.list();
-    let bytes = all.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-    let count = all.length;
-    for (const { id, state, sizeBytes } of all) {
-      if (bytes <= limits.recordingsBytes && count <= limits.recordings) return;
-      if (state === 'running') continue;
-      await this.#drop(id);
-      bytes -= sizeBytes;
-      count -= 1;
-    }
+    const excess = all.reduce((sum, each) => sum + sizeOf(each), 0) - max;
+    // A running recording stays, but other teams must not pay for it.
+    const isRunning = ({ state }: Recording) => state === 'running';
+    const ordered = all.toSorted((a, b) => Number(isRunning(a)) - Number(isRunning(b)));
+    for (const each of fairEvictions(ordered, excess, ({ group }) => this.#deps.teamOf(group), sizeOf))
+      if (!isRunning(each)) await this.#drop(each.id);
   }
 
   async #drop(id: string): Promise<void> {

@@ -19,6 +19,7 @@ const plain = (pattern: RegExp): Unit => ({
 });
 const bytes: Unit = { parse: parseBytes, write: writeBytes };
 const cores: Unit = { parse: parseCores, write: writeCores };
+const count = plain(/^\d+$/);
 const price = plain(/^\d+(\.\d+)?(e-\d+)?$/);
 
 /** Renders optional number fields. `change` has only the edited ones, with null for one that was emptied. */
@@ -51,8 +52,12 @@ export function QuotaDialog({ quota }: { readonly quota: Quota }) {
   const { fields, change, isValid } = useNumbers(quota, [
     ['memoryBytes', bytes],
     ['cpuMilli', cores],
-    ['containers', plain(/^\d+$/)],
+    ['containers', count],
     ['imageBytes', bytes],
+    ['volumes', count],
+    ['volumeBytes', bytes],
+    ['snapshotBytes', bytes],
+    ['builds', count],
     ['defaultMemoryBytes', bytes, '256m'],
     ['defaultCpuMilli', cores, '0.25'],
   ]);

@@ -35,6 +35,16 @@ export function QuotasScreen() {
                 <Table caption={t('nav.quotas')} columns={columns()} items={quotas} keyOf={({ team }) => team} />
               )}
             </Panel>
+            {quotas.length > 0 && (
+              <Panel title={quotaText('storage')} isFlush>
+                <Table
+                  caption={quotaText('storage')}
+                  columns={storageColumns()}
+                  items={quotas}
+                  keyOf={({ team }) => team}
+                />
+              </Panel>
+            )}
             <UsagePanel teams={quotas.map(({ team }) => team)} />
           </div>
         )}
@@ -79,7 +89,7 @@ const columns = (): readonly Column<QuotaStatus>[] => [
   totalColumn('memoryBytes', formatBytes),
   totalColumn('cpuMilli', formatCores),
   totalColumn('containers', String),
-  totalColumn('imageBytes', formatBytes),
+  totalColumn('builds', String),
   {
     label: t('column.actions'),
     isActions: true,
@@ -91,4 +101,12 @@ const columns = (): readonly Column<QuotaStatus>[] => [
       </IfAllowed>
     ),
   },
+];
+
+const storageColumns = (): readonly Column<QuotaStatus>[] => [
+  { label: quotaText('team'), cell: ({ team }) => team },
+  totalColumn('imageBytes', formatBytes),
+  totalColumn('volumes', String),
+  totalColumn('volumeBytes', formatBytes),
+  totalColumn('snapshotBytes', formatBytes),
 ];

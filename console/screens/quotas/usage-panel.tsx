@@ -108,10 +108,10 @@ export function UsagePanel({ teams }: { readonly teams: readonly string[] }) {
 }
 
 function columns({ prices, rows }: UsageReport, by: UsageDetail): readonly Column<UsageRow>[] {
-  const amount = (field: 'memoryGibHours' | 'cpuHours' | 'storageGibDays'): Column<UsageRow> => ({
+  const amount = (field: keyof UsageRow & `${string}${'Hours' | 'Days'}`): Column<UsageRow> => ({
     label: quotaText(field),
     isNumber: true,
-    cell: (row) => row[field].toFixed(3),
+    cell: (row) => row[field]?.toFixed(3),
   });
   const all: readonly (Column<UsageRow> | false)[] = [
     by === 'day' && { label: quotaText('day'), cell: ({ day }) => day },
@@ -124,6 +124,9 @@ function columns({ prices, rows }: UsageReport, by: UsageDetail): readonly Colum
     amount('memoryGibHours'),
     amount('cpuHours'),
     amount('storageGibDays'),
+    ...(['volumeGibDays', 'snapshotGibDays', 'buildHours'] as const)
+      .filter((field) => rows.some((row) => row[field]))
+      .map(amount),
     rows[0]?.cost !== undefined && {
       label: quotaText('cost'),
       isNumber: true,

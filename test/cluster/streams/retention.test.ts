@@ -118,7 +118,7 @@ describe('shell sessions, recordings and log retention', () => {
       status: 429,
       body: {
         code: 'rate-limited',
-        detail: 'h3 already has 128 open shells, which is the limit. Close one and try again.',
+        detail: expect.stringContaining('No more shells are available on this host: 128 are in use'),
       },
     });
     expect(viewers.filter((viewer) => viewer.exitCode() !== undefined || viewer.problem() !== '')).toEqual([]);

@@ -96,7 +96,7 @@ export function diskSpaceSuite(name: string, openStore: () => Promise<OpenedStor
     it('limits concurrent uploads and expires those that are idle for ten minutes', async () => {
       const first = await store.beginUpload();
       await store.append(first.id, bodyOf(randomBytes(1_000)), undefined);
-      for (let n = 1; n < 64; n++) await store.beginUpload();
+      for (let n = 1; n < 256; n++) await store.beginUpload();
       await expect(store.beginUpload()).rejects.toMatchObject({ code: 'rate-limited' });
       await opened.clock.advance(5 * 60_000);
       await store.append(first.id, bodyOf(randomBytes(1_000)), undefined);

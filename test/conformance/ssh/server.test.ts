@@ -156,3 +156,12 @@ it('suspends the key of a single sign-on user until they sign in again, and says
   await signIn();
   expect((await exec(await connect(key))).exitCode).toBe(0);
 });
+
+it('tells a user who has too many connections why, and runs nothing', async () => {
+  const { key, user } = await userWithKey('developer');
+  await Promise.all(Array.from({ length: 32 }, () => connect(key)));
+  expect(await exec(await connect(key))).toMatchObject({
+    out: '',
+    err: expect.stringContaining(`${user} already uses 32 of the 256 SSH connections`),
+  });
+});

@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { queueKey } from '../../../agent/builds/records.ts';
 import type { Actor } from '../../../agent/catalog/core/permission.ts';
+import { reportRows } from '../../../agent/quotas/core/report.ts';
 import type { Build } from '../../../protocol/schemas/build.ts';
 import type { BuildDefinitionSpec } from '../../../protocol/schemas/build-definition.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
@@ -257,4 +258,76 @@ describe('a build definition', () => {
       await allow(mesh, 1, 'on');
       expect((await reaches(mesh, queued, 'failed')).detail).toContain('new owner');
     }));
+});
+
+describe('the builds of two teams', () => {
+  async function queue(mesh: MemoryMesh, team: string, count: number, memoryBytes = 256 * MiB): Promise<Build[]> {
+    const builds = [];
+    for (let n = 0; n < count; n++) {
+      const id = { group: team, definition: `web${n}` };
+      await mesh.run(1, put({ limits: { memoryBytes, cpuMilli: 100 } }, id));
+      builds.push(await start(mesh, id));
+    }
+    await mesh.advance(3_000);
+    return builds;
+  }
+  const withTeams = (play: (mesh: MemoryMesh) => Promise<void>) => () =>
+    onMesh(one, async (mesh) => {
+      for (const team of ['red', 'blue']) {
+        await mesh.run(1, { kind: 'team.put', team });
+      }
+      await play(mesh);
+    });
+  const inState = (mesh: MemoryMesh, state: Build['state']) =>
+    mesh
+      .host(1)
+      .platform.builds.list()
+      .filter((build) => build.state === state);
+  const running = (mesh: MemoryMesh) =>
+    inState(mesh, 'running')
+      .map(({ group }) => group)
+      .sort();
+
+  it(
+    "share a host's slots",
+    withTeams(async (mesh) => {
+      hold(mesh);
+      await queue(mesh, 'red', 4);
+      await queue(mesh, 'blue', 1);
+      expect(running(mesh)).toEqual(['blue', 'red', 'red']);
+      expect(inState(mesh, 'queued')[0]?.detail).toContain('team red uses 2 of the 4 build slots');
+    }),
+  );
+
+  it(
+    'take turns when only one fits',
+    withTeams(async (mesh) => {
+      const finish = hold(mesh);
+      await queue(mesh, 'red', 1, 2_000 * MiB);
+      await start(mesh, { group: 'red', definition: 'web0' });
+      await queue(mesh, 'blue', 1, 2_000 * MiB);
+      hold(mesh);
+      finish();
+      await mesh.advance(10_000);
+      expect(running(mesh)).toEqual(['blue']);
+    }),
+  );
+
+  it(
+    'wait for their quota, and count as usage',
+    withTeams(async (mesh) => {
+      await mesh.run(1, { kind: 'quota.set', team: 'red', builds: 1 });
+      const finish = hold(mesh);
+      const builds = await queue(mesh, 'red', 2);
+      expect(inState(mesh, 'queued')).toMatchObject([{ detail: expect.stringContaining('its quota is 1') }]);
+      await mesh.advance(60_000);
+      finish();
+      for (const build of builds) await reaches(mesh, build, 'succeeded');
+      await mesh.advance(300_000);
+      const { quotas } = mesh.host(1).platform;
+      expect(reportRows(quotas.usageOn(quotas.today(), ['red']), 'team', {})[0]?.buildHours).toBeCloseTo(1 / 60);
+      await mesh.run(1, { kind: 'quota.set', team: 'red', builds: 0 });
+      await expect(queue(mesh, 'red', 1)).rejects.toMatchObject({ code: 'quota-exceeded' });
+    }),
+  );
 });

@@ -1,8 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
-import { deployed, deployOf, MiB, onEngines, onMesh, planOf, scaleOf, settledAt } from '../framework/agent-scenario.ts';
+import {
+  begin,
+  deployed,
+  deployOf,
+  MiB,
+  onEngines,
+  onMesh,
+  planOf,
+  scaleOf,
+  settledAt,
+} from '../framework/agent-scenario.ts';
 import { push, pushing, testImage } from '../images/image-scenario.ts';
+import { data, onData, onlyReplica } from '../volumes/scenario.ts';
 
 type Limits = Omit<CommandOf<'quota.set'>, 'kind' | 'team'>;
 
@@ -39,6 +50,38 @@ const outcomesOf = async (mesh: MemoryMesh, requests: readonly Promise<unknown>[
     .sort();
 
 describe('a quota', () => {
+  it(
+    'counts the volumes that a deploy or a scale will create',
+    under({ volumes: 2 }, async (mesh) => {
+      const volumes = [{ ...data, sharing: 'per-replica' as const }];
+      await refused(mesh.run(1, deployOf('web', 3, { volumes })), 'would have 3 volumes');
+      await deployed(mesh, 1, deployOf('web', 2, { volumes }));
+      await refused(mesh.run(2, scaleOf('web', 3)));
+      await setQuota(mesh, { volumes: 1 });
+      await deployed(mesh, 1, { kind: 'app.restart', ...web });
+    }),
+  );
+
+  it(
+    'limits the size of snapshots and volumes',
+    under({}, async (mesh) => {
+      const take = { kind: 'snapshot.create', ...onData } as const;
+      await deployed(mesh, 1, deployOf('db', 1, { volumes: [data] }));
+      onlyReplica(mesh).files.set('row', 'saved');
+      await deployed(mesh, 1, take);
+      await mesh.advance(40_000);
+      const { used } = (await statusOf(mesh)) ?? expect.unreachable();
+      expect(Math.min(used.snapshotBytes, used.volumeBytes)).toBeGreaterThan(0);
+      await setQuota(mesh, { snapshotBytes: used.snapshotBytes + 1, volumeBytes: used.volumeBytes });
+      expect((await mesh.finished(1, await begin(mesh, 1, take))).problem?.detail).toContain('of snapshots');
+      await refused(mesh.run(1, deployOf('web', 1, { volumes: [{ ...data, name: 'more' }] })), 'cannot add a volume');
+      const snapshot = mesh.host(1).platform.snapshots.list('team')[0]?.id ?? '';
+      const restore = { kind: 'snapshot.restore', ...onData, snapshot, toHostId: mesh.host(1).id } as const;
+      await refused(mesh.run(1, { ...restore, volume: 'copy' }), 'in volumes');
+      await deployed(mesh, 1, restore);
+    }),
+  );
+
   it(
     "holds against concurrent deploys, and after the loss of the team's steward",
     under({ memoryBytes: 256 * MiB }, async (mesh) => {

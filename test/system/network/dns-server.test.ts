@@ -121,9 +121,12 @@ describe('DnsServer', () => {
     expect(await resolverAt(WEB).resolve4('tasks.www.outside.internal')).toHaveLength(100);
   });
 
-  it('limits the forwarded queries of one container without affecting others', async () => {
+  it('limits the forwarded queries of one container and of one team without affecting others', async () => {
     const upstream = await udpSocketAt('127.53.2.1', 53);
-    await startServer(state, '127.53.2.1');
+    const reds = [10, 11, 12, 13].map((host) => `127.53.1.${host}`);
+    const containers = [...state.containers, ...reds.map((address) => containerAt(address, 'red/app'))];
+    const dnsTeams = { ...Object.fromEntries(reds.map((address) => [address, 'red'])), [WORKER]: 'blue' };
+    await startServer({ ...state, containers, dnsTeams }, '127.53.2.1');
     const [web, worker] = [await udpSocketAt(WEB), await udpSocketAt(WORKER)];
     const isForwarded = (socket: typeof web) => {
       const settled = new AbortController();
@@ -135,6 +138,12 @@ describe('DnsServer', () => {
     };
     for (let sent = 0; sent < dnsLimits.forwards.perClient; sent++) expect(await isForwarded(web)).toBe(true);
     expect(await isForwarded(web)).toBe(false);
+    let forwarded = 0;
+    for (const address of reds) {
+      const socket = await udpSocketAt(address);
+      while (await isForwarded(socket)) forwarded++;
+    }
+    expect(forwarded).toBeLessThan(reds.length * dnsLimits.forwards.perClient);
     expect(await isForwarded(worker)).toBe(true);
   });
 

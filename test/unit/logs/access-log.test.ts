@@ -65,8 +65,8 @@ describe("a host's log of several files", () => {
       );
       await files.append(key, Buffer.from(header + lines.join('')), (batch + 1) * 1_000);
     }
-    const [transport, records] = [{ handleStream: () => {} }, { get: () => undefined, list: () => [] }];
-    const source = new AccessSource({ files, transport, records, hostName: 'h1', clock: new FakeClock() });
+    const transport = { handleStream: () => {} };
+    const source = new AccessSource({ files, transport, hostName: 'h1', clock: new FakeClock() });
     const open = (request: Partial<AccessLogRequest>) =>
       source.read({ ...base, ...request }, new AbortController().signal);
     const read = async (request: Partial<AccessLogRequest>) =>
@@ -102,8 +102,8 @@ describe("a host's log of several files", () => {
 
   it('has readers left for admins when a team has used its share', async () => {
     const { open } = await setUp();
-    for (let count = 0; count < 16; count++) open({ isGuest: true });
-    expect(() => open({ isGuest: true })).toThrow(/Too many access logs/);
+    for (let count = 0; count < 64; count++) open({ isGuest: true });
+    expect(() => open({ isGuest: true })).toThrow(/No more access log streams/);
     expect(() => open({})).not.toThrow();
   });
 });

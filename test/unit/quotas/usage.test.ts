@@ -70,5 +70,5 @@ it.each([
   ['a",=1', '"a"",=1"'],
 ])('writes %j as text in a CSV file', (team, cell) => {
   const rows = [{ team, memoryGibHours: 1, cpuHours: 2, storageGibDays: 3 }];
-  expect(reportCsv({ month: '2027-01', prices: {}, rows })).toContain(`\r\n2027-01,${cell},,,1,2,3,,\r\n`);
+  expect(reportCsv({ month: '2027-01', prices: {}, rows })).toContain(`\r\n2027-01,${cell},,,1,2,3,,,,,\r\n`);
 });

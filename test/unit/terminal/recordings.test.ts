@@ -19,6 +19,7 @@ function host(folder = new FakeFolder()) {
   const eventKinds: string[] = [];
   const start = () =>
     new Recordings({
+      teamOf: (group) => group,
       ...{ folder, clock, log: silentLog, hostId, hostName: 'h1' },
       events: { record: ({ kind }) => eventKinds.push(kind) },
     });

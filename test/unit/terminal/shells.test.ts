@@ -14,7 +14,7 @@ describe('shells of a host', () => {
     const opened = await Promise.all(Array.from({ length: limits.shells }, () => open()));
     const refusal = {
       code: 'rate-limited',
-      message: 'h1 already has 128 open shells, which is the limit. Close one and try again.',
+      message: expect.stringContaining('No more shells are available on this host: 128 are in use'),
     };
     await expect(open()).rejects.toMatchObject(refusal);
     const [first, second] = opened;

@@ -10,6 +10,5 @@ export const accessLogs: Record<keyof typeof english, string> = {
   'access-logs.failing': '{host} 无法写入访问日志，已丢弃此应用的 {count} 行日志。请检查其磁盘。',
   'access-logs.rotated': '为了不超过大小上限，{host} 已删除 {at} 之前的日志行。',
   'access-logs.invalid-time': '`{field}` 不是有效的时间：{text}。请使用 2026-01-31T12:00:00Z 或 10m 这样的格式。',
-  'access-logs.too-many-readers': '正在读取的访问日志过多。请关闭一个，或稍后重试。',
   'access-logs.follow-with-until': '无法跟踪有结束时间的日志。请只使用 `follow` 或 `until` 之一。',
 };

@@ -15,6 +15,7 @@ export const builds: Record<keyof typeof english, string> = {
   'builds.superseded': '已被构建 #{number} 取代。',
   'builds.cancelled': '已被 {actor} 取消。',
   'builds.stopped': '构建已停止。',
+  'builds.other-team-first': '另一个团队的构建优先',
   'builds.waiting': '正在等待主机。{reasons*; }',
   'builds.no-host': '没有主机能执行此构建。请降低其内存或 CPU，或添加允许构建的主机。{reasons*; }',
   'builds.interrupted': '构建在 {hosts} 上中断，将重新开始。',

@@ -17,7 +17,6 @@ export const files: Record<keyof typeof english, string> = {
   'files.download-failed': '下载不完整：连接已关闭，或某个文件已变化、名称不受支持。请重试。',
   'files.no-tools': '无法在容器中运行文件工具。请确认用户存在，且镜像包含 /bin/sh 以及 BusyBox 或 coreutils。',
   'files.not-running': '{container} 未在运行。请先启动它。',
-  'files.busy': '{host} 上正在进行的文件传输或镜像保存过多。请等其中一个结束后重试。',
   'files.revoked': '你对此容器的访问权限已被撤销。',
   'files.bad-image': '镜像必须是不含仓库主机名的 REPOSITORY[:TAG]，例如 shop/web:debug。',
   'files.config-too-large': '镜像配置超过了 1 MiB 的上限。',

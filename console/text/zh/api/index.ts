@@ -21,6 +21,7 @@ import { events } from './events.ts';
 import { files } from './files.ts';
 import { grants } from './grants.ts';
 import { health } from './health.ts';
+import { hostPools } from './host-pools.ts';
 import { hosts } from './hosts.ts';
 import { http } from './http.ts';
 import { imageAccess } from './image-access.ts';
@@ -71,6 +72,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...events,
   ...files,
   ...health,
+  ...hostPools,
   ...hosts,
   ...bootstrap,
   ...builder,

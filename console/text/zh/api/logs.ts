@@ -6,7 +6,6 @@ export const logs: Record<keyof typeof english, string> = {
   'logs.app-not-found': '应用“{app}”不存在。',
   'logs.container-gone': '该容器已不在此主机上。',
   'logs.request-cancelled': '日志请求已取消。',
-  'logs.too-many-streams': '该主机的日志流过多。上限为 {max} 个，访客为其一半。请稍后重试。',
   'logs.read-failed': '发生意外错误，无法读取日志。',
   'logs.connection-lost': '与该主机的连接已断开。',
   'logs.invalid-stream': '主机发送了无效数据，无法读取日志。',

@@ -18,6 +18,5 @@ export const ssh: Record<keyof typeof english, string> = {
   'ssh.recorded': '此终端正在录制。',
   'ssh.shell-lost': '与容器的连接已断开。请重新连接。',
   'ssh.own-ports-only': '只能转发容器自身的端口。请使用 localhost 作为目标。',
-  'ssh.too-many-forwards': '此成员上的转发连接过多。请关闭一些，或使用其他成员。',
   'ssh.port-closed': '无法连接到 {container} 的端口 {port}。请检查应用是否监听该端口。',
 };
