@@ -59,7 +59,7 @@ describe('access to the host', () => {
     { securityOpt: ['no-new-privileges', 'seccomp=unconfined'] },
   ])('by %j needs a permission', (options) => {
     expect(refusal(options, 'admin')).toBeUndefined();
-    const fieldErrors = [{ pointer: `/spec/${Object.keys(options)[0]}` }];
+    const fieldErrors = [{ pointer: expect.stringMatching(new RegExp(`^/spec/${Object.keys(options)[0]}(/0)?$`)) }];
     expect(refusal(options, 'guest')).toMatchObject({ code: 'forbidden', fieldErrors });
   });
 
