@@ -9,6 +9,7 @@ import { queryAllHosts } from '../hosts/query-all-hosts.ts';
 import type { OpenFolder } from '../lib/folder.ts';
 import { Limiter } from '../lib/limiter.ts';
 import { counter } from '../lib/module.ts';
+import { SharedPool } from '../lib/shared-pool.ts';
 import type { AuditApi } from './api.ts';
 import { type CallDeps, serveFiles, serveInspect, serveSearch } from './audit-calls.ts';
 import { AuditLog } from './audit-log.ts';
@@ -57,7 +58,7 @@ export function createAuditModule(base: AuditModuleDeps) {
   const searches = new Limiter(SEARCHES_MAX, WAITING_SEARCHES_MAX);
   const searchOn = serveSearch(deps, async (search, signal) => {
     await audit.flush();
-    return searches.run(() => segments.search(search, signal));
+    return searches.run(() => segments.search(search, signal), search.readableTeams?.[0]?.name);
   });
   const filesOn = serveFiles(deps, async () => {
     await audit.flush();
@@ -71,10 +72,12 @@ export function createAuditModule(base: AuditModuleDeps) {
     inspectOn: serveInspect(deps, ({ name }) => segments.inspect(name)),
   });
 
+  const requests = new SharedPool('audit-searches', WAITING_SEARCHES_MAX, { hasOuterLimit: true });
   const api: AuditApi = {
     audit: {
       record: (attempt) => audit.record(attempt),
       async search(search, actor) {
+        using _slot = requests.take(base.access.tenantOf(actor));
         const allowed = { ...search, ...readableBy(actor, base) };
         const { responses, missing } = await queryAllHosts(view, (hostId) => searchOn(hostId, allowed));
         return {

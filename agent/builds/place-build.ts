@@ -39,7 +39,7 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
   if (refusal !== undefined) return { ok: false, reasons: [refusal.codedDetail] };
   const isDivided = teamCountOf(records) > 1;
   const all = isDivided ? records.list(buildRecords.prefix()).map(({ value }) => value) : [];
-  if (mustYield(build, all, clock.nowMs())) return { ok: false, reasons: [msg('builds.other-team-first')] };
+  if (mustYield(build, all, clock.nowMs())) return { ok: false, reasons: [msg('builds.other-first')] };
   const constraints = [...selector, allowsBuilds];
   const eligible = view.hosts().filter(({ labels }) => match(labels, constraints).ok);
   const limits = fitLimits(

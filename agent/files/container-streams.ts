@@ -44,7 +44,7 @@ export class ContainerStreams {
   readonly #deps: ContainerStreamsDeps;
   readonly #pools = {
     script: new SharedPool('file-transfers', STREAMS_MAX.script),
-    export: new SharedPool('commits', STREAMS_MAX.export),
+    export: new SharedPool('commits', STREAMS_MAX.export, { adminSlots: 1 }),
   };
 
   constructor(deps: ContainerStreamsDeps) {

@@ -250,7 +250,7 @@ export class MeshRegistry implements RegistryBackend {
     const origin = upstreamOf(repository) === undefined ? undefined : repository;
     const sizeBytes = this.#sizeInRecords(repository, digest) ?? (await replication.find([digest])).get(digest);
     if (sizeBytes === undefined) return undefined;
-    const { opened } = swarm.download({ digest, sizeBytes, origin }, signal);
+    const { opened } = swarm.download({ repository, digest, sizeBytes, origin }, signal);
     const release = prefetch.reading(repository, digest, signal);
     try {
       await opened;
@@ -311,7 +311,7 @@ export class MeshRegistry implements RegistryBackend {
       const timeout = new AbortController();
       const cancel = clock.after(CONFIG_TIMEOUT_MS, () => timeout.abort());
       await swarm
-        .download({ digest, sizeBytes, origin }, AbortSignal.any([signal, timeout.signal]))
+        .download({ repository, digest, sizeBytes, origin }, AbortSignal.any([signal, timeout.signal]))
         .done.catch((error: unknown) => log.debug({ digest, error }, 'could not download the image config'))
         .finally(cancel);
     }
@@ -339,19 +339,20 @@ export class MeshRegistry implements RegistryBackend {
   async #downloadManifest({ repository, digest, sizeBytes, pushedTo: holder }: ManifestRecord, signal: AbortSignal) {
     const { localIndex, swarm, upstreams, clock } = this.#deps;
     if (localIndex.sizeOf(digest) !== undefined) return;
-    if (upstreamOf(repository) === undefined) return swarm.download({ digest, sizeBytes, holder }, signal).done;
+    if (upstreamOf(repository) === undefined)
+      return swarm.download({ repository, digest, sizeBytes, holder }, signal).done;
     const timeout = new AbortController();
     const cancel = clock.after(MANIFEST_TIMEOUT_MS, () =>
       timeout.abort(new ShoalError('not-found', msg('images.manifest-unavailable', { digest }))),
     );
     try {
-      await swarm.download({ digest, sizeBytes, holder }, AbortSignal.any([signal, timeout.signal])).done;
+      await swarm.download({ repository, digest, sizeBytes, holder }, AbortSignal.any([signal, timeout.signal])).done;
     } catch (error) {
       if (!isNotFound(error)) throw error;
       const again = await upstreams.resolve(repository, digest, signal, true);
       if (again === undefined) throw error;
       if (localIndex.sizeOf(digest) !== undefined) return;
-      await swarm.download({ digest, sizeBytes, holder: again.holder }, signal).done;
+      await swarm.download({ repository, digest, sizeBytes, holder: again.holder }, signal).done;
     } finally {
       cancel();
     }

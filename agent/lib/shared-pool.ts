@@ -13,6 +13,8 @@ interface PoolOptions {
   readonly perUser?: number;
   /** Something else limits the total, so the pool enforces only shares. */
   readonly hasOuterLimit?: boolean;
+  /** Slots for mesh admins beyond the capacity, in a pool that is too small for a reserve. */
+  readonly adminSlots?: number;
 }
 
 /** One unit of a pool. Releasing it again has no effect. */
@@ -22,7 +24,7 @@ export interface PoolSlot extends Disposable {
 
 interface Holder {
   readonly user: string | undefined;
-  /** Undefined for a mesh admin, and empty for a user without a team. */
+  /** Undefined for a mesh admin and for the agent, and empty for a user without a team. */
   readonly team: string | undefined;
 }
 
@@ -75,14 +77,15 @@ export class SharedPool {
     const numbers = { pool, used, capacity: this.#capacity, others: total - used };
     if (limit === 'user') return msg('host-pools.user-share', { ...numbers, user });
     const name = team === '' ? msg('host-pools.no-team') : msg('host-pools.team', { team });
+    if (named.length === 0) return msg('host-pools.team-work', { ...numbers, team: name });
     return msg('host-pools.team-share', { ...numbers, team: name, users });
   }
 
   #reachedLimit(tenant: Tenant): 'total' | 'team' | 'user' | undefined {
-    const { perUser = Infinity, hasOuterLimit = false } = this.#options;
+    const { perUser = Infinity, hasOuterLimit = false, adminSlots = 0 } = this.#options;
     const { isAdmin, teamCount, user } = tenant;
     const [capacity, total] = [this.#capacity, this.#holders.size];
-    if (total >= capacity && !hasOuterLimit) return 'total';
+    if (total >= capacity + (isAdmin && teamCount > 1 ? adminSlots : 0) && !hasOuterLimit) return 'total';
     if (user !== undefined && this.#usedBy('user', user) >= perUser) return 'user';
     if (isAdmin || teamCount <= 1) return undefined;
     const names = this.#holderOf(tenant);
@@ -94,9 +97,9 @@ export class SharedPool {
     });
   }
 
-  #holderOf({ user, teams, isAdmin }: Tenant): Holder {
+  #holderOf({ user, teams, isAdmin, teamCount }: Tenant): Holder {
     const [team = ''] = teams.toSorted((a, b) => this.#usedBy('team', a) - this.#usedBy('team', b));
-    return { user, team: isAdmin ? undefined : team };
+    return { user, team: isAdmin || teamCount === 0 ? undefined : team };
   }
 
   #usedBy(kind: keyof Holder, name: string): number {

@@ -63,7 +63,8 @@ export class MeshShells implements ShellPlatform {
   }
 
   async close(container: string, sessionId: string, actor: Actor): Promise<ShellSession> {
-    return this.#calls.close(this.#get(container, actor).hostId, sessionId);
+    const { hostId, group } = this.#get(container, actor);
+    return this.#calls.close(hostId, sessionId, this.#access.ownerOf('group', group));
   }
 
   async attach(container: string, sessionId: string, attach: ShellAttach): Promise<Duplex> {

@@ -115,9 +115,9 @@ export class ShellCalls {
     return read(shapes.sessions, await this.#call(hostId, 'shell.list', { containerId }));
   }
 
-  async close(hostId: HostId, sessionId: string): Promise<ShellSession> {
+  async close(hostId: HostId, sessionId: string, team?: string): Promise<ShellSession> {
     if (this.#isOwn(hostId)) return this.#own.close(sessionId);
-    const body = await this.#closing.run(() => this.#call(hostId, 'shell.close', { sessionId }));
+    const body = await this.#closing.run(() => this.#call(hostId, 'shell.close', { sessionId }), team);
     return read(shapes.session, body);
   }
 

@@ -2,8 +2,10 @@ import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import type { OperationId } from '../../protocol/ids.ts';
 import { fromDetail, msg } from '../../protocol/messages/message.ts';
 import type { VolumeOperationRecord } from '../../protocol/schemas/operation.ts';
+import { tenantOfGroup } from '../access/core/tenants.ts';
 import { readMoveOperation } from '../apps/core/drains.ts';
 import { operationEnded } from '../apps/core/messages.ts';
+import { SharedPool } from '../lib/shared-pool.ts';
 import type { VolumesContext } from './context.ts';
 import {
   activation,
@@ -42,6 +44,7 @@ export class TaskRunner {
   readonly #context: VolumesContext;
   readonly #copies: LocalCopies;
   readonly #tasks = new Map<Kind, VolumeTask>();
+  readonly #pool = new SharedPool('volume-operations', AT_ONCE_MAX, { adminSlots: 1 });
   readonly #running = new Map<OperationId, AbortController>();
 
   constructor(context: VolumesContext, copies: LocalCopies) {
@@ -62,8 +65,10 @@ export class TaskRunner {
       if (reason !== undefined) running.abort(reason);
     }
     for (const operation of operations.values()) {
-      const canStart = !this.#running.has(operation.id) && this.#running.size < AT_ONCE_MAX;
-      if (operation.hostId === hostId && canStart) void this.#perform(operation);
+      if (operation.hostId !== hostId || this.#running.has(operation.id)) continue;
+      // A drain is a mesh admin's work, whoever owns the volume.
+      const tenant = { ...tenantOfGroup(records, operation.group), ...(operation.drainId && { isAdmin: true }) };
+      if (this.#pool.hasRoomFor(tenant)) void this.#perform(operation).finally(this.#pool.take(tenant).release);
     }
     for (const operation of operations.values()) if (operation.hostId !== hostId) await this.#endIfHostLost(operation);
   }

@@ -14,11 +14,13 @@ export const builds = {
     'The scripts and build arguments exceed {max} characters. Move them into the source repository.',
   'builds.ref-not-found':
     'The git repository has no branch or tag that matches "{name}". Push it, or choose another one.',
+  'builds.queue-share':
+    '{user} already has {used} of the {max} places in this build queue, which is the share of one user. Others have {others}. Wait for the builds, or cancel some.',
   'builds.queue-full': '{max} builds are already queued or running. Wait for them, or cancel some.',
   'builds.superseded': 'Replaced by build #{number}.',
   'builds.cancelled': 'Cancelled by {actor}.',
   'builds.stopped': 'The build was stopped.',
-  'builds.other-team-first': 'the build of another team goes first',
+  'builds.other-first': 'the build of another team or user goes first',
   'builds.waiting': 'Waiting for a host. {reasons*; }',
   'builds.no-host':
     'No host could take the build. Lower its memory or CPU, or add a host that allows builds. {reasons*; }',

@@ -4,6 +4,8 @@ export const hostPools = {
     '{user} already uses {used} of the {capacity} {pool} on this host, which is the share of one user. Others use {others}. Close some, or try again later.',
   'host-pools.team-share':
     'The share of {team} is used up: {used} of the {capacity} {pool} on this host, mostly by {users}. Others use {others}. Close some, or try again later.',
+  'host-pools.team-work':
+    'The share of {team} is used up: {used} of the {capacity} {pool} on this host. Others use {others}. Try again later.',
   'host-pools.full':
     'No more {pool} are available on this host: {used} are in use, mostly by {users}. Try again later.',
   'host-pools.placement':
@@ -24,6 +26,9 @@ export const hostPools = {
   'host-pools.name-commits': 'container commits',
   'host-pools.name-registry-requests': 'registry connections',
   'host-pools.name-registry-uploads': 'registry uploads',
+  'host-pools.name-blob-downloads': 'layer downloads',
+  'host-pools.name-audit-searches': 'audit log searches',
+  'host-pools.name-volume-operations': 'volume operations',
   'host-pools.name-build-uploads': 'build uploads',
   'host-pools.name-snapshot-imports': 'snapshot imports',
   'host-pools.name-dns-forwards': 'DNS forwards',

@@ -3,15 +3,18 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { Build } from '../../../protocol/schemas/build.ts';
 import type { BuildLimits } from '../../../protocol/schemas/build-definition.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import { teamCountOf } from '../../access/core/tenants.ts';
 import { quotaOfOwner } from '../../apps/core/team-quota.ts';
 import {
   type CatalogView,
   type DecideContext,
+  type Refused,
   refuse,
   timestamp,
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
+import { shareOf } from '../../lib/core/share.ts';
 import { buildRecords, definitionRecords, type QueueId, queuePrefix } from '../records.ts';
 import { isActive, withState } from './progress.ts';
 import { type BuildSettings, ownedNow, refuseSettings } from './rights.ts';
@@ -52,7 +55,9 @@ const accept = (build: Build, writes: readonly Write[] = []): Verdict => ({
 /** Returns the running builds of a queue, and the next one if it may start. A definition builds one commit at a time, in order. */
 export function dueBuilds(queue: readonly Build[]): Build[] {
   const running = queue.filter(({ state }) => state === 'running');
-  const next = queue.find(({ state }) => state === 'queued');
+  const runningOf = ({ createdBy }: Build) => running.filter((each) => each.createdBy === createdBy).length;
+  // Among uploads, the user who runs the fewest goes first.
+  const [next] = queue.filter(({ state }) => state === 'queued').sort((a, b) => runningOf(a) - runningOf(b));
   const slots = next?.definition === undefined ? queueLimits.parallelUploads : 1;
   return next !== undefined && running.length < slots ? [...running, next] : running;
 }
@@ -69,6 +74,24 @@ function expiredBuilds(queue: readonly Build[]): Build[] {
 
 type Origin = Pick<Build, 'group' | 'team' | 'definition' | 'revision' | 'trigger' | 'source' | 'tag'>;
 
+/** Refuses a build if the queue is full, or if a user who starts it by hand has used their share of the queue. */
+function refuseFull(
+  active: readonly Build[],
+  { trigger }: Origin,
+  view: CatalogView,
+  { actor }: DecideContext,
+): Refused | undefined {
+  const max = queueLimits.active;
+  if (active.length >= max) return refuse('conflict', msg('builds.queue-full', { max }));
+  if (actor.role === 'admin' || (trigger !== 'manual' && trigger !== 'rerun')) return undefined;
+  const used = active.filter(({ createdBy }) => createdBy === actor.id).length;
+  const others = active.length - used;
+  const share = shareOf({ capacity: max, usedByOthers: others, holder: 'user', teamCount: teamCountOf(view) });
+  return used < share
+    ? undefined
+    : refuse('conflict', msg('builds.queue-share', { user: actor.id, used, max, others }));
+}
+
 function enqueue(origin: Origin, settings: BuildSettings, view: CatalogView, context: DecideContext): Verdict {
   const refused = refuseSettings(view, origin, settings);
   if (refused !== undefined) return refused;
@@ -78,8 +101,9 @@ function enqueue(origin: Origin, settings: BuildSettings, view: CatalogView, con
   // A rerun may be of an old commit, so it replaces nothing.
   const canSupersede = origin.source.type === 'git' && origin.trigger !== 'rerun';
   const superseded = queue.filter((each) => canSupersede && each.state === 'queued' && refOf(each) === refOf(origin));
-  if (queue.filter(isActive).length - superseded.length >= queueLimits.active)
-    return refuse('conflict', msg('builds.queue-full', { max: queueLimits.active }));
+  const active = queue.filter((each) => isActive(each) && !superseded.includes(each));
+  const full = refuseFull(active, origin, view, context);
+  if (full !== undefined) return full;
   // Ids order the queue, even if an earlier steward's clock was ahead.
   const nowMs = Math.max(context.nowMs, ...queue.map(({ createdAt }) => Date.parse(createdAt) + 1));
   const build: Build = {

@@ -11,6 +11,8 @@ const PEERS_SHOWN = 64;
 export interface DownloadRequest {
   readonly digest: Digest;
   readonly sizeBytes: number;
+  /** The repository whose team's share the download uses. Absent for replication and private blobs. */
+  readonly repository?: string;
   /** The upstream repository that the mesh may fetch the blob from. */
   readonly origin?: string | undefined;
   /** A member that is known to have the complete blob. */

@@ -156,7 +156,7 @@ export class Prefetch {
     const cancel = new AbortController();
     image.downloads.set(digest, cancel);
     try {
-      const { done } = swarm.download({ digest, sizeBytes, origin }, cancel.signal);
+      const { done } = swarm.download({ digest, sizeBytes, origin, repository: image.repository }, cancel.signal);
       // The client gets the error when it requests the layer itself.
       done.catch((error: unknown) => log.debug({ digest, error }, 'could not prefetch a layer'));
       done.finally(() => image.downloads.delete(digest)).catch(() => undefined);

@@ -2,8 +2,10 @@ import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
+import { SharedPool } from '../../lib/shared-pool.ts';
 import { pieceStatement, type SwarmMessage } from '../../mesh/core/swarm-messages.ts';
 import type { Identity } from '../../mesh/identity.ts';
 import type { BlobPieces } from '../blob-store/blob-store.ts';
@@ -11,6 +13,7 @@ import type { Blobs, FetchedPiece, FetchPiece, PieceSource } from '../blobs.ts';
 import type { PeerEffect, PeerEvent } from '../core/swarm/events.ts';
 import { SWARM_TICK_MS } from '../core/swarm/limits.ts';
 import { createPeer, isIdle, stepPeer, wouldAccept } from '../core/swarm/peer.ts';
+import { tenantOfRepository } from '../core/tenant-of-repository.ts';
 import type { ImageCalls } from '../image-calls.ts';
 import type { ImagePeers } from '../image-peers.ts';
 import { Download, type DownloadHandle, type DownloadRequest, type TransferProgress } from './download.ts';
@@ -24,6 +27,7 @@ const DOWNLOADS_MAX = 240;
 
 export interface SwarmDeps {
   readonly blobs: Blobs;
+  readonly records: CatalogView;
   readonly peers: ImagePeers;
   readonly calls: ImageCalls;
   readonly identity: Identity;
@@ -41,6 +45,7 @@ export class Swarm {
   readonly #deps: SwarmDeps;
   readonly #peerState;
   readonly #downloads = new Map<Digest, Download>();
+  readonly #pool = new SharedPool('blob-downloads', DOWNLOADS_MAX);
   readonly #fetches = new Map<string, AbortController>();
   readonly #signer: PieceSigner;
   readonly #ticker: Ticker;
@@ -148,10 +153,10 @@ export class Swarm {
   }
 
   #begin(blob: DownloadRequest): Download {
-    if (this.#downloads.size >= DOWNLOADS_MAX) {
-      throw new ShoalError('rate-limited', msg('images.too-many-downloads', { max: DOWNLOADS_MAX }));
-    }
+    const tenant = blob.repository === undefined ? undefined : tenantOfRepository(this.#deps.records, blob.repository);
     const download = new Download(blob, this.#deps.clock.monotonicMs());
+    const { release } = this.#pool.take(tenant);
+    download.done.promise.then(release, release);
     this.#downloads.set(blob.digest, download);
     this.#open(download).catch((error: unknown) => this.#end(blob.digest, download, asShoalError(error)));
     return download;

@@ -2,6 +2,7 @@ import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
+import { cacheNamespace, parseCachedName } from '../../../protocol/upstream-cache.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { Limiter } from '../../lib/limiter.ts';
 import type { Log } from '../../lib/log.ts';
@@ -15,7 +16,7 @@ import { type Swarm, UPSTREAM_MISMATCH } from './swarm.ts';
 import { Ticker } from './ticker.ts';
 import type { UpstreamConfigs } from './upstream-configs.ts';
 
-/** The maximum number of concurrent upstream downloads on this host. Further ones are queued. */
+/** The maximum number of concurrent upstream downloads on this host. Further ones are queued, and teams take turns. */
 const FETCHES_MAX = 16;
 /** Single-piece downloads have their own queue, because Docker needs an image's config before anything else. */
 const SMALL_FETCHES_MAX = 8;
@@ -143,18 +144,19 @@ export class TrackerService {
   ): Promise<{ readonly completed: Promise<void> }> {
     const { blobs, upstreamConfigs, swarm } = this.#deps;
     const { access, name } = upstreamConfigs.of(origin);
-    const download = swarm.download({ digest, sizeBytes, isForOthers: true }, signal);
+    const download = swarm.download({ digest, sizeBytes, repository: origin, isForOthers: true }, signal);
     await download.opened;
     const onPiece = (piece: number, sha256: string) => {
       swarm.originPiece(digest, piece, sha256);
       this.#step({ type: 'origin-piece', digest, piece });
     };
     const request = { digest, sizeBytes, access, repository: name.repository, pieces: [...pieces] };
+    const cached = parseCachedName(origin);
     await (pieces.length === 1 ? this.#fetchingSmall : this.#fetching).run(async () => {
       // The fetch may have been cancelled while it was queued.
       signal.throwIfAborted();
       await blobs.fetchOrigin(request, onPiece, signal);
-    });
+    }, cached && cacheNamespace(cached.team));
     return { completed: download.done };
   }
 

@@ -154,3 +154,16 @@ it("counts a flood of denials without losing users' entries", () =>
     expect(await search(mesh, 1, { text: '*' })).toMatchObject([{ source: '10.0.0.9', count: 19_000 }]);
     expect((await search(mesh, 1, { actor: 'bob' })).map(({ count }) => count)).toEqual([4, undefined]);
   }));
+
+it("answers a team's search while another team floods the host with searches", () =>
+  onMesh({ hosts: 1 }, async (mesh) => {
+    for (const team of ['red', 'blue']) await mesh.run(1, { kind: 'team.put', team });
+    const searchAs = (team: string) =>
+      mesh.host(1).platform.audit.search({ limit: 1 }, { id: team, role: 'member', teams: [{ team, role: 'admin' }] });
+    const flood = Promise.allSettled(Array.from({ length: 50 }, () => searchAs('red')));
+    expect(await mesh.settle(searchAs('blue'))).toMatchObject({ missing: [] });
+    expect((await mesh.settle(flood)).at(-1)).toMatchObject({
+      reason: { message: expect.stringContaining('10 of the 32 audit log searches') },
+    });
+    expect(await mesh.settle(searchAs('red'))).toMatchObject({ missing: [] });
+  }));

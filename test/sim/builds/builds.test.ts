@@ -314,6 +314,32 @@ describe('the builds of two teams', () => {
   );
 
   it(
+    'leave places in a queue, and the next turn, to other users of a team',
+    withTeams(async (mesh) => {
+      const finish = hold(mesh);
+      const builds = await queue(mesh, 'red', 2, 2_000 * MiB);
+      const rerun = (user: string, index: number) => {
+        const { group, definition, id } = builds[index] as Build;
+        const actor: Actor = { id: user, role: 'member', teams: [{ team: 'red', role: 'developer' }] };
+        return mesh.run(1, { kind: 'build.rerun', group, ...(definition && { definition }), id }, { actor });
+      };
+      for (let n = 0; n < 10; n++) await rerun('ann', 0);
+      await expect(rerun('ann', 0)).rejects.toThrow('ann already has 10 of the 32 places');
+      await rerun('bob', 0);
+      await mesh.run(1, { kind: 'build.cancel', group: 'red', definition: 'web1', id: (builds[1] as Build).id });
+      const finishAnn = hold(mesh);
+      finish();
+      await mesh.advance(10_000);
+      await rerun('bob', 1);
+      await mesh.advance(1_000);
+      hold(mesh);
+      finishAnn();
+      await mesh.advance(10_000);
+      expect(inState(mesh, 'running')).toMatchObject([{ createdBy: 'bob' }]);
+    }),
+  );
+
+  it(
     'wait for their quota, and count as usage',
     withTeams(async (mesh) => {
       await mesh.run(1, { kind: 'quota.set', team: 'red', builds: 1 });

@@ -184,3 +184,27 @@ it(
     for (const name of others) expect(await resolved(mesh, 'red', name)).toBe('image-not-found');
   }),
 );
+
+it(
+  "downloads a team's image while another team's registry hangs",
+  withTeams(async (mesh) => {
+    const large = testImage('large', ...Array.from({ length: 110 }, (_, n) => 100 + n));
+    putUpstream(mesh, large, 'large', '1');
+    putUpstream(mesh, image, 'app', '1');
+    const red = await resolved(mesh, 'red', 'registry.test/large:1');
+    const blue = await resolved(mesh, 'blue', 'registry.test/app:1');
+    const { services, layers } = mesh.host(1);
+    const want = (bytes: Uint8Array) => services.registry.wantBlob(red, sha256(bytes), signal);
+    mesh.upstream.delayMs = 30_000;
+    const flood = await mesh.settle(Promise.allSettled(large.layers.map(want)));
+    expect(flood.at(-1)).toMatchObject({
+      reason: { message: expect.stringContaining('team red is used up: 108 of the 240 layer downloads') },
+    });
+    await mesh.advance(3_000);
+    mesh.upstream.delayMs = 0;
+    await mesh.settle(services.registry.wantBlob(blue, layer, signal));
+    await mesh.until('the layer of blue', () => layers.stat(layer)?.isComplete === true, 5_000);
+    await mesh.advance(60_000);
+    for (const last of large.layers.slice(-1)) expect(await mesh.settle(want(last))).toBe(last.length);
+  }),
+);

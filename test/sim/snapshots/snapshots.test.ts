@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { stewardKeyOf } from '../../../agent/volumes/records.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { MemoryHost } from '../../framework/memory-host.ts';
@@ -175,4 +175,24 @@ it('a schedule covers every replica once per tick, and retention keeps manual sn
     const before = listed(mesh);
     await mesh.advance(75_000);
     expect(listed(mesh)).toEqual(before);
+  }));
+
+it("a team's slow snapshots do not delay those of another team", () =>
+  onMesh({ ...three, hosts: 1 }, async (mesh) => {
+    const names = ['a', 'b', 'c', 'd'];
+    const volumes = names.map((name) => ({ ...data, name, target: `/${name}` }));
+    for (const group of ['red', 'blue']) {
+      await mesh.run(1, { kind: 'team.put', team: group });
+      await deployed(mesh, 1, { ...deployOf('db', 1, { volumes }), group });
+    }
+    const { layers, platform } = mesh.host(1);
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const slow = vi.spyOn(layers, 'beginUpload').mockImplementation(() => promise.then(() => layers.beginUpload()));
+    for (const volume of names) await begin(mesh, 1, { ...take, group: 'red', volume });
+    await mesh.advance(3_000);
+    expect(slow).toHaveBeenCalledTimes(2);
+    slow.mockRestore();
+    await deployed(mesh, 1, { ...take, group: 'blue', volume: 'a' });
+    resolve();
+    await mesh.until('the snapshots of red', () => platform.snapshots.list('red').length === 4);
   }));

@@ -54,3 +54,9 @@ it('evicts the oldest items of the owner who has the most', () => {
     ),
   ).toEqual(['r1', 'r2']);
 });
+
+it('adds a slot for mesh admins to a pool that is too small for a reserve', () => {
+  const pool = new SharedPool('commits', 2, { adminSlots: 1 });
+  const tenants = [member('ann', 'red'), member('eve', 'blue'), member('cy', 'green'), admin];
+  expect(tenants.map((tenant) => fill(pool, tenant).length)).toEqual([1, 1, 0, 1]);
+});

@@ -5,6 +5,8 @@ export const hostPools: Record<keyof typeof english, string> = {
     '{user} 已占用此主机 {capacity} 个{pool}中的 {used} 个，达到单个用户的份额。其他人占用 {others} 个。请关闭一些，或稍后重试。',
   'host-pools.team-share':
     '{team}的份额已用完：占用此主机 {capacity} 个{pool}中的 {used} 个，主要使用者为 {users}。其他人占用 {others} 个。请关闭一些，或稍后重试。',
+  'host-pools.team-work':
+    '{team}的份额已用完：占用此主机 {capacity} 个{pool}中的 {used} 个。其他人占用 {others} 个。请稍后重试。',
   'host-pools.full': '此主机已没有可用的{pool}：已占用 {used} 个，主要使用者为 {users}。请稍后重试。',
   'host-pools.placement':
     '团队 {team} 占用此主机 {capacity} 个{pool}中的 {used} 个，其份额为 {share}。其他人占用 {others} 个',
@@ -24,6 +26,9 @@ export const hostPools: Record<keyof typeof english, string> = {
   'host-pools.name-commits': '镜像保存任务',
   'host-pools.name-registry-requests': '镜像仓库连接',
   'host-pools.name-registry-uploads': '镜像上传',
+  'host-pools.name-blob-downloads': '镜像层下载',
+  'host-pools.name-audit-searches': '审计日志搜索',
+  'host-pools.name-volume-operations': '卷操作',
   'host-pools.name-build-uploads': '构建上传',
   'host-pools.name-snapshot-imports': '快照导入',
   'host-pools.name-dns-forwards': 'DNS 转发',
