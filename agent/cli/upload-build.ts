@@ -56,7 +56,11 @@ export async function uploadBuild(session: Session, build: DirectoryBuild): Prom
   const params = { group };
   const { ticket } = await api.upload('uploadBuildContext', () => createReadStream(archive), { params });
   const recipe = { ...settings.recipe, ...(dockerfile && { dockerfile }) };
-  return api.call('buildUpload', { params, body: { ...settings, recipe, ticket, contextHash: hash.digest('hex') } });
+  // Without the await, a refusal that arrives while the directory is being removed is an unhandled rejection.
+  return await api.call('buildUpload', {
+    params,
+    body: { ...settings, recipe, ticket, contextHash: hash.digest('hex') },
+  });
 }
 
 function locateDockerfile({ directory, recipe, dockerfileInline }: DirectoryBuild): {
