@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
 import { type Message, verbatim } from '../../protocol/messages/message.ts';
 import type { NetworkState } from './core/network-state.ts';
-import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult } from './dataplane.ts';
+import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult, ResolverRedirect } from './dataplane.ts';
 
 /** A network service in memory. Like the real one, it outlives the agent. */
 export class FakeDataplane implements Dataplane {
@@ -18,6 +18,8 @@ export class FakeDataplane implements Dataplane {
   readonly connections = new Map<string, number>();
   /** The addresses of the containers that were given a route to the mesh. */
   readonly routed = new Set<string>();
+  /** The addresses of the containers that bypass Docker's resolver. */
+  readonly redirected = new Set<string>();
   readonly #publicKey: string;
   readonly #canReach: (subnet: string) => boolean;
 
@@ -59,6 +61,11 @@ export class FakeDataplane implements Dataplane {
   async expectRoute(address: string): Promise<void> {
     this.#checkUp();
     this.routed.delete(address);
+  }
+
+  async redirectResolver({ address }: ResolverRedirect): Promise<void> {
+    this.#checkUp();
+    this.redirected.add(address);
   }
 
   async routeToMesh({ address }: MeshRoute): Promise<void> {

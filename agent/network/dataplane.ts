@@ -42,6 +42,8 @@ export interface MeshRoute {
   readonly address: string;
 }
 
+export type ResolverRedirect = Omit<MeshRoute, 'range'>;
+
 /**
  * The network service of this host: WireGuard, nftables and DNS. It runs in its own process, keeps the last state that it was given,
  * and repairs the kernel's configuration when that is changed from outside.
@@ -60,6 +62,8 @@ export interface Dataplane {
   expectRoute(address: string, signal: AbortSignal): Promise<void>;
   /** Adds a route to a container whose default route leads elsewhere. Repeating it changes nothing. */
   routeToMesh(route: MeshRoute, signal: AbortSignal): Promise<void>;
+  /** Sends a running container's queries for Docker's resolver, 127.0.0.11, to the gateway. Repeating it changes nothing. */
+  redirectResolver(redirect: ResolverRedirect, signal: AbortSignal): Promise<void>;
   /** Connects to a TCP port on a container's loopback. Returns the path of a single-use Unix socket for it, or undefined on failure. */
   relayToLoopback(namespacePath: string, port: number, signal: AbortSignal): Promise<string | undefined>;
   /** Counts the established TCP connections that this host has sent to these containers through a service address or a forwarded port. */

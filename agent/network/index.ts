@@ -12,6 +12,7 @@ import type { HostsServices } from '../hosts/index.ts';
 import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { ContainerNetwork } from '../runtime/container-network.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../runtime/index.ts';
+import { bypassDockerResolver } from './bypass-docker-resolver.ts';
 import { networkCommands } from './commands.ts';
 import { checkAttachments } from './core/check-attachments.ts';
 import { legacyAccessChecks } from './core/egress-policy.ts';
@@ -73,6 +74,8 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
     controller,
     lan,
     withdrawals: new Withdrawals({ ...deps, controller }),
+    bypassDockerResolver: (engineId, address, signal) =>
+      void bypassDockerResolver({ ...deps, controller }, { engineId, address }, signal),
   });
   const addressLoop = serviceAddressLoop(deps);
   const isOn = tunnelPort !== undefined;

@@ -33,6 +33,7 @@ export interface LocalContainersDeps {
   readonly lan: Pick<LanContainers, 'attach' | 'adopt' | 'release' | 'connect' | 'addRoute'>;
   readonly withdrawals: Pick<Withdrawals, 'withdraw'>;
   readonly clock: Clock;
+  readonly bypassDockerResolver: (engineId: string, address: string, signal: AbortSignal) => void;
 }
 
 /** Gives this host's containers their addresses, and ties their starts and stops to the network's configuration. */
@@ -138,6 +139,7 @@ export class LocalContainers implements ContainerNetwork {
 
   async afterStart({ containerId }: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<void> {
     const { address, lanAddress } = this.addressesOf(containerId);
+    if (address !== undefined) this.#deps.bypassDockerResolver(engineId, address, signal);
     if (address !== undefined && lanAddress !== undefined) await this.#deps.lan.addRoute(engineId, address, signal);
   }
 

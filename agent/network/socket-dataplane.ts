@@ -3,7 +3,7 @@ import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { BridgePort, BuildGuard } from './core/build-rules.ts';
 import type { NetworkState } from './core/network-state.ts';
-import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult } from './dataplane.ts';
+import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult, ResolverRedirect } from './dataplane.ts';
 import { type ControlRequest, type ControlResponse, controlSocketIn, readJson } from './service/control-protocol.ts';
 
 const READ_TIMEOUT_MS = 5_000;
@@ -40,6 +40,10 @@ export class SocketDataplane implements Dataplane {
 
   routeToMesh(route: MeshRoute, signal: AbortSignal): Promise<void> {
     return this.#call({ method: 'routeToMesh', route }, signal, APPLY_TIMEOUT_MS);
+  }
+
+  redirectResolver(redirect: ResolverRedirect, signal: AbortSignal): Promise<void> {
+    return this.#call({ method: 'redirectResolver', redirect }, signal, APPLY_TIMEOUT_MS);
   }
 
   relayToLoopback(namespacePath: string, port: number, signal: AbortSignal): Promise<string | undefined> {

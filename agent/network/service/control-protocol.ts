@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Message } from '../../../protocol/messages/message.ts';
 import type { BuildGuard } from '../core/build-rules.ts';
 import type { NetworkState } from '../core/network-state.ts';
-import type { MeshRoute } from '../dataplane.ts';
+import type { MeshRoute, ResolverRedirect } from '../dataplane.ts';
 
 // The agent opens one connection per call, sends a request as JSON and closes its side. The service responds in the same way.
 // HTTP would add several megabytes to the service's memory.
@@ -18,6 +18,7 @@ export type ControlRequest =
   | { readonly method: 'apply'; readonly state: NetworkState }
   | { readonly method: 'probe'; readonly subnet: string; readonly depth: 'quick' | 'full' }
   | { readonly method: 'expectRoute'; readonly address: string }
+  | { readonly method: 'redirectResolver'; readonly redirect: ResolverRedirect }
   | { readonly method: 'routeToMesh'; readonly route: MeshRoute }
   | { readonly method: 'relayToLoopback'; readonly namespacePath: string; readonly port: number }
   | { readonly method: 'bridgePorts'; readonly bridge: string }

@@ -43,6 +43,8 @@ function call(dataplane: Dataplane, request: ControlRequest, signal: AbortSignal
       return dataplane.probe(request.subnet, request.depth, signal);
     case 'expectRoute':
       return dataplane.expectRoute(request.address, signal);
+    case 'redirectResolver':
+      return dataplane.redirectResolver(request.redirect, signal);
     case 'routeToMesh':
       return dataplane.routeToMesh(request.route, signal);
     case 'relayToLoopback':

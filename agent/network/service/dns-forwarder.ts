@@ -2,6 +2,8 @@ import { createSocket } from 'node:dgram';
 import { on, once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { connect, isIP, isIPv6 } from 'node:net';
+import { contains } from '../../../protocol/ipv4.ts';
+import { containerRangesIn, readRouteTable } from '../../lib/route-table.ts';
 import { DNS_PORT, frame, rcodeOf, rcodes, readFrames, type Transport } from './dns-message.ts';
 
 /** musl gives up after 5 seconds in total, which leaves time for a second server. */
@@ -52,10 +54,26 @@ function parseNameservers(text: string): readonly string[] {
   return servers.length === 0 ? ['127.0.0.1'] : servers.slice(0, SERVERS_MAX);
 }
 
+/** Asks the kernel for the route, without sending anything. `os.networkInterfaces` omits a bridge that has no containers. */
+async function isThisHost(address: string): Promise<boolean> {
+  await using socket = createSocket('udp4');
+  socket.connect(DNS_PORT, address);
+  return await once(socket, 'connect').then(
+    () => socket.address().address === address,
+    () => false,
+  );
+}
+
+interface CachedList {
+  readonly list: Promise<readonly string[]>;
+  readonly readAtMs: number;
+}
+
 /** Forwards queries, unchanged, to the host's own DNS servers. It caches nothing. */
 export class DnsForwarder {
   readonly #resolvConfPath: string;
-  #servers: { readonly list: Promise<readonly string[]>; readonly readAtMs: number } | undefined;
+  #servers: CachedList | undefined;
+  #containerRanges: CachedList | undefined;
   /** The server that responded last is asked first, so that a dead one does not delay every query. */
   #preferred: string | undefined;
 
@@ -75,7 +93,9 @@ export class DnsForwarder {
     ownAddress: string,
     chosen?: readonly string[],
   ): Promise<Buffer | undefined> {
-    const servers = (chosen?.slice(0, SERVERS_MAX) ?? (await this.#readServers()))
+    const servers = (
+      await (chosen === undefined ? this.#readServers() : this.#withoutContainers(chosen.slice(0, SERVERS_MAX)))
+    )
       .filter((server) => server !== ownAddress)
       .sort((a, b) => Number(b === this.#preferred) - Number(a === this.#preferred));
     for (const server of servers) {
@@ -86,6 +106,20 @@ export class DnsForwarder {
       return response;
     }
     return undefined;
+  }
+
+  /** The host can reach the containers on Docker's other bridges, but the client cannot. The host's own servers stay allowed. */
+  async #withoutContainers(servers: readonly string[]): Promise<string[]> {
+    const nowMs = performance.now();
+    if (this.#containerRanges === undefined || nowMs - this.#containerRanges.readAtMs > REREAD_AFTER_MS)
+      this.#containerRanges = { list: readRouteTable().then(containerRangesIn), readAtMs: nowMs };
+    const [ranges, hostServers] = await Promise.all([this.#containerRanges.list, this.#readServers()]);
+    const allowed: string[] = [];
+    for (const server of servers) {
+      const isOnBridge = ranges.some((range) => contains(range, server));
+      if (!isOnBridge || hostServers.includes(server) || (await isThisHost(server))) allowed.push(server);
+    }
+    return allowed;
   }
 
   /** Reads the file again instead of watching it, because DHCP clients and VPNs replace it or the target of its link. */

@@ -14,7 +14,7 @@ import { type NetworkState, TUNNEL } from '../core/network-state.ts';
 import { type Ruleset, renderRuleset } from '../core/ruleset.ts';
 import { staleFlows } from '../core/stale-flows.ts';
 import { parseEndpoint } from '../core/tunnel-changes.ts';
-import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult } from '../dataplane.ts';
+import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult, ResolverRedirect } from '../dataplane.ts';
 import { readHostResolvers } from '../host-resolvers.ts';
 import { countConnections, FlowCleaner } from './connections.ts';
 import { DefaultBridge } from './default-bridge.ts';
@@ -33,6 +33,7 @@ import {
 } from './kernel.ts';
 import { LoopbackRelays } from './loopback-relays.ts';
 import { isReachable, probeFully } from './probes.ts';
+import { redirectResolver } from './redirect-resolver.ts';
 import { RETRY_FIRST_MS, RETRY_MAX_MS, RepairSchedule } from './repair-schedule.ts';
 import { writeResolvConfs } from './resolv-conf-files.ts';
 import { run } from './run.ts';
@@ -170,6 +171,10 @@ export class NetworkService implements Dataplane {
     // The kernel refuses `src` in any namespace but the container's own, so a stale path cannot change other routes.
     await run('nsenter', [`--net=${namespacePath}`, 'ip', 'route', 'replace', range, 'via', gateway, 'src', address]);
     this.#dns.release(address);
+  }
+
+  redirectResolver(redirect: ResolverRedirect): Promise<void> {
+    return redirectResolver(redirect);
   }
 
   relayToLoopback(namespacePath: string, port: number): Promise<string | undefined> {

@@ -16,6 +16,8 @@ it("an app's policy follows its exceptions and its owner, and its exceptions las
     await mesh.run(1, { kind: 'egress.set', type: 'team', name: 'red', allowList: ['10.0.0.0/8'] });
     await deployed(mesh, 1, deployOf('web', 1, { env: { CHANGED: '1' } }));
     expect(container()).toMatchObject({ version: 2, egress: { canReachMetadata: true, allowLists: [] } });
+    // Only the second container started in a mesh with a team.
+    expect([...mesh.host(1).dataplane.redirected]).toEqual([container()?.address]);
     await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'team', team: 'red', from: null });
     await mesh.until("the team's list", () => container()?.egress?.allowLists.length === 1);
 

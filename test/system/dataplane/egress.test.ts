@@ -11,6 +11,21 @@ const OPEN = 'outside 192.0.2.1';
 let bed: Testbed;
 let host: Host;
 
+/** Returns the address of a name, or the code of the error. */
+const lookUp = (client: Namespace, server: string, name: string) =>
+  client.sh(
+    `${process.execPath} -e "dns.setServers(['${server}']); dns.resolve4('${name}', (e, a) => console.log(e?.code ?? a[0]))"`,
+  );
+
+/** Starts a DNS server that responds with NXDOMAIN. */
+async function serveDns(namespace: Namespace, address: string): Promise<void> {
+  const script = `const socket = dgram.createSocket('udp4', (query, { port, address }) => {
+    query.writeUInt16BE(0x8183, 2);
+    socket.send(query, port, address);
+  }).bind(53, '${address}', () => console.log('ready'))`;
+  await expect.poll(namespace.start([process.execPath, '-e', script]).output, PATIENTLY).toBe('ready\n');
+}
+
 beforeAll(async () => {
   bed = await Testbed.create();
   host = await bed.addHost(1);
@@ -47,6 +62,16 @@ describe('a container', () => {
     expect(await web.get(AZURE, 53)).toBe('refused');
     expect(await web.get(METADATA, 53)).toBe('dns');
     expect(await web.get(OUTSIDE)).toBe(OPEN);
+  });
+
+  it("asks the gateway instead of Docker's resolver, at any port", async () => {
+    await serveDns(web, '127.0.0.11');
+    expect(await lookUp(web, '127.0.0.11', 'db.shop.internal')).toBe('ENOTFOUND');
+    const redirect = { namespacePath: `/proc/${web.pid}/ns/net`, gateway: host.gateway };
+    await expect(host.dataplane.redirectResolver({ ...redirect, address: db.address }, signal)).rejects.toThrow();
+    await host.dataplane.redirectResolver({ ...redirect, address: host.gateway.replace(/1$/, '2') }, signal);
+    expect(await lookUp(web, '127.0.0.11', 'db.shop.internal')).toBe('10.216.0.1');
+    expect(await web.attempt('127.0.0.11')).toBe('silent');
   });
 
   it('loses an open connection together with its exception', async () => {
@@ -126,6 +151,17 @@ describe("Docker's default bridge during a build", () => {
     expect([await limited.get(OUTSIDE), await limited.get(at(1))]).toEqual(['refused', 'refused']);
     expect([await limited.get(OUTSIDE, 53), await limited.get(METADATA, 53)]).toEqual(['dns', 'dns']);
     expect([await operator.get(METADATA), await operator.get(at(6))]).toEqual([OPEN, `port6 ${at(4)}`]);
+  });
+
+  it("lets an app's dns setting name the host on that bridge, but not a container", async () => {
+    const { address, namespace } = await bed.addContainer(host, 'client', 4, {});
+    await Promise.all([serveDns(host.namespace, at(1)), serveDns(operator, at(4))]);
+    const ask = async (server: string) => {
+      await bed.apply({ dnsClients: [{ address, dns: [server] }] });
+      return lookUp(namespace, host.gateway, 'example.com');
+    };
+    expect(await lookUp(host.namespace, at(4), 'example.com')).toBe('ENOTFOUND');
+    expect([await ask(at(1)), await ask(at(4))]).toEqual(['ENOTFOUND', 'ESERVFAIL']);
   });
 
   it('keeps steps from their neighbours, also through the gateway', async () => {
