@@ -79,7 +79,14 @@ describe('the API', () => {
   it('shows the service of an app before it has an address', async () => {
     const { ask, platform } = await openApi();
     platform.world.do(deployOn('default'));
-    const service = { group: 'web', app: 'shop', networks: [{ name: 'default' }], endpoints: [] };
+    const service = {
+      group: 'web',
+      app: 'shop',
+      networks: [{ name: 'default' }],
+      endpoints: [],
+      canReachMetadata: false,
+      canUseAnyAddress: false,
+    };
     expect((await ask({ url: '/v1/groups/web/apps/shop/service' })).json()).toEqual(service);
     expect((await ask({ url: '/v1/services?group=web' })).json().items).toEqual([service]);
     expect((await ask({ url: '/v1/services?group=other' })).json().items).toEqual([]);
