@@ -77,6 +77,11 @@ export const limits = {
   /** How long events are kept, and how many. */
   eventRetentionMs: 7 * 24 * 3_600_000,
   events: 10_000,
+  /** Further events that are kept of teams and users who are over their share. */
+  surplusEvents: 2_000,
+  /** The parts of the catalog's memory that teams share for operations and stored responses, and for copies of deleted records. */
+  requestHistoryBytes: 48 * MiB,
+  deletedValueBytes: 16 * MiB,
   /** How long an operation is kept after it ends. */
   operationRetentionMs: 7 * 24 * 3_600_000,
 
@@ -139,6 +144,8 @@ export const limits = {
   /** Finished runs that a job keeps, by default and at most. */
   runHistory: 10,
   runHistoryMax: 100,
+  /** The runs that the jobs of all teams may keep. */
+  jobRuns: 50_000,
   /** The first attempt of a run and its retries. */
   attemptsPerRun: 21,
   /** Containers that one operation moves or lists. */
@@ -151,6 +158,9 @@ export const limits = {
   manifestsPerIndex: 128,
   /** Earlier digests of a tag. */
   tagHistory: 16,
+  /** Namespaces and repositories that have settings. */
+  namespaces: 1_000,
+  repositories: 10_000,
   tagsPerRepository: 10_000,
   upstreams: 256,
   /** One blob or upload. */

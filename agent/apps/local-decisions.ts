@@ -35,7 +35,7 @@ export function predictVerdict(
   context: DecideContext,
 ): Verdict {
   const verdict = deps.commandTable.decide(command, view, context);
-  return (verdict.ok && deps.steward.refusalOf(verdict.writes, view)) || verdict;
+  return (verdict.ok && deps.steward.refusalOf(verdict.writes, view, { command, actor: context.actor })) || verdict;
 }
 
 /**

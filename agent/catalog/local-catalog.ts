@@ -4,8 +4,9 @@ import { formatMessage, type Message, msg, verbatim } from '../../protocol/messa
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import { fullness } from '../mesh/core/records/capacity.ts';
-import { type CatalogState, getRecord } from '../mesh/core/records/catalog.ts';
+import { type CatalogState, getRecord, observeFootprints } from '../mesh/core/records/catalog.ts';
 import { draft } from '../mesh/core/records/draft.ts';
+import { type FootprintChange, footprintChange } from '../mesh/core/records/footprint.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { MeshService } from '../mesh/mesh-service.ts';
 import type { Catalog, Stored } from './catalog.ts';
@@ -41,6 +42,7 @@ export class LocalCatalog implements Catalog {
   /** The timestamps of the invalid records that were reported, by key. */
   readonly #invalid = new Map<string, string>();
   #unreadable = 0;
+  #canKeepDeleted: (copies: readonly Write[]) => boolean = () => true;
 
   constructor(deps: LocalCatalogDeps) {
     this.#deps = deps;
@@ -88,6 +90,21 @@ export class LocalCatalog implements Catalog {
     this.#extensions.push(extension);
   }
 
+  /** Lets a later module decide whether the values that a batch deletes are kept. */
+  keepDeletedIf(canKeep: (copies: readonly Write[]) => boolean): void {
+    this.#canKeepDeleted = canKeep;
+  }
+
+  /** Reports the space that every record takes, and from then on every change. */
+  observeFootprints(observer: (change: FootprintChange) => void): void {
+    observeFootprints(this.#state, observer);
+  }
+
+  /** Returns how a write would change the space that its key takes. */
+  changeOf({ key, value }: Write): FootprintChange {
+    return footprintChange(this.#state, key, value && JSON.stringify(value));
+  }
+
   draft(requested: readonly Write[]): readonly CatalogRecord[] {
     const writes = [...requested, ...this.#extensions.flatMap((extension) => extension(requested))];
     for (const { key, value } of writes) {
@@ -107,20 +124,25 @@ export class LocalCatalog implements Catalog {
       throw unstorable('invalid-request', drafted.key, verbatim(drafted.reason));
     }
     const final = new Set(writes.flatMap(({ key, isFinal }) => (isFinal === true ? key : [])));
-    for (const record of drafted.records) if (record.deleted && !final.has(record.key)) this.#keepDeleted(record);
+    this.#keepDeleted(drafted.records.filter(({ key, deleted }) => deleted && !final.has(key)));
     return drafted.records;
   }
 
   /** A value that cannot be kept, for example in a full catalog, does not prevent its deletion. */
-  #keepDeleted(tombstone: CatalogRecord): void {
+  #keepDeleted(tombstones: readonly CatalogRecord[]): void {
     const { recordKinds, mesh, clock } = this.#deps;
-    const key = deletedKey(tombstone);
-    const stored = recordKinds.some((kind) => kind.owns(key))
-      ? this.get(tombstone.key as RecordKey<object>)
-      : undefined;
-    if (stored === undefined || this.fullness() >= KEEP_DELETED_BELOW) return;
-    const drafted = draft(this.#state, [{ key, value: JSON.stringify(stored.value) }], mesh.state.self, clock.nowMs());
-    if (drafted.ok) this.#deletedValues.set(tombstone, drafted.records);
+    const copies = tombstones.flatMap((tombstone) => {
+      const key = deletedKey(tombstone);
+      const stored = recordKinds.some((kind) => kind.owns(key))
+        ? this.get(tombstone.key as RecordKey<object>)
+        : undefined;
+      return stored === undefined ? [] : { tombstone, key, value: stored.value };
+    });
+    if (copies.length === 0 || this.fullness() >= KEEP_DELETED_BELOW || !this.#canKeepDeleted(copies)) return;
+    for (const { tombstone, key, value } of copies) {
+      const drafted = draft(this.#state, [{ key, value: JSON.stringify(value) }], mesh.state.self, clock.nowMs());
+      if (drafted.ok) this.#deletedValues.set(tombstone, drafted.records);
+    }
   }
 
   async commit(records: readonly CatalogRecord[]): Promise<void> {

@@ -23,6 +23,15 @@ export const IdempotencyRecord = Type.Object({
 });
 export type IdempotencyRecord = Type.Static<typeof IdempotencyRecord>;
 
+const SENDER_PREFIX = 'senders/';
+
+/** Returns the last entry of a response's `keys`, which names the sender. No record has this key, so older agents skip it. */
+export const senderKey = (actorId: string): string => `${SENDER_PREFIX}${actorId}`;
+
+/** Returns the actor that a response's `keys` name. */
+export const senderIn = (keys: readonly string[]): string | undefined =>
+  keys.findLast((key) => key.startsWith(SENDER_PREFIX))?.slice(SENDER_PREFIX.length);
+
 /** Responses to requests with an `Idempotency-Key`. The client's key can be any text, so it is hashed to 128 bits. */
 export const idempotencyRecords = defineRecordKind({
   name: 'idempotency',

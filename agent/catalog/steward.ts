@@ -6,10 +6,11 @@ import type { Clock } from '../lib/clock.ts';
 import { KeyedQueue } from '../lib/keyed-queue.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import { type Catalog, catalogViewOf } from './catalog.ts';
-import type { CommandTable } from './core/command.ts';
+import type { AnyCommand, CommandTable } from './core/command.ts';
+import type { Actor } from './core/permission.ts';
 import type { RecordKey } from './core/record-kind.ts';
 import type { CatalogView, DecideContext, Refused, Verdict, Write } from './core/verdict.ts';
-import { type IdempotencyRecord, operationRecords } from './records.ts';
+import { type IdempotencyRecord, operationRecords, senderKey } from './records.ts';
 import type { CommitOptions, Replicator } from './replicator.ts';
 import { type CommandOutcome, type CommandRequest, responseKeyOf } from './request.ts';
 
@@ -21,6 +22,24 @@ export interface WriteGuard {
   refusalOf(writes: readonly Write[], view: CatalogView): Refused | undefined;
   /** Runs before the drafted records are stored, and may store them itself. @throws ShoalError with the reason for a refusal */
   admit(writes: readonly Write[], records: readonly CatalogRecord[]): Promise<void>;
+}
+
+export interface SentCommand {
+  readonly command: AnyCommand;
+  readonly actor: Actor;
+}
+
+/** Keeps the commands of each team and user within their share of the catalog. */
+export interface ShareGuard {
+  /** Predicts whether `admit` would refuse the writes. */
+  refusalOf(sent: SentCommand, writes: readonly Write[]): Refused | undefined;
+  /** A command that cleans up is admitted even if there is no room for its response. @throws ShoalError quota-exceeded */
+  admit(
+    sent: SentCommand,
+    writes: readonly Write[],
+    response: Write,
+    records: readonly CatalogRecord[],
+  ): Promise<{ readonly canStoreResponse: boolean }>;
 }
 
 export interface StewardDeps {
@@ -41,6 +60,7 @@ export class Steward {
   readonly #deps: StewardDeps;
   readonly #queue = new KeyedQueue(MAX_WAITING_PER_KEY);
   #guard: WriteGuard | undefined;
+  #shares: ShareGuard | undefined;
 
   constructor(deps: StewardDeps) {
     this.#deps = deps;
@@ -51,9 +71,18 @@ export class Steward {
     this.#guard = guard;
   }
 
-  /** Predicts whether the guard would refuse these writes. */
-  refusalOf(writes: readonly Write[], view = catalogViewOf(this.#deps.catalog)): Refused | undefined {
-    return this.#guard?.refusalOf(writes, view);
+  /** Sets the guard of shares, which all commands must pass. */
+  shareWith(shares: ShareGuard): void {
+    this.#shares = shares;
+  }
+
+  /** Predicts whether a guard would refuse these writes. Shares apply only to the writes of a command. */
+  refusalOf(
+    writes: readonly Write[],
+    view = catalogViewOf(this.#deps.catalog),
+    sent?: SentCommand,
+  ): Refused | undefined {
+    return (sent && this.#shares?.refusalOf(sent, writes)) ?? this.#guard?.refusalOf(writes, view);
   }
 
   /**
@@ -143,9 +172,11 @@ export class Steward {
     const response: IdempotencyRecord = {
       requestHash: request.requestHash,
       result,
-      keys: [...drafts, ...others].map((record) => record.key),
+      keys: [...written, ...others.map(({ key }) => key), senderKey(request.actor.id)],
     };
-    const records = [...drafts, ...others, ...catalog.draft([{ key: responseKeyOf(request), value: response }])];
+    const stored = { key: responseKeyOf(request), value: response };
+    const { canStoreResponse = true } = (await this.#shares?.admit(request, verdict.writes, stored, drafts)) ?? {};
+    const records = [...drafts, ...others, ...(canStoreResponse ? catalog.draft([stored]) : [])];
     await this.#guard?.admit(verdict.writes, records);
     await replicator.commit(records, copies);
     return { result, records };

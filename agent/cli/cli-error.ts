@@ -101,7 +101,8 @@ const NEXT_STEPS: Partial<Record<ErrorCode, string>> = {
   'not-ready': 'use another member with --api URL, or try again in a few seconds',
   'not-replicated': 'shoal host ls   (a second member must be reachable), then check the result before you try again',
   'not-stored': 'free disk space on that host, or use another member with --api URL',
-  'quota-exceeded': 'shoal quota ls   (for the quota of an image namespace: shoal namespace ls)',
+  'quota-exceeded':
+    'shoal quota ls   (for a shared pool: shoal quota pools; for an image namespace: shoal namespace ls)',
   'catalog-full':
     'shoal image ls   (then remove images, or set a retention rule: shoal image set REPOSITORY --keep-last N)',
   'upstream-denied': 'shoal upstream set HOST --username USER --password-file FILE',

@@ -18,7 +18,7 @@ import {
   type CertificatesServices,
   createCertificatesModule,
 } from '../certificates/index.ts';
-import { createEventsModule } from '../events/index.ts';
+import { createEventsModule, type EventsServices } from '../events/index.ts';
 import { createFilesModule } from '../files/index.ts';
 import { createHostsModule } from '../hosts/index.ts';
 import type { RecoveryService } from '../hosts/recovery-service.ts';
@@ -77,6 +77,7 @@ export interface Services {
   readonly registry: RegistryBackend;
   readonly ssh: SshBackend;
   readonly catalog: Catalog;
+  readonly events: EventsServices['events'];
   readonly recovery: RecoveryService;
   readonly hostCertificates: CertificatesServices['hostCertificates'];
   start(): Promise<void>;
@@ -174,6 +175,7 @@ export function assemble(adapters: Adapters): Services {
     registry: services.images.registry,
     ssh: services.ssh,
     catalog: services.catalog,
+    events: services.events,
     recovery: services.recovery,
     hostCertificates: services.hostCertificates,
     async start() {

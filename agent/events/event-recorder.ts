@@ -3,8 +3,9 @@ import { type Message, msg, toDetail } from '../../protocol/messages/message.ts'
 import type { Event } from '../../protocol/schemas/event.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
+import { shareOf } from '../lib/core/share.ts';
 import type { Log } from '../lib/log.ts';
-import { eventRecords } from './records.ts';
+import { eventRecords, surplusEventRecords } from './records.ts';
 
 const FLUSH_MS = 500;
 /** Rate limits, so that one host cannot flood the timeline and one app cannot use up its host's share. */
@@ -16,6 +17,15 @@ const MESSAGE_LENGTH_MAX = 2_048;
 export type NewEvent = Omit<Event, 'id' | 'at' | 'source' | 'severity' | 'message' | 'codedMessage'> & {
   readonly message: Message;
 };
+
+/** Divides the timeline among teams and users. The `quotas` module provides it. */
+export interface EventShares {
+  teamCount(): number;
+  /** Returns whose share an event uses, if anyone's. */
+  holderOfEvent(event: Pick<Event, 'group' | 'actor'>): string | undefined;
+  /** Checks whether a holder has used up its share. */
+  hasSurplusEvents(holder: string): boolean;
+}
 
 export interface EventRecorderDeps {
   readonly catalog: Pick<Catalog, 'draft' | 'commit'>;
@@ -35,9 +45,14 @@ export class EventRecorder {
   readonly #minutes = { user: newMinute(0), system: newMinute(0) };
   /** The time in the last event id. It strictly increases, so ids sort in the order of recording. */
   #lastIdMs = 0;
+  #shares: EventShares | undefined;
 
   constructor(deps: EventRecorderDeps) {
     this.#deps = deps;
+  }
+
+  shareWith(shares: EventShares): void {
+    this.#shares = shares;
   }
 
   record(event: NewEvent): void {
@@ -75,13 +90,21 @@ export class EventRecorder {
     this.#queue = [];
     if (batch.length === 0) return;
     try {
-      await catalog.commit(catalog.draft(batch.map((event) => ({ key: eventRecords.key(event.id), value: event }))));
+      const writes = [...Map.groupBy(batch, (event) => this.#shares?.holderOfEvent(event))].flatMap(
+        ([holder, events]) => {
+          const kind =
+            holder !== undefined && this.#shares?.hasSurplusEvents(holder) ? surplusEventRecords : eventRecords;
+          return events.map((event) => ({ key: kind.key(event.id), value: event }));
+        },
+      );
+      await catalog.commit(catalog.draft(writes));
     } catch (error) {
       log.warn({ error, count: batch.length }, 'cannot store events');
     }
   }
 
-  #isWithinRate({ group = '', app = '', actor }: NewEvent): boolean {
+  #isWithinRate(event: NewEvent): boolean {
+    const { group = '', app = '', actor } = event;
     const kind = actor === undefined ? 'system' : 'user';
     const index = Math.floor(this.#deps.clock.monotonicMs() / 60_000);
     if (index !== this.#minutes[kind].index) {
@@ -92,12 +115,21 @@ export class EventRecorder {
     const minute = this.#minutes[kind];
     const key = `${group}/${app}`;
     const ofApp = (minute.byApp.get(key) ?? 0) + 1;
-    const isWithin = minute.recorded < MAX_PER_MINUTE && (app === '' || ofApp <= MAX_PER_APP_AND_MINUTE);
+    const holder = this.#shares?.holderOfEvent(event);
+    const ofHolder = minute.byHolder.get(holder) ?? 0;
+    const share = shareOf({
+      capacity: MAX_PER_MINUTE,
+      usedByOthers: minute.recorded - ofHolder,
+      holder: holder === undefined ? 'admin' : 'team',
+      teamCount: this.#shares?.teamCount() ?? 0,
+    });
+    const isWithin = ofHolder < share && (app === '' || ofApp <= MAX_PER_APP_AND_MINUTE);
     if (!isWithin) {
       minute.dropped += 1;
       return false;
     }
     minute.byApp.set(key, ofApp);
+    minute.byHolder.set(holder, ofHolder + 1);
     minute.recorded += 1;
     return true;
   }
@@ -109,6 +141,13 @@ interface Minute {
   dropped: number;
   /** Recorded events per app. Has at most `MAX_PER_MINUTE` entries. */
   readonly byApp: Map<string, number>;
+  readonly byHolder: Map<string | undefined, number>;
 }
 
-const newMinute = (index: number): Minute => ({ index, recorded: 0, dropped: 0, byApp: new Map() });
+const newMinute = (index: number): Minute => ({
+  index,
+  recorded: 0,
+  dropped: 0,
+  byApp: new Map(),
+  byHolder: new Map(),
+});

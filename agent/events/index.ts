@@ -1,14 +1,15 @@
 import type { HostId } from '../../protocol/ids.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { Clock } from '../lib/clock.ts';
+import { compareText } from '../lib/core/order.ts';
 import type { Log } from '../lib/log.ts';
 import type { EventsApi } from './api.ts';
 import { matchesEvent } from './event-filter.ts';
 import { EventRecorder } from './event-recorder.ts';
-import { eventRecords } from './records.ts';
+import { eventKinds } from './records.ts';
 import { eventRoutes } from './routes.ts';
 
-export const eventsModule = { records: [eventRecords], routes: [eventRoutes] };
+export const eventsModule = { records: eventKinds, routes: [eventRoutes] };
 
 export interface EventsModuleDeps extends CatalogServices {
   readonly hostId: HostId;
@@ -21,10 +22,11 @@ export function createEventsModule(deps: EventsModuleDeps) {
   const events = new EventRecorder(deps);
   const api: EventsApi = {
     events: (filter = {}) =>
-      deps.catalog
-        .list(eventRecords.prefix())
+      eventKinds
+        .flatMap((kind) => deps.catalog.list(kind.prefix()))
         .map(({ value }) => value)
-        .filter(matchesEvent(filter)),
+        .filter(matchesEvent(filter))
+        .sort((a, b) => compareText(a.id, b.id)),
   };
   return { services: { events }, api, stop: () => events.stop() };
 }

@@ -1,14 +1,16 @@
 import { endedOf } from '../../protocol/ended-replicas.ts';
 import type { OperationId } from '../../protocol/ids.ts';
 import { notificationLimits } from '../../protocol/schemas/notification.ts';
+import { ownerOf } from '../access/core/access.ts';
 import { appRecords } from '../apps/records.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import { operationRecords } from '../catalog/records.ts';
 import type { CertificatesApi } from '../certificates/api.ts';
-import { eventRecords } from '../events/records.ts';
+import { eventKinds, type eventRecords } from '../events/records.ts';
 import { isReachable, isSettled } from '../hosts/core/placed-container.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { IngressApi } from '../ingress/api.ts';
+import { fairShare } from '../lib/core/fair-share.ts';
 import { overdueVolumes } from '../snapshots/core/schedules.ts';
 import { expiryOf, failureOf, type Incident } from './core/incidents.ts';
 
@@ -21,23 +23,29 @@ export interface IncidentSources {
   readonly platform: CertificatesApi & IngressApi;
 }
 
-/** Returns the conditions that hold now, and the failures of the last hour. */
+type GroupIncident = Incident & { readonly group?: string | undefined };
+
+/** Returns the conditions that hold now, and the failures of the last hour. Teams take turns, so that none can hide the others'. */
 export function findIncidents(sources: IncidentSources, nowMs: number): Incident[] {
   const { catalog, view, platform } = sources;
   const down = [...downApps(sources)];
-  return [
+  const records = catalogViewOf(catalog);
+  const all: GroupIncident[] = [
     ...downHosts(view),
     ...unhealthyHosts(view),
     ...down,
     ...degradedApps(sources, down),
     ...platform.certificates.list().flatMap((certificate) => expiryOf(certificate, nowMs) ?? []),
-    ...overdueVolumes(catalogViewOf(catalog), nowMs - SNAPSHOT_OVERDUE_MS).map(({ group, name }) => ({
+    ...overdueVolumes(records, nowMs - SNAPSHOT_OVERDUE_MS).map(({ group, name }) => ({
       id: `snapshot/${group}/${name}`,
+      group,
       kind: 'snapshot.overdue',
       message: `The scheduled snapshot of volume ${group}/${name} has not started. Check it with: shoal volume show ${group}/${name}`,
     })),
     ...recentFailures(catalog, nowMs),
-  ].slice(0, notificationLimits.incidents);
+  ];
+  const teamOf = ({ group }: GroupIncident) => group && ownerOf(records, 'group', group);
+  return fairShare(all, teamOf, notificationLimits.incidents).map(({ group: _group, ...incident }) => incident);
 }
 
 function* downHosts(view: MeshView): Generator<Incident> {
@@ -58,7 +66,7 @@ function* unhealthyHosts(view: MeshView): Generator<Incident> {
   }
 }
 
-function* downApps({ catalog, view }: IncidentSources): Generator<Incident> {
+function* downApps({ catalog, view }: IncidentSources): Generator<GroupIncident> {
   for (const { value: app } of catalog.list(appRecords.prefix())) {
     const { group, name } = app;
     const shouldRun = app.deployments.some(
@@ -66,30 +74,34 @@ function* downApps({ catalog, view }: IncidentSources): Generator<Incident> {
     );
     if (!shouldRun || app.state === 'deleting' || app.mode === 'job' || app.mode === 'cron') continue;
     if (view.containersOf(group, name).some((container) => isReachable(container) && isSettled(container))) continue;
-    yield { id: app.uid, kind: 'app.down', message: `App ${group}/${name} has no ready replicas` };
+    yield { id: app.uid, group, kind: 'app.down', message: `App ${group}/${name} has no ready replicas` };
   }
 }
 
 /** An app is one incident, however many of its routes fail. One that is down has been reported as that. */
-function degradedApps({ catalog, platform }: IncidentSources, down: readonly Incident[]): Incident[] {
-  const byApp = new Map<string, Incident>();
+function degradedApps({ catalog, platform }: IncidentSources, down: readonly Incident[]): GroupIncident[] {
+  const byApp = new Map<string, GroupIncident>();
   for (const { group, app, problem } of platform.ingress.routes({ isFailing: true })) {
     const uid = catalog.get(appRecords.key(group, app))?.value.uid;
     if (uid === undefined || down.some(({ id }) => id === uid)) continue;
     const message = `App ${group}/${app} is degraded. ${problem?.detail}`;
-    byApp.set(uid, { id: `degraded/${uid}`, kind: 'app.degraded', message });
+    byApp.set(uid, { id: `degraded/${uid}`, group, kind: 'app.degraded', message });
   }
   return [...byApp.values()];
 }
 
-function* recentFailures(catalog: Catalog, nowMs: number): Generator<Incident> {
-  for (const key of catalog.keys(eventRecords.prefix()).toReversed()) {
-    const event = eventRecords.owns(key) ? catalog.get(key)?.value : undefined;
+function* recentFailures(catalog: Catalog, nowMs: number): Generator<GroupIncident> {
+  for (const kind of eventKinds) yield* failuresIn(kind, catalog, nowMs);
+}
+
+function* failuresIn(kind: typeof eventRecords, catalog: Catalog, nowMs: number): Generator<GroupIncident> {
+  for (const key of catalog.keys(kind.prefix()).toReversed()) {
+    const event = kind.owns(key) ? catalog.get(key)?.value : undefined;
     if (event === undefined) continue;
     if (nowMs - Date.parse(event.at) > EVENT_WINDOW_MS) return;
     const operation =
       event.kind === 'operation.failed' ? catalog.get(operationRecords.key(event.operation as OperationId)) : undefined;
     const failure = failureOf(event, operation?.value);
-    if (failure !== undefined) yield failure;
+    if (failure !== undefined) yield { ...failure, group: event.group };
   }
 }

@@ -1,3 +1,4 @@
+import type { PoolStatus } from '../../protocol/schemas/pool.ts';
 import type { Prices, QuotaStatus } from '../../protocol/schemas/quota.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { DailyUsage } from './core/report.ts';
@@ -7,6 +8,8 @@ export interface QuotasApi {
     /** Returns the names of all teams. */
     teams(): readonly string[];
     statusOf(teams: readonly string[]): Promise<QuotaStatus[]>;
+    /** Returns the shared pools with all their holders. */
+    pools(): PoolStatus[];
     prices(): Prices;
     /** Returns the current day in UTC. */
     today(): string;

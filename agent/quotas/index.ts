@@ -2,6 +2,7 @@ import { teamRecords } from '../access/records.ts';
 import { quotaRecords } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import type { EventsServices } from '../events/index.ts';
 import type { Log } from '../lib/log.ts';
 import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { QuotasApi } from './api.ts';
@@ -16,6 +17,8 @@ import { createImageStorage, type ImageStorage } from './image-storage.ts';
 import { QuotaGuard, type QuotaGuardDeps } from './quota-guard.ts';
 import { pricesRecord, usageRecords } from './records.ts';
 import { quotaRoutes, usageReportRoutes } from './routes.ts';
+import { poolRoutes } from './shares/routes.ts';
+import { Shares } from './shares/shares.ts';
 import { UsageRecorder, type UsageRecorderDeps } from './usage-recorder.ts';
 
 const SAMPLE_MS = 5_000;
@@ -23,10 +26,11 @@ const SAMPLE_MS = 5_000;
 export const quotasModule = {
   records: [quotaRecords, pricesRecord, usageRecords],
   commands: quotaCommands,
-  routes: [quotaRoutes, usageReportRoutes],
+  routes: [quotaRoutes, usageReportRoutes, poolRoutes],
 };
 
 export type QuotasModuleDeps = CatalogServices &
+  EventsServices &
   QuotaGuardDeps &
   Omit<UsageRecorderDeps, 'imageStorage'> & { readonly log: Log };
 
@@ -36,13 +40,25 @@ export function createQuotasModule(deps: QuotasModuleDeps) {
   const imageStorage = createImageStorage(catalog, clock);
   const recorder = new UsageRecorder({ ...deps, imageStorage });
   const intervals = { soonMs: SAMPLE_MS, everyMs: SAMPLE_MS, retryMs: SAMPLE_MS };
-  const loop = new ReconcileLoop({ clock, log, ...intervals, what: 'recording usage', round: () => recorder.step() });
+  const shares = new Shares(deps);
+  const round = async () => {
+    await recorder.step();
+    await shares.trimHistory();
+  };
+  const loop = new ReconcileLoop({ clock, log, ...intervals, what: 'recording usage and trimming history', round });
   steward.guardWith(new QuotaGuard(deps));
   catalog.extendWrites((writes) => quotaDeletions(catalogViewOf(catalog), writes));
-  return { api: { quotas: createApi(deps, imageStorage) }, start: () => loop.start(), stop: () => loop.stop() };
+  steward.shareWith(shares);
+  deps.events.shareWith(shares);
+  catalog.keepDeletedIf((copies) => shares.canKeepDeleted(copies));
+  return { api: { quotas: createApi(deps, imageStorage, shares) }, start: () => loop.start(), stop: () => loop.stop() };
 }
 
-function createApi({ catalog, clock }: QuotasModuleDeps, imageStorage: ImageStorage): QuotasApi['quotas'] {
+function createApi(
+  { catalog, clock }: QuotasModuleDeps,
+  imageStorage: ImageStorage,
+  shares: Shares,
+): QuotasApi['quotas'] {
   const view = catalogViewOf(catalog);
   return {
     teams: () => view.list(teamRecords.prefix()).map(({ value }) => value.name),
@@ -57,6 +73,7 @@ function createApi({ catalog, clock }: QuotasModuleDeps, imageStorage: ImageStor
       }
       return statuses;
     },
+    pools: () => shares.status(),
     prices: () => view.get(pricesRecord.key()) ?? {},
     today: () => dayOf(clock.nowMs()),
     usageOn: (day, teams) =>

@@ -16,6 +16,7 @@ import { usersCommands } from './commands.ts';
 import {
   codeAttemptRecords,
   invitationRecords,
+  invitedUserRecords,
   oidcRecord,
   passwordRecords,
   sessionOriginRecords,
@@ -41,6 +42,7 @@ export const usersModule = {
     passwordRecords,
     accessTokenRecords,
     invitationRecords,
+    invitedUserRecords,
     oidcRecord,
   ],
   commands: usersCommands,

@@ -1,3 +1,5 @@
+import Type from 'typebox';
+import { Name } from '../../protocol/schemas/common.ts';
 import { CodeAttempts, UsedRecoveryCode } from '../../protocol/schemas/second-factor.ts';
 import { InvitationRecord, OidcRecord, PasswordRecord, SessionOrigin } from '../../protocol/schemas/user.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
@@ -44,3 +46,10 @@ export const invitationRecords = defineRecordKind({
 });
 
 export const oidcRecord = defineRecordKind({ name: 'settings/oidc', schema: OidcRecord, topics: ['members'] });
+
+/** The team whose invitation created a user. A user without a team still counts towards that team's shares. */
+export const invitedUserRecords = defineRecordKind({
+  name: 'invitedusers',
+  schema: Type.Object({ team: Name }),
+  path: (userId: string) => userId,
+});

@@ -107,6 +107,7 @@ interface Schemas {
   Ownership: Static<typeof import('../schemas/team.ts').Ownership>;
   PasswordChange: Static<typeof import('../schemas/user.ts').PasswordChange>;
   PersonalTokenRequest: Static<typeof import('../schemas/user.ts').PersonalTokenRequest>;
+  PoolStatus: Static<typeof import('../schemas/pool.ts').PoolStatus>;
   PreheatRequest: Static<typeof import('../schemas/image-requests.ts').PreheatRequest>;
   Prices: Static<typeof import('../schemas/quota.ts').Prices>;
   PricesChange: Static<typeof import('../schemas/quota.ts').PricesChange>;
@@ -652,6 +653,10 @@ export interface RouteTypes {
   getOperation: {
     request: { params: { operation: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
+  };
+  getPools: {
+    request: { params?: never; query?: never; body?: never };
+    response: { pools: Array<Schemas['PoolStatus']> };
   };
   getPrices: {
     request: { params?: never; query?: never; body?: never };
@@ -1468,6 +1473,7 @@ export const routes = {
   getOidc: { method: 'GET', path: '/v1/oidc' },
   getOpenApi: { method: 'GET', path: '/v1/openapi.json' },
   getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
+  getPools: { method: 'GET', path: '/v1/pools' },
   getPrices: { method: 'GET', path: '/v1/prices' },
   getQuota: { method: 'GET', path: '/v1/teams/{team}/quota' },
   getReleaseKey: { method: 'GET', path: '/v1/release-key' },

@@ -47,6 +47,7 @@ import { registry } from './registry.ts';
 import { releases } from './releases.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
+import { shares } from './shares.ts';
 import { snapshots } from './snapshots.ts';
 import { ssh } from './ssh.ts';
 import { stacks } from './stacks.ts';
@@ -84,6 +85,7 @@ export const english = {
   ...apps,
   ...audit,
   ...secrets,
+  ...shares,
   ...stacks,
   ...volumeFiles,
   ...buildSource,

@@ -267,6 +267,20 @@ export class FakePlatform implements Platform {
   autoscalers = () => this.apps().flatMap(({ item }) => autoscalersOf(item));
   quotas: Platform['quotas'] = {
     teams: () => ['blue', 'red'],
+    pools: () => [
+      {
+        name: 'routes',
+        unit: 'items',
+        capacity: 2_000,
+        used: 30,
+        holders: [
+          { type: 'team', name: 'blue', used: 20, share: 895 },
+          { type: 'team', name: 'red', used: 8, share: 889 },
+          { type: 'user', name: 'ann', used: 1, share: 591 },
+          { type: 'user', name: 'bob', used: 1, share: 591 },
+        ],
+      },
+    ],
     statusOf: async (teams) =>
       teams.map((team) => ({
         ...{ team, memoryBytes: 2 ** 30, containers: 10 },

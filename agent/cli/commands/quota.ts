@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import type { PoolStatus } from '../../../protocol/schemas/pool.ts';
 import type { QuotaStatus, UsageDetail, UsageRow } from '../../../protocol/schemas/quota.ts';
 import { writeCores } from '../../../protocol/units.ts';
 import { usageError } from '../cli-error.ts';
@@ -25,6 +26,7 @@ const parsePrice = orNone((text) => {
 function addQuota(program: Command, handle: Handle): void {
   const quota = program.command('quota').description('Manage the quotas of teams, and report their usage');
   handle(quota.command('ls').description('List teams with what they use and their quotas'), listQuotas);
+  handle(quota.command('pools').description('List the pools that all teams share, and who uses them'), listPools);
   const set = quota
     .command('set')
     .description("Change a team's quotas (mesh admins only). 'none' removes a value")
@@ -109,6 +111,20 @@ async function listQuotas(session: Session): Promise<void> {
   );
   session.table([{ title: 'TEAM', cell: ({ team }) => team }, ...columns], statuses, ({ team }) => team, 'no teams');
   for (const status of statuses) warnAbout(session, status);
+}
+
+async function listPools(session: Session): Promise<void> {
+  const { pools } = await (await session.api()).call('getPools');
+  const amount = ({ unit }: PoolStatus, ...values: number[]) =>
+    values.map((value) => (unit === 'bytes' ? formatBytes(value) : value)).join(' / ');
+  const largest = (pool: PoolStatus) =>
+    pool.holders.slice(0, 3).map(({ type, name, used, share }) => `${type} ${name} ${amount(pool, used, share)}`);
+  const columns: Column<PoolStatus>[] = [
+    { title: 'POOL', cell: ({ name }) => name },
+    { title: 'USED / SIZE', cell: (pool) => amount(pool, pool.used, pool.capacity) },
+    { title: 'LARGEST USE / SHARE', cell: (pool) => largest(pool).join(', ') || '-' },
+  ];
+  session.table(columns, pools, ({ name }) => name, 'no pools');
 }
 
 function warnAbout(session: Session, status: QuotaStatus): void {

@@ -1,4 +1,5 @@
 import { namespaceOf, upstreamOf } from '../../../protocol/image-reference.ts';
+import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { ManifestFacts, ManifestRecord, NamespaceRecord } from '../../../protocol/schemas/image.ts';
@@ -14,8 +15,6 @@ import {
 import { manifestRecords, namespaceRecords } from '../records.ts';
 import { blobsOf, type SizedBlob, uniqueSizeBytes } from './sizes.ts';
 
-const NAMESPACES_MAX = 1_000;
-
 /** Sets the quota or the visibility of a namespace. Omitted fields are unchanged. */
 export function putNamespace(command: CommandOf<'namespace.put'>, view: CatalogView, context: DecideContext): Verdict {
   const key = namespaceRecords.key(command.namespace);
@@ -23,8 +22,8 @@ export function putNamespace(command: CommandOf<'namespace.put'>, view: CatalogV
     const fieldErrors = [{ pointer: '/namespace', detail: msg('images.field-upstream-namespace') }];
     return refuse('invalid-request', msg('images.quota-on-upstream'), fieldErrors);
   }
-  if (view.get(key) === undefined && view.list(namespaceRecords.prefix()).length >= NAMESPACES_MAX) {
-    return refuse('conflict', msg('images.too-many-namespaces', { max: NAMESPACES_MAX }));
+  if (view.get(key) === undefined && view.list(namespaceRecords.prefix()).length >= limits.namespaces) {
+    return refuse('conflict', msg('images.too-many-namespaces', { max: limits.namespaces }));
   }
   const { quotaBytes = null, isPublic } = { ...view.get(key), ...command };
   const namespace: NamespaceRecord = {

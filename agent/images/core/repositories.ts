@@ -1,4 +1,5 @@
 import { upstreamOf } from '../../../protocol/image-reference.ts';
+import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RepositoryRecord } from '../../../protocol/schemas/image.ts';
@@ -8,7 +9,6 @@ import { versionsUsing } from './image-use.ts';
 import { refuseImmutable } from './immutable-tags.ts';
 import { manifestsOf, tagsOf } from './repository-contents.ts';
 
-const REPOSITORIES_MAX = 10_000;
 /** The maximum total length of the keys that one command deletes. The command's idempotency record lists them all. */
 const DELETED_CHARS_MAX = 192 * 1_024;
 
@@ -20,8 +20,8 @@ export function putRepository(
 ): Verdict {
   const key = repositoryRecords.key(command.repository);
   const before = view.get(key);
-  if (before === undefined && view.list(repositoryRecords.prefix()).length >= REPOSITORIES_MAX) {
-    return refuse('conflict', msg('images.too-many-repositories', { max: REPOSITORIES_MAX }));
+  if (before === undefined && view.list(repositoryRecords.prefix()).length >= limits.repositories) {
+    return refuse('conflict', msg('images.too-many-repositories', { max: limits.repositories }));
   }
   const immutableTags = command.immutableTags ?? before?.immutableTags ?? [];
   if (immutableTags.length > 0 && upstreamOf(command.repository) !== undefined) {

@@ -22,3 +22,13 @@ export function shareOf({ capacity, usedByOthers, holder, teamCount }: ShareInpu
   if (holder === 'admin' || teamCount <= 1) return Math.max(0, available);
   return Math.max(0, Math.ceil((available - Math.floor(capacity * ADMIN_RESERVE)) / DIVISORS[holder]));
 }
+
+/**
+ * Works like `shareOf`, for a pool that others can overfill because some of its use is never refused. A quarter of the pool is divided
+ * evenly as a minimum, so that no share falls to zero.
+ */
+export function shareWithMinimum(input: ShareInput): number {
+  const { capacity, holder, teamCount } = input;
+  if (holder === 'admin' || teamCount <= 1) return shareOf(input);
+  return Math.max(shareOf(input), Math.ceil(capacity / 2 / DIVISORS[holder] / teamCount));
+}

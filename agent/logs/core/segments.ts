@@ -3,6 +3,8 @@ export interface Segment {
   readonly number: number;
   sizeBytes: number;
   lines: number;
+  /** Unknown for a segment from before a restart. */
+  bytesByTeam?: Map<string, number>;
 }
 
 /** A new segment is started when the current one reaches this size. */
@@ -34,6 +36,11 @@ export class Segments {
   /** The size of all unsent lines. */
   get waitingBytes(): number {
     return this.#all.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) - this.#sentBytes;
+  }
+
+  /** Returns the size of a team's lines in the segments that are not completely sent. */
+  bytesOf(team: string): number {
+    return this.#all.reduce((sum, { bytesByTeam }) => sum + (bytesByTeam?.get(team) ?? 0), 0);
   }
 
   /** Returns the segment to append to, and starts a new one if needed. */

@@ -5,7 +5,9 @@ import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import type { LogForwardRecord } from '../../../protocol/schemas/log-forward.ts';
 import { logForwardLimits } from '../../../protocol/schemas/log-forward.ts';
 import type { LogRecord, LogRequest } from '../../../protocol/schemas/logs.ts';
-import type { Catalog } from '../../catalog/catalog.ts';
+import { ownerOf } from '../../access/core/access.ts';
+import { teamRecords } from '../../access/records.ts';
+import { type Catalog, catalogViewOf } from '../../catalog/catalog.ts';
 import type { SecretCipher } from '../../catalog/secret-cipher.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Folder } from '../../lib/folder.ts';
@@ -30,7 +32,7 @@ const POLL_MS = 1_000;
 const PRUNE_MS = 3_600_000;
 
 export interface LogForwardingDeps {
-  readonly catalog: Pick<Catalog, 'list' | 'onChange'>;
+  readonly catalog: Catalog;
   readonly source: Pick<LogSource, 'tail'>;
   readonly collectors: Collectors;
   readonly folder: Folder;
@@ -167,7 +169,10 @@ export class LogForwarding {
 
   #forwarder(record: LogForwardRecord, name: string): Forwarder {
     const maxBytes = logForwardLimits.spoolBytes;
-    return new Forwarder({ ...this.#deps, name, maxBytes, open: () => this.#open(record) });
+    const { catalog } = this.#deps;
+    const teamOf = (group: string) => ownerOf(catalogViewOf(catalog), 'group', group);
+    const teamCount = () => catalog.keys(teamRecords.prefix()).length;
+    return new Forwarder({ ...this.#deps, name, maxBytes, teamOf, teamCount, open: () => this.#open(record) });
   }
 
   #open({ name, url, verify, caPem, headerName, sealedHeader }: LogForwardRecord): Collector {

@@ -1,5 +1,7 @@
 import { decodeJson, encodeJson } from '../../catalog/record-body.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { addTo } from '../../lib/core/add-to.ts';
+import { shareWithMinimum } from '../../lib/core/share.ts';
 import type { Folder } from '../../lib/folder.ts';
 import type { Store } from '../../mesh/store.ts';
 import type { ForwardedLine } from '../core/forwarded-line.ts';
@@ -33,6 +35,8 @@ export interface SpoolDeps {
   readonly store: Store;
   readonly clock: Clock;
   readonly maxBytes: number;
+  readonly teamOf: (group: string) => string | undefined;
+  readonly teamCount: () => number;
   /** Called with the number of lines that were dropped because the spool was full or the disk failed. */
   readonly onLost: (lines: number) => void;
   /** Called when there are new lines to send. */
@@ -41,7 +45,7 @@ export interface SpoolDeps {
 
 /**
  * Queues this host's unsent lines for one collector on disk. When it is full, the oldest lines are dropped.
- * After a crash, the lines of the last second may be sent twice.
+ * A team that has used up its share loses its new lines instead. After a crash, the lines of the last second may be sent twice.
  */
 export class Spool {
   readonly #deps: SpoolDeps;
@@ -49,6 +53,7 @@ export class Spool {
   #segments: Segments;
   #text: string[] = [];
   #chars = 0;
+  #bytesByTeam = new Map<string, number>();
   #positions = new Map<string, string>();
   #cancelFlush: (() => void) | undefined;
   #writing: Promise<void> = Promise.resolve();
@@ -93,17 +98,30 @@ export class Spool {
     for (const id of this.#written.keys()) if (!containerIds.has(id)) this.#written.delete(id);
   }
 
-  /** Adds lines. Resolves when the spool can accept more. */
+  /** Adds lines of one app. Resolves when the spool can accept more. */
   async add(containerId: string, lines: readonly ForwardedLine[]): Promise<void> {
-    for (const line of lines) {
+    const last = lines.at(-1);
+    if (last === undefined) return;
+    const team = this.#deps.teamOf(last.group);
+    const hasRoom = team === undefined || this.#hasRoomFor(team);
+    if (!hasRoom) this.#deps.onLost(lines.length);
+    for (const line of hasRoom ? lines : []) {
       const text = `${JSON.stringify(line)}\n`;
       this.#text.push(text);
       this.#chars += text.length;
+      if (team !== undefined) addTo(this.#bytesByTeam, team, Buffer.byteLength(text));
     }
-    const last = lines.at(-1);
-    if (last !== undefined) this.#positions.set(containerId, last.at);
+    this.#positions.set(containerId, last.at);
     if (this.#chars >= FLUSH_BYTES) await this.flush();
     else this.#cancelFlush ??= this.#deps.clock.after(FLUSH_MS, () => void this.flush());
+  }
+
+  #hasRoomFor(team: string): boolean {
+    const used = this.#segments.bytesOf(team);
+    if (used === 0) return true;
+    const [capacity, teamCount] = [this.#deps.maxBytes, this.#deps.teamCount()];
+    const usedByOthers = Math.max(0, this.#segments.waitingBytes - used);
+    return teamCount <= 1 || used < shareWithMinimum({ capacity, usedByOthers, holder: 'team', teamCount });
   }
 
   /** Returns the oldest unsent lines, or undefined if there are none. */
@@ -132,12 +150,18 @@ export class Spool {
     this.#cancelFlush?.();
     this.#cancelFlush = undefined;
     const [text, count, positions] = [this.#text.join(''), this.#text.length, this.#positions];
-    [this.#text, this.#chars, this.#positions] = [[], 0, new Map()];
-    this.#writing = this.#writing.then(() => this.#write(Buffer.from(text), count, positions));
+    const bytesByTeam = this.#bytesByTeam;
+    [this.#text, this.#chars, this.#positions, this.#bytesByTeam] = [[], 0, new Map(), new Map()];
+    this.#writing = this.#writing.then(() => this.#write(Buffer.from(text), count, positions, bytesByTeam));
     return this.#writing;
   }
 
-  async #write(bytes: Buffer, count: number, positions: ReadonlyMap<string, string>): Promise<void> {
+  async #write(
+    bytes: Buffer,
+    count: number,
+    positions: ReadonlyMap<string, string>,
+    bytesByTeam: ReadonlyMap<string, number>,
+  ): Promise<void> {
     for (const [id, at] of positions) this.#written.set(id, at);
     if (count === 0) return;
     const { folder, name, onLost, onLines } = this.#deps;
@@ -146,6 +170,8 @@ export class Spool {
       await folder.append(fileOf(name, segment.number), bytes);
       segment.sizeBytes += bytes.length;
       segment.lines += count;
+      segment.bytesByTeam ??= new Map();
+      for (const [team, sizeBytes] of bytesByTeam) addTo(segment.bytesByTeam, team, sizeBytes);
       for (const { number, lostLines } of this.#segments.dropOverflow()) {
         onLost(lostLines);
         await folder.remove(fileOf(name, number));

@@ -49,10 +49,13 @@ export function chooseSubnet(range: string, hostId: string, taken: ReadonlySet<s
   );
 }
 
+/** Returns how many service addresses a range has. */
+export const serviceAddressCountOf = (range: string): number => parseCidr(serviceRangeOf(range)).size - 2;
+
 /** Chooses a service address for an app. Returns undefined if none is free. */
 export function chooseServiceAddress(range: string, appUid: string, taken: ReadonlySet<string>): string | undefined {
-  const { first, size } = parseCidr(serviceRangeOf(range));
-  return chooseByHash(appUid, size - 2, (index) => numberToAddress(first + 1 + index), taken);
+  const { first } = parseCidr(serviceRangeOf(range));
+  return chooseByHash(appUid, serviceAddressCountOf(range), (index) => numberToAddress(first + 1 + index), taken);
 }
 
 /** Returns how many containers fit into a subnet, which also has a network, a gateway and a broadcast address. */

@@ -8,7 +8,7 @@ import { findUser, userActor } from '../../access/core/users.ts';
 import { accessTokenRecords, membershipRecords, sshKeyRecords } from '../../access/records.ts';
 import type { Actor, Resource } from '../../catalog/core/permission.ts';
 import { type CatalogView, type DecideContext, refuse, type Verdict, type Write } from '../../catalog/core/verdict.ts';
-import { invitationRecords, passwordRecords } from '../records.ts';
+import { invitationRecords, invitedUserRecords, passwordRecords } from '../records.ts';
 import { startSession } from './sessions.ts';
 import { isNameTaken, newUser } from './users.ts';
 import { accept, deleteWhere, issuedFields, teamFields } from './writes.ts';
@@ -127,5 +127,9 @@ export function acceptInvitation(
   const { user, writes } = created;
   if (team === undefined) return signIn(user, writes);
   const membership = { user: name, userId: user.id, team, role: teamRole, createdAt: user.createdAt };
-  return signIn(user, [...writes, { key: membershipRecords.key(name, team), value: membership }]);
+  return signIn(user, [
+    ...writes,
+    { key: membershipRecords.key(name, team), value: membership },
+    { key: invitedUserRecords.key(user.id), value: { team } },
+  ]);
 }

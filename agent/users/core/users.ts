@@ -22,7 +22,7 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
-import { passwordRecords, sessionOriginRecords } from '../records.ts';
+import { invitedUserRecords, passwordRecords, sessionOriginRecords } from '../records.ts';
 import { deleteFactor } from './second-factors.ts';
 import { accept, deleteWhere } from './writes.ts';
 
@@ -78,6 +78,7 @@ export function deleteUser(
     { key: userRecords.key(name), value: undefined },
     { key: userRemovalRecords.key(user.id), value: { removedAt: timestamp(context) } },
     { key: passwordRecords.key(user.id), value: undefined },
+    { key: invitedUserRecords.key(user.id), value: undefined },
     ...deleteWhere(view, membershipRecords.prefix(name), () => true),
     ...deleteWhere(view, accessTokenRecords.prefix(), ({ userId }) => userId === user.id),
     ...deleteWhere(view, sessionOriginRecords.prefix(user.id), () => true),

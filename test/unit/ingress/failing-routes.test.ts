@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { type ErrorHistory, fairShare, nextHistory } from '../../../agent/ingress/core/failing-routes.ts';
+import { type ErrorHistory, nextHistory } from '../../../agent/ingress/core/failing-routes.ts';
+import { fairShare } from '../../../agent/lib/core/fair-share.ts';
 
 type Poll = readonly [requests: number, errors: number];
 const times = (count: number, poll: Poll): Poll[] => Array(count).fill(poll);

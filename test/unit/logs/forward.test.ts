@@ -66,9 +66,11 @@ describe('a forwarder', () => {
   function host() {
     const [folder, store, collectors] = [new FakeFolder(), new FakeStore(), new FakeCollectors()];
     const clock = new FakeClock();
-    const start = (maxBytes = 64 * 1024 ** 2) =>
+    const start = (maxBytes = 64 * 1024 ** 2, teamCount = 1) =>
       new Forwarder({
         ...{ name: 'main', hostName: 'h1', folder, store, clock, maxBytes },
+        teamOf: (group) => group,
+        teamCount: () => teamCount,
         open: () => collectors.open({ url: URL, verify: true }),
       });
     const texts = () => (collectors.lines.get(URL) ?? []).map(({ text }) => text);
@@ -110,6 +112,22 @@ describe('a forwarder', () => {
     await clock.advance(5_000);
     expect(texts()).toEqual(['kept']);
     await second.stop();
+  });
+
+  it("keeps other teams' lines during a flood, and takes the team's lines again once they are sent", async () => {
+    const { start, clock, collectors, texts } = host();
+    collectors.dead.add(URL);
+    const forwarder = start(2 * SEGMENT_BYTES, 2);
+    await forwarder.add('ct_2', [line('before', { group: 'quiet' })]);
+    for (let at = 0; at < 400; at++) await forwarder.add('ct_1', [line('é'.repeat(5_000))]);
+    await forwarder.add('ct_2', [line('during', { group: 'quiet' })]);
+    collectors.dead.clear();
+    await clock.advance(60_000);
+    await forwarder.add('ct_1', [line('after')]);
+    await clock.advance(2_000);
+    const loss = expect.stringMatching(`^${forwarder.progress.droppedLines} log lines`);
+    expect(texts().filter((text) => !text.startsWith('é'))).toEqual([loss, 'before', 'during', 'after']);
+    await forwarder.stop();
   });
 
   it('drops the oldest lines when the spool is full, and reports their number to the collector', async () => {

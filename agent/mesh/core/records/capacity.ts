@@ -5,7 +5,7 @@ import { sizeOf } from './record-table.ts';
 import { retentionOf } from './retention.ts';
 
 /** Bulk record kinds may fill this share of the catalog, and most other kinds the next one. The rest is the reserve. */
-const BULK_SHARE = 0.8;
+export const BULK_SHARE = 0.8;
 const ORDINARY_SHARE = 0.9;
 /** An existing record may always grow by this much, for example to be marked for deletion. */
 const SMALL_CHANGE_BYTES = 1_024;

@@ -1,5 +1,6 @@
+import { type FootprintChange, footprintChange } from './footprint.ts';
 import { HashTree } from './hash-tree.ts';
-import { type HlcClock, newClock } from './hlc.ts';
+import { type HlcClock, hlcMs, newClock } from './hlc.ts';
 import { KeyIndex } from './key-index.ts';
 import { parseHistoryKey } from './keys.ts';
 import { Quarantine } from './quarantine.ts';
@@ -27,6 +28,8 @@ export interface CatalogState extends RetentionState {
   expiredStep: number;
   /** The size of the live records, by where their kind keeps its values. */
   readonly usedBytes: { memory: number; disk: number };
+  /** See `observeFootprints`. */
+  observer?: (change: FootprintChange) => void;
 }
 
 export const newCatalog = (retention: readonly RetentionRule[] = [], read?: ReadRecord): CatalogState => ({
@@ -53,6 +56,10 @@ export const catalogSummary = (state: CatalogState): string => state.tree.root()
 export function putRecord(state: CatalogState, record: CatalogRecord): void {
   const before = state.records.stampOf(record.key);
   if (before !== undefined) state.tree.toggle(record.key, before);
+  state.observer?.({
+    ...footprintChange(state, record.key, record.deleted ? undefined : record.value),
+    deletedAtMs: record.deleted ? hlcMs(record.hlc) : undefined,
+  });
   resize(state, record.key, record.deleted ? 0 : sizeOf(record));
   state.tree.toggle(record.key, record.hlc);
   if (record.deleted) state.index.remove(record.key);
@@ -65,6 +72,7 @@ export function forgetKey(state: CatalogState, key: string): void {
   const hlc = state.records.stampOf(key);
   if (hlc === undefined) return;
   state.tree.toggle(key, hlc);
+  state.observer?.(footprintChange(state, key, undefined));
   resize(state, key, 0);
   state.index.remove(key);
   state.records.delete(key);
@@ -73,6 +81,13 @@ export function forgetKey(state: CatalogState, key: string): void {
   const rest = (state.losers.get(parsed.of) ?? []).filter((loser) => loser.key !== key);
   if (rest.length > 0) state.losers.set(parsed.of, rest);
   else state.losers.delete(parsed.of);
+}
+
+/** Reports all records and tombstones to the one observer, and from then on every change. The observer must not throw. */
+export function observeFootprints(state: CatalogState, observer: (change: FootprintChange) => void): void {
+  for (const key of state.index.all()) observer({ key, after: footprintChange(state, key, undefined).before });
+  for (const { key, ms } of state.records.deletions()) observer({ key, deletedAtMs: ms });
+  state.observer = observer;
 }
 
 /** Notes that a version of a record is on disk, which frees its memory if its kind allows that. */

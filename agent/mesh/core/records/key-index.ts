@@ -51,6 +51,11 @@ export class KeyIndex {
     return kind.sorted.slice(start, end);
   }
 
+  /** Yields all keys, in no particular order. */
+  *all(): Generator<string> {
+    for (const { present } of this.#kinds.values()) yield* present;
+  }
+
   /** The total number of keys. */
   get total(): number {
     return this.#total;

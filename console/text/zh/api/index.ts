@@ -48,6 +48,7 @@ import { registry } from './registry.ts';
 import { releases } from './releases.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
+import { shares } from './shares.ts';
 import { snapshots } from './snapshots.ts';
 import { ssh } from './ssh.ts';
 import { stacks } from './stacks.ts';
@@ -85,6 +86,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...apps,
   ...audit,
   ...secrets,
+  ...shares,
   ...stacks,
   ...volumeFiles,
   ...buildSource,

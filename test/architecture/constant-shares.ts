@@ -1,0 +1,97 @@
+// Does for the limits in agent/ what limit-shares.ts does for those in protocol/. Each is written as MODULE/FILE:CONSTANT.
+
+/** A constant with one of these words limits a duration, one text or one request, and needs no entry. */
+export const ofOneItem =
+  /(^|_)(MS|LENGTH|CHARS|CHARACTERS|DETAILS?|REASONS?|TEXT|NAME[DS]?|SHOWN|LISTED|ERRORS?|ATTEMPTS|RETRIES|DEPTH|LINES?|FRAME|HEADER|MESSAGE|RESPONSE|OUTPUT)(_|$)/;
+
+/** Pools in which each team has a share, or in which teams take turns. */
+export const divided = `
+  events/event-recorder:MAX_PER_MINUTE builds/uploaded-contexts:UPLOADS_MAX images/upload-sessions:SESSIONS_MAX
+  snapshots/index:IMPORTS_MAX ssh/port-forwards:RELAYS_MAX terminal/mesh-shells:CONNECTIONS_MAX`;
+
+/** Pools without a share. Each is named under "Limits" in docs/security.md, with these words. */
+export const undivided = {
+  'pools of a host': `
+    builds/git-program:QUERIES_MAX builds/git-program:QUERIES_PER_FORGE_MAX builds/git-program:QUERIES_WAITING_MAX
+    builds/place-build:BUILDS_PER_HOST_MAX builds/trigger-controller:RUNNING_MAX builds/uploaded-contexts:PARALLEL_MAX
+    files/container-streams:STREAMS_MAX files/mesh-files:SESSIONS_MAX images/listener:CONNECTIONS_MAX images/registry:REQUESTS_MAX
+    images/uploads:UPLOADS_MAX network/dns-server:dnsLimits runtime/executor:CREATES_AND_STARTS_MAX runtime/executor:STOPS_AND_REMOVALS_MAX
+    runtime/health-checker:CHECKS_MAX ssh/listen-ssh:CONNECTIONS_MAX ssh/port-forwards:CONNECTIONS_MAX terminal/shell-calls:CLOSING_MAX
+    terminal/shell-calls:OPENING_MAX terminal/shell-calls:WAITING_MAX terminal/tickets:TICKETS_MAX`,
+  'sign-ins and TLS handshakes': `
+    access/credentials:WAITING_MAX http/https-listener:HANDSHAKES_MAX users/passwords:WAITING_MAX`,
+  'image and volume transfers': `
+    images/caller:CALLS_MAX images/limits:peerLimits images/limits:trackerLimits images/piece-client:DOWNLOAD_LIMITS
+    images/piece-server:UPLOAD_LIMITS images/replication:BACKGROUND_MAX images/swarm:DOWNLOADS_MAX images/tracker-service:FETCHES_MAX
+    images/tracker-service:SMALL_FETCHES_MAX volumes/task-runner:AT_ONCE_MAX volumes/transfer-server:CONNECTIONS_MAX`,
+  placements: `
+    network/lan-containers:WAITING_MAX placement/ledger:RESERVATIONS_MAX`,
+  'loopback relays': `
+    network/loopback-relays:RELAYS_MAX`,
+  'the audit log': `
+    audit/segments:CHAIN_BYTES_MAX
+    audit/chain-writer:PENDING_MAX audit/index:SEARCHES_MAX audit/index:WAITING_SEARCHES_MAX audit/segment-store:FOLDER_BYTES_MAX
+    audit/segment-store:WAITING_MAX`,
+  'the logs of builds and ended containers': `
+    builds/build-logs:FOLDER_BYTES_MAX runtime/supervisor:COMPLETED_MAX runtime/supervisor:FAILED_MAX`,
+};
+
+/** Limits that need no share, by the reason. */
+export const notShared = {
+  'a cache or a list of recent items, which forgets the oldest': `
+    apps/tick-claims:GRANTS_MAX catalog/retry-slots:FREE_MAX hosts/mesh-view:STEWARD_CACHE_MAX http/auth:ADDRESSES_MAX
+    http/list-changes:CHANGES_MAX http/list-changes:REMOVED_MAX images/audited-gate:RECENT_LOGINS_MAX images/auth-cache:CACHE_MAX
+    images/blob-manager:MISMATCHES_MAX images/image-catalog:SIZES_MAX images/image-peers:CACHED_MAX images/mesh-registry:SERVED_MAX
+    images/open-partials:OPEN_MAX images/origin-fetcher:DOWN_MAX images/peer-connections:IDLE_MAX images/pending-blobs:REMEMBERED_MAX
+    images/piece-signer:BLOBS_MAX images/prefetch:IMAGES_MAX images/registry-gate:SESSIONS_MAX images/sent-blobs:REMEMBERED_MAX
+    images/upstream-images:RESOLVED_MAX ingress/traffic-monitor:SKIPPED_MAX mesh/stream-pool:IDLE_STREAMS_MAX runtime/record-feed:IMAGES_MAX
+    runtime/supervisor:GONE_MAX users/attempt-limit:KEYS_MAX`,
+  'applies to one group, team or user': `
+    builds/definitions:DEFINITIONS_PER_GROUP_MAX builds/queue:queueLimits builds/trigger-controller:RUNNING_PER_GROUP_MAX
+    files/mesh-files:SESSIONS_PER_ACTOR_MAX quotas/quota-guard:MAX_WAITING_PER_TEAM ssh/keys:KEYS_PER_OWNER_MAX ssh/listen-ssh:PER_ACTOR_MAX
+    ssh/port-forwards:PER_ACTOR_MAX`,
+  'only mesh admins and hosts use it': `
+    network/default-bridge:WAITING_MAX network/host-resolvers:RESOLVERS_MAX runtime/disk-pressure:LOW_MARK_MAX
+    audit/verifier:PROBLEMS_PER_HOST_MAX backups/archive:ENTRY_MAX_BYTES backups/read-backup:RECORDS_MAX_BYTES daemon/config:CORES_MAX
+    daemon/config:PEERS_MAX daemon/config:STARTUP_LABELS_MAX daemon/console-files:LEVELS_MAX daemon/open-store:PAGES_MAX
+    hosts/token-issuer:MAX_ADDRESSES integrity/routes:REPORTED_MAX keys/key-ring:WAITING_WRITES_MAX mesh/check-record:ANCESTORS_MAX
+    mesh/gossip-limits:gossipLimits mesh/gossip-schemas:LIST_MAX mesh/history:HISTORY_MAX mesh/hlc:COUNTER_MAX mesh/liveness:INCARNATION_MAX
+    mesh/stream-opening:PREFIX_BYTES_MAX mesh/sync-limits:syncLimits mesh/tombstone-packer:NUMBERED_MAX network/control-server:CONNECTIONS_MAX
+    network/network-service:WAITING_ROUNDS_MAX network/peer-prober:PROBES_MAX releases/host-upgrader:WAITING_MAX`,
+  'the size of one batch of work': `
+    runtime/disk-pressure:SCANS_MAX
+    apps/fleet-controller:MAX_AT_ONCE builds/plan-poll:BUILDS_PER_POLL_MAX images/garbage-collector:WRITES_MAX
+    images/replica-reconciler:HANDED_OFF_MAX images/replica-reconciler:RELEASED_MAX ingress/route-maintenance:WRITES_MAX
+    ingress/traffic-monitor:EVENTS_MAX integrity/next-repair:RESTORED_MAX integrity/versions:ADOPTED_MAX network/service-addresses:WRITES_MAX
+    users/writes:DELETES_MAX`,
+  'applies to one item, request or connection': `
+    builds/build-limiter:MISSES_MAX runtime/backoff:STEPS_MAX runtime/measure-files:SEEN_MAX teams/ceilings:CPU_SHARES_MAX
+    teams/ceilings:PIDS_MAX teams/ceilings:TMPFS_BYTES_MAX teams/ceilings:TMPFS_PERCENT_MAX teams/ceilings:ULIMITS_MAX
+    apps/deployment-driver:CRASHES_MAX apps/evaluate-moves:CODED_RECORD_BYTES_MAX apps/operation-writer:MAX_DECISIONS
+    apps/operation-writer:MAX_FAILURES apps/operation-writer:MAX_LIST_BYTES apps/operation-writer:MAX_OFFERS apps/ticks:RECORDED_TICKS_MAX
+    apps/votes:VOTERS_MAX audit/segments:SEGMENT_BYTES_MAX builds/build-history:REBUILDS_PER_HOUR_MAX builds/deliveries:HISTORY_MAX
+    builds/deliveries:PENDING_MAX builds/dockerfile-stages:STAGES_MAX builds/execute-build:CHECKS_MAX builds/fetch-commit:SUBMODULES_MAX
+    builds/git-connection:KNOWN_HOSTS_BYTES_MAX builds/git-program:HISTORY_BYTES_MAX builds/git-workspace:MEMORY_BYTES_MAX
+    builds/prepare-dockerfile:IMAGES_MAX builds/progress-printer:MASKS_MAX builds/queue:defaultLimits builds/step-cgroup:PROCESSES_MAX
+    builds/watch-refs:POLLED_REFS_MAX builds/with-dockerfile:DOCKERFILE_KIB_MAX builds/with-dockerfile:ENTRIES_MAX
+    catalog/command-service:RELAYS_MAX catalog/steward:MAX_WAITING_PER_KEY events/event-recorder:MAX_PER_APP_AND_MINUTE
+    events/routes:LATE_EVENTS_MAX files/commit-image:CONFIG_BYTES_MAX files/container-tree:PARTS_MAX files/serve-sftp:PACKET_BYTES_MAX
+    files/sftp-session:ENTRIES_MAX files/sftp-session:HANDLES_MAX files/sftp-session:READ_BYTES_MAX http/auth:TOKEN_MAX
+    images/auth-cache:EXPIRES_IN_S_MAX images/certificate:CERTIFICATE_BYTES_MAX images/der:VALUES_MAX images/find-lineage:COMPARED_MAX
+    images/find-lineage:RELATED_MAX images/http-client:REDIRECTS_MAX images/image-calls:ANNOUNCED_MAX images/image-calls:HOLDERS_MAX
+    images/image-calls:LOCATED_MAX images/image-calls:SKIPPED_TRACKERS_MAX images/image-views:BASE_TAGS_MAX images/images:DELETED_MANIFESTS_MAX
+    images/manifest-facts:ANNOTATIONS_MAX images/mesh-registry:CONFIG_BYTES_MAX images/partial-file:UNSYNCED_BYTES_MAX
+    images/peer-connections:ADDRESSES_MAX images/pieces:PIECES_MAX images/pieces:PIECE_BYTES_MAX images/replication:SKIPPED_MAX
+    images/start-image-thread:MISSED_PINGS_MAX images/tracker-client:JOINS_MAX ingress/host-queries:BREAKERS_MAX
+    ingress/ingress-reader:WARNINGS_MAX ingress/nginx-proxy:MAX_STATE_BYTES ingress/password-hasher:PASSWORDS_MAX
+    ingress/password-hasher:PASSWORD_BYTES_MAX ingress/route-probes:HOSTS_MAX ingress/route-probes:PORTS_MAX ingress/route-urls:HOSTS_MAX
+    lib/token-bucket:TURN_BYTES_MAX logs/last-outputs:FILE_BYTES_MAX logs/last-outputs:HEAD_BYTES_MAX logs/merged-logs:MERGE_ENTRIES_MAX
+    logs/tail-lines:ROUND_BYTES_MAX network/dns-forwarder:SERVERS_MAX network/ruleset:WEIGHT_MAX network/traffic-split:WEIGHT_MAX
+    placement/auction:ROUNDS_MAX placement/filter:CANDIDATES_MAX placement/rounds:DECISION_REFUSALS_MAX quotas/routes:HOLDERS_MAX
+    quotas/usage-days:APP_ROWS_BYTES_MAX runtime/container:FAILURES_AFTER_READY_MAX runtime/container:FAILURES_MAX
+    runtime/executor:LOG_MAX_BYTES runtime/hostname:HOSTNAME_MAX runtime/net-prober:TABLE_BYTES_MAX ssh/connection:FORWARDS_MAX
+    ssh/connection:SESSIONS_MAX ssh/run-shell:SIZE_MAX ssh/serve-socket:LOGIN_BYTES_MAX ssh/serve-socket:UNSENT_BYTES_MAX
+    teams/isolation-guard:GRANTS_SENT_MAX terminal/bridge-socket:UNSENT_BYTES_MAX terminal/find-end-reason:POLLS_MAX
+    terminal/recordings:META_BYTES_MAX terminal/shell-session:INPUTS_MAX volumes/helper-containers:CONNECTIONS_MAX
+    volumes/move-source:LIVE_PASSES_MAX volumes/splice:BUFFERED_BYTES_MAX volumes/transfer-client:ADDRESSES_MAX`,
+};

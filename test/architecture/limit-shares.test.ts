@@ -1,0 +1,62 @@
+import { globSync, readFileSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
+import { expect, it } from 'vitest';
+import { recordKinds } from '../../agent/daemon/modules.ts';
+import { kindOf } from '../../agent/mesh/core/records/key-index.ts';
+import { accountRules } from '../../agent/quotas/shares/core/accounts.ts';
+import { routeLimits } from '../../protocol/schemas/route.ts';
+import * as constants from './constant-shares.ts';
+import { catalogPools, hostPools, notShared, undivided } from './limit-shares.ts';
+
+const read = (path: string) => readFileSync(path, 'utf8');
+const namesIn = (list: string) => list.match(/\S+/g) ?? [];
+const inCode = (name: string) => (name.includes('.') ? name.replace('.', 'Limits.') : `limits.${name}`);
+
+async function allLimits(): Promise<string[]> {
+  const found: string[] = [];
+  for (const path of globSync('protocol/**/*.ts')) {
+    for (const [, table = ''] of read(path).matchAll(/^export const (limits|[a-z]\w*Limits) = \{/gm))
+      found.push(...Object.keys((await import(resolve(path)))[table]).map((name) => `${table}.${name}`));
+  }
+  return found;
+}
+
+it('has a share for every limit, or a reason in limit-shares.ts why it needs none', async () => {
+  const listed = [catalogPools, hostPools, undivided, notShared].flatMap(Object.values).flatMap(namesIn);
+  expect(listed.map(inCode).sort()).toEqual((await allLimits()).sort());
+});
+
+it('has a share for every limit in agent/, or a reason in constant-shares.ts why it needs none', () => {
+  const paths = globSync('agent/**/*.ts').filter((path) => !/^agent\/cli\/|-fake\.ts$/.test(path));
+  const found = paths.flatMap((path) =>
+    [...read(path).matchAll(/^(?:export )?const (\w+)(?:: .+?)? =(?! \(.*=>| \($)/gm)]
+      .map(([, name = '']) => name)
+      .filter(
+        (name) => /(^|_)(MAX|LIMITS?|CAPACITY)(_|$)|^[a-z]\w*Limits$/.test(name) && !constants.ofOneItem.test(name),
+      )
+      .map((name) => `${path.split('/')[1]}/${basename(path, '.ts')}:${name}`),
+  );
+  const lists = [constants.divided, ...Object.values(constants.undivided), ...Object.values(constants.notShared)];
+  expect(lists.flatMap(namesIn).sort()).toEqual(found.sort());
+});
+
+it('takes the size of each pool from its limit', () => {
+  for (const [name] of Object.values(catalogPools).map(namesIn))
+    if (name !== undefined) expect(read('agent/quotas/shares/core/pools.ts')).toContain(inCode(name));
+  for (const [path, list] of Object.entries(hostPools))
+    for (const name of namesIn(list)) expect(read(path), path).toContain(name.split('.').at(-1));
+});
+
+it('tells users about every pool that has no share', () => {
+  for (const words of Object.keys({ ...undivided, ...constants.undivided }))
+    expect(read('docs/security.md')).toContain(words);
+});
+
+it('has a port for every route, so that the share of routes also divides the ports', () => {
+  expect(routeLimits.lastPort - routeLimits.firstPort).toBeGreaterThan(routeLimits.routes);
+});
+
+it('says in accounts.ts whose share each record kind uses', () => {
+  const kinds = new Set(['history', ...recordKinds.map(({ name }) => kindOf(name))]);
+  expect([...accountRules.keys()].sort()).toEqual([...kinds].sort());
+});

@@ -1,0 +1,67 @@
+import type { PoolName } from '../../protocol/schemas/pool.ts';
+
+// Says for every limit in protocol/ why one team or user cannot use it up for the others. Names are separated by white space.
+// `routeLimits.routes` is written as `route.routes`, and `limits.groups` as `groups`.
+
+/** Limits of the whole mesh, by the pool that divides them. */
+export const catalogPools: Readonly<Record<PoolName, string>> = {
+  'catalog-memory': 'catalogMemoryBytes',
+  'catalog-disk': 'catalogDiskBytes',
+  'catalog-records': 'catalogRecords',
+  'request-history': 'requestHistoryBytes',
+  'job-runs': 'jobRuns',
+  deletions: 'tombstones',
+  'deleted-values': 'deletedValueBytes',
+  events: 'events surplusEvents',
+  groups: 'groups',
+  clusters: 'clusters',
+  networks: 'network.networks',
+  routes: 'route.routes route.firstPort route.lastPort',
+  'service-addresses': '',
+  namespaces: 'namespaces',
+  repositories: 'repositories',
+  'image-operations': 'imageOperations tasksPerHost',
+  users: 'users',
+  'personal-tokens': 'accessTokens',
+  robots: '',
+};
+
+/** Limits of one host, by the file that divides them. */
+export const hostPools: Readonly<Record<string, string>> = {
+  'agent/ingress/proxy-health.ts': 'health.failingRoutes health.skippedItems',
+  'agent/logs/forwarding/log-forwarding.ts': 'logForward.spoolBytes',
+  'agent/notifications/find-incidents.ts': 'notification.incidents',
+};
+
+/** Pools without a share. Each is named under "Limits" in docs/security.md, with these words. */
+export const undivided: Readonly<Record<string, string>> = {
+  'pools of a host': `apiStreams apiConnections containersPerHost portsPerHost logStreams accessLogBytes shells recordingsBytes
+    recordings lastOutputsBytes streamsPerPeer callsPerPeer hostRecordBytes`,
+};
+
+/** Limits that need no share, by the reason. */
+export const notShared = {
+  'a duration': `apiCommandMs idempotencyMs retryMs nonMemberTimeoutMs clockAheadMs tombstoneMs eventRetentionMs
+    operationRetentionMs sessionMs accessTokenMaxMs invitationMaxMs deletedSecretMs lastOutputMs release.restartMs`,
+  'applies to one request, stream or message': `apiBodyBytes apiSpecBodyBytes apiUrlBytes apiStreamQueueBytes pageItems
+    gossipFrameBytes callBodyBytes joinBodyBytes hostPatchBytes leavingContainers moves logLineBytes logTailLines
+    accessLogTailLines streamHeaderBytes shellViewers shellReplayBytes shellWindowBytes shellInputBytes usagePoints
+    notification.perRequest notification.attempts`,
+  'applies to one item': `recordBytes passwordLengthMin secretBytes secretVersions scheduledSnapshots snapshotBytes buildFiles
+    buildUploadBytes keptVersions keptVersionsMax versionNumber deploymentsPerApp replicas platforms reachedVersions
+    activeRunsPerJob runHistory runHistoryMax attemptsPerRun manifestBytes layersPerManifest manifestsPerIndex tagHistory
+    tagsPerRepository blobBytes pieces recordingBytes lastOutputBytes envEntries labels ports volumes volumesPerMove
+    seedEntries listedSeedEntries seedVersions stackServices stackItems stackRevisions sidecars initContainers
+    scratchVolumes constraints affinities spreads secrets files fileBytes fileCopyBytes changedFiles fileChunkBytes
+    versionFileBytes appFileBytes appFileRecords commandArgs memoryBytesMin memoryBytesMax certificate.names
+    certificate.pemLength certificate.issuerLength certificate.detailLength network.networksPerContainer network.aliases
+    health.detailLength health.listeningPorts policy.policiesPerRoute policy.ranges policy.users policy.headers
+    policy.sizeBytes route.routesPerApp`,
+  'applies to one group, team, user or address': `apiFailedLogins appsPerGroup sessionsPerUser accessTokensPerOwner
+    invitationsPerTeam signInsPerAddress signInFailuresPerAddress signInFailuresPerUser secretsPerGroup snapshotsPerGroup
+    upstreams volumesPerGroup team.membersPerTeam team.teamsPerUser team.claims team.namesPerTeam`,
+  'only mesh admins and hosts use it': `nonMemberConnections members addresses quarantine joinTokens credentials team.teams
+    certificate.uploads logForward.forwards meshKey.keys meshKey.excluded notification.channels release.archives
+    release.archiveBytes inventory.textLength inventory.disks inventory.interfaces`,
+  'anti-entropy repairs an overflow': 'gossipQueueBytes gossipOfflineQueueBytes',
+};
