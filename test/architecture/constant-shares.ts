@@ -6,31 +6,30 @@ export const ofOneItem =
 
 /** Pools in which each team has a share, or in which teams take turns. */
 export const divided = `
-  events/event-recorder:MAX_PER_MINUTE builds/uploaded-contexts:UPLOADS_MAX images/upload-sessions:SESSIONS_MAX
-  snapshots/index:IMPORTS_MAX ssh/port-forwards:RELAYS_MAX terminal/mesh-shells:CONNECTIONS_MAX`;
+  audit/index:SEARCHES_MAX audit/index:WAITING_SEARCHES_MAX builds/git-program:QUERIES_MAX builds/git-program:QUERIES_PER_FORGE_MAX
+  builds/git-program:QUERIES_WAITING_MAX builds/place-build:BUILDS_PER_HOST_MAX builds/trigger-controller:RUNNING_MAX
+  builds/uploaded-contexts:PARALLEL_MAX builds/uploaded-contexts:UPLOADS_MAX events/event-recorder:MAX_PER_MINUTE
+  files/container-streams:STREAMS_MAX files/mesh-files:SESSIONS_MAX images/listener:CONNECTIONS_MAX images/registry:REQUESTS_MAX
+  images/swarm:DOWNLOADS_MAX images/tracker-service:FETCHES_MAX images/tracker-service:SMALL_FETCHES_MAX images/upload-sessions:SESSIONS_MAX
+  images/uploads:UPLOADS_MAX network/dns-server:dnsLimits network/loopback-relays:RELAYS_MAX placement/ledger:RESERVATIONS_MAX
+  runtime/executor:CREATES_AND_STARTS_MAX runtime/executor:STOPS_AND_REMOVALS_MAX runtime/health-checker:CHECKS_MAX
+  snapshots/index:IMPORTS_MAX ssh/listen-ssh:CONNECTIONS_MAX ssh/port-forwards:CONNECTIONS_MAX ssh/port-forwards:RELAYS_MAX
+  terminal/mesh-shells:CONNECTIONS_MAX terminal/shell-calls:CLOSING_MAX terminal/shell-calls:OPENING_MAX terminal/shell-calls:WAITING_MAX
+  terminal/tickets:TICKETS_MAX volumes/task-runner:AT_ONCE_MAX`;
 
 /** Pools without a share. Each is named under "Limits" in docs/security.md, with these words. */
 export const undivided = {
-  'pools of a host': `
-    builds/git-program:QUERIES_MAX builds/git-program:QUERIES_PER_FORGE_MAX builds/git-program:QUERIES_WAITING_MAX
-    builds/place-build:BUILDS_PER_HOST_MAX builds/trigger-controller:RUNNING_MAX builds/uploaded-contexts:PARALLEL_MAX
-    files/container-streams:STREAMS_MAX files/mesh-files:SESSIONS_MAX images/listener:CONNECTIONS_MAX images/registry:REQUESTS_MAX
-    images/uploads:UPLOADS_MAX network/dns-server:dnsLimits runtime/executor:CREATES_AND_STARTS_MAX runtime/executor:STOPS_AND_REMOVALS_MAX
-    runtime/health-checker:CHECKS_MAX ssh/listen-ssh:CONNECTIONS_MAX ssh/port-forwards:CONNECTIONS_MAX terminal/shell-calls:CLOSING_MAX
-    terminal/shell-calls:OPENING_MAX terminal/shell-calls:WAITING_MAX terminal/tickets:TICKETS_MAX`,
   'sign-ins and TLS handshakes': `
     access/credentials:WAITING_MAX http/https-listener:HANDSHAKES_MAX users/passwords:WAITING_MAX`,
   'image and volume transfers': `
     images/caller:CALLS_MAX images/limits:peerLimits images/limits:trackerLimits images/piece-client:DOWNLOAD_LIMITS
-    images/piece-server:UPLOAD_LIMITS images/replication:BACKGROUND_MAX images/swarm:DOWNLOADS_MAX images/tracker-service:FETCHES_MAX
-    images/tracker-service:SMALL_FETCHES_MAX volumes/task-runner:AT_ONCE_MAX volumes/transfer-server:CONNECTIONS_MAX`,
-  placements: `
-    network/lan-containers:WAITING_MAX placement/ledger:RESERVATIONS_MAX`,
-  'loopback relays': `
-    network/loopback-relays:RELAYS_MAX`,
+    images/piece-server:UPLOAD_LIMITS images/replication:BACKGROUND_MAX
+    volumes/transfer-server:CONNECTIONS_MAX`,
+  'LAN addresses': `
+    network/lan-containers:WAITING_MAX`,
   'the audit log': `
     audit/segments:CHAIN_BYTES_MAX
-    audit/chain-writer:PENDING_MAX audit/index:SEARCHES_MAX audit/index:WAITING_SEARCHES_MAX audit/segment-store:FOLDER_BYTES_MAX
+    audit/chain-writer:PENDING_MAX audit/segment-store:FOLDER_BYTES_MAX
     audit/segment-store:WAITING_MAX`,
   'the logs of builds and ended containers': `
     builds/build-logs:FOLDER_BYTES_MAX runtime/supervisor:COMPLETED_MAX runtime/supervisor:FAILED_MAX`,

@@ -28,15 +28,23 @@ export const catalogPools: Readonly<Record<PoolName, string>> = {
 
 /** Limits of one host, by the file that divides them. */
 export const hostPools: Readonly<Record<string, string>> = {
+  'agent/http/event-stream.ts': 'apiStreams',
+  'agent/http/limit-connections.ts': 'apiConnections',
   'agent/ingress/proxy-health.ts': 'health.failingRoutes health.skippedItems',
   'agent/logs/forwarding/log-forwarding.ts': 'logForward.spoolBytes',
+  'agent/logs/access/access-writer.ts': 'accessLogBytes',
+  'agent/logs/last-outputs.ts': 'lastOutputsBytes',
+  'agent/logs/reader-pool.ts': 'logStreams',
   'agent/notifications/find-incidents.ts': 'notification.incidents',
+  'agent/placement/core/share-limits.ts': 'containersPerHost portsPerHost',
+  'agent/terminal/recordings/recordings.ts': 'recordings recordingsBytes',
+  'agent/terminal/shells.ts': 'shells',
 };
 
 /** Pools without a share. Each is named under "Limits" in docs/security.md, with these words. */
 export const undivided: Readonly<Record<string, string>> = {
-  'pools of a host': `apiStreams apiConnections containersPerHost portsPerHost logStreams accessLogBytes shells recordingsBytes
-    recordings lastOutputsBytes streamsPerPeer callsPerPeer hostRecordBytes`,
+  'calls and streams between hosts': 'streamsPerPeer callsPerPeer',
+  "the size of a host's record": 'hostRecordBytes',
 };
 
 /** Limits that need no share, by the reason. */
