@@ -1,6 +1,8 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { BuildDefinition, BuildDefinitionSpec } from '../../protocol/schemas/build-definition.ts';
+import { ownerOf } from '../access/core/access.ts';
+import { allowListOf } from '../access/core/allow-lists.ts';
 import { selectRef } from './core/refs.ts';
 import type { BuildsDeps } from './deps.ts';
 import type { GitRef, GitRemote } from './source/git.ts';
@@ -20,16 +22,17 @@ export async function readSecrets(
 
 /** Returns a git repository with its decrypted login. */
 export async function remoteOf(
-  deps: Pick<BuildsDeps, 'secretValues' | 'teamOf'>,
+  deps: Pick<BuildsDeps, 'secretValues' | 'teamOf' | 'records'>,
   group: string,
   { url, auth }: Pick<BuildDefinitionSpec['git'], 'url' | 'auth'>,
   signal: AbortSignal,
 ): Promise<GitRemote> {
+  const allowList = allowListOf(deps.records, 'team', ownerOf(deps.records, 'group', group));
   const team = deps.teamOf(group);
-  if (auth?.secret === undefined) return { url, team };
+  if (auth?.secret === undefined) return { url, team, allowList };
   const value = String((await readSecrets(deps, group, [auth.secret], signal)).get(auth.secret));
-  if (auth.type === 'deploy-key') return { url, team, login: { type: 'deploy-key', privateKey: value } };
-  return { url, team, login: { type: 'token', token: value.trim(), username: auth.username } };
+  if (auth.type === 'deploy-key') return { url, team, allowList, login: { type: 'deploy-key', privateKey: value } };
+  return { url, team, allowList, login: { type: 'token', token: value.trim(), username: auth.username } };
 }
 
 /** Looks up the commit of a branch or tag. @throws ShoalError not-found, or the error of git */

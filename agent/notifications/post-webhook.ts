@@ -1,22 +1,18 @@
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { ShoalError } from '../../protocol/errors.ts';
-import { resolveForge } from '../builds/source/forge-address.ts';
+import { resolveDestination, serverOf } from '../access/destination.ts';
 
 const TIMEOUT_MS = 10_000;
 
 /** Posts JSON. Returns undefined on success, or a reason that never contains the URL or the response body. */
 export type PostWebhook = (url: string, body: string) => Promise<string | undefined>;
 
-/** Applies the address rules of git forges. It connects to the checked address and follows no redirects. */
-export async function postWebhook(
-  url: string,
-  body: string,
-  resolve: (host: string) => Promise<string[]> = resolveForge,
-): ReturnType<PostWebhook> {
+/** Connects to an address that `resolveDestination` has checked, and follows no redirects. */
+export async function postWebhook(url: string, body: string, resolve = resolveDestination): ReturnType<PostWebhook> {
   try {
     const target = new URL(url);
-    const [hostname] = await resolve(target.hostname);
+    const [hostname] = await resolve(serverOf(target));
     if (hostname === undefined) return 'ENOTFOUND';
     const request = target.protocol === 'https:' ? httpsRequest : httpRequest;
     // Node.js verifies the certificate against the Host header.

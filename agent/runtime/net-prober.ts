@@ -3,6 +3,7 @@ import { get } from 'node:http';
 import { connect } from 'node:net';
 import { msg, verbatim } from '../../protocol/messages/message.ts';
 import { healthLimits, type ListeningPorts } from '../../protocol/schemas/route-health.ts';
+import { resolveDestination } from '../access/destination.ts';
 import { PROBE_BODY_BYTES, type ProbeResult, type Prober, type ProbeTarget } from './prober.ts';
 import { hasAllListeners, parseListeningPorts } from './proc-net.ts';
 
@@ -15,6 +16,8 @@ const TABLE_BYTES_MAX = 256 * 1024;
 
 /** Probes a port over the host's network, with a TCP connection or one HTTP request. Redirects are not followed. */
 export class NetProber implements Prober {
+  readonly resolve = resolveDestination;
+
   async probe(target: ProbeTarget, timeoutMs: number, signal: AbortSignal): Promise<ProbeResult> {
     const timeout = AbortSignal.timeout(timeoutMs);
     const both = AbortSignal.any([signal, timeout]);

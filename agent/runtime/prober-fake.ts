@@ -10,6 +10,11 @@ export class FakeProber implements Prober {
   /** The ports of every container. While it is undefined, they cannot be listed, and `accepts` is true for all. */
   listening: ListeningPorts | undefined;
 
+  /** Every name has the same address. */
+  async resolve(): Promise<readonly string[]> {
+    return ['192.0.2.1'];
+  }
+
   async accepts(_address: string, port: number): Promise<boolean> {
     return this.listening?.ports.includes(port) ?? true;
   }

@@ -1,5 +1,6 @@
 import type { Message } from '../../protocol/messages/message.ts';
 import type { ListeningPorts } from '../../protocol/schemas/route-health.ts';
+import type { UserDestination } from '../access/destination.ts';
 
 /** The container port to probe and, for HTTP, the response to expect. */
 export type ProbeTarget =
@@ -25,6 +26,8 @@ export type ProbeResult = { readonly isHealthy: boolean; readonly detail: Messag
 /** Probes container ports. `probe` never rejects: an error is returned as a failed result. */
 export interface Prober {
   probe(target: ProbeTarget, timeoutMs: number, signal: AbortSignal): Promise<ProbeResult>;
+  /** See `resolveDestination`. @throws ShoalError invalid-request */
+  resolve(destination: UserDestination): Promise<readonly string[]>;
   /** Checks whether a TCP port accepts a connection. */
   accepts(address: string, port: number, signal: AbortSignal): Promise<boolean>;
   /** Returns the TCP ports that are open in the network namespace of a process, or undefined if they cannot be read. */

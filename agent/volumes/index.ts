@@ -27,6 +27,7 @@ import { drainVolumes } from './drain-volumes.ts';
 import { LocalCopies } from './local-copies.ts';
 import { MoveSource } from './move-source.ts';
 import { MoveTarget } from './move-target.ts';
+import { resolveNfsServer } from './nfs-volumes.ts';
 import { copyRecords, deletionRecords, volumeRecords } from './records.ts';
 import { volumeRoutes } from './routes.ts';
 import { StartGuard } from './start-guard.ts';
@@ -143,7 +144,11 @@ function onChange({ catalog, records, hostChanges, hostId, wakeGroup }: VolumesC
 
 function addChecks(context: VolumesContext): void {
   const { runner, records, stateOf } = context;
-  runner.handle('volume.create', (command, sender) => submitWithGroup(context, command, sender));
+  runner.handle('volume.create', async (command, sender) => {
+    if (command.nfs !== undefined && sender.actor.role !== 'admin')
+      await resolveNfsServer(context, command.group, command.nfs);
+    return submitWithGroup(context, command, sender);
+  });
   for (const kind of writerCommands) runner.check(kind, (command) => checkSharing(records, command));
   runner.check('volume.move', ({ group, volume }) => {
     const copy = currentCopy(records, group, volume);

@@ -10,7 +10,7 @@ import { copiesOf, copyKey, isUsable, readVolume } from './core/copies.ts';
 import { isContainerOf, isExclusive, isSoleWriter, normalPath, usesOfAll } from './core/mounts.ts';
 import type { LocalCopies } from './local-copies.ts';
 import type { MoveTarget } from './move-target.ts';
-import { probeNfs } from './nfs-volumes.ts';
+import { checkNfsVolume } from './nfs-volumes.ts';
 import { mountsOf, type NamedMount } from './volume-mounter.ts';
 
 /** How long a start waits for another writer to stop, and a restarted agent for its catalog to sync. */
@@ -108,7 +108,7 @@ export class StartGuard {
       let copy: VolumeCopy | undefined;
       for (const each of copiesOf(records, group, mount.volume))
         if (each.dockerName === dockerName && (await this.#copies.exists(each, signal))) copy = each;
-      if (nfs !== undefined) await probeNfs(this.#context, nfs, signal);
+      if (nfs !== undefined) await checkNfsVolume(this.#context, group, dockerName, nfs, signal);
       else if (copy === undefined && mount.isFromImage === true) continue;
       else if (copy === undefined) throw outdated({ group, volume: mount.volume });
       mounted.push({ mount, dockerName, copy });

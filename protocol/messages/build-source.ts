@@ -2,8 +2,6 @@
 export const buildSource = {
   'build-source.invalid-url':
     'The git URL is not valid. Use https://HOST/PATH or git@HOST:PATH. Do not put a login in an HTTP(S) URL: store it as a token.',
-  'build-source.blocked-address':
-    '{host} is a loopback, metadata or container address ({address}), which builds may not use. Use the public or LAN address of the git server.',
   'build-source.unknown-host': 'Cannot resolve {host}. Check the git URL and the DNS settings of the hosts.',
   'build-source.wrong-login':
     'Cannot log in to {url}. Use a deploy key with an SSH URL, and a token or no login with an HTTP(S) URL.',

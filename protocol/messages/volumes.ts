@@ -86,4 +86,5 @@ export const volumes = {
   'volumes.event-cancel': 'cancellation of operation {id} was requested',
   'volumes.event-found': 'a copy of volume {volume} was found on {host}, which has joined again',
   'volumes.event-from-image': 'the image declares {path} as a VOLUME, so its data is kept in volume {volume}',
+  'volumes.nfs-moved': 'The address of the NFS server {server} has changed. Restart the app to replace this container.',
 } as const;

@@ -3,6 +3,7 @@ import { isIP, isIPv6 } from 'node:net';
 import { join } from 'node:path';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { UserDestination } from '../../access/destination.ts';
 import { authorityOf, formatGitUrl, type GitUrl } from '../core/git-url.ts';
 import type { GitLogin } from './git.ts';
 
@@ -16,9 +17,9 @@ export interface GitConnection {
   explain(output: string): ShoalError;
 }
 
-export interface ConnectionOptions {
+export interface ConnectionOptions extends Pick<UserDestination, 'allowList'> {
   /** Returns the addresses that git may connect to. */
-  readonly resolve: (host: string) => Promise<readonly string[]>;
+  readonly resolve: (destination: UserDestination) => Promise<readonly string[]>;
   readonly proxies: { readonly HTTPS_PROXY?: string | undefined; readonly NO_PROXY?: string | undefined };
   readonly knownHostsFile: string;
   /** A private, temporary directory. */
@@ -36,7 +37,7 @@ export async function connect(
   const { scheme, host, port } = url;
   if ((scheme === 'ssh') !== (login?.type === 'deploy-key'))
     throw new ShoalError('invalid-request', msg('build-source.wrong-login', { url: formatGitUrl(url) }));
-  const addresses = await options.resolve(host);
+  const addresses = await options.resolve({ host, port, allowList: options.allowList });
   const [address = ''] = addresses;
   const proxies = scheme === 'https' ? options.proxies : {};
   // A proxy may know names that this host cannot resolve.

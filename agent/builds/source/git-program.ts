@@ -2,11 +2,11 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { resolveDestination } from '../../access/destination.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import { Limiter } from '../../lib/limiter.ts';
 import { parseGitUrl } from '../core/git-url.ts';
 import { fetchCommit, fetchHistory, HISTORY, type Origin } from './fetch-commit.ts';
-import { resolveForge } from './forge-address.ts';
 import type { Checkout, CheckoutRequest, Git, GitRef, GitRemote } from './git.ts';
 import { type ConnectionOptions, connect } from './git-connection.ts';
 import { GitWorkspace } from './git-workspace.ts';
@@ -38,7 +38,7 @@ export class GitProgram implements Git {
 
   constructor({ directory, ...options }: GitProgramOptions) {
     this.#options = {
-      resolve: resolveForge,
+      resolve: resolveDestination,
       proxies: {},
       knownHostsFile: resolve(directory, 'known_hosts'),
       ...options,
@@ -120,7 +120,7 @@ export class GitProgram implements Git {
   }
 
   #connect(workspace: GitWorkspace, remote: GitRemote): Promise<Origin> {
-    const options = { ...this.#options, directory: workspace.directory };
+    const options = { ...this.#options, directory: workspace.directory, allowList: remote.allowList };
     const open: Origin['open'] = async (url, login) => ({
       workspace,
       url,

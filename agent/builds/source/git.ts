@@ -1,3 +1,4 @@
+import type { AllowList } from '../../../protocol/egress.ts';
 import type { BuildRecipe } from '../../../protocol/schemas/build-definition.ts';
 
 /** A decrypted login. `privateKey` is in a format that OpenSSH reads, without a passphrase. */
@@ -10,6 +11,8 @@ export interface GitRemote {
   readonly team?: string | undefined;
   readonly url: string;
   readonly login?: GitLogin | undefined;
+  /** That of the group's team. It also applies to submodules. */
+  readonly allowList?: AllowList | undefined;
 }
 
 export interface GitRef {

@@ -1,6 +1,7 @@
-import { namespaceOf, upstreamOf } from '../../../protocol/image-reference.ts';
+import { DOCKER_HUB, namespaceOf, upstreamOf } from '../../../protocol/image-reference.ts';
 import { cachedName, parseCachedName } from '../../../protocol/upstream-cache.ts';
 import { may, ownerOf } from '../../access/core/access.ts';
+import { allowListOf } from '../../access/core/allow-lists.ts';
 import type { Actor, Resource } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { namespaceRecords, upstreamRecords } from '../records.ts';
@@ -26,9 +27,18 @@ export function mayPull(actor: Actor, repository: string, records: Records): boo
     return isPublic || may(actor, 'image.pull', resource, records).ok;
   }
   const cached = parseCachedName(repository);
-  if (cached !== undefined && cached.team === undefined) return true;
+  if (cached !== undefined && cached.team === undefined) return mayUseAnonymousCache(actor, cached.source, records);
   // A pull uses the login of the cache's owner, which is more than mesh-wide guests may do.
   return may(actor.role === 'guest' ? { ...actor, role: 'member' } : actor, 'image.pull', resource, records).ok;
+}
+
+/** That cache has no allow-list, so a user whose teams all have one gets only the registries that mesh admins chose. */
+function mayUseAnonymousCache(actor: Actor, source: string, records: Records): boolean {
+  const host = upstreamOf(source)?.host ?? DOCKER_HUB;
+  if (actor.role === 'admin' || host === DOCKER_HUB || records.get(upstreamRecords.key(host)) !== undefined)
+    return true;
+  const teams = teamNames(actor);
+  return teams.length === 0 || teams.some((team) => allowListOf(records, 'team', team) === undefined);
 }
 
 /** Returns the repository that serves a name to an actor. For an upstream name, that is the cache whose login the actor may use. */

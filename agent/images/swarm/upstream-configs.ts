@@ -3,6 +3,7 @@ import { DOCKER_HUB, type UpstreamName, upstreamOf } from '../../../protocol/ima
 import { msg } from '../../../protocol/messages/message.ts';
 import type { UpstreamRecord } from '../../../protocol/schemas/image.ts';
 import { parseCachedName } from '../../../protocol/upstream-cache.ts';
+import { allowListOf } from '../../access/core/allow-lists.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { SecretCipher } from '../../catalog/secret-cipher.ts';
 import { upstreamRecords } from '../records.ts';
@@ -38,7 +39,8 @@ export class UpstreamConfigs {
     const url = ofTeam?.url ?? meshUrl;
     const shared = team !== undefined && ofMesh?.isShared ? ofMesh : undefined;
     const isUntrusted = url !== meshUrl || (ofMesh === undefined && !isHub);
-    return { access: { url, login: this.#loginOf(ofTeam ?? shared), isUntrusted }, name };
+    const allowList = allowListOf({ get: (key) => this.#catalog.get(key)?.value }, 'team', team);
+    return { access: { url, login: this.#loginOf(ofTeam ?? shared), isUntrusted, allowList }, name };
   }
 
   #loginOf(record: UpstreamRecord | undefined): UpstreamAccess['login'] {

@@ -87,7 +87,7 @@ export class AuthCache {
     if (access.login !== undefined && !canSendCredentials(access.url, url))
       throw invalidResponse(msg('registry.upstream-insecure-login', { resource }));
     const authorization = access.login && basicOf(access, resource);
-    const spec = { method: 'GET', url, headers: {}, authorization, resource, timeoutMs: TOKEN_MS } as const;
+    const spec = { method: 'GET', url, access, headers: {}, authorization, resource, timeoutMs: TOKEN_MS } as const;
     const askedAtMs = this.#clock.monotonicMs();
     const response = await this.#http.send(spec, signal);
     const status = response.statusCode ?? 0;

@@ -1,9 +1,11 @@
 import { type ClientRequest, Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import type { LookupFunction } from 'node:net';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { checkedLookup } from './checked-lookup.ts';
 import { cancelled, connectionFailure, invalidResponse, statusFailure, timedOut } from './failures.ts';
-import { publicLookup } from './public-lookup.ts';
+import type { UpstreamAccess } from './upstream.ts';
 
 const HEADER_BYTES = 32 * 1_024;
 /** More than the 24 blobs that a tracker downloads at once, so that tag lookups never wait behind blob downloads. */
@@ -21,6 +23,8 @@ const URL_LENGTH_MAX = 8_192;
 export interface HttpRequest {
   readonly method: 'GET' | 'HEAD';
   readonly url: URL;
+  /** The registry that the request is for. It decides which addresses are allowed. */
+  readonly access: UpstreamAccess;
   readonly headers: Readonly<Record<string, string>>;
   /** Sent only to the URL's own origin, because a redirect may lead to a third party. */
   readonly authorization: string | undefined;
@@ -36,8 +40,6 @@ interface ConnectOptions {
   readonly ca?: string;
   /** HTTP_PROXY, HTTPS_PROXY, NO_PROXY. */
   readonly proxies?: Readonly<Record<string, string>>;
-  /** Refuses private addresses, also in redirects. */
-  readonly isPublicOnly?: boolean;
 }
 
 /** An HTTP client with keep-alive, redirects and timeouts. It throws the errors that `Upstream` documents. */
@@ -45,12 +47,10 @@ export class HttpClient {
   readonly #clock: Clock;
   readonly #http: HttpAgent;
   readonly #https: HttpsAgent;
-  readonly #isPublicOnly: boolean;
   #isClosed = false;
 
-  constructor(clock: Clock, { ca, proxies = {}, isPublicOnly = false }: ConnectOptions = {}) {
+  constructor(clock: Clock, { ca, proxies = {} }: ConnectOptions = {}) {
     this.#clock = clock;
-    this.#isPublicOnly = isPublicOnly;
     const socketLimits = { maxSockets: SOCKETS_PER_ORIGIN, maxTotalSockets: SOCKETS, timeout: IDLE_MS };
     const options = { keepAlive: true, proxyEnv: { ...proxies }, ...socketLimits };
     this.#http = new HttpAgent(options);
@@ -105,8 +105,10 @@ export class HttpClient {
     signal: AbortSignal,
     overdue: AbortSignal,
   ): Promise<IncomingMessage> {
+    const lookup = await checkedLookup(spec.url, spec.access);
+    if (this.#isClosed) throw connectionFailure(undefined, spec.resource);
     for (let tries = 1; ; tries++) {
-      const request = this.#request(spec, isSameOrigin);
+      const request = this.#request(spec, isSameOrigin, lookup);
       const cancel = this.#limitConnect(request, spec);
       try {
         return await responseOf(request, spec, signal, overdue);
@@ -132,10 +134,14 @@ export class HttpClient {
     return cancel;
   }
 
-  #request({ method, url, headers, authorization, resource }: HttpRequest, isSameOrigin: boolean): ClientRequest {
+  #request(
+    { method, url, headers, authorization }: HttpRequest,
+    isSameOrigin: boolean,
+    lookup: LookupFunction,
+  ): ClientRequest {
     const options = {
       method,
-      ...(this.#isPublicOnly && { lookup: publicLookup(url, resource) }),
+      lookup,
       maxHeaderSize: HEADER_BYTES,
       headers: {
         'user-agent': 'shoal',

@@ -70,12 +70,12 @@ export class UpstreamClient implements Upstream {
 
   constructor({ clock, ...connectOptions }: UpstreamClientOptions) {
     this.#clock = clock;
-    const connect = (isPublicOnly: boolean): Connections => {
-      const http = new HttpClient(clock, { ...connectOptions, isPublicOnly });
+    const connect = (): Connections => {
+      const http = new HttpClient(clock, connectOptions);
       return { http, auth: new AuthCache(http, clock) };
     };
-    this.#trusted = connect(false);
-    this.#untrusted = connect(true);
+    this.#trusted = connect();
+    this.#untrusted = connect();
   }
 
   close(): void {
@@ -218,7 +218,7 @@ export class UpstreamClient implements Upstream {
     const scope = `repository:${repository}:pull`;
     const { http, auth } = access.isUntrusted ? this.#untrusted : this.#trusted;
     const send = (authorization: string | undefined) =>
-      http.send({ method, url, headers, authorization, resource, timeoutMs: HEADERS_MS }, signal);
+      http.send({ method, url, access, headers, authorization, resource, timeoutMs: HEADERS_MS }, signal);
     const cached = auth.cached(access, scope);
     const response = await send(cached);
     const status = response.statusCode;
@@ -227,16 +227,23 @@ export class UpstreamClient implements Upstream {
     if (status !== 401 && !canBeHidden) return response;
     response.destroy();
     const own = status === 401 ? response.headers['www-authenticate'] : undefined;
-    const challenge = own ?? (await this.#challengeAt(http, new URL(root), resource, signal));
+    const challenge = own ?? (await this.#challengeAt(http, access, new URL(root), resource, signal));
     if (challenge === undefined) return response;
     return send(await auth.obtain(access, scope, challenge, resource, signal));
   }
 
   /** Returns the challenge of `/v2/`. Docker reads it only there, so some registries send it nowhere else. */
-  async #challengeAt(http: HttpClient, url: URL, resource: string, signal: AbortSignal): Promise<string | undefined> {
+  async #challengeAt(
+    http: HttpClient,
+    access: UpstreamAccess,
+    url: URL,
+    resource: string,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
     const request = {
       method: 'GET',
       url,
+      access,
       headers: {},
       authorization: undefined,
       resource,

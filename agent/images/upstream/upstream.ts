@@ -1,4 +1,5 @@
 import type { Digest } from '../../../protocol/digest.ts';
+import type { AllowList } from '../../../protocol/egress.ts';
 import type { SizedBlob } from '../core/sizes.ts';
 
 /** The address of an upstream registry and the credentials for it. */
@@ -8,6 +9,8 @@ export interface UpstreamAccess {
   readonly login: { readonly username: string; readonly password: string } | undefined;
   /** Set if a mesh admin did not choose the registry. It must have a public address, and its manifests may be forged. */
   readonly isUntrusted?: boolean;
+  /** That of the team whose cache is filled. It applies only to an untrusted registry. */
+  readonly allowList?: AllowList | undefined;
 }
 
 export interface UpstreamManifest {

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import ssh2 from 'ssh2';
 import { afterAll, afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import { resolveForge } from '../../../agent/builds/source/forge-address.ts';
+import { resolveDestination } from '../../../agent/access/destination.ts';
 import type { CheckoutRequest, Git, GitRemote } from '../../../agent/builds/source/git.ts';
 import { FakeGit } from '../../../agent/builds/source/git-fake.ts';
 import { GitProgram } from '../../../agent/builds/source/git-program.ts';
@@ -19,7 +19,7 @@ const directory = mkdtempSync(join(tmpdir(), 'shoal-git-'));
 // These names are not in DNS, so git reaches them only through the address that was checked.
 const real = new GitProgram({
   directory,
-  resolve: async (host) => (host.endsWith('.test') ? ['127.0.0.1'] : resolveForge(host)),
+  resolve: async (server) => (server.host.endsWith('.test') ? ['127.0.0.1'] : resolveDestination(server)),
 });
 const fake = new FakeGit();
 const { signal } = new AbortController();

@@ -236,6 +236,20 @@ describe('an NFS volume', () => {
   );
 
   it(
+    "is mounted by its checked address if it is a team's",
+    scenario(async (mesh) => {
+      mesh.prober.set(2049, true);
+      await mesh.run(1, { kind: 'team.put', team: 'team' });
+      await mesh.run(1, { kind: 'volume.create', ...onData, nfs });
+      await mesh.run(1, { kind: 'owner.set', type: 'group', name: onData.group, team: 'team', from: null });
+      await deployed(mesh, 1, deployDb);
+      expect([...onlyReplica(mesh).host.engine.volumes.values()]).toMatchObject([
+        { options: { o: 'addr=192.0.2.1,nfsvers=4' } },
+      ]);
+    }),
+  );
+
+  it(
     'has one writer through upgrades and drains, and fails over only if a user opts in',
     scenario(async (mesh) => {
       mesh.prober.set(2049, true);

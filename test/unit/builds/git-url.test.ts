@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { formatGitUrl, parseGitUrl, resolveSubmoduleUrl } from '../../../agent/builds/core/git-url.ts';
-import { resolveForge } from '../../../agent/builds/source/forge-address.ts';
 
 describe('git URLs', () => {
   it.each([
@@ -41,33 +40,5 @@ describe('git URLs', () => {
     ['https://a.test/t/a', 'https://a.test:8443/b', 'https://a.test:8443/b', false],
   ])('resolves a submodule of %s at %s', (parent, text, url, hasParentLogin) => {
     expect(resolveSubmoduleUrl(parseGitUrl(parent), text)).toEqual({ url: parseGitUrl(url), hasParentLogin });
-  });
-});
-
-describe('the address of a forge', () => {
-  const routes = [
-    { destination: '10.0.0.0/24', device: 'eth0' },
-    { destination: '10.210.0.0/16', device: 'shoalwg' },
-    { destination: '172.17.0.0/16', device: 'docker0' },
-  ];
-  const resolve = (host: string) => resolveForge(parseGitUrl(`http://${host}/a`).host, async () => routes);
-
-  it('may be private', async () => {
-    expect(await resolve('10.0.0.5')).toEqual(['10.0.0.5']);
-  });
-
-  it.each([
-    'localhost',
-    '2130706433',
-    '0x7f.1',
-    '0',
-    '[::1]',
-    '[::ffff:127.0.0.1]',
-    '169.254.169.254',
-    '[fd00:ec2::254]',
-    '10.210.3.2',
-    '172.17.0.2',
-  ])('may not be %s', async (host) => {
-    await expect(resolve(host)).rejects.toThrow('builds may not use');
   });
 });

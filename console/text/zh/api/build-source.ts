@@ -1,8 +1,6 @@
 export const buildSource = {
   'build-source.invalid-url':
     'Git 地址无效。请使用 https://HOST/PATH 或 git@HOST:PATH。请勿在 HTTP(S) 地址中包含登录信息，应将其保存为令牌。',
-  'build-source.blocked-address':
-    '{host} 是回环、元数据或容器地址（{address}），构建不能使用。请使用 Git 服务器的公网或局域网地址。',
   'build-source.unknown-host': '无法解析 {host}。请检查 Git 地址和主机的 DNS 设置。',
   'build-source.wrong-login': '无法登录 {url}。SSH 地址请使用部署密钥，HTTP(S) 地址请使用令牌或不登录。',
   'build-source.redirect': '{url} 重定向到了其他地址，构建不会跟随。请使用当前的克隆地址，通常以“.git”结尾。',

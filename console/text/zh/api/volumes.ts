@@ -74,4 +74,5 @@ export const volumes = {
   'volumes.event-cancel': '已请求取消操作 {id}',
   'volumes.event-found': '在重新加入的主机 {host} 上找到了卷 {volume} 的副本',
   'volumes.event-from-image': '镜像将 {path} 声明为 VOLUME，其数据保存在卷 {volume} 中',
+  'volumes.nfs-moved': 'NFS 服务器 {server} 的地址已更改。请重启应用以替换此容器。',
 } as const;
