@@ -34,7 +34,7 @@ export interface UserDestination {
   /** A name or an address. An IPv6 address may have brackets. */
   readonly host: string;
   readonly port: number;
-  /** That of the user's team. */
+  /** The allow-list of the user's team. */
   readonly allowList?: AllowList | undefined;
   /** Also refuses private networks and this host's own addresses. */
   readonly isPublicOnly?: boolean;
@@ -74,11 +74,16 @@ const containerRangesIn = (routeTable: string): string[] =>
 const ownAddresses = (): string[] =>
   Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address));
 
+/** Whether an address belongs to one of this host's interfaces. */
+export const isOwnAddress = (address: string): boolean => isIn(ownAddresses(), address);
+
 /** Whether an address is a loopback, link-local or metadata address. */
 export const isLocalAddress = (address: string): boolean => isIn(LOCAL_RANGES, address);
 
 /** Returns the addresses of a host without checking them, IPv4 first, or none if its name is unknown. */
 export async function addressesOf(host: string): Promise<string[]> {
+  // Not every resolver knows these names (RFC 6761), but a proxy may.
+  if (/(^|\.)localhost\.$|\.localhost$/i.test(host)) return ['127.0.0.1'];
   const found = await lookup(host.replace(/^\[|\]$/g, ''), { all: true, order: 'ipv4first' }).catch(() => []);
   return found.map(({ address }) => address);
 }

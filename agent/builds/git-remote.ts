@@ -27,12 +27,12 @@ export async function remoteOf(
   { url, auth }: Pick<BuildDefinitionSpec['git'], 'url' | 'auth'>,
   signal: AbortSignal,
 ): Promise<GitRemote> {
-  const allowList = allowListOf(deps.records, 'team', ownerOf(deps.records, 'group', group));
-  const team = deps.teamOf(group);
-  if (auth?.secret === undefined) return { url, team, allowList };
+  const team = ownerOf(deps.records, 'group', group);
+  const remote = { url, team, isOfTeam: team !== undefined, allowList: allowListOf(deps.records, 'team', team) };
+  if (auth?.secret === undefined) return remote;
   const value = String((await readSecrets(deps, group, [auth.secret], signal)).get(auth.secret));
-  if (auth.type === 'deploy-key') return { url, team, allowList, login: { type: 'deploy-key', privateKey: value } };
-  return { url, team, allowList, login: { type: 'token', token: value.trim(), username: auth.username } };
+  if (auth.type === 'deploy-key') return { ...remote, login: { type: 'deploy-key', privateKey: value } };
+  return { ...remote, login: { type: 'token', token: value.trim(), username: auth.username } };
 }
 
 /** Looks up the commit of a branch or tag. @throws ShoalError not-found, or the error of git */

@@ -7,6 +7,7 @@ import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { DockerImageBuilder } from '../builds/builder/docker-image-builder.ts';
 import { GitProgram } from '../builds/source/git-program.ts';
+import { resolveThroughFirewall } from '../builds/source/resolve-through-firewall.ts';
 import { httpAcme } from '../certificates/http-acme.ts';
 import { x509Signer } from '../certificates/x509-signer.ts';
 import { DockerEngine } from '../docker/dockerode/docker-engine.ts';
@@ -37,6 +38,7 @@ import { createMachine } from '../runtime/system-machine.ts';
 import { TmpfsSecretFiles } from '../secrets/tmpfs-secret-files.ts';
 import { netPortDialer } from '../ssh/ports/net-port-dialer.ts';
 import { listenSsh } from '../ssh/server/listen-ssh.ts';
+import { HelperContainers } from '../volumes/rsync/helper-containers.ts';
 import { RsyncVolumeFiles } from '../volumes/rsync/rsync-volume-files.ts';
 import { createApi } from './api.ts';
 import { apiAddress, serverNames } from './api-address.ts';
@@ -91,6 +93,8 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     const thread = started.adopt(await startImages(config, identity, log), (images) => images.stop());
     const engine = new DockerEngine(config.dockerSocket);
     const dataplane = new SocketDataplane(config.network.directory);
+    const helpers = new HelperContainers(engine, dataFiles.helpers(config.dataDir));
+    const resolveForTeam = resolveThroughFirewall((address, port) => helpers.canConnect(address, port), clock);
     const services = assemble({
       meshId,
       labelMeshId,
@@ -124,7 +128,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       portDialer: netPortDialer(engine, dataplane),
       tunnelPort: config.network.tunnelPort,
       proxy: new NginxProxy(config.ingressDir),
-      git: new GitProgram({ directory: join(config.dataDir, 'git'), proxies: config.images.proxies }),
+      git: new GitProgram({ directory: join(config.dataDir, 'git'), proxies: config.images.proxies, resolveForTeam }),
       imageBuilder: new DockerImageBuilder(
         config.dockerSocket,
         config.network.tunnelPort === undefined ? undefined : dataplane,

@@ -1,7 +1,9 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { upstreamOf } from '../../protocol/image-reference.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { PullProgress } from '../../protocol/schemas/host.ts';
 import type { ResolvedSpec } from '../../protocol/schemas/version.ts';
+import { parseCachedName } from '../../protocol/upstream-cache.ts';
 import type { Engine, EngineImage, RegistryLogin } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { HostImages } from './options.ts';
@@ -27,10 +29,18 @@ interface Fetch {
   readonly arrived: () => PullProgress | undefined;
   /** Set only for a resolved image, because access was checked when it was resolved. */
   readonly login: RegistryLogin | undefined;
+  readonly canPull: boolean;
   readonly waiters: Set<Waiter>;
   readonly cancel: AbortController;
   lastProgressMs: number;
 }
+
+/**
+ * Whether Docker may pull a resolved image while this host's registry is off. Nothing checks such a pull, so it must be an upstream
+ * image of a mesh admin. Docker would look for a pushed image on Docker Hub, where anyone can own its name.
+ */
+const canPullDirectly = (resolved: string): boolean =>
+  upstreamOf(resolved) !== undefined && parseCachedName(resolved) === undefined;
 
 /** Makes images available on the engine. All containers that need the same image share one lookup and one pull. */
 export class ImageFetcher {
@@ -122,6 +132,7 @@ export class ImageFetcher {
     const fetch: Fetch = {
       arrived: () => (resolvedImage === undefined ? undefined : this.#mesh?.progressOf(resolvedImage)),
       login: resolvedImage === undefined ? undefined : this.#mesh?.engineLogin(),
+      canPull: this.#mesh === undefined || reference !== resolvedImage || canPullDirectly(reference),
       waiters: new Set(),
       cancel: new AbortController(),
       lastProgressMs: Number.NEGATIVE_INFINITY,
@@ -138,6 +149,7 @@ export class ImageFetcher {
     const { signal } = fetch.cancel;
     const known = await this.#engine.findImage(reference, signal);
     if (known !== undefined) return known;
+    if (!fetch.canPull) throw new ShoalError('image-not-found', msg('images.registry-disabled'));
     this.#reportProgress(fetch, { bytes: 0, totalBytes: 0 });
     await this.#engine.pull(
       reference,

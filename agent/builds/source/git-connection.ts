@@ -61,9 +61,11 @@ export async function connect(
   const ssh = login?.type === 'deploy-key' && (await sshEnvironment(url, address, login.privateKey, options));
   const redact = (output: string) =>
     secrets.filter(Boolean).reduce((text, secret) => text.replaceAll(secret, '***'), output);
+  // Without a checked address, git must not resolve the name itself.
+  const noProxy = address === '' ? undefined : proxies.NO_PROXY;
   return {
     config,
-    env: { ...ssh, GIT_ALLOW_PROTOCOL: scheme, https_proxy: proxies.HTTPS_PROXY, no_proxy: proxies.NO_PROXY },
+    env: { ...ssh, GIT_ALLOW_PROTOCOL: scheme, https_proxy: proxies.HTTPS_PROXY, no_proxy: noProxy },
     explain: (output) => explain(redact(output), formatGitUrl(url), options.knownHostsFile),
   };
 }

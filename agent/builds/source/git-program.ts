@@ -24,11 +24,13 @@ const LISTED_REF =
 export interface GitProgramOptions extends Partial<Pick<ConnectionOptions, 'resolve' | 'proxies'>> {
   /** Holds the SSH host keys of forges, and temporary repositories. */
   readonly directory: string;
+  /** Replaces `resolve` for the repositories of teams. */
+  readonly resolveForTeam?: ConnectionOptions['resolve'];
 }
 
 /** Implements the git port with the host's `git` program. */
 export class GitProgram implements Git {
-  readonly #options: Omit<ConnectionOptions, 'directory'>;
+  readonly #options: Omit<ConnectionOptions, 'directory'> & Pick<GitProgramOptions, 'resolveForTeam'>;
   readonly #workDirectory: string;
   /** Resolves when the repositories of an earlier process are deleted. */
   readonly #cleaned: Promise<void>;
@@ -121,6 +123,7 @@ export class GitProgram implements Git {
 
   #connect(workspace: GitWorkspace, remote: GitRemote): Promise<Origin> {
     const options = { ...this.#options, directory: workspace.directory, allowList: remote.allowList };
+    if (remote.isOfTeam && options.resolveForTeam) options.resolve = options.resolveForTeam;
     const open: Origin['open'] = async (url, login) => ({
       workspace,
       url,

@@ -11,7 +11,9 @@ export interface GitRemote {
   readonly team?: string | undefined;
   readonly url: string;
   readonly login?: GitLogin | undefined;
-  /** That of the group's team. It also applies to submodules. */
+  /** Whether a team chose the URL, and not a mesh admin. */
+  readonly isOfTeam?: boolean;
+  /** The allow-list of the group's team. It also applies to submodules. */
   readonly allowList?: AllowList | undefined;
 }
 

@@ -1,10 +1,14 @@
 import { lookup } from 'node:dns';
 import { isIP, type LookupFunction } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { addressesOf, isLocalAddress, resolveDestination, serverOf } from '../../access/destination.ts';
 import { invalidResponse } from './failures.ts';
 import type { UpstreamAccess } from './upstream.ts';
+
+/** A host behind a proxy may get no DNS response for public names. The proxy then decides alone. */
+const PROXIED_LOOKUP_MS = 2_000;
 
 async function resolveUntrusted(url: URL, { allowList }: UpstreamAccess): Promise<string[]> {
   try {
@@ -28,12 +32,14 @@ async function resolveTrusted({ hostname: host }: URL, access: UpstreamAccess): 
  *
  * @throws ShoalError upstream-unavailable
  */
-export async function checkedLookup(url: URL, access: UpstreamAccess): Promise<LookupFunction> {
+export async function checkedLookup(url: URL, access: UpstreamAccess, hasProxy = false): Promise<LookupFunction> {
   if (!access.isUntrusted && url.hostname === new URL(access.url).hostname) return lookup;
   const resolve = () => (access.isUntrusted ? resolveUntrusted : resolveTrusted)(url, access);
   // Node.js calls no lookup for an address, through a proxy, or if it can reuse the connection of another team.
   const isAddress = url.hostname.startsWith('[') || isIP(url.hostname) !== 0;
   if (isAddress || (access.isUntrusted && access.allowList !== undefined)) await resolve();
+  else if (hasProxy && access.isUntrusted)
+    await Promise.race([resolve(), sleep(PROXIED_LOOKUP_MS, undefined, { ref: false })]);
   return (name, options, done) => {
     if (name !== url.hostname) return lookup(name, options, done);
     const respond = (addresses: readonly string[]) => {

@@ -47,10 +47,12 @@ export class HttpClient {
   readonly #clock: Clock;
   readonly #http: HttpAgent;
   readonly #https: HttpsAgent;
+  readonly #hasProxy: boolean;
   #isClosed = false;
 
   constructor(clock: Clock, { ca, proxies = {} }: ConnectOptions = {}) {
     this.#clock = clock;
+    this.#hasProxy = Boolean(proxies.HTTPS_PROXY || proxies.HTTP_PROXY);
     const socketLimits = { maxSockets: SOCKETS_PER_ORIGIN, maxTotalSockets: SOCKETS, timeout: IDLE_MS };
     const options = { keepAlive: true, proxyEnv: { ...proxies }, ...socketLimits };
     this.#http = new HttpAgent(options);
@@ -105,7 +107,7 @@ export class HttpClient {
     signal: AbortSignal,
     overdue: AbortSignal,
   ): Promise<IncomingMessage> {
-    const lookup = await checkedLookup(spec.url, spec.access);
+    const lookup = await checkedLookup(spec.url, spec.access, this.#hasProxy);
     if (this.#isClosed) throw connectionFailure(undefined, spec.resource);
     for (let tries = 1; ; tries++) {
       const request = this.#request(spec, isSameOrigin, lookup);

@@ -9,7 +9,7 @@ export interface UpstreamAccess {
   readonly login: { readonly username: string; readonly password: string } | undefined;
   /** Set if a mesh admin did not choose the registry. It must have a public address, and its manifests may be forged. */
   readonly isUntrusted?: boolean;
-  /** That of the team whose cache is filled. It applies only to an untrusted registry. */
+  /** The allow-list of the team whose cache is filled. It applies only to an untrusted registry. */
   readonly allowList?: AllowList | undefined;
 }
 

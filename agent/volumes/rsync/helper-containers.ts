@@ -7,6 +7,7 @@ import { msg, verbatim } from '../../../protocol/messages/message.ts';
 import type { DockerEngine } from '../../docker/dockerode/docker-engine.ts';
 import { isDiskFull } from '../../docker/dockerode/errors.ts';
 import { type CreateContainer, HELPER_PREFIX } from '../../docker/engine.ts';
+import { deadlineAfter } from '../../lib/deadline-after.ts';
 import { makePrivateDirectory } from '../../lib/local-files.ts';
 import { PAUSE_IMAGE, pauseArchive } from '../../runtime/pause-image.ts';
 import { dockerArch } from '../../runtime/system-machine.ts';
@@ -18,6 +19,7 @@ const CONNECTIONS_MAX = 8;
 const ERROR_LINES = 20;
 const REASON_LENGTH_MAX = 400;
 const TAR_FATAL = 2;
+const CONNECT_TIMEOUT_MS = 60_000;
 /** All are among Docker's defaults, so a helper can create only what an ordinary container can. */
 const WRITER_CAPABILITIES = ['CHOWN', 'FOWNER', 'FSETID', 'MKNOD', 'SETFCAP'];
 const NEVER = new AbortController().signal;
@@ -26,6 +28,7 @@ const NEVER = new AbortController().signal;
 type HelperCommand =
   | readonly ['send', 'live' | 'final']
   | readonly ['receive' | 'archive' | 'extract']
+  | readonly ['connect', address: string, port: string]
   | readonly ['prepare' | 'hold', ...string[]];
 
 interface HelperInputs {
@@ -42,7 +45,7 @@ export interface Helper extends AsyncDisposable {
   accept(): Promise<Socket>;
 }
 
-/** Runs `helper.sh` in containers that have no network, and see nothing of the host but one volume and a few programs. */
+/** Runs `helper.sh` in containers that see nothing of the host but one volume and a few programs. One with a volume has no network. */
 export class HelperContainers {
   readonly #engine: DockerEngine;
   readonly #directory: string;
@@ -61,8 +64,21 @@ export class HelperContainers {
     for (const name of await this.#leftovers) await this.#remove(join(this.#directory, name));
   }
 
+  /** Checks whether a container on Docker's default bridge can connect to a TCP port. @throws ShoalError if no helper can run */
+  async canConnect(address: string, port: number): Promise<boolean> {
+    await using helper = await this.start(
+      undefined,
+      ['connect', address, String(port)],
+      deadlineAfter(CONNECT_TIMEOUT_MS),
+    );
+    return await helper.done.then(
+      () => true,
+      () => false,
+    );
+  }
+
   async start(
-    volumePath: string,
+    volumePath: string | undefined,
     command: HelperCommand,
     signal: AbortSignal,
     { lists = {}, volumes = [] }: HelperInputs = {},
@@ -128,18 +144,19 @@ async function listen(path: string, signal: AbortSignal): Promise<() => Promise<
 }
 
 function helperRequest(
-  volumePath: string,
+  volumePath: string | undefined,
   folder: string,
   command: HelperCommand,
 ): Omit<CreateContainer, keyof HostPrograms | 'volumes'> {
   const [verb] = command;
   const isWriter = verb === 'receive' || verb === 'extract' || verb === 'prepare';
+  const volumeBinds = volumePath === undefined ? [] : [`${volumePath}:/volume:${isWriter ? 'rw' : 'ro'}`];
   return {
     name: basename(folder),
     image: PAUSE_IMAGE,
     command,
     labels: {},
-    network: 'none',
+    ...(verb !== 'connect' && { network: 'none' }),
     ports: [],
     memoryBytes: MEMORY_BYTES,
     cpuMilli: 0,
@@ -148,7 +165,7 @@ function helperRequest(
     logMaxBytes: 1024 ** 2,
     options: {
       // Mounting by name would make the helper a user of the volume, and would recreate a volume that was just removed.
-      binds: [`${volumePath}:/volume:${isWriter ? 'rw' : 'ro'}`, `${folder}:/work:${verb === 'extract' ? 'ro' : 'rw'}`],
+      binds: [...volumeBinds, `${folder}:/work:${verb === 'extract' ? 'ro' : 'rw'}`],
       readOnly: true,
       capDrop: ['ALL'],
       capAdd: ['DAC_OVERRIDE', ...(isWriter ? WRITER_CAPABILITIES : [])],

@@ -132,6 +132,7 @@ case $1 in
   archive) connected write-tar ;;
   extract) connected read-tar ;;
   prepare | hold) "$@" ;;
+  connect) socat -u /dev/null "TCP4:$2:$3,connect-timeout=5" ;;
 
   rsh) shift 2 && request "$@" ;;
   relay)

@@ -241,6 +241,15 @@ describe('a proxy', () => {
     expect([proxy.asked.length, hub.asked.length]).toEqual([1, 1]);
   });
 
+  it.each(['localhost', 'a.localhost'])('is not asked for the private name %s if a team chose it', async (host) => {
+    const proxy = await registry((_request, response) => sendManifest(response));
+    const asking = new UpstreamClient({ clock: systemClock, proxies: { HTTP_PROXY: proxy.url } });
+    clients.push(asking);
+    const access = { url: `http://${host}:5000`, login: undefined, isUntrusted: true };
+    await expect(asking.manifest(access, 'a', 'b', never)).rejects.toThrow('private address');
+    expect(proxy.asked).toEqual([]);
+  });
+
   it('that is unreachable makes the pull fail', async () => {
     const gone = await registry(() => {});
     const { url } = gone;

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { FakeEngine } from '../../../agent/docker/engine-fake.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { ImageFetcher } from '../../../agent/runtime/image-fetcher.ts';
@@ -16,4 +16,20 @@ it('does not pull an image if the caller aborts while an auction is looking it u
   await clock.advance(5_000);
   expect(await ensured).toBe(reason);
   expect(await fetcher.has('app:1')).toBe(false);
+});
+
+it.each([
+  ['ghcr.io/a/b', 1],
+  ['shop/app', 0],
+  ['shop.team.shoal/ghcr.io/a/b', 0],
+])("without the host's registry, Docker pulls %s directly %i times", async (image, pulls) => {
+  const clock = new FakeClock();
+  const engine = new FakeEngine({ clock });
+  const pull = vi.spyOn(engine, 'pull').mockRejectedValue(new Error('offline'));
+  const none = () => undefined;
+  const fetcher = new ImageFetcher(engine, clock, { engineReference: none, engineLogin: none, progressOf: none });
+  const wanted = { image, resolvedImage: `${image}@sha256:${'a'.repeat(64)}` };
+  const ensured = fetcher.ensure(wanted, none, new AbortController().signal);
+  await expect(ensured).rejects.toThrow(pulls === 0 ? 'SHOAL_REGISTRY_LISTEN' : 'offline');
+  expect(pull).toHaveBeenCalledTimes(pulls);
 });

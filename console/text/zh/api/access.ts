@@ -16,5 +16,5 @@ export const access: Record<keyof typeof english, string> = {
   'access.not-found': '{kind}“{name}”不存在，或者你无权访问。',
   'access.blocked-address':
     '{host} 是回环、元数据或容器地址（{address}），Shoal 不会访问它。请使用服务器的公网或局域网地址。',
-  'access.destination-not-listed': '{host}:{port} 不在团队的出站允许列表中。请检查名称，或让网格管理员添加它的地址。',
+  'access.destination-not-listed': '{host}:{port} 不在团队的出站允许列表中。请检查名称，或请 mesh 管理员添加它的地址。',
 };
