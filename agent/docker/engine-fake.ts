@@ -276,6 +276,11 @@ export class FakeEngine implements Engine {
     return this.#find(engineId)?.container.state === 'running' ? `/run/docker/netns/${engineId}` : undefined;
   }
 
+  async endpointOf(engineId: string) {
+    const namespacePath = await this.networkNamespaceOf(engineId);
+    return namespacePath === undefined ? undefined : { namespacePath, macAddress: '02:42:00:00:00:01' };
+  }
+
   findVolume(name: string, signal: AbortSignal): Promise<DockerVolume | undefined> {
     return this.#call('findVolume', 0, signal, () => {
       const volume = this.volumes.get(name);

@@ -111,6 +111,12 @@ export interface EngineLan extends Pick<EngineNetwork, 'name' | 'subnet' | 'gate
   readonly parent: string;
 }
 
+/** A running container's interface on a network. */
+export interface EngineEndpoint {
+  readonly namespacePath: string;
+  readonly macAddress: string;
+}
+
 /** A container's place on an {@link EngineNetwork}. Such a container loses NET_RAW, with which it could forge its address. */
 export interface EngineAttachment {
   readonly network: string;
@@ -309,6 +315,8 @@ export interface Engine {
   connect(engineId: string, attachment: EngineAttachment, signal: AbortSignal): Promise<void>;
   /** Returns the path of a container's network namespace, or undefined if it is not running. */
   networkNamespaceOf(engineId: string, signal: AbortSignal): Promise<string | undefined>;
+  /** Returns what the engine gave a container on a network, or undefined unless it runs there. The container cannot change the answer. */
+  endpointOf(engineId: string, network: string, signal: AbortSignal): Promise<EngineEndpoint | undefined>;
   /** Returns undefined if the volume does not exist. There is no list of volumes, because one hanging NFS mount blocks it. */
   findVolume(name: string, signal: AbortSignal): Promise<DockerVolume | undefined>;
   /** Creates a volume and returns it. If the name is taken, it returns the existing volume unchanged. */

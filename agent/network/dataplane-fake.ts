@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { ShoalError } from '../../protocol/errors.ts';
 import { type Message, verbatim } from '../../protocol/messages/message.ts';
 import type { NetworkState } from './core/network-state.ts';
+import type { ContainerLink } from './core/port-rules.ts';
 import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult, ResolverRedirect } from './dataplane.ts';
 
 /** A network service in memory. Like the real one, it outlives the agent. */
@@ -20,6 +21,8 @@ export class FakeDataplane implements Dataplane {
   readonly routed = new Set<string>();
   /** The addresses of the containers that bypass Docker's resolver. */
   readonly redirected = new Set<string>();
+  /** The addresses in the last call of `bindPorts`. */
+  ports: Readonly<Record<'bound' | 'starting', readonly string[]>> = { bound: [], starting: [] };
   readonly #publicKey: string;
   readonly #canReach: (subnet: string) => boolean;
 
@@ -80,6 +83,11 @@ export class FakeDataplane implements Dataplane {
   async countConnections(addresses: readonly string[]): Promise<number> {
     this.#checkUp();
     return addresses.reduce((sum, address) => sum + (this.connections.get(address) ?? 0), 0);
+  }
+
+  async bindPorts(links: readonly ContainerLink[], starting: readonly string[]): Promise<void> {
+    this.#checkUp();
+    this.ports = { bound: links.map(({ address }) => address), starting };
   }
 
   async bridgePorts(): Promise<[]> {

@@ -1,6 +1,7 @@
 import type { Message } from '../../protocol/messages/message.ts';
 import type { BridgePort, BuildGuard } from './core/build-rules.ts';
 import type { NetworkState } from './core/network-state.ts';
+import type { ContainerLink } from './core/port-rules.ts';
 
 export interface DataplaneStatus {
   /** The WireGuard public key of this host. It changes when the host reboots. */
@@ -68,6 +69,11 @@ export interface Dataplane {
   relayToLoopback(namespacePath: string, port: number, signal: AbortSignal): Promise<string | undefined>;
   /** Counts the established TCP connections that this host has sent to these containers through a service address or a forwarded port. */
   countConnections(addresses: readonly string[], signal: AbortSignal): Promise<number>;
+  /**
+   * Limits the bridge ports of these containers to their addresses, for as long as the ports exist.
+   * Unless `starting` is empty, ports that are not bound pass only those addresses until the next call.
+   */
+  bindPorts(links: readonly ContainerLink[], starting: readonly string[], signal: AbortSignal): Promise<void>;
   /** Lists the ports of Docker's default bridge, except those that Docker is still setting up. */
   bridgePorts(bridge: string, signal: AbortSignal): Promise<readonly BridgePort[]>;
   /** Replaces or removes the rules for build steps. They expire unless they are sent again within a minute. */

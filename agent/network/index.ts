@@ -26,6 +26,7 @@ import { NetworkController } from './network-controller.ts';
 import { type ExtraCheck, NetworkDiagnostics } from './network-diagnostics.ts';
 import type { NetworkHandle } from './network-extension.ts';
 import { NetworkHealth } from './network-health.ts';
+import { PortBinder } from './port-binder.ts';
 import { exceptionRecords, lanLeaseRecords, networkRecords, serviceAddressRecords, subnetRecords } from './records.ts';
 import { networkRoutes, serviceRoutes } from './routes.ts';
 import { ServiceAddresses } from './service-addresses.ts';
@@ -69,10 +70,12 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
   });
   const health: NetworkHealth = new NetworkHealth({ ...deps, tunnelPort: tunnelPort ?? 0, controller, claims });
   const lan = new LanContainers({ ...deps, controller, leases: new LanLeases(deps) });
+  const ports = new PortBinder(deps);
   const local = new LocalContainers({
     ...deps,
     controller,
     lan,
+    ports,
     withdrawals: new Withdrawals({ ...deps, controller }),
     bypassDockerResolver: (engineId, address, signal) =>
       void bypassDockerResolver({ ...deps, controller }, { engineId, address }, signal),
@@ -101,7 +104,9 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
   hostChanges.members.on(wake);
   hostChanges.members.on(() => lan.wake());
   hostChanges.record.on(({ hostId, containers }) => {
-    if (hostId === deps.hostId && containers.some(({ lanAddress }) => lanAddress !== undefined)) lan.wake();
+    if (hostId !== deps.hostId) return;
+    ports.observe(containers);
+    if (containers.some(({ lanAddress }) => lanAddress !== undefined)) lan.wake();
   });
   hostChanges.liveness.on(() => {
     addressLoop.wake();
@@ -134,6 +139,7 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
     stop() {
       addressLoop.stop();
       lan.stop();
+      ports.stop();
       controller.stop();
       health.stop();
     },

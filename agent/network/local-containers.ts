@@ -10,14 +10,13 @@ import type { ContainerAddresses, ContainerIdentity } from '../runtime/core/cont
 import { capacityOf, nextContainerAddress } from './core/address-plan.ts';
 import type { AttachedContainer } from './core/desired-state.ts';
 import { REPLICA_TTL_S } from './core/name-resolver.ts';
-import { BRIDGE, type DnsClient, type NetworkState } from './core/network-state.ts';
+import { BRIDGE, type DnsClient, DOCKER_NETWORK, type NetworkState } from './core/network-state.ts';
 import { ownResolvConfPath } from './core/resolv-conf.ts';
 import type { LanContainers } from './lan-containers.ts';
 import type { Applied, NetworkController } from './network-controller.ts';
+import type { PortBinder } from './port-binder.ts';
 import type { Withdrawals } from './withdrawals.ts';
 
-/** The name of the Docker network that containers join. */
-const DOCKER_NETWORK = 'shoal';
 /** How long a create or start waits for the network service, which may be restarting. */
 const NETWORK_WAIT_MS = 30_000;
 
@@ -31,6 +30,7 @@ export interface LocalContainersDeps {
   readonly engine: Pick<Engine, 'ensureNetwork'>;
   readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing' | 'wake' | 'waitFor' | 'services'>;
   readonly lan: Pick<LanContainers, 'attach' | 'adopt' | 'release' | 'connect' | 'addRoute'>;
+  readonly ports: Pick<PortBinder, 'add' | 'remove' | 'guardStart'>;
   readonly withdrawals: Pick<Withdrawals, 'withdraw'>;
   readonly clock: Clock;
   readonly bypassDockerResolver: (engineId: string, address: string, signal: AbortSignal) => void;
@@ -119,6 +119,7 @@ export class LocalContainers implements ContainerNetwork {
   adopt(identity: ContainerIdentity, addresses: ContainerAddresses): void {
     if (addresses.address === undefined) return;
     this.#leases.set(identity.containerId, { ...addresses, identity });
+    this.#deps.ports.add(identity, addresses.address);
     if (addresses.lanAddress !== undefined) this.#deps.lan.adopt(identity.containerId);
     this.#deps.controller.wake();
   }
@@ -135,6 +136,10 @@ export class LocalContainers implements ContainerNetwork {
       await this.#deps.lan.connect(identity, engineId, { address, lanAddress }, signal);
     if (this.#leases.has(containerId))
       await this.#waitFor(({ containers }) => containers.some(({ id }) => id === containerId));
+  }
+
+  guardStart(identity: ContainerIdentity, start: () => Promise<void>): Promise<void> {
+    return this.#deps.ports.guardStart(identity, start);
   }
 
   async afterStart({ containerId }: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<void> {
@@ -164,6 +169,7 @@ export class LocalContainers implements ContainerNetwork {
   }
 
   release(containerId: ContainerId): void {
+    this.#deps.ports.remove(containerId);
     this.#deps.lan.release(containerId);
     if (this.#leases.delete(containerId)) this.#deps.controller.wake();
   }

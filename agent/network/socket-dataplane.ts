@@ -3,6 +3,7 @@ import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { BridgePort, BuildGuard } from './core/build-rules.ts';
 import type { NetworkState } from './core/network-state.ts';
+import type { ContainerLink } from './core/port-rules.ts';
 import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult, ResolverRedirect } from './dataplane.ts';
 import { type ControlRequest, type ControlResponse, controlSocketIn, readJson } from './service/control-protocol.ts';
 
@@ -52,6 +53,10 @@ export class SocketDataplane implements Dataplane {
 
   countConnections(addresses: readonly string[], signal: AbortSignal): Promise<number> {
     return this.#call({ method: 'countConnections', addresses }, signal);
+  }
+
+  bindPorts(links: readonly ContainerLink[], starting: readonly string[], signal: AbortSignal): Promise<void> {
+    return this.#call({ method: 'bindPorts', links, starting }, signal, APPLY_TIMEOUT_MS);
   }
 
   bridgePorts(bridge: string, signal: AbortSignal): Promise<readonly BridgePort[]> {

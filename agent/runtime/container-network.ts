@@ -23,6 +23,8 @@ export interface ContainerNetwork {
   addressesOf(containerId: ContainerId): ContainerAddresses;
   /** Resolves once this host's firewall knows the container. @throws ShoalError create-failed */
   beforeStart(identity: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<void>;
+  /** Calls `start`, and binds the container's port on the bridge to its addresses. @throws ShoalError create-failed */
+  guardStart(identity: ContainerIdentity, start: () => Promise<void>): Promise<void>;
   /** Sets up what needs the container's network namespace, which exists only while it runs. @throws ShoalError create-failed */
   afterStart(identity: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<void>;
   /** Resolves once reachable hosts send the container no more traffic, and its requests have ended or `graceMs` has passed. */

@@ -200,9 +200,10 @@ export class Executor {
     await this.#deps.secrets()?.writeFiles(identity, signal);
     await this.#grants.check(identity.spec, signal);
     await network?.beforeStart(identity, engineId, signal);
+    const onEngine = () => engine.start(engineId, signal);
+    const onNetwork = () => network?.guardStart(identity, onEngine) ?? onEngine();
     const team = this.#deps.teamOf?.(identity.group);
-    const start = () =>
-      this.#withStartSlot(() => this.#createsAndStarts.run(() => engine.start(engineId, signal), team), team);
+    const start = () => this.#withStartSlot(() => this.#createsAndStarts.run(onNetwork, team), team);
     await (this.#deps.volumes()?.guardStart(identity, engineId, start, signal) ?? start());
     await network?.afterStart(identity, engineId, signal);
   }

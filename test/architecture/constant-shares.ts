@@ -50,7 +50,7 @@ export const notShared = {
     files/mesh-files:SESSIONS_PER_ACTOR_MAX quotas/quota-guard:MAX_WAITING_PER_TEAM ssh/keys:KEYS_PER_OWNER_MAX ssh/listen-ssh:PER_ACTOR_MAX
     ssh/port-forwards:PER_ACTOR_MAX`,
   'only mesh admins and hosts use it': `
-    network/default-bridge:WAITING_MAX network/host-resolvers:RESOLVERS_MAX runtime/disk-pressure:LOW_MARK_MAX
+    network/default-bridge:WAITING_MAX network/port-filter:WAITING_MAX network/host-resolvers:RESOLVERS_MAX runtime/disk-pressure:LOW_MARK_MAX
     audit/verifier:PROBLEMS_PER_HOST_MAX backups/archive:ENTRY_MAX_BYTES backups/read-backup:RECORDS_MAX_BYTES daemon/config:CORES_MAX
     daemon/config:PEERS_MAX daemon/config:STARTUP_LABELS_MAX daemon/console-files:LEVELS_MAX daemon/open-store:PAGES_MAX
     hosts/token-issuer:MAX_ADDRESSES integrity/routes:REPORTED_MAX keys/key-ring:WAITING_WRITES_MAX mesh/check-record:ANCESTORS_MAX

@@ -6,6 +6,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { isImageReference } from '../../../protocol/image-reference.ts';
 import { msg, verbatim } from '../../../protocol/messages/message.ts';
 import { compareText } from '../../lib/core/order.ts';
+import type { EngineEndpoint } from '../engine.ts';
 import {
   type ContainerExport,
   type CreateContainer,
@@ -319,10 +320,20 @@ export class DockerEngine implements Engine {
   }
 
   async networkNamespaceOf(engineId: string, signal: AbortSignal): Promise<string | undefined> {
+    return (await this.#networkSettings(engineId, signal))?.SandboxKey;
+  }
+
+  async endpointOf(engineId: string, network: string, signal: AbortSignal): Promise<EngineEndpoint | undefined> {
+    const settings = await this.#networkSettings(engineId, signal);
+    const macAddress = settings?.Networks[network]?.MacAddress;
+    return settings && macAddress ? { namespacePath: settings.SandboxKey, macAddress } : undefined;
+  }
+
+  async #networkSettings(engineId: string, signal: AbortSignal) {
     const found = await this.#read(signal, (abortSignal) =>
       this.#docker.getContainer(engineId).inspect({ abortSignal }),
     ).catch((error: unknown) => undefinedIf('not-found', error));
-    return found?.State.Running ? found.NetworkSettings.SandboxKey : undefined;
+    return found?.State.Running ? found.NetworkSettings : undefined;
   }
 
   async findVolume(name: string, signal: AbortSignal): Promise<DockerVolume | undefined> {

@@ -18,7 +18,8 @@ export function affectedPart(line: string): AffectedPart | undefined {
   // Docker adds this rule when it starts.
   if (line.startsWith('add rule ip nat PREROUTING ')) return 'all';
   if (/^(add|insert|replace|create) rule |^# new generation/.test(line)) return undefined;
-  if (['ip', 'inet'].some((family) => line.startsWith(`delete rule ${family} ${TABLE} `))) return 'table';
+  if (['ip', 'ip6', 'inet', 'bridge'].some((family) => line.startsWith(`delete rule ${family} ${TABLE} `)))
+    return 'table';
   const [, deleted, name = '', flags = ''] = /^(Deleted )?\d+: ([^\s@:]+)\S*: <(.*?)>/.exec(line) ?? [];
   const isUp = deleted === undefined && flags.split(',').includes('UP');
   if (CONTAINER_LINK.test(name)) return isUp && line.includes(` master ${BRIDGE} `) ? 'bridge' : undefined;

@@ -18,7 +18,7 @@ export interface Link {
   readonly mtu: number;
   readonly master?: string;
   readonly linkinfo?: {
-    readonly info_data?: { readonly nf_call_iptables?: number };
+    readonly info_data?: { readonly nf_call_iptables?: number; readonly nf_call_ip6tables?: number };
     readonly info_slave_data?: { readonly hairpin?: boolean };
   };
   readonly addr_info?: readonly { readonly local?: string; readonly label?: string }[];
@@ -78,8 +78,8 @@ function routeChanges(state: NetworkState, { links, routes }: Interfaces): strin
 /** Bridged traffic must pass the firewall whatever the sysctl says, and hairpin mode lets a container reach itself by its service address. */
 export function bridgeChanges(links: readonly Link[]): string[] {
   return links.flatMap(({ ifname, master, linkinfo }) => {
-    if (ifname === BRIDGE && linkinfo?.info_data?.nf_call_iptables !== 1)
-      return `link set ${BRIDGE} type bridge nf_call_iptables 1`;
+    if (ifname === BRIDGE && !(linkinfo?.info_data?.nf_call_iptables && linkinfo.info_data.nf_call_ip6tables))
+      return `link set ${BRIDGE} type bridge nf_call_iptables 1 nf_call_ip6tables 1`;
     const needsHairpin = master === BRIDGE && linkinfo?.info_slave_data?.hairpin !== true && /^[\w.-]+$/.test(ifname);
     return needsHairpin ? `link set dev ${ifname} type bridge_slave hairpin on` : [];
   });

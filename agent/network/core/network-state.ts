@@ -5,6 +5,8 @@ import type { NetworkAttachment, ServiceEndpoint } from '../../../protocol/schem
 
 /** The Linux bridge of the Docker network that containers join. The agent creates it through Docker. */
 export const BRIDGE = 'shoal0';
+/** The name of the Docker network that containers join. */
+export const DOCKER_NETWORK = 'shoal';
 /** The WireGuard interface. */
 export const TUNNEL = 'shoalwg';
 

@@ -22,6 +22,8 @@ export const BALANCED_MARK = '0x100000';
 const OURS = `{ "${BRIDGE}", "${TUNNEL}" }`;
 const OURS_OR_LOOPBACK = `{ "${BRIDGE}", "${TUNNEL}", "lo" }`;
 const IS_BALANCED = `ct mark & ${BALANCED_MARK} != 0`;
+/** The port filter marks what a container that may use any address routes for its networks. */
+const IS_ROUTED = `iifname "${BRIDGE}" meta mark & ${ALLOWED_MARK} != 0`;
 const WEIGHT_MAX = 2 ** 31 - 1;
 const STAMP = 'STAMP';
 
@@ -207,7 +209,7 @@ function filters(state: NetworkState): string {
   return [
     chain('guard_in', [
       'type filter hook prerouting priority -310;',
-      `iifname "${BRIDGE}" ip saddr != ${subnet} drop`,
+      `iifname "${BRIDGE}" ip saddr != ${subnet} meta mark & ${ALLOWED_MARK} == 0 drop`,
       `iifname != ${OURS_OR_LOOPBACK} ip daddr ${range} drop`,
       `iifname != ${OURS_OR_LOOPBACK} ip saddr ${range} drop`,
     ]),
@@ -249,6 +251,7 @@ function filters(state: NetworkState): string {
       checkEgress(range),
       'tcp flags syn tcp option maxseg size set rt mtu',
       'ct state vmap { established : goto allow, related : goto allow, invalid : drop }',
+      `${IS_ROUTED} accept`,
       `iifname "${BRIDGE}" jump from_container`,
       `iifname "${TUNNEL}" oifname "${BRIDGE}" jump from_tunnel`,
       `iifname != ${OURS} ${IS_BALANCED} goto allow`,

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Message } from '../../../protocol/messages/message.ts';
 import type { BuildGuard } from '../core/build-rules.ts';
 import type { NetworkState } from '../core/network-state.ts';
+import type { ContainerLink } from '../core/port-rules.ts';
 import type { MeshRoute, ResolverRedirect } from '../dataplane.ts';
 
 // The agent opens one connection per call, sends a request as JSON and closes its side. The service responds in the same way.
@@ -21,6 +22,7 @@ export type ControlRequest =
   | { readonly method: 'redirectResolver'; readonly redirect: ResolverRedirect }
   | { readonly method: 'routeToMesh'; readonly route: MeshRoute }
   | { readonly method: 'relayToLoopback'; readonly namespacePath: string; readonly port: number }
+  | { readonly method: 'bindPorts'; readonly links: readonly ContainerLink[]; readonly starting: readonly string[] }
   | { readonly method: 'bridgePorts'; readonly bridge: string }
   | { readonly method: 'guardBuilds'; readonly guard: BuildGuard | undefined }
   | { readonly method: 'countConnections'; readonly addresses: readonly string[] };

@@ -51,6 +51,8 @@ function call(dataplane: Dataplane, request: ControlRequest, signal: AbortSignal
       return dataplane.relayToLoopback(request.namespacePath, request.port, signal);
     case 'countConnections':
       return dataplane.countConnections(request.addresses, signal);
+    case 'bindPorts':
+      return dataplane.bindPorts(request.links, request.starting, signal);
     case 'bridgePorts':
       return dataplane.bridgePorts(request.bridge, signal);
     case 'guardBuilds':

@@ -32,12 +32,12 @@ export async function syncBridge(): Promise<void> {
   if (commands.length > 0) await runBatch(commands);
 }
 
-export async function loadTable({ script }: Ruleset): Promise<void> {
+export async function loadTable({ script }: Pick<Ruleset, 'script'>): Promise<void> {
   await run('nft', ['-f', '-'], script);
 }
 
 /** Only a missing object counts as empty. If every failure did, the table would be replaced over and over. */
-const listIfPresent = (...object: string[]): Promise<string> =>
+export const listIfPresent = (...object: string[]): Promise<string> =>
   run('nft', ['list', ...object]).catch((error: unknown) =>
     /No such file|does not exist/.test(String(error)) ? '' : Promise.reject(error),
   );

@@ -11,6 +11,7 @@ import type { BridgePort, BuildGuard } from '../core/build-rules.ts';
 import { tunnelMtu } from '../core/link-changes.ts';
 import { cidr } from '../core/literals.ts';
 import { type NetworkState, TUNNEL } from '../core/network-state.ts';
+import type { ContainerLink } from '../core/port-rules.ts';
 import { type Ruleset, renderRuleset } from '../core/ruleset.ts';
 import { staleFlows } from '../core/stale-flows.ts';
 import { parseEndpoint } from '../core/tunnel-changes.ts';
@@ -32,6 +33,7 @@ import {
   usesLegacyIptables,
 } from './kernel.ts';
 import { LoopbackRelays } from './loopback-relays.ts';
+import { PortFilter } from './port-filter.ts';
 import { isReachable, probeFully } from './probes.ts';
 import { redirectResolver } from './redirect-resolver.ts';
 import { RETRY_FIRST_MS, RETRY_MAX_MS, RepairSchedule } from './repair-schedule.ts';
@@ -64,6 +66,7 @@ export class NetworkService implements Dataplane {
   readonly #dns: DnsServer;
   readonly #relays: LoopbackRelays;
   readonly #defaultBridge: DefaultBridge;
+  readonly #ports: PortFilter;
   readonly #cleaner: FlowCleaner;
   readonly #resolver: EndpointResolver;
   readonly #repairs: RepairSchedule;
@@ -89,6 +92,7 @@ export class NetworkService implements Dataplane {
     this.#failures = new TaskFailures(clock, log);
     this.#relays = new LoopbackRelays(directory, this.#failures);
     this.#defaultBridge = new DefaultBridge(directory, clock, this.#failures);
+    this.#ports = new PortFilter(directory, this.#failures, () => this.#current?.state);
     this.#cleaner = new FlowCleaner(this.#failures);
     this.#resolver = new EndpointResolver(clock, () => this.#repairs.linksChanged());
     const repair = (scope: Scope) =>
@@ -105,7 +109,7 @@ export class NetworkService implements Dataplane {
         links: () => repair('links'),
         names: withState(() => this.#refresh()),
         bridge: withState(syncBridge),
-        table: withState((ruleset) => syncTable(ruleset, log)),
+        table: withState((ruleset) => syncTable(ruleset, log).then(() => this.#ports.repair())),
         iptables: withState(() => syncIptables(log)),
       },
     );
@@ -156,6 +160,7 @@ export class NetworkService implements Dataplane {
       this.#current = { state, ruleset };
       if (before !== undefined) this.#cleaner.add(staleFlows(before.state, state));
       await writePrivateFile(this.#paths.state, JSON.stringify(state));
+      await this.#ports.update();
       const hasSameLinks = before !== undefined && linksOf(before.state) === linksOf(state);
       await this.#sync(hasSameLinks ? 'names' : 'all').finally(() => {
         if (this.#problem !== undefined) this.#repairs.retry();
@@ -193,6 +198,10 @@ export class NetworkService implements Dataplane {
     return (await this.#failures.attempt('counting connections', () => countConnections(addresses))) ?? 0;
   }
 
+  bindPorts(links: readonly ContainerLink[], starting: readonly string[]): Promise<void> {
+    return this.#ports.bind(links, starting);
+  }
+
   bridgePorts(bridge: string): Promise<readonly BridgePort[]> {
     return this.#defaultBridge.ports(bridge);
   }
@@ -228,6 +237,7 @@ export class NetworkService implements Dataplane {
   }
 
   async #resume(): Promise<void> {
+    await this.#ports.resume();
     const saved = await readIfPresent(this.#paths.state);
     const state: NetworkState | undefined = saved && JSON.parse(saved.toString());
     this.#current = state && { state, ruleset: renderRuleset(state, hostFirewall()) };
@@ -263,7 +273,7 @@ export class NetworkService implements Dataplane {
       interfaces = await readInterfaces();
     const [required] = await failuresOf([
       syncLinks(state, interfaces, log),
-      ...(scope === 'all' ? [syncTable(ruleset, log), syncIptables(log)] : []),
+      ...(scope === 'all' ? [syncTable(ruleset, log), syncIptables(log), this.#ports.repair()] : []),
       writeResolvConfs(this.#paths.resolvConf, state),
     ]);
     const [optional] = await failuresOf([this.#tunnel.sync(state, endpoints), this.#syncDns(state)]);
