@@ -109,7 +109,7 @@ export class NetworkService implements Dataplane {
         links: () => repair('links'),
         names: withState(() => this.#refresh()),
         bridge: withState(syncBridge),
-        table: withState((ruleset) => syncTable(ruleset, log).then(() => this.#ports.repair())),
+        table: withState((ruleset) => this.#syncTables(ruleset)),
         iptables: withState(() => syncIptables(log)),
       },
     );
@@ -232,6 +232,11 @@ export class NetworkService implements Dataplane {
     await this.#tunnel.sync(state, endpoints);
   }
 
+  async #syncTables(ruleset: Ruleset): Promise<void> {
+    await syncTable(ruleset, this.#deps.log);
+    await this.#ports.repair();
+  }
+
   #inTurn(task: () => Promise<void>): Promise<void> {
     return this.#rounds.run('network', task);
   }
@@ -273,7 +278,7 @@ export class NetworkService implements Dataplane {
       interfaces = await readInterfaces();
     const [required] = await failuresOf([
       syncLinks(state, interfaces, log),
-      ...(scope === 'all' ? [syncTable(ruleset, log), syncIptables(log), this.#ports.repair()] : []),
+      ...(scope === 'all' ? [this.#syncTables(ruleset), syncIptables(log)] : []),
       writeResolvConfs(this.#paths.resolvConf, state),
     ]);
     const [optional] = await failuresOf([this.#tunnel.sync(state, endpoints), this.#syncDns(state)]);

@@ -33,9 +33,8 @@ it.each([
   await expect(begin(image)).rejects.toMatchObject({ code });
 });
 
-it('limits concurrent exports, and frees them when their clients disconnect', async () => {
+it('limits a team to its share of concurrent exports, and frees them when their clients disconnect', async () => {
   for (const client of [new AbortController(), new AbortController()]) {
-    await begin('red/web', client.signal);
     await begin('red/web', client.signal);
     await expect(begin('red/web', client.signal)).rejects.toMatchObject({ code: 'rate-limited' });
     client.abort();
