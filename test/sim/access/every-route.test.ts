@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Actor } from '../../../agent/catalog/core/permission.ts';
 import { createApi } from '../../../agent/daemon/api.ts';
 import { commandTable } from '../../../agent/daemon/modules.ts';
@@ -10,13 +10,9 @@ import { verbatim } from '../../../protocol/messages/message.ts';
 import openApi from '../../../protocol/openapi.json' with { type: 'json' };
 import type { TeamRole } from '../../../protocol/schemas/team.ts';
 import { MemoryMesh } from '../../framework/memory-mesh.ts';
-import { push, testImage } from '../images/image-scenario.ts';
+import { createThings, inject, VARIABLE, VICTIM } from './api-scenario.ts';
 
 /** Sends a request to every operation of the OpenAPI document, as every kind of caller, with the ids of one team's things. */
-
-/** The name of the team and of everything that it owns, so that a leak is found by searching for it. */
-const VICTIM = 'victim';
-const VARIABLE = 'value-of-a-variable';
 
 const inTeam = (team: string, role: TeamRole): Actor => ({ id: role, role: 'member', teams: [{ team, role }] });
 const actors = {
@@ -52,64 +48,7 @@ async function send(caller: Caller, method: string, url: string, payload?: objec
   const headers = caller === 'anonymous' ? {} : { authorization: `Bearer ${caller}` };
   // Failures are rate-limited by address.
   const remoteAddress = `127.0.${attempts.length >> 8}.${attempts.length & 255}`;
-  const request = { method: method as 'GET', url, headers, remoteAddress, ...(payload && { payload }) };
-  const pending = api.inject({ ...request, payloadAsStream: true }).then((result) => result);
-  // A module that a route loads on first use takes real time, during which the virtual clock must not run out.
-  await mesh.advance(10);
-  await vi.dynamicImportSettled();
-  const response = await mesh.settle(pending);
-  let text = '';
-  response.stream().on('data', (chunk) => {
-    text += chunk;
-  });
-  await mesh.advance(10);
-  response.raw.res.emit('close');
-  return { status: response.statusCode, text };
-}
-
-async function create(method: string, path: string, payload: object = {}): Promise<string> {
-  const { status, text } = await send('mesh-admin', method, `/v1/${path.replaceAll('*', VICTIM)}`, payload);
-  expect(status, `${path}: ${text}`).toBeLessThan(300);
-  await mesh.advance(10_000);
-  return JSON.parse(text).id;
-}
-
-/** Gives the team one thing of each kind. Returns the path parameters whose value is not `VICTIM`. */
-async function createThings(): Promise<Record<string, string | undefined>> {
-  const team = { team: VICTIM };
-  await create('PUT', 'teams/other');
-  await create('PUT', 'teams/*');
-  await create('PUT', 'groups/*');
-  await create('POST', 'networks', { name: VICTIM });
-  await create('PUT', 'clusters/*', { selector: [] });
-  for (const thing of ['network/*', 'cluster/*', 'domain/*.test']) await create('PUT', `owners/${thing}`, team);
-  await push(mesh, 1, testImage(VICTIM, 100), `${VICTIM}/app`, VICTIM);
-  await create('PUT', 'groups/*/secrets/*', { value: 'secret' });
-  const service = { image: 'test:1', environment: { NAME: VARIABLE }, volumes: [`${VICTIM}:/data`] };
-  const compose = { services: { [VICTIM]: service, web: { image: 'test:1' } }, volumes: { [VICTIM]: {} } };
-  const operation = await create('PUT', 'stacks/*', {
-    compose: { files: { 'compose.yaml': JSON.stringify(compose) } },
-  });
-  const route = await create('POST', 'groups/*/apps/*/routes', { host: `${VICTIM}.test`, targetPort: 80 });
-  await create('PUT', 'groups/*/apps/web/deployments/default/autoscaler', { max: 2, cpuPercent: 80 });
-  await create('PUT', 'groups/*/volumes/*/schedule', { schedule: { expression: '@daily' }, keep: 1 });
-  await create('POST', 'groups/*/volumes/*/snapshots');
-  await create('POST', 'groups/*/apps/job/runs', { spec: { image: 'test:1' } });
-  const git = { url: 'https://git.test/app.git' };
-  mesh.git.repository(git.url).commit({ Dockerfile: 'FROM scratch' });
-  await create('PUT', 'groups/*/build-definitions/*', {
-    git,
-    recipe: { type: 'dockerfile', args: { NAME: VARIABLE } },
-    repository: `${VICTIM}/app`,
-  });
-  const build = await create('POST', 'groups/*/build-definitions/*/builds');
-  const { platform } = mesh.host(1);
-  return {
-    ...{ operation, route, build, host: 'h1', member: platform.hostId, kind: 'group', action: 'pause' },
-    ...{ number: '1', from: '1', to: '1', repository: `${VICTIM}%2Fapp` },
-    container: platform.containers({ app: VICTIM })[0]?.id,
-    snapshot: platform.snapshots.list(VICTIM, undefined)[0]?.id,
-  };
+  return inject(mesh, api, { method: method as 'GET', url, headers, remoteAddress, ...(payload && { payload }) });
 }
 
 beforeAll(async () => {
@@ -130,7 +69,7 @@ beforeAll(async () => {
     },
   };
   api = await createApi({ platform, log: silentLog });
-  const ids = await createThings();
+  const ids = await createThings(mesh, (...request) => send('mesh-admin', ...request));
   const firstEvent = real.events({})[0]?.id;
   for (const [path, methods] of Object.entries(openApi.paths)) {
     const url = path.replace(/\{(\w+)\}/g, (_, name) => ids[name] ?? VICTIM);
