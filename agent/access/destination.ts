@@ -1,10 +1,10 @@
 import { lookup } from 'node:dns/promises';
-import { readFile } from 'node:fs/promises';
 import { BlockList, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { type AllowList, allowsDestination, METADATA_IPV4, METADATA_IPV6 } from '../../protocol/egress.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { containerRangesIn, readRouteTable } from '../lib/route-table.ts';
 
 /** Loopback, multicast and reserved ranges (RFC 6890), and cloud metadata. */
 const LOCAL_RANGES = [
@@ -26,8 +26,6 @@ const PRIVATE_RANGES = [
   '64:ff9b:1::/48',
   'fc00::/6',
 ];
-/** The host can reach every team's containers through these devices. */
-const CONTAINER_DEVICE = /^(shoal0|shoalwg|docker0|br-[0-9a-f]{12})$/;
 
 /** A TCP server that a user has named, and what applies to that user. */
 export interface UserDestination {
@@ -57,19 +55,6 @@ function isIn(ranges: readonly string[], address: string): boolean {
   }
   return list.check(address, familyOf(address));
 }
-
-const readRouteTable = (): Promise<string> =>
-  readFile('/proc/self/net/route', 'latin1').catch((cause: unknown) => {
-    throw new ShoalError('not-ready', msg('network.routes-unreadable', { reason: String(cause) }), { cause });
-  });
-
-/** The table has addresses and masks as little-endian hex numbers. */
-const containerRangesIn = (routeTable: string): string[] =>
-  routeTable.split('\n').flatMap((line) => {
-    const [device = '', network = '', , , , , , mask = ''] = line.split('\t');
-    if (!CONTAINER_DEVICE.test(device)) return [];
-    return `${Buffer.from(network, 'hex').reverse().join('.')}/${Math.clz32(~Buffer.from(mask, 'hex').readUInt32LE())}`;
-  });
 
 const ownAddresses = (): string[] =>
   Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address));

@@ -22,13 +22,13 @@ export async function readSecrets(
 
 /** Returns a git repository with its decrypted login. */
 export async function remoteOf(
-  deps: Pick<BuildsDeps, 'secretValues' | 'teamOf' | 'records'>,
+  deps: Pick<BuildsDeps, 'secretValues' | 'records'>,
   group: string,
   { url, auth }: Pick<BuildDefinitionSpec['git'], 'url' | 'auth'>,
   signal: AbortSignal,
 ): Promise<GitRemote> {
   const team = ownerOf(deps.records, 'group', group);
-  const remote = { url, team, isOfTeam: team !== undefined, allowList: allowListOf(deps.records, 'team', team) };
+  const remote = { url, team, allowList: allowListOf(deps.records, 'team', team) };
   if (auth?.secret === undefined) return remote;
   const value = String((await readSecrets(deps, group, [auth.secret], signal)).get(auth.secret));
   if (auth.type === 'deploy-key') return { ...remote, login: { type: 'deploy-key', privateKey: value } };

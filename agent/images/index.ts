@@ -33,7 +33,7 @@ import { namespaceRoutes } from './routes/namespaces.ts';
 import { repositoryRoutes } from './routes/repositories.ts';
 import { transferRoutes } from './routes/transfers.ts';
 import { upstreamRoutes } from './routes/upstreams.ts';
-import { createTagSettler } from './tag-settler.ts';
+import { createTagConflictResolver } from './tag-conflict-resolver.ts';
 
 export const imagesModule = {
   records: [
@@ -97,7 +97,7 @@ export function createImagesModule(deps: ImagesModuleDeps) {
     changed: deps.hostRecordChanged,
   });
   subscribe(images, deps);
-  const tagSettler = createTagSettler(deps);
+  const tagConflictResolver = createTagConflictResolver(deps);
   deps.presentOperations((record, hasSteps) => {
     if (!isImageOperation(record)) return undefined;
     const operation = composeImageOperation(
@@ -119,10 +119,10 @@ export function createImagesModule(deps: ImagesModuleDeps) {
     init: () => images.start(),
     start() {
       images.resume();
-      tagSettler.start();
+      tagConflictResolver.start();
     },
     stop() {
-      tagSettler.stop();
+      tagConflictResolver.stop();
       images.stop();
     },
   };

@@ -9,10 +9,10 @@ import type { QuotasApi } from './api.ts';
 import { quotaCommands } from './commands.ts';
 import { namesByTeam } from './core/admission.ts';
 import { groupsDemand } from './core/demand.ts';
-import { holdingsOf } from './core/holdings.ts';
 import { teamIn } from './core/report.ts';
+import { resourceUsage } from './core/resource-usage.ts';
 import { quotaDeletions } from './core/settings.ts';
-import { allShards, dayOf, HOLDINGS_SHARD, readUsage, shardOf } from './core/usage-days.ts';
+import { allShards, dayOf, readUsage, STORAGE_AND_BUILDS_SHARD, shardOf } from './core/usage-days.ts';
 import { createImageStorage, type ImageStorage } from './image-storage.ts';
 import { QuotaGuard, type QuotaGuardDeps } from './quota-guard.ts';
 import { pricesRecord, usageRecords } from './records.ts';
@@ -68,7 +68,7 @@ function createApi(
       for (const team of teams) {
         const imageBytes = await imageStorage(namespaces.get(team) ?? []);
         const owned = groups.get(team) ?? [];
-        const used = { ...groupsDemand(view, owned), ...holdingsOf(view, owned), imageBytes };
+        const used = { ...groupsDemand(view, owned), ...resourceUsage(view, owned), imageBytes };
         statuses.push({ team, ...view.get(quotaRecords.key(team)), used });
       }
       return statuses;
@@ -77,13 +77,13 @@ function createApi(
     prices: () => view.get(pricesRecord.key()) ?? {},
     today: () => dayOf(clock.nowMs()),
     usageOn: (day, teams) =>
-      [...new Set(teams?.map(shardOf) ?? allShards), HOLDINGS_SHARD]
+      [...new Set(teams?.map(shardOf) ?? allShards), STORAGE_AND_BUILDS_SHARD]
         .flatMap((shard) =>
           [...readUsage(view, day, shard).rows].map(([name, amounts]) => ({
             day,
             name,
             amounts,
-            ...(shard === HOLDINGS_SHARD && { isHolding: true }),
+            ...(shard === STORAGE_AND_BUILDS_SHARD && { isStorageOrBuild: true }),
           })),
         )
         .filter(({ name }) => teams?.includes(teamIn(name)) ?? true),

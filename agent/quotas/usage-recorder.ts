@@ -6,7 +6,7 @@ import { isReachable } from '../hosts/core/placed-container.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import { namesByTeam } from './core/admission.ts';
-import { holdingSpans } from './core/holdings.ts';
+import { storageAndBuildSpans } from './core/resource-usage.ts';
 import { expiredUsage, type Span, usageWrites } from './core/usage-days.ts';
 import type { ImageStorage } from './image-storage.ts';
 import { usageRecords } from './records.ts';
@@ -100,7 +100,7 @@ export class UsageRecorder {
   async #storageSpans(fromMs: number, toMs: number): Promise<Span[]> {
     const records = catalogViewOf(this.#deps.catalog);
     const spans = [...namesByTeam(records, 'group')].flatMap(([team, groups]) =>
-      holdingSpans(records, groups, { team, fromMs, toMs }),
+      storageAndBuildSpans(records, groups, { team, fromMs, toMs }),
     );
     for (const [team, namespaces] of namesByTeam(records, 'namespace')) {
       const sizeBytes = await this.#deps.imageStorage(namespaces);

@@ -13,7 +13,7 @@ const totals = {
   containers: total('The number of containers, including sidecars.'),
   imageBytes: total("The size of the images in all of the team's namespaces."),
 };
-const holdings = {
+const storageAndBuilds = {
   volumes: total('The number of volumes, including those that deployed apps will create.'),
   volumeBytes: total('The measured size of all local volumes. At this quota, no volume can be added.'),
   snapshotBytes: total('The size of all snapshots, after compression.'),
@@ -21,11 +21,11 @@ const holdings = {
 };
 /** Older members would not enforce these quotas. */
 const gated = (schema: Type.TInteger) => Type.Integer({ ...schema, ...requiresFeature(HARDENING) });
-const holdingQuotas = {
-  volumes: gated(holdings.volumes),
-  volumeBytes: gated(holdings.volumeBytes),
-  snapshotBytes: gated(holdings.snapshotBytes),
-  builds: gated(holdings.builds),
+const storageAndBuildQuotas = {
+  volumes: gated(storageAndBuilds.volumes),
+  volumeBytes: gated(storageAndBuilds.volumeBytes),
+  snapshotBytes: gated(storageAndBuilds.snapshotBytes),
+  builds: gated(storageAndBuilds.builds),
 };
 const gatedRemovable = (schema: Type.TInteger) =>
   Type.Optional(Type.Union([schema, Type.Null()], requiresFeature(HARDENING)));
@@ -40,7 +40,7 @@ const defaults = {
 
 /** The quotas of one team. An absent total is unlimited. */
 export const Quota = Type.Object(
-  { team: Name, ...optional({ ...totals, ...holdingQuotas, ...defaults }) },
+  { team: Name, ...optional({ ...totals, ...storageAndBuildQuotas, ...defaults }) },
   { $id: 'Quota' },
 );
 export type Quota = Type.Static<typeof Quota>;
@@ -51,7 +51,7 @@ export const QuotaStatus = Type.Object(
     ...Quota.properties,
     used: Type.Object({
       ...totals,
-      ...holdings,
+      ...storageAndBuilds,
       withoutMemoryLimit: total('Containers without a memory limit. Their reservation counts instead.'),
       withoutCpuLimit: total('Containers without a CPU limit.'),
     }),
@@ -67,10 +67,10 @@ export const QuotaChange = requestBody(
     cpuMilli: removable(totals.cpuMilli),
     containers: removable(totals.containers),
     imageBytes: removable(totals.imageBytes),
-    volumes: gatedRemovable(holdings.volumes),
-    volumeBytes: gatedRemovable(holdings.volumeBytes),
-    snapshotBytes: gatedRemovable(holdings.snapshotBytes),
-    builds: gatedRemovable(holdings.builds),
+    volumes: gatedRemovable(storageAndBuilds.volumes),
+    volumeBytes: gatedRemovable(storageAndBuilds.volumeBytes),
+    snapshotBytes: gatedRemovable(storageAndBuilds.snapshotBytes),
+    builds: gatedRemovable(storageAndBuilds.builds),
     defaultMemoryBytes: removable(defaults.defaultMemoryBytes),
     defaultCpuMilli: removable(defaults.defaultCpuMilli),
   },
@@ -106,7 +106,7 @@ export const UsageDay = Type.Object({
   shard: Type.Integer({ minimum: 0 }),
   /** The time up to which usage is included, since the Unix epoch. */
   untilMs: Type.Integer({ minimum: 0 }),
-  /** By `team/group/app` or `team`: MiB-seconds of memory, millicore-seconds, and MiB-seconds of image storage. For the last shard, see `HOLDINGS_SHARD`. */
+  /** By `team/group/app` or `team`: MiB-seconds of memory, millicore-seconds, and MiB-seconds of image storage. For the last shard, see `STORAGE_AND_BUILDS_SHARD`. */
   rows: Type.Record(Type.String({ maxLength: 191 }), Type.Tuple([Bytes, Bytes, Bytes])),
 });
 export type UsageDay = Type.Static<typeof UsageDay>;

@@ -123,7 +123,7 @@ export class GitProgram implements Git {
 
   #connect(workspace: GitWorkspace, remote: GitRemote): Promise<Origin> {
     const options = { ...this.#options, directory: workspace.directory, allowList: remote.allowList };
-    if (remote.isOfTeam && options.resolveForTeam) options.resolve = options.resolveForTeam;
+    if (remote.team !== undefined && options.resolveForTeam) options.resolve = options.resolveForTeam;
     const open: Origin['open'] = async (url, login) => ({
       workspace,
       url,

@@ -7,12 +7,10 @@ export type GitLogin =
   | { readonly type: 'deploy-key'; readonly privateKey: string };
 
 export interface GitRemote {
-  /** The team that asks. Teams take turns when queries have to wait. */
+  /** The team that chose the URL, unless a mesh admin did. Teams take turns when queries have to wait. */
   readonly team?: string | undefined;
   readonly url: string;
   readonly login?: GitLogin | undefined;
-  /** Whether a team chose the URL, and not a mesh admin. */
-  readonly isOfTeam?: boolean;
   /** The allow-list of the group's team. It also applies to submodules. */
   readonly allowList?: AllowList | undefined;
 }

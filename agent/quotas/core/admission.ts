@@ -14,7 +14,7 @@ import { countedBlobs, countedIn } from '../../images/core/quotas.ts';
 import { uniqueSizeBytes } from '../../images/core/sizes.ts';
 import { manifestRecords } from '../../images/records.ts';
 import { appDemand, groupsDemand, hasGrown, sizesOf } from './demand.ts';
-import { groupsWrittenBy, type Holding, heldBy, holdingFields } from './holdings.ts';
+import { groupsWrittenBy, type QuotaResource, quotaResources, usedBy } from './resource-usage.ts';
 
 /** A change that may use more of a team's quota. */
 export interface Growth {
@@ -31,21 +31,21 @@ export function growthOf(before: CatalogView, writes: readonly Write[]): Growth 
     writes
       .values()
       .map(({ key }) => growthAt(before, after, key))
-      .find((growth) => growth !== undefined) ?? holdingsGrowth(before, after, writes)
+      .find((growth) => growth !== undefined) ?? resourceGrowth(before, after, writes)
   );
 }
 
 /** The number of volumes also matters under a quota for their size. */
-const limitedHoldings = (quota: Quota): Holding[] =>
-  holdingFields.filter(
+const limitedResources = (quota: Quota): QuotaResource[] =>
+  quotaResources.filter(
     (field) => quota[field] !== undefined || (field === 'volumes' && quota.volumeBytes !== undefined),
   );
 
-function holdingsGrowth(before: CatalogView, after: CatalogView, writes: readonly Write[]): Growth | undefined {
+function resourceGrowth(before: CatalogView, after: CatalogView, writes: readonly Write[]): Growth | undefined {
   for (const group of groupsWrittenBy(writes)) {
     const growth = growthIn(after, 'group', group);
-    const isLarger = (field: Holding) => heldBy(after, [group], field) > heldBy(before, [group], field);
-    if (growth !== undefined && limitedHoldings(growth.quota).some(isLarger)) return growth;
+    const isLarger = (field: QuotaResource) => usedBy(after, [group], field) > usedBy(before, [group], field);
+    if (growth !== undefined && limitedResources(growth.quota).some(isLarger)) return growth;
   }
   return undefined;
 }
@@ -82,7 +82,7 @@ function growthIn(view: CatalogView, kind: OwnedKind, name: string): Growth | un
   if (quota === undefined) return undefined;
   const isLimited =
     (kind === 'group' && (quota.memoryBytes ?? quota.cpuMilli ?? quota.containers) !== undefined) ||
-    (kind === 'group' && limitedHoldings(quota).length > 0) ||
+    (kind === 'group' && limitedResources(quota).length > 0) ||
     (kind === 'namespace' && quota.imageBytes !== undefined);
   return isLimited
     ? { quota, kind, references: [quotaRecords.key(quota.team), ownerRecords.key(kind, name)] }
@@ -130,11 +130,11 @@ export function refuseOverQuota(before: CatalogView, writes: readonly Write[]): 
       owned(view).reduce((sum, namespace) => sum + uniqueSizeBytes(countedBlobs(view, namespace)), 0);
     return refuseTotal(quota, 'imageBytes', bytesIn(before), bytesIn(after));
   }
-  const overHoldings = refuseHoldings(quota, (field) => [
-    heldBy(before, owned(before), field),
-    heldBy(after, owned(after), field),
+  const overQuota = refuseResources(quota, (field) => [
+    usedBy(before, owned(before), field),
+    usedBy(after, owned(after), field),
   ]);
-  if (overHoldings !== undefined) return overHoldings;
+  if (overQuota !== undefined) return overQuota;
   const [used, wanted] = [groupsDemand(before, owned(before)), groupsDemand(after, owned(after))];
   if (quota.memoryBytes !== undefined && wanted.withoutMemoryLimit > used.withoutMemoryLimit)
     return refuse('quota-exceeded', msg('quotas.memory-limit-required', { team }));
@@ -145,11 +145,11 @@ export function refuseOverQuota(before: CatalogView, writes: readonly Write[]): 
     .find((refusal) => refusal !== undefined);
 }
 
-function refuseHoldings(
+function refuseResources(
   quota: Quota,
-  measure: (field: Holding) => readonly [used: number, after: number],
+  measure: (field: QuotaResource) => readonly [used: number, after: number],
 ): Refused | undefined {
-  const refusal = limitedHoldings(quota)
+  const refusal = limitedResources(quota)
     .map((field) => refuseTotal(quota, field, ...measure(field)))
     .find((each) => each !== undefined);
   const { team, volumeBytes } = quota;

@@ -8,8 +8,8 @@ export interface DailyUsage {
   /** `team/group/app` or `team`. */
   readonly name: string;
   readonly amounts: Amounts;
-  /** The amounts are those of `HOLDINGS_SHARD`. */
-  readonly isHolding?: boolean;
+  /** The amounts are those of `STORAGE_AND_BUILDS_SHARD`. */
+  readonly isStorageOrBuild?: boolean;
 }
 
 export const teamIn = (name: string): string => name.split('/')[0] ?? '';
@@ -18,7 +18,7 @@ const rounded = (value: number): number => Math.round(value * 1e6) / 1e6;
 
 const gibDays = (mibSeconds: number): number => rounded(mibSeconds / 1_024 / 86_400);
 
-const holdingColumns = (amounts: Amounts | undefined) =>
+const storageAndBuildColumns = (amounts: Amounts | undefined) =>
   amounts && {
     volumeGibDays: gibDays(amounts[0]),
     snapshotGibDays: gibDays(amounts[1]),
@@ -28,11 +28,11 @@ const holdingColumns = (amounts: Amounts | undefined) =>
 /** Adds up usage to the requested detail, and prices it. */
 export function reportRows(usage: readonly DailyUsage[], by: UsageDetail, prices: Prices): UsageRow[] {
   const sums = new Map<string, Amounts>();
-  const holdings = new Map<string, Amounts>();
-  for (const { day, name, amounts, isHolding } of usage) {
+  const storageAndBuilds = new Map<string, Amounts>();
+  for (const { day, name, amounts, isStorageOrBuild } of usage) {
     const key = `${by === 'day' ? day : ''}/${by === 'team' ? teamIn(name) : name}`;
-    mergeRow(sums, key, isHolding ? [0, 0, 0] : amounts, (a, b) => a + b);
-    if (isHolding) mergeRow(holdings, key, amounts, (a, b) => a + b);
+    mergeRow(sums, key, isStorageOrBuild ? [0, 0, 0] : amounts, (a, b) => a + b);
+    if (isStorageOrBuild) mergeRow(storageAndBuilds, key, amounts, (a, b) => a + b);
   }
   const hasPrice = (prices.memoryGibHour ?? prices.cpuHour ?? prices.storageGibDay) !== undefined;
   const { memoryGibHour = 0, cpuHour = 0, storageGibDay = 0 } = prices;
@@ -50,7 +50,7 @@ export function reportRows(usage: readonly DailyUsage[], by: UsageDetail, prices
         memoryGibHours,
         cpuHours,
         storageGibDays,
-        ...holdingColumns(holdings.get(key)),
+        ...storageAndBuildColumns(storageAndBuilds.get(key)),
         ...(hasPrice && { cost }),
       };
     });

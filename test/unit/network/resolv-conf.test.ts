@@ -1,8 +1,35 @@
 import { describe, expect, it } from 'vitest';
-import type { NetworkState } from '../../../agent/network/core/network-state.ts';
+import type { NetworkContainer, NetworkState } from '../../../agent/network/core/network-state.ts';
 import { renderResolvConf, serversOf } from '../../../agent/network/core/resolv-conf.ts';
+import type { ContainerId, HostId } from '../../../protocol/ids.ts';
 
 const address = '10.210.0.2';
+const emptyState: NetworkState = {
+  range: '10.210.0.0/16',
+  serviceRange: '10.210.128.0/17',
+  subnet: '10.210.0.0/24',
+  port: 7423,
+  mtu: 1420,
+  peers: [],
+  containers: [],
+  services: [],
+  portForwards: [],
+  proxyRedirects: [],
+};
+const container: NetworkContainer = {
+  id: 'ct_1' as ContainerId,
+  hostId: 'h1' as HostId,
+  address,
+  networks: [],
+  isInternal: false,
+  isHostMode: false,
+  group: 'shop',
+  app: 'web',
+  cluster: 'default',
+  replica: 0,
+  version: 1,
+  isReady: true,
+};
 
 describe("a container's own DNS settings", () => {
   it("replace the host's search domains and the default of ndots, but not the name server", () => {
@@ -12,8 +39,7 @@ describe("a container's own DNS settings", () => {
 
   it('cannot make the host query itself or a container', () => {
     const state: NetworkState = {
-      ...{ range: '10.210.0.0/16', serviceRange: '10.210.128.0/17', subnet: '10.210.0.0/24', port: 7423, mtu: 1420 },
-      ...{ peers: [], containers: [], services: [], portForwards: [], proxyRedirects: [] },
+      ...emptyState,
       dnsClients: [{ address, dns: ['127.0.0.53', '0.0.0.0', '::1', '::ffff:127.0.0.1', '10.210.1.7', '192.0.2.53'] }],
     };
     expect(serversOf(state, address, 'udp')).toEqual(['192.0.2.53']);
@@ -33,11 +59,11 @@ describe("a container's own DNS settings", () => {
     ],
   ])('follow its egress policy with %s', (_what, policy, dns, expected) => {
     const state = {
-      range: '10.210.0.0/16',
+      ...emptyState,
       resolvers: ['169.254.169.254'],
-      containers: [{ address, egress: { canReachMetadata: false, allowLists: [], ...policy } }],
+      containers: [{ ...container, egress: { canReachMetadata: false, allowLists: [], ...policy } }],
       dnsClients: [{ address, dns }],
     };
-    expect(serversOf(state as unknown as NetworkState, address, 'udp')).toEqual(expected);
+    expect(serversOf(state, address, 'udp')).toEqual(expected);
   });
 });

@@ -12,7 +12,7 @@ import type { Identity } from '../mesh/identity.ts';
 import { restoredTag } from './core/tags.ts';
 import { repositoryRecords, tagRecords } from './records.ts';
 
-export interface TagSettlerDeps extends Pick<HostsServices, 'view' | 'hostChanges'> {
+export interface TagConflictResolverDeps extends Pick<HostsServices, 'view' | 'hostChanges'> {
   readonly identity: Identity;
   readonly catalog: Catalog;
   readonly steward: Pick<Steward, 'change'>;
@@ -22,11 +22,11 @@ export interface TagSettlerDeps extends Pick<HostsServices, 'view' | 'hostChange
 }
 
 /** Creates the controller that lets the first push of an immutable tag win after a partition. The catalog would keep the last. */
-export function createTagSettler(deps: TagSettlerDeps): ReconcileLoop {
+export function createTagConflictResolver(deps: TagConflictResolverDeps): ReconcileLoop {
   const { catalog, steward, events, view, identity, clock, log } = deps;
   const records = catalogViewOf(catalog);
   const losers = historyOf(tagRecords.prefix());
-  const settle = async (loser: TagRecord) => {
+  const resolve = async (loser: TagRecord) => {
     const { repository, tag, digest } = loser;
     const [stewardKey, key] = [repositoryRecords.key(repository), tagRecords.key(repository, tag)];
     if (restoredTag(records, loser) === undefined || view.stewardOf(stewardKey) !== identity.hostId) return;
@@ -41,12 +41,12 @@ export function createTagSettler(deps: TagSettlerDeps): ReconcileLoop {
   const loop = new ReconcileLoop({
     clock,
     log,
-    what: 'settling immutable tags',
+    what: 'resolving conflicts of immutable tags',
     soonMs: 100,
     everyMs: Number.POSITIVE_INFINITY,
     retryMs: 1_000,
     async round() {
-      for (const { value } of records.list(losers)) await settle(value);
+      for (const { value } of records.list(losers)) await resolve(value);
     },
   });
   const wake = () => {

@@ -42,17 +42,20 @@ const measures = {
     view.list(buildRecords.prefix(group)).filter(({ value }) => value.state === 'running').length,
 } satisfies Record<string, (view: CatalogView, group: string) => number>;
 
-/** A quota for something that groups hold besides containers. */
-export type Holding = keyof typeof measures;
-export const holdingFields = Object.keys(measures) as readonly Holding[];
+/** A storage or build resource that a quota can limit. */
+export type QuotaResource = keyof typeof measures;
+export const quotaResources = Object.keys(measures) as readonly QuotaResource[];
 
-export const heldBy = (view: CatalogView, groups: readonly string[], field: Holding): number =>
+export const usedBy = (view: CatalogView, groups: readonly string[], field: QuotaResource): number =>
   sum(groups.map((group) => measures[field](view, group)));
 
-export const holdingsOf = (view: CatalogView, groups: readonly string[]) =>
-  Object.fromEntries(holdingFields.map((field) => [field, heldBy(view, groups, field)])) as Record<Holding, number>;
+export const resourceUsage = (view: CatalogView, groups: readonly string[]) =>
+  Object.fromEntries(quotaResources.map((field) => [field, usedBy(view, groups, field)])) as Record<
+    QuotaResource,
+    number
+  >;
 
-/** Returns the groups whose holdings a batch of writes may increase. */
+/** Returns the groups whose resource usage a batch of writes may increase. */
 export function groupsWrittenBy(writes: readonly Write[]): ReadonlySet<string> {
   const kinds = [appRecords, runRecords, volumeRecords, snapshotRecords, buildRecords];
   return new Set(
@@ -63,13 +66,13 @@ export function groupsWrittenBy(writes: readonly Write[]): ReadonlySet<string> {
 }
 
 /** Returns what a team's groups have stored and built during a period. A build counts with its last attempt. */
-export function holdingSpans(
+export function storageAndBuildSpans(
   view: CatalogView,
   groups: readonly string[],
   period: Pick<Span, 'team' | 'fromMs' | 'toMs'>,
 ): Span[] {
-  const mibOf = (field: Holding) => heldBy(view, groups, field) / 1024 ** 2;
-  const stored: Span = { ...period, isHolding: true, rates: [mibOf('volumeBytes'), mibOf('snapshotBytes'), 0] };
+  const mibOf = (field: QuotaResource) => usedBy(view, groups, field) / 1024 ** 2;
+  const stored: Span = { ...period, isStorageOrBuild: true, rates: [mibOf('volumeBytes'), mibOf('snapshotBytes'), 0] };
   const builds = groups
     .flatMap((group) => view.list(buildRecords.prefix(group)))
     .flatMap(({ value: { state, attempts, finishedAt } }): Span[] => {
