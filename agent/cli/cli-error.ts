@@ -57,6 +57,10 @@ export class ApiError extends CliError {
 /** These messages say what to do, and the default next step of their error code would contradict them. */
 const hasOwnNextStep = ({ codedDetail }: Problem): boolean =>
   [
+    'images.tag-immutable',
+    'images.delete-immutable',
+    'images.push-to-upstream',
+    'teams.grant-required',
     'users.setup-required',
     'users.sso-expired',
     'users.codes-locked',
