@@ -12,6 +12,8 @@ const LINE_LENGTH_MAX = 16_384;
 const MASKED_LENGTH_MIN = 4;
 const MASKS_MAX = 1_000;
 const INTERNAL_STEP = /^(\[internal\]|\[auth\]|copy \/context \/$)/;
+/** Concurrent builds share the step that loads an image, so its stage and repository may be those of another team. */
+const IMAGE_STEP = /^(?:\[[^\]]*\] )?FROM \S+@(sha256:[0-9a-f]+)$/;
 
 interface Step {
   readonly number: number;
@@ -54,7 +56,7 @@ export class ProgressPrinter {
     if (this.#steps.has(digest) || INTERNAL_STEP.test(name)) return;
     const step = { number: this.#steps.size + 1, decoder: new StringDecoder(), pending: '', isDone: false };
     this.#steps.set(digest, step);
-    this.#print(step, name);
+    this.#print(step, name.replace(IMAGE_STEP, 'FROM $1'));
   }
 
   #output(digest: string, data: Buffer): void {
