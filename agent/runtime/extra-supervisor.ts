@@ -1,12 +1,12 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { extraName, extrasOf, MAIN, PAUSE } from '../../protocol/extra-containers.ts';
 import type { ContainerId } from '../../protocol/ids.ts';
-import { type Message, msg } from '../../protocol/messages/message.ts';
+import { type Message, msg, toDetail } from '../../protocol/messages/message.ts';
 import type { ContainerState } from '../../protocol/schemas/host.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
-import { labelled } from './call-errors.ts';
+import { isLost, labelled } from './call-errors.ts';
 import { type ContainerIdentity, engineIdOf, type ManagedContainer } from './core/container.ts';
 import { type Extras, type ExtrasStep, newExtras, nextStep, reportExtras, type Seen } from './core/extras.ts';
 import type { ContainerEvent, ObservedState, TimelineKind } from './core/messages.ts';
@@ -35,6 +35,8 @@ interface Replica {
   gate: PromiseWithResolvers<void> | undefined;
   /** The container that caused the last failure. */
   culprit: string;
+  /** Why the last start of each extra container was refused, by name. */
+  readonly refusals: Map<string, ShoalError>;
   isDirty: boolean;
   running: Promise<void> | undefined;
   cancelTimer: () => void;
@@ -84,6 +86,7 @@ export class ExtraSupervisor {
         mainState: '',
         gate: undefined,
         culprit: MAIN,
+        refusals: new Map(),
       },
       ...{ isDirty: false, running: undefined, cancelTimer: () => {} },
     };
@@ -135,9 +138,10 @@ export class ExtraSupervisor {
 
   /** Adds the extra containers to a replica's entry in the host record. */
   report(state: ContainerState): ContainerState {
-    const extras = this.#replicas.get(state.id)?.extras;
-    if (extras === undefined) return state;
-    return { ...state, ready: state.ready && extras.hasSettled, extras: reportExtras(extras) };
+    const replica = this.#replicas.get(state.id);
+    if (replica === undefined) return state;
+    const { extras } = replica;
+    return { ...refusalOf(replica), ...state, ready: state.ready && extras.hasSettled, extras: reportExtras(extras) };
   }
 
   async #run(replica: Replica): Promise<void> {
@@ -192,7 +196,11 @@ export class ExtraSupervisor {
       case 'start':
         // A refused restart of a sidecar counts as an exit in the next step.
         replica.isDirty = replica.gate === undefined;
-        await start(identity, step.name).catch((error: unknown) => labelled(step.name, error));
+        await start(identity, step.name).catch((error: unknown) => {
+          if (error instanceof ShoalError && !isLost(error)) replica.refusals.set(step.name, error);
+          labelled(step.name, error);
+        });
+        replica.refusals.delete(step.name);
         replica.isDirty = true;
         return;
       case 'stop':
@@ -225,6 +233,14 @@ export class ExtraSupervisor {
     else replica.gate?.reject(error);
     replica.gate = undefined;
   }
+}
+
+/** Explains why a sidecar of a running replica cannot restart. */
+function refusalOf({ main, extras, refusals }: Replica): Pick<ContainerState, 'reason'> {
+  const refusal = [...refusals].find(([name]) => extras.seen.get(name)?.state !== 'up');
+  if (refusal === undefined || main.lifecycle.phase !== 'running') return {};
+  const [label, { code, codedMessage: text }] = refusal;
+  return { reason: { code, ...toDetail(msg('common.labelled', { label, text }), 1_024) } };
 }
 
 const CANCELLED = msg('docker.call-cancelled');

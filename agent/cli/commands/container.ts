@@ -97,9 +97,10 @@ function noteOf(container: Container): string {
     return amount(container.pull) + sources(container.pull);
   }
   const extras = (container.extras ?? []).filter(({ phase }) => phase !== 'completed');
-  return container.reason === undefined
-    ? extras.map(describeExtra).join(', ')
-    : `${container.reason.code}: ${container.reason.detail.slice(0, 80)}`;
+  if (container.reason === undefined) return extras.map(describeExtra).join(', ');
+  const { code, detail } = container.reason;
+  // A refused start names its cause last.
+  return `${code}: ${detail.slice(0, code === 'create-failed' ? 240 : 80)}`;
 }
 
 /** Prints a table of containers. `shoal app show` and `shoal host show` use it too. */

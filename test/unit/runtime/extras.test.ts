@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { pauseArchive } from '../../../agent/runtime/pause-image.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { ResolvedSpec } from '../../../protocol/schemas/version.ts';
 import { MiB } from './auctioneer-fake.ts';
 import { HostWorld } from './host-world.ts';
@@ -84,6 +85,17 @@ describe('a replica with extra containers', () => {
     expect(state()?.extras?.[0]?.restarts).toBeGreaterThan(10);
     expect(state()?.extras?.[0]?.restarts).toBeLessThan(25);
     expect(world.kinds()).toContain('container.exited');
+  });
+
+  it("reports why a sidecar's restart is refused, until it runs again", async () => {
+    const { world, state, nameOf, phases } = await replica({ sidecars: [extra('tail')], confinedTo: ['path:/srv/a'] });
+    world.machine.grantProblems.set('path:/srv/a', msg('grants.is-link', { path: '/srv/a' }));
+    world.engine.exit(nameOf('tail'), 1);
+    await world.clock.advance(10_000);
+    expect(state()).toMatchObject({ ready: true, reason: { detail: expect.stringMatching(/^tail: The grant.*link/) } });
+    world.machine.grantProblems.clear();
+    await world.clock.advance(120_000);
+    expect([phases(), state()?.reason]).toEqual([['running'], undefined]);
   });
 
   it('restarts only the main container if that crashes, even after finished containers were pruned', async () => {
