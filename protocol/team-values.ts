@@ -39,3 +39,6 @@ export const includesPrivilege = (held: readonly Privilege[], needed: Privilege)
 
 /** The request header that chooses the team for which new names are claimed. */
 export const TEAM_HEADER = 'x-shoal-team';
+
+/** An existing app can keep using these without a grant, as 0.2.0 allowed, until a mesh admin stops it for that. */
+export const keptPrivileges: readonly Privilege[] = ['adopt-volumes', 'gpus', 'kernel-tuning'];

@@ -112,7 +112,7 @@ export function assemble(adapters: Adapters): Services {
     recordEvent: (event) => services.events.record(event),
     contentOf: (file, signal) => services.files.fetch(file, signal),
     copyOf: (...request): Promise<string> => services.fileCopies.provide(...request),
-    confinementOf: (replica): string[] | undefined => services.confinementOf(replica),
+    confinementOf: (...request): string[] | undefined => services.confinementOf(...request),
     isCopyChanged: (...request): Promise<boolean> => services.fileCopies.isChanged(...request),
     claimNamespace: (name, context): Promise<void> => services.ownership.claim('namespace', name, context),
     images: () => services.images,

@@ -81,6 +81,7 @@ const AwardHead = Type.Object({
   operationId: OperationIdSchema,
   ...app,
   version: Type.Integer({ minimum: 1, maximum: limits.versionNumber }),
+  team: Type.Optional(Name),
   specHash: shortText,
   specJson: bytes(limits.recordBytes),
   assignments: Type.Array(Assignment, { maxItems: limits.replicas }),
@@ -172,9 +173,9 @@ export const bidCodec: BodyCodec<Bid> = {
 
 /** Encodes and decodes an award. The spec is sent as JSON, so that one schema validates it everywhere. */
 export const awardCodec: BodyCodec<Award> = {
-  encode({ spec, assignments, ...head }) {
+  encode({ spec, assignments, team = null, ...head }) {
     const specJson = Buffer.from(JSON.stringify(spec));
-    return wire.Award.encode({ ...head, specJson, assignments: [...assignments] }).finish();
+    return wire.Award.encode({ ...head, team, specJson, assignments: [...assignments] }).finish();
   },
   decode(body) {
     const { specJson, ...head } = required(readAward(parse(wire.Award, body)));

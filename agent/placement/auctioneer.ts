@@ -58,6 +58,7 @@ export interface AuctioneerDeps {
   readonly hostId: HostId;
   readonly view: Pick<MeshView, 'hosts' | 'containersOf'>;
   readonly hosts: AuctionCalls;
+  readonly teamOf?: (group: string) => string | undefined;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -123,7 +124,7 @@ export class Auctioneer {
       const nothing = { placed: [], unknown: [], decisions: [] };
       return { kind: 'unplaceable', ...nothing, missing, refusals: [volumeRefusal], isTransient: false };
     }
-    const head = headOf(request);
+    const head = { ...headOf(request), team: this.#deps.teamOf?.(request.app.group) };
     const bidders = withAward(hosts, (hostId, award) => hosts.award(hostId, { ...head, ...award }));
     const requirement = {
       ...requirementOf(request.app, request.deployment, request.version, request.selector),

@@ -276,7 +276,7 @@ export class HostAgent implements HostService {
       const replica = replicas.get(claim.containerId) ?? 0;
       const identity = identityOf(request, claim, replica, this.#options.clock.nowMs());
       const { confinedTo: recorded, ...spec } = replicaSpec(identity, host);
-      const confinedTo = this.#options.confinementOf ? this.#options.confinementOf(identity) : recorded;
+      const confinedTo = this.#options.confinementOf ? this.#options.confinementOf(identity, request.team) : recorded;
       this.#supervisor.add({ ...identity, spec: { ...spec, ...(confinedTo && { confinedTo }) } });
       this.#changedFiles.watch(identity);
     }

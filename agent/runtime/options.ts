@@ -80,7 +80,7 @@ export interface HostAgentOptions {
   /** Connects to the volumes module. Not called before `start`. */
   readonly containerVolumes?: () => ContainerVolumes;
   /** Returns the `confinedTo` of a new replica, given its team's current grants. */
-  readonly confinementOf?: (replica: ContainerIdentity) => string[] | undefined;
+  readonly confinementOf?: (replica: ContainerIdentity, awardedTeam: string | undefined) => string[] | undefined;
   /** Returns the host ports that routes occupy. Not called before `start`. */
   readonly routePorts?: () => readonly PortKey[];
   readonly teams?: () => HostTeams;

@@ -938,6 +938,9 @@ export namespace shoal {
             /** Award assignments. */
             assignments: shoal.auction.Assignment.$Properties[];
 
+            /** Award team. */
+            team?: (string|null);
+
             /**
              * Encodes the specified Award message. Does not implicitly {@link shoal.auction.Award.verify|verify} messages.
              * @param message Award message or plain object to encode
@@ -991,6 +994,9 @@ export namespace shoal {
 
                 /** Award assignments */
                 assignments?: (shoal.auction.Assignment.$Properties[]|null);
+
+                /** Award team */
+                team?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

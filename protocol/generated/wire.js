@@ -1569,6 +1569,15 @@ export const shoal = $root.shoal = (() => {
             Award.prototype.specHash = "";
             Award.prototype.specJson = $util.newBuffer([]);
             Award.prototype.assignments = $util.emptyArray;
+            Award.prototype.team = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Award.prototype, "_team", {
+                get: $util.oneOfGetter($oneOfFields = ["team"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             Award.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1598,6 +1607,8 @@ export const shoal = $root.shoal = (() => {
                 if (message.assignments != null && message.assignments.length)
                     for (let i = 0; i < message.assignments.length; ++i)
                         $root.shoal.auction.Assignment.encode(message.assignments[i], writer.uint32(82).fork(), _depth + 1).ldelim();
+                if (message.team != null && $Object.hasOwnProperty.call(message, "team"))
+                    writer.uint32(90).string(message.team);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1718,6 +1729,13 @@ export const shoal = $root.shoal = (() => {
                             if (!(message.assignments && message.assignments.length))
                                 message.assignments = [];
                             message.assignments.push($root.shoal.auction.Assignment.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            message.team = reader.stringVerify();
+                            message._team = "team";
                             continue;
                         }
                     }

@@ -1,6 +1,7 @@
 import Type from 'typebox';
-import { COMPOSE_PARITY, requiresFeature } from '../features.ts';
+import { COMPOSE_PARITY, HARDENING, requiresFeature } from '../features.ts';
 import { limits } from '../limits.ts';
+import { keptPrivileges } from '../team-values.ts';
 import { AutoscalePolicy } from './autoscale.ts';
 import {
   AppName,
@@ -94,6 +95,15 @@ const KeepVersions = Type.Integer({
   description: `How many of the newest versions are kept, besides those in use. Default: ${limits.keptVersions}.`,
 });
 
+const revokedGrants = Type.Optional(
+  Type.Array(Type.String({ maxLength: 64 }), {
+    ...requiresFeature(HARDENING),
+    maxItems: keptPrivileges.length,
+    description:
+      'The grants for which a mesh admin has stopped the app. Its existing settings are no longer exempt from them.',
+  }),
+);
+
 export const App = Type.Object(
   {
     group: Name,
@@ -116,6 +126,7 @@ export const App = Type.Object(
     history: Type.Optional(RunHistory),
     /** Present if the mode is `cron`. */
     cron: Type.Optional(CronPolicy),
+    revokedGrants,
     createdAt: Timestamp,
     updatedAt: Timestamp,
   },
@@ -225,7 +236,7 @@ const resolved = {
 const startsRun = Type.Optional(Type.Literal(true));
 
 export const appCommands = [
-  command('app.put', { ...app, ...AppChange.properties }),
+  command('app.put', { ...app, ...AppChange.properties, revokedGrants }),
   command('app.delete', app),
   command('version.create', { ...app, ...VersionRequest.properties, ...resolved }),
   command('version.delete', { ...app, version }),

@@ -90,6 +90,8 @@ export interface Award {
   readonly version: number;
   readonly specHash: string;
   readonly spec: ResolvedSpec;
+  /** The group's team. An award can reach a host before the group's owner record does. */
+  readonly team?: string | undefined;
   readonly assignments: readonly Assignment[];
 }
 

@@ -1,3 +1,5 @@
+import { isLegacyApp } from '../../../protocol/ids.ts';
+import { isJob } from '../../../protocol/run-state.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { earlierVersion } from '../../apps/core/rollouts.ts';
 import { appRecords, groupRecords, versionRecords } from '../../apps/records.ts';
@@ -5,16 +7,21 @@ import type { CatalogView, Refused } from '../../catalog/core/verdict.ts';
 import { excessesOf } from './ceilings.ts';
 import { refuseUngranted } from './grants.ts';
 
-interface AppTarget {
+export interface AppTarget {
   readonly team: string;
   readonly group: string;
   readonly app: string;
   readonly cluster?: string | undefined;
+  /** The memory limit of a stored version. It replaces the group's default, which may have changed since. */
+  readonly defaultMemoryBytes?: number;
 }
 
 /** Refuses options above the ceilings. A deployment keeps those that it has, because 0.2.0 allowed them without a grant. */
 export function refuseExcesses(view: CatalogView, spec: VersionSpec, target: AppTarget): Refused | undefined {
-  const excesses = excessesOf(spec, view.get(groupRecords.key(target.group))?.defaultMemoryBytes);
+  const excesses = excessesOf(
+    spec,
+    target.defaultMemoryBytes ?? view.get(groupRecords.key(target.group))?.defaultMemoryBytes,
+  );
   if (excesses.length === 0) return undefined;
   const kept = deployedSettings(view, target);
   const fieldErrors = excesses.flatMap(({ setting, ...error }) => (kept.includes(setting) ? [] : error));
@@ -25,7 +32,11 @@ export function refuseExcesses(view: CatalogView, spec: VersionSpec, target: App
 
 /** Includes the version to which a rollback would return. */
 function deployedSettings(view: CatalogView, { group, app, cluster }: AppTarget): string[] {
-  return (view.get(appRecords.key(group, app))?.deployments ?? [])
+  const record = view.get(appRecords.key(group, app));
+  if (record === undefined || record.revokedGrants?.includes('kernel-tuning')) return [];
+  // A job's deployment outlives its runs, so a job that is idle during a revocation would keep its values for ever.
+  if (isJob(record) && !isLegacyApp(record.uid)) return [];
+  return record.deployments
     .filter((deployment) => deployment.cluster === (cluster ?? deployment.cluster))
     .flatMap((deployment) => [deployment.version, earlierVersion(deployment) ?? deployment.version])
     .flatMap((number) => view.get(versionRecords.key(group, app, number)) ?? [])

@@ -8,7 +8,7 @@ import { type CatalogView, type Refused, refuse } from '../../catalog/core/verdi
 import { SHOAL_PORTS } from '../../ingress/core/route-validation.ts';
 import { labelled } from '../../network/core/networks.ts';
 import { networkRecords } from '../../network/records.ts';
-import { volumeRecords } from '../../volumes/records.ts';
+import { copyRecords, volumeRecords } from '../../volumes/records.ts';
 import { FIRST_UNPRIVILEGED_PORT, refuseUngranted } from './grants.ts';
 
 /** Whose spec it is and where it will run. A version that is only stored has no cluster. */
@@ -55,6 +55,14 @@ const containersOf = (spec: VersionSpec) => [{ extra: spec, pointer: '/spec' }, 
 /** Returns the fields that request GPUs through NVIDIA's variable. */
 export const gpuVariablesOf = (spec: VersionSpec): string[] =>
   containersOf(spec).flatMap(({ extra, pointer }) => (hasGpuVariable(extra) ? `${pointer}/env/${GPU_VARIABLE}` : []));
+
+/** Returns the fields that mount an adopted Docker volume. */
+export const adoptedVolumesOf = (view: CatalogView, spec: VersionSpec, group: string): string[] =>
+  containersOf(spec).flatMap(({ extra, pointer }) =>
+    pointersWhere(extra.volumes, `${pointer}/volumes`, ({ name }) =>
+      view.list(copyRecords.prefix(group, name)).some(({ value }) => value.isAdopted),
+    ),
+  );
 
 /** Lists the fields of a spec that need a grant. */
 export function needsOfSpec(view: CatalogView, spec: VersionSpec, group: string): Need[] {
@@ -109,7 +117,7 @@ const isMacvlan = (view: CatalogView, name: string): boolean =>
   view.get(networkRecords.key(name))?.macvlan !== undefined;
 
 /** Another team's network gets the same error as one that does not exist. */
-function refuseForeignNames(
+export function refuseForeignNames(
   view: CatalogView,
   { networks = [], affinity = [] }: VersionSpec,
   { team, group }: SpecTarget,

@@ -1,4 +1,5 @@
 import { isLegacyApp } from '../../../protocol/ids.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { Version, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { isNamedPrivilege, type Privilege } from '../../../protocol/team-values.ts';
 import { ownerOf } from '../../access/core/access.ts';
@@ -7,6 +8,9 @@ import type { Accepted, CatalogView, Refused } from '../../catalog/core/verdict.
 import type { ContainerIdentity } from '../../runtime/core/container.ts';
 import { gpuVariablesOf, needsOfSpec } from './check-spec.ts';
 import { privilegesOf, refuseUngranted } from './grants.ts';
+
+const keepsGpus = ({ uid, revokedGrants }: Pick<App, 'uid' | 'revokedGrants'>): boolean =>
+  isLegacyApp(uid) && !revokedGrants?.includes('gpus');
 
 /** Adds the held path and device grants that a version uses to those that it has recorded. */
 function grantsUsed(
@@ -42,13 +46,15 @@ export function confineNewVersion(accepted: Accepted, view: CatalogView): Accept
  */
 export function confinementOf(
   view: CatalogView,
-  { group, appUid, cluster, spec }: Pick<ContainerIdentity, 'group' | 'appUid' | 'cluster' | 'spec'>,
+  { group, app, appUid, cluster, spec }: Pick<ContainerIdentity, 'group' | 'app' | 'appUid' | 'cluster' | 'spec'>,
+  awardedTeam?: string,
 ): string[] | undefined {
-  const team = ownerOf(view, 'group', group);
+  const team = ownerOf(view, 'group', group) ?? awardedTeam;
   const held = team === undefined ? [] : privilegesOf(view, team, cluster);
   if (held.includes('host-access')) return undefined;
   const used = grantsUsed(view, { group, spec, confinedTo: spec.confinedTo ?? [] }, held);
-  return used.length > 0 || (team !== undefined && !isLegacyApp(appUid)) ? used : undefined;
+  const isExempt = team === undefined || keepsGpus({ ...view.get(appRecords.key(group, app)), uid: appUid });
+  return used.length > 0 || !isExempt ? used : undefined;
 }
 
 /** Refuses NVIDIA's variable without the grant `gpus`, unless the app is from 0.2.0. */
@@ -58,5 +64,5 @@ export function refuseGpuVariable(
   target: { readonly team: string; readonly group: string; readonly app: string; readonly cluster: string },
 ): Refused | undefined {
   const app = view.get(appRecords.key(target.group, target.app));
-  return app && isLegacyApp(app.uid) ? undefined : refuseUngranted(view, target, 'gpus', gpuVariablesOf(spec));
+  return app && keepsGpus(app) ? undefined : refuseUngranted(view, target, 'gpus', gpuVariablesOf(spec));
 }

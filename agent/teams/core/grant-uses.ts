@@ -1,11 +1,10 @@
-import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { isActive, isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import type { Grant, GrantUse } from '../../../protocol/schemas/team-requests.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
-import { includesPrivilege, type Privilege } from '../../../protocol/team-values.ts';
+import { includesPrivilege, keptPrivileges, type Privilege } from '../../../protocol/team-values.ts';
 import { runsOf } from '../../apps/core/runs.ts';
 import { readVersion } from '../../apps/core/versions.ts';
 import { appRecords } from '../../apps/records.ts';
@@ -13,9 +12,8 @@ import { buildRecords } from '../../builds/records.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { isPortForward } from '../../ingress/core/route-validation.ts';
 import { routeRecords } from '../../ingress/records.ts';
-import { copyRecords } from '../../volumes/records.ts';
 import { excessesOf } from './ceilings.ts';
-import { gpuVariablesOf, needsOfSpec } from './check-spec.ts';
+import { adoptedVolumesOf, gpuVariablesOf, needsOfSpec } from './check-spec.ts';
 import { FIRST_UNPRIVILEGED_PORT, privilegesOf } from './grants.ts';
 import { ownedBy } from './names.ts';
 
@@ -48,14 +46,18 @@ export function grantUses(view: CatalogView, revoked: Grant, containersOf: Conta
     .filter(({ privileges }) => privileges.length > 0);
 }
 
+/** Returns the commands that end a use, and keep the team from starting it again. */
+export function stopCommands({ group, name, privileges, stop }: StoppableUse): Command[] {
+  const revokedGrants = privileges.filter((each) => keptPrivileges.includes(each));
+  if (name === undefined || revokedGrants.length === 0) return [stop];
+  return [{ kind: 'app.put', group, app: name, revokedGrants }, stop];
+}
+
 function needsOfVersion(view: CatalogView, { group, spec, memoryLimitBytes }: Version): Privilege[] {
   const needs = needsOfSpec(view, spec, group).map(({ privilege }) => privilege);
   if (gpuVariablesOf(spec).length > 0) needs.push('gpus');
   if (excessesOf(spec, memoryLimitBytes).length > 0) needs.push('kernel-tuning');
-  const copies = fromAllContainers(spec, ({ volumes }) => volumes).flatMap(({ name }) =>
-    view.list(copyRecords.prefix(group, name)),
-  );
-  if (copies.some(({ value }) => value.isAdopted)) needs.push('adopt-volumes');
+  if (adoptedVolumesOf(view, spec, group).length > 0) needs.push('adopt-volumes');
   return needs;
 }
 

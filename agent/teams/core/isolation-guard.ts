@@ -2,7 +2,6 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { privateSelector } from '../../../protocol/private-cluster.ts';
 import { isJob } from '../../../protocol/run-state.ts';
-import type { App } from '../../../protocol/schemas/app.ts';
 import { may, ownerOf } from '../../access/core/access.ts';
 import { ownerRecords } from '../../access/records.ts';
 import { specOfCommand } from '../../apps/core/command-spec.ts';
@@ -16,9 +15,10 @@ import { networkRecords } from '../../network/records.ts';
 import { grantRecords, hostRequestRecords } from '../records.ts';
 import { refuseExcesses } from './check-ceilings.ts';
 import { refuseRoute } from './check-route.ts';
-import { refuseNeeds, refuseSpec } from './check-spec.ts';
+import { refuseForeignNames, refuseSpec } from './check-spec.ts';
+import { refuseDuringUndeploy, refuseResume, refuseStart } from './check-start.ts';
 import { claimantsOf, namedBy } from './claims.ts';
-import { confineNewVersion, refuseGpuVariable } from './confinement.ts';
+import { confineNewVersion } from './confinement.ts';
 import { refuseUngranted } from './grants.ts';
 import { domainOf, isFree, ownerWrite } from './names.ts';
 import { refuseWithHosts } from './transfers.ts';
@@ -127,18 +127,6 @@ function refuseForAnyone(
   }
 }
 
-/** Keeps a team from resuming what was stopped because its grant was revoked. */
-function refuseResume(
-  view: CatalogView,
-  team: string,
-  { group, name: app }: App,
-  { cluster, version }: App['deployments'][number],
-): Refused | undefined {
-  const spec = view.get(versionRecords.key(group, app, version))?.spec;
-  const target = { team, group, app, cluster };
-  return spec && (refuseNeeds(view, spec, target) ?? refuseGpuVariable(view, spec, target));
-}
-
 function refuseForTeam(command: AnyCommand, view: CatalogView, team: string, actor: Actor): Refused | undefined {
   switch (command.kind) {
     case 'version.create':
@@ -152,33 +140,39 @@ function refuseForTeam(command: AnyCommand, view: CatalogView, team: string, act
       const target = { ...command, team };
       return (
         spec &&
-        (refuseSpec(view, spec, target) ?? refuseGpuVariable(view, spec, target) ?? refuseExcesses(view, spec, target))
+        (refuseForeignNames(view, spec, target) ??
+          refuseStart(view, spec, target) ??
+          refuseDuringUndeploy(view, target))
       );
     }
     case 'app.scale':
     case 'app.restart':
     case 'autoscale.set': {
       const { group, app, cluster } = command;
+      const target = { team, group, app, cluster };
       const deployment = view.get(appRecords.key(group, app))?.deployments.find((each) => each.cluster === cluster);
       if (deployment === undefined || (command.kind === 'app.scale' && command.replicas <= deployment.replicas))
-        return undefined;
+        return refuseDuringUndeploy(view, target);
       const spec = view.get(versionRecords.key(group, app, deployment.version))?.spec;
       return (
-        spec &&
-        (refuseSpec(view, spec, { team, group, cluster }) ?? refuseGpuVariable(view, spec, { ...command, team }))
+        (spec && refuseForeignNames(view, spec, target)) ??
+        refuseResume(view, deployment.version, target) ??
+        refuseDuringUndeploy(view, target)
       );
     }
     case 'operation.cancel': {
       // Cancelling the removal of a deployment starts its containers again.
       const app = view.get(appRecords.key(command.group, command.app));
       const deployment = app?.deployments.find((each) => each.operationId === command.operationId);
-      return app && !isJob(app) && deployment?.replicas === 0 ? refuseResume(view, team, app, deployment) : undefined;
+      if (app === undefined || isJob(app) || deployment?.replicas !== 0) return undefined;
+      const target = { ...command, team, cluster: deployment.cluster };
+      return refuseResume(view, deployment.version, target) ?? refuseDuringUndeploy(view, target);
     }
     case 'app.put': {
       const app = view.get(appRecords.key(command.group, command.app));
       const deployment = app?.deployments[0];
-      const isResumed = app?.cron?.suspended === true && command.suspended === false;
-      return isResumed && deployment ? refuseResume(view, team, app, deployment) : undefined;
+      if (deployment === undefined || app?.cron?.suspended !== true || command.suspended !== false) return undefined;
+      return refuseResume(view, deployment.version, { ...command, team, cluster: deployment.cluster });
     }
     case 'route.put':
       return refuseRoute(view, command, team);

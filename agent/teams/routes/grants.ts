@@ -11,7 +11,7 @@ import type { Routes } from '../../http/route-context.ts';
 import { query, ref, responses } from '../../http/schemas.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import type { TeamsPlatform } from '../api.ts';
-import type { StoppableUse } from '../core/grant-uses.ts';
+import { type StoppableUse, stopCommands } from '../core/grant-uses.ts';
 import { grantRecordOf } from '../core/grants.ts';
 import { NAMED_MAX } from '../core/teams.ts';
 
@@ -96,7 +96,8 @@ export const grantRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
     async (request) => {
       const found = usesOf(request.params, request.body.privileges);
       const failures: Message[] = [];
-      for (const { stop, group, name, id } of found) {
+      const steps = found.flatMap((use) => stopCommands(use).map((stop) => ({ ...use, stop })));
+      for (const { stop, group, name, id } of steps) {
         // One that cannot be stopped must not keep the others running.
         await platform
           .run(stop, { actor: actorOf(request), signal: deadlineAfter(limits.apiCommandMs) })

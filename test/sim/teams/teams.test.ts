@@ -1,6 +1,8 @@
 import { createHash } from 'node:crypto';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { idOfHash } from '../../../agent/access/core/token-actor.ts';
+import { ownerRecords } from '../../../agent/access/records.ts';
+import { appRecords } from '../../../agent/apps/records.ts';
 import type { Actor } from '../../../agent/catalog/core/permission.ts';
 import { activeFeatureRecords } from '../../../agent/hosts/records.ts';
 import { HARDENING } from '../../../protocol/features.ts';
@@ -222,4 +224,22 @@ it(
     await settledAt(mesh, 'web', 1);
     expect([variables(), isActive()]).toEqual([[undefined], true]);
   }),
+);
+
+it.each(['replicated', 'job'] as const)("a host that lacks the group's owner record still hides GPUs (%s)", (mode) =>
+  scenario(async (mesh) => {
+    await mesh.run(1, group('red'), bob);
+    await mesh.advance(500);
+    const steward = mesh.stewardOf(appRecords.key('red', 'web'));
+    const behind = mesh.host((steward % 3) + 1);
+    const { catalog } = behind.services;
+    const get = catalog.get.bind(catalog);
+    vi.spyOn(catalog, 'get').mockImplementation((key) => (ownerRecords.owns(key) ? undefined : get(key)));
+    const deploy = deployOf('web', 1, { constraints: [{ label: 'host', op: '==', values: [`h${behind.number}`] }] });
+    await deployed(mesh, steward, { ...deploy, group: 'red', mode });
+    const started = mesh.hosts.flatMap(({ engine }) =>
+      engine.containers.map(({ engineId }) => engine.startedWith(engineId)),
+    );
+    expect(new Set(started.map(({ env }) => env.NVIDIA_VISIBLE_DEVICES))).toEqual(new Set(['void']));
+  })(),
 );

@@ -7,9 +7,11 @@ import { commandTable } from '../../../agent/daemon/modules.ts';
 import { routeIdOf } from '../../../agent/ingress/core/route-decisions.ts';
 import { routeRecords } from '../../../agent/ingress/records.ts';
 import { confinementOf } from '../../../agent/teams/core/confinement.ts';
-import { grantUses } from '../../../agent/teams/core/grant-uses.ts';
+import { grantUses, stopCommands } from '../../../agent/teams/core/grant-uses.ts';
 import { grantRecordOf } from '../../../agent/teams/core/grants.ts';
 import { listTeams } from '../../../agent/teams/core/list-teams.ts';
+import { copyRecords } from '../../../agent/volumes/records.ts';
+import type { OperationId } from '../../../protocol/ids.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { RouteRequest } from '../../../protocol/schemas/route.ts';
 import type { OwnedKind } from '../../../protocol/schemas/team.ts';
@@ -160,16 +162,10 @@ describe("a developer's command", () => {
     expect(confinementOf(world, { ...deploy(), spec: { image: 'nginx' }, appUid: uid })).toEqual(confinedTo);
   });
 
-  it('cannot resume a cron job that was stopped with its revoked grant', () => {
-    const world = twoTeams();
-    const resume = { kind: 'app.put', group: 'red', app: 'nightly', suspended: false } as const;
-    const uses = () => grantUses(world, { team: 'red', cluster: 'default', privileges: ['gpus'] }, () => []);
-    world.do({ ...deploy({ gpus: 'all' }), app: 'nightly', mode: 'cron', schedule: '@daily', startsRun: true });
-    expect(uses()).toMatchObject([{ kind: 'app' }, { kind: 'run' }]);
-    for (const { stop } of uses()) world.do(stop);
-    expect(outcome(world, 'bob', resume)).toBe('forbidden');
-    world.do(grant('default', 'gpus'));
-    expect(outcome(world, 'bob', resume)).toBe('ok');
+  it("gets no GPUs on a host that has not received the group's owner", () => {
+    const replica = { ...deploy(), spec: { image: 'nginx' }, appUid: 'app_1' };
+    expect(confinementOf(newWorld(), replica, 'red')).toEqual([]);
+    expect(confinementOf(newWorld(), replica)).toBeUndefined();
   });
 
   it.each(['red', 'blue'])('cannot take a name with a route id that collides with one of team %s', (group) => {
@@ -202,6 +198,60 @@ describe("a developer's command", () => {
     ];
     for (const command of commands) expect(outcome(world, 'bob', command)).toBe('forbidden');
     expect(outcome(world, 'bob', { kind: 'app.scale', ...web, cluster: 'edge', replicas: 0 })).toBe('ok');
+  });
+});
+
+describe.each<[Privilege, Partial<VersionSpec>, string]>([
+  ['host-access', { privileged: true }, 'forbidden'],
+  ['gpus', { gpus: 'all' }, 'forbidden'],
+  ['gpus', { env: { NVIDIA_VISIBLE_DEVICES: 'all' } }, 'ok'],
+  ['kernel-tuning', { cpuShares: 4_096 }, 'ok'],
+  ['adopt-volumes', { volumes: [{ name: 'data', target: '/data' }] }, 'ok'],
+])('an app from 0.2.0 that was stopped for %s (%j)', (privilege, spec, outcomeBefore) => {
+  const old = { group: 'red', app: 'old', cluster: 'default' };
+  const redeploy = { ...deploy(spec), ...old };
+
+  function stopped(command: Command): World {
+    const world = twoTeams();
+    const key = appRecords.key('red', 'old');
+    world.do(command);
+    world.apply([
+      { key, value: { ...world.get(key), uid: 'ap_1' } },
+      { key: `${copyRecords.prefix('red', 'data')}1`, value: { isAdopted: true } },
+    ]);
+    expect(outcome(world, 'bob', redeploy)).toBe(outcomeBefore);
+    const uses = grantUses(world, { team: 'red', cluster: 'default', privileges: [privilege] }, () => []);
+    for (const stop of uses.flatMap(stopCommands)) world.do(stop);
+    return world;
+  }
+
+  it('needs the grant to resume or run as a cron job', () => {
+    const world = stopped({ ...redeploy, mode: 'cron', schedule: '@daily', startsRun: true });
+    const commands: Command[] = [
+      { kind: 'app.put', group: 'red', app: 'old', suspended: false },
+      { ...redeploy, suspended: false },
+      { kind: 'app.deploy', ...old, startsRun: true },
+    ];
+    for (const command of commands) expect(outcome(world, 'bob', command)).toBe('forbidden');
+    expect(outcome(world, 'bob', { ...deploy(), ...old, suspended: false })).toBe('ok');
+    world.do(grant('default', privilege));
+    for (const command of commands) expect(outcome(world, 'bob', command)).toBe('ok');
+  });
+
+  it('cannot be brought back while it is being undeployed', () => {
+    const world = stopped(redeploy);
+    const operationId = (world as CatalogView).get(appRecords.key('red', 'old'))?.deployments[0]
+      ?.operationId as OperationId;
+    const commands: [Command, string][] = [
+      [redeploy, 'forbidden'],
+      [{ kind: 'app.scale', ...old, replicas: 1 }, 'forbidden'],
+      [{ kind: 'app.restart', ...old }, 'forbidden'],
+      [{ kind: 'app.rollback', ...old, to: 1 }, 'forbidden'],
+      [{ kind: 'operation.cancel', group: 'red', app: 'old', operationId }, 'forbidden'],
+      [{ kind: 'app.scale', ...old, replicas: 0 }, 'conflict'],
+      [{ ...deploy(), ...old }, 'conflict'],
+    ];
+    for (const [command, code] of commands) expect(outcome(world, 'bob', command), command.kind).toBe(code);
   });
 });
 
@@ -295,6 +345,13 @@ describe('the ceilings', () => {
       world.do(grant('default', privilege));
       expect(outcome(world, 'bob', command)).toBe('ok');
     }
+  });
+
+  it('apply to every run of a job that is newer than 0.2.0', () => {
+    const world = twoTeams();
+    const run = { ...deploy({ cpuShares: 4_096 }), app: 'batch', mode: 'job', startsRun: true } as const;
+    world.do(run);
+    expect(outcome(world, 'bob', run)).toBe('forbidden');
   });
 
   it('let a deployment keep its values, but not raise them or take them elsewhere', () => {
