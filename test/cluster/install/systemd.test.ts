@@ -116,6 +116,27 @@ it("moves a volume and restores its snapshot, with the files' owners and modes",
   expect(await waitFor('the restored file', () => inNotes('h2', read), WAIT_MS)).toBe('kept\n1000:4700');
 });
 
+it("confines a team's container and build, and stops the container with its grant", async () => {
+  const registry = await on('h1', "getent hosts registry.test | cut -d ' ' -f 1");
+  const asTeam = (line: string) => on('h1', `SHOAL_TOKEN_FILE=red shoal ${line}`);
+  await on('h1', 'shoal team create red; shoal access-token create ci --robot --team red --role developer --out red');
+  await on('h1', `shoal team egress red --allow ${registry}:5000/tcp; shoal team grant red kernel-tuning`);
+  await asTeam('deploy red/api --image web:1 --constraint host==h1 --cpu-shares 4096');
+  await eventually('h1', 'nft list set bridge shoal addresses').toContain(await asTeam('exec red/api -- hostname -i'));
+  // Docker's own resolver does not know this name.
+  await asTeam('exec red/api -- nslookup -type=a api 127.0.0.11');
+
+  const step = `wget -qO- ${registry}:5000/v2/ && nc -w 5 ${cluster.host(1).ip} 7443 2>&1 | grep refused`;
+  await on('h1', `mkdir source; printf 'FROM web:1\\nRUN ${step}' >source/Dockerfile`);
+  expect(await asTeam('build source --tag red/api:1 2>&1')).toContain('FROM sha256:');
+
+  await asTeam('deploy red/nightly --image web:1 --schedule @yearly --cpu-shares 4096');
+  await on('h1', 'shoal team revoke red kernel-tuning --stop');
+  expect(await on('h1', 'shoal app show red/nightly --json')).toContain('revokedGrants');
+  await expect(asTeam('cron resume red/nightly')).rejects.toThrow('needs the grant kernel-tuning');
+  await eventually('h1', 'docker ps -qf label=shoal.group=red').toBe('');
+});
+
 it('keeps sending messages to the systemd watchdog', async () => {
   const lastFed = 'systemctl show --value -p WatchdogTimestampMonotonic shoal';
   await eventually('h1', lastFed).not.toBe(await on('h1', lastFed));
