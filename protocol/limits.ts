@@ -41,8 +41,8 @@ export const limits = {
   gossipOfflineQueueBytes: 256 * KiB,
   /** The body of one call or its response. */
   callBodyBytes: 4 * MiB,
-  /** Concurrent calls served for one peer. */
-  callsPerPeer: 64,
+  /** Concurrent calls served for one peer. Each team has a share. */
+  callsPerPeer: 256,
   /** One join request or response. */
   joinBodyBytes: 256 * KiB,
   /** Concurrent connections from non-members, which are accepted only while a join token is valid. */
@@ -183,8 +183,8 @@ export const limits = {
   accessLogBytes: 256 * MiB,
   /** The largest `tail` of an access log. The serving member holds that many lines in memory. */
   accessLogTailLines: 2_000,
-  /** Concurrent streams that one member serves for one peer. It exceeds the sum of one team's shares of all kinds of streams. */
-  streamsPerPeer: 768,
+  /** Concurrent streams that one member serves for one peer. It exceeds the sum of the pools of all kinds of streams. */
+  streamsPerPeer: 1_280,
   /** The header that opens a stream between members. */
   streamHeaderBytes: 64 * KiB,
   /** Shell sessions on one host. */

@@ -33,7 +33,8 @@ export interface CredentialsDeps {
 export class Credentials {
   readonly #deps: CredentialsDeps;
   #idsByHash: ReadonlyMap<string, string> | undefined;
-  #waiting = 0;
+  /** The client address of each request that waits for its token. */
+  readonly #waiting: string[] = [];
 
   constructor(deps: CredentialsDeps) {
     this.#deps = deps;
@@ -59,17 +60,22 @@ export class Credentials {
   }
 
   /** Works like `authenticate`, but waits up to 3 s for a token that another member has just issued. */
-  async authenticateWhenKnown(token: string): Promise<Actor | undefined> {
+  async authenticateWhenKnown(token: string, address = ''): Promise<Actor | undefined> {
     const { catalog, clock } = this.#deps;
     const isNew = Math.abs(clock.nowMs() - claimedIssueTimeMs(token)) < NEW_TOKEN_MS;
-    if (!isNew || this.#waiting >= WAITING_MAX) return this.authenticate(token);
+    if (!isNew || !this.#canWait(address)) return this.authenticate(token);
     const key = accessTokenRecords.key(idOfHash(hashOf(token).toString('hex')));
-    this.#waiting += 1;
+    this.#waiting.push(address);
     for (let waitedMs = 0; waitedMs < WAIT_MS && catalog.record(key) === undefined; waitedMs += WAIT_STEP_MS) {
       await new Promise<void>((resolve) => clock.after(WAIT_STEP_MS, resolve));
     }
-    this.#waiting -= 1;
+    this.#waiting.splice(this.#waiting.indexOf(address), 1);
     return this.authenticate(token);
+  }
+
+  /** An address leaves as many places as it takes. */
+  #canWait(address: string): boolean {
+    return this.#waiting.filter((each) => each === address).length < WAITING_MAX - this.#waiting.length;
   }
 
   /** Checks whether an actor's token is no longer valid, or now has other permissions. */

@@ -21,7 +21,7 @@ export function createAccessModule({ catalog, runner, clock }: CatalogServices &
   runner.handle('credential.create', (command, context) => credentials.create(command, context));
   const api: AccessApi = {
     access,
-    authenticate: (token) => credentials.authenticateWhenKnown(token),
+    authenticate: (token, address) => credentials.authenticateWhenKnown(token, address),
     isRevoked: (actor) => credentials.isOutdated(actor),
     credentials: () => credentials.list(),
   };

@@ -35,7 +35,7 @@ export class ChainWriter {
   dropped = 0;
   readonly #deps: ChainWriterDeps;
   readonly #kind: ChainKind;
-  readonly #pending: { readonly atMs: number; readonly attempt: Attempt }[] = [];
+  readonly #pending: { readonly atMs: number; readonly attempt: Attempt; readonly owner: string }[] = [];
   #head: Head | undefined;
   #file: { readonly name: string; readonly startMs: number; readonly sizeBytes: number } | undefined;
   #lastWrite: Promise<void> = Promise.resolve();
@@ -47,9 +47,15 @@ export class ChainWriter {
     this.#deps = deps;
   }
 
-  add(attempt: Attempt): void {
+  /** Checks that an owner leaves as many places in the queue as it takes. */
+  hasRoomFor(owner: string): boolean {
+    const free = PENDING_MAX - this.#pending.length;
+    return this.#pending.length < free || this.#pending.filter((each) => each.owner === owner).length < free;
+  }
+
+  add(attempt: Attempt, owner: string): void {
     if (this.#pending.length >= PENDING_MAX) this.dropped += 1;
-    else this.#pending.push({ atMs: Math.floor(this.#deps.clock.nowMs()), attempt });
+    else this.#pending.push({ atMs: Math.floor(this.#deps.clock.nowMs()), attempt, owner });
     if (this.#cancelRetry === undefined) void this.flush();
   }
 

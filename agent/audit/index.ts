@@ -2,6 +2,7 @@ import { errors } from '../../protocol/errors.ts';
 import type { Search } from '../../protocol/schemas/audit-calls.ts';
 import type { AccessServices } from '../access/index.ts';
 import { teamRecords } from '../access/records.ts';
+import { catalogViewOf } from '../catalog/catalog.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
@@ -16,6 +17,7 @@ import { AuditLog } from './audit-log.ts';
 import type { ChainWriterDeps } from './chain-writer.ts';
 import { auditCommands } from './commands.ts';
 import { newest } from './core/search.ts';
+import { tenantOfAttempt } from './core/tenant-of-attempt.ts';
 import { recordRequests } from './record-requests.ts';
 import { auditSettingsRecord } from './records.ts';
 import { auditRoutes } from './routes.ts';
@@ -46,7 +48,11 @@ export function createAuditModule(base: AuditModuleDeps) {
   const segments = new SegmentStore(base.openFolder('audit'));
   const deps = { ...base, segments, retentionDays: () => settings().retentionDays };
   const replicator = new SegmentReplicator(deps);
-  const audit = new AuditLog({ ...deps, onWritten: () => replicator.wake() });
+  const audit = new AuditLog({
+    ...deps,
+    tenantOf: (attempt) => tenantOfAttempt(catalogViewOf(catalog), attempt),
+    onWritten: () => replicator.wake(),
+  });
   hostChanges.liveness.on((hostId) => replicator.recheck(hostId));
   hostChanges.members.on(() => replicator.wake());
   base.joinAttempts.on(({ tokenId, name, hostId, source, code }) => {

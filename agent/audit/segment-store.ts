@@ -8,7 +8,7 @@ import { matches, newest } from './core/search.ts';
 import { countedBytes, endOfDayMs, SEGMENT_BYTES_MAX, type Segment, segmentOf } from './core/segments.ts';
 import { inspect, linesOf, parseLine, wholeLines } from './lines.ts';
 
-/** A host accepts no more copies when its folder has this size. */
+/** A host accepts no more copies when its folder has this size, and none of surplus chains from half of it. */
 const FOLDER_BYTES_MAX = 4 * 1024 ** 3;
 const WAITING_MAX = 1_024;
 
@@ -65,7 +65,10 @@ export class SegmentStore {
       if (offset !== kept.length || added.length === 0 || sizeBytes > SEGMENT_BYTES_MAX) return kept.length;
       const lastLine = kept.subarray(kept.lastIndexOf('\n', -2) + 1);
       if (inspect([...linesOf(lastLine), ...linesOf(added)]).isCorrupt) return kept.length;
-      if (countedBytes(this.segments) > FOLDER_BYTES_MAX) throw new ShoalError('disk-full', msg('audit.copies-full'));
+      const folderBytes = countedBytes(this.segments);
+      // An error would also hold back the sender's other files. `shoal audit verify` shows the lower number of copies.
+      if (segmentOf({ name, sizeBytes })?.kind === 'surplus' && folderBytes > FOLDER_BYTES_MAX / 2) return kept.length;
+      if (folderBytes > FOLDER_BYTES_MAX) throw new ShoalError('disk-full', msg('audit.copies-full'));
       if (offset > 0 && offset === stored.length) await this.#folder.append(name, added);
       else await this.#folder.put(name, Buffer.concat([kept, added]));
       this.#index(name, sizeBytes);

@@ -5,6 +5,7 @@ import { msg } from '../../protocol/messages/message.ts';
 import type { Build, BuildLog } from '../../protocol/schemas/build.ts';
 import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
 import { hostQuery } from '../hosts/host-query.ts';
+import { fairEvictions } from '../lib/core/fair-evictions.ts';
 import type { Folder } from '../lib/folder.ts';
 import { pause } from '../lib/pause.ts';
 import { rank } from '../mesh/core/rendezvous.ts';
@@ -85,17 +86,25 @@ export class BuildLogs {
     }
   }
 
-  /** Deletes the logs of deleted builds, and the oldest logs if the folder is too large. */
+  /** Deletes the logs of deleted builds. If the folder is too large, the team that has the most loses its oldest. */
   async prune(): Promise<void> {
     const files = await this.#folder.list();
     if (files.length === 0) return;
     const builds = this.#deps.records.list(buildRecords.prefix());
-    const wanted = new Set<string>(builds.flatMap(({ value }) => value.attempts.map(({ claimId }) => claimId)));
-    let totalBytes = 0;
-    for (const { name, sizeBytes } of files.toReversed()) {
-      if (wanted.has(name)) totalBytes += sizeBytes;
-      if (!wanted.has(name) || totalBytes > FOLDER_BYTES_MAX) await this.#folder.remove(name);
-    }
+    const teams = new Map<string, string | undefined>(
+      builds.flatMap(({ value }) => value.attempts.map(({ claimId }) => [claimId, this.#deps.teamOf(value.group)])),
+    );
+    const { wanted = [], orphaned = [] } = Object.groupBy(files, ({ name }) =>
+      teams.has(name) ? 'wanted' : 'orphaned',
+    );
+    const excessBytes = wanted.reduce((sum, { sizeBytes }) => sum + sizeBytes, -FOLDER_BYTES_MAX);
+    const evicted = fairEvictions(
+      wanted,
+      excessBytes,
+      ({ name }) => teams.get(name),
+      ({ sizeBytes }) => sizeBytes,
+    );
+    for (const { name } of [...orphaned, ...evicted]) await this.#folder.remove(name);
   }
 
   async #readOnce(build: Build, after = '0-0'): Promise<BuildLog> {

@@ -20,7 +20,7 @@ declare module 'fastify' {
 /** Checks API tokens. The `access` module provides it. */
 export interface Authenticator {
   /** Returns the actor that a bearer token belongs to, or undefined. Takes constant time with respect to the secret. */
-  authenticate(token: string): Promise<Actor | undefined>;
+  authenticate(token: string, address?: string): Promise<Actor | undefined>;
   /** Checks whether the token that authenticated an actor has since been revoked, expired or changed its permissions. */
   isRevoked(actor: Actor): boolean;
 }
@@ -41,7 +41,7 @@ export async function registerAuth(app: Api, platform: Authenticator): Promise<v
   app.addHook('onRequest', async (request, reply) => {
     if (request.routeOptions.config.permission === 'public') return;
     const token = bearerToken(request);
-    request.actor = token === undefined ? undefined : await platform.authenticate(token);
+    request.actor = token === undefined ? undefined : await platform.authenticate(token, request.ip);
     if (request.actor !== undefined) return;
     const count = await countFailure(request);
     if (!count.isAllowed && count.isExceeded) {

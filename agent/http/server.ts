@@ -6,6 +6,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { CatalogApi } from '../catalog/api.ts';
+import { callAs } from '../lib/calling-team.ts';
 import type { Log } from '../lib/log.ts';
 import { type Authenticator, registerAuth } from './auth.ts';
 import { changeRoutes } from './change-routes.ts';
@@ -61,6 +62,7 @@ export async function createServer<P extends ServerPlatform>(options: ServerOpti
   await registerAuth(app, platform);
   registerPermissions(app, policy);
   limitConnections(app);
+  attributeCalls(app);
   app.addHook('preValidation', async (request) => normalizeInput(request));
   await app.register(swagger, openApiOptions);
   for (const register of [changeRoutes, ...routes]) register(app, { platform, streams });
@@ -114,6 +116,17 @@ function acceptOnlyJson(app: Api): void {
         const hasEscape = error === null && SURROGATE_ESCAPE.test(text.toString());
         done((hasEscape && illFormedError(body)) || error, body);
       });
+  });
+}
+
+/** Counts the calls that a route makes to other hosts for the sender's team. */
+function attributeCalls(app: Api): void {
+  app.addHook('onRoute', (route) => {
+    const { handler } = route;
+    route.handler = function (request, reply) {
+      const handle = () => handler.call(this, request, reply);
+      return request.actor === undefined ? handle() : callAs(request.tenant(), handle);
+    };
   });
 }
 

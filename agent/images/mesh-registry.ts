@@ -12,6 +12,7 @@ import type { CommandTable } from '../catalog/core/command.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
+import { callAs } from '../lib/calling-team.ts';
 import type { Clock } from '../lib/clock.ts';
 import { compareNames, compareText } from '../lib/core/order.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
@@ -24,6 +25,7 @@ import { mayPull } from './core/image-access.ts';
 import { artifactTypeOf, platformText, revisionOfConfig } from './core/manifest-facts.ts';
 import { isImageConfig } from './core/media-types.ts';
 import { blobsOf } from './core/sizes.ts';
+import { tenantOfRepository } from './core/tenant-of-repository.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import { readManifest } from './read-manifest.ts';
 import { namespaceRecords } from './records.ts';
@@ -67,7 +69,7 @@ export interface MeshRegistryDeps {
   readonly commandTable: CommandTable;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly gate: AuditedGate;
-  readonly records: Pick<CatalogView, 'get'>;
+  readonly records: CatalogView;
   readonly clock: Clock;
 }
 
@@ -421,7 +423,9 @@ export class MeshRegistry implements RegistryBackend {
   async #run(command: CommandOf<'image.push' | 'image.untag' | 'image.delete'>, caller: Caller): Promise<void> {
     const { actor } = caller;
     const { commands, commandTable, events } = this.#deps;
-    const running = commands.run(command, { actor, signal: deadlineAfter(limits.apiCommandMs) });
+    const running = callAs(tenantOfRepository(this.#deps.records, command.repository), () =>
+      commands.run(command, { actor, signal: deadlineAfter(limits.apiCommandMs) }),
+    );
     await this.#deps.gate.recordChange(command, caller, running);
     events.record({ ...commandTable.eventOf(command, (hostId) => hostId), actor: actor.id });
   }

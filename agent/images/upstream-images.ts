@@ -7,11 +7,14 @@ import { msg } from '../../protocol/messages/message.ts';
 import type { ManifestFacts, ManifestRecord } from '../../protocol/schemas/image.ts';
 import { parseCachedName } from '../../protocol/upstream-cache.ts';
 import type { CommandService } from '../catalog/command-service.ts';
+import type { CatalogView } from '../catalog/core/verdict.ts';
+import { callAs } from '../lib/calling-team.ts';
 import type { Clock } from '../lib/clock.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
 import type { Blobs } from './blobs.ts';
 import { isRenewalDue } from './core/reachable.ts';
 import { blobsOf } from './core/sizes.ts';
+import { tenantOfRepository } from './core/tenant-of-repository.ts';
 import type { ImageCalls, RequestOf } from './image-calls.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import type { ImagePeers } from './image-peers.ts';
@@ -43,6 +46,7 @@ const TRANSIENT_ERRORS: readonly ErrorCode[] = ['upstream-unavailable', 'timeout
 
 export interface UpstreamImagesDeps extends ReferenceRecordsDeps {
   readonly blobs: Blobs;
+  readonly records: CatalogView;
   readonly images: ImageCatalog;
   readonly upstreamConfigs: UpstreamConfigs;
   readonly peers: ImagePeers;
@@ -159,7 +163,8 @@ export class UpstreamImages {
     });
     try {
       const options = { timeoutMs: RESOLVE_CALL_MS, signal: AbortSignal.any([signal, unresponsive.signal]) };
-      return await calls.call(steward, 'images.resolve', request, options);
+      const tenant = tenantOfRepository(this.#deps.records, request.repository);
+      return await callAs(tenant, () => calls.call(steward, 'images.resolve', request, options));
     } catch (cause) {
       if (!unresponsive.signal.aborted) throw cause;
       throw new ShoalError('host-unreachable', msg('images.host-not-responding'), { cause });

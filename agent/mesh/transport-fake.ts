@@ -3,7 +3,9 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { callAsHost, callingTeam } from '../lib/calling-team.ts';
 import type { Clock } from '../lib/clock.ts';
+import { CallSlots } from './call-slots.ts';
 import type { Delta, GossipMessage } from './core/messages.ts';
 import type { Admission, CallHandler, CallOptions, StreamHandler, Transport, TransportStats } from './transport.ts';
 
@@ -114,7 +116,7 @@ class FakeTransport implements Transport {
   readonly #kept = new Set<HostId>();
   readonly #handlers = new Map<string, CallHandler>();
   readonly #streamHandlers = new Map<string, StreamHandler>();
-  readonly #running = new Map<HostId, number>();
+  readonly #slots = new CallSlots();
   readonly #ended = new Map<HostId, AbortController>();
   readonly #messageHandlers: ((from: HostId, message: GossipMessage) => void)[] = [];
   readonly #linkHandlers: ((peer: HostId, state: 'up' | 'down') => void)[] = [];
@@ -275,14 +277,8 @@ class FakeTransport implements Transport {
     await Promise.resolve();
     const handler = this.#handlers.get(method);
     if (handler === undefined) throw new ShoalError('invalid-request', msg('mesh.unknown-method'));
-    const running = this.#running.get(from) ?? 0;
-    if (running >= limits.callsPerPeer) throw new ShoalError('rate-limited', msg('mesh.too-many-calls'));
-    this.#running.set(from, running + 1);
-    try {
-      return await runHandler(handler, from, body, signal, limits.callBodyBytes);
-    } finally {
-      this.#running.set(from, (this.#running.get(from) ?? 1) - 1);
-    }
+    using _slot = this.#slots.take(from, method, callingTeam());
+    return await callAsHost(() => runHandler(handler, from, body, signal, limits.callBodyBytes));
   }
 
   /** @internal Serves a stream from a member. */

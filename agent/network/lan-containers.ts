@@ -23,7 +23,8 @@ import { networkRecords } from './records.ts';
 const DOCKER_PREFIX = 'lan.shoal.';
 /** How long a create waits for the record of a network that was created a moment ago. */
 const RECORD_WAIT_MS = 10_000;
-const WAITING_MAX = 1_000;
+/** Has a place for every container of the host, so a team's share of containers is also its share of this queue. */
+const WAITING_MAX = 2_000;
 
 export interface LanContainersDeps {
   readonly hostId: HostId;

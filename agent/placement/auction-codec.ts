@@ -44,6 +44,7 @@ const Requirement = Type.Object({
   // The cluster's selector plus the version's own constraints.
   constraints: Type.Array(Constraint, { maxItems: 2 * limits.constraints }),
   revision: Type.Optional(Type.String({ maxLength: 128 })),
+  entryBytes: Type.Optional(Type.Integer({ minimum: 1 })),
   hasVolumesHere: Type.Optional(Type.Boolean()),
   maxPerHost: Type.Optional(replicas),
   affinity: Type.Optional(Type.Array(Affinity, { maxItems: limits.affinities })),

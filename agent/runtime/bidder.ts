@@ -7,6 +7,7 @@ import type { Clock } from '../lib/clock.ts';
 import type { Context } from '../lib/core/context.ts';
 import { ask, type HostFacts, quote } from '../placement/core/ask.ts';
 import { memoryCapacity } from '../placement/core/capacity.ts';
+import { entryBytesOf } from '../placement/core/entry-bytes.ts';
 import {
   type AwardResult,
   adopt,
@@ -171,12 +172,13 @@ export class Bidder {
 
   /** Adds claims for containers that already exist on the engine. */
   adopt(identities: readonly ContainerIdentity[]): void {
-    const claims = identities.map(({ containerId, group, app, appUid, spec, ports }) => {
+    const claims = identities.map(({ containerId, group, app, appUid, cluster, spec, ports }) => {
       return {
         containerId,
         app: `${group}/${app}`,
         appUid,
         ...replicaReservationOf(spec),
+        entryBytes: entryBytesOf({ group, app, cluster }, { ...spec, ports: [...ports] }),
         ports,
       };
     });

@@ -18,6 +18,7 @@ import type { ObservedState, PowerAction, TimelineKind } from './core/messages.t
 import { replicaSpec } from './core/replica-spec.ts';
 import { DesiredStateStore } from './desired-state-store.ts';
 import { DiskGuard } from './disk-guard/disk-guard.ts';
+import { encodeRecord } from './encode-record.ts';
 import { EngineDisk } from './engine-disk.ts';
 import { type EngineSnapshot, EngineWatcher } from './engine-watcher.ts';
 import { Executor } from './executor.ts';
@@ -79,7 +80,11 @@ export class HostAgent implements HostService {
     this.#options = options;
     this.#wanted = new DesiredStateStore(store);
     this.#last = new LastContainers(store, clock, (write) => this.#save(write));
-    this.#feed = new RecordFeed(clock, () => this.record());
+    this.#feed = new RecordFeed(
+      clock,
+      () => this.record(),
+      (record) => encodeRecord(record, options.teamOf),
+    );
     const changed = (isProgress?: boolean) => this.#feed.changed(isProgress);
     this.#inventoryPoller = new InventoryPoller({ machine, clock, log, onChange: () => this.changed() });
     const images = new ImageFetcher(engine, clock, options.images);
@@ -174,6 +179,7 @@ export class HostAgent implements HostService {
       fail: (containerId, reason) => this.#supervisor.apply(containerId, { type: 'fail', reason }),
     });
     this.#supervisor = new Supervisor({
+      teamOf: options.teamOf,
       clock,
       perform: (container, effect) =>
         effect.type === 'check' ? this.#checker.check(container, effect) : this.#executor.perform(container, effect),

@@ -11,7 +11,6 @@ import type {
 import type { HostInventory } from '../../protocol/schemas/host-inventory.ts';
 import { PROTOCOL_VERSION } from '../../protocol/version.ts';
 import type { Clock } from '../lib/clock.ts';
-import { canonicalJson } from '../lib/core/canonical-json.ts';
 import { type Ledger, totals } from '../placement/core/ledger.ts';
 import type { ContainerAddresses, ManagedContainer } from './core/container.ts';
 import { report } from './core/report.ts';
@@ -84,32 +83,23 @@ export function buildRecord(input: HostRecordInput): HostRecord {
   };
 }
 
-/** Encodes the record for gossip. If it exceeds the size limit, its images, unmanaged containers, inventory, proxy report, extra containers and coded messages are omitted. */
-function encodeRecord(record: HostRecord): string {
-  const whole = canonicalJson(record);
-  if (whole.length <= limits.hostRecordBytes) return whole;
-  const { inventory: _inventory, proxy: _proxy, ...rest } = record;
-  const containers = record.containers.map(({ reason, extras: _extras, ...container }) =>
-    reason === undefined ? container : { ...container, reason: { code: reason.code, detail: reason.detail } },
-  );
-  return canonicalJson({ ...rest, containers, images: [], unmanaged: [] });
-}
-
 export type RecordListener = (record: HostRecord, json: string) => void;
 
 /** Publishes the host record to listeners. The first change goes out at once, rapid changes are batched, and duplicates are skipped. */
 export class RecordFeed {
   readonly #clock: Clock;
   readonly #build: () => HostRecord;
+  readonly #encode: (record: HostRecord) => string;
   readonly #listeners = new Set<RecordListener>();
   #last = '';
   #lastAtMs = Number.NEGATIVE_INFINITY;
   #next: { readonly atMs: number; readonly cancel: () => void } | undefined;
   #isStopped = false;
 
-  constructor(clock: Clock, build: () => HostRecord) {
+  constructor(clock: Clock, build: () => HostRecord, encode: (record: HostRecord) => string) {
     this.#clock = clock;
     this.#build = build;
+    this.#encode = encode;
   }
 
   listen(listener: RecordListener): () => void {
@@ -143,7 +133,7 @@ export class RecordFeed {
     this.#next = undefined;
     this.#lastAtMs = this.#clock.monotonicMs();
     const record = this.#build();
-    const json = encodeRecord(record);
+    const json = this.#encode(record);
     if (json === this.#last) return;
     this.#last = json;
     for (const listener of this.#listeners) listener(record, json);

@@ -2,6 +2,7 @@ import type { ContainerId } from '../../protocol/ids.ts';
 import type { Message } from '../../protocol/messages/message.ts';
 import type { ContainerState } from '../../protocol/schemas/host.ts';
 import type { Clock } from '../lib/clock.ts';
+import { fairEvictions } from '../lib/core/fair-evictions.ts';
 import { adopt } from './core/adopt.ts';
 import {
   type ContainerIdentity,
@@ -16,9 +17,9 @@ import {
 import type { ContainerEvent, Effect, ObservedState, TimelineKind } from './core/messages.ts';
 import { step } from './core/step.ts';
 
-/** Limit on the failed containers in the host record. The oldest are dropped first. */
+/** Limit on the failed containers in the host record. */
 const FAILED_MAX = 32;
-/** Limit on the completed containers that are kept for their logs. The oldest are removed first. */
+/** Limit on the completed containers that are kept for their logs. */
 const COMPLETED_MAX = 100;
 /** How many removed containers are remembered. This exceeds the number that can be removed while one list is in flight. */
 const GONE_MAX = 1_000;
@@ -29,6 +30,7 @@ const isStartingUp = (lifecycle: Lifecycle): boolean =>
 
 export interface SupervisorDeps {
   readonly clock: Clock;
+  readonly teamOf?: ((group: string) => string | undefined) | undefined;
   readonly perform: (identity: ContainerIdentity, effect: Exclude<Effect, { type: 'free' | 'timeline' }>) => void;
   /** Called after each event, before its effects are performed. */
   readonly onStep: (container: ManagedContainer) => void;
@@ -198,7 +200,7 @@ export class Supervisor {
 
   #forgetOldestFailed(): void {
     const failed = [...this.#entries.values()].filter((entry) => entry.container.lifecycle.phase === 'failed');
-    for (const entry of failed.slice(0, Math.max(0, failed.length - FAILED_MAX))) this.#forget(entry);
+    for (const entry of this.#surplusOf(failed, FAILED_MAX)) this.#forget(entry);
   }
 
   /** Goes by the order of completion, not by age: a long job that has just ended has not had its result recorded yet. */
@@ -206,8 +208,14 @@ export class Supervisor {
     const completed = [...this.#entries.values()]
       .filter(({ container }) => container.lifecycle.phase === 'completed')
       .sort((a, b) => a.completedAt - b.completedAt);
-    for (const { container } of completed.slice(0, -COMPLETED_MAX))
+    for (const { container } of this.#surplusOf(completed, COMPLETED_MAX))
       this.apply(container.identity.containerId, { type: 'remove', why: 'job finished' });
+  }
+
+  /** Returns the entries beyond `max`: the oldest of the team that has the most. */
+  #surplusOf(oldestFirst: readonly Entry[], max: number): Entry[] {
+    const teamOf = ({ container }: Entry) => this.#deps.teamOf?.(container.identity.group);
+    return fairEvictions(oldestFirst, oldestFirst.length - max, teamOf, () => 1);
   }
 
   #context() {

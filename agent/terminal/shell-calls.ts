@@ -21,9 +21,9 @@ import type { OpenShell, Shells } from './shells.ts';
 
 const OPEN_TIMEOUT_MS = 15_000;
 const CALL_TIMEOUT_MS = 5_000;
-/** Opening shells may use half of the concurrent calls that one member accepts from another. */
-const OPENING_MAX = limits.callsPerPeer / 2;
-const CLOSING_MAX = limits.callsPerPeer / 4;
+/** Opening shells may use half of the 64 concurrent calls that a member with Shoal 0.2.0 accepts from another. */
+const OPENING_MAX = 32;
+const CLOSING_MAX = 16;
 /** The longest queue of calls: twice the number of shells that one host can have open. */
 const WAITING_MAX = 2 * limits.shells;
 const ATTACH = 'shell.attach';

@@ -65,7 +65,7 @@ export class SignIn {
   withInvitation(secret: string, user: string, password: string, address: string, code?: string): Promise<UserSession> {
     return this.#attempt(address, async () => {
       const invitation = idOfHash(hashOf(secret).toString('hex'));
-      const passwordHash = await this.#passwords.hash(password);
+      const passwordHash = await this.#passwords.hash(password, address);
       return this.#startWithCode({ kind: 'invitation.accept', invitation, user, passwordHash }, address, code);
     });
   }
@@ -84,7 +84,7 @@ export class SignIn {
   /** Verifies a user's current password, and returns the hash of the new one. @throws ShoalError forbidden */
   async hashNewPassword(user: string, current: string, password: string, address: string): Promise<string> {
     await this.confirmPassword(user, current, address);
-    return this.#passwords.hash(password);
+    return this.#passwords.hash(password, address);
   }
 
   /** Verifies the password of a user who is already signed in. @throws ShoalError forbidden */
@@ -98,7 +98,7 @@ export class SignIn {
       this.#take(this.#failuresByUser, user);
       const userId = findUser(records, user)?.id ?? '';
       const passwordHash = records.get(passwordRecords.key(userId))?.passwordHash ?? '';
-      if (!(await this.#passwords.verify(password, passwordHash))) throw wrong;
+      if (!(await this.#passwords.verify(password, passwordHash, address))) throw wrong;
       this.#failuresByUser.refund(user);
       return { user, userId, passwordHash };
     });

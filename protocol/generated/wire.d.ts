@@ -215,6 +215,9 @@ export namespace shoal {
             /** Requirement revision. */
             revision?: (string|null);
 
+            /** Requirement entryBytes. */
+            entryBytes?: (number|null);
+
             /**
              * Encodes the specified Requirement message. Does not implicitly {@link shoal.auction.Requirement.verify|verify} messages.
              * @param message Requirement message or plain object to encode
@@ -283,6 +286,9 @@ export namespace shoal {
 
                 /** Requirement revision */
                 revision?: (string|null);
+
+                /** Requirement entryBytes */
+                entryBytes?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1320,6 +1326,9 @@ export namespace shoal {
             /** CallRequest keepAlive. */
             keepAlive: boolean;
 
+            /** CallRequest team. */
+            team: string;
+
             /**
              * Encodes the specified CallRequest message. Does not implicitly {@link shoal.call.CallRequest.verify|verify} messages.
              * @param message CallRequest message or plain object to encode
@@ -1358,6 +1367,9 @@ export namespace shoal {
 
                 /** CallRequest keepAlive */
                 keepAlive?: (boolean|null);
+
+                /** CallRequest team */
+                team?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

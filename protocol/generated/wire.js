@@ -284,6 +284,7 @@ export const shoal = $root.shoal = (() => {
             Requirement.prototype.spread = $util.emptyArray;
             Requirement.prototype.hasVolumesHere = null;
             Requirement.prototype.revision = null;
+            Requirement.prototype.entryBytes = null;
 
             let $oneOfFields;
 
@@ -308,6 +309,12 @@ export const shoal = $root.shoal = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Requirement.prototype, "_revision", {
                 get: $util.oneOfGetter($oneOfFields = ["revision"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Requirement.prototype, "_entryBytes", {
+                get: $util.oneOfGetter($oneOfFields = ["entryBytes"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -352,6 +359,8 @@ export const shoal = $root.shoal = (() => {
                     writer.uint32(112).bool(message.hasVolumesHere);
                 if (message.revision != null && $Object.hasOwnProperty.call(message, "revision"))
                     writer.uint32(122).string(message.revision);
+                if (message.entryBytes != null && $Object.hasOwnProperty.call(message, "entryBytes"))
+                    writer.uint32(128).uint32(message.entryBytes);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -506,6 +515,13 @@ export const shoal = $root.shoal = (() => {
                                 break;
                             message.revision = reader.stringVerify();
                             message._revision = "revision";
+                            continue;
+                        }
+                    case 16: {
+                            if (wireType !== 0)
+                                break;
+                            message.entryBytes = reader.uint32();
+                            message._entryBytes = "entryBytes";
                             continue;
                         }
                     }
@@ -2211,6 +2227,7 @@ export const shoal = $root.shoal = (() => {
             CallRequest.prototype.timeoutMs = 0;
             CallRequest.prototype.id = "";
             CallRequest.prototype.keepAlive = false;
+            CallRequest.prototype.team = "";
 
             CallRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -2229,6 +2246,8 @@ export const shoal = $root.shoal = (() => {
                     writer.uint32(34).string(message.id);
                 if (message.keepAlive != null && $Object.hasOwnProperty.call(message, "keepAlive") && message.keepAlive !== false)
                     writer.uint32(40).bool(message.keepAlive);
+                if (message.team != null && $Object.hasOwnProperty.call(message, "team") && message.team !== "")
+                    writer.uint32(50).string(message.team);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2305,6 +2324,15 @@ export const shoal = $root.shoal = (() => {
                                 message.keepAlive = value;
                             else
                                 delete message.keepAlive;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.team = value;
+                            else
+                                delete message.team;
                             continue;
                         }
                     }

@@ -36,6 +36,8 @@ export const hostPools = {
   'host-pools.name-trigger-tasks': 'build trigger tasks',
   'host-pools.name-containers': 'container slots',
   'host-pools.name-ports': 'published ports',
+  'host-pools.name-record-bytes': 'host record bytes',
+  'host-pools.name-calls': 'calls from another host',
   'host-pools.name-reservations': 'reservations',
   'host-pools.name-builds': 'build slots',
 } as const;

@@ -15,24 +15,23 @@ export const divided = `
   runtime/executor:CREATES_AND_STARTS_MAX runtime/executor:STOPS_AND_REMOVALS_MAX runtime/health-checker:CHECKS_MAX
   snapshots/index:IMPORTS_MAX ssh/listen-ssh:CONNECTIONS_MAX ssh/port-forwards:CONNECTIONS_MAX ssh/port-forwards:RELAYS_MAX
   terminal/mesh-shells:CONNECTIONS_MAX terminal/shell-calls:CLOSING_MAX terminal/shell-calls:OPENING_MAX terminal/shell-calls:WAITING_MAX
-  terminal/tickets:TICKETS_MAX volumes/task-runner:AT_ONCE_MAX`;
+  terminal/tickets:TICKETS_MAX volumes/task-runner:AT_ONCE_MAX
+  audit/chain-writer:PENDING_MAX audit/segments:CHAIN_BYTES_MAX builds/build-logs:FOLDER_BYTES_MAX
+  runtime/supervisor:COMPLETED_MAX runtime/supervisor:FAILED_MAX`;
+
+/** Pools that are used before authentication, and are divided between client addresses. */
+export const dividedByAddress = `
+  access/credentials:WAITING_MAX http/https-listener:HANDSHAKES_MAX users/passwords:WAITING_MAX volumes/transfer-server:CONNECTIONS_MAX`;
+
+/** Limits that other pools keep out of reach. limit-shares.test.ts has the arithmetic. */
+export const bounded = `
+  audit/segment-store:FOLDER_BYTES_MAX network/lan-containers:WAITING_MAX`;
 
 /** Pools without a share. Each is named under "Limits" in docs/security.md, with these words. */
 export const undivided = {
-  'sign-ins and TLS handshakes': `
-    access/credentials:WAITING_MAX http/https-listener:HANDSHAKES_MAX users/passwords:WAITING_MAX`,
-  'image and volume transfers': `
+  'image transfers between hosts': `
     images/caller:CALLS_MAX images/limits:peerLimits images/limits:trackerLimits images/piece-client:DOWNLOAD_LIMITS
-    images/piece-server:UPLOAD_LIMITS images/replication:BACKGROUND_MAX
-    volumes/transfer-server:CONNECTIONS_MAX`,
-  'LAN addresses': `
-    network/lan-containers:WAITING_MAX`,
-  'the audit log': `
-    audit/segments:CHAIN_BYTES_MAX
-    audit/chain-writer:PENDING_MAX audit/segment-store:FOLDER_BYTES_MAX
-    audit/segment-store:WAITING_MAX`,
-  'the logs of builds and ended containers': `
-    builds/build-logs:FOLDER_BYTES_MAX runtime/supervisor:COMPLETED_MAX runtime/supervisor:FAILED_MAX`,
+    images/piece-server:UPLOAD_LIMITS images/replication:BACKGROUND_MAX`,
 };
 
 /** Limits that need no share, by the reason. */
@@ -51,6 +50,7 @@ export const notShared = {
     ssh/port-forwards:PER_ACTOR_MAX`,
   'only mesh admins and hosts use it': `
     network/default-bridge:WAITING_MAX network/port-filter:WAITING_MAX network/host-resolvers:RESOLVERS_MAX runtime/disk-pressure:LOW_MARK_MAX
+    audit/segment-store:WAITING_MAX
     audit/verifier:PROBLEMS_PER_HOST_MAX backups/archive:ENTRY_MAX_BYTES backups/read-backup:RECORDS_MAX_BYTES daemon/config:CORES_MAX
     daemon/config:PEERS_MAX daemon/config:STARTUP_LABELS_MAX daemon/console-files:LEVELS_MAX daemon/open-store:PAGES_MAX
     hosts/token-issuer:MAX_ADDRESSES integrity/routes:REPORTED_MAX keys/key-ring:WAITING_WRITES_MAX mesh/check-record:ANCESTORS_MAX

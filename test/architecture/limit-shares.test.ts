@@ -1,12 +1,16 @@
 import { globSync, readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
+import { CHAIN_BYTES_MAX } from '../../agent/audit/core/segments.ts';
 import { recordKinds } from '../../agent/daemon/modules.ts';
+import { shareOf } from '../../agent/lib/core/share.ts';
 import { kindOf } from '../../agent/mesh/core/records/key-index.ts';
 import { accountRules } from '../../agent/quotas/shares/core/accounts.ts';
+import { limits } from '../../protocol/limits.ts';
 import { routeLimits } from '../../protocol/schemas/route.ts';
 import * as constants from './constant-shares.ts';
-import { catalogPools, hostPools, notShared, undivided } from './limit-shares.ts';
+import { bounded, catalogPools, hostPools, notShared } from './limit-shares.ts';
 
 const read = (path: string) => readFileSync(path, 'utf8');
 const namesIn = (list: string) => list.match(/\S+/g) ?? [];
@@ -22,7 +26,7 @@ async function allLimits(): Promise<string[]> {
 }
 
 it('has a share for every limit, or a reason in limit-shares.ts why it needs none', async () => {
-  const listed = [catalogPools, hostPools, undivided, notShared].flatMap(Object.values).flatMap(namesIn);
+  const listed = [catalogPools, hostPools, { bounded }, notShared].flatMap(Object.values).flatMap(namesIn);
   expect(listed.map(inCode).sort()).toEqual((await allLimits()).sort());
 });
 
@@ -36,7 +40,13 @@ it('has a share for every limit in agent/, or a reason in constant-shares.ts why
       )
       .map((name) => `${path.split('/')[1]}/${basename(path, '.ts')}:${name}`),
   );
-  const lists = [constants.divided, ...Object.values(constants.undivided), ...Object.values(constants.notShared)];
+  const lists = [
+    constants.divided,
+    constants.dividedByAddress,
+    constants.bounded,
+    ...Object.values(constants.undivided),
+    ...Object.values(constants.notShared),
+  ];
   expect(lists.flatMap(namesIn).sort()).toEqual(found.sort());
 });
 
@@ -48,8 +58,7 @@ it('takes the size of each pool from its limit', () => {
 });
 
 it('tells users about every pool that has no share', () => {
-  for (const words of Object.keys({ ...undivided, ...constants.undivided }))
-    expect(read('docs/security.md')).toContain(words);
+  for (const words of Object.keys(constants.undivided)) expect(read('docs/security.md')).toContain(words);
 });
 
 it('has a port for every route, so that the share of routes also divides the ports', () => {
@@ -59,4 +68,35 @@ it('has a port for every route, so that the share of routes also divides the por
 it('says in accounts.ts whose share each record kind uses', () => {
   const kinds = new Set(['history', ...recordKinds.map(({ name }) => kindOf(name))]);
   expect([...accountRules.keys()].sort()).toEqual([...kinds].sort());
+});
+
+/** Evaluates a constant that its file does not export. */
+const constantOf = (file: string, name: string) =>
+  runInNewContext(`(${read(`agent/${file}.ts`).match(`const ${name} = (.+);`)?.[1]})`, { limits });
+
+it('serves a peer more streams than all pools of streams hold together', () => {
+  const files = constantOf('files/container-streams', 'STREAMS_MAX');
+  const pools: Record<string, number> = {
+    'agent/files/container-streams.ts': files.script + files.export + 1,
+    'agent/logs/access/access-source.ts': limits.logStreams,
+    'agent/logs/log-source.ts': limits.logStreams,
+    'agent/ssh/ports/port-forwards.ts': constantOf('ssh/ports/port-forwards', 'CONNECTIONS_MAX'),
+    'agent/terminal/recordings/mesh-recordings.ts': limits.apiStreams,
+    'agent/terminal/shell-calls.ts': constantOf('terminal/mesh-shells', 'CONNECTIONS_MAX'),
+  };
+  const servers = globSync('agent/**/*.ts').filter((path) => read(path).includes('.handleStream('));
+  expect(servers.sort()).toEqual(Object.keys(pools));
+  expect(Object.values(pools).reduce((sum, size) => sum + size)).toBeLessThan(limits.streamsPerPeer);
+});
+
+it('has a place for every container of a host in the queue for LAN networks', () => {
+  expect(constantOf('network/lan-containers', 'WAITING_MAX')).toBeGreaterThan(limits.containersPerHost);
+});
+
+it("has room for audit copies after one team has filled its share on five hosts, and every host's surplus", () => {
+  const { accepted, refused, surplus } = CHAIN_BYTES_MAX;
+  const share = shareOf({ capacity: accepted + refused, usedByOthers: 0, holder: 'team', teamCount: 2 });
+  const folderBytes = constantOf('audit/segment-store', 'FOLDER_BYTES_MAX');
+  // On average, a host stores the chains of three hosts. Copies of surplus chains stop at half of the folder.
+  expect(5 * share + surplus).toBeLessThan(folderBytes / 2);
 });

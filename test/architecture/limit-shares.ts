@@ -35,17 +35,15 @@ export const hostPools: Readonly<Record<string, string>> = {
   'agent/logs/access/access-writer.ts': 'accessLogBytes',
   'agent/logs/last-outputs.ts': 'lastOutputsBytes',
   'agent/logs/reader-pool.ts': 'logStreams',
+  'agent/mesh/call-slots.ts': 'callsPerPeer',
   'agent/notifications/find-incidents.ts': 'notification.incidents',
-  'agent/placement/core/share-limits.ts': 'containersPerHost portsPerHost',
+  'agent/placement/core/share-limits.ts': 'containersPerHost portsPerHost hostRecordBytes',
   'agent/terminal/recordings/recordings.ts': 'recordings recordingsBytes',
   'agent/terminal/shells.ts': 'shells',
 };
 
-/** Pools without a share. Each is named under "Limits" in docs/security.md, with these words. */
-export const undivided: Readonly<Record<string, string>> = {
-  'calls and streams between hosts': 'streamsPerPeer callsPerPeer',
-  "the size of a host's record": 'hostRecordBytes',
-};
+/** Limits that other pools keep out of reach. limit-shares.test.ts has the arithmetic. */
+export const bounded = 'streamsPerPeer';
 
 /** Limits that need no share, by the reason. */
 export const notShared = {

@@ -4,14 +4,21 @@ import { compareText } from '../../lib/core/order.ts';
 const MiB = 1024 ** 2;
 const DAY_MS = 86_400_000;
 
-/** Each host writes two chains with separate size limits, so that refused requests never push out accepted ones. */
-export type ChainKind = 'accepted' | 'refused';
-const CHAIN_BYTES_MAX: Readonly<Record<ChainKind, number>> = { accepted: 512 * MiB, refused: 128 * MiB };
+/**
+ * Each host writes chains with separate size limits, so that refused requests never push out accepted ones. `surplus` has the
+ * entries of teams and users who are over their share of the other two.
+ */
+export type ChainKind = 'accepted' | 'refused' | 'surplus';
+export const CHAIN_BYTES_MAX: Readonly<Record<ChainKind, number>> = {
+  accepted: 512 * MiB,
+  refused: 128 * MiB,
+  surplus: 512 * MiB,
+};
 export const SEGMENT_BYTES_MAX = MiB / 2;
 /** Every file counts as at least this large, which limits the number of files. */
 const SEGMENT_BYTES_MIN = MiB / 16;
 
-export const SEGMENT_NAME = /^([A-Za-z0-9]{20,80})\.(accepted|refused)\.\d{12}\.(\d{1,14})\.jsonl$/;
+export const SEGMENT_NAME = /^([A-Za-z0-9]{20,80})\.(accepted|refused|surplus)\.\d{12}\.(\d{1,14})\.jsonl$/;
 
 /** One file of a chain. Its entries are from `startMs` or later, and from the same UTC day. */
 export interface Segment {

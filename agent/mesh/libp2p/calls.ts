@@ -5,6 +5,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import type { Log } from '../../lib/log.ts';
+import { CallSlots } from '../call-slots.ts';
 import type { CallHandler, CallOptions } from '../transport.ts';
 import {
   CALL_FRAME_BYTES,
@@ -89,7 +90,7 @@ async function sendRequest(
 /** Serves inbound calls, at most `limits.callsPerPeer` at once for each peer. */
 export class CallServer {
   readonly #log: Log;
-  readonly #running = new Map<HostId, number>();
+  readonly #slots = new CallSlots();
   /** Streams with a call in progress. */
   readonly #busy = new Set<Stream>();
 
@@ -145,22 +146,15 @@ export class CallServer {
   async #respond(request: CallRequest, { stream, from, find }: Serving): Promise<CallReply> {
     const handler = find(request.method);
     if (handler === undefined) return refusal(msg('mesh.unknown-method'));
-    const running = this.#running.get(from) ?? 0;
-    if (running >= limits.callsPerPeer) {
-      return { ok: false, error: new ShoalError('rate-limited', msg('mesh.too-many-calls')) };
-    }
-    this.#running.set(from, running + 1);
     this.#busy.add(stream);
     try {
+      using _slot = this.#slots.take(from, request.method, request.team);
       const timeoutMs = Math.min(request.timeoutMs, CALL_MS_MAX);
       return { ok: true, body: await during(stream, timeoutMs, (signal) => handler(from, request.body, signal)) };
     } catch (error) {
       return { ok: false, error: this.#errorOf(error, request) };
     } finally {
       this.#busy.delete(stream);
-      const left = (this.#running.get(from) ?? 1) - 1;
-      if (left === 0) this.#running.delete(from);
-      else this.#running.set(from, left);
     }
   }
 

@@ -23,6 +23,8 @@ export interface CallRequest {
   readonly id: string;
   /** Whether the caller wants to reuse the stream for another request. */
   readonly keepAlive?: boolean;
+  /** The team whose share the call uses. */
+  readonly team?: string;
 }
 
 /** The result of a call. */
@@ -34,9 +36,9 @@ export const encodeRequest = (request: CallRequest): Uint8Array => wire.CallRequ
 
 /** Returns undefined if the bytes are not a valid request. */
 export function decodeRequest(bytes: Uint8Array): CallRequest | undefined {
-  const { method, body, timeoutMs, id, keepAlive } = attempt(() => wire.CallRequest.decode(bytes)) ?? {};
+  const { method, body, timeoutMs, id, keepAlive, team } = attempt(() => wire.CallRequest.decode(bytes)) ?? {};
   if (!method || method.length > 128 || !body || !timeoutMs || id === undefined || id.length > 128) return undefined;
-  return { method, body, timeoutMs, id, keepAlive: keepAlive === true };
+  return { method, body, timeoutMs, id, keepAlive: keepAlive === true, ...(team && { team: team.slice(0, 128) }) };
 }
 
 /** @param keepAlive whether another request may follow on the same stream */

@@ -19,11 +19,15 @@ export const HANDSHAKE_MS = 10_000;
 /** The timeout for a dial across all addresses. */
 export const DIAL_MS = 15_000;
 
+/** More than calls and streams may open together, so that gossip always gets a stream. */
+const muxedStreams = 3 * (limits.callsPerPeer + limits.streamsPerPeer);
 const muxing = yamux({
+  maxInboundStreams: muxedStreams,
+  maxOutboundStreams: muxedStreams,
   // The window must fit in the read buffer, or the streams of a slow reader are reset.
   streamOptions: { maxStreamWindowSize: 4 * MiB, maxReadBufferLength: 8 * MiB },
   // A burst of calls can reach the peer before it has finished its handshake.
-  maxEarlyStreams: 4 * limits.callsPerPeer,
+  maxEarlyStreams: limits.callsPerPeer,
 });
 
 /**

@@ -7,6 +7,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { type HostId, type MeshId, ulid } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { callAsHost, callingTeam } from '../../lib/calling-team.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { TokenBucket } from '../../lib/token-bucket.ts';
@@ -174,18 +175,19 @@ class Libp2pTransport implements Transport {
 
   async call(to: HostId, method: string, body: Uint8Array, options: CallOptions): Promise<Uint8Array> {
     const { random, nowMs } = this.#options.clock;
-    const request = { method, body, id: ulid(nowMs(), random) };
+    const team = callingTeam();
+    const request = { method, body, id: ulid(nowMs(), random), ...(team && { team }) };
     // Process pending input first. If the peer has just closed the connection, writing to a reused stream would fail with EPIPE, and the
     // call could not be retried: it would be unknown whether the peer had read the request.
     await setImmediate();
-    return makeCall(this.#callStreams(to), request, options);
+    return callAsHost(() => makeCall(this.#callStreams(to), request, options));
   }
 
   async openStream(to: HostId, method: string, header: Uint8Array, options: CallOptions): Promise<Duplex> {
     const { random, nowMs } = this.#options.clock;
     const open = async (signal: AbortSignal) =>
       new StreamDuplex(await this.#open(to, 'stream', signal), this.#rateLimit).on('error', () => {});
-    return openStream(open, { method, header, id: ulid(nowMs(), random) }, options);
+    return callAsHost(() => openStream(open, { method, header, id: ulid(nowMs(), random) }, options));
   }
 
   handleStream(method: string, handler: StreamHandler): void {

@@ -79,7 +79,7 @@ export function ask(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context
 
   const before = totals(ledger);
   const reservationId = held?.id ?? newId<ReservationId>('reservation', ctx.nowMs, ctx.rng);
-  const { appUid, memoryBytes, cpuMilli } = requirement;
+  const { appUid, memoryBytes, cpuMilli, entryBytes } = requirement;
   ledger.reservations.set(reservationId, {
     id: reservationId,
     auctionId,
@@ -87,6 +87,7 @@ export function ask(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context
     appUid,
     memoryBytes,
     cpuMilli,
+    entryBytes,
     slots,
     expiresAtMs: ctx.nowMs + RESERVATION_MS,
   });

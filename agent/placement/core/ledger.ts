@@ -27,6 +27,8 @@ export interface Reservation {
   readonly memoryBytes: number;
   /** Per replica. */
   readonly cpuMilli: number;
+  /** Per replica. */
+  readonly entryBytes?: number | undefined;
   /** The host ports of each replica. */
   readonly slots: readonly (readonly PublishedPort[])[];
   readonly expiresAtMs: number;
@@ -111,9 +113,9 @@ export function award(
   }
 
   ledger.reservations.delete(reservationId);
-  const { memoryBytes, cpuMilli, app } = reservation;
+  const { memoryBytes, cpuMilli, entryBytes, app } = reservation;
   const claims = [...ids].map((containerId, index): Claim => {
-    return { containerId, app, appUid, memoryBytes, cpuMilli, ports: reservation.slots[index] ?? [] };
+    return { containerId, app, appUid, memoryBytes, cpuMilli, entryBytes, ports: reservation.slots[index] ?? [] };
   });
   for (const claim of claims) ledger.claims.set(claim.containerId, claim);
   return { ok: true, claims };

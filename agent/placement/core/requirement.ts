@@ -2,6 +2,7 @@ import { replicaReservationOf } from '../../../protocol/replica-resources.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import type { Affinity, Version } from '../../../protocol/schemas/version.ts';
+import { entryBytesOf } from './entry-bytes.ts';
 import { resolvedSpec } from './resolved-spec.ts';
 import type { Requirement } from './types.ts';
 
@@ -25,6 +26,7 @@ export function requirementOf(
     ...(version.extraPlatforms === undefined ? {} : { extraPlatforms: version.extraPlatforms }),
     ...replicaReservationOf(resolvedSpec(version)),
     ports: spec.ports ?? [],
+    entryBytes: entryBytesOf({ group: app.group, app: app.name, cluster: deployment.cluster }, resolvedSpec(version)),
     constraints: [...selector, ...(spec.constraints ?? [])],
     ...(spec.maxPerHost === undefined ? {} : { maxPerHost: spec.maxPerHost }),
     ...(spec.affinity === undefined ? {} : { affinity: spec.affinity.map((rule) => withGroup(rule, app.group)) }),

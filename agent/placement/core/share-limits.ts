@@ -1,6 +1,7 @@
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { shareOf } from '../../lib/core/share.ts';
+import { ENTRY_BASE_BYTES } from './entry-bytes.ts';
 import { type Ledger, RESERVATIONS_MAX } from './ledger.ts';
 import type { PortRange } from './ports.ts';
 import type { Limit } from './slot-limits.ts';
@@ -10,6 +11,8 @@ import type { Ask, Claim } from './types.ts';
 export const BUILDS_APP_UID = 'builds';
 /** The part of a pool by which a rollout may exceed its team's largest share. */
 const SURGE = 0.1;
+/** The rest of the host record is for ended containers, which have no claim, and for the host's own data. */
+const CLAIMED_RECORD_BYTES = (limits.hostRecordBytes * 2) / 3;
 
 /** What a host needs in order to divide its pools between teams. */
 export interface ShareFacts {
@@ -23,12 +26,12 @@ export interface ShareFacts {
   readonly hasFreed: boolean;
 }
 
-type Use = Pick<Claim, 'app' | 'appUid' | 'ports'>;
+type Use = Pick<Claim, 'app' | 'appUid' | 'ports' | 'entryBytes'>;
 
 interface Pool {
-  readonly name: 'containers' | 'ports' | 'builds';
+  readonly name: 'containers' | 'ports' | 'builds' | 'record-bytes';
   readonly capacity: number;
-  readonly sizeOf: (use: { readonly appUid: string; readonly ports: readonly unknown[] }) => number;
+  readonly sizeOf: (use: Pick<Use, 'appUid' | 'entryBytes'> & { readonly ports: readonly unknown[] }) => number;
 }
 
 const poolsOf = ({ requirement }: Ask, { addressCount = Infinity }: ShareFacts, { first, last }: PortRange): Pool[] => [
@@ -37,6 +40,11 @@ const poolsOf = ({ requirement }: Ask, { addressCount = Infinity }: ShareFacts, 
     name: 'ports',
     capacity: Math.min(limits.portsPerHost, requirement.ports.some(({ host }) => !host) ? last - first + 1 : Infinity),
     sizeOf: ({ ports }) => ports.length,
+  },
+  {
+    name: 'record-bytes',
+    capacity: CLAIMED_RECORD_BYTES,
+    sizeOf: ({ appUid, entryBytes = ENTRY_BASE_BYTES }) => (appUid === BUILDS_APP_UID ? 0 : entryBytes),
   },
   { name: 'builds', capacity: requirement.maxPerHost ?? 0, sizeOf: ({ appUid }) => Number(appUid === BUILDS_APP_UID) },
 ];
@@ -67,7 +75,7 @@ export function shareLimits(ledger: Ledger, request: Ask, facts: ShareFacts, por
   };
 
   const [claims, reservations] = [[...ledger.claims.values()], [...ledger.reservations.values()]];
-  const held = reservations.flatMap(({ app, appUid, slots }) => slots.map((ports) => ({ app, appUid, ports })));
+  const held = reservations.flatMap(({ slots, ...use }) => slots.map((ports) => ({ ...use, ports })));
   const counted = poolsOf(request, facts, portRange)
     .filter(({ sizeOf }) => sizeOf(requirement) > 0)
     .map((pool) => ({

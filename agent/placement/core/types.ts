@@ -25,6 +25,8 @@ export interface Requirement {
   /** The cluster's selector and the version's constraints. A host must match all of them. */
   readonly constraints: readonly Constraint[];
   readonly maxPerHost?: number;
+  /** The size of one replica in the host record. See `entryBytesOf`. */
+  readonly entryBytes?: number;
   /** The asked host holds the replica's volumes. It bids even if it is cordoned, because the replica can run nowhere else. */
   readonly hasVolumesHere?: boolean;
   /** The replica has the host's network or none, so it does not need the tunnel. Only the auctioneer checks this. */
@@ -104,4 +106,6 @@ export interface Claim {
   readonly memoryBytes: number;
   readonly cpuMilli: number;
   readonly ports: readonly PublishedPort[];
+  /** The size of one replica in the host record. See `entryBytesOf`. */
+  readonly entryBytes?: number | undefined;
 }

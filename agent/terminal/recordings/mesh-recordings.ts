@@ -1,4 +1,4 @@
-import { Readable } from 'node:stream';
+import { addAbortSignal, Readable } from 'node:stream';
 import Type from 'typebox';
 import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../../protocol/errors.ts';
@@ -82,7 +82,7 @@ export class MeshRecordings implements RecordingPlatform {
     const unwatch = losses.watch(hostId, (error) => stream.destroy(error));
     stream.on('error', () => {}).once('close', unwatch);
     stream.end();
-    return stream;
+    return addAbortSignal(signal, stream);
   }
 
   async remove(id: string, actor: Actor): Promise<void> {

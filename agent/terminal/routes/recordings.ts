@@ -1,3 +1,4 @@
+import { finished } from 'node:stream';
 import Type from 'typebox';
 import { AppName, HostIdSchema, Name } from '../../../protocol/schemas/common.ts';
 import { Recording, ShellSettings, ShellSettingsChange } from '../../../protocol/schemas/recording.ts';
@@ -71,6 +72,8 @@ export const recordingRoutes: Routes<TerminalPlatform> = (app, { platform, strea
     },
     async (request, reply) => {
       const disconnected = new AbortController();
+      // Also ends the stream from the recording's host if the response is refused or never starts.
+      finished(reply.raw, () => disconnected.abort());
       const chunks = await platform.recordings.read(request.params.recording, actorOf(request), disconnected.signal);
       return streams.sendText(reply, 'application/x-asciicast', (signal) => {
         signal.addEventListener('abort', () => disconnected.abort(), { once: true });

@@ -3,6 +3,8 @@ import type { ServerResponse } from 'node:http';
 import { connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { expect, it, onTestFinished } from 'vitest';
+import { x509Signer } from '../../../agent/certificates/x509-signer.ts';
+import { listenHttps } from '../../../agent/http/https-listener.ts';
 import { openListener } from '../../../agent/images/registry/listener.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { TLS_OPTIONS } from '../../../agent/volumes/rsync/ticket.ts';
@@ -66,4 +68,18 @@ it('idle connections neither block nor interrupt a volume transfer', async () =>
   await echo('started');
   using _idle = await flood(ticket.port, 256);
   expect([await echo('old'), await open()('new')]).toEqual(['old', 'new']);
+});
+
+it('unfinished TLS handshakes do not displace that of another address', async () => {
+  const validity = { notBeforeMs: Date.now(), notAfterMs: Date.now() + 3_600_000 };
+  const { certPem: cert, keyPem: key } = await x509Signer.createAuthority('mesh', validity);
+  const source = { certificates: async () => ({ host: { cert, key } }) };
+  using https = await listenHttps((await openApi()).app.server, { address, port: 0 }, source, silentLog);
+  const socket = connect({ port: https.port, host: address, localAddress: '127.0.0.2' });
+  await once(socket, 'connect');
+  using _idle = await flood(https.port, limits.apiConnections + 256);
+  const secure = connectTls({ socket, rejectUnauthorized: false });
+  secure.write(`GET /livez HTTP/1.1\r\nHost: ${address}\r\n\r\n`);
+  expect(String(await once(secure, 'data'))).toContain('200 OK');
+  secure.destroy();
 });

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { callAs } from '../../../agent/lib/calling-team.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
@@ -143,7 +144,7 @@ describe.each([
     expect(seen.sort((x, y) => x - y)).toEqual(Array.from({ length: 100 }, (_, index) => index));
   });
 
-  it('limits the concurrent calls per peer and rejects the rest with an error code', async () => {
+  it.each(['a team', 'a method'])('limits %s to its share of the calls, and serves the others', async (holder) => {
     let release = () => {};
     const released = new Promise<void>((resolve) => {
       release = resolve;
@@ -154,9 +155,16 @@ describe.each([
       await released;
       return empty;
     });
-    const calls = Array.from({ length: limits.callsPerPeer }, () => a.transport.call(b.hostId, 'wait', empty, options));
-    await eventually(() => running === limits.callsPerPeer, 'all allowed calls run');
-    await expect(a.transport.call(b.hostId, 'wait', empty, options)).rejects.toMatchObject({ code: 'rate-limited' });
+    b.transport.handle('quick', async () => empty);
+    const call = (team: string, method: string) =>
+      callAs({ teams: [team], isAdmin: holder === 'a method', teamCount: 2 }, () =>
+        a.transport.call(b.hostId, method, empty, options),
+      );
+    const share = Math.ceil(limits.callsPerPeer * 0.45);
+    const calls = Array.from({ length: share }, () => call('red', 'wait'));
+    await eventually(() => running === share, 'all allowed calls run');
+    await expect(call('red', holder === 'a team' ? 'quick' : 'wait')).rejects.toMatchObject({ code: 'rate-limited' });
+    await expect(call('blue', 'quick')).resolves.toHaveLength(0);
     release();
     await Promise.all(calls);
     await expect(a.transport.call(b.hostId, 'wait', empty, options)).resolves.toHaveLength(0);

@@ -54,3 +54,10 @@ it('gives a single team the whole host, and lets it keep that when a second team
   removeFirst();
   expect(run('red', 1)).toBe(1);
 });
+
+it('divides the bytes of the host record', () => {
+  const { run } = host();
+  expect(run('red', 20, { entryBytes: 65_000 })).toBe(3);
+  expect(() => run('red', 1, { entryBytes: 65_000 })).toThrow('195000 of the 524288 host record bytes');
+  expect(run('blue', 20)).toBe(20);
+});

@@ -36,6 +36,8 @@ export const hostPools: Record<keyof typeof english, string> = {
   'host-pools.name-trigger-tasks': '构建触发任务',
   'host-pools.name-containers': '容器名额',
   'host-pools.name-ports': '发布端口',
+  'host-pools.name-record-bytes': '主机记录字节',
+  'host-pools.name-calls': '主机间调用',
   'host-pools.name-reservations': '预留',
   'host-pools.name-builds': '构建名额',
 };
