@@ -97,6 +97,7 @@ export function assemble(adapters: Adapters): Services {
       | 'contentOf'
       | 'copyOf'
       | 'confinementOf'
+      | 'volumeQuotaBytesOf'
       | 'isCopyChanged'
       | 'images'
       | 'containerNetwork'
@@ -113,6 +114,7 @@ export function assemble(adapters: Adapters): Services {
     contentOf: (file, signal) => services.files.fetch(file, signal),
     copyOf: (...request): Promise<string> => services.fileCopies.provide(...request),
     confinementOf: (...request): string[] | undefined => services.confinementOf(...request),
+    volumeQuotaBytesOf: (team): number | undefined => services.volumeQuotaBytesOf(team),
     isCopyChanged: (...request): Promise<boolean> => services.fileCopies.isChanged(...request),
     claimNamespace: (name, context): Promise<void> => services.ownership.claim('namespace', name, context),
     images: () => services.images,

@@ -51,7 +51,12 @@ export function createQuotasModule(deps: QuotasModuleDeps) {
   steward.shareWith(shares);
   deps.events.shareWith(shares);
   catalog.keepDeletedIf((copies) => shares.canKeepDeleted(copies));
-  return { api: { quotas: createApi(deps, imageStorage, shares) }, start: () => loop.start(), stop: () => loop.stop() };
+  return {
+    services: { volumeQuotaBytesOf: (team: string) => catalog.get(quotaRecords.key(team))?.value.volumeBytes },
+    api: { quotas: createApi(deps, imageStorage, shares) },
+    start: () => loop.start(),
+    stop: () => loop.stop(),
+  };
 }
 
 function createApi(

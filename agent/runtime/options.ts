@@ -81,6 +81,7 @@ export interface HostAgentOptions {
   readonly containerVolumes?: () => ContainerVolumes;
   /** Returns the `confinedTo` of a new replica, given its team's current grants. */
   readonly confinementOf?: (replica: ContainerIdentity, awardedTeam: string | undefined) => string[] | undefined;
+  readonly volumeQuotaBytesOf?: (team: string) => number | undefined;
   /** Returns the host ports that routes occupy. Not called before `start`. */
   readonly routePorts?: () => readonly PortKey[];
   readonly teams?: () => HostTeams;

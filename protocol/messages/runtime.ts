@@ -45,6 +45,8 @@ export const runtime = {
   'runtime.removal-disconnected': 'it was disconnected from its network outside Shoal',
   'runtime.removal-evicted': 'the host was evicted from the mesh',
   // Status reasons
+  'runtime.over-volume-quota':
+    'removed because the disk of {host} is nearly full, and the volumes of team {team} exceed its quota of {quota}. Their data is kept. Restart the app and delete data, or ask a mesh admin for a higher quota',
   'runtime.filled-disk':
     'removed because it was filling the disk of {host}: it held {used}, mostly in {place}, and left {free} free. Make the app write less, or add disk space',
   'runtime.disk-layer': 'its writable layer',

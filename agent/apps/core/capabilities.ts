@@ -9,3 +9,10 @@ const CAPABILITY = new RegExp(`^(?:ALL|(?:CAP_)?(?:${NAMES.trim().split(/\s+/).j
 
 /** Returns whether Docker knows a capability. It accepts any case, with or without `CAP_`, and `ALL`. */
 export const isCapability = (name: string): boolean => CAPABILITY.test(name);
+
+/** Docker's default set, without NET_RAW, which Shoal drops. */
+const DEFAULT =
+  /^(CAP_)?(AUDIT_WRITE|CHOWN|DAC_OVERRIDE|FOWNER|FSETID|KILL|MKNOD|NET_BIND_SERVICE|SETFCAP|SETGID|SETPCAP|SETUID|SYS_CHROOT)$/i;
+
+/** Returns whether containers have a capability anyway, so that adding it only undoes `--cap-drop`. */
+export const isDefaultCapability = (name: string): boolean => DEFAULT.test(name);

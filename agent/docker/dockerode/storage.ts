@@ -12,6 +12,8 @@ export interface ContainerStorage {
   readonly layerBytes: number | undefined;
   /** The directories of the volumes that Docker deletes with the container. */
   readonly anonymousVolumes: readonly string[];
+  /** The directories of the named volumes, or of their subpaths, to which it can write. */
+  readonly namedVolumes: readonly string[];
   readonly writableBinds: readonly string[];
 }
 
@@ -31,6 +33,13 @@ export function storageOf(info: Docker.ContainerInspectInfo & { SizeRw?: number 
     anonymousVolumes: mounts.flatMap(({ Name, Source, Destination }) =>
       Name && Source && !named.includes(posix.resolve(Destination)) ? Source : [],
     ),
+    namedVolumes: (info.HostConfig.Mounts ?? []).flatMap(({ Type, Source, ReadOnly, VolumeOptions }) => {
+      if (Type !== 'volume' || ReadOnly) return [];
+      const path = Source
+        ? mounts.find(({ Name }) => Name === Source)?.Source
+        : VolumeOptions?.DriverConfig?.Options?.device;
+      return path?.startsWith('/') ? path : [];
+    }),
     writableBinds: mounts.flatMap(({ Name, Source, RW }) => (!Name && RW ? Source : [])),
   };
 }

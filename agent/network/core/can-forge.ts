@@ -1,5 +1,6 @@
 import { extrasOf } from '../../../protocol/extra-containers.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import { isDefaultCapability } from '../../apps/core/capabilities.ts';
 
 /** Network sysctls, except the common ones that only tune sockets. */
 const ROUTING_SYSCTL = /^net(?!\.core\.somaxconn|\.ipv4\.(tcp_|ip_local_|ip_unprivileged_|ping_))/;
@@ -9,7 +10,7 @@ export const canForge = (spec: VersionSpec): boolean =>
   [spec, ...extrasOf(spec)].some(
     ({ privileged, capAdd = [], securityOpt = [], sysctls = [] }) =>
       privileged ||
-      capAdd.length > 0 ||
+      !capAdd.every(isDefaultCapability) ||
       securityOpt.some((option) => !option.startsWith('no-new-privileges')) ||
       sysctls.some((entry) => ROUTING_SYSCTL.test(entry)),
   );

@@ -87,5 +87,16 @@ export function findFillers(
   return { fillers: [], kept: scans };
 }
 
+/** Chooses the writers of a team's largest volumes, until the other volumes fit its quota. Each writer comes with its volumes' bytes by path. */
+export function findOverQuota<T>(writers: ReadonlyMap<T, ReadonlyMap<string, number>>, quotaBytes: number): T[] {
+  const smallestFirst = [...new Map([...writers.values()].flatMap((own) => [...own]))].sort(([, a], [, b]) => a - b);
+  let totalBytes = 0;
+  const over = smallestFirst.filter(([, bytes]) => {
+    totalBytes += bytes;
+    return totalBytes > quotaBytes;
+  });
+  return [...writers].flatMap(([writer, own]) => (over.some(([path]) => own.has(path)) ? [writer] : []));
+}
+
 const sumOf = (replicas: readonly { readonly growth: number }[]): number =>
   replicas.reduce((sum, { growth }) => sum + growth, 0);

@@ -13,6 +13,7 @@ import {
   type DiskUnit,
   diskUnits,
   findFillers,
+  findOverQuota,
   isCritical,
   isLow,
   isScanDue,
@@ -32,7 +33,10 @@ const PLACES = {
 } as const;
 
 interface DiskGuardDeps
-  extends Pick<HostAgentOptions, 'engine' | 'clock' | 'log' | 'store' | 'identity' | 'mountFiles' | 'onEvent'> {
+  extends Pick<
+    HostAgentOptions,
+    'engine' | 'clock' | 'log' | 'store' | 'identity' | 'mountFiles' | 'onEvent' | 'teamOf' | 'volumeQuotaBytesOf'
+  > {
   readonly meter: DiskMeter;
   /** Returns Docker's data directory, or undefined while Docker is down. */
   readonly dataRoot: () => string | undefined;
@@ -56,6 +60,7 @@ export class DiskGuard {
   /** The size of each writable file's copy when the disks last had room. */
   #copyBytes: ReadonlyMap<string | undefined, number> | undefined;
   #isSaved = true;
+  #isMeasuringVolumes = false;
   #warnAtMs = 0;
 
   constructor(deps: DiskGuardDeps) {
@@ -106,7 +111,7 @@ export class DiskGuard {
     const after = await this.#levels();
     for (const level of levels) {
       const { key, free } = level;
-      const { scans = [] } = this.#history.get(key) ?? {};
+      const { scans = [], lastFree = 0 } = this.#history.get(key) ?? {};
       const held = new Map([...replicas].map(([id, { uses }]) => [id, uses && amountOf(uses, level)]));
       const now = after.find((each) => each.key === key) ?? level;
       // The scan may include what was written while it ran.
@@ -114,7 +119,11 @@ export class DiskGuard {
       const { fillers, kept } = findFillers(now, scans, scan, (id) => replicas.get(id)?.identity.group);
       this.#history.set(key, { lastFree: free, scans: addScan(kept, scan, level) });
       await Promise.all(fillers.flatMap((id) => replicas.get(id) ?? []).map((each) => this.#remove(each, now)));
-      if (isLow(now)) this.#warn(now);
+      if (!isLow(now)) continue;
+      this.#warn(now);
+      // Large volumes take minutes to measure, and the other checks cannot wait for that.
+      if (fillers.length === 0 && level.unit === 'bytes' && free < lastFree)
+        void this.#enforceVolumeQuotas(now, [...replicas.values()]);
     }
     if (after.some(isLow)) return;
     const uses = [...replicas.values()].flatMap((replica) => replica.uses ?? []);
@@ -135,7 +144,6 @@ export class DiskGuard {
   }
 
   async #remove({ identity, uses = [] }: Replica, level: Level): Promise<void> {
-    const { engine, mountFiles, discard, log } = this.#deps;
     const [largest] = uses.toSorted((a, b) => amountOf([b], level) - amountOf([a], level));
     if (largest === undefined) return;
     const copy = isCritical(level) && this.#isAllNew(largest) ? largest.copy : undefined;
@@ -145,13 +153,46 @@ export class DiskGuard {
       free: describe(level.free, level.unit),
       place: msg(copy === undefined ? PLACES[largest.kind] : 'runtime.disk-copy-reset'),
     });
+    await this.#kill(identity, level, detail);
+    if (copy !== undefined) await this.#deps.mountFiles.removeCopy(copy);
+  }
+
+  /** For each team that has more than its quota on a disk, removes the replicas with its largest volumes. The volumes are kept. */
+  async #enforceVolumeQuotas(level: Level, replicas: readonly Replica[]): Promise<void> {
+    if (this.#isMeasuringVolumes) return;
+    this.#isMeasuringVolumes = true;
+    const { meter, teamOf, volumeQuotaBytesOf, log } = this.#deps;
+    try {
+      for (const [team, own] of Map.groupBy(replicas, ({ identity }) => teamOf?.(identity.group))) {
+        const quotaBytes = team === undefined ? undefined : volumeQuotaBytesOf?.(team);
+        if (team === undefined || quotaBytes === undefined) continue;
+        const volumes = new Map<ContainerIdentity, ReadonlyMap<string, number>>();
+        for (const { identity } of own)
+          volumes.set(
+            identity,
+            await meter.measureVolumes(dockerNamesOf(identity), level.device, this.#stopped.signal),
+          );
+        const detail = msg('runtime.over-volume-quota', {
+          host: this.#deps.identity.hostName,
+          team,
+          quota: formatBytes(quotaBytes),
+        });
+        await Promise.all(findOverQuota(volumes, quotaBytes).map((identity) => this.#kill(identity, level, detail)));
+      }
+    } catch (error) {
+      if (!this.#stopped.signal.aborted) log.warn({ error }, 'failed to measure named volumes');
+    }
+    this.#isMeasuringVolumes = false;
+  }
+
+  async #kill(identity: ContainerIdentity, level: Level, detail: Message): Promise<void> {
+    const { engine, discard, log } = this.#deps;
     log.warn({ container: identity.name, path: level.path }, 'removing a container that fills the disk');
     this.barred.add(identity);
     this.#isSaved = false;
     discard(identity.containerId, { code: 'disk-full', detail });
     // It would keep writing during its grace period. Docker refuses this for containers that have already exited.
     await Promise.allSettled(dockerNamesOf(identity).map((name) => engine.kill(name, 'SIGKILL', this.#stopped.signal)));
-    if (copy !== undefined) await mountFiles.removeCopy(copy);
   }
 
   /** A copy that has grown gradually may be a database, and is never deleted. */

@@ -5,6 +5,8 @@ export class FakeDiskMeter implements DiskMeter {
   readonly total = { bytes: 10_000 * 1024 ** 2, inodes: 100_000 };
   /** By Docker name. A name that no container has stands for other data, such as a named volume. */
   readonly uses = new Map<string, Partial<DiskUse>>();
+  /** The entry of `uses` that each container has as a named volume, by Docker name. */
+  readonly volumes = new Map<string, string>();
   scans = 0;
 
   async disks(path: string): Promise<readonly Disk[]> {
@@ -14,6 +16,12 @@ export class FakeDiskMeter implements DiskMeter {
       free.inodes -= inodes;
     }
     return [{ device: 1, path, total: this.total, free }];
+  }
+
+  async measureVolumes(names: readonly string[]): Promise<ReadonlyMap<string, number>> {
+    return new Map(
+      names.flatMap((name) => this.volumes.get(name) ?? []).map((path) => [path, this.uses.get(path)?.bytes ?? 0]),
+    );
   }
 
   async measure(names: readonly string[]): Promise<ReadonlyMap<string, readonly DiskUse[]>> {

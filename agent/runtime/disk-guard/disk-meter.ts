@@ -18,10 +18,12 @@ export interface DiskUse extends Amounts {
   readonly copy?: string;
 }
 
-/** Measures the host's disks, and what containers hold on them outside named volumes and bind mounts. */
+/** Measures the host's disks, and what containers hold on them. */
 export interface DiskMeter {
   /** Reads the free space, which is cheap. @param dataRoot Docker's data directory */
   disks(dataRoot: string): Promise<readonly Disk[]>;
-  /** Walks the files of containers, given by Docker name. The result omits those that could not be measured. */
+  /** Walks the files of containers, given by Docker name, outside named volumes and bind mounts. The result omits those that could not be measured. */
   measure(names: readonly string[], signal: AbortSignal): Promise<ReadonlyMap<string, readonly DiskUse[]>>;
+  /** Walks the named volumes on one device to which containers can write. Returns their bytes by path. */
+  measureVolumes(names: readonly string[], device: number, signal: AbortSignal): Promise<ReadonlyMap<string, number>>;
 }

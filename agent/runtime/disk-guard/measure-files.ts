@@ -58,6 +58,9 @@ export async function pidsBeside(pid: number): Promise<string[]> {
 export const upperDirectoryOf = async (pid: number): Promise<string | undefined> =>
   /^(?:\S+ ){4}\/ .* - overlay .*,upperdir=(\/[^,\s\\]+),/m.exec(await read(`/proc/${pid}/mountinfo`))?.[1];
 
+export const nfsMountPoints = async (): Promise<string[]> =>
+  (await read('/proc/self/mounts')).match(/\S+(?= nfs4? )/g) ?? [];
+
 const read = (path: string): Promise<string> => readFile(path, 'utf8').catch(() => '');
 
 function* batchesOf(paths: readonly string[]): Iterable<readonly string[]> {

@@ -3,7 +3,7 @@ import { basename, dirname, resolve } from 'node:path';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { DockerEngine } from '../../docker/dockerode/docker-engine.ts';
 import type { Disk, DiskMeter, DiskUse } from './disk-meter.ts';
-import { deletedFilesOf, pidsBeside, sizesOf, upperDirectoryOf } from './measure-files.ts';
+import { deletedFilesOf, nfsMountPoints, pidsBeside, sizesOf, upperDirectoryOf } from './measure-files.ts';
 
 /** With the containerd image store, writable layers are here instead of in Docker's directory. */
 const CONTAINERD_ROOT = '/var/lib/containerd';
@@ -82,6 +82,23 @@ export class SystemDiskMeter implements DiskMeter {
       measured.set(name, uses);
     }
     return measured;
+  }
+
+  async measureVolumes(
+    names: readonly string[],
+    device: number,
+    signal: AbortSignal,
+  ): Promise<ReadonlyMap<string, number>> {
+    const remote = await nfsMountPoints();
+    const paths = new Set<string>();
+    for (const name of names) {
+      for (const path of (await this.#engine.storageOf(name, false, signal))?.namedVolumes ?? []) {
+        // Even `stat` hangs while an NFS server is down.
+        if (!remote.some((point) => `${path}/`.startsWith(`${point}/`)) && (await deviceOf(path)) === device)
+          paths.add(path);
+      }
+    }
+    return sizesOf([...paths], 'bytes', signal);
   }
 
   async #locate(name: string, signal: AbortSignal): Promise<Located> {

@@ -4,6 +4,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import type { Privilege } from '../../../protocol/team-values.ts';
 import { ownerOf } from '../../access/core/access.ts';
+import { isDefaultCapability } from '../../apps/core/capabilities.ts';
 import { type CatalogView, type Refused, refuse } from '../../catalog/core/verdict.ts';
 import { SHOAL_PORTS } from '../../ingress/core/route-validation.ts';
 import { labelled } from '../../network/core/networks.ts';
@@ -22,7 +23,7 @@ interface SpecTarget {
 function hostAccessFields(spec: Omit<VersionSpec, 'files'>): string[] {
   const { capAdd = [], securityOpt = [], ulimits = [] } = spec;
   const used = {
-    capAdd: capAdd.length > 0,
+    capAdd: !capAdd.every(isDefaultCapability),
     ipc: spec.ipc === 'host',
     networkMode: spec.networkMode === 'host',
     pid: spec.pid !== undefined,

@@ -64,6 +64,21 @@ describe('the disk guard', () => {
     expect(phases()).toEqual(['running', 'failed']);
   });
 
+  it.each([
+    [1_000, 'failed'],
+    [9_500, 'running'],
+  ])('with a quota of %i MiB, leaves the writer of a volume that fills the disk %s', async (mib, phase) => {
+    const { world, calm, filler, hold, phases } = await twoContainers();
+    world.volumeQuotaBytes = mib * MiB;
+    world.diskMeter.volumes
+      .set(world.state(calm)?.name ?? '', 'small')
+      .set(world.state(filler)?.name ?? '', 'named volume');
+    await hold(undefined, 5_000);
+    expect(phases()).toEqual(['running', 'running']);
+    await hold(undefined, 9_100);
+    expect(phases()).toEqual(['running', phase]);
+  });
+
   it('counts inodes, also those of a stopped container', async () => {
     const { world, filler, hold } = await twoContainers();
     await world.agent.power(filler as ContainerId, 'stop');

@@ -30,6 +30,7 @@ export class HostWorld extends FakeAuctioneer {
   readonly mountFiles = new FakeMountFiles();
   /** The file contents available from the mesh, by SHA-256. */
   readonly contents = new Map<string, Uint8Array>();
+  volumeQuotaBytes: number | undefined;
   agent: HostAgent;
 
   constructor(options: Partial<FakeEngineOptions> = {}) {
@@ -50,6 +51,8 @@ export class HostWorld extends FakeAuctioneer {
       identity: { hostId, hostName: 'h1', meshId: mesh, agentVersion: '1', zone: 'z1', labels: { disk: 'ssd' } },
       engine: this.engine,
       machine: this.machine,
+      teamOf: () => (this.volumeQuotaBytes === undefined ? undefined : 'red'),
+      volumeQuotaBytesOf: () => this.volumeQuotaBytes,
       diskMeter: this.diskMeter,
       prober: this.prober,
       store: this.store,

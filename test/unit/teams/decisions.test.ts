@@ -115,6 +115,7 @@ describe("a developer's command", () => {
 
   it.each<[Privilege, Command]>([
     ['host-access', deploy({ privileged: true })],
+    ['host-access', deploy({ capAdd: ['CHOWN', 'NET_RAW'] })],
     ['low-ports', deploy({ ports: [{ container: 80, host: 1023 }] })],
     ['low-ports', route({ protocol: 'tcp', port: 25 })],
     ['low-ports', deploy({ ports: [{ container: 80, host: 7420 }] })],
@@ -365,4 +366,8 @@ describe('the ceilings', () => {
     expect(outcome(world, 'bob', { ...old, cluster: 'edge' })).toBe('forbidden');
     expect(outcome(world, 'bob', { ...old, app: 'new' })).toBe('forbidden');
   });
+});
+
+it('needs no grant to keep some of the default capabilities', () => {
+  expect(outcome(twoTeams(), 'bob', deploy({ capDrop: ['ALL'], capAdd: ['cap_net_bind_service'] }))).toBe('ok');
 });

@@ -45,6 +45,8 @@ export const runtime: Record<keyof typeof english, string> = {
   'runtime.removal-disconnected': '它在 Shoal 之外被断开了网络',
   'runtime.removal-evicted': '主机已被逐出网格',
   // Status reasons
+  'runtime.over-volume-quota':
+    '因 {host} 的磁盘即将写满，且团队 {team} 的卷超出了 {quota} 的配额而被移除。卷中的数据已保留。请重启应用并删除数据，或请网格管理员提高配额',
   'runtime.filled-disk':
     '因即将写满 {host} 的磁盘而被移除：它占用了 {used}，主要位于{place}，磁盘仅剩 {free}。请减少应用的写入量，或增加磁盘空间',
   'runtime.disk-layer': '可写层',
