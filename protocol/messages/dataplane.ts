@@ -14,6 +14,10 @@ export const dataplane = {
     'WireGuard rejected its configuration ({reason}). Check that UDP port {port} is free, or set SHOAL_NETWORK_PORT to another port.',
   'dataplane.docker-rules-missing':
     "Docker's firewall rules were deleted, for example by a restart of nftables, so published ports and builds can fail. Run: systemctl restart docker",
+  'dataplane.conntrack-full':
+    'the conntrack table is nearly full, so new connections may fail. Raise the sysctl net.netfilter.nf_conntrack_max',
+  'dataplane.conntrack-share':
+    'team {team} has used up its share of the conntrack table, so its new connections are dropped. Make its apps reuse connections, or raise the sysctl net.netfilter.nf_conntrack_max',
   'dataplane.dns-down':
     'The DNS server for containers cannot listen on {address}:53 ({reason}). If another DNS server listens on all addresses of this host, limit it to the addresses that it needs.',
 } as const;

@@ -133,7 +133,7 @@ network_removals() {
   ! iptables --wait --list-rules SHOAL-FORWARD >/dev/null || echo 'iptables --wait -F SHOAL-FORWARD; iptables --wait -X SHOAL-FORWARD'
   ip6tables --wait --list-rules INPUT | sed -n 's,^-A \(INPUT -m mark --mark 0x100000/0x100000 -j ACCEPT\)$,ip6tables --wait -D \1,p'
   [ -z "$(ip -6 route show table local fd73:686f:616c::1)" ] || echo 'ip -6 route delete local fd73:686f:616c::1 dev lo'
-  nft list tables | sed -n 's/^table [a-z0-9]* shoal\(_restart\)\{0,1\}$/nft delete &/p'
+  nft list tables | sed -n 's/^table [a-z0-9]* shoal\(_restart\|_builds\|_conntrack\)\{0,1\}$/nft delete &/p'
   [ -z "$(ip -4 route show proto 211)" ] || echo 'ip -4 route flush proto 211'
   [ -z "$(ip -4 -oneline address show label lo:shoal)" ] || echo 'ip -4 address flush dev lo label lo:shoal'
   ! ip link show shoalwg >/dev/null || echo 'ip link delete shoalwg'

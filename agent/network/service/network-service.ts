@@ -18,6 +18,7 @@ import { parseEndpoint } from '../core/tunnel-changes.ts';
 import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult, ResolverRedirect } from '../dataplane.ts';
 import { readHostResolvers } from '../host-resolvers.ts';
 import { countConnections, FlowCleaner } from './connections.ts';
+import { ConntrackGuard } from './conntrack-guard.ts';
 import { DefaultBridge } from './default-bridge.ts';
 import { DnsServer } from './dns-server.ts';
 import { checkDockerRules } from './docker-rules.ts';
@@ -67,6 +68,7 @@ export class NetworkService implements Dataplane {
   readonly #relays: LoopbackRelays;
   readonly #defaultBridge: DefaultBridge;
   readonly #ports: PortFilter;
+  readonly #conntrack: ConntrackGuard;
   readonly #cleaner: FlowCleaner;
   readonly #resolver: EndpointResolver;
   readonly #repairs: RepairSchedule;
@@ -93,6 +95,7 @@ export class NetworkService implements Dataplane {
     this.#relays = new LoopbackRelays(directory, this.#failures);
     this.#defaultBridge = new DefaultBridge(directory, clock, this.#failures);
     this.#ports = new PortFilter(directory, this.#failures, () => this.#current?.state);
+    this.#conntrack = new ConntrackGuard(clock, this.#failures, () => this.#current?.state);
     this.#cleaner = new FlowCleaner(this.#failures);
     this.#resolver = new EndpointResolver(clock, () => this.#repairs.linksChanged());
     const repair = (scope: Scope) =>
@@ -121,6 +124,7 @@ export class NetworkService implements Dataplane {
     const service = new NetworkService(deps, tunnel);
     await service.#resume().catch((error: unknown) => deps.log.warn({ error }, 'could not resume the last state'));
     service.#repairs.start(await usesLegacyIptables());
+    void service.#conntrack.run(service.#stopped.signal);
     return service;
   }
 
@@ -131,7 +135,7 @@ export class NetworkService implements Dataplane {
   }
 
   async status(): Promise<DataplaneStatus> {
-    const warning = this.#failures.lasting;
+    const warning = this.#failures.lasting ?? this.#conntrack.warning;
     return {
       publicKey: this.#tunnel.publicKey,
       mtu: this.#mtu,

@@ -126,6 +126,8 @@ export class DiskGuard {
         void this.#enforceVolumeQuotas(now, [...replicas.values()]);
     }
     if (after.some(isLow)) return;
+    // A disk that gets low again is a new incident.
+    this.#warnAtMs = Math.min(this.#warnAtMs, this.#deps.clock.monotonicMs() + RETRY_MS);
     const uses = [...replicas.values()].flatMap((replica) => replica.uses ?? []);
     this.#copyBytes = new Map(uses.map(({ copy, bytes }) => [copy, bytes]));
   }

@@ -79,6 +79,12 @@ describe('the disk guard', () => {
     expect(phases()).toEqual(['running', phase]);
   });
 
+  it('warns again about a disk that had recovered', async () => {
+    const { world, hold } = await twoContainers();
+    for (const mib of [9_100, 9_500, 0, 0, 0, 9_100]) await hold(undefined, mib);
+    expect(world.kinds().filter((kind) => kind === 'host.disk-low')).toHaveLength(2);
+  });
+
   it('counts inodes, also those of a stopped container', async () => {
     const { world, filler, hold } = await twoContainers();
     await world.agent.power(filler as ContainerId, 'stop');

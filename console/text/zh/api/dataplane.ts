@@ -14,6 +14,9 @@ export const dataplane: Record<keyof typeof english, string> = {
     'WireGuard 拒绝了配置（{reason}）。请确认 UDP 端口 {port} 未被占用，或将 SHOAL_NETWORK_PORT 设为其他端口。',
   'dataplane.docker-rules-missing':
     'Docker 的防火墙规则已被删除（例如重启了 nftables），发布的端口和构建可能会失败。请运行：systemctl restart docker',
+  'dataplane.conntrack-full': 'conntrack 表即将占满，新连接可能失败。请调高 sysctl net.netfilter.nf_conntrack_max',
+  'dataplane.conntrack-share':
+    '团队 {team} 已用完其在 conntrack 表中的份额，其新连接将被丢弃。请让应用复用连接，或调高 sysctl net.netfilter.nf_conntrack_max',
   'dataplane.dns-down':
     '容器的 DNS 服务器无法监听 {address}:53（{reason}）。如果另一个 DNS 服务器监听了此主机的所有地址，请将其限制在所需的地址上。',
 };
