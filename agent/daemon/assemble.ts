@@ -28,6 +28,7 @@ import { createIngressModule, type IngressAdapters } from '../ingress/index.ts';
 import { createIntegrityModule } from '../integrity/index.ts';
 import { createJobsModule } from '../jobs/index.ts';
 import { createKeysModule } from '../keys/index.ts';
+import type { ControllerRuntime } from '../lib/controllers/controller-runtime.ts';
 import { createLogsModule, type LogsAdapters } from '../logs/index.ts';
 import { createMeshModule, type MeshModuleDeps } from '../mesh/index.ts';
 import { createMetricsModule, type MetricsAdapters } from '../metrics/index.ts';
@@ -77,6 +78,7 @@ export interface Services {
   readonly registry: RegistryBackend;
   readonly ssh: SshBackend;
   readonly catalog: Catalog;
+  readonly controllers: ControllerRuntime;
   readonly events: EventsServices['events'];
   readonly recovery: RecoveryService;
   readonly hostCertificates: CertificatesServices['hostCertificates'];
@@ -177,12 +179,14 @@ export function assemble(adapters: Adapters): Services {
     registry: services.images.registry,
     ssh: services.ssh,
     catalog: services.catalog,
+    controllers: services.controllers,
     events: services.events,
     recovery: services.recovery,
     hostCertificates: services.hostCertificates,
     async start() {
       for (const instance of instances) await instance.init?.();
       for (const instance of instances) await instance.start?.();
+      services.controllers.start();
     },
     async shutDown(onLimit) {
       await services.shutDownHost(services.dependenciesOfApp, onLimit);
@@ -192,6 +196,7 @@ export function assemble(adapters: Adapters): Services {
       // The stack stops every module in reverse order, even if one of them fails.
       await using stopping = new AsyncDisposableStack();
       for (const instance of instances) stopping.defer(() => instance.stop?.());
+      stopping.defer(() => services.controllers.stop());
     },
   };
 }

@@ -13,6 +13,7 @@ import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
 import type { Store } from '../mesh/store.ts';
 import { hostCommands } from './commands.ts';
 import { createHostsApi, type HostsApiDeps } from './create-api.ts';
+import { createControllers } from './create-controllers.ts';
 import { FeatureGate } from './feature-gate.ts';
 import { HostChanges } from './host-changes.ts';
 import { HostLoss } from './host-loss.ts';
@@ -100,6 +101,7 @@ export function createHostsModule(base: HostsModuleDeps) {
     services: {
       view,
       hostChanges,
+      controllers: createControllers({ ...deps, hostChanges }),
       hostsApi: api,
       /** Reports this host as shut down when the agent stops. While a member is too old for that, the host is found dead instead. */
       announceShutdown(): void {

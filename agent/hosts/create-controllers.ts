@@ -1,0 +1,45 @@
+import type { HostId } from '../../protocol/ids.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { Clock } from '../lib/clock.ts';
+import type { Condition } from '../lib/controllers/controller.ts';
+import { ControllerRuntime } from '../lib/controllers/controller-runtime.ts';
+import type { Log } from '../lib/log.ts';
+import type { MeshServices } from '../mesh/index.ts';
+import type { HostChanges } from './host-changes.ts';
+import type { MeshView } from './mesh-view.ts';
+
+interface ControllersDeps extends MeshServices, Pick<CatalogServices, 'isReady'> {
+  readonly hostId: HostId;
+  readonly view: MeshView;
+  readonly hostChanges: HostChanges;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** Creates the agent's controller runtime, which takes its stewards and conditions from this member's view of the mesh. */
+export function createControllers(deps: ControllersDeps): ControllerRuntime {
+  const { hostId, mesh, view, hostChanges, meshEvents, clock, log } = deps;
+  const conditions: Record<Condition, () => boolean> = {
+    synced: deps.isReady,
+    'host-records': () => mesh.hasEveryRecord(),
+    connected: () => !mesh.isIsolated(),
+    majority: () => view.conditions().majority,
+  };
+  const runtime = new ControllerRuntime({
+    clock,
+    log,
+    isSteward: (key) => view.stewardOf(key) === hostId,
+    holds: (condition) => conditions[condition](),
+  });
+  // The view returns the same list until its members change.
+  let alive: readonly HostId[] = [];
+  const compareMembers = (): void => {
+    if (alive !== view.aliveIds()) runtime.membersChanged();
+    alive = view.aliveIds();
+  };
+  hostChanges.liveness.on(compareMembers);
+  hostChanges.members.on(compareMembers);
+  meshEvents.misjudged.on(compareMembers);
+  meshEvents.isolated.on(() => runtime.membersChanged());
+  return runtime;
+}

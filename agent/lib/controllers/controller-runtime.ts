@@ -1,0 +1,86 @@
+import type { Controller, ControllerDefinition, ControllerFailure, Controllers } from './controller.ts';
+import type { KeyFailuresDeps } from './key-failures.ts';
+import { WorkQueue, type WorkQueueDeps } from './work-queue.ts';
+
+/** Some conditions begin to hold without a notification. */
+const BLOCKED_CHECK_MS = 100;
+const CLOCK_CHECK_MS = 5_000;
+const CLOCK_STEP_MIN_MS = 2_000;
+/** How long a stop waits for a run that ignores its signal. */
+const STOP_TIMEOUT_MS = 5_000;
+
+/** Outside a mesh, every key is this process's own, and every condition holds. */
+type ControllerRuntimeDeps = KeyFailuresDeps & Partial<Pick<WorkQueueDeps, 'isSteward' | 'holds'>>;
+
+/** Runs all controllers of a process. */
+export class ControllerRuntime implements Controllers {
+  readonly #deps: WorkQueueDeps;
+  readonly #queues = new Map<string, WorkQueue>();
+  #cancelBlockedCheck: (() => void) | undefined;
+  /** Present while the runtime runs. */
+  #cancelClockCheck: (() => void) | undefined;
+
+  constructor(deps: ControllerRuntimeDeps) {
+    this.#deps = { isSteward: () => true, holds: () => true, ...deps, onBlocked: () => this.#checkBlockedLater() };
+  }
+
+  define(definition: ControllerDefinition): Controller {
+    if (this.#queues.has(definition.name)) throw new Error(`two controllers are named "${definition.name}"`);
+    const queue = new WorkQueue(definition, this.#deps);
+    this.#queues.set(definition.name, queue);
+    if (this.#cancelClockCheck !== undefined) queue.start();
+    return queue;
+  }
+
+  /** Reconciles every key once. Nothing runs before this. */
+  start(): void {
+    const { clock } = this.#deps;
+    let offsetMs = clock.nowMs() - clock.monotonicMs();
+    this.#cancelClockCheck = clock.every(CLOCK_CHECK_MS, () => {
+      const stepMs = clock.nowMs() - clock.monotonicMs() - offsetMs;
+      offsetMs += stepMs;
+      // Delays until a time of day, such as a cron job's next tick, are now wrong.
+      if (Math.abs(stepMs) >= CLOCK_STEP_MIN_MS) for (const queue of this.#queues.values()) queue.wakeAll();
+    });
+    for (const queue of this.#queues.values()) queue.start();
+  }
+
+  /** Cancels all runs, and waits for them. */
+  async stop(): Promise<void> {
+    const { clock, log } = this.#deps;
+    this.#cancelClockCheck?.();
+    this.#cancelClockCheck = undefined;
+    this.#cancelBlockedCheck?.();
+    const running = new Set(this.#queues.keys());
+    const stops = [...this.#queues].map(([name, queue]) => queue.stop().then(() => running.delete(name)));
+    const timeout = Promise.withResolvers<void>();
+    const cancel = clock.after(STOP_TIMEOUT_MS, timeout.resolve);
+    await Promise.race([Promise.all(stops), timeout.promise]);
+    cancel();
+    if (running.size > 0) log.warn({ controllers: [...running] }, 'controllers did not stop in time');
+  }
+
+  /** Checks stewards and conditions again. Call it when the live members have changed. */
+  membersChanged(): void {
+    for (const queue of this.#queues.values()) queue.stewardsChanged();
+    this.#checkBlockedLater();
+  }
+
+  /** Returns each controller with its totals since the start, and its failing keys. */
+  status(): { definition: ControllerDefinition; runs: number; errors: number; failing: ControllerFailure[] }[] {
+    return [...this.#queues.values()].map(({ definition, runs, failures }) => ({
+      definition,
+      runs,
+      errors: failures.total,
+      failing: failures.list(),
+    }));
+  }
+
+  #checkBlockedLater(): void {
+    if (this.#cancelClockCheck === undefined) return;
+    this.#cancelBlockedCheck ??= this.#deps.clock.after(BLOCKED_CHECK_MS, () => {
+      this.#cancelBlockedCheck = undefined;
+      for (const queue of this.#queues.values()) queue.pump();
+    });
+  }
+}
