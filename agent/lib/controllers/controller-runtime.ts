@@ -1,3 +1,4 @@
+import { countClockSteps } from '../elapsed.ts';
 import type { Controller, ControllerDefinition, ControllerFailure, Controllers } from './controller.ts';
 import type { KeyFailuresDeps } from './key-failures.ts';
 import { WorkQueue, type WorkQueueDeps } from './work-queue.ts';
@@ -5,7 +6,6 @@ import { WorkQueue, type WorkQueueDeps } from './work-queue.ts';
 /** Some conditions begin to hold without a notification. */
 const BLOCKED_CHECK_MS = 100;
 const CLOCK_CHECK_MS = 5_000;
-const CLOCK_STEP_MIN_MS = 2_000;
 /** How long a stop waits for a run that ignores its signal. */
 const STOP_TIMEOUT_MS = 5_000;
 
@@ -35,12 +35,12 @@ export class ControllerRuntime implements Controllers {
   /** Reconciles every key once. Nothing runs before this. */
   start(): void {
     const { clock } = this.#deps;
-    let offsetMs = clock.nowMs() - clock.monotonicMs();
+    let steps = countClockSteps(clock);
     this.#cancelClockCheck = clock.every(CLOCK_CHECK_MS, () => {
-      const stepMs = clock.nowMs() - clock.monotonicMs() - offsetMs;
-      offsetMs += stepMs;
+      if (steps === countClockSteps(clock)) return;
+      steps = countClockSteps(clock);
       // Delays until a time of day, such as a cron job's next tick, are now wrong.
-      if (Math.abs(stepMs) >= CLOCK_STEP_MIN_MS) for (const queue of this.#queues.values()) queue.wakeAll();
+      for (const queue of this.#queues.values()) queue.wakeAll();
     });
     for (const queue of this.#queues.values()) queue.start();
   }
