@@ -75,6 +75,9 @@ export interface ControllerFailure {
 
 /** Watches an emitter. By default, each notification affects all keys. */
 export const watch =
-  <Args extends readonly unknown[]>(source: Emitter<Args>, keysOf: (...args: Args) => Affected = () => 'all'): Watch =>
+  <Args extends readonly unknown[]>(
+    source: Emitter<Args>,
+    keysOf: NoInfer<(...args: Args) => Affected> = () => 'all',
+  ): Watch =>
   (onChange) =>
     source.on((...args) => onChange(() => keysOf(...args)));
