@@ -1,5 +1,4 @@
 import type { HostId } from '../../protocol/ids.ts';
-import { fromDetail, type Message, msg } from '../../protocol/messages/message.ts';
 import { type ImageOperationRecord, isImageOperation } from '../../protocol/schemas/operation.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { operationRecords } from '../catalog/records.ts';
@@ -10,6 +9,8 @@ import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
+import { changeOperation } from '../operations/change-operation.ts';
+import { operationWrite } from '../operations/core/lifecycle.ts';
 import { evaluateImageOperation } from './core/evaluate-image-operation.ts';
 import { runningImageOperations } from './core/image-operations.ts';
 import type { ImagePeers } from './image-peers.ts';
@@ -67,33 +68,15 @@ export class ImageOperations {
   }
 
   async #evaluate({ id }: ImageOperationRecord): Promise<void> {
-    const { catalog, steward, view, clock, events } = this.#deps;
-    let ended: ImageOperationRecord | undefined;
-    await steward.change(imageSettingsRecord.key(), () => {
-      ended = undefined;
+    const { catalog, view, clock } = this.#deps;
+    await changeOperation(this.#deps, imageSettingsRecord.key(), () => {
       const current = catalog.get(operationRecords.key(id))?.value;
       if (current === undefined || !isImageOperation(current) || current.state !== 'running') return [];
       const evaluation = evaluateImageOperation(current, {
         hostOf: (hostId: HostId) => view.host(hostId),
         nowMs: clock.nowMs(),
       });
-      if (evaluation.state === 'running') return [];
-      ended = evaluation.record;
-      return [{ key: operationRecords.key(id), value: ended }];
+      return evaluation.state === 'running' ? [] : [operationWrite(evaluation.record)];
     });
-    if (ended === undefined) return;
-    events.record({ kind: `operation.${ended.state}`, message: outcomeMessage(ended), operation: id });
   }
-}
-
-function outcomeMessage(record: ImageOperationRecord): Message {
-  const operation = nameOf(record);
-  if (record.state === 'cancelled') return msg('images.operation-cancelled', { operation });
-  if (record.problem === undefined) return msg('images.operation-succeeded', { operation });
-  return msg('images.operation-failed', { operation, reason: fromDetail(record.problem) });
-}
-
-function nameOf({ kind, image }: ImageOperationRecord): Message {
-  if (kind === 'preheat') return msg('images.operation-preheat', { image: image?.reference ?? '' });
-  return kind === 'verify' ? msg('images.operation-verify') : msg('images.operation-gc');
 }

@@ -5,6 +5,7 @@ import type { CatalogServices } from '../catalog/index.ts';
 import { operationRecords } from '../catalog/records.ts';
 import type { OperationsApi } from './api.ts';
 import { operationRoutes } from './routes.ts';
+import { RunningOperations } from './running-operations.ts';
 
 export const operationsModule = { routes: [operationRoutes] };
 
@@ -42,7 +43,10 @@ export function createOperationsModule({ catalog }: CatalogServices) {
   };
   const presentOperations = (presenter: OperationPresenter): void => void presenters.push(presenter);
   const addOperationWarnings = (warner: Warner): void => void warners.push(warner);
-  return { services: { presentOperations, addOperationWarnings }, api };
+  return {
+    services: { presentOperations, addOperationWarnings, runningOperations: new RunningOperations(catalog) },
+    api,
+  };
 }
 
 export type OperationsServices = ReturnType<typeof createOperationsModule>['services'];

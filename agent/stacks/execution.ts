@@ -8,8 +8,9 @@ import { decideLocally } from '../apps/local-decisions.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import { operationRecords } from '../catalog/records.ts';
 import { pause } from '../lib/pause.ts';
+import { operationWrite } from '../operations/core/lifecycle.ts';
 import { operationActor } from './core/stack-actor.ts';
-import { operationWrite, runningOperationOf } from './core/stacks.ts';
+import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { stackRecords } from './records.ts';
 

@@ -5,8 +5,7 @@ import { problemOf } from '../../protocol/problem.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import type { StackOperationRecord } from '../../protocol/schemas/operation.ts';
 import { readGroup } from '../apps/core/groups.ts';
-import { operationEnded } from '../apps/core/messages.ts';
-import { operationRecords } from '../catalog/records.ts';
+import { changeOperation } from '../operations/change-operation.ts';
 import { copiesOf } from '../volumes/core/copies.ts';
 import type { ChangeSet, ServiceChanges } from './core/change-set.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';
@@ -17,12 +16,6 @@ import { type Execution, failureOf } from './execution.ts';
 import { describeLeftovers, isOfKeptSecret, keptServices } from './leftovers.ts';
 import { stackRecords } from './records.ts';
 import { readChanges } from './stored-changes.ts';
-
-const nameCodes = {
-  'stack-deploy': 'stacks.operation-deploy',
-  'stack-rollback': 'stacks.operation-rollback',
-  'stack-remove': 'stacks.operation-remove',
-} as const;
 
 /** Performs the current phase of an operation. It ends by moving the operation to its next phase, or by finishing it. */
 export async function performPhase(run: Execution): Promise<void> {
@@ -217,19 +210,16 @@ interface Outcome {
 }
 
 async function finish(run: Execution, { revertedTo, notes = [], code }: Outcome = {}): Promise<void> {
-  const { steward, records, clock, events } = run.deps;
-  const { id, kind, group, problem: first } = run.operation;
+  const { records, clock } = run.deps;
+  const { id, group, problem: first } = run.operation;
   const problem =
     first && notes.length > 0
       ? problemOf(code ?? first.code, msg('common.lines', { lines: [fromDetail(first), ...notes] }), id)
       : first;
-  await steward.change(stackRecords.key(group), () => {
+  await changeOperation(run.deps, stackRecords.key(group), () => {
     const stack = records.get(stackRecords.key(group));
     return stack
       ? finishWrites(records, stack, { ...run.operation, ...(problem && { problem }) }, revertedTo, clock.nowMs())
       : [];
   });
-  const state = records.get(operationRecords.key(id))?.state ?? 'failed';
-  const message = operationEnded(msg(nameCodes[kind], { stack: group }), state, problem && fromDetail(problem));
-  events.record({ kind: `operation.${state}`, message, group, operation: id });
 }

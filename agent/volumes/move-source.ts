@@ -7,6 +7,7 @@ import { firstStarts } from '../apps/core/deploy/lifecycle.ts';
 import { readVersion } from '../apps/core/versions.ts';
 import { isSettled } from '../hosts/core/placed-container.ts';
 import { hostInAddress } from '../mesh/core/host-in-address.ts';
+import { operationWrite } from '../operations/core/lifecycle.ts';
 import { checkTarget } from './choose-host.ts';
 import type { VolumesContext } from './context.ts';
 import {
@@ -20,7 +21,6 @@ import {
   KEEP_REPLACED_MS,
   readVolumeOperation,
 } from './core/copies.ts';
-import { operationWrite } from './core/end-operation.ts';
 import { isContainerOf, usesOfAll } from './core/mounts.ts';
 import type { LocalCopies } from './local-copies.ts';
 import type { MoveTarget } from './move-target.ts';

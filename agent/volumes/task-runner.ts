@@ -1,12 +1,16 @@
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import type { OperationId } from '../../protocol/ids.ts';
-import { fromDetail, msg } from '../../protocol/messages/message.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import { problemOfError } from '../../protocol/problem.ts';
 import type { VolumeOperationRecord } from '../../protocol/schemas/operation.ts';
 import { tenantOfGroup } from '../access/core/tenants.ts';
 import { readMoveOperation } from '../apps/core/drains.ts';
-import { operationEnded } from '../apps/core/messages.ts';
+import type { Write } from '../catalog/core/verdict.ts';
 import { SharedPool } from '../lib/shared-pool.ts';
+import { recordEnds } from '../operations/change-operation.ts';
+import { endOperation, operationWrite } from '../operations/core/lifecycle.ts';
 import type { VolumesContext } from './context.ts';
+import { cleanupWrites } from './core/cleanup-writes.ts';
 import {
   activation,
   currentCopy,
@@ -16,7 +20,6 @@ import {
   readVolumeOperation,
   runningOperationOf,
 } from './core/copies.ts';
-import { cleanupWrites, ended, operationWrite } from './core/end-operation.ts';
 import { whyStranded } from './core/locations.ts';
 import type { LocalCopies } from './local-copies.ts';
 import { stewardKeyOf, volumeRecords } from './records.ts';
@@ -30,14 +33,6 @@ const HOST_LOST_MS = 15_000;
 const RESTART_MS = 2 * 60_000;
 
 type Kind = VolumeOperationRecord['kind'];
-
-const nameCodes = {
-  'volume-create': 'volumes.operation-create',
-  'volume-move': 'volumes.operation-move',
-  'volume-reset': 'volumes.operation-reset',
-  'volume-snapshot': 'volumes.operation-snapshot',
-  'volume-restore': 'volumes.operation-restore',
-} as const;
 
 /** Performs the volume operations of this host, and ends those of lost hosts. */
 export class TaskRunner {
@@ -100,9 +95,9 @@ export class TaskRunner {
     try {
       if (stopped.aborted) return;
       const latest = readVolumeOperation(records, operation.id) ?? operation;
-      const result = latest.state === 'running' ? ended({ ...latest, ...progress }, error, clock.nowMs()) : latest;
-      await write([operationWrite(result), ...cleanupWrites(records, operation, clock.nowMs())]);
-      if (result !== latest) this.#recordEnd(result);
+      const cleanup = cleanupWrites(records, operation, clock.nowMs());
+      if (latest.state === 'running') await this.#end({ ...latest, ...progress }, error, cleanup);
+      else await write([operationWrite(latest), ...cleanup]);
     } catch (cause) {
       log.warn({ operation: operation.id, error: cause }, 'failed to store the result of a volume operation');
     } finally {
@@ -200,7 +195,7 @@ export class TaskRunner {
 
   /** It touches no copy: the host may only be cut off, and then its own decision counts. */
   async #endIfHostLost(operation: VolumeOperationRecord): Promise<void> {
-    const { view, hostId, records, clock, write } = this.#context;
+    const { view, hostId, records } = this.#context;
     const isLost =
       view.isEvicted(operation.hostId) || view.effectiveStatusOf(operation.hostId).hostLostMs >= HOST_LOST_MS;
     if (!isLost || view.stewardOf(stewardKeyOf(operation.group)) !== hostId || view.conditions().isolated) return;
@@ -208,14 +203,14 @@ export class TaskRunner {
       'host-unreachable',
       msg('volumes.host-unavailable', { host: view.nameOf(operation.hostId) }),
     );
-    const result = ended(operation, hasTakenEffect(records, operation) ? undefined : error, clock.nowMs());
-    await write([{ ...operationWrite(result), isFollowUp: true }]);
-    this.#recordEnd(result);
+    await this.#end(operation, hasTakenEffect(records, operation) ? undefined : error, []);
   }
 
-  #recordEnd({ id, kind, state, group, volumes, problem }: VolumeOperationRecord): void {
-    const name = msg(nameCodes[kind], { volume: `${group}/${volumes[0]}` });
-    const message = operationEnded(name, state, problem && fromDetail(problem));
-    this.#context.events.record({ kind: `operation.${state}`, message, group, operation: id });
+  async #end(operation: VolumeOperationRecord, error: ShoalError | undefined, cleanup: Write[]): Promise<void> {
+    const { write, events, clock, hostId } = this.#context;
+    const ended = endOperation(operation, error && problemOfError(error, operation.id), clock.nowMs());
+    const writes = [{ ...operationWrite(ended), isFollowUp: operation.hostId !== hostId }, ...cleanup];
+    await write(writes);
+    recordEnds(events, writes);
   }
 }

@@ -196,7 +196,6 @@ export const apps = {
     '{count} of {total} {total|replica|replicas} of {app} cannot be placed on any host. {reasons*; }',
   'apps.event-stuck': '{name} cannot leave its host: {reason}',
   'apps.operation-of': '{kind} of {subject}',
-  'apps.operation-running': '{operation} is running',
   'apps.operation-succeeded': '{operation} succeeded',
   'apps.operation-failed': '{operation} failed',
   'apps.operation-cancelled': '{operation} was cancelled',

@@ -18,9 +18,6 @@ export const images = {
   'images.operation-preheat': 'Preheat of {image}',
   'images.operation-verify': 'Blob verification',
   'images.operation-gc': 'Image garbage collection',
-  'images.operation-succeeded': '{operation} succeeded',
-  'images.operation-failed': '{operation} failed: {reason}',
-  'images.operation-cancelled': '{operation} was cancelled',
 
   // Resolving images
   'images.invalid-reference': '"{image}" is not a valid image reference.',
@@ -110,7 +107,6 @@ export const images = {
   'images.too-many-operations':
     '{count} image operations are already running, which is the limit. Wait for one to finish, or cancel one.',
   'images.operation-not-found': 'Image operation {operationId} does not exist.',
-  'images.operation-already-finished': 'Cannot cancel operation {operationId} because it has already finished.',
   'images.operation-ended': 'The operation has ended.',
   'images.operation-without-image': 'The operation does not specify an image.',
   'images.nothing-pushed': "Docker did not push the image. Check Docker's log, and try again.",

@@ -16,10 +16,11 @@ import type { EventRecorder } from '../../events/event-recorder.ts';
 import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
+import { changeOperation } from '../../operations/change-operation.ts';
+import { endOperation, operationWrite, supersedeOperation } from '../../operations/core/lifecycle.ts';
 import { dropVersions } from '../core/delete-versions.ts';
 import { restoreDeployments } from '../core/deploy/plan.ts';
 import { withDeployment } from '../core/deployments.ts';
-import { appOperationName, operationEnded } from '../core/messages.ts';
 import { newOperation, supersede } from '../core/operations.ts';
 import { failProbation } from '../core/rollout/probation.ts';
 import { isRolling, type Rolling, rescale } from '../core/rollout/rollout.ts';
@@ -59,7 +60,7 @@ export class OperationWriter {
   }
 
   async succeed(app: App, operation: AppOperationRecord, probation?: Probation): Promise<void> {
-    await this.#finish(app, operation, 'succeeded', (current) => {
+    await this.#finish(app, operation, undefined, (current) => {
       const reached = current.deployments.find(({ operationId }) => operationId === operation.id);
       if (reached === undefined) return [];
       const changed =
@@ -130,7 +131,7 @@ export class OperationWriter {
       const running = this.running(seen.operationId);
       return [
         withDeployment(current, failProbation(deployment, failure), context),
-        { key: operationRecords.key(id), value: started },
+        operationWrite(started),
         ...(running === undefined ? [] : [supersede(running, id, context)]),
       ];
     });
@@ -141,7 +142,6 @@ export class OperationWriter {
 
   /** Ends an operation as failed or cancelled with `problem`, after its rollout has reverted. */
   async endRevert(app: App, operation: AppOperationRecord, problem: Problem): Promise<void> {
-    const state = problem.code === 'cancelled' ? 'cancelled' : 'failed';
     const writes = (current: App): Write[] => {
       const deployments = current.deployments.map((deployment) =>
         deployment.operationId === operation.id ? withoutRollout(deployment) : deployment,
@@ -150,13 +150,8 @@ export class OperationWriter {
     };
     const version = app.deployments.find((d) => d.operationId === operation.id)?.version;
     const lines = [fromDetail(problem), ...(version === undefined ? [] : [msg('apps.rolled-back', { version })])];
-    await this.#finish(
-      app,
-      operation,
-      state,
-      writes,
-      problemOf(problem.code, msg('common.lines', { lines }), problem.instance),
-    );
+    const reverted = problemOf(problem.code, msg('common.lines', { lines }), problem.instance);
+    await this.#finish(app, operation, reverted, writes);
   }
 
   /**
@@ -211,13 +206,12 @@ export class OperationWriter {
 
   /** Fails the operation, restores the previous deployment, and deletes the app or version if the operation created it. */
   async fail(app: App, operation: AppOperationRecord, problem: Problem): Promise<void> {
-    const state = problem.code === 'cancelled' ? 'cancelled' : 'failed';
-    await this.#finish(app, operation, state, (current) => this.#undo(current, operation), problem);
+    await this.#finish(app, operation, problem, (current) => this.#undo(current, operation));
   }
 
   /** Deletes the app with its versions and files. Call it once no container is left on a reachable host. */
   async finishDeletion(app: App): Promise<void> {
-    const { catalog, steward, events } = this.#deps;
+    const { catalog, steward, events, clock } = this.#deps;
     let isDone = false;
     await steward.change(appKey(app), () => {
       const current = catalog.get(appKey(app))?.value;
@@ -227,7 +221,7 @@ export class OperationWriter {
       return [
         { key: appKey(app), value: undefined },
         ...this.#keysBelow(app).map((key) => ({ key, value: undefined })),
-        ...(operation === undefined ? [] : [this.#ended(operation, 'succeeded')]),
+        ...(operation === undefined ? [] : [operationWrite(endOperation(operation, undefined, clock.nowMs()))]),
       ];
     });
     if (!isDone) return;
@@ -250,7 +244,7 @@ export class OperationWriter {
       return [...new Set(lost)].flatMap((id) => {
         const operation = wanted.has(id) ? undefined : this.running(id);
         if (operation === undefined) return [];
-        return [this.#ended(operation, 'cancelled', problemOf('superseded', msg('apps.superseded-in-partition'), id))];
+        return supersedeOperation(operation, msg('apps.superseded-in-partition'), this.#deps.clock.nowMs());
       });
     });
   }
@@ -300,35 +294,24 @@ export class OperationWriter {
     await this.#deps.steward.change(appRecords.key(operation.group, operation.app), () => {
       const current = this.running(operation.id);
       const next = current === undefined ? undefined : change(current);
-      return next === undefined ? [] : [{ key: operationRecords.key(operation.id), value: next }];
+      return next === undefined ? [] : [operationWrite(next)];
     });
   }
 
   async #finish(
     app: App,
     operation: AppOperationRecord,
-    state: 'succeeded' | 'failed' | 'cancelled',
+    problem: Problem | undefined,
     alsoWrite: (current: App) => readonly Write[],
-    problem?: Problem,
   ): Promise<void> {
-    const { catalog, steward, events } = this.#deps;
-    let isDone = false;
-    await steward.change(appKey(app), () => {
+    const { catalog, clock } = this.#deps;
+    await changeOperation(this.#deps, appKey(app), () => {
       const running = this.running(operation.id);
       if (running === undefined) return [];
-      isDone = true;
       const current = catalog.get(appKey(app))?.value;
       // If the app was recreated in the meantime, the operation must not change it.
       const writes = current?.uid === app.uid ? alsoWrite(current) : [];
-      return [this.#ended(running, state, problem), ...writes];
-    });
-    if (!isDone) return;
-    events.record({
-      kind: `operation.${state}`,
-      message: operationEnded(appOperationName(operation), state, problem && fromDetail(problem)),
-      operation: operation.id,
-      group: app.group,
-      app: app.name,
+      return [operationWrite(endOperation(running, problem, clock.nowMs())), ...writes];
     });
   }
 
@@ -350,11 +333,6 @@ export class OperationWriter {
       kind.prefix(group, name),
     );
     return prefixes.flatMap((prefix) => catalog.list(prefix).map(({ key }) => key));
-  }
-
-  #ended(operation: AppOperationRecord, state: 'succeeded' | 'failed' | 'cancelled', problem?: Problem): Write {
-    const ended = { ...operation, state, finishedAt: this.#now(), ...(problem === undefined ? {} : { problem }) };
-    return { key: operationRecords.key(operation.id), value: ended };
   }
 
   #now(): string {

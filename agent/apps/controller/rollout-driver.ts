@@ -6,9 +6,9 @@ import type { Problem } from '../../../protocol/schemas/common.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { operationName } from '../../operations/core/messages.ts';
 import type { AuctionOutcome } from '../../placement/core/auction-types.ts';
 import type { Plan } from '../core/deploy/plan.ts';
-import { appOperationName } from '../core/messages.ts';
 import { startProbation } from '../core/rollout/probation.ts';
 import {
   advance,
@@ -98,7 +98,7 @@ export class RolloutDriver {
       ? fail(deployment, problem, clock.nowMs())
       : pause(deployment, 'failure', fromDetail(problem), clock.nowMs());
     if (!(await operations.changeRollout(app, deployment, changed))) return;
-    const params = { operation: appOperationName(operation), reason: fromDetail(problem) };
+    const params = { operation: operationName(operation), reason: fromDetail(problem) };
     const message =
       changed.rollout.reverting === undefined
         ? msg('apps.event-rollout-paused', params)
@@ -130,7 +130,7 @@ export class RolloutDriver {
       return true;
     }
     await operations.changeRollout(app, deployment, stopFirst(deployment, reason));
-    const message = msg('apps.event-rollout-stop-first', { operation: appOperationName(operation), reason });
+    const message = msg('apps.event-rollout-stop-first', { operation: operationName(operation), reason });
     operations.reportRollout(operation, 'rollout.stop-first', message);
     return true;
   }

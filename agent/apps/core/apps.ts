@@ -15,11 +15,11 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
-import { operationRecords } from '../../catalog/records.ts';
+import { operationWrite, readOperation } from '../../operations/core/lifecycle.ts';
 import { appRecords } from '../records.ts';
 import { withCronChange } from './cron/policy.ts';
 import { noSuchGroup, readGroup } from './groups.ts';
-import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
+import { newOperation, runningOperation, supersede } from './operations.ts';
 import { withoutHealthyDeadlines } from './rollout/healthy-deadlines.ts';
 import { runsOf } from './runs.ts';
 
@@ -142,6 +142,6 @@ export function deleteApp(command: CommandOf<'app.delete'>, view: CatalogView, c
     })),
     updatedAt: timestamp(context),
   };
-  const writes = [{ key, value: app }, { key: operationRecords.key(id), value: operation }, ...superseded];
+  const writes = [{ key, value: app }, operationWrite(operation), ...superseded];
   return { ok: true, writes, body: operation, primaryKey: key, operation };
 }

@@ -15,18 +15,18 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
-import { operationRecords } from '../../catalog/records.ts';
 import { readCluster } from '../../hosts/core/clusters.ts';
 import { compareText } from '../../lib/core/order.ts';
+import { endOperation, operationWrite, readOperation } from '../../operations/core/lifecycle.ts';
+import { operationKindName } from '../../operations/core/messages.ts';
 import { appRecords } from '../records.ts';
 import { activeApp, createApp, readApp, refusePolicy } from './apps.ts';
 import { alsoSetAutoscale, refuseAutoscale, refuseOutsideRange, replicasUnder } from './autoscale-policy.ts';
 import { withCronChange } from './cron/policy.ts';
 import { resetEnded } from './deploy/lifecycle.ts';
 import { deployJob, hasNoReplicas, refuseJobSettings } from './job-deployments.ts';
-import { operationKindName } from './messages.ts';
 import { refuseCount, rolloutPolicyOf, withImpliedMode, withMode } from './modes.ts';
-import { newOperation, readOperation, runningOperation, supersede } from './operations.ts';
+import { newOperation, runningOperation, supersede } from './operations.ts';
 import { withHealthyDeadline } from './rollout/healthy-deadlines.ts';
 import { abandonedFor, isRolling, rescale, type Start, startRollout } from './rollout/rollout.ts';
 import { type ChosenVersion, latestVersion, nextVersion, readVersion } from './versions.ts';
@@ -193,7 +193,7 @@ export function applyChange(change: DesiredChange, view: CatalogView, context: D
     // A user who has corrected the port of a route must not wait for the wrong one.
     const { awaitedPorts } = change.options ?? {};
     const joined = { ...running, ...(awaitedPorts && { awaitedPorts }) };
-    const writes = awaitedPorts === undefined ? [] : [{ key: operationRecords.key(joined.id), value: joined }];
+    const writes = awaitedPorts === undefined ? [] : [operationWrite(joined)];
     return { ok: true, writes, body: joined, primaryKey, operation: joined };
   }
   if (running !== undefined && change.options?.ifRunning === 'refuse') {
@@ -217,8 +217,8 @@ export function applyChange(change: DesiredChange, view: CatalogView, context: D
   if (refused !== undefined) return refused;
   const operation = operationFor(change, current, running, start !== undefined, context);
   if (running === undefined && kind !== 'undeploy' && isReached(current, target, view)) {
-    const done: AppOperationRecord = { ...operation, state: 'succeeded', finishedAt: operation.createdAt };
-    const writes = [{ key: operationRecords.key(done.id), value: done }];
+    const done = endOperation(operation, undefined, context.nowMs);
+    const writes = [operationWrite(done)];
     return { ok: true, writes, body: done, primaryKey, operation: done };
   }
   const abandoned = current !== undefined && isRolling(current) ? abandonedFor(current, target.version) : {};
@@ -240,7 +240,7 @@ export function applyChange(change: DesiredChange, view: CatalogView, context: D
   const writes = [
     { key: primaryKey, value: changed },
     ...(change.versionWrites ?? []),
-    { key: operationRecords.key(operation.id), value: operation },
+    operationWrite(operation),
     ...(running === undefined ? [] : [supersede(running, operation.id, context)]),
   ];
   return { ok: true, writes, body: operation, primaryKey, operation };
@@ -300,7 +300,7 @@ function resizeRollout(app: App, deployment: Deployment, running: AppOperationRe
   const operation: AppOperationRecord = { ...running, replicas: deployment.replicas };
   return {
     ok: true,
-    writes: [withDeployment(app, deployment, context), { key: operationRecords.key(running.id), value: operation }],
+    writes: [withDeployment(app, deployment, context), operationWrite(operation)],
     body: operation,
     primaryKey,
     operation,

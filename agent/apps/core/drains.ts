@@ -1,15 +1,13 @@
-import { type HostId, newId, type OperationId } from '../../../protocol/ids.ts';
+import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { HostIntent } from '../../../protocol/schemas/host.ts';
 import { isMoveOperation, type MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
-import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
-import { operationRecords } from '../../catalog/records.ts';
+import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { intentOf } from '../../hosts/core/hosts.ts';
 import { activeMember } from '../../hosts/core/members.ts';
 import { hostIntentRecords, memberRecords } from '../../hosts/records.ts';
-import { alreadyEnded } from './messages.ts';
-import { readOperation } from './operations.ts';
+import { beginOperation, operationWrite, readOperation, requestCancel } from '../../operations/core/lifecycle.ts';
 
 const DEADLINE_MS = 10 * 60_000;
 
@@ -31,27 +29,20 @@ export function drainHost(command: CommandOf<'host.drain'>, view: CatalogView, c
   const running = before.drain === undefined ? undefined : readMoveOperation(view, before.drain.operationId);
   if (running?.state === 'running') return joined(running, command, context);
   if (isLast(view, command.hostId)) return refuse('conflict', msg('apps.drain-last-host'));
-  const id = newId<OperationId>('operation', context.nowMs, context.rng);
   const operation: MoveOperationRecord = {
-    id,
     kind: 'drain',
-    state: 'running',
+    ...beginOperation(context),
     hostId: command.hostId,
     hostName: found.member.name,
     deadlineAt: deadlineAt(command, context),
     ...(command.moveVolumes && { moveVolumes: true }),
     moves: command.moves,
     unmoved: [],
-    createdAt: timestamp(context),
-    actor: context.actor.id,
-    acceptedBy: context.acceptedBy,
   };
   const { drainedAt: _before, ...kept } = before;
-  const intent: HostIntent = { ...kept, cordoned: true, drain: { operationId: id, wasCordoned: before.cordoned } };
-  const writes = [
-    { key, value: intent },
-    { key: operationRecords.key(id), value: operation },
-  ];
+  const drain = { operationId: operation.id, wasCordoned: before.cordoned };
+  const intent: HostIntent = { ...kept, cordoned: true, drain };
+  const writes = [{ key, value: intent }, operationWrite(operation)];
   return { ok: true, writes, body: operation, primaryKey: key, operation };
 }
 
@@ -65,7 +56,7 @@ function joined(running: MoveOperationRecord, command: CommandOf<'host.drain'>, 
     ...(command.deadlineMs !== undefined && { deadlineAt: deadlineAt(command, context) }),
     ...(command.moveVolumes && { moveVolumes: true }),
   };
-  const writes = [{ key: operationRecords.key(running.id), value: operation }];
+  const writes = [operationWrite(operation)];
   return { ok: true, writes, body: operation, primaryKey, operation };
 }
 
@@ -82,18 +73,9 @@ function isLast(view: CatalogView, hostId: string): boolean {
 
 /** Cancels a drain. The host returns to its earlier cordon state, and moved containers stay on their new hosts. Idempotent. */
 export function cancelDrain(command: CommandOf<'drain.cancel'>, view: CatalogView): Verdict {
-  const key = operationRecords.key(command.operationId);
   const before = readMoveOperation(view, command.operationId);
   if (before === undefined || before.hostId !== command.hostId) {
     return refuse('not-found', msg('apps.drain-not-found', { id: command.operationId }));
   }
-  return cancelMoves(before, key);
-}
-
-/** Requests the cancellation of a drain or rebalance. */
-export function cancelMoves(before: MoveOperationRecord, primaryKey: string): Verdict {
-  if (before.state !== 'running') return refuse('conflict', alreadyEnded(before.id, before.state));
-  const operation: MoveOperationRecord = { ...before, cancelRequested: true };
-  const writes = before.cancelRequested === true ? [] : [{ key: primaryKey, value: operation }];
-  return { ok: true, writes, body: operation, primaryKey, operation };
+  return requestCancel(before);
 }

@@ -2,7 +2,6 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { isActive, isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Run } from '../../../protocol/schemas/run.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import {
@@ -14,9 +13,9 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
-import { operationRecords } from '../../catalog/records.ts';
+import { endOperation, operationWrite } from '../../operations/core/lifecycle.ts';
+import { operationKindName } from '../../operations/core/messages.ts';
 import { appRecords } from '../records.ts';
-import { operationKindName } from './messages.ts';
 import { newOperation, runningOperation } from './operations.ts';
 import { newRun, refuseAnotherRun, runsOf, runWrite } from './runs.ts';
 import type { ChosenVersion } from './versions.ts';
@@ -67,16 +66,13 @@ export function deployJob(
   const runId = startsRun || app.mode === 'job' ? { runId: (kept ?? run).id } : {};
   const size = 'runId' in runId ? { replicas: Number(startsRun) } : {};
   const requested = { id: run.operationId, kind: 'deploy', ...target, ...size } as const;
-  const operation: AppOperationRecord = {
-    ...newOperation(app, requested, context),
-    ...runId,
-    ...(startsRun ? {} : { state: 'succeeded', finishedAt: timestamp(context) }),
-  };
+  const begun = { ...newOperation(app, requested, context), ...runId };
+  const operation = startsRun ? begun : endOperation(begun, undefined, context.nowMs);
   const all = [
     withJobDeployment(app, run, context),
     ...writes,
     ...(startsRun ? [runWrite(run)] : []),
-    { key: operationRecords.key(operation.id), value: operation },
+    operationWrite(operation),
   ];
   return { ok: true, writes: all, body: operation, primaryKey, operation };
 }

@@ -1,9 +1,8 @@
 import type { OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { problemOf } from '../../../protocol/problem.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import { type AppOperationRecord, isAppOperation, type OperationRecord } from '../../../protocol/schemas/operation.ts';
+import { type AppOperationRecord, isAppOperation } from '../../../protocol/schemas/operation.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -12,11 +11,7 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
-import { operationRecords } from '../../catalog/records.ts';
-import { alreadyEnded } from './messages.ts';
-
-export const readOperation = (view: Pick<CatalogView, 'get'>, id: string): OperationRecord | undefined =>
-  view.get(operationRecords.key(id as OperationId));
+import { alreadyEnded, readOperation, requestCancel, supersedeOperation } from '../../operations/core/lifecycle.ts';
 
 export function readAppOperation(view: CatalogView, id: string): AppOperationRecord | undefined {
   const operation = readOperation(view, id);
@@ -56,22 +51,14 @@ export function newOperation(
 }
 
 /** Cancels a running operation because a newer request for the same app and cluster has a different goal. */
-export function supersede(
-  operation: AppOperationRecord,
-  by: OperationId,
-  context: Pick<DecideContext, 'nowMs'>,
-): Write {
-  const problem = problemOf('superseded', msg('apps.superseded', { id: by }), operation.id);
-  const value: AppOperationRecord = { ...operation, state: 'cancelled', finishedAt: timestamp(context), problem };
-  return { key: operationRecords.key(operation.id), value };
-}
+export const supersede = (operation: AppOperationRecord, by: OperationId, context: { nowMs: number }): Write =>
+  supersedeOperation(operation, msg('apps.superseded', { id: by }), context.nowMs);
 
 /**
  * Requests the cancellation of a running operation. The app's controller then restores the previous state. Idempotent. Deleting
  * an app cannot be cancelled, because some of its containers may already be gone.
  */
 export function cancelOperation(command: CommandOf<'operation.cancel'>, view: CatalogView): Verdict {
-  const key = operationRecords.key(command.operationId);
   const before = readAppOperation(view, command.operationId);
   if (before === undefined || before.group !== command.group || before.app !== command.app) {
     const { operationId: id, group, app } = command;
@@ -82,7 +69,5 @@ export function cancelOperation(command: CommandOf<'operation.cancel'>, view: Ca
     return refuse('conflict', msg('common.sentences', { sentences }));
   }
   if (before.kind === 'delete-app') return refuse('conflict', msg('apps.cannot-cancel-deletion', { id: before.id }));
-  const operation: AppOperationRecord = { ...before, cancelRequested: true };
-  const writes = before.cancelRequested === true ? [] : [{ key, value: operation }];
-  return { ok: true, writes, body: operation, primaryKey: key, operation };
+  return requestCancel(before);
 }

@@ -1,12 +1,12 @@
-import { newId, type OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RebalanceRecord } from '../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
-import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import { rebalanceRecord } from '../../hosts/records.ts';
-import { cancelMoves, readMoveOperation } from './drains.ts';
+import { beginOperation, endOperation, operationWrite, requestCancel } from '../../operations/core/lifecycle.ts';
+import { readMoveOperation } from './drains.ts';
 
 /** Starts a rebalance. The mesh runs one at a time, so if one is already running, that operation is returned. */
 export function startRebalance(
@@ -19,25 +19,16 @@ export function startRebalance(
   if (running?.state === 'running') {
     return { ok: true, writes: [], body: running, primaryKey: rebalanceRecord.key(), operation: running };
   }
-  const id = newId<OperationId>('operation', context.nowMs, context.rng);
-  const isDone = command.moves.length === 0;
-  const createdAt = timestamp(context);
-  const operation: MoveOperationRecord = {
-    id,
+  const begun: MoveOperationRecord = {
+    ...beginOperation(context),
     kind: 'rebalance',
-    state: isDone ? 'succeeded' : 'running',
     moves: command.moves,
     unmoved: [],
-    createdAt,
-    ...(isDone ? { finishedAt: createdAt } : {}),
-    actor: context.actor.id,
-    acceptedBy: context.acceptedBy,
   };
+  const [id, isDone] = [begun.id, command.moves.length === 0];
+  const operation = isDone ? endOperation(begun, undefined, context.nowMs) : begun;
   const record: RebalanceRecord = { operationId: id, moves: command.moves.map(({ containerId }) => containerId) };
-  const writes = [
-    { key: operationRecords.key(id), value: operation },
-    ...(isDone ? [] : [{ key: rebalanceRecord.key(), value: record }]),
-  ];
+  const writes = [operationWrite(operation), ...(isDone ? [] : [{ key: rebalanceRecord.key(), value: record }])];
   return { ok: true, writes, body: operation, primaryKey: operationRecords.key(id), operation };
 }
 
@@ -47,5 +38,5 @@ export function cancelRebalance(command: CommandOf<'rebalance.cancel'>, view: Ca
   if (before === undefined || before.kind !== 'rebalance') {
     return refuse('not-found', msg('apps.rebalance-not-found', { id: command.operationId }));
   }
-  return cancelMoves(before, operationRecords.key(command.operationId));
+  return requestCancel(before);
 }

@@ -1,9 +1,9 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../catalog/core/verdict.ts';
+import { operationKindName } from '../../operations/core/messages.ts';
 import { healthyDeadlineOf } from '../../placement/core/resolved-spec.ts';
 import { applyChange, deployedIn } from './deployments.ts';
-import { operationKindName } from './messages.ts';
 import { runningOperation } from './operations.ts';
 import { copyVersion, readVersion } from './versions.ts';
 

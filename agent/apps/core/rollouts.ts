@@ -12,7 +12,7 @@ import {
   refuse,
   type Verdict,
 } from '../../catalog/core/verdict.ts';
-import { operationRecords } from '../../catalog/records.ts';
+import { operationWrite } from '../../operations/core/lifecycle.ts';
 import { appRecords } from '../records.ts';
 import { applyChange, deployedIn, withDeployment } from './deployments.ts';
 import { refuseJobSettings } from './job-deployments.ts';
@@ -77,7 +77,7 @@ function takeOver(app: App, deployment: Deployment, former: AppOperationRecord, 
   const operation = newOperation(app, requested, context);
   const writes = [
     withDeployment(app, { ...deployment, operationId: id }, context),
-    { key: operationRecords.key(id), value: operation },
+    operationWrite(operation),
     supersede(former, id, context),
   ];
   return { ok: true, writes, body: operation, primaryKey: appRecords.key(app.group, app.name), operation };

@@ -1,6 +1,5 @@
 import { staleReason } from '../../../protocol/container-status.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
-import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import type { HostIntent } from '../../../protocol/schemas/host.ts';
 import type { RebalanceRecord } from '../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts';
@@ -17,11 +16,11 @@ import { hostIntentRecords, rebalanceRecord } from '../../hosts/records.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import { ReconcileLoop } from '../../lib/reconcile-loop.ts';
+import { changeOperation } from '../../operations/change-operation.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import type { WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import { readMoveOperation } from '../core/drains.ts';
 import { awaitsCopies } from '../core/file-copies.ts';
-import { operationEnded, operationKindName } from '../core/messages.ts';
 import { evaluateMoves, type MoveDecision, type ObservedContainer } from '../core/moves/evaluate-moves.ts';
 import { observeMoves } from './observe-moves.ts';
 
@@ -104,9 +103,9 @@ export class MoveController {
   }
 
   async #evaluate(stewardKey: string, operationId: OperationId): Promise<void> {
-    const { steward, catalog, clock } = this.#deps;
+    const { catalog, clock } = this.#deps;
     let decision: MoveDecision = { kind: 'wait' };
-    await steward.change(stewardKey, () => {
+    await changeOperation(this.#deps, stewardKey, () => {
       const view = catalogViewOf(catalog);
       const record = readMoveOperation(view, operationId);
       // The operation record is gone, or the operation ended on the other side of a partition.
@@ -159,20 +158,6 @@ export class MoveController {
 
   async #execute(decision: MoveDecision): Promise<void> {
     if (decision.kind === 'expire') await this.#stopAll(decision.stop);
-    if (decision.kind !== 'end') return;
-    const { events, view } = this.#deps;
-    const { kind, state, problem, id, hostId, moves, unmoved } = decision.record;
-    const name =
-      hostId === undefined
-        ? operationKindName(kind)
-        : msg('apps.operation-of', { kind: operationKindName(kind), subject: view.host(hostId)?.name ?? hostId });
-    const moved = msg('apps.containers-moved', { count: moves.length - unmoved.length, total: moves.length });
-    events.record({
-      kind: `operation.${state}`,
-      message: operationEnded(name, state, problem === undefined ? moved : fromDetail(problem)),
-      operation: id,
-      ...(hostId === undefined ? {} : { host: hostId }),
-    });
   }
 
   async #stopAll(containers: readonly ObservedContainer[]): Promise<void> {

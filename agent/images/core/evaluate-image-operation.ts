@@ -10,6 +10,7 @@ import {
 import { problemOf } from '../../../protocol/problem.ts';
 import type { HostTask } from '../../../protocol/schemas/host.ts';
 import type { HostResult, ImageOperationRecord } from '../../../protocol/schemas/operation.ts';
+import { endOperation } from '../../operations/core/lifecycle.ts';
 import { type ObservedHost, taskOf } from './image-operation-view.ts';
 
 /** A host's task fails when the host has been down for this long. */
@@ -99,16 +100,10 @@ function finishedRecord(
 ): ImageOperationRecord {
   const failed = outcomes.filter(({ ok }) => !ok);
   const isCancelled = record.cancelRequested === true && failed.length > 0;
-  const state = isCancelled ? 'cancelled' : failed.length > 0 ? 'failed' : 'succeeded';
   const detail = isCancelled ? msg('images.cancelled-on-request') : summarize(failed, outcomes.length, observation);
   const code = isCancelled ? 'cancelled' : codeOf(record, failed);
-  return {
-    ...record,
-    state,
-    results: limitResults(outcomes),
-    finishedAt: new Date(observation.nowMs).toISOString(),
-    ...(failed.length === 0 ? {} : { problem: problemOf(code, detail, record.id) }),
-  };
+  const problem = failed.length === 0 ? undefined : problemOf(code, detail, record.id);
+  return endOperation({ ...record, results: limitResults(outcomes) }, problem, observation.nowMs);
 }
 
 function summarize(failed: readonly Outcome[], total: number, { hostOf }: Observation): Message {

@@ -1,13 +1,13 @@
-import { type HostId, newId, type OperationId } from '../../../protocol/ids.ts';
+import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { type ImageOperationRecord, isImageOperation } from '../../../protocol/schemas/operation.ts';
-import { readOperation } from '../../apps/core/operations.ts';
-import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import { activeMember } from '../../hosts/core/members.ts';
 import { compareText } from '../../lib/core/order.ts';
+import { beginOperation, readOperation, requestCancel } from '../../operations/core/lifecycle.ts';
 import { manifestRecords } from '../records.ts';
 
 /** Starts an operation that pulls an image onto the given hosts. */
@@ -33,16 +33,11 @@ export const collect = (
 
 /** Requests cancellation of a running image operation. Repeating the request changes nothing. */
 export function cancelImageOperation(command: CommandOf<'image-operation.cancel'>, view: CatalogView): Verdict {
-  const key = operationRecords.key(command.operationId);
   const before = readOperation(view, command.operationId);
   if (before === undefined || !isImageOperation(before)) {
     return refuse('not-found', msg('images.operation-not-found', { operationId: command.operationId }));
   }
-  if (before.state !== 'running')
-    return refuse('conflict', msg('images.operation-already-finished', { operationId: before.id }));
-  const operation: ImageOperationRecord = { ...before, cancelRequested: true };
-  const writes = before.cancelRequested === true ? [] : [{ key, value: operation }];
-  return { ok: true, writes, body: operation, primaryKey: key, operation };
+  return requestCancel(before);
 }
 
 type OperationRequest = Pick<ImageOperationRecord, 'kind' | 'image' | 'graceMs' | 'hosts'>;
@@ -64,15 +59,7 @@ function start(request: OperationRequest, view: CatalogView, context: DecideCont
   if (running.length >= limits.imageOperations) {
     return refuse('in-progress', msg('images.too-many-operations', { count: running.length }));
   }
-  const operation: ImageOperationRecord = {
-    ...requested,
-    id: newId<OperationId>('operation', context.nowMs, context.rng),
-    state: 'running',
-    results: [],
-    createdAt: timestamp(context),
-    actor: context.actor.id,
-    acceptedBy: context.acceptedBy,
-  };
+  const operation: ImageOperationRecord = { ...requested, ...beginOperation(context), results: [] };
   const key = operationRecords.key(operation.id);
   return { ok: true, writes: [{ key, value: operation }], body: operation, primaryKey: key, operation };
 }

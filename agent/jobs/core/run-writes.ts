@@ -7,9 +7,9 @@ import { activeApp } from '../../apps/core/apps.ts';
 import { runningOperation } from '../../apps/core/operations.ts';
 import { cancelRun, runWrite } from '../../apps/core/runs.ts';
 import { runRecords } from '../../apps/records.ts';
-import { type CatalogView, refuse, timestamp, type Verdict, type Write } from '../../catalog/core/verdict.ts';
-import { operationRecords } from '../../catalog/records.ts';
+import { type CatalogView, refuse, type Verdict, type Write } from '../../catalog/core/verdict.ts';
 import type { Context } from '../../lib/core/context.ts';
+import { endOperation, operationWrite } from '../../operations/core/lifecycle.ts';
 
 /** Requests the cancellation of a run. A run that has already finished is returned unchanged. */
 export function stopRun({ group, app, run: id }: CommandOf<'job.stop'>, view: CatalogView): Verdict {
@@ -34,11 +34,7 @@ function operationEnd(run: Run, view: CatalogView, context: Context): Write[] {
   const operation = runningOperation(view, run);
   const hasStarted = run.attempts.some(({ startedAt }) => startedAt !== undefined);
   if (operation === undefined || (isActive(run) && !hasStarted)) return [];
-  const key = operationRecords.key(operation.id);
-  const ended = { ...operation, finishedAt: timestamp(context) };
-  if (hasStarted) return [{ key, value: { ...ended, state: 'succeeded' } }];
-  const isCancelled = run.state === 'cancelled';
-  const code = isCancelled ? 'cancelled' : run.attempts.length === 0 ? 'unplaceable' : 'create-failed';
-  const problem = problemOf(code, fromDetail({ detail: '', ...run }), operation.id);
-  return [{ key, value: { ...ended, state: isCancelled ? 'cancelled' : 'failed', problem } }];
+  const code = run.state === 'cancelled' ? 'cancelled' : run.attempts.length === 0 ? 'unplaceable' : 'create-failed';
+  const problem = hasStarted ? undefined : problemOf(code, fromDetail({ detail: '', ...run }), operation.id);
+  return [operationWrite(endOperation(operation, problem, context.nowMs))];
 }

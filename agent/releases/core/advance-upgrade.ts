@@ -3,6 +3,7 @@ import { problemOf } from '../../../protocol/problem.ts';
 import type { MeshUpgradeRecord } from '../../../protocol/schemas/operation.ts';
 import { releaseLimits, type UpgradeStep } from '../../../protocol/schemas/release.ts';
 import { timestamp } from '../../catalog/core/verdict.ts';
+import { endOperation } from '../../operations/core/lifecycle.ts';
 
 const OFFLINE_MS = 60_000;
 const DOWNLOAD_MS = 30 * 60_000;
@@ -53,15 +54,11 @@ export function advanceUpgrade(
 }
 
 function endIfOver(upgrade: MeshUpgradeRecord, nowMs: number): MeshUpgradeRecord {
-  const { paused: _paused, ...ended } = { ...upgrade, finishedAt: timestamp({ nowMs }) };
-  if (upgrade.steps.every(isFinished)) return { ...ended, state: 'succeeded' };
+  const { paused: _paused, ...resumed } = upgrade;
+  if (upgrade.steps.every(isFinished)) return endOperation(resumed, undefined, nowMs);
   if (upgrade.cancelRequested !== true) return upgrade;
-  return {
-    ...ended,
-    state: 'cancelled',
-    steps: upgrade.steps.map((host) =>
-      isFinished(host) || host.step === 'failed' ? host : { ...host, step: 'skipped' },
-    ),
-    problem: problemOf('cancelled', msg('releases.cancelled'), upgrade.id),
-  };
+  const steps = upgrade.steps.map((host) =>
+    isFinished(host) || host.step === 'failed' ? host : { ...host, step: 'skipped' as const },
+  );
+  return endOperation({ ...resumed, steps }, problemOf('cancelled', msg('releases.cancelled'), upgrade.id), nowMs);
 }

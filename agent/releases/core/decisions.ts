@@ -1,4 +1,3 @@
-import { newId, type OperationId } from '../../../protocol/ids.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { MeshUpgradeRecord } from '../../../protocol/schemas/operation.ts';
@@ -13,6 +12,7 @@ import {
 } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import { compareText } from '../../lib/core/order.ts';
+import { beginOperation } from '../../operations/core/lifecycle.ts';
 import { archiveRecords, latestUpgradeRecord } from '../records.ts';
 
 /** Returns the uploaded archives, newest first. */
@@ -62,20 +62,10 @@ export function startUpgrade(
 ): Verdict {
   const running = runningUpgrade(view);
   if (running !== undefined) return refuse('in-progress', msg('releases.in-progress', { release: running.release }));
-  const id = newId<OperationId>('operation', context.nowMs, context.rng);
-  const createdAt = timestamp(context);
-  const accepted = store({
-    id,
-    kind: 'mesh-upgrade',
-    state: 'running',
-    createdAt,
-    actor: context.actor.id,
-    acceptedBy: context.acceptedBy,
-    ...plan,
-    attempt: 1,
-    stepStartedAt: createdAt,
-  });
-  return { ...accepted, writes: [...accepted.writes, { key: latestUpgradeRecord.key(), value: { operationId: id } }] };
+  const begun = beginOperation(context);
+  const accepted = store({ ...begun, kind: 'mesh-upgrade', ...plan, attempt: 1, stepStartedAt: begun.createdAt });
+  const latest = { key: latestUpgradeRecord.key(), value: { operationId: begun.id } };
+  return { ...accepted, writes: [...accepted.writes, latest] };
 }
 
 /** Pauses, resumes or cancels an upgrade. Resuming tries a failed host again. */

@@ -1,7 +1,5 @@
-import { newId, type OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { problemOf } from '../../../protocol/problem.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { isStackOperation, type StackOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { StackRecord } from '../../../protocol/schemas/stack.ts';
@@ -14,16 +12,18 @@ import {
   type Write,
 } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
+import {
+  beginOperation,
+  endOperation,
+  operationWrite,
+  requestCancel,
+  supersedeOperation,
+} from '../../operations/core/lifecycle.ts';
 import { chunkRecords, stackRecords } from '../records.ts';
 import { remainingOf } from './inventory.ts';
 
 const CHUNK_LENGTH = limits.recordBytes / 2;
 const EPOCH = timestamp({ nowMs: 0 });
-
-export const operationWrite = (operation: StackOperationRecord): Write => ({
-  key: operationRecords.key(operation.id),
-  value: operation,
-});
 
 export function runningOperationOf(
   view: CatalogView,
@@ -40,12 +40,8 @@ function newOperation(
 ): StackOperationRecord {
   return {
     ...fields,
-    id: newId<OperationId>('operation', context.nowMs, context.rng),
-    state: 'running',
-    createdAt: timestamp(context),
-    actor: context.actor.id,
+    ...beginOperation(context),
     actorRole: context.actor.role,
-    acceptedBy: context.acceptedBy,
     services: steps.map((step) => ({ ...step, state: 'waiting', attempts: 0 })),
   };
 }
@@ -125,12 +121,7 @@ export function deleteStack(
 
 /** Returns the write that ends an operation because another one on its stack has replaced it. */
 export const superseding = (running: StackOperationRecord, nowMs: number): Write =>
-  operationWrite({
-    ...running,
-    state: 'cancelled',
-    finishedAt: timestamp({ nowMs }),
-    problem: problemOf('superseded', msg('stacks.superseded'), running.id),
-  });
+  supersedeOperation(running, msg('stacks.superseded'), nowMs);
 
 export const isExpired = ({ expiresAt = '' }: StackRecord, nowMs: number): boolean => Date.parse(expiresAt) <= nowMs;
 
@@ -141,8 +132,7 @@ export function cancelOperation(
   const running = runningOperationOf(view, view.get(stackRecords.key(group)));
   if (running?.id !== id || running.phase === 'removing')
     return refuse('conflict', msg('stacks.cannot-cancel', { id }));
-  const operation = { ...running, cancelRequested: true };
-  return accepted(operation, [operationWrite(operation)]);
+  return requestCancel(running, stackRecords.key(group));
 }
 
 /**
@@ -175,10 +165,9 @@ export function finishWrites(
   const unneeded = view
     .list(chunkRecords.prefix(group))
     .filter(({ key }) => revisions.every((revision) => !key.includes(revision.operationId)));
-  const state = problem === undefined ? 'succeeded' : problem.code === 'cancelled' ? 'cancelled' : 'failed';
   return [
     { key: stackRecords.key(group), value: isRemoved && !hasData ? undefined : next },
-    operationWrite({ ...operation, state, finishedAt: timestamp({ nowMs }) }),
+    operationWrite(endOperation(operation, problem, nowMs)),
     ...unneeded.map(({ key }) => ({ key, value: undefined })),
   ];
 }

@@ -1,4 +1,3 @@
-import { newId, type OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { VolumeOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { VolumeRecord } from '../../../protocol/schemas/volume.ts';
@@ -7,24 +6,13 @@ import {
   type DecideContext,
   type Refused,
   refuse,
-  timestamp,
   type Verdict,
 } from '../../catalog/core/verdict.ts';
-import { operationRecords } from '../../catalog/records.ts';
+import { beginOperation, operationWrite } from '../../operations/core/lifecycle.ts';
 import { volumeRecords } from '../records.ts';
 import { runningOperationOf, volumeWrite } from './copies.ts';
 
-type Generated =
-  | 'id'
-  | 'state'
-  | 'createdAt'
-  | 'actor'
-  | 'acceptedBy'
-  | 'group'
-  | 'volumes'
-  | 'phase'
-  | 'bytes'
-  | 'totalBytes';
+type Generated = keyof ReturnType<typeof beginOperation> | 'group' | 'volumes' | 'phase' | 'bytes' | 'totalBytes';
 
 export const refuseUnknown = (group: string, name: string): Refused =>
   refuse('not-found', msg('volumes.not-found', { volume: `${group}/${name}` }));
@@ -49,11 +37,7 @@ export function startOperation(
   if (busy !== undefined) return busy;
   const operation: VolumeOperationRecord = {
     ...fields,
-    id: newId<OperationId>('operation', context.nowMs, context.rng),
-    state: 'running',
-    createdAt: timestamp(context),
-    actor: context.actor.id,
-    acceptedBy: context.acceptedBy,
+    ...beginOperation(context),
     group,
     volumes: volumes.map((volume) => volume.name),
     phase: 'pending',
@@ -62,7 +46,7 @@ export function startOperation(
   };
   const writes = [
     ...volumes.map((volume) => volumeWrite({ ...volume, operationId: operation.id })),
-    { key: operationRecords.key(operation.id), value: operation },
+    operationWrite(operation),
   ];
   return { ok: true, writes, body: operation, primaryKey: volumeRecords.key(group, name), operation };
 }

@@ -3,7 +3,6 @@ import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { VolumeRecord } from '../../../protocol/schemas/volume.ts';
 import { readGroup } from '../../apps/core/groups.ts';
-import { alreadyEnded } from '../../apps/core/messages.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -12,7 +11,7 @@ import {
   timestamp,
   type Verdict,
 } from '../../catalog/core/verdict.ts';
-import { operationRecords } from '../../catalog/records.ts';
+import { requestCancel } from '../../operations/core/lifecycle.ts';
 import { deletionRecords, volumeRecords } from '../records.ts';
 import { copiesOf, copyWrite, currentCopy, readVolume, readVolumeOperation, volumeWrite } from './copies.ts';
 import { baseName, linkedVolumes, usesOfAll } from './mounts.ts';
@@ -138,8 +137,5 @@ export function cancelOperation(
 ): Verdict {
   const before = readVolumeOperation(view, id);
   if (before?.group !== group) return refuse('not-found', msg('operations.not-found', { id }));
-  if (before.state !== 'running') return refuse('conflict', alreadyEnded(id, before.state));
-  const operation = { ...before, cancelRequested: true };
-  const primaryKey = operationRecords.key(id);
-  return { ok: true, writes: [{ key: primaryKey, value: operation }], body: operation, primaryKey, operation };
+  return requestCancel(before);
 }

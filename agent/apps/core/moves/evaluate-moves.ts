@@ -6,6 +6,7 @@ import type { ContainerState, Liveness } from '../../../../protocol/schemas/host
 import type { StuckRecord } from '../../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../../protocol/schemas/operation.ts';
 import { formatBytesRoundedDown } from '../../../../protocol/units.ts';
+import { endOperation } from '../../../operations/core/lifecycle.ts';
 import type { DrainVolumes } from '../deploy/version-volumes.ts';
 
 /** A rebalance ends after this time. Containers that have not moved by then stay where they are. */
@@ -235,9 +236,8 @@ function ended(
   isDrained: boolean,
   nowMs: number,
 ): MoveDecision {
-  const finishedAt = new Date(nowMs).toISOString();
-  const problem = state === 'cancelled' ? { problem: problemOf('cancelled', msg('apps.cancelled'), record.id) } : {};
-  return { kind: 'end', record: { ...record, state, finishedAt, ...problem }, isDrained };
+  const problem = state === 'cancelled' ? problemOf('cancelled', msg('apps.cancelled'), record.id) : undefined;
+  return { kind: 'end', record: endOperation(record, problem, nowMs), isDrained };
 }
 
 function failed(
@@ -247,6 +247,5 @@ function failed(
   nowMs: number,
 ): MoveDecision {
   const problem = problemOf('drain-incomplete', msg('apps.drain-incomplete', { reasons }), record.id);
-  const finishedAt = new Date(nowMs).toISOString();
-  return { kind: 'end', record: { ...record, state: 'failed', finishedAt, problem }, isDrained };
+  return { kind: 'end', record: endOperation(record, problem, nowMs), isDrained };
 }

@@ -175,7 +175,6 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.event-unplaced': '{app} 的 {total} 个副本中有 {count} 个无法放置到任何主机。{reasons*；}',
   'apps.event-stuck': '{name} 无法迁出其主机：{reason}',
   'apps.operation-of': '{subject} 的{kind}',
-  'apps.operation-running': '{operation}正在进行',
   'apps.operation-succeeded': '{operation}已成功',
   'apps.operation-failed': '{operation}失败',
   'apps.operation-cancelled': '{operation}已取消',

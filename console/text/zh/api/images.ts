@@ -18,9 +18,6 @@ export const images: Record<keyof typeof english, string> = {
   'images.operation-preheat': '{image} 的预热',
   'images.operation-verify': 'blob 校验',
   'images.operation-gc': '镜像垃圾回收',
-  'images.operation-succeeded': '{operation}已成功',
-  'images.operation-failed': '{operation}失败：{reason}',
-  'images.operation-cancelled': '{operation}已取消',
   'images.invalid-reference': '“{image}”不是有效的镜像引用。',
   'images.image-not-found': '镜像“{image}”不存在。',
   'images.not-in-repository':
@@ -87,7 +84,6 @@ export const images: Record<keyof typeof english, string> = {
   'images.no-cluster-hosts-up': '集群“{cluster}”中没有在线的主机可以执行该操作。',
   'images.too-many-operations': '已有 {count} 个镜像操作正在运行，达到上限。请等待其中一个完成，或取消一个。',
   'images.operation-not-found': '镜像操作 {operationId} 不存在。',
-  'images.operation-already-finished': '无法取消操作 {operationId}，因为它已经结束。',
   'images.operation-ended': '该操作已结束。',
   'images.operation-without-image': '该操作未指定镜像。',
   'images.nothing-pushed': 'Docker 没有推送镜像。请查看 Docker 的日志后重试。',

@@ -1,26 +1,7 @@
-import type { ShoalError } from '../../../protocol/errors.ts';
-import { problemOf } from '../../../protocol/problem.ts';
 import type { VolumeOperationRecord } from '../../../protocol/schemas/operation.ts';
-import { type CatalogView, timestamp, type Write } from '../../catalog/core/verdict.ts';
-import { operationRecords } from '../../catalog/records.ts';
+import type { CatalogView, Write } from '../../catalog/core/verdict.ts';
 import { volumeRecords } from '../records.ts';
 import { copiesMadeBy, currentCopy, expiry, hasTakenEffect, readVolume } from './copies.ts';
-
-export const operationWrite = (operation: VolumeOperationRecord): Write => ({
-  key: operationRecords.key(operation.id),
-  value: operation,
-});
-
-export function ended(
-  operation: VolumeOperationRecord,
-  error: ShoalError | undefined,
-  nowMs: number,
-): VolumeOperationRecord {
-  const finished = { ...operation, finishedAt: timestamp({ nowMs }) };
-  if (error === undefined) return { ...finished, state: 'succeeded' };
-  const state = error.code === 'cancelled' ? 'cancelled' : 'failed';
-  return { ...finished, state, problem: problemOf(error.code, error.codedMessage, operation.id) };
-}
 
 /** Checks whether a volume was created by the command that started an operation, and has not been used since. */
 function existsOnlyFor(view: CatalogView, { id, group, createdAt }: VolumeOperationRecord, name: string): boolean {
