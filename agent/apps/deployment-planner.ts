@@ -11,6 +11,7 @@ import type { Accepted, CatalogView } from '../catalog/core/verdict.ts';
 import { isGone, isSettled, type PlacedContainer } from '../hosts/core/placed-container.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { clusterRecords } from '../hosts/records.ts';
+import { elapsedMs } from '../lib/elapsed.ts';
 import type { Auctioneer } from '../placement/auctioneer.ts';
 import { plannedAuction } from '../placement/core/planned-auction.ts';
 import type { PlanContext } from './api.ts';
@@ -175,7 +176,7 @@ export class DeploymentPlanner {
       isProven: isSettled,
       origin: rollout === undefined ? undefined : versionOf(rollout.from.version)?.number,
       nowMs: this.#deps.clock.nowMs(),
-      operationAgeMs: operation === undefined ? undefined : this.#deps.clock.nowMs() - Date.parse(operation.createdAt),
+      operationAgeMs: operation === undefined ? undefined : elapsedMs(this.#deps.clock, operation.createdAt),
       pending: [],
       conditions: this.#deps.view.conditions(),
     });

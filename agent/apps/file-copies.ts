@@ -13,19 +13,21 @@ import { formatBytes } from '../../protocol/units.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import { decodeJson, encodeJson } from '../catalog/record-body.ts';
-import { operationRecords } from '../catalog/records.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
 import type { EventsServices } from '../events/index.ts';
 import { isReachable } from '../hosts/core/placed-container.ts';
 import type { HostsServices } from '../hosts/index.ts';
+import { type Controller, watch } from '../lib/controllers/controller.ts';
 import { KeyedQueue } from '../lib/keyed-queue.ts';
 import { pause } from '../lib/pause.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
+import type { OperationsServices } from '../operations/index.ts';
 import type { ContainerIdentity } from '../runtime/core/container.ts';
 import type { RuntimeAdapters } from '../runtime/index.ts';
+import { appOfKey } from './controller/define-per-app.ts';
 import { readApp } from './core/apps.ts';
 import { copyNameOf, isAccessNew, isCopyNeeded, slotOf } from './core/file-copies.ts';
 import type { FileContents } from './file-contents.ts';
-import { appRecords } from './records.ts';
+import { appRecords, versionRecords } from './records.ts';
 
 const CALL_MS = 5_000;
 const ATTEMPTS = 3;
@@ -49,8 +51,9 @@ type Source = NonNullable<Type.Static<typeof Found>> & { readonly hostId: HostId
 
 export type FileCopiesDeps = Pick<RuntimeAdapters, 'mountFiles' | 'transport' | 'clock' | 'log'> &
   Pick<CatalogServices, 'catalog'> &
+  Pick<OperationsServices, 'runningOperations'> &
   Pick<EventsServices, 'events'> &
-  Pick<HostsServices, 'view'> & { readonly isReady: () => boolean };
+  Pick<HostsServices, 'view' | 'controllers' | 'hostChanges'>;
 
 /** Keeps each replica's copies of its writable files, and hands them to its next container, on this host or another. */
 export class FileCopies {
@@ -59,14 +62,14 @@ export class FileCopies {
   readonly #queue = new KeyedQueue(limits.containersPerHost);
   /** The change time at which each copy last had the user's content. */
   readonly #intactAtMs = new Map<string, number>();
-  /** Exists once this host has had a copy. */
-  #cleanup: ReconcileLoop | undefined;
-  #isStopped = false;
+  /** The names of this host's copies. */
+  readonly #names = new Set<string>();
+  readonly #cleanup: Controller;
 
   constructor(deps: FileCopiesDeps, contents: FileContents) {
     this.#deps = deps;
     this.#contents = contents;
-    const { transport, mountFiles, catalog } = deps;
+    const { transport, mountFiles } = deps;
     const decode = (body: Uint8Array) =>
       decodeJson<Type.Static<typeof Request>>(body, (value) => Check(Request, value), 'file copy');
     transport.handle('files.find-copy', async (_from, body) =>
@@ -76,21 +79,7 @@ export class FileCopies {
       const { name, offset } = decode(body);
       return mountFiles.readCopy(name, offset, CHUNK_BYTES);
     });
-    catalog.onChange((keys) => {
-      if (this.#cleanup && keys.some((key) => appRecords.owns(key) || operationRecords.owns(key))) this.#cleanup.wake();
-    });
-  }
-
-  start(): void {
-    this.#deps.mountFiles.listCopies().then(
-      (names) => names.length > 0 && this.#startCleanup(),
-      () => this.#startCleanup(),
-    );
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    this.#cleanup?.stop();
+    this.#cleanup = this.#defineCleanup();
   }
 
   /** Returns the host path of a container's copy. @throws ShoalError if a live host has the copy but does not hand it over */
@@ -101,8 +90,8 @@ export class FileCopies {
     const app = await this.#appOf(identity, signal);
     const name = copyNameOf(app, identity, file, extraNameIn(identity.name));
     const keepsAccess = !isAccessNew(catalogViewOf(this.#deps.catalog), app, identity, file);
-    this.#startCleanup();
     return this.#queue.run(name, async () => {
+      this.#names.add(name);
       let source = isNew && app.mode !== 'global' ? await this.#locate(app, identity, name, signal) : undefined;
       for (let attempt = 1; source !== undefined && source.hostId !== transport.hostId; attempt++) {
         if (this.#leaveBehind(source, identity, file, name)) break;
@@ -233,40 +222,42 @@ export class FileCopies {
     }
   }
 
-  #startCleanup(): void {
-    if (this.#cleanup !== undefined || this.#isStopped) return;
-    const { clock, log } = this.#deps;
-    this.#cleanup = new ReconcileLoop({
-      clock,
-      log,
-      what: 'deleting unused copies of writable files',
-      soonMs: 200,
-      everyMs: 60_000,
-      retryMs: 60_000,
-      round: () => this.#deleteUnused(),
+  /** Each key is the name of a copy. The empty key reads the names from the disk. */
+  #defineCleanup(): Controller {
+    const { controllers, catalog, hostChanges, view, mountFiles, runningOperations } = this.#deps;
+    const copiesOf = (owners: readonly string[]) =>
+      [...this.#names].filter((name) => owners.some((owner) => name.startsWith(`${owner.replace('/', '+')}+`)));
+    return controllers.define({
+      name: 'file-copies',
+      watches: [
+        watchRecords(catalog, [appRecords, versionRecords], (key) => copiesOf([appOfKey(key)])),
+        runningOperations.watch(isStackOperation, ({ group }) => copiesOf([group])),
+        watch(hostChanges.record, (_record, apps) => copiesOf([...apps])),
+        watch(hostChanges.status, (hostId) => copiesOf(view.appsOn(hostId))),
+      ],
+      keys: () => ['', ...this.#names],
+      requires: ['synced', 'host-records'],
+      debounceMs: 200,
+      reconcile: async (key) => {
+        if (key !== '') return this.#queue.run(key, () => this.#deleteIfUnused(key));
+        for (const name of await mountFiles.listCopies()) {
+          this.#names.add(name);
+          this.#cleanup.wake(name);
+        }
+      },
     });
-    this.#cleanup.start();
   }
 
-  async #deleteUnused(): Promise<void> {
-    const { mountFiles, catalog, view, transport, isReady } = this.#deps;
+  async #deleteIfUnused(name: string): Promise<void> {
+    const { mountFiles, catalog, view, transport } = this.#deps;
     const records = catalogViewOf(catalog);
     const containersOf = (group: string, app: string) => view.containersOf(group, app).filter(isReachable);
+    const isMovable = ((await mountFiles.findCopy(name))?.sizeBytes ?? 0) <= limits.fileCopyBytes;
+    if (isCopyNeeded(records, { name, isMovable }, transport.hostId, containersOf)) return;
     // A stack that fails goes back to the old versions, even of the services that it had finished.
-    const mayRevert = (name: string) =>
-      records
-        .list(operationRecords.prefix())
-        .some(
-          ({ value }) => value.state === 'running' && isStackOperation(value) && name.startsWith(`${value.group}+`),
-        );
-    for (const name of await mountFiles.listCopies()) {
-      await this.#queue.run(name, async () => {
-        const isMovable = ((await mountFiles.findCopy(name))?.sizeBytes ?? 0) <= limits.fileCopyBytes;
-        if (!isReady() || isCopyNeeded(records, { name, isMovable }, transport.hostId, containersOf) || mayRevert(name))
-          return;
-        await mountFiles.removeCopy(name);
-        this.#intactAtMs.delete(name);
-      });
-    }
+    if (this.#deps.runningOperations.list(isStackOperation).some(({ group }) => name.startsWith(`${group}+`))) return;
+    await mountFiles.removeCopy(name);
+    this.#intactAtMs.delete(name);
+    this.#names.delete(name);
   }
 }

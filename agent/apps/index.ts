@@ -3,6 +3,7 @@ import { revisioned } from '../catalog/api.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import { RecordIndex } from '../catalog/record-index.ts';
 import type { EventsServices } from '../events/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
@@ -14,7 +15,7 @@ import { capacityOf } from './capacity.ts';
 import { checkCanaries } from './check-canaries.ts';
 import { appCommands } from './commands.ts';
 import { AppController } from './controller/app-controller.ts';
-import { FleetController } from './controller/fleet-controller.ts';
+import { appOfKey, definePerApp } from './controller/define-per-app.ts';
 import { OperationWriter } from './controller/operation-writer.ts';
 import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
 import { readGroupDefaults } from './core/groups.ts';
@@ -47,7 +48,6 @@ import { groupRoutes } from './routes/groups.ts';
 import { rolloutRoutes } from './routes/rollouts.ts';
 import { versionRoutes } from './routes/versions.ts';
 import { submitWithGroup } from './submit-with-group.ts';
-import { wakeControllersOnChange } from './wake-controllers.ts';
 
 export const appsModule = {
   records: [
@@ -87,7 +87,7 @@ export type AppsModuleDeps = MeshModuleDeps &
 
 /** Creates the controllers that keep apps running as deployed, for the apps and drains that this member is the steward of. */
 export function createAppsModule(deps: AppsModuleDeps & FileCopiesDeps) {
-  const { hostId, mesh, view, runner, hostsApi, hostCalls } = deps;
+  const { view, runner, hostsApi, hostCalls } = deps;
   const files = new FileContents({ ...deps, aliveIds: () => view.aliveIds() });
   const fileCopies = new FileCopies(deps, files);
   const auctioneer = new Auctioneer({ ...deps, hosts: hostCalls });
@@ -103,17 +103,14 @@ export function createAppsModule(deps: AppsModuleDeps & FileCopiesDeps) {
     isAppPaused,
     hosts: hostCalls,
     cron: new CronScheduler({ ...deps, claims: tickClaims }),
-    selfId: hostId,
-    isReady: () => deps.isReady() && mesh.hasEveryRecord(),
+    stuckByApp: new RecordIndex(deps.catalog, stuckRecords.prefix(), ({ group, app }) => [`${group}/${app}`]),
   };
   const operations = new OperationWriter(deps);
-  const controller = new FleetController({
-    ...controllerDeps,
-    createController: (group, app, own) =>
-      new AppController(group, app, { ...controllerDeps, auctioneer, operations, ...own }),
+  const controller = definePerApp(controllerDeps, {
+    name: 'apps',
+    create: (group, app, own) => new AppController(group, app, { ...controllerDeps, auctioneer, operations, ...own }),
   });
   const moves = new MoveController(controllerDeps);
-  wakeControllersOnChange({ ...deps, controller, moves });
   deps.presentOperations(appOperationPresenter(deps));
   runner.check('app.deploy', (command) => checkCanaries(hostsApi, command));
   runner.handle('app.deploy', (command, context) => submitWithGroup(deps, command, context));
@@ -127,23 +124,12 @@ export function createAppsModule(deps: AppsModuleDeps & FileCopiesDeps) {
       auctioneer,
       /** Runs the controllers of a group's apps and of drains, because something that another module owns has changed. */
       wakeGroup(group: string): void {
-        controller.wake(...deps.catalog.list(appRecords.prefix(group)).map(({ value }) => `${group}/${value.name}`));
+        for (const key of deps.catalog.keys(appRecords.prefix(group))) controller.wake(appOfKey(key));
         moves.wake();
       },
     },
     api: createAppsApi(deps, files, new DeploymentPlanner({ ...deps, auctioneer })),
-    start() {
-      controller.start();
-      moves.start();
-      fileCopies.start();
-    },
-    async stop() {
-      await using stopping = new AsyncDisposableStack();
-      stopping.defer(() => controller.stop());
-      stopping.defer(() => moves.stop());
-      stopping.defer(() => fileCopies.stop());
-      stopping.defer(() => auctioneer.stop());
-    },
+    stop: () => auctioneer.stop(),
   };
 }
 

@@ -1,93 +1,83 @@
 import { settingOf, targetsOf } from '../../protocol/autoscale-settings.ts';
-import { ShoalError } from '../../protocol/errors.ts';
+import type { App } from '../../protocol/schemas/app.ts';
 import type { Autoscaler, AutoscaleStatus } from '../../protocol/schemas/autoscale.ts';
 import { appRecords } from '../apps/records.ts';
-import type { MeshView } from '../hosts/mesh-view.ts';
-import type { Log } from '../lib/log.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
+import type { RecordKey } from '../catalog/core/record-kind.ts';
+import { RecordIndex } from '../catalog/record-index.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
+import type { Controller, Controllers, Result } from '../lib/controllers/controller.ts';
 import { autoscalersOf } from './core/writes.ts';
 import { DeploymentScaler, type DeploymentScalerDeps } from './deployment-scaler.ts';
-import type { CollectLoad } from './load-collector.ts';
+import type { CollectLoad, Load } from './load-collector.ts';
 
 /** The interval at which hosts sample their containers. */
 const ROUND_MS = 5_000;
 
 export interface AutoscaleControllerDeps extends DeploymentScalerDeps {
-  readonly view: DeploymentScalerDeps['view'] & Pick<MeshView, 'stewardOf'>;
+  readonly controllers: Controllers;
   readonly collectLoad: CollectLoad;
-  /** Checks whether this member has synced enough state to act. */
-  readonly isReady: () => boolean;
   readonly isAppPaused: (app: string) => boolean;
-  readonly log: Log;
 }
 
 export const autoscalerId = ({ group, app, cluster }: Autoscaler): string => `${group}/${app}/${cluster}`;
 
-/** Evaluates the policies of the apps that this member is the steward of. Without any policy in the mesh, it has no timer. */
+/** Evaluates the policies of this steward's apps. One controller collects the load for all of them, and wakes the other for each. */
 export class AutoscaleController {
   readonly #deps: AutoscaleControllerDeps;
-  /** The autoscalers of the apps that have any, by the app's key. */
-  readonly #byApp = new Map<string, readonly Autoscaler[]>();
-  #scalers = new Map<string, DeploymentScaler>();
-  #loop: ReconcileLoop | undefined;
-  #unsubscribe = () => {};
+  /** Apps by the ids of their autoscalers. */
+  readonly #apps: RecordIndex<App>;
+  /** `load` is present until it has been evaluated. */
+  readonly #own = new Map<string, { readonly scaler: DeploymentScaler; load?: Load }>();
+  readonly #collecting: Controller;
+  readonly #scaling: Controller;
 
   constructor(deps: AutoscaleControllerDeps) {
+    const { catalog, controllers } = deps;
+    const idsOf = (app: App | undefined) => (app === undefined ? [] : autoscalersOf(app).map(autoscalerId));
+    const common = { requires: ['synced', 'host-records'], retry: { firstMs: ROUND_MS, maxMs: ROUND_MS } } as const;
     this.#deps = deps;
+    this.#apps = new RecordIndex(catalog, appRecords.prefix(), idsOf);
+    this.#collecting = controllers.define({ ...common, name: 'autoscaling-load', reconcile: () => this.#collect() });
+    this.#scaling = controllers.define({
+      ...common,
+      name: 'autoscaling',
+      watches: [watchRecords(catalog, [appRecords], (key) => idsOf(catalog.get(key as RecordKey<App>)?.value))],
+      keys: () => this.#apps.terms(),
+      stewardKey: (id) => `${appRecords.prefix()}${appOf(id)}`,
+      reconcile: (id) => this.#scale(id),
+      forget: (id) => this.#own.delete(id),
+    });
   }
 
-  start(): void {
-    const { catalog } = this.#deps;
-    this.#unsubscribe = catalog.onChange((keys) => this.#index(keys));
-    this.#index(catalog.list(appRecords.prefix()).map(({ key }) => key));
-  }
-
-  stop(): void {
-    this.#unsubscribe();
-    this.#loop?.stop();
-  }
-
-  /** Returns all autoscalers of the mesh, without their status. */
-  all(): Autoscaler[] {
-    return [...this.#byApp.values()].flat();
+  /** Returns autoscalers without their status: by default, all of the mesh. */
+  all(ids = this.#apps.terms().sort()): Autoscaler[] {
+    return ids.flatMap((id) =>
+      this.#apps.get(id).flatMap(({ value }) => autoscalersOf(value).filter((each) => autoscalerId(each) === id)),
+    );
   }
 
   /** Returns undefined unless this member evaluates the autoscaler. */
   statusOf(id: string): AutoscaleStatus | undefined {
-    return this.#scalers.get(id)?.status;
+    return this.#own.get(id)?.scaler.status;
   }
 
-  #index(keys: readonly string[]): void {
-    for (const key of keys) {
-      if (!appRecords.owns(key)) continue;
-      const app = this.#deps.catalog.get(key)?.value;
-      const autoscalers = app === undefined ? [] : autoscalersOf(app);
-      if (autoscalers.length === 0) this.#byApp.delete(key);
-      else this.#byApp.set(key, autoscalers);
+  async #scale(id: string): Promise<Result> {
+    const [autoscaler] = this.all([id]);
+    if (autoscaler === undefined || this.#deps.isAppPaused(appOf(id))) {
+      this.#own.delete(id);
+      return { requeueAfterMs: autoscaler && ROUND_MS };
     }
-    if (this.#byApp.size === 0) {
-      this.#loop?.stop();
-      this.#loop = undefined;
-      this.#scalers.clear();
-    } else if (this.#loop === undefined) {
-      const timing = { soonMs: 0, everyMs: ROUND_MS, retryMs: ROUND_MS };
-      this.#loop = new ReconcileLoop({ ...this.#deps, ...timing, what: 'autoscaling', round: () => this.#round() });
-      this.#loop.start();
-    }
+    if (this.#own.size === 0) this.#collecting.wake();
+    const { scaler = new DeploymentScaler(autoscaler, this.#deps), load } = this.#own.get(id) ?? {};
+    if (load !== undefined) await scaler.step(load);
+    this.#own.set(id, { scaler });
   }
 
-  async #round(): Promise<void> {
-    const { view, hostId, isReady, isAppPaused, collectLoad, log } = this.#deps;
-    const isOwn = (key: string) =>
-      view.stewardOf(key) === hostId && !isAppPaused(key.slice(appRecords.prefix().length));
-    const own = [...this.#byApp].flatMap(([key, all]) => (isReady() && isOwn(key) ? all : []));
-    this.#scalers = new Map(
-      own.map((autoscaler) => {
-        const id = autoscalerId(autoscaler);
-        return [id, this.#scalers.get(id) ?? new DeploymentScaler(autoscaler, this.#deps)];
-      }),
-    );
-    if (own.length === 0) return;
+  async #collect(): Promise<Result> {
+    const { view, collectLoad } = this.#deps;
+    const ids = [...this.#own.keys()];
+    if (ids.length === 0) return;
+    const own = this.all(ids);
     const usingUsage = own.filter(({ policy }) => targetsOf(policy).some(({ metric }) => settingOf(metric) !== 'rps'));
     const load = await collectLoad(
       usingUsage.flatMap(({ group, app, cluster }) =>
@@ -95,12 +85,13 @@ export class AutoscaleController {
       ),
       own.flatMap(({ group, app, policy }) => (policy.requestsPerSecond === undefined ? [] : `${group}/${app}`)),
     );
-    const steps = [...this.#scalers].map(([id, scaler]) =>
-      scaler.step(load).catch((error: unknown) => {
-        if (!(error instanceof ShoalError)) throw error;
-        log.debug({ autoscaler: id, error }, 'autoscaling failed and will be retried');
-      }),
-    );
-    await Promise.all(steps);
+    for (const id of ids) {
+      const entry = this.#own.get(id);
+      if (entry !== undefined) entry.load = load;
+      this.#scaling.wake(id);
+    }
+    return { requeueAfterMs: ROUND_MS };
   }
 }
+
+const appOf = (id: string): string => id.slice(0, id.lastIndexOf('/'));

@@ -33,12 +33,8 @@ const statusSchemas = {
 
 /** Creates the controller that adjusts replica counts, for the apps that this member is the steward of. */
 export function createAutoscalingModule(deps: AutoscalingModuleDeps & Pick<AppsServices, 'isAppPaused'>) {
-  const { transport, view, mesh } = deps;
-  const controller = new AutoscaleController({
-    ...deps,
-    collectLoad: createLoadCollector(deps),
-    isReady: () => deps.isReady() && mesh.hasEveryRecord(),
-  });
+  const { transport, view } = deps;
+  const controller = new AutoscaleController({ ...deps, collectLoad: createLoadCollector(deps) });
   const askStatus = hostQuery(transport, 'autoscale.status', statusSchemas, (ids) =>
     ids.flatMap((id) => {
       const status = controller.statusOf(id);
@@ -58,5 +54,5 @@ export function createAutoscalingModule(deps: AutoscalingModuleDeps & Pick<AppsS
       return autoscalers.map((autoscaler) => ({ ...autoscaler, ...statuses.get(autoscalerId(autoscaler)) }));
     },
   };
-  return { api, start: () => controller.start(), stop: () => controller.stop() };
+  return { api };
 }

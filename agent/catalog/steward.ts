@@ -3,6 +3,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
+import { nowSinceMs } from '../lib/elapsed.ts';
 import { KeyedQueue } from '../lib/keyed-queue.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import { type Catalog, catalogViewOf } from './catalog.ts';
@@ -190,6 +191,7 @@ export class Steward {
     const { catalog, clock, commandTable } = this.#deps;
     const context: DecideContext = {
       nowMs: clock.nowMs(),
+      nowSinceMs: (start) => nowSinceMs(clock, start),
       rng: () => clock.random(),
       actor: request.actor,
       acceptedBy: request.acceptedBy,

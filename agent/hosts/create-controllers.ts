@@ -1,14 +1,17 @@
 import type { HostId } from '../../protocol/ids.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Condition } from '../lib/controllers/controller.ts';
+import { watch } from '../lib/controllers/controller.ts';
 import { ControllerRuntime } from '../lib/controllers/controller-runtime.ts';
 import type { Log } from '../lib/log.ts';
 import type { MeshServices } from '../mesh/index.ts';
 import type { HostChanges } from './host-changes.ts';
 import type { MeshView } from './mesh-view.ts';
+import { restartRecords } from './records.ts';
 
-interface ControllersDeps extends MeshServices, Pick<CatalogServices, 'isReady'> {
+interface ControllersDeps extends MeshServices, Pick<CatalogServices, 'isReady' | 'catalog'> {
   readonly hostId: HostId;
   readonly view: MeshView;
   readonly hostChanges: HostChanges;
@@ -41,5 +44,18 @@ export function createControllers(deps: ControllersDeps): ControllerRuntime {
   hostChanges.members.on(compareMembers);
   meshEvents.misjudged.on(compareMembers);
   meshEvents.isolated.on(() => runtime.membersChanged());
+  runtime.define({
+    name: 'host-timeouts',
+    watches: [
+      watch(hostChanges.status, (id) => (Number.isFinite(view.statusTimeoutMs(id)) ? [id] : [])),
+      watchRecords(deps.catalog, [restartRecords], (key) => [key.slice(restartRecords.prefix().length)]),
+    ],
+    keys: () => view.memberIds(),
+    reconcile(id) {
+      const requeueAfterMs = view.statusTimeoutMs(id as HostId);
+      hostChanges.checkStatus(id as HostId);
+      return { requeueAfterMs };
+    },
+  });
   return runtime;
 }

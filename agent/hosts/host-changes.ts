@@ -4,8 +4,9 @@ import type { CatalogServices } from '../catalog/index.ts';
 import { Emitter } from '../lib/emitter.ts';
 import type { MeshServices } from '../mesh/index.ts';
 import type { Transport } from '../mesh/transport.ts';
+import { changedApps } from './changed-apps.ts';
 import type { MeshView } from './mesh-view.ts';
-import { evictionRecords, memberRecords } from './records.ts';
+import { evictionRecords, hostIntentRecords, memberRecords } from './records.ts';
 
 export interface HostChangesDeps extends MeshServices, Pick<CatalogServices, 'catalog' | 'watchers'> {
   readonly view: MeshView;
@@ -14,29 +15,37 @@ export interface HostChangesDeps extends MeshServices, Pick<CatalogServices, 'ca
 
 /** Applies what the mesh learns about hosts to the `MeshView`, and then notifies the modules above. */
 export class HostChanges {
-  /** A host record arrived. `apps` has the `group/app` of every container in it or in the previous one. */
+  /** A host record arrived. `apps` has the `group/app` of the containers that changed, or of all if the host's `status` did. */
   readonly record = new Emitter<[record: HostRecord, apps: ReadonlySet<string>]>();
   /** A member's status or incarnation changed. `previous` is undefined the first time after this agent started. */
   readonly liveness = new Emitter<[hostId: HostId, status: Liveness, previous: Liveness | undefined]>();
   /** A host was admitted or evicted, or this agent is starting. `evicted` lists every evicted host. */
   readonly members = new Emitter<[evicted: readonly HostId[]]>();
+  /** A host's status for scheduling changed, also by a timeout, or its membership, engine state, labels, cordon or drain did. */
+  readonly status = new Emitter<[hostId: HostId]>();
   readonly #deps: HostChangesDeps;
+  /** What `status` last announced for each member. */
+  readonly #announced = new Map<HostId, string | undefined>();
 
   constructor(deps: HostChangesDeps) {
     this.#deps = deps;
     const { meshEvents, catalog, view, watchers } = deps;
     catalog.onChange((keys) => {
       if (keys.some((key) => memberRecords.owns(key) || evictionRecords.owns(key))) this.applyMembers();
+      for (const key of keys)
+        if (hostIntentRecords.owns(key)) this.checkStatus(key.slice(hostIntentRecords.prefix().length) as HostId);
     });
     meshEvents.hostRecord.on((record, incarnation) => {
-      const before = view.appsOn(record.hostId);
+      const before = view.recordOf(record.hostId)?.containers ?? [];
       view.setRecord(record, incarnation);
-      this.record.emit(record, new Set([...before, ...view.appsOn(record.hostId)]));
+      const all = this.checkStatus(record.hostId) ? view.appsOn(record.hostId) : [];
+      this.record.emit(record, new Set([...changedApps(before, record.containers), ...all]));
       for (const topic of ['hosts', 'containers', 'operations'] as const) watchers.touch(topic);
     });
     meshEvents.liveness.on((hostId, status, previous) => {
       view.livenessChanged(hostId);
       this.liveness.emit(hostId, status, previous);
+      this.checkStatus(hostId);
       for (const topic of ['hosts', 'containers', 'members'] as const) watchers.touch(topic);
     });
     meshEvents.misjudged.on(() => {
@@ -46,6 +55,19 @@ export class HostChanges {
     meshEvents.isolated.on(() => watchers.touch('hosts'));
   }
 
+  /** Emits `status` if it has changed, and returns whether it has. */
+  checkStatus(hostId: HostId): boolean {
+    const { view } = this.#deps;
+    const host = view.host(hostId);
+    const reported = [host?.record?.engine.state, host?.record?.isShuttingDown, host?.labels];
+    const current =
+      host && JSON.stringify([host.status, view.effectiveStatusOf(hostId).hostStatus, view.intentOf(hostId), reported]);
+    if (current === this.#announced.get(hostId)) return false;
+    this.#announced.set(hostId, current);
+    this.status.emit(hostId);
+    return true;
+  }
+
   /** Gives the mesh the current member list and disconnects evicted hosts. */
   applyMembers(): void {
     const { mesh, view, transport, catalog, watchers } = this.#deps;
@@ -53,6 +75,7 @@ export class HostChanges {
     const prefix = evictionRecords.prefix();
     const evicted = catalog.list(prefix).map(({ key }) => key.slice(prefix.length) as HostId);
     this.members.emit(evicted);
+    for (const hostId of [...view.memberIds(), ...evicted]) this.checkStatus(hostId);
     for (const hostId of evicted) {
       view.forget(hostId);
       transport.drop(hostId);

@@ -1,8 +1,10 @@
 import type { ContainerId, HostId, OperationId } from '../../protocol/ids.ts';
 import { isReservedForOther } from '../../protocol/private-cluster.ts';
 import type { Container, ContainerState, HostIntent, HostRecord, Liveness } from '../../protocol/schemas/host.ts';
+import { releaseLimits } from '../../protocol/schemas/release.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
+import { elapsedMs } from '../lib/elapsed.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
 import type { LivenessView } from '../mesh/mesh-service.ts';
 import {
@@ -55,6 +57,8 @@ export class MeshView {
   readonly #byApp = new Map<HostId, ReadonlyMap<string, readonly ContainerState[]>>();
   /** When this member learned that a host's Docker engine is unreachable, on the monotonic clock. */
   readonly #engineDownSinceMs = new Map<HostId, number>();
+  /** When each host got its status, on the monotonic clock. */
+  readonly #statuses = new Map<HostId, { readonly status: Liveness; readonly sinceMs: number }>();
 
   /** Hosts that were dead or shut down, and have not reported their containers since. `sinceMs` is on the monotonic clock. */
   readonly #awaitingRecord = new Map<
@@ -99,6 +103,8 @@ export class MeshView {
   /** Must be called when a member's status or incarnation changes. */
   livenessChanged(hostId: HostId): void {
     const { status, incarnation } = this.#liveness.status(hostId);
+    if (this.#statuses.get(hostId)?.status !== status)
+      this.#statuses.set(hostId, { status, sinceMs: this.#clock.monotonicMs() });
     if (isDown(status)) {
       const sinceMs = this.#awaitingRecord.get(hostId)?.sinceMs ?? this.#clock.monotonicMs();
       this.#awaitingRecord.set(hostId, { status, incarnation, sinceMs });
@@ -119,6 +125,7 @@ export class MeshView {
     this.#records.delete(hostId);
     this.#byApp.delete(hostId);
     this.#engineDownSinceMs.delete(hostId);
+    this.#statuses.delete(hostId);
     this.#awaitingRecord.delete(hostId);
     this.#invalidate(hostId);
   }
@@ -285,18 +292,32 @@ export class MeshView {
 
   /** Returns a host's status for scheduling. A host that is alive again still counts as dead until it reports its containers. */
   effectiveStatusOf(hostId: HostId): Pick<PlacedContainer, 'hostStatus' | 'hostLostMs'> {
-    const { status, sinceMs } = this.#liveness.status(hostId);
-    const statusMs = Math.max(0, this.#clock.nowMs() - sinceMs);
+    const { status } = this.#liveness.status(hostId);
     const nowMs = this.#clock.monotonicMs();
+    const statusMs = nowMs - (this.#statuses.get(hostId)?.sinceMs ?? this.#startedAtMs);
     const engineDownSinceMs = this.#engineDownSinceMs.get(hostId);
     const awaiting = this.#awaitingRecord.get(hostId);
     const isAwaiting = awaiting !== undefined && (engineDownSinceMs !== undefined || statusMs < RECORD_WAIT_MS);
     const isBooting = isUp(status) && isAwaiting && awaiting.status === 'left' && statusMs < ENGINE_LOST_MS;
     if (isBooting) return effectiveStatusOf('left', nowMs - awaiting.sinceMs, 0);
     if (status === 'left') return effectiveStatusOf(status, statusMs, 0);
-    if ((status === 'dead' || isAwaiting) && this.#isRestarting(hostId)) return effectiveStatusOf('suspect', 0, 0);
+    if ((status === 'dead' || isAwaiting) && this.#restartLeftMs(hostId) > 0) return effectiveStatusOf('suspect', 0, 0);
     if (isUp(status) && isAwaiting) return effectiveStatusOf('dead', nowMs - awaiting.sinceMs, 0);
     return effectiveStatusOf(status, statusMs, nowMs - (engineDownSinceMs ?? nowMs));
+  }
+
+  /** Returns the time until a timeout may change {@link effectiveStatusOf}. It is infinite if none is running. */
+  statusTimeoutMs(hostId: HostId): number {
+    const leftMs = (sinceMs: number | undefined, limitMs: number) =>
+      sinceMs === undefined ? 0 : sinceMs + limitMs - this.#clock.monotonicMs();
+    const awaitedSinceMs = this.#awaitingRecord.has(hostId) ? this.#statuses.get(hostId)?.sinceMs : undefined;
+    const timeoutsMs = [
+      leftMs(awaitedSinceMs, RECORD_WAIT_MS),
+      leftMs(awaitedSinceMs, ENGINE_LOST_MS),
+      leftMs(this.#engineDownSinceMs.get(hostId), ENGINE_LOST_MS),
+      this.#restartLeftMs(hostId),
+    ];
+    return Math.min(...timeoutsMs.filter((ms) => ms > 0));
   }
 
   /** Checks that a host is shutting down, and that another one stays. */
@@ -305,9 +326,10 @@ export class MeshView {
     return isShuttingDown(hostId) && !this.aliveIds().every(isShuttingDown);
   }
 
-  #isRestarting(hostId: HostId): boolean {
+  #restartLeftMs(hostId: HostId): number {
     const restart = this.#catalog.get(restartRecords.key(hostId))?.value;
-    return restart !== undefined && this.#clock.nowMs() < Date.parse(restart.untilAt);
+    const { restartMs } = releaseLimits;
+    return restart === undefined ? 0 : restartMs - elapsedMs(this.#clock, Date.parse(restart.untilAt) - restartMs);
   }
 
   #containersOn({ hostId, name, status, record }: HostView): readonly Container[] {

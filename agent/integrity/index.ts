@@ -10,7 +10,7 @@ import type { IntegrityApi } from './api.ts';
 import { danglingReferences } from './core/references.ts';
 import type { RepairView } from './core/repair.ts';
 import { isStackBusy } from './core/versions.ts';
-import { Repairer, type RepairerDeps, runningVersions } from './repairer.ts';
+import { defineRepairs, type RepairsDeps, runningVersions } from './define-repairs.ts';
 import { integrityRoutes } from './routes.ts';
 
 export const integrityModule = {
@@ -24,21 +24,15 @@ export const integrityModule = {
 };
 
 /** Creates the controller that restores what apps refer to, and prunes their versions. */
-export function createIntegrityModule(deps: RepairerDeps) {
-  const { catalog, hostChanges, runner, clock } = deps;
+export function createIntegrityModule(deps: RepairsDeps) {
+  const { catalog, runner, clock } = deps;
   const records: RepairView = { ...catalogViewOf(catalog), record: (key) => catalog.record(key) };
-  const repairer = new Repairer(deps, records);
-  catalog.onChange((keys) => {
-    for (const key of keys) repairer.changed(key);
-  });
-  hostChanges.liveness.on((_hostId, status, previous) => {
-    if (status !== previous) repairer.wakeAll();
-  });
+  defineRepairs(deps, records);
   runner.check('version.delete', ({ group, app, version }) => {
     if (runningVersions(deps, group, app).includes(version))
       throw new ShoalError('conflict', msg('integrity.version-in-use', { app: `${group}/${app}`, version }));
     if (isStackBusy(records, group)) throw new ShoalError('in-progress', msg('integrity.stack-busy', { group }));
   });
   const api: IntegrityApi = { danglingReferences: () => danglingReferences(records, clock.nowMs()) };
-  return { services: {}, api, start: () => repairer.start(), stop: () => repairer.stop() };
+  return { services: {}, api };
 }

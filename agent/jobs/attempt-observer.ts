@@ -1,7 +1,14 @@
 import type { ContainerId } from '../../protocol/ids.ts';
 import type { App } from '../../protocol/schemas/app.ts';
 import type { Attempt, Run } from '../../protocol/schemas/run.ts';
-import { canReplace, DEFAULT_HOST_LOSS, isReachable, type PlacedContainer } from '../hosts/core/placed-container.ts';
+import type { StepContext } from '../apps/controller/define-per-app.ts';
+import {
+  canReplace,
+  DEFAULT_HOST_LOSS,
+  graceLeftMs,
+  isReachable,
+  type PlacedContainer,
+} from '../hosts/core/placed-container.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import { RESERVATION_MS } from '../placement/core/ledger.ts';
@@ -10,7 +17,7 @@ import { hasEnded, type Observed } from './core/attempts.ts';
 /** A host accepts an award only while its reservation lasts. The rest is time for its record to arrive. */
 const UNREPORTED_MS = RESERVATION_MS + 5_000;
 
-export interface AttemptObserverDeps {
+export interface AttemptObserverDeps extends StepContext {
   readonly view: Pick<MeshView, 'isMember' | 'effectiveStatusOf' | 'recordOf' | 'conditions'>;
   readonly clock: Clock;
 }
@@ -26,12 +33,14 @@ export class AttemptObserver {
   }
 
   observe(app: App, run: Run, { containerId, hostId }: Attempt, containers: readonly PlacedContainer[]): Observed {
-    const { view, clock } = this.#deps;
+    const { view, clock, requeueAfter, watchAllHosts } = this.#deps;
     const container = containers.find(({ id }) => id === containerId);
     if (container !== undefined && hasEnded(container)) return { kind: 'reported', container };
     if (!view.isMember(hostId)) return { kind: 'host-lost' };
+    watchAllHosts();
     const status = view.effectiveStatusOf(hostId);
     if (!isReachable(status)) {
+      requeueAfter(graceLeftMs(status.hostLostMs, app.onHostLoss));
       const isLost =
         run.cancelRequested === true || canReplace(status, app.onHostLoss ?? DEFAULT_HOST_LOSS, view.conditions());
       return { kind: isLost ? 'host-lost' : 'uncertain' };
@@ -43,7 +52,9 @@ export class AttemptObserver {
     if (view.recordOf(hostId)?.engine.state !== 'ready') return { kind: 'uncertain' };
     const goneAtMs = this.#goneAtMs.get(containerId) ?? clock.monotonicMs() + UNREPORTED_MS;
     this.#goneAtMs.set(containerId, goneAtMs);
-    return { kind: clock.monotonicMs() >= goneAtMs ? 'gone' : 'uncertain' };
+    const leftMs = goneAtMs - clock.monotonicMs();
+    if (leftMs > 0) requeueAfter(leftMs);
+    return { kind: leftMs > 0 ? 'uncertain' : 'gone' };
   }
 
   /** Forgets all containers but those of these runs. */

@@ -1,8 +1,9 @@
-import { FleetController } from '../apps/controller/fleet-controller.ts';
+import { isJob } from '../../protocol/run-state.ts';
+import { definePerApp } from '../apps/controller/define-per-app.ts';
 import { OperationWriter } from '../apps/controller/operation-writer.ts';
 import type { AppsModuleDeps, AppsServices } from '../apps/index.ts';
-import { runRecords } from '../apps/records.ts';
-import { affectedApp } from '../apps/wake-controllers.ts';
+import { appRecords, runRecords } from '../apps/records.ts';
+import { RecordIndex } from '../catalog/record-index.ts';
 import type { LogsApi } from '../logs/api.ts';
 import type { JobsApi } from './api.ts';
 import { jobCommands } from './commands.ts';
@@ -18,7 +19,7 @@ export const jobsModule = { commands: jobCommands, routes: [runRoutes] };
 export function createJobsModule(
   deps: AppsModuleDeps & Pick<AppsServices, 'tickClaims' | 'isAppPaused'> & { readonly logs: LogsApi },
 ) {
-  const { catalog, hostChanges, hostId, mesh } = deps;
+  const { catalog, hostChanges } = deps;
   const ownership = new RunOwnership(deps);
   const shared = {
     ownership,
@@ -26,11 +27,17 @@ export function createJobsModule(
     writer: new RunWriter(deps),
     operations: new OperationWriter(deps),
   };
-  const controller = new FleetController({
-    ...deps,
-    selfId: hostId,
-    isReady: () => deps.isReady() && mesh.hasEveryRecord(),
-    createController: (group, app, own) => new JobController(group, app, { ...deps, ...shared, ...own }),
+  catalog.onChange((keys) => {
+    for (const key of keys) if (runRecords.owns(key)) ownership.runChanged(key, catalog.get(key)?.value);
+  });
+  hostChanges.liveness.on((_hostId, status, previous) => {
+    if (status !== previous) ownership.membersChanged();
+  });
+  const jobs = new RecordIndex(catalog, appRecords.prefix(), (app) => (isJob(app) ? [`${app.group}/${app.name}`] : []));
+  definePerApp(deps, {
+    name: 'jobs',
+    includes: (app) => jobs.get(app).length > 0,
+    create: (group, app, own) => new JobController(group, app, { ...deps, ...shared, ...own }),
   });
   const logs = new RunLogs(deps);
   const api: JobsApi = {
@@ -42,21 +49,5 @@ export function createJobsModule(
     runLogs: (run, options, signal) => logs.read(run, options, signal),
   };
 
-  return {
-    api,
-    start() {
-      catalog.onChange((keys) => {
-        for (const key of keys) if (runRecords.owns(key)) ownership.runChanged(key, catalog.get(key)?.value);
-        controller.wake(...keys.flatMap((key) => affectedApp(catalog, key) ?? []));
-      });
-      hostChanges.record.on((_record, apps) => controller.wake(...apps));
-      hostChanges.liveness.on((_hostId, status, previous) => {
-        if (status === previous) return;
-        ownership.membersChanged();
-        controller.wakeAll();
-      });
-      controller.start();
-    },
-    stop: () => controller.stop(),
-  };
+  return { api };
 }

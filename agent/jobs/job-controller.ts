@@ -3,20 +3,24 @@ import { limits } from '../../protocol/limits.ts';
 import { isActive, isJob } from '../../protocol/run-state.ts';
 import type { App } from '../../protocol/schemas/app.ts';
 import type { Run } from '../../protocol/schemas/run.ts';
+import { RECHECK_MS } from '../apps/controller/define-per-app.ts';
 import { controlledAmong } from '../apps/core/restore-pause.ts';
 import { cancelRun, runsOf } from '../apps/core/runs.ts';
 import { appRecords, versionRecords } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import { isReachable, type PlacedContainer } from '../hosts/core/placed-container.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
+import { elapsedMs } from '../lib/elapsed.ts';
 import type { HostCalls } from '../runtime/host-calls.ts';
 import { AttemptObserver } from './attempt-observer.ts';
-import { hasEnded, isOverdue } from './core/attempts.ts';
-import { advanceRun, expiredRuns, nextAttemptAtMs, type RunSettings, withAttempt } from './core/run-progress.ts';
+import { hasEnded } from './core/attempts.ts';
+import { advanceRun, nextAttemptAtMs, type RunSettings, surplusRuns, withAttempt } from './core/run-progress.ts';
 import { RunStarter, type RunStarterDeps } from './run-starter.ts';
 
 /** How long an ended container without a run is kept. The record of its run may not have reached this member yet. */
 const STRAY_MS = 60_000;
+/** A run stays this long after it has finished, whatever the history limit, so that clients can read its result. */
+const RESULT_MS = 60_000;
 
 export interface JobControllerDeps extends RunStarterDeps {
   readonly view: MeshView;
@@ -49,7 +53,14 @@ export class JobController {
     this.#observer.retain(current());
     await this.#stopAndRemove(app, current());
     await this.#starter.step(app, current());
-    await writer.remove(app, expiredRuns(current(), app.history ?? limits.runHistory, clock.nowMs()));
+    const isExpired = (run: Run) => this.#isDue(RESULT_MS - elapsedMs(clock, run.finishedAt ?? run.createdAt));
+    await writer.remove(app, surplusRuns(current(), app.history ?? limits.runHistory).filter(isExpired));
+  }
+
+  /** Checks that no time is left. Otherwise it asks for a step at that time. */
+  #isDue(leftMs: number): boolean {
+    if (leftMs > 0) this.#deps.requeueAfter(leftMs);
+    return leftMs <= 0;
   }
 
   #containersOf({ group, name, uid }: App): PlacedContainer[] {
@@ -77,13 +88,14 @@ export class JobController {
         run = withAttempt(run, { containerId, hostId, hostName: view.nameOf(hostId), awardedAt });
       }
       const observe = (attempt: Run['attempts'][number]) => this.#observer.observe(app, run, attempt, containers);
-      return advanceRun(run, this.#settingsOf(run) ?? {}, observe, context);
+      return advanceRun(run, this.#settingsOf(run) ?? {}, observe, context, this.#isOverdue(run));
     });
   }
 
   /** Stops the containers that must not go on, and removes those whose logs need not be kept. */
   async #stopAndRemove(app: App, runs: readonly Run[]): Promise<void> {
-    const { clock, view, hosts, log, signal, requeueAfter } = this.#deps;
+    const { clock, view, hosts, log, requeueAfter } = this.#deps;
+    const signal = this.#deps.signal();
     const { mustLeave } = view.conditions();
     const strays = new Map<ContainerId, number>();
     const requests = this.#containersOf(app).flatMap((container) => {
@@ -94,7 +106,9 @@ export class JobController {
       if (run === undefined) {
         const sinceMs = this.#strays.get(id) ?? clock.monotonicMs();
         strays.set(id, sinceMs);
-        return hasEnded(container) && clock.monotonicMs() - sinceMs >= STRAY_MS ? remove('run expired') : [];
+        return hasEnded(container) && this.#isDue(sinceMs + STRAY_MS - clock.monotonicMs())
+          ? remove('run expired')
+          : [];
       }
       if (hasEnded(container)) {
         const isRecorded = !run.attempts.some((a) => a.containerId === id && a.outcome === undefined);
@@ -105,6 +119,8 @@ export class JobController {
       return container.wanted === 'stopped' ? [] : hosts.power(hostId, id, 'stop', { signal });
     });
     this.#strays = strays;
+    // A host whose agent crashes loses the request.
+    if (requests.length > 0) requeueAfter(RECHECK_MS);
     for (const result of await Promise.allSettled(requests)) {
       if (result.status === 'fulfilled') continue;
       log.debug({ error: result.reason }, 'failed to stop or remove the container of a run; will retry');
@@ -114,16 +130,17 @@ export class JobController {
 
   /** A container stops if its run is cancelled or has timed out, or if its host has returned after the run went on without it. */
   #mustStop(run: Run, container: PlacedContainer): boolean {
-    const { clock, view, requeueAfter } = this.#deps;
+    const { view } = this.#deps;
     const attempt = run.attempts.find(({ containerId }) => containerId === container.id);
     if (run.cancelRequested === true || view.host(container.hostId)?.drainedAt !== undefined) return true;
     if (attempt === undefined) return false;
-    if (attempt !== run.attempts.at(-1) || run.state === 'failed') return true;
-    const { timeoutMs } = this.#settingsOf(run) ?? {};
-    const nowMs = clock.nowMs();
-    if (isOverdue(attempt, { timeoutMs, nowMs, isCancelled: false })) return true;
-    if (timeoutMs !== undefined && attempt.startedAt !== undefined)
-      requeueAfter(Date.parse(attempt.startedAt) + timeoutMs - nowMs);
-    return false;
+    return attempt !== run.attempts.at(-1) || run.state === 'failed' || this.#isOverdue(run);
+  }
+
+  /** Checks whether the last attempt has run for longer than the timeout. Pulling the image does not count. */
+  #isOverdue(run: Run): boolean {
+    const [timeoutMs, startedAt] = [this.#settingsOf(run)?.timeoutMs, run.attempts.at(-1)?.startedAt];
+    if (timeoutMs === undefined || startedAt === undefined) return false;
+    return this.#isDue(timeoutMs - elapsedMs(this.#deps.clock, startedAt));
   }
 }

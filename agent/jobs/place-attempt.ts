@@ -2,6 +2,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Run } from '../../protocol/schemas/run.ts';
+import type { StepContext } from '../apps/controller/define-per-app.ts';
 import type { TickClaims } from '../apps/cron/tick-claims.ts';
 import { appRecords } from '../apps/records.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
@@ -12,12 +13,10 @@ import type { Award } from '../placement/core/types.ts';
 import { nextAttemptAtMs, withAttempt } from './core/run-progress.ts';
 import type { RunWriter } from './run-writer.ts';
 
-export interface PlaceAttemptDeps extends AuctioneerDeps {
+export interface PlaceAttemptDeps extends StepContext, AuctioneerDeps {
   readonly view: AuctioneerDeps['view'] & Pick<MeshView, 'nameOf' | 'stewardOf'>;
   readonly writer: RunWriter;
   readonly tickClaims: Pick<TickClaims, 'storeOnMajority'>;
-  /** Aborted when the agent stops. */
-  readonly signal: AbortSignal;
 }
 
 /**
@@ -55,10 +54,7 @@ export async function placeAttempt(
     ...deps,
     hosts: { ask: hosts.ask.bind(hosts), quote: hosts.quote.bind(hosts), release: hosts.release.bind(hosts), award },
   });
-  const stop = () => auctioneer.stop();
-  signal.addEventListener('abort', stop);
-  if (signal.aborted) stop();
-  return auctioneer.place(request).finally(() => signal.removeEventListener('abort', stop));
+  return auctioneer.place(request, signal());
 }
 
 /** Removes an attempt whose container is certain not to start. */
@@ -81,7 +77,7 @@ async function record(deps: PlaceAttemptDeps, run: Run, hostId: HostId, { assign
   });
   try {
     if ((await change) === undefined) return false;
-    if (run.scheduledAt === undefined || (await deps.tickClaims.storeOnMajority(run, deps.signal))) return true;
+    if (run.scheduledAt === undefined || (await deps.tickClaims.storeOnMajority(run, deps.signal()))) return true;
     await forget(writer, run, containerId);
     return false;
   } catch (error) {

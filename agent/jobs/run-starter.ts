@@ -8,6 +8,7 @@ import { endRun, runsOf } from '../apps/core/runs.ts';
 import { readVersion } from '../apps/core/versions.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import { clusterRecords } from '../hosts/records.ts';
+import { nowSinceMs } from '../lib/elapsed.ts';
 import { nextAttemptAtMs } from './core/run-progress.ts';
 import { type PlaceAttemptDeps, placeAttempt } from './place-attempt.ts';
 import type { RunOwnership } from './run-ownership.ts';
@@ -21,8 +22,6 @@ export interface RunStarterDeps extends PlaceAttemptDeps, WithVolumePlacement {
   readonly catalog: Catalog;
   readonly ownership: Pick<RunOwnership, 'canStart'>;
   readonly operations: Pick<OperationWriter, 'running' | 'addDecisions'>;
-  /** Schedules another step for this job after a delay. */
-  readonly requeueAfter: (delayMs: number) => void;
 }
 
 /** The times of a run that waits for its next attempt, on the monotonic clock. */
@@ -49,15 +48,16 @@ export class RunStarter {
       if (atMs === undefined) continue;
       const waiting = before.get(run.id) ?? { sinceMs: clock.monotonicMs(), nextAuctionMs: 0 };
       this.#waiting.set(run.id, waiting);
-      const retryInMs = run.attempts.length === 0 ? 0 : atMs - clock.nowMs();
+      const failedAt = run.attempts.at(-1)?.finishedAt;
+      const retryInMs = failedAt === undefined ? 0 : atMs - nowSinceMs(clock, failedAt);
       const waitMs = Math.max(retryInMs, waiting.nextAuctionMs - clock.monotonicMs());
-      if (waitMs > 0) requeueAfter(waitMs);
-      else if (ownership.canStart(run, waiting.sinceMs)) await this.#start(app, run, waiting);
+      requeueAfter(waitMs > 0 ? waitMs : AUCTION_EVERY_MS);
+      if (waitMs <= 0 && ownership.canStart(run, waiting.sinceMs)) await this.#start(app, run, waiting);
     }
   }
 
   async #start(app: App, run: Run, waiting: Waiting): Promise<void> {
-    const { catalog, clock, operations, writer, requeueAfter } = this.#deps;
+    const { catalog, clock, operations, writer } = this.#deps;
     const { cluster, operationId } = run;
     const version = readVersion(catalogViewOf(catalog), app, run.version);
     const selector = cluster === 'default' ? [] : catalog.get(clusterRecords.key(cluster))?.value.selector;
@@ -92,7 +92,6 @@ export class RunStarter {
     if (operation !== undefined) await operations.addDecisions(operation, outcome.decisions);
     if (outcome.kind === 'placed') return;
     waiting.nextAuctionMs = clock.monotonicMs() + AUCTION_EVERY_MS;
-    requeueAfter(AUCTION_EVERY_MS);
     if (outcome.kind === 'cancelled') return;
     const isAttended = run.attempts.length === 0 && run.scheduledAt === undefined;
     const lines = [msg('jobs.unplaceable'), ...outcome.refusals.slice(0, HOSTS_NAMED_MAX).map(refusalMessage)];

@@ -34,21 +34,21 @@ export const countClockSteps = (clock: Clock): number => historyOf(clock).steps;
 /**
  * Returns the time since a stored timestamp, without the steps that this process's wall clock has made since then.
  *
- * @param start when something happened, never a deadline: a time in the future counts from the first call. An invalid one gives NaN.
+ * @param start when something happened, never a deadline. A time in the future gives a negative result, and an invalid one NaN.
  */
 export function elapsedMs(clock: Clock, start: string | number): number {
   const { periods, starts } = historyOf(clock);
   const [atMs, nowMs] = [new Date(start).getTime(), clock.monotonicMs()];
   let startMs = starts.get(atMs);
   if (startMs === undefined) {
-    if (Number.isNaN(atMs) || (periods.length === 1 && atMs <= clock.nowMs())) return clock.nowMs() - atMs;
     const past = periods.filter(({ offsetMs }) => atMs - offsetMs <= nowMs + STEP_MIN_MS);
+    if (periods.length === 1 || past.length === 0) return clock.nowMs() - atMs;
     const own = past.find(
       ({ offsetMs, fromMs, toMs }) => fromMs <= atMs - offsetMs && atMs - offsetMs <= toMs + STEP_MIN_MS,
     );
     // A time that this clock never showed comes from a member whose clock did not make the same step.
     const offsetMs = own?.offsetMs ?? Math.min(...past.map((period) => period.offsetMs));
-    startMs = past.length === 0 ? nowMs : Math.min(nowMs, atMs - offsetMs);
+    startMs = atMs - offsetMs;
     if (starts.size >= STARTS_KEPT) starts.clear();
     starts.set(atMs, startMs);
   }

@@ -74,8 +74,8 @@ export class Auctioneer {
   }
 
   /** Places replicas of a deployment. The auction always ends within its own deadlines, even if hosts do not respond. */
-  place(request: PlacementRequest): Promise<AuctionOutcome> {
-    return this.#runAll(request, this.#deps.hosts);
+  place(request: PlacementRequest, signal?: AbortSignal): Promise<AuctionOutcome> {
+    return this.#runAll(request, this.#deps.hosts, signal);
   }
 
   /**

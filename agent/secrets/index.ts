@@ -1,15 +1,16 @@
-import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { specCommands, specOfCommand } from '../apps/core/command-spec.ts';
 import { appRecords, runRecords, versionRecords } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import { RecordIndex } from '../catalog/record-index.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
 import type { EventsServices } from '../events/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import type { Clock } from '../lib/clock.ts';
+import { nowSinceMs } from '../lib/elapsed.ts';
 import type { Log } from '../lib/log.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { Transport } from '../mesh/transport.ts';
 import type { ContainerSecrets } from '../runtime/container-secrets.ts';
 import type { SecretsApi } from './api.ts';
@@ -40,26 +41,12 @@ export type SecretsModuleDeps = SecretsAdapters &
   EventsServices &
   HostsServices & { readonly hostId: HostId; readonly transport: Transport; readonly clock: Clock; readonly log: Log };
 
-const PURGE_EVERY_MS = 3_600_000;
-
 /** Creates the services that store secrets and give them to this host's containers. */
 export function createSecretsModule(deps: SecretsModuleDeps) {
-  const { catalog, runner, hostChanges } = deps;
+  const { catalog, runner } = deps;
   const catalogView = catalogViewOf(catalog);
   const values = new SecretValues(deps);
-  const loop = new ReconcileLoop({
-    ...deps,
-    what: 'restoring and purging deleted secrets',
-    soonMs: 500,
-    everyMs: PURGE_EVERY_MS,
-    retryMs: 1_000,
-    round: () => settleDeletedSecrets(deps),
-  });
-  catalog.onChange((keys) => {
-    if (keys.some((key) => [secretRecords, appRecords, versionRecords, runRecords].some((kind) => kind.owns(key))))
-      loop.wake();
-  });
-  hostChanges.liveness.on(() => loop.wake());
+  defineDeletedSecrets(deps);
 
   for (const kind of specCommands)
     runner.check(kind, (command) => checkSecretsExist(catalogView, command.group, specOfCommand(command, catalogView)));
@@ -73,27 +60,34 @@ export function createSecretsModule(deps: SecretsModuleDeps) {
       encrypt: (group, name, value) => values.encrypt(group, name, value),
     },
   };
-  return {
-    services: { containerSecrets, secretValues: values },
-    api,
-    start: () => loop.start(),
-    stop: () => loop.stop(),
-  };
+  return { services: { containerSecrets, secretValues: values }, api };
 }
 
 export type SecretsServices = ReturnType<typeof createSecretsModule>['services'];
 
-/** Restores or purges the deleted secrets that this member is the steward of. */
-async function settleDeletedSecrets(deps: SecretsModuleDeps): Promise<void> {
-  const { catalog, steward, view, events, clock, hostId } = deps;
-  for (const { group, name, deletedAt } of catalog.list(secretRecords.prefix()).map(({ value }) => value)) {
-    if (deletedAt === undefined || view.stewardOf(stewardKeyOf(group)) !== hostId) continue;
-    if (!deps.isReady()) throw new ShoalError('not-ready', msg('secrets.not-ready'));
-    await steward.change(stewardKeyOf(group), () => {
-      const { writes, apps } = settleDeleted(catalogViewOf(catalog), group, name, clock.nowMs());
-      const message = msg('secrets.event-restored', { secret: `${group}/${name}`, apps });
-      if (apps.length > 0) events.record({ kind: 'secret.restored', message, group });
-      return writes;
-    });
-  }
+/** Restores or purges each deleted secret. A purge is not urgent, so it waits for the next resync. */
+function defineDeletedSecrets({ controllers, catalog, steward, events, clock }: SecretsModuleDeps): void {
+  const deleted = new RecordIndex(catalog, secretRecords.prefix(), ({ group, deletedAt }) =>
+    deletedAt === undefined ? [] : [group],
+  );
+  const deletedIn = (group = '') => deleted.get(group).map(({ value }) => `${group}/${value.name}`);
+  const kinds = [secretRecords, appRecords, versionRecords, runRecords];
+  controllers.define({
+    name: 'deleted-secrets',
+    watches: [watchRecords(catalog, kinds, (key) => deletedIn(key.split('/')[1]))],
+    keys: () => deleted.terms().flatMap(deletedIn),
+    stewardKey: (secret) => stewardKeyOf(secret.split('/')[0] ?? ''),
+    requires: ['synced'],
+    debounceMs: 500,
+    reconcile(secret) {
+      const [group = '', name = ''] = secret.split('/');
+      return steward.change(stewardKeyOf(group), () => {
+        const nowMs = nowSinceMs(clock, catalog.get(secretRecords.key(group, name))?.value.deletedAt ?? '');
+        const { writes, apps } = settleDeleted(catalogViewOf(catalog), group, name, nowMs);
+        const message = msg('secrets.event-restored', { secret, apps });
+        if (apps.length > 0) events.record({ kind: 'secret.restored', message, group });
+        return writes;
+      });
+    },
+  });
 }

@@ -21,7 +21,6 @@ export const secrets = {
   'secrets.not-in-memory':
     '{directory} is not on a tmpfs, and secrets are never written to a disk. Set SHOAL_SECRETS_DIR to a directory on a tmpfs.',
   'secrets.not-private': 'Other users can access {directory}. Make the agent its owner, and set its mode to 0700.',
-  'secrets.not-ready': 'This member has not synced its catalog yet.',
   'secrets.event-set': 'secret {secret} was set',
   'secrets.event-reverted': 'secret {secret} was set to the value of version {version}',
   'secrets.event-deleted': 'secret {secret} was deleted',

@@ -59,7 +59,7 @@ export const notShared = {
     network/network-service:WAITING_ROUNDS_MAX network/peer-prober:PROBES_MAX releases/host-upgrader:WAITING_MAX`,
   'the size of one batch of work': `
     runtime/disk-pressure:SCANS_MAX
-    apps/fleet-controller:MAX_AT_ONCE builds/plan-poll:BUILDS_PER_POLL_MAX images/garbage-collector:WRITES_MAX
+    builds/plan-poll:BUILDS_PER_POLL_MAX images/garbage-collector:WRITES_MAX
     images/replica-reconciler:HANDED_OFF_MAX images/replica-reconciler:RELEASED_MAX ingress/route-maintenance:WRITES_MAX
     ingress/traffic-monitor:EVENTS_MAX integrity/next-repair:RESTORED_MAX integrity/versions:ADOPTED_MAX network/service-addresses:WRITES_MAX
     users/writes:DELETES_MAX`,

@@ -1,9 +1,7 @@
 import { isJob } from '../../../protocol/run-state.ts';
 import { type Catalog, catalogViewOf } from '../../catalog/catalog.ts';
-import type { EventRecorder } from '../../events/event-recorder.ts';
 import { isGone, type PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
-import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import type { Auctioneer } from '../../placement/auctioneer.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
@@ -12,14 +10,15 @@ import type { WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import { controlledAmong } from '../core/restore-pause.ts';
 import type { CronScheduler } from '../cron/cron-scheduler.ts';
 import { appRecords } from '../records.ts';
+import type { StepContext } from './define-per-app.ts';
 import { DeploymentDriver } from './deployment-driver.ts';
 import type { RosterView } from './observe-roster.ts';
 import type { OperationWriter } from './operation-writer.ts';
 import { ReadyTimes } from './ready-times.ts';
 import { Removals } from './removals.ts';
-import { type Stuck, StuckReporter } from './stuck-reporter.ts';
+import { type Stuck, StuckReporter, type StuckReporterDeps } from './stuck-reporter.ts';
 
-export interface AppControllerDeps extends WithVolumePlacement {
+export interface AppControllerDeps extends StepContext, StuckReporterDeps, WithVolumePlacement {
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'aliveIds' | 'memberIds' | 'nameOf' | 'host'> &
     RosterView;
@@ -27,13 +26,7 @@ export interface AppControllerDeps extends WithVolumePlacement {
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly operations: OperationWriter;
   readonly cron: Pick<CronScheduler, 'step'>;
-  readonly events: Pick<EventRecorder, 'record'>;
-  readonly clock: Clock;
   readonly log: Log;
-  /** Aborted when the agent stops. */
-  readonly signal: AbortSignal;
-  /** Schedules another step for this app after a delay. */
-  readonly requeueAfter: (delayMs: number) => void;
 }
 
 /** How long to wait before removing orphaned containers. The catalog converges within this time after a partition heals. */
@@ -85,6 +78,7 @@ export class AppController {
     await operations.endConflictLosers(this.#group, this.#app);
     const app = catalog.get(key)?.value;
     if (app === undefined) {
+      this.#drivers.clear();
       // Only a tombstone proves that the app was deleted. A missing record may just not have reached this member yet.
       if (catalog.record(key)?.deleted === true) await this.#removeOrphans(containers, undefined);
       return [];
@@ -100,8 +94,7 @@ export class AppController {
       if (plan.isSettled) await operations.finishDeletion(app);
       return [];
     }
-    const tickInMs = app.mode === 'cron' ? await this.#deps.cron.step(app, this.#deps.signal) : undefined;
-    if (tickInMs !== undefined) this.#deps.requeueAfter(tickInMs);
+    if (app.mode === 'cron') this.#deps.requeueAfter(await this.#deps.cron.step(app, this.#deps.signal()));
     // The `jobs` module starts and removes the containers of runs.
     if (isJob(app)) return [];
     const deployed = new Set(app.deployments.map((d) => d.cluster));

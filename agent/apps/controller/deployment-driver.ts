@@ -5,11 +5,12 @@ import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import { type Catalog, catalogViewOf } from '../../catalog/catalog.ts';
-import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
+import { graceLeftMs, isReachable, type PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import { clusterRecords } from '../../hosts/records.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
+import { elapsedMs, nowSinceMs } from '../../lib/elapsed.ts';
 import type { Log } from '../../lib/log.ts';
 import type { Auctioneer } from '../../placement/auctioneer.ts';
 import { healthyDeadlineOf } from '../../placement/core/resolved-spec.ts';
@@ -24,6 +25,7 @@ import { type ResolvedPolicy, resolvePolicy, stopFirstFields } from '../core/rol
 import { probationFailure } from '../core/rollout/probation.ts';
 import { isRolling, isSwitching, SWITCH_SETTLE_MS } from '../core/rollout/rollout.ts';
 import { readVersion } from '../core/versions.ts';
+import { RECHECK_MS, type StepContext } from './define-per-app.ts';
 import { type DeploymentState, isUnattended } from './deployment-state.ts';
 import { observeRoster, type RosterView } from './observe-roster.ts';
 import type { OperationWriter } from './operation-writer.ts';
@@ -42,20 +44,16 @@ const OPERATION_MS = 15 * 60_000;
 /** A container that restarted during a rollout must stay ready this long to be proven, because its version may keep crashing. */
 const RESTARTED_MS = 30_000;
 
-export interface DeploymentDriverDeps extends WithVolumePlacement {
+export interface DeploymentDriverDeps extends StepContext, WithVolumePlacement {
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'conditions' | 'aliveIds' | 'memberIds' | 'nameOf' | 'host'> & RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
-  /** Aborted when the agent stops. */
-  readonly signal: AbortSignal;
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly removals: Removals;
   readonly operations: OperationWriter;
   readonly readyTimes: ReadyTimes;
   readonly clock: Clock;
   readonly log: Log;
-  /** Schedules another step for this app after a delay. */
-  readonly requeueAfter: (delayMs: number) => void;
 }
 
 /** Reconciles one deployment: the containers of one app in one cluster. */
@@ -84,7 +82,15 @@ export class DeploymentDriver {
   /** Runs one step. Returns the containers that must leave their hosts but cannot. */
   async step(app: App, deployment: Deployment, containers: readonly PlacedContainer[]): Promise<readonly Stuck[]> {
     this.#placer.begin(app, containers);
-    await this.#drive(this.#stateOf(app, deployment, containers));
+    const state = this.#stateOf(app, deployment, containers);
+    const { view, requeueAfter, watchAllHosts } = this.#deps;
+    const { unseenMs, mustLeave } = view.conditions();
+    const lostMs = containers.flatMap((c) => (isReachable(c) ? [] : c.hostLostMs));
+    for (const ms of [unseenMs, ...lostMs]) requeueAfter(graceLeftMs(ms, app.onHostLoss));
+    const plan = await this.#drive(state);
+    // A step that ended early has not asked for its timeouts.
+    if (plan === undefined) requeueAfter(RECHECK_MS);
+    if (!plan?.isSettled || app.mode === 'global' || lostMs.length > 0 || containers.some(mustLeave)) watchAllHosts();
     return this.#placer.stuck;
   }
 
@@ -123,7 +129,8 @@ export class DeploymentDriver {
     return readVersion(catalogViewOf(this.#deps.catalog), app, number);
   }
 
-  async #drive(state: DeploymentState): Promise<void> {
+  /** Returns the plan that it carried out, or undefined if the step ended early. */
+  async #drive(state: DeploymentState): Promise<Plan | undefined> {
     const { operations, requeueAfter, removals, readyTimes, clock } = this.#deps;
     const { app, deployment, operation, activeRollout, policy, containers } = state;
     // The other members may have finished the rollout. A write from this isolated member must not override that after the
@@ -140,18 +147,23 @@ export class DeploymentDriver {
     if (await this.#recordEnded(state)) return;
 
     await this.#keepStopped(state);
-    if (isRolling(deployment) && isSwitching(deployment.rollout, clock.nowMs())) requeueAfter(SWITCH_SETTLE_MS);
-    const plan = this.#planOf(state);
+    const switchedAt = deployment.rollout?.switchedAt;
+    const nowMs = switchedAt === undefined ? clock.nowMs() : nowSinceMs(clock, switchedAt);
+    if (isRolling(deployment) && isSwitching(deployment.rollout, nowMs)) requeueAfter(SWITCH_SETTLE_MS);
+    requeueAfter(readyTimes.nextMs(policy.minHealthyMs));
+    if (activeRollout !== undefined) requeueAfter(readyTimes.nextMs(readyAfterRestartMs(policy)));
+    const plan = this.#planOf(state, nowMs);
     const canStopFirst = await this.#placer.canStopFirst(state, plan);
+    if (!canStopFirst) requeueAfter(RECHECK_MS);
     const removes = plan.actions.filter((action) => action.type === 'remove');
     await removals.execute(removes.filter(({ why }) => canStopFirst || why !== 'stop-first'));
     for (const container of plan.heldByVolumes) this.#placer.stuck.push(this.#heldByVolumes(state, container));
     if (await this.#placer.placeAll(state, plan)) return;
-    requeueAfter(readyTimes.nextMs(policy.minHealthyMs) ?? Number.POSITIVE_INFINITY);
     if (activeRollout !== undefined) await this.#rollout.step(activeRollout, plan, containers);
-    else if (operation === undefined) return;
+    else if (operation === undefined) return plan;
     else if (plan.isSettled) await operations.succeed(app, operation);
     else requeueAfter(this.#leftMs());
+    return plan;
   }
 
   /** Stores which replicas have ended. Returns true if the deployment was out of date, so that the step must end. */
@@ -163,7 +175,7 @@ export class DeploymentDriver {
     return true;
   }
 
-  #planOf(state: DeploymentState): Plan {
+  #planOf(state: DeploymentState, nowMs: number): Plan {
     const { view, clock, readyTimes } = this.#deps;
     const { app, deployment, operation, policy } = state;
     const { rollout } = deployment;
@@ -175,8 +187,8 @@ export class DeploymentDriver {
         return readyTimes.hasBeenReady(c.id, hasRestarted ? readyAfterRestartMs(policy) : policy.minHealthyMs);
       },
       origin: rollout === undefined ? undefined : this.#version(app, rollout.from.version)?.number,
-      operationAgeMs: operation === undefined ? undefined : clock.nowMs() - Date.parse(operation.createdAt),
-      nowMs: clock.nowMs(),
+      operationAgeMs: operation === undefined ? undefined : elapsedMs(clock, operation.createdAt),
+      nowMs,
       pending: this.#placer.pending,
       areMovesStuck: this.#placer.areMovesStuck,
       conditions: view.conditions(),
@@ -222,8 +234,9 @@ export class DeploymentDriver {
     const { healthyDeadlineMs = 0 } = healthyDeadlineOf(app, deployment, deployment.version);
     const limitMs = Math.max(OPERATION_MS, 2 * healthyDeadlineMs);
     // A timeout would remove a first start. Its stack stops waiting instead, and the next deploy joins this operation.
-    if (this.#watched.id !== operation.id || firstStarts(state).length > 0)
-      this.#watched = { id: operation.id, sinceMs: clock.monotonicMs(), limitMs };
+    const isStarting = firstStarts(state).length > 0;
+    if (this.#watched.id !== operation.id || isStarting)
+      this.#watched = { id: isStarting ? '' : operation.id, sinceMs: clock.monotonicMs(), limitMs };
     if (activeRollout === undefined && this.#leftMs() < 0) {
       const message = msg('apps.operation-timed-out', { minutes: Math.round(limitMs / 60_000) });
       await operations.fail(app, operation, problemOf('timeout', message, operation.id));
@@ -278,9 +291,10 @@ export class DeploymentDriver {
   /** Rolls back a version that crashed soon after its rollout. Returns true if it did. */
   async #rollBackIfCrashed({ app, deployment, containers }: DeploymentState): Promise<boolean> {
     const { operations, clock, view } = this.#deps;
-    const reason = probationFailure(deployment, containers, clock.nowMs());
+    const reason = probationFailure(deployment, containers, (atMs) => elapsedMs(clock, atMs));
     const previous = reason && deployment.probation && this.#version(app, deployment.probation.previous);
     if (reason === undefined || previous === undefined || view.conditions().isolated) return false;
+    this.#deps.requeueAfter(RECHECK_MS);
     try {
       await operations.rollBackCrashed(app, deployment, previous.number, reason);
       return true;
@@ -291,12 +305,13 @@ export class DeploymentDriver {
   }
 
   async #keepStopped({ containers }: DeploymentState): Promise<void> {
-    const { view, hosts, log } = this.#deps;
+    const { view, hosts, log, signal, requeueAfter } = this.#deps;
     const stop = ({ hostId, id }: PlacedContainer) =>
-      hosts.power(hostId, id, 'stop').catch((error: unknown) => {
+      hosts.power(hostId, id, 'stop', { signal: signal() }).catch((error: unknown) => {
         log.debug({ container: id, error }, 'failed to stop the replacement of a stopped container; will retry');
       });
-    await Promise.all(replacementsToStop(containers, view.conditions()).map(stop));
+    const stops = await Promise.all(replacementsToStop(containers, view.conditions()).map(stop));
+    if (stops.length > 0) requeueAfter(RECHECK_MS);
   }
 }
 

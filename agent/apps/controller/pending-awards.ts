@@ -29,6 +29,11 @@ export class PendingAwards {
     return [...this.#pending.values()];
   }
 
+  /** The time until the next award counts as lost. It is infinite if there is none. */
+  get leftMs(): number {
+    return Math.min(...this.#pending.values().map(({ untilMs }) => untilMs)) - this.#clock.monotonicMs();
+  }
+
   expect(appUid: string, given: readonly Placement[]): void {
     const untilMs = this.#clock.monotonicMs() + PENDING_MS;
     for (const placement of given) this.#pending.set(placement.containerId, { ...placement, appUid, untilMs });

@@ -1,5 +1,6 @@
 import type { Deployment } from '../../../protocol/schemas/app.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { backoffMs } from '../../lib/core/backoff.ts';
 import { RESERVATION_MS } from '../../placement/core/ledger.ts';
 
 /** The limits of the backoff after a failed attempt. It doubles each time. */
@@ -45,7 +46,7 @@ export class PlacementBackoff {
 
   /** Records a failed attempt. Returns the time to wait, in milliseconds. */
   failed(): number {
-    const baseMs = Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** this.#state.attempts);
+    const baseMs = backoffMs(this.#state.attempts + 1, BACKOFF_MIN_MS, BACKOFF_MAX_MS);
     const delayMs = Math.round(baseMs * (0.75 + this.#clock.random() / 2));
     this.#state.attempts += 1;
     this.#state.notBeforeMs = this.#clock.monotonicMs() + delayMs;
@@ -73,7 +74,7 @@ export class PlacementBackoff {
     const nowMs = this.#clock.monotonicMs();
     const known = this.#state.contention;
     const { sinceMs, times } = known?.operationId === operationId ? known : { sinceMs: nowMs, times: 0 };
-    const delayMs = Math.min(CONTENDED_BACKOFF_MAX_MS, 50 * 2 ** times) * this.#clock.random();
+    const delayMs = backoffMs(times + 1, 50, CONTENDED_BACKOFF_MAX_MS) * this.#clock.random();
     this.#state.contention = { operationId, sinceMs, times: times + 1, notBeforeMs: nowMs + delayMs };
     return nowMs - sinceMs < CONTENDED_MS;
   }

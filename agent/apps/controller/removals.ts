@@ -4,6 +4,7 @@ import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
 import type { RemoveAction } from '../core/deploy/plan.ts';
+import type { StepContext } from './define-per-app.ts';
 
 const RETRY_MS = 1_000;
 /**
@@ -12,13 +13,10 @@ const RETRY_MS = 1_000;
  */
 const REQUEST_TTL_MS = 12_000;
 
-export interface RemovalsDeps {
+export interface RemovalsDeps extends Pick<StepContext, 'signal' | 'requeueAfter'> {
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly clock: Clock;
   readonly log: Log;
-  /** Aborted when the agent stops. */
-  readonly signal: AbortSignal;
-  readonly requeueAfter: (delayMs: number) => void;
 }
 
 /**
@@ -38,8 +36,9 @@ export class Removals {
     const { hosts, log, signal, requeueAfter, clock } = this.#deps;
     const results = await Promise.allSettled(
       removals.map(async ({ hostId, containerId, why }) => {
-        await hosts.power(hostId, containerId, 'remove', { why, signal });
+        await hosts.power(hostId, containerId, 'remove', { why, signal: signal() });
         this.#requested.set(containerId, clock.monotonicMs() + REQUEST_TTL_MS);
+        requeueAfter(REQUEST_TTL_MS);
       }),
     );
     results.forEach((result, index) => {
@@ -53,7 +52,10 @@ export class Removals {
   /** Returns the containers, with the phase `removing` for those whose removal was requested. */
   applied(containers: readonly PlacedContainer[]): readonly PlacedContainer[] {
     const nowMs = this.#deps.clock.monotonicMs();
-    for (const [id, untilMs] of this.#requested) if (untilMs <= nowMs) this.#requested.delete(id);
+    for (const [id, untilMs] of this.#requested) {
+      if (untilMs <= nowMs) this.#requested.delete(id);
+      else this.#deps.requeueAfter(untilMs - nowMs);
+    }
     return containers.map((c) => (this.#requested.has(c.id) ? { ...c, phase: 'removing' } : c));
   }
 }

@@ -13,6 +13,7 @@ import type { AuctionOutcome, Placement } from '../../placement/core/auction-typ
 import type { PlaceAction, Plan } from '../core/deploy/plan.ts';
 import { refusalMessage } from '../core/messages.ts';
 import { mayStopFirst } from '../core/rollout/rollout.ts';
+import type { StepContext } from './define-per-app.ts';
 import { type DeploymentState, isUnattended } from './deployment-state.ts';
 import { FailedHosts } from './failed-hosts.ts';
 import type { OperationWriter } from './operation-writer.ts';
@@ -27,18 +28,15 @@ import type { Stuck } from './stuck-reporter.ts';
 /** Events are cut to this length, so a difference beyond it is not worth a new event. */
 const EVENT_LENGTH_MAX = 2_048;
 
-export interface ReplicaPlacerDeps {
+export interface ReplicaPlacerDeps extends StepContext {
   readonly view: Pick<MeshView, 'conditions' | 'aliveIds'>;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
-  readonly signal: AbortSignal;
   readonly operations: OperationWriter;
   readonly rollout: RolloutDriver;
   readonly roster: Pick<RosterDriver, 'skip'>;
   readonly versionOf: (app: App, number: number) => Version | undefined;
   readonly clock: Clock;
   readonly log: Log;
-  /** Schedules another step for this app after a delay. */
-  readonly requeueAfter: (delayMs: number) => void;
 }
 
 /** Places the replicas of one deployment, and handles those that fit on no host. */
@@ -92,6 +90,8 @@ export class ReplicaPlacer {
     }
     this.#alive = alive;
     this.#pendingAwards.forget(app.uid, containers, alive);
+    this.#deps.requeueAfter(this.#pendingAwards.leftMs);
+    if (this.areMovesStuck) this.#deps.requeueAfter(this.#replacementBackoff.waitMs());
   }
 
   /** Backs off after a failure that no operation is waiting on. */
@@ -112,7 +112,7 @@ export class ReplicaPlacer {
       const version = versionOf(app, action.version);
       if (version === undefined) continue;
       const request = { ...action, app, deployment, version, selector, allOrNothing: false };
-      const outcome = await auctioneer.dryRun(request, signal, stoppedBy(state, plan));
+      const outcome = await auctioneer.dryRun(request, signal(), stoppedBy(state, plan));
       if (outcome.kind === 'cancelled') return false;
       if (outcome.missing.length === 0 || outcome.isTransient) continue;
       const refused = { ...outcome, placed: [], decisions: outcome.decisions.map((one) => ({ ...one, placed: [] })) };
@@ -169,15 +169,15 @@ export class ReplicaPlacer {
       const again = await this.#auction(state, { ...request, replicas: outcome.missing });
       outcome = { ...again, placed: [...outcome.placed, ...again.placed] };
     }
-    // An auction is cancelled only when this agent stops. The next steward starts a new one.
     if (outcome.kind === 'cancelled') return true;
     return outcome.missing.length > 0 && this.#unplaced(state, action, plan, outcome);
   }
 
   async #auction(state: DeploymentState, request: PlacementRequest): Promise<AuctionOutcome> {
-    const outcome = await this.#deps.auctioneer.place(request);
-    if (outcome.kind === 'cancelled') return outcome;
+    const outcome = await this.#deps.auctioneer.place(request, this.#deps.signal());
     this.#pendingAwards.expect(state.app.uid, [...outcome.placed, ...outcome.unknown]);
+    this.#deps.requeueAfter(this.#pendingAwards.leftMs);
+    if (outcome.kind === 'cancelled') return outcome;
     await this.#addDecisions(state, request.version, outcome);
     return outcome;
   }

@@ -21,10 +21,11 @@ import {
   stopFirst,
   whyStopFirst,
 } from '../core/rollout/rollout.ts';
+import type { StepContext } from './define-per-app.ts';
 import type { OperationWriter } from './operation-writer.ts';
 import { unplaceableProblem } from './problems.ts';
 
-export interface RolloutDriverDeps {
+export interface RolloutDriverDeps extends StepContext {
   readonly operations: OperationWriter;
   readonly clock: Clock;
   /** Checks whether a version's record exists. A rollout cannot revert to a version without one. */
@@ -167,7 +168,10 @@ export class RolloutDriver {
     const key = `${batch} ${isWaiting}`;
     if (this.#batch.key !== key || isWaiting) this.#batch = { key, sinceMs: nowMs };
     if (this.#lastProgress.key !== progress) this.#lastProgress = { key: progress, sinceMs: nowMs };
-    return { batchMs: nowMs - this.#batch.sinceMs, noProgressMs: nowMs - this.#lastProgress.sinceMs };
+    const [batchMs, noProgressMs] = [nowMs - this.#batch.sinceMs, nowMs - this.#lastProgress.sinceMs];
+    for (const leftMs of [rollout.healthyDeadlineMs - batchMs, rollout.progressDeadlineMs - noProgressMs])
+      if (leftMs >= 0) this.#deps.requeueAfter(leftMs + 1);
+    return { batchMs, noProgressMs };
   }
 }
 

@@ -12,6 +12,7 @@ import { refusal } from '../../placement/core/filter.ts';
 import { isClosed, type Roster, SKIPPED_DETAILS_MAX, skippedHost, withSkipped } from '../core/global/roster.ts';
 import { refusalMessage } from '../core/messages.ts';
 import { isAwaitingVersion } from '../core/rollout/rollout.ts';
+import type { StepContext } from './define-per-app.ts';
 import type { DeploymentState } from './deployment-state.ts';
 import { failedBefore } from './failed-hosts.ts';
 import type { OperationWriter } from './operation-writer.ts';
@@ -21,14 +22,13 @@ import type { RolloutDriver } from './rollout-driver.ts';
 /** How often skipped hosts are asked whether they can take their replica by now. */
 const RETRY_MS = 10_000;
 
-export interface RosterDriverDeps {
+export interface RosterDriverDeps extends StepContext {
   readonly view: Pick<MeshView, 'conditions' | 'nameOf'>;
   readonly auctioneer: Pick<Auctioneer, 'dryRun'>;
   readonly operations: OperationWriter;
   readonly removals: Removals;
   readonly rollout: RolloutDriver;
   readonly clock: Clock;
-  readonly signal: AbortSignal;
 }
 
 /**
@@ -127,17 +127,19 @@ export class RosterDriver {
 
   /** Asks the skipped hosts in a dry run, and takes back those that would accept. Returns true if there were any. */
   async #retry(state: DeploymentState, { deployment }: Roster): Promise<boolean> {
-    const { auctioneer, clock, signal } = this.#deps;
+    const { auctioneer, clock, signal, requeueAfter } = this.#deps;
     const { app, version, selector, allContainers } = state;
     const { skipped = [] } = deployment;
     const hosts = skipped.filter((entry) => !isClosed(entry)).map(({ hostId }) => hostId);
     if (hosts.length === 0 || version === undefined || selector === undefined) return false;
-    if (clock.monotonicMs() < this.#retryAtMs) return false;
+    const waitMs = this.#retryAtMs - clock.monotonicMs();
+    requeueAfter(waitMs > 0 ? waitMs : RETRY_MS);
+    if (waitMs > 0) return false;
     this.#retryAtMs = clock.monotonicMs() + RETRY_MS;
     if (this.#deps.operations.replicaCap(app, deployment, deployment.replicas + 1) !== undefined) return false;
     const request = { app, deployment, version, selector, hosts, replicas: [...hosts.keys()], allOrNothing: false };
     const removed = allContainers.map(({ hostId, id }) => ({ hostId, containerId: id }));
-    const { placed } = await auctioneer.dryRun(request, signal, removed);
+    const { placed } = await auctioneer.dryRun(request, signal(), removed);
     const left = skipped.filter(({ hostId }) => !placed.some((each) => each.hostId === hostId));
     return placed.length > 0 && this.#replace(state, withSkipped(deployment, left));
   }

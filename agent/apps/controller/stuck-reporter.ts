@@ -3,6 +3,7 @@ import { type Message, msg, toDetail } from '../../../protocol/messages/message.
 import type { StuckRecord } from '../../../protocol/schemas/move.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { Write } from '../../catalog/core/verdict.ts';
+import type { RecordIndex } from '../../catalog/record-index.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';
 import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { Clock } from '../../lib/clock.ts';
@@ -15,7 +16,9 @@ export interface Stuck {
 }
 
 export interface StuckReporterDeps {
-  readonly catalog: Pick<Catalog, 'list' | 'draft' | 'commit'>;
+  readonly catalog: Pick<Catalog, 'draft' | 'commit'>;
+  /** The stuck records by `group/app`. */
+  readonly stuckByApp: RecordIndex<StuckRecord>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
 }
@@ -23,12 +26,10 @@ export interface StuckReporterDeps {
 /** Maintains the records that explain why containers of one app cannot leave their hosts. A record is written only when it changes. */
 export class StuckReporter {
   readonly #deps: StuckReporterDeps;
-  readonly #group: string;
   readonly #app: string;
 
   constructor(group: string, app: string, deps: StuckReporterDeps) {
-    this.#group = group;
-    this.#app = app;
+    this.#app = `${group}/${app}`;
     this.#deps = deps;
   }
 
@@ -39,8 +40,8 @@ export class StuckReporter {
    * @param isStill checks whether the record of a container that was not tried in this step still applies
    */
   async update(found: readonly Stuck[], isStillStuck: (id: ContainerId) => boolean): Promise<void> {
-    const { catalog, clock, events } = this.#deps;
-    const known = new Map(this.#known().map((record) => [record.containerId, record]));
+    const { catalog, clock, events, stuckByApp } = this.#deps;
+    const known = new Map(stuckByApp.get(this.#app).map(({ value }) => [value.containerId, value]));
     const writes: Write[] = [];
     for (const { container, rule, reason } of found) {
       const fields = toDetail(reason, 2_048);
@@ -66,12 +67,5 @@ export class StuckReporter {
     }
     for (const id of known.keys()) if (!isStillStuck(id)) writes.push({ key: stuckRecords.key(id), value: undefined });
     if (writes.length > 0) await catalog.commit(catalog.draft(writes));
-  }
-
-  #known(): readonly StuckRecord[] {
-    return this.#deps.catalog
-      .list(stuckRecords.prefix())
-      .map(({ value }) => value)
-      .filter(({ group, app }) => group === this.#group && app === this.#app);
   }
 }

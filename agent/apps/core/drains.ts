@@ -34,7 +34,7 @@ export function drainHost(command: CommandOf<'host.drain'>, view: CatalogView, c
     ...beginOperation(context),
     hostId: command.hostId,
     hostName: found.member.name,
-    deadlineAt: deadlineAt(command, context),
+    deadlineAt: deadlineAt(command, context.nowMs),
     ...(command.moveVolumes && { moveVolumes: true }),
     moves: command.moves,
     unmoved: [],
@@ -51,16 +51,17 @@ function joined(running: MoveOperationRecord, command: CommandOf<'host.drain'>, 
   if (command.deadlineMs === undefined && command.moveVolumes !== true) {
     return { ok: true, writes: [], body: running, primaryKey, operation: running };
   }
+  const nowMs = context.nowSinceMs?.(running.createdAt) ?? context.nowMs;
   const operation = {
     ...running,
-    ...(command.deadlineMs !== undefined && { deadlineAt: deadlineAt(command, context) }),
+    ...(command.deadlineMs !== undefined && { deadlineAt: deadlineAt(command, nowMs) }),
     ...(command.moveVolumes && { moveVolumes: true }),
   };
   const writes = [operationWrite(operation)];
   return { ok: true, writes, body: operation, primaryKey, operation };
 }
 
-const deadlineAt = ({ deadlineMs = DEADLINE_MS }: CommandOf<'host.drain'>, { nowMs }: DecideContext): string =>
+const deadlineAt = ({ deadlineMs = DEADLINE_MS }: CommandOf<'host.drain'>, nowMs: number): string =>
   new Date(nowMs + deadlineMs).toISOString();
 
 /** Checks whether every other host is cordoned. Draining and drained hosts are cordoned too. */

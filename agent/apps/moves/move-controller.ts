@@ -6,40 +6,43 @@ import type { MoveOperationRecord } from '../../../protocol/schemas/operation.ts
 import type { Catalog } from '../../catalog/catalog.ts';
 import { catalogViewOf } from '../../catalog/catalog.ts';
 import type { Write } from '../../catalog/core/verdict.ts';
+import { RecordIndex } from '../../catalog/record-index.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import type { Steward } from '../../catalog/steward.ts';
+import { watchRecords } from '../../catalog/watch-records.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';
 import { intentOf } from '../../hosts/core/hosts.ts';
 import { isGone } from '../../hosts/core/placed-container.ts';
-import type { MeshView } from '../../hosts/mesh-view.ts';
+import type { HostsServices } from '../../hosts/index.ts';
 import { hostIntentRecords, rebalanceRecord } from '../../hosts/records.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { type Controller, type Result, watch } from '../../lib/controllers/controller.ts';
+import { nowSinceMs } from '../../lib/elapsed.ts';
 import type { Log } from '../../lib/log.ts';
-import { ReconcileLoop } from '../../lib/reconcile-loop.ts';
 import { changeOperation } from '../../operations/change-operation.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
+import { RECHECK_MS } from '../controller/define-per-app.ts';
 import type { WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import { readMoveOperation } from '../core/drains.ts';
 import { awaitsCopies } from '../core/file-copies.ts';
-import { evaluateMoves, type MoveDecision, type ObservedContainer } from '../core/moves/evaluate-moves.ts';
+import {
+  deadlineMsOf,
+  evaluateMoves,
+  type MoveDecision,
+  type ObservedContainer,
+} from '../core/moves/evaluate-moves.ts';
+import { appRecords, stuckRecords } from '../records.ts';
 import { observeMoves } from './observe-moves.ts';
 
-/** Drains and rebalances are checked this often, because no event signals that a deadline has passed. */
-const SWEEP_MS = 5_000;
-const SOON_MS = 50;
-const RETRY_MS = 1_000;
-
-export interface MoveControllerDeps extends WithVolumePlacement {
-  readonly selfId: HostId;
+export interface MoveControllerDeps
+  extends WithVolumePlacement,
+    Pick<HostsServices, 'controllers' | 'hostChanges' | 'view'> {
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'stewardOf' | 'containers' | 'host' | 'hosts' | 'effectiveStatusOf'>;
   readonly steward: Pick<Steward, 'change'>;
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
   readonly log: Log;
-  /** Checks whether this member has synced enough state to act. */
-  readonly isReady: () => boolean;
 }
 
 /**
@@ -48,63 +51,66 @@ export interface MoveControllerDeps extends WithVolumePlacement {
  */
 export class MoveController {
   readonly #deps: MoveControllerDeps;
-  readonly #stopped = new AbortController();
-  readonly #rounds: ReconcileLoop;
+  readonly #controller: Controller;
+  readonly #intents: RecordIndex<HostIntent>;
 
   constructor(deps: MoveControllerDeps) {
+    const { catalog, controllers, hostChanges, view } = deps;
     this.#deps = deps;
-    this.#rounds = new ReconcileLoop({
-      ...{ clock: deps.clock, log: deps.log, what: 'reconciling drains and rebalances' },
-      ...{ soonMs: SOON_MS, everyMs: SWEEP_MS, retryMs: RETRY_MS },
-      round: async () => {
-        for (const { stewardKey, operationId } of this.#own()) await this.#evaluate(stewardKey, operationId);
-        await this.#stopAll(this.#leftovers());
-      },
+    this.#intents = new RecordIndex(catalog, hostIntentRecords.prefix(), ({ drain, drainedAt }) =>
+      drain ? ['draining'] : drainedAt ? ['drained'] : [],
+    );
+    const affectedBy = (hostId: HostId) =>
+      this.#running().concat(view.host(hostId)?.drainedAt ? hostIntentRecords.key(hostId) : []);
+    this.#controller = controllers.define({
+      name: 'moves',
+      watches: [
+        watchRecords(catalog, [hostIntentRecords, rebalanceRecord], (key) => [key]),
+        watchRecords(catalog, [operationRecords, stuckRecords, appRecords], () => this.#running()),
+        watch(hostChanges.record, ({ hostId }) => affectedBy(hostId)),
+        watch(hostChanges.status, affectedBy),
+      ],
+      keys: () => [...this.#running(), ...this.#intents.get('drained').map(({ key }) => key)],
+      stewardKey: (key) => key,
+      requires: ['synced', 'host-records'],
+      debounceMs: 50,
+      reconcile: (key, signal) => this.#reconcile(key, signal),
     });
   }
 
-  start(): void {
-    this.#rounds.start();
-  }
-
-  stop(): void {
-    this.#stopped.abort();
-    this.#rounds.stop();
-  }
-
-  /** Schedules a round, because a host record or the desired state of a host changed. */
+  /** Checks the running drains and rebalances again. */
   wake(): void {
-    this.#rounds.wake();
+    for (const key of this.#running()) this.#controller.wake(key);
   }
 
-  /** Returns the running drains and rebalances that this member is the steward of. */
-  #own(): readonly { stewardKey: string; operationId: OperationId }[] {
-    const { catalog, view, selfId, isReady } = this.#deps;
-    if (!isReady()) return [];
-    const drains = catalog.list(hostIntentRecords.prefix()).flatMap(({ key, value }) => {
-      return value.drain === undefined ? [] : [{ stewardKey: key, operationId: value.drain.operationId }];
-    });
-    const rebalance = catalog.get(rebalanceRecord.key())?.value;
-    const moves =
-      rebalance === undefined ? [] : [{ stewardKey: rebalanceRecord.key(), operationId: rebalance.operationId }];
-    return [...drains, ...moves].filter(({ stewardKey }) => view.stewardOf(stewardKey) === selfId);
+  /** Returns the steward keys of the running drains and rebalances. */
+  #running(): string[] {
+    return [...this.#intents.get('draining'), this.#deps.catalog.get(rebalanceRecord.key())].flatMap(
+      (stored) => stored?.key ?? [],
+    );
   }
 
-  /** Returns the containers left on drained hosts that were unreachable at the deadline and have come back. */
-  #leftovers(): readonly ObservedContainer[] {
-    const { catalog, view, selfId, isReady } = this.#deps;
-    if (!isReady()) return [];
-    const own = catalog.list(hostIntentRecords.prefix()).filter(({ key }) => view.stewardOf(key) === selfId);
-    const drainedAt = new Map(own.map(({ value }) => [value.hostId, value.drainedAt]));
-    return view
+  async #reconcile(key: string, signal: AbortSignal): Promise<Result> {
+    const { catalog, clock, view } = this.#deps;
+    const intent = hostIntentRecords.owns(key) ? catalog.get(key)?.value : undefined;
+    const id = (rebalanceRecord.owns(key) ? catalog.get(key)?.value : intent?.drain)?.operationId;
+    const record = id && readMoveOperation(catalogViewOf(catalog), id);
+    const leftMs = record ? deadlineMsOf(record) - nowSinceMs(clock, record.createdAt) : 0;
+    const expired = id === undefined ? [] : await this.#evaluate(key, id);
+    // A drained host still has containers if it was unreachable at the deadline.
+    const leftovers = view
       .containers()
-      .filter((c) => staleReason(c) === undefined && !isGone(c))
-      .filter(({ hostId, createdAt }) => Date.parse(createdAt) < Date.parse(drainedAt.get(hostId) ?? ''));
+      .filter((c) => c.hostId === intent?.hostId && staleReason(c) === undefined && !isGone(c))
+      .filter(({ createdAt }) => Date.parse(createdAt) < Date.parse(intent?.drainedAt ?? ''));
+    await this.#stopAll([...expired, ...leftovers], signal);
+    if (expired.length + leftovers.length > 0) return { requeueAfterMs: RECHECK_MS };
+    return { requeueAfterMs: leftMs > 0 ? leftMs : undefined };
   }
 
-  async #evaluate(stewardKey: string, operationId: OperationId): Promise<void> {
+  /** Returns the containers to stop. */
+  async #evaluate(stewardKey: string, operationId: OperationId): Promise<readonly ObservedContainer[]> {
     const { catalog, clock } = this.#deps;
-    let decision: MoveDecision = { kind: 'wait' };
+    let decision = { kind: 'wait' } as MoveDecision;
     await changeOperation(this.#deps, stewardKey, () => {
       const view = catalogViewOf(catalog);
       const record = readMoveOperation(view, operationId);
@@ -113,10 +119,14 @@ export class MoveController {
       const volumes = this.#deps.volumePlacement().ofDrain(record);
       const observed = observeMoves(record, this.#deps, clock.nowMs());
       const hasFilesToHandOver = record.moves.some((move) => awaitsCopies(view, move, observed.containers));
-      decision = evaluateMoves(record, { ...observed, volumes, hasFilesToHandOver });
+      decision = evaluateMoves(
+        record,
+        { ...observed, volumes, hasFilesToHandOver },
+        nowSinceMs(clock, record.createdAt),
+      );
       return this.#writesOf(stewardKey, record, decision);
     });
-    await this.#execute(decision);
+    return decision.kind === 'expire' ? decision.stop : [];
   }
 
   #writesOf(stewardKey: string, record: MoveOperationRecord, decision: MoveDecision): readonly Write[] {
@@ -156,13 +166,8 @@ export class MoveController {
     return [{ key: stewardKey, value: intent }];
   }
 
-  async #execute(decision: MoveDecision): Promise<void> {
-    if (decision.kind === 'expire') await this.#stopAll(decision.stop);
-  }
-
-  async #stopAll(containers: readonly ObservedContainer[]): Promise<void> {
+  async #stopAll(containers: readonly ObservedContainer[], signal: AbortSignal): Promise<void> {
     const { hosts, log } = this.#deps;
-    const { signal } = this.#stopped;
     const stop = ({ hostId, id, isGlobal }: ObservedContainer) =>
       hosts.power(hostId, id, 'remove', { why: isGlobal === true ? 'drained' : 'drain deadline', signal });
     const results = await Promise.allSettled(containers.map(stop));

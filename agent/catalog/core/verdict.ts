@@ -17,6 +17,8 @@ export interface CatalogView {
 export interface DecideContext extends Context {
   readonly actor: Actor;
   readonly acceptedBy: HostId;
+  /** Returns `nowMs` without the steps that the clock has made since a timestamp. */
+  readonly nowSinceMs?: (start: string) => number;
   /** Returns the SHA-256 of a text or of bytes, in hex. */
   readonly hash: (content: string | Uint8Array) => string;
   /** SHA-256 of a new token's secret, for `token.create` and `credential.create`. Decisions never see the secret itself. */

@@ -75,6 +75,10 @@ export function canReplace(
   }
 }
 
+/** Returns the time until the grace period for a lost host ends, or undefined if none is running. */
+export const graceLeftMs = (lostMs: number | undefined, { afterMs } = DEFAULT_HOST_LOSS): number | undefined =>
+  lostMs !== undefined && lostMs < afterMs ? afterMs - lostMs : undefined;
+
 /**
  * Returns whether a replica that appears in no host record may be treated as missing. It could still be running on a host whose
  * record this member does not have.

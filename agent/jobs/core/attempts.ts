@@ -13,13 +13,10 @@ export type Observed =
 
 export interface AttemptRules {
   readonly timeoutMs: number | undefined;
+  readonly isOverdue: boolean;
   readonly isCancelled: boolean;
   readonly nowMs: number;
 }
-
-/** Checks whether an attempt has run for longer than the timeout. Pulling the image does not count. */
-export const isOverdue = ({ startedAt }: Attempt, { timeoutMs, nowMs }: AttemptRules): boolean =>
-  startedAt !== undefined && timeoutMs !== undefined && nowMs - Date.parse(startedAt) >= timeoutMs;
 
 /** Checks whether a container has ended. It never runs again. */
 export const hasEnded = ({ phase }: Pick<ContainerState, 'phase'>): boolean =>
@@ -53,7 +50,7 @@ function fromContainer(before: Attempt, container: ContainerState, rules: Attemp
   const exited = { ...attempt, ...(exitCode === undefined ? {} : { exitCode }) };
   // A process that exits with 0 when it is told to stop has not finished its work.
   if (container.wanted === 'stopped') {
-    return !rules.isCancelled && isOverdue(attempt, rules)
+    return !rules.isCancelled && rules.isOverdue
       ? ended(exited, 'timed-out', msg('jobs.timed-out', { seconds: (rules.timeoutMs ?? 0) / 1_000 }), now)
       : ended(exited, 'cancelled', msg('jobs.cancelled'), now);
   }

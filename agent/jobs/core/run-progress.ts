@@ -3,6 +3,7 @@ import { isActive } from '../../../protocol/run-state.ts';
 import type { Attempt, Run } from '../../../protocol/schemas/run.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { endRun } from '../../apps/core/runs.ts';
+import { backoffMs } from '../../lib/core/backoff.ts';
 import type { Context } from '../../lib/core/context.ts';
 import { type Observed, observeAttempt } from './attempts.ts';
 
@@ -22,10 +23,11 @@ export function advanceRun(
   settings: RunSettings,
   observe: (attempt: Attempt) => Observed,
   context: Context,
+  isOverdue = false,
 ): Run {
   if (!isActive(run) && run.state !== 'unknown') return run;
   const isCancelled = run.cancelRequested === true;
-  const rules = { timeoutMs: settings.timeoutMs, isCancelled, nowMs: context.nowMs };
+  const rules = { timeoutMs: settings.timeoutMs, isOverdue, isCancelled, nowMs: context.nowMs };
   const last = run.attempts.at(-1);
   // Only the last attempt can change, so that at most one is in progress.
   const attempt = last && observeAttempt(last, observe(last), rules);
@@ -48,7 +50,7 @@ export function nextAttemptAtMs({ state, attempts, createdAt, cancelRequested }:
   const last = attempts.at(-1);
   if (last === undefined) return Date.parse(createdAt);
   if (last.finishedAt === undefined) return undefined;
-  return Date.parse(last.finishedAt) + Math.min(RETRY_MAX_MS, RETRY_FIRST_MS * 2 ** (attempts.length - 1));
+  return Date.parse(last.finishedAt) + backoffMs(attempts.length, RETRY_FIRST_MS, RETRY_MAX_MS);
 }
 
 /** Adds an attempt to a run that was waiting for one. */
@@ -56,19 +58,14 @@ export function withAttempt({ detail: _waited, codedDetail: _coded, ...run }: Ru
   return { ...run, attempts: [...run.attempts, attempt] };
 }
 
-/** A run stays this long after it has finished, whatever the history limit, so that clients can read its result. */
-const RESULT_MS = 60_000;
-
 /**
  * Returns the finished runs beyond the history limit. `runs` are sorted from oldest to newest. Ticks that started no run are
  * counted separately, so that they cannot push out the result of the long run that caused them.
  */
-export const expiredRuns = (runs: readonly Run[], history: number, nowMs: number): Run[] =>
+export const surplusRuns = (runs: readonly Run[], history: number): Run[] =>
   [
     ...Map.groupBy(
       runs.filter((run) => !isActive(run)),
       ({ state }) => state === 'skipped' || state === 'missed',
     ).values(),
-  ]
-    .flatMap((kind) => kind.slice(0, -history))
-    .filter(({ finishedAt, createdAt }) => nowMs - Date.parse(finishedAt ?? createdAt) >= RESULT_MS);
+  ].flatMap((kind) => kind.slice(0, -history));

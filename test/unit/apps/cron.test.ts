@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { planTicks } from '../../../agent/apps/core/cron/ticks.ts';
 import { isClaimWon, type Vote, voteOn, votersOf } from '../../../agent/apps/core/cron/votes.ts';
 import { runsOf, runWrite } from '../../../agent/apps/core/runs.ts';
-import { expiredRuns } from '../../../agent/jobs/core/run-progress.ts';
+import { surplusRuns } from '../../../agent/jobs/core/run-progress.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
@@ -96,7 +96,7 @@ describe('ticks', () => {
     const runs = runsOf(world, app()).map((run, index) =>
       index === 0 ? { ...run, state: 'succeeded' as const } : run,
     );
-    expect(expiredRuns(runs, 1, Date.parse('2030-01-02')).map(({ id }) => id)).toEqual(['20300101-0200-skipped']);
+    expect(surplusRuns(runs, 1).map(({ id }) => id)).toEqual(['20300101-0200-skipped']);
   });
 
   it('neither run nor count as missed while suspended, or before a new schedule', () => {

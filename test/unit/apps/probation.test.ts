@@ -12,7 +12,7 @@ const deployment: Deployment = {
 const failure = (nowSeconds: number, crashSeconds: number, change: Partial<Deployment> = {}, version = 2) => {
   const lastCrash = { at: at(crashSeconds), detail: 'exited with code 7' };
   const container = { id: 'c1' as ContainerId, name: 'web-0', version, lastCrash };
-  return probationFailure({ ...deployment, ...change }, [container], nowSeconds * 1_000);
+  return probationFailure({ ...deployment, ...change }, [container], (atMs) => nowSeconds * 1_000 - atMs);
 };
 
 describe('the probation of a version', () => {

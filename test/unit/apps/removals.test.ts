@@ -9,10 +9,14 @@ const removal = { type: 'remove', hostId: 'h1' as never, containerId: 'ct_a' as 
 
 function world(power: () => Promise<void>) {
   const clock = new FakeClock();
-  const requeueAfter: number[] = [];
+  const requeueAfter: (number | undefined)[] = [];
   const { signal } = new AbortController();
   const removals = new Removals({
-    ...{ clock, log: silentLog, signal, hosts: { power }, requeueAfter: (ms: number) => void requeueAfter.push(ms) },
+    clock,
+    log: silentLog,
+    signal: () => signal,
+    hosts: { power },
+    requeueAfter: (ms) => void requeueAfter.push(ms),
   });
   const phases = () => removals.applied(containers).map(({ phase }) => phase);
   return { clock, requeueAfter, removals, phases };

@@ -57,11 +57,20 @@ export type MoveDecision =
   /** The operation ends. If `isDrained`, containers left on an unreachable host are stopped when it comes back. */
   | { readonly kind: 'end'; readonly record: MoveOperationRecord; readonly isDrained: boolean };
 
-/** Decides the next step of a drain or rebalance. */
-export function evaluateMoves(record: MoveOperationRecord, observed: ObservedMoves): MoveDecision {
+/** Returns when a drain or rebalance stops waiting, in milliseconds since the epoch. */
+export const deadlineMsOf = ({ kind, createdAt, deadlineAt = '' }: MoveOperationRecord): number =>
+  kind === 'drain' ? Date.parse(deadlineAt) : Date.parse(createdAt) + REBALANCE_MS;
+
+/** Decides the next step of a drain or rebalance. `nowMs` is compared with its deadline, so it leaves out later steps of the clock. */
+export function evaluateMoves(
+  record: MoveOperationRecord,
+  observed: ObservedMoves,
+  nowMs = observed.nowMs,
+): MoveDecision {
+  const isLate = !(nowMs < deadlineMsOf(record));
   return withinRecordLimit(
     record,
-    record.kind === 'drain' ? evaluateDrain(record, observed) : evaluateRebalance(record, observed),
+    record.kind === 'drain' ? evaluateDrain(record, observed, isLate) : evaluateRebalance(record, observed, isLate),
   );
 }
 
@@ -76,7 +85,7 @@ function withinRecordLimit(record: MoveOperationRecord, decision: MoveDecision):
   return decision.kind === 'end' ? { ...decision, record: { ...next, unmoved } } : { ...decision, unmoved };
 }
 
-function evaluateDrain(record: MoveOperationRecord, observed: ObservedMoves): MoveDecision {
+function evaluateDrain(record: MoveOperationRecord, observed: ObservedMoves, isLate: boolean): MoveDecision {
   const { host, nowMs } = observed;
   const { left = [], globals = [] } = Object.groupBy(remainingOnHost(record, observed), (c) =>
     c.isGlobal === true ? 'globals' : 'left',
@@ -84,7 +93,6 @@ function evaluateDrain(record: MoveOperationRecord, observed: ObservedMoves): Mo
   const unreachableReason = whyUnreachable(host);
   const isEmpty = left.length === 0;
   if (record.cancelRequested === true) return ended(record, 'cancelled', false, nowMs);
-  const isLate = !(nowMs < Date.parse(record.deadlineAt ?? ''));
   const { volumes } = observed;
   // A volume that cannot move keeps its replica running: stopping it would only cause an outage.
   const giveUp = (why: Message) =>
@@ -132,13 +140,12 @@ function evaluateDrain(record: MoveOperationRecord, observed: ObservedMoves): Mo
     : { kind: 'expire', stop, unmoved: [...record.unmoved, ...added] };
 }
 
-function evaluateRebalance(record: MoveOperationRecord, observed: ObservedMoves): MoveDecision {
+function evaluateRebalance(record: MoveOperationRecord, observed: ObservedMoves, isLate: boolean): MoveDecision {
   const left = remainingMoves(record, observed);
   if (record.cancelRequested === true) {
     const stayed = left.map((c) => unmoved(c, 'stayed', msg('apps.move-cancelled')));
     return ended({ ...record, unmoved: [...record.unmoved, ...stayed] }, 'cancelled', false, observed.nowMs);
   }
-  const isLate = observed.nowMs - Date.parse(record.createdAt) > REBALANCE_MS;
   const stays = left.filter((c) => isLate || observed.stuck.has(c.id));
   const added = stays.map((c) => unmoved(c, 'stayed', whyStuck(c, observed) ?? msg('apps.move-timed-out')));
   const all = [...record.unmoved, ...added];

@@ -27,20 +27,20 @@ export function startProbation(
   return { version, previous: rollout.from.version, until, earlierCrashes };
 }
 
-/** Returns why the deployed version has failed its probation, or undefined if it has not. */
+/** Returns why the deployed version has failed its probation, or undefined if it has not. `agoMs` gives the time since a timestamp. */
 export function probationFailure(
   { probation, version, replicas, rollout }: Deployment,
   containers: readonly Observed[],
-  nowMs: number,
+  agoMs: (atMs: number) => number,
 ): Message | undefined {
   if (probation?.version !== version || rollout !== undefined || replicas === 0) return undefined;
-  const untilMs = Date.parse(probation.until);
-  if (Math.abs(nowMs - untilMs) > REPORT_DELAY_MS) return undefined;
+  const endedAgoMs = agoMs(Date.parse(probation.until) - PROBATION_MS) - PROBATION_MS;
+  if (Math.abs(endedAgoMs) > REPORT_DELAY_MS) return undefined;
   for (const container of containers) {
     const { name, lastCrash } = container;
     if (container.version !== version || lastCrash === undefined) continue;
     if (probation.earlierCrashes.some((key) => key === crashKey(container))) continue;
-    if (Math.min(nowMs, Date.parse(lastCrash.at)) > untilMs) continue;
+    if (Math.max(0, agoMs(Date.parse(lastCrash.at))) < endedAgoMs) continue;
     return msg('apps.crashed-after-rollout', {
       ...{ version, name, seconds: PROBATION_MS / 1_000 },
       reason: fromDetail(lastCrash),

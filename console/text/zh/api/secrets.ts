@@ -16,7 +16,6 @@ export const secrets = {
   'secrets.not-in-memory':
     '{directory} 不在 tmpfs 上，而密钥绝不写入磁盘。请将 SHOAL_SECRETS_DIR 设为 tmpfs 上的目录。',
   'secrets.not-private': '其他用户可以访问 {directory}。请将其所有者设为 agent 的用户，并将权限设为 0700。',
-  'secrets.not-ready': '此成员尚未同步目录。',
   'secrets.event-set': '设置密钥 {secret}',
   'secrets.event-reverted': '将密钥 {secret} 设为版本 {version} 的值',
   'secrets.event-deleted': '删除密钥 {secret}',
