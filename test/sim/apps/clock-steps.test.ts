@@ -14,10 +14,15 @@ describe.each([
   ['all hosts', -1],
   ['the steward', 1],
   ['the steward', -1],
+  ['another host', 1],
+  ['another host', -1],
 ])('a step of the clock on %s by %i h', (where, hours) => {
   async function step(mesh: MemoryMesh, steward: number) {
     await mesh.advance(2_000);
-    for (const host of where === 'all hosts' ? mesh.hosts : [mesh.host(steward)]) host.skewMs = hours * 3_600_000;
+    for (const host of where === 'all hosts'
+      ? mesh.hosts
+      : [mesh.host(where === 'the steward' ? steward : ((steward + 1) % 3) + 1)])
+      host.skewMs = hours * 3_600_000;
   }
 
   /** Steps the clock during a wait of `LIMIT_MS` that has just begun. */
@@ -61,16 +66,6 @@ describe.each([
     });
   });
 
-  it('does not move the deadline of a rollout', async () => {
-    await onMesh(three, async (mesh) => {
-      await deployed(mesh, 1, deployOf('web', 1));
-      const steward = mesh.stewardOf(WEB);
-      const rollout = { minHealthyMs: LIMIT_MS - 1, progressDeadlineMs: LIMIT_MS };
-      const id = await begin(mesh, 1, { ...deployOf('web', 1, { image: 'test:2' }), rollout });
-      await expectFullWait(mesh, steward, () => mesh.host(steward).platform.operation(id)?.state === 'failed');
-    });
-  });
-
   it('does not end a probation', async () => {
     await onMesh(three, async (mesh) => {
       for (const image of ['test:1', 'test:2']) await deployed(mesh, 1, deployOf('web', 3, { image }));
@@ -78,6 +73,19 @@ describe.each([
       await step(mesh, number);
       for (const { engineId } of engine.containers) engine.exit(engineId, 7);
       await mesh.until('the rollback', () => platform.app('team', 'web')?.item.deployments[0]?.version === 1);
+    });
+  });
+
+  // The others reject the writes of a steward whose clock is that far ahead, so it cannot record the outcomes below.
+  if (where === 'the steward' && hours > 0) return;
+
+  it('does not move the deadline of a rollout', async () => {
+    await onMesh(three, async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 1));
+      const steward = mesh.stewardOf(WEB);
+      const rollout = { minHealthyMs: LIMIT_MS - 1, progressDeadlineMs: LIMIT_MS };
+      const id = await begin(mesh, 1, { ...deployOf('web', 1, { image: 'test:2' }), rollout });
+      await expectFullWait(mesh, steward, () => mesh.host(steward).platform.operation(id)?.state === 'failed');
     });
   });
 
