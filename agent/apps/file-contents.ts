@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import Type from 'typebox';
-import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
@@ -8,11 +7,11 @@ import { AppName, Name } from '../../protocol/schemas/common.ts';
 import { FileDigest } from '../../protocol/schemas/file.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { historyOf } from '../catalog/core/record-kind.ts';
-import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
+import type { Calls } from '../mesh/calls.ts';
 import { rank } from '../mesh/core/rendezvous.ts';
-import type { Transport } from '../mesh/transport.ts';
+import { defineCall, rawBytes } from '../mesh/define-call.ts';
 import { readChunks } from './core/file-chunks.ts';
 import { appRecords } from './records.ts';
 
@@ -21,18 +20,17 @@ const MEMBERS_PER_ROUND = 4;
 /** The record may still be replicating, so the members are asked several times. */
 const ROUNDS = 3;
 const PAUSE_MS = 1_000;
-const CALL_MS = 2_000;
 
 /** Identifies a file content of an app. */
 const FileName = Type.Object({ group: Name, app: AppName, sha256: FileDigest });
 export type FileName = Type.Static<typeof FileName>;
-const fileName = Compile(FileName);
+const getCall = defineCall('files.get', { request: FileName, response: rawBytes, timeoutMs: 2_000 });
 
 const hasDigest = (content: Uint8Array, { sha256 }: FileName): boolean =>
   createHash('sha256').update(content).digest('hex') === sha256;
 
 export interface FileContentsDeps {
-  readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
+  readonly calls: Calls;
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly aliveIds: () => readonly HostId[];
   readonly clock: Clock;
@@ -44,8 +42,7 @@ export class FileContents {
 
   constructor(deps: FileContentsDeps) {
     this.#deps = deps;
-    deps.transport.handle('files.get', async (_from, body) => {
-      const name = decodeJson<FileName>(body, (value) => fileName.Check(value), 'file name');
+    deps.calls.serve(getCall, (name) => {
       const content = this.readLocal(name);
       if (content === undefined) throw new ShoalError('not-found', msg('apps.file-not-on-member'));
       return content;
@@ -76,16 +73,12 @@ export class FileContents {
   }
 
   async #fromOthers(name: FileName, signal: AbortSignal): Promise<Uint8Array | undefined> {
-    const { transport, aliveIds } = this.#deps;
-    const others = aliveIds().filter((hostId) => hostId !== transport.hostId);
+    const { calls, aliveIds } = this.#deps;
+    const others = aliveIds().filter((hostId) => hostId !== calls.hostId);
     for (const hostId of rank(appRecords.key(name.group, name.app), others, MEMBERS_PER_ROUND)) {
-      try {
-        const content = await transport.call(hostId, 'files.get', encodeJson(name), { timeoutMs: CALL_MS, signal });
-        if (hasDigest(content, name)) return content;
-      } catch (error) {
-        if (!(error instanceof ShoalError)) throw error;
-        if (signal.aborted) break;
-      }
+      const content = await calls.tryCall(hostId, getCall, name, { signal });
+      if (content !== undefined && hasDigest(content, name)) return content;
+      if (signal.aborted) break;
     }
     return undefined;
   }

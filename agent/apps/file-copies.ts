@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { Check } from 'typebox/value';
 import { ShoalError } from '../../protocol/errors.ts';
 import { extraNameIn } from '../../protocol/extra-containers.ts';
 import type { HostId } from '../../protocol/ids.ts';
@@ -12,7 +11,6 @@ import { sha256Of } from '../../protocol/seed-archive.ts';
 import { formatBytes } from '../../protocol/units.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
-import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import type { EventsServices } from '../events/index.ts';
 import { isReachable } from '../hosts/core/placed-container.ts';
@@ -20,6 +18,7 @@ import type { HostsServices } from '../hosts/index.ts';
 import { type Controller, watch } from '../lib/controllers/controller.ts';
 import { KeyedQueue } from '../lib/keyed-queue.ts';
 import { pause } from '../lib/pause.ts';
+import { type CallDefinition, defineCall, rawBytes } from '../mesh/define-call.ts';
 import type { OperationsServices } from '../operations/index.ts';
 import type { ContainerIdentity } from '../runtime/core/container.ts';
 import type { RuntimeAdapters } from '../runtime/index.ts';
@@ -29,7 +28,6 @@ import { copyNameOf, isAccessNew, isCopyNeeded, slotOf } from './core/file-copie
 import type { FileContents } from './file-contents.ts';
 import { appRecords, versionRecords } from './records.ts';
 
-const CALL_MS = 5_000;
 const ATTEMPTS = 3;
 const RETRY_MS = 2_000;
 const APP_WAIT_MS = 30_000;
@@ -47,10 +45,12 @@ const Found = Type.Union([
     access: StoredFile.properties.writable,
   }),
 ]);
+const findCall = defineCall('files.find-copy', { request: Request, response: Found, timeoutMs: 5_000 });
+const readCall = defineCall('files.read-copy', { request: Request, response: rawBytes, timeoutMs: 5_000 });
 type Source = NonNullable<Type.Static<typeof Found>> & { readonly hostId: HostId };
 
-export type FileCopiesDeps = Pick<RuntimeAdapters, 'mountFiles' | 'transport' | 'clock' | 'log'> &
-  Pick<CatalogServices, 'catalog'> &
+export type FileCopiesDeps = Pick<RuntimeAdapters, 'mountFiles' | 'clock' | 'log'> &
+  Pick<CatalogServices, 'catalog' | 'calls'> &
   Pick<OperationsServices, 'runningOperations'> &
   Pick<EventsServices, 'events'> &
   Pick<HostsServices, 'view' | 'controllers' | 'hostChanges'>;
@@ -69,22 +69,15 @@ export class FileCopies {
   constructor(deps: FileCopiesDeps, contents: FileContents) {
     this.#deps = deps;
     this.#contents = contents;
-    const { transport, mountFiles } = deps;
-    const decode = (body: Uint8Array) =>
-      decodeJson<Type.Static<typeof Request>>(body, (value) => Check(Request, value), 'file copy');
-    transport.handle('files.find-copy', async (_from, body) =>
-      encodeJson((await mountFiles.findCopy(decode(body).name)) ?? null),
-    );
-    transport.handle('files.read-copy', async (_from, body) => {
-      const { name, offset } = decode(body);
-      return mountFiles.readCopy(name, offset, CHUNK_BYTES);
-    });
+    const { calls, mountFiles } = deps;
+    calls.serve(findCall, async ({ name }) => (await mountFiles.findCopy(name)) ?? null);
+    calls.serve(readCall, ({ name, offset }) => mountFiles.readCopy(name, offset, CHUNK_BYTES));
     this.#cleanup = this.#defineCleanup();
   }
 
   /** Returns the host path of a container's copy. @throws ShoalError if a live host has the copy but does not hand it over */
   async provide(identity: ContainerIdentity, file: StoredFile, isNew: boolean, signal: AbortSignal): Promise<string> {
-    const { mountFiles, transport } = this.#deps;
+    const { mountFiles, calls } = this.#deps;
     const { writable: access, sha256 } = file;
     if (access === undefined) throw new Error(`${file.path} is not writable`);
     const app = await this.#appOf(identity, signal);
@@ -93,7 +86,7 @@ export class FileCopies {
     return this.#queue.run(name, async () => {
       this.#names.add(name);
       let source = isNew && app.mode !== 'global' ? await this.#locate(app, identity, name, signal) : undefined;
-      for (let attempt = 1; source !== undefined && source.hostId !== transport.hostId; attempt++) {
+      for (let attempt = 1; source !== undefined && source.hostId !== calls.hostId; attempt++) {
         if (this.#leaveBehind(source, identity, file, name)) break;
         const path = await mountFiles.putCopy(
           name,
@@ -180,15 +173,7 @@ export class FileCopies {
   }
 
   async #find(hostId: HostId, name: string, signal: AbortSignal): Promise<Source | undefined> {
-    const { transport, mountFiles } = this.#deps;
-    const found =
-      hostId === transport.hostId
-        ? await mountFiles.findCopy(name)
-        : decodeJson<Type.Static<typeof Found>>(
-            await this.#call(hostId, 'files.find-copy', { name, offset: 0 }, signal),
-            (value) => Check(Found, value),
-            'file copy',
-          );
+    const found = await this.#call(hostId, findCall, { name, offset: 0 }, signal);
     return found ? { ...found, hostId } : undefined;
   }
 
@@ -202,19 +187,14 @@ export class FileCopies {
         }),
       );
     for (let offset = 0; offset < sizeBytes; offset += CHUNK_BYTES)
-      yield await this.#call(hostId, 'files.read-copy', { name, offset }, signal);
+      yield await this.#call(hostId, readCall, { name, offset }, signal);
   }
 
-  async #call(
-    to: HostId,
-    method: string,
-    request: Type.Static<typeof Request>,
-    signal: AbortSignal,
-  ): Promise<Uint8Array> {
-    const { transport, clock } = this.#deps;
+  async #call<Q, R>(to: HostId, call: CallDefinition<Q, R>, request: Q, signal: AbortSignal): Promise<R> {
+    const { calls, clock } = this.#deps;
     for (let attempt = 1; ; attempt++) {
       try {
-        return await transport.call(to, method, encodeJson(request), { timeoutMs: CALL_MS, signal });
+        return await calls.call(to, call, request, { signal });
       } catch (error) {
         if (attempt === ATTEMPTS || signal.aborted) throw error;
         await pause(clock, RETRY_MS, signal);
@@ -249,11 +229,11 @@ export class FileCopies {
   }
 
   async #deleteIfUnused(name: string): Promise<void> {
-    const { mountFiles, catalog, view, transport } = this.#deps;
+    const { mountFiles, catalog, view, calls } = this.#deps;
     const records = catalogViewOf(catalog);
     const containersOf = (group: string, app: string) => view.containersOf(group, app).filter(isReachable);
     const isMovable = ((await mountFiles.findCopy(name))?.sizeBytes ?? 0) <= limits.fileCopyBytes;
-    if (isCopyNeeded(records, { name, isMovable }, transport.hostId, containersOf)) return;
+    if (isCopyNeeded(records, { name, isMovable }, calls.hostId, containersOf)) return;
     // A stack that fails goes back to the old versions, even of the services that it had finished.
     if (this.#deps.runningOperations.list(isStackOperation).some(({ group }) => name.startsWith(`${group}+`))) return;
     await mountFiles.removeCopy(name);

@@ -12,7 +12,7 @@ import { Limiter } from '../lib/limiter.ts';
 import { counter } from '../lib/module.ts';
 import { SharedPool } from '../lib/shared-pool.ts';
 import type { AuditApi } from './api.ts';
-import { type CallDeps, serveFiles, serveInspect, serveSearch } from './audit-calls.ts';
+import { filesCall, inspectCall, searchCall } from './audit-calls.ts';
 import { AuditLog } from './audit-log.ts';
 import type { ChainWriterDeps } from './chain-writer.ts';
 import { auditCommands } from './commands.ts';
@@ -38,12 +38,11 @@ export const auditModule = {
 export type AuditModuleDeps = CatalogServices &
   AccessServices &
   HostsServices &
-  CallDeps &
   Omit<ChainWriterDeps, 'segments' | 'onWritten'> & { readonly openFolder: OpenFolder };
 
 /** Creates this host's audit log, and the services that copy, search and verify the logs of all hosts. */
 export function createAuditModule(base: AuditModuleDeps) {
-  const { catalog, hostChanges, view, log } = base;
+  const { catalog, calls, hostChanges, view, log } = base;
   const settings = () => catalog.get(auditSettingsRecord.key())?.value ?? { retentionDays: DEFAULT_RETENTION_DAYS };
   const segments = new SegmentStore(base.openFolder('audit'));
   const deps = { ...base, segments, retentionDays: () => settings().retentionDays };
@@ -62,21 +61,18 @@ export function createAuditModule(base: AuditModuleDeps) {
   });
 
   const searches = new Limiter(SEARCHES_MAX, WAITING_SEARCHES_MAX);
-  const searchOn = serveSearch(deps, async (search, signal) => {
+  calls.serve(searchCall, async (search, { signal }) => {
     await audit.flush();
     return searches.run(() => segments.search(search, signal), search.readableTeams?.[0]?.name);
   });
-  const filesOn = serveFiles(deps, async () => {
+  calls.serve(filesCall, async () => {
     await audit.flush();
     await segments.load();
     replicator.recheck();
     return segments.segments.map(({ name, sizeBytes }) => ({ name, sizeBytes }));
   });
-  const verifier = new Verifier({
-    ...deps,
-    filesOn,
-    inspectOn: serveInspect(deps, ({ name }) => segments.inspect(name)),
-  });
+  calls.serve(inspectCall, ({ name }) => segments.inspect(name));
+  const verifier = new Verifier(deps);
 
   const requests = new SharedPool('audit-searches', WAITING_SEARCHES_MAX, { hasOuterLimit: true });
   const api: AuditApi = {
@@ -85,7 +81,7 @@ export function createAuditModule(base: AuditModuleDeps) {
       async search(search, actor) {
         using _slot = requests.take(base.access.tenantOf(actor));
         const allowed = { ...search, ...readableBy(actor, base) };
-        const { responses, missing } = await queryAllHosts(view, (hostId) => searchOn(hostId, allowed));
+        const { responses, missing } = await queryAllHosts(view, (hostId) => calls.call(hostId, searchCall, allowed));
         return {
           items: newest(
             responses.flatMap(({ response }) => response),

@@ -3,15 +3,17 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import { ReconcileLoop } from '../lib/reconcile-loop.ts';
+import type { Calls } from '../mesh/calls.ts';
 import { rank } from '../mesh/core/rendezvous.ts';
-import { type CallDeps, serveCopy } from './audit-calls.ts';
+import { copyCall } from './audit-calls.ts';
 import { isExpired, overLimit, type Segment } from './core/segments.ts';
 import type { SegmentStore } from './segment-store.ts';
 
 /** The number of hosts, apart from the origin, that get a copy. */
 const COPIES = 2;
 
-export interface SegmentReplicatorDeps extends CallDeps {
+export interface SegmentReplicatorDeps {
+  readonly calls: Calls;
   readonly hostId: HostId;
   readonly segments: SegmentStore;
   readonly view: Pick<MeshView, 'aliveIds'>;
@@ -24,7 +26,6 @@ export interface SegmentReplicatorDeps extends CallDeps {
 export class SegmentReplicator {
   readonly #deps: SegmentReplicatorDeps;
   readonly #loop: ReconcileLoop;
-  readonly #copy: ReturnType<typeof serveCopy>;
   /** How many bytes of each file need not be sent to a member again. */
   readonly #sentBytes = new Map<HostId, Map<string, number>>();
 
@@ -32,7 +33,7 @@ export class SegmentReplicator {
     this.#deps = deps;
     const timing = { soonMs: 250, everyMs: 3_600_000, retryMs: 5_000 };
     this.#loop = new ReconcileLoop({ ...deps, ...timing, what: 'copying the audit log', round: () => this.#round() });
-    this.#copy = serveCopy(deps, async ({ name, offset, lines }) => {
+    deps.calls.serve(copyCall, async ({ name, offset, lines }) => {
       if (name.startsWith(`${deps.hostId}.`)) return 0;
       const sizeBytes = await deps.segments.extendCopy(name, offset, Buffer.from(lines));
       if (offset === 0 && lines !== '') this.wake();
@@ -73,11 +74,11 @@ export class SegmentReplicator {
   async #send({ name, sizeBytes }: Segment, target: HostId): Promise<void> {
     const sent = this.#sentBytes.get(target) ?? new Map<string, number>();
     this.#sentBytes.set(target, sent);
-    let offset = sent.get(name) ?? (await this.#copy(target, { name, offset: 0, lines: '' }));
+    let offset = sent.get(name) ?? (await this.#deps.calls.call(target, copyCall, { name, offset: 0, lines: '' }));
     // The second attempt starts at the size that the target reported. If that fails too, one of the two files is damaged.
     for (let attempt = 0; attempt < 2 && offset < sizeBytes; attempt++) {
       const content = await this.#deps.segments.read(name, offset, sizeBytes - offset);
-      offset = await this.#copy(target, { name, offset, lines: content.toString() });
+      offset = await this.#deps.calls.call(target, copyCall, { name, offset, lines: content.toString() });
     }
     sent.set(name, sizeBytes);
   }

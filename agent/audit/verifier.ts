@@ -7,7 +7,8 @@ import { queryAllHosts } from '../hosts/query-all-hosts.ts';
 import type { Clock } from '../lib/clock.ts';
 import { compareText } from '../lib/core/order.ts';
 import { Limiter } from '../lib/limiter.ts';
-import type { serveFiles, serveInspect } from './audit-calls.ts';
+import type { Calls } from '../mesh/calls.ts';
+import { filesCall, inspectCall } from './audit-calls.ts';
 import { type Copy, compareCopies, FIRST_HASH, problemAt } from './core/compare-copies.ts';
 import { chainsOf, isExpired, overLimit, type Segment, segmentOf } from './core/segments.ts';
 
@@ -20,8 +21,7 @@ export interface VerifierDeps {
   readonly view: Pick<MeshView, 'hosts' | 'nameOf'>;
   readonly clock: Clock;
   readonly retentionDays: () => number;
-  readonly filesOn: ReturnType<typeof serveFiles>;
-  readonly inspectOn: ReturnType<typeof serveInspect>;
+  readonly calls: Calls;
 }
 
 type HeldSegment = Segment & { readonly holders: readonly HostId[] };
@@ -37,8 +37,8 @@ export class Verifier {
 
   /** @param host the id or name of the only host whose entries are checked */
   async verify(host: string | undefined, signal: AbortSignal): Promise<AuditVerification> {
-    const { view, filesOn } = this.#deps;
-    const { responses, missing } = await queryAllHosts(view, (hostId) => filesOn(hostId, {}));
+    const { view, calls } = this.#deps;
+    const { responses, missing } = await queryAllHosts(view, (hostId) => calls.call(hostId, filesCall, {}));
     const files = responses.flatMap(({ hostId, response }) => response.map((file) => ({ ...file, hostId })));
     const segments = this.#retained(files).filter(({ origin }) =>
       [undefined, origin, view.nameOf(origin)].includes(host),
@@ -105,9 +105,9 @@ export class Verifier {
 
   /** Reads the origin's file last, so that an entry that is being written does not make it look shorter than a copy. */
   async #inspectCopies({ name, origin, holders }: HeldSegment, isOriginUp: boolean): Promise<Copy[]> {
-    const { inspectOn, view } = this.#deps;
+    const { calls, view } = this.#deps;
     const copyOn = async (hostId: HostId): Promise<Copy> => ({
-      ...(await inspectOn(hostId, { name })),
+      ...(await calls.call(hostId, inspectCall, { name })),
       holder: view.nameOf(hostId),
       isOrigin: hostId === origin,
     });

@@ -6,8 +6,8 @@ import type { AppsServices } from '../apps/index.ts';
 import { appRecords } from '../apps/records.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
-import { hostQuery } from '../hosts/host-query.ts';
 import type { HostsServices } from '../hosts/index.ts';
+import { defineCall, QUERY_MS } from '../mesh/define-call.ts';
 import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
 import type { AutoscalingApi } from './api.ts';
 import { AutoscaleController, autoscalerId } from './autoscale-controller.ts';
@@ -26,16 +26,17 @@ export type AutoscalingModuleDeps = MeshModuleDeps &
 
 const perAutoscaler = { maxItems: limits.pageItems };
 const Id = Type.String({ maxLength: 256 });
-const statusSchemas = {
+const statusCall = defineCall('autoscale.status', {
   request: Type.Array(Id, perAutoscaler),
   response: Type.Array(Type.Object({ id: Id, status: AutoscaleStatus }), perAutoscaler),
-};
+  timeoutMs: QUERY_MS,
+});
 
 /** Creates the controller that adjusts replica counts, for the apps that this member is the steward of. */
 export function createAutoscalingModule(deps: AutoscalingModuleDeps & Pick<AppsServices, 'isAppPaused'>) {
-  const { transport, view } = deps;
+  const { calls, view } = deps;
   const controller = new AutoscaleController({ ...deps, collectLoad: createLoadCollector(deps) });
-  const askStatus = hostQuery(transport, 'autoscale.status', statusSchemas, (ids) =>
+  calls.serve(statusCall, (ids) =>
     ids.flatMap((id) => {
       const status = controller.statusOf(id);
       return status === undefined ? [] : { id, status };
@@ -46,7 +47,7 @@ export function createAutoscalingModule(deps: AutoscalingModuleDeps & Pick<AppsS
     async withAutoscaleStatus(autoscalers) {
       const bySteward = Map.groupBy(autoscalers, ({ group, app }) => view.stewardOf(appRecords.key(group, app)));
       const responses = await Promise.all(
-        [...bySteward].map(([hostId, own]) => hostId && askStatus(hostId, own.map(autoscalerId))),
+        [...bySteward].map(([hostId, own]) => hostId && calls.tryCall(hostId, statusCall, own.map(autoscalerId))),
       );
       const statuses = new Map(
         responses.flatMap((response) => response ?? []).map(({ id, status }) => [id, { status }]),

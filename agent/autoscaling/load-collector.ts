@@ -4,25 +4,26 @@ import { limits } from '../../protocol/limits.ts';
 import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
 import { routeLimits } from '../../protocol/schemas/route.ts';
 import type { PlacedContainer } from '../hosts/core/placed-container.ts';
-import { hostQuery } from '../hosts/host-query.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
-import type { Transport } from '../mesh/transport.ts';
+import type { Calls } from '../mesh/calls.ts';
+import { defineCall, QUERY_MS } from '../mesh/define-call.ts';
 import type { MeasureInput, Usage } from './core/measure.ts';
 
 const Amount = Type.Number({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const AppKey = Type.String({ maxLength: 256 });
 const perContainer = { maxItems: limits.containersPerHost };
 const perApp = { maxItems: routeLimits.routes };
-const schemas = {
+const loadCall = defineCall('autoscale.load', {
   request: Type.Object({ containers: Type.Array(ContainerIdSchema, perContainer), apps: Type.Array(AppKey, perApp) }),
   response: Type.Object({
     usage: Type.Array(Type.Object({ id: ContainerIdSchema, cpuMilli: Amount, memoryBytes: Amount }), perContainer),
     traffic: Type.Array(Type.Object({ app: AppKey, perSecond: Amount }), perApp),
   }),
-};
+  timeoutMs: QUERY_MS,
+});
 
 export interface LoadCollectorDeps {
-  readonly transport: Transport;
+  readonly calls: Calls;
   readonly view: Pick<MeshView, 'hosts'>;
   readonly localUsage: () => ReadonlyMap<ContainerId, Usage>;
   readonly localRequestRates: () => ReadonlyMap<string, number>;
@@ -38,13 +39,8 @@ export interface Load {
 export type CollectLoad = (containers: readonly PlacedContainer[], apps: readonly string[]) => Promise<Load>;
 
 /** Creates the function that collects load, with at most one call per host. All hosts are asked only for traffic. */
-export function createLoadCollector({
-  transport,
-  view,
-  localUsage,
-  localRequestRates,
-}: LoadCollectorDeps): CollectLoad {
-  const ask = hostQuery(transport, 'autoscale.load', schemas, ({ containers, apps }) => {
+export function createLoadCollector({ calls, view, localUsage, localRequestRates }: LoadCollectorDeps): CollectLoad {
+  calls.serve(loadCall, ({ containers, apps }) => {
     const [usage, rates] = [localUsage(), localRequestRates()];
     return {
       usage: containers.flatMap((id) => {
@@ -70,7 +66,7 @@ export function createLoadCollector({
           containers: (byHost.get(hostId) ?? []).map(({ id }) => id),
           apps: apps.slice(0, perApp.maxItems),
         };
-        return status === 'dead' ? undefined : ask(hostId, request);
+        return status === 'dead' ? undefined : calls.tryCall(hostId, loadCall, request);
       }),
     );
     return {

@@ -3,7 +3,7 @@ import type { ReservationId } from '../../protocol/ids.ts';
 import { fromDetail, msg } from '../../protocol/messages/message.ts';
 import type { Build } from '../../protocol/schemas/build.ts';
 import { pause } from '../lib/pause.ts';
-import type { AttemptStatus, BuildRunner } from './build-runner.ts';
+import { type AttemptStatus, followCall } from './build-runner.ts';
 import { type Attempt, afterInterruption, currentAttempt, queueName, withResult, withState } from './core/progress.ts';
 import { buildsOf, buildWrite, dueBuilds } from './core/queue.ts';
 import { matchesRef } from './core/refs.ts';
@@ -22,13 +22,11 @@ const SILENCE_MS = 60_000;
 /** Places and follows the builds of the queues that this member is the steward of. */
 export class BuildController {
   readonly #deps: BuildsDeps;
-  readonly #runner: Pick<BuildRunner, 'follow'>;
   readonly #driven = new Set<string>();
   readonly #stopping = new AbortController();
 
-  constructor(deps: BuildsDeps, runner: Pick<BuildRunner, 'follow'>) {
+  constructor(deps: BuildsDeps) {
     this.#deps = deps;
-    this.#runner = runner;
   }
 
   /** Takes on the builds of a queue that are due. */
@@ -113,7 +111,10 @@ export class BuildController {
     const record = catalog.record(buildRecords.key(build));
     let respondedAtMs = clock.monotonicMs();
     while (record !== undefined && this.#isCurrent(build)) {
-      const status = await this.#runner.follow(hostId, { record, ...(reservationId && { reservationId }) });
+      const status = await this.#deps.calls.tryCall(hostId, followCall, {
+        record,
+        ...(reservationId && { reservationId }),
+      });
       const isExpected = view.aliveIds().includes(hostId) && clock.monotonicMs() - respondedAtMs < SILENCE_MS;
       if (status?.state === 'running') respondedAtMs = clock.monotonicMs();
       else if (status === undefined && isExpected) await this.#pause(RETRY_MS);

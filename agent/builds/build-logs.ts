@@ -4,11 +4,11 @@ import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Build, BuildLog } from '../../protocol/schemas/build.ts';
 import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
-import { hostQuery } from '../hosts/host-query.ts';
 import { fairEvictions } from '../lib/core/fair-evictions.ts';
 import type { Folder } from '../lib/folder.ts';
 import { pause } from '../lib/pause.ts';
 import { rank } from '../mesh/core/rendezvous.ts';
+import { defineCall } from '../mesh/define-call.ts';
 import { BoundedLog, LOG_LENGTH_MAX } from './core/bounded-log.ts';
 import { type Attempt, isActive } from './core/progress.ts';
 import type { BuildsDeps } from './deps.ts';
@@ -21,35 +21,33 @@ const POLL_MS = 200;
 const COPY_CANDIDATES = 8;
 
 const Text = Type.String({ maxLength: LOG_LENGTH_MAX });
-const readCall = {
+const readCall = defineCall('builds.read-log', {
   request: Type.Object({ claimId: ContainerIdSchema, offset: Type.Integer({ minimum: 0 }) }),
   response: Type.Union([Type.Object({ text: Text, isComplete: Type.Boolean() }), Type.Null()]),
   timeoutMs: 5_000,
-};
-const storeCall = {
+});
+const storeCall = defineCall('builds.store-log', {
   request: Type.Object({ claimId: ContainerIdSchema, text: Text }),
   response: Type.Boolean(),
   timeoutMs: 5_000,
-};
+});
 
 /** Keeps the log of each attempt in memory while it runs, and then on the disks of its host and one other member. */
 export class BuildLogs {
   readonly #deps: BuildsDeps;
   readonly #folder: Folder;
   readonly #live = new Map<string, BoundedLog>();
-  readonly #readFrom;
-  readonly #storeOn;
 
   constructor(deps: BuildsDeps) {
     this.#deps = deps;
     this.#folder = deps.openFolder('build-logs');
-    this.#readFrom = hostQuery(deps.transport, 'builds.read-log', readCall, async ({ claimId, offset }) => {
+    deps.calls.serve(readCall, async ({ claimId, offset }) => {
       const live = this.#live.get(claimId);
       if (live !== undefined) return { text: live.text.slice(offset), isComplete: false };
       const bytes = await this.#folder.read(claimId, 0, 3 * LOG_LENGTH_MAX);
       return bytes.length === 0 ? null : { text: new TextDecoder().decode(bytes).slice(offset), isComplete: true };
     });
-    this.#storeOn = hostQuery(deps.transport, 'builds.store-log', storeCall, async ({ claimId, text }) => {
+    deps.calls.serve(storeCall, async ({ claimId, text }) => {
       try {
         await this.#folder.put(claimId, Buffer.from(text));
         return true;
@@ -69,7 +67,9 @@ export class BuildLogs {
       append: (text) => log.append(text),
       [Symbol.asyncDispose]: async () => {
         const request = { claimId, text: log.complete() };
-        await Promise.all(this.#holders(attempt, 1).map((hostId) => this.#storeOn(hostId, request)));
+        await Promise.all(
+          this.#holders(attempt, 1).map((hostId) => this.#deps.calls.tryCall(hostId, storeCall, request)),
+        );
         this.#live.delete(claimId);
       },
     };
@@ -115,7 +115,7 @@ export class BuildLogs {
     if (attempt === undefined || seenAttempts > attempts.length) return nothing;
     const offset = seenAttempts === attempts.length ? seenLength : 0;
     for (const hostId of this.#holders(attempt, isActive(build) ? 0 : COPY_CANDIDATES)) {
-      const part = await this.#readFrom(hostId, { claimId: attempt.claimId, offset });
+      const part = await this.#deps.calls.tryCall(hostId, readCall, { claimId: attempt.claimId, offset });
       if (!part) continue;
       const next = `${attempts.length}-${offset + part.text.length}`;
       return { text: part.text, next, isComplete: part.isComplete && !isActive(build) };

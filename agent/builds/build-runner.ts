@@ -4,8 +4,8 @@ import { msg, toDetail } from '../../protocol/messages/message.ts';
 import { type Build, BuildResult } from '../../protocol/schemas/build.ts';
 import { codedDetail } from '../../protocol/schemas/message.ts';
 import { CatalogRecordSchema } from '../catalog/record-body.ts';
-import { hostQuery } from '../hosts/host-query.ts';
 import { pause } from '../lib/pause.ts';
+import { defineCall, type RequestOf } from '../mesh/define-call.ts';
 import { reservationId } from '../placement/auction-codec.ts';
 import type { BuildLogs } from './build-logs.ts';
 import { type Attempt, currentAttempt, DETAIL_LENGTH_MAX } from './core/progress.ts';
@@ -23,11 +23,12 @@ const AttemptStatus = Type.Union([
 ]);
 export type AttemptStatus = Type.Static<typeof AttemptStatus>;
 
-const followCall = {
+/** Waits a few seconds for a build on a host to end. With a reservation, the host first starts the build, unless it already has. */
+export const followCall = defineCall('builds.follow', {
   request: Type.Object({ record: CatalogRecordSchema, reservationId: Type.Optional(reservationId) }),
   response: AttemptStatus,
   timeoutMs: 2 * WAIT_MS,
-};
+});
 
 interface LocalAttempt {
   readonly build: Build;
@@ -37,8 +38,6 @@ interface LocalAttempt {
 
 /** Runs the builds that this host has won. It keeps each outcome until the steward has recorded it. */
 export class BuildRunner {
-  /** Waits a few seconds for a build on a host to end. With a reservation, the host first starts the build, unless it already has. */
-  readonly follow;
   readonly #deps: BuildsDeps;
   readonly #logs: BuildLogs;
   readonly #attempts = new Map<string, LocalAttempt>();
@@ -47,7 +46,7 @@ export class BuildRunner {
   constructor(deps: BuildsDeps, logs: BuildLogs) {
     this.#deps = deps;
     this.#logs = logs;
-    this.follow = hostQuery(deps.transport, 'builds.follow', followCall, (request) => this.#follow(request));
+    deps.calls.serve(followCall, (request) => this.#follow(request));
   }
 
   /** Stops and forgets the attempts whose builds have ended, were deleted or run elsewhere. */
@@ -65,7 +64,7 @@ export class BuildRunner {
     for (const { abort } of this.#attempts.values()) abort.abort(stopped());
   }
 
-  async #follow({ record, reservationId }: Type.Static<typeof followCall.request>): Promise<AttemptStatus> {
+  async #follow({ record, reservationId }: RequestOf<typeof followCall>): Promise<AttemptStatus> {
     const { steward, records, hostId, clock, claimReservation } = this.#deps;
     await steward.merge([record]);
     const build = buildRecords.owns(record.key) ? records.get(record.key) : undefined;

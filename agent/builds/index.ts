@@ -30,7 +30,7 @@ export function createBuildsModule(base: BuildsModuleDeps) {
   const { catalog, records, hostChanges } = deps;
   const logs = new BuildLogs(deps);
   const runner = new BuildRunner(deps, logs);
-  const controller = new BuildController(deps, runner);
+  const controller = new BuildController(deps);
   const maintenance = new ReconcileLoop({
     ...deps,
     what: 'taking over and pruning builds',

@@ -4,20 +4,17 @@ import type { HostId, OperationId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
-import type { Transport } from '../mesh/transport.ts';
+import type { Calls } from '../mesh/calls.ts';
+import { defineCall } from '../mesh/define-call.ts';
 import type { CommandContext, CommandResult } from './api.ts';
 import { type Catalog, catalogViewOf } from './catalog.ts';
 import type { AnyCommand, CommandTable } from './core/command.ts';
-import { encodeJson, transferMs } from './record-body.ts';
-import { type CommandOutcome, type CommandRequest, decodeOutcome, decodeRequest, responseKeyOf } from './request.ts';
+import { CommandOutcome, CommandRequest, responseKeyOf } from './request.ts';
 import { RetrySlots } from './retry-slots.ts';
 import type { Steward } from './steward.ts';
 
 /** How long a request is retried. A failed steward is declared dead, and replaced, within this time. */
 const STEWARD_BUDGET_MS = 12_000;
-const STEWARD_CALL_MS = 3_000;
-/** Covers the relay's own call to the steward, plus a margin. */
-const RELAY_CALL_MS = STEWARD_CALL_MS + 500;
 const RELAYS_MAX = 2;
 const RETRY_PAUSE_MS = 250;
 /**
@@ -26,8 +23,14 @@ const RETRY_PAUSE_MS = 250;
  */
 const retryableCodes: readonly ErrorCode[] = ['host-unreachable', 'timeout', 'not-ready', 'not-replicated'];
 
+// The response carries the written records, which are about as large as the request.
+const bodies = { request: CommandRequest, response: CommandOutcome, transfers: 2 };
+const commandCall = defineCall('command', { ...bodies, timeoutMs: 3_000 });
+/** The timeout covers the relay's own call to the steward, plus a margin. */
+const relayCall = defineCall('command.relay', { ...bodies, timeoutMs: commandCall.timeoutMs + 500 });
+
 export interface CommandServiceDeps {
-  readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
+  readonly calls: Calls;
   readonly catalog: Pick<Catalog, 'get' | 'list' | 'record' | 'commit'>;
   readonly commandTable: CommandTable;
   readonly view: { aliveIds(): readonly HostId[]; stewardOf(key: string): HostId | undefined };
@@ -45,15 +48,13 @@ export class CommandService {
   constructor(deps: CommandServiceDeps) {
     this.#deps = deps;
     this.#slots = new RetrySlots(deps.catalog, deps.clock);
-    deps.transport.handle('command', async (from, body) => {
-      const request = decodeRequest(body);
+    deps.calls.serve(commandCall, (request, { from }) => {
       if (request.acceptedBy !== from) throw new ShoalError('invalid-request', msg('catalog.sender-mismatch'));
-      return encodeJson(await deps.steward.execute(request, { isForwarded: true }));
+      return deps.steward.execute(request, { isForwarded: true });
     });
-    deps.transport.handle('command.relay', async (from, body, signal) => {
-      const request = decodeRequest(body);
+    deps.calls.serve(relayCall, (request, { from, signal }) => {
       if (request.acceptedBy !== from) throw new ShoalError('invalid-request', msg('catalog.sender-mismatch'));
-      return encodeJson(await this.#direct({ ...request, acceptedBy: deps.transport.hostId }, signal));
+      return this.#direct({ ...request, acceptedBy: deps.calls.hostId }, signal);
     });
   }
 
@@ -72,7 +73,7 @@ export class CommandService {
   }
 
   #requestOf(command: AnyCommand, context: CommandContext): CommandRequest {
-    const { catalog, transport } = this.#deps;
+    const { catalog, calls } = this.#deps;
     const { id, role, teams } = context.actor;
     const actor = { id, role, ...(teams === undefined ? {} : { teams: [...teams] }) };
     const identity = this.#identityOf(command, context);
@@ -85,7 +86,7 @@ export class CommandService {
       command,
       actor,
       ...identity,
-      acceptedBy: transport.hostId,
+      acceptedBy: calls.hostId,
       known: known.flatMap((key) => catalog.record(key) ?? []),
       ...(context.tokenSecretHash === undefined ? {} : { tokenSecretHash: context.tokenSecretHash }),
       ...(context.ifMatch === undefined ? {} : { ifMatch: context.ifMatch }),
@@ -143,20 +144,20 @@ export class CommandService {
   }
 
   async #direct(request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome> {
-    const { transport, steward } = this.#deps;
+    const { calls, steward } = this.#deps;
     const target = this.#stewardOf(request);
-    if (target === transport.hostId) return steward.execute(request, { isForwarded: false });
-    return this.#call(target, 'command', request, signal);
+    if (target === calls.hostId) return steward.execute(request, { isForwarded: false });
+    return this.#call(target, commandCall, request, signal);
   }
 
   async #relay(request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome | undefined> {
-    const { transport, view, clock } = this.#deps;
+    const { calls, view, clock } = this.#deps;
     const target = this.#stewardOf(request);
-    const others = view.aliveIds().filter((hostId) => hostId !== transport.hostId && hostId !== target);
+    const others = view.aliveIds().filter((hostId) => hostId !== calls.hostId && hostId !== target);
     const first = Math.floor(clock.random() * others.length);
     for (const other of [...others.slice(first), ...others.slice(0, first)].slice(0, RELAYS_MAX)) {
       try {
-        return await this.#call(other, 'command.relay', request, signal);
+        return await this.#call(other, relayCall, request, signal);
       } catch (error) {
         const isFinal = error instanceof ShoalError && !retryableCodes.includes(error.code);
         if (isFinal || signal.aborted) throw error;
@@ -167,23 +168,20 @@ export class CommandService {
 
   async #call(
     hostId: HostId,
-    method: 'command' | 'command.relay',
+    call: typeof commandCall,
     request: CommandRequest,
     signal: AbortSignal,
   ): Promise<CommandOutcome> {
-    const { transport, catalog } = this.#deps;
-    const body = encodeJson(request);
-    // The response carries the written records, which are about as large as the request.
-    const timeoutMs = (method === 'command' ? STEWARD_CALL_MS : RELAY_CALL_MS) + 2 * transferMs(body);
-    const outcome = decodeOutcome(await transport.call(hostId, method, body, { timeoutMs, signal }));
+    const { calls, catalog } = this.#deps;
+    const outcome = await calls.call(hostId, call, request, { signal });
     // The steward has the records on disk. This is the second copy, and it lets the client read its own write here.
     await catalog.commit(outcome.records);
     return outcome;
   }
 
   #stewardOf(request: CommandRequest): HostId {
-    const { transport, view, commandTable } = this.#deps;
-    return view.stewardOf(commandTable.rulesOf(request.command).stewardKey(request.command)) ?? transport.hostId;
+    const { calls, view, commandTable } = this.#deps;
+    return view.stewardOf(commandTable.rulesOf(request.command).stewardKey(request.command)) ?? calls.hostId;
   }
 }
 

@@ -2,6 +2,7 @@ import type { HostId } from '../../protocol/ids.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
 import { counter, gauge } from '../lib/module.ts';
+import { Calls, type CallsDeps } from '../mesh/calls.ts';
 import type { MeshServices } from '../mesh/index.ts';
 import type { Transport } from '../mesh/transport.ts';
 import type { CatalogApi } from './api.ts';
@@ -39,6 +40,7 @@ export interface CatalogModuleDeps extends MeshServices, Pick<CommandRunnerDeps,
   readonly commandTable: CommandTable;
   /** Not called before the agent starts, because the `hosts` module is created later. */
   readonly membership: () => Membership;
+  readonly watchHostLoss: CallsDeps['watchHostLoss'];
 }
 
 /** Creates the typed catalog and the path that commands take to their stewards. */
@@ -49,8 +51,10 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
   const isEvicted = () => membership().isEvicted(transport.hostId);
   /** Whether this member's catalog is recent enough to make decisions. */
   const isReady = () => mesh.isCaughtUp() && !isEvicted();
+  const hostName = (hostId: HostId) => membership().nameOf(hostId);
+  const calls = new Calls({ ...deps, hostName });
   const replicator = new Replicator({
-    transport,
+    calls,
     catalog,
     others: () => membership().replicationTargets(transport.hostId),
     log,
@@ -58,6 +62,7 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
   const steward = new Steward({ ...deps, catalog, replicator, isReady });
   const commands = new CommandService({
     ...deps,
+    calls,
     catalog,
     steward,
     isCutOff: () => membership().memberIds().length > 1 && membership().aliveIds().length <= 1,
@@ -68,7 +73,7 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
     commands,
     isEvicted,
     isDiskFailing: () => mesh.isDiskFailing(),
-    hostName: (hostId) => membership().nameOf(hostId),
+    hostName,
   });
   const api: CatalogApi = {
     run: (command, context) => runner.run(command, context),
@@ -82,7 +87,7 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
   });
 
   return {
-    services: { catalog, steward, commands, runner, watchers, isReady, cipher: new SecretCipher(deps.meshKey) },
+    services: { catalog, calls, steward, commands, runner, watchers, isReady, cipher: new SecretCipher(deps.meshKey) },
     api,
     metrics: [
       gauge('shoal_catalog_records', 'Catalog records on this member, including tombstones', () => catalog.size),

@@ -2,18 +2,26 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Log } from '../lib/log.ts';
+import type { Calls } from '../mesh/calls.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
-import type { Transport } from '../mesh/transport.ts';
+import { defineCall, noBody } from '../mesh/define-call.ts';
 import type { Catalog } from './catalog.ts';
-import { decodeRecords, encodeRecords, transferMs } from './record-body.ts';
+import { CatalogRecords } from './record-body.ts';
 
 /** How many members must have a write on disk before it is acknowledged. A member that is alone acknowledges with one copy. */
 const WRITE_COPIES = 2;
-const STORE_TIMEOUT_MS = 1_500;
 const ATTEMPTS_MAX = 4;
 
+/** Stores records on a member's disk. */
+export const storeCall = defineCall('catalog.store', {
+  request: CatalogRecords,
+  response: noBody,
+  timeoutMs: 1_500,
+  transfers: 1,
+});
+
 export interface ReplicatorDeps {
-  readonly transport: Pick<Transport, 'call' | 'handle'>;
+  readonly calls: Calls;
   readonly catalog: Pick<Catalog, 'commit'>;
   /** Returns the other live members, starting with the preferred one for the second copy. */
   readonly others: () => readonly HostId[];
@@ -34,10 +42,7 @@ export class Replicator {
 
   constructor(deps: ReplicatorDeps) {
     this.#deps = deps;
-    deps.transport.handle('catalog.store', async (_from, body) => {
-      await deps.catalog.commit(decodeRecords(body));
-      return new Uint8Array();
-    });
+    deps.calls.serve(storeCall, (records) => deps.catalog.commit(records));
   }
 
   /**
@@ -72,14 +77,13 @@ export class Replicator {
     except: HostId | undefined,
     wanted: number,
   ): Promise<{ readonly stored: number; readonly cause: unknown }> {
-    const { transport, log } = this.#deps;
-    const body = encodeRecords(records);
+    const { calls, log } = this.#deps;
     let stored = 0;
     let cause: unknown;
     for (const hostId of this.#alive(except).slice(0, ATTEMPTS_MAX)) {
       if (stored === wanted) break;
       try {
-        await transport.call(hostId, 'catalog.store', body, { timeoutMs: STORE_TIMEOUT_MS + transferMs(body) });
+        await calls.call(hostId, storeCall, records);
         stored += 1;
       } catch (error) {
         cause = error;

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { Compile } from 'typebox/compile';
 import { limits } from '../../protocol/limits.ts';
 import { AdmitCommand } from '../../protocol/schemas/admission.ts';
 import { Command } from '../../protocol/schemas/commands.ts';
@@ -7,7 +6,7 @@ import { HostIdSchema } from '../../protocol/schemas/common.ts';
 import { Role } from '../../protocol/schemas/credential.ts';
 import { RoleInTeam } from '../../protocol/schemas/team.ts';
 import type { RecordKey } from './core/record-kind.ts';
-import { CatalogRecordSchema, decodeJson } from './record-body.ts';
+import { CatalogRecordSchema } from './record-body.ts';
 import { type IdempotencyRecord, idempotencyRecords, retrySlotRecords, StoredResult } from './records.ts';
 
 /** What the member that took a request sends to the record's steward. */
@@ -47,13 +46,3 @@ export const responseKeyOf = (
   request.slot === undefined
     ? idempotencyRecords.key(request.actor.id, request.idempotencyKey)
     : retrySlotRecords.key(request.slot);
-
-const request = Compile(CommandRequest);
-const outcome = Compile(CommandOutcome);
-
-/** Decodes the body of a call to a steward. @throws ShoalError invalid-request */
-export const decodeRequest = (body: Uint8Array): CommandRequest =>
-  decodeJson(body, (value) => request.Check(value), 'command');
-/** Decodes a steward's response. @throws ShoalError invalid-request */
-export const decodeOutcome = (body: Uint8Array): CommandOutcome =>
-  decodeJson(body, (value) => outcome.Check(value), 'command outcome');

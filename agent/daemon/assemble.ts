@@ -92,7 +92,7 @@ export interface Services {
 /** Creates all modules in dependency order. Nothing runs until `start` is called. */
 export function assemble(adapters: Adapters): Services {
   // What earlier modules need from later ones. These functions are called only after all modules exist.
-  const upcalls: Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'recordEvent'> &
+  const upcalls: Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'watchHostLoss' | 'recordEvent'> &
     Pick<ImagesModuleDeps, 'claimNamespace'> &
     Pick<
       RuntimeModuleDeps,
@@ -112,6 +112,7 @@ export function assemble(adapters: Adapters): Services {
     > = {
     authorize: (...request) => services.access.authorize(...request),
     membership: () => services.view,
+    watchHostLoss: (hostId, onLost) => services.losses.watch(hostId, onLost),
     recordEvent: (event) => services.events.record(event),
     contentOf: (file, signal) => services.files.fetch(file, signal),
     copyOf: (...request): Promise<string> => services.fileCopies.provide(...request),

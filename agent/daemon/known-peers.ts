@@ -1,8 +1,8 @@
 import Type from 'typebox';
 import { Check } from 'typebox/value';
-import { limits } from '../../protocol/limits.ts';
 import { HostIdSchema } from '../../protocol/schemas/common.ts';
 import type { RecoveryService } from '../hosts/recovery-service.ts';
+import { Addresses } from '../hosts/recovery-service.ts';
 import { readIfPresent, writePrivateFile } from '../lib/local-files.ts';
 import type { Log } from '../lib/log.ts';
 import { systemClock } from '../lib/system-clock.ts';
@@ -13,7 +13,6 @@ import { dataFiles } from './data-dir.ts';
 
 const REFRESH_MS = 5_000;
 
-export const Addresses = Type.Array(Type.String({ maxLength: 512 }), { maxItems: limits.addresses });
 const PeersFile = Type.Array(Type.Object({ hostId: HostIdSchema, addresses: Addresses }));
 
 /**

@@ -3,8 +3,8 @@ import { rename, rm } from 'node:fs/promises';
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import type { MeshId } from '../../protocol/ids.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
-import { decodeRecords } from '../catalog/record-body.ts';
 import { memberRecords } from '../hosts/records.ts';
+import { pageCall } from '../hosts/recovery-service.ts';
 import type { Log } from '../lib/log.ts';
 import { systemClock } from '../lib/system-clock.ts';
 import { endpointInAddress } from '../mesh/core/host-in-address.ts';
@@ -21,7 +21,6 @@ import { readKnownPeers } from './known-peers.ts';
 import { retentionRules } from './modules.ts';
 
 const PEERS_TRIED = 8;
-const PAGE_MS = 10_000;
 const PAGES_MAX = 100_000;
 
 interface StoreOwner {
@@ -117,9 +116,9 @@ export async function* catalogPages(
 ): AsyncGenerator<readonly CatalogRecord[]> {
   let afterKey = '';
   for (let page = 0; page < PAGES_MAX; page++) {
-    const fetchPage = () => client.call(peer, 'recovery.catalog', Buffer.from(afterKey), PAGE_MS);
+    const fetchPage = () => client.call(peer, pageCall, Buffer.from(afterKey));
     // The peer closes the connection from time to time, because this host sends no gossip.
-    const records = decodeRecords(await fetchPage().catch(fetchPage));
+    const records = await fetchPage().catch(fetchPage);
     const last = records.at(-1);
     if (last === undefined) return;
     yield records;

@@ -1,8 +1,7 @@
-import { Check } from 'typebox/value';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { decodeJson } from '../catalog/record-body.ts';
+import { addressesCall, duplicateCall } from '../hosts/recovery-service.ts';
 import { readIfPresent, writePrivateFile } from '../lib/local-files.ts';
 import { endpointInAddress } from '../mesh/core/host-in-address.ts';
 import { identifyHost } from '../mesh/libp2p/identify-host.ts';
@@ -11,11 +10,9 @@ import { createStartupClient } from '../mesh/libp2p/startup-client.ts';
 import type { PeerAddresses } from '../mesh/transport.ts';
 import type { AgentConfig } from './config.ts';
 import { dataFiles } from './data-dir.ts';
-import { Addresses, readKnownPeers } from './known-peers.ts';
+import { readKnownPeers } from './known-peers.ts';
 
 const PEERS_ASKED = 3;
-/** Generous, because a busy peer must not let a clone start. A peer that is down fails sooner, at the TCP connect timeout. */
-const ASK_MS = 10_000;
 
 /**
  * Refuses to start if an agent with this host's key runs where this host, or a peer, last saw it. Call it before the agent
@@ -40,8 +37,8 @@ export async function refuseDuplicate(config: AgentConfig, identity: HostIdentit
   await writePrivateFile(path, address);
   await using client = await createStartupClient(identity.privateKey, meshId);
   for (const peer of peers) {
-    const response = await client.call(peer, 'recovery.duplicate', new Uint8Array(), ASK_MS).catch(() => undefined);
-    if (response !== undefined) break;
+    const [report] = await Promise.allSettled([client.call(peer, duplicateCall, undefined)]);
+    if (report.status === 'fulfilled') break;
   }
   throw refusal(address);
 }
@@ -53,11 +50,7 @@ async function askAddresses(
   meshId: MeshId,
 ): Promise<string[]> {
   await using client = await createStartupClient(identity.privateKey, meshId);
-  const ask = async (peer: PeerAddresses) => {
-    const body = await client.call(peer, 'recovery.addresses', new Uint8Array(), ASK_MS);
-    return decodeJson<string[]>(body, (value) => Check(Addresses, value), 'addresses');
-  };
-  return await Promise.any(peers.map(ask)).catch(() => []);
+  return await Promise.any(peers.map((peer) => client.call(peer, addressesCall, undefined))).catch(() => []);
 }
 
 /** Returns the `ADDRESS:PORT` at which a host responds. */

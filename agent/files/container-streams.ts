@@ -1,6 +1,5 @@
 import { addAbortSignal, Duplex, pipeline } from 'node:stream';
 import Type from 'typebox';
-import { Check } from 'typebox/value';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
@@ -8,17 +7,14 @@ import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
 import { FileAccess } from '../../protocol/schemas/container-files.ts';
 import type { ContainerState } from '../../protocol/schemas/host.ts';
 import { Tenant } from '../../protocol/schemas/tenant.ts';
-import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import type { Engine } from '../docker/engine.ts';
-import type { HostLoss } from '../hosts/host-loss.ts';
 import { SharedPool } from '../lib/shared-pool.ts';
-import type { Transport } from '../mesh/transport.ts';
+import type { Calls } from '../mesh/calls.ts';
+import { defineStream } from '../mesh/define-call.ts';
 import { requireContainer } from '../runtime/require-container.ts';
 import { encodeExport } from './commit-image.ts';
 import { FILE_SCRIPT } from './core/file-script.ts';
 
-const METHOD = 'files.open';
-const OPEN_TIMEOUT_MS = 30_000;
 /** Concurrent streams on one host. An export keeps a CPU core busy. */
 const STREAMS_MAX = { script: 64, export: 2 };
 const ignore = () => {};
@@ -30,11 +26,11 @@ const StreamRequest = Type.Object({
   tenant: Type.Optional(Tenant),
 });
 export type StreamRequest = Type.Static<typeof StreamRequest>;
+const fileStream = defineStream('files.open', { request: StreamRequest, timeoutMs: 30_000 });
 
 export interface ContainerStreamsDeps {
   readonly name: string;
-  readonly transport: Transport;
-  readonly losses: Pick<HostLoss, 'watch'>;
+  readonly calls: Calls;
   readonly engine: Pick<Engine, 'exec' | 'exportContainer'>;
   readonly findLocalContainer: (containerId: string) => ContainerState | undefined;
 }
@@ -49,8 +45,7 @@ export class ContainerStreams {
 
   constructor(deps: ContainerStreamsDeps) {
     this.#deps = deps;
-    deps.transport.handleStream(METHOD, async (_from, header, signal) => {
-      const request = decodeJson<StreamRequest>(header, (value) => Check(StreamRequest, value), 'file request');
+    deps.calls.serveStream(fileStream, async (request, { signal }) => {
       const local = addAbortSignal(signal, await this.#openLocal(request, signal));
       return (remote) => {
         pipeline(local, remote, ignore);
@@ -61,11 +56,9 @@ export class ContainerStreams {
 
   /** The caller must destroy the stream. @throws ShoalError not-found, conflict, rate-limited, host-unreachable */
   async open(hostId: HostId, request: StreamRequest, signal: AbortSignal): Promise<Duplex> {
-    const { transport, losses } = this.#deps;
-    if (hostId === transport.hostId) return this.#openLocal(request, signal);
-    const stream = await transport.openStream(hostId, METHOD, encodeJson(request), { timeoutMs: OPEN_TIMEOUT_MS });
-    const unwatch = losses.watch(hostId, (error) => stream.destroy(error));
-    return stream.on('error', ignore).once('close', unwatch);
+    const { calls } = this.#deps;
+    if (hostId === calls.hostId) return this.#openLocal(request, signal);
+    return (await calls.open(hostId, fileStream, request)).on('error', ignore);
   }
 
   async #openLocal(request: StreamRequest, signal: AbortSignal): Promise<Duplex> {

@@ -1,17 +1,30 @@
+import Type from 'typebox';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { encodeJson, encodeRecords } from '../catalog/record-body.ts';
+import { CatalogRecords } from '../catalog/record-body.ts';
 import type { EventsServices } from '../events/index.ts';
+import type { Calls } from '../mesh/calls.ts';
 import { summaryOf } from '../mesh/core/sync/respond.ts';
+import { defineCall, noBody, rawBytes } from '../mesh/define-call.ts';
 import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
 import { readRecordPage } from '../mesh/mesh-disk.ts';
 import type { Store } from '../mesh/store.ts';
 import type { PeerAddresses } from '../mesh/transport.ts';
 import type { MeshView } from './mesh-view.ts';
 
-type RecoveryDeps = MeshModuleDeps & MeshServices & EventsServices & { readonly view: MeshView; readonly store: Store };
+export const Addresses = Type.Array(Type.String({ maxLength: 512 }), { maxItems: limits.addresses });
+/** Generous, because a busy peer must not let a clone start. A peer that is down fails sooner, at the TCP connect timeout. */
+const timeoutMs = 10_000;
+export const addressesCall = defineCall('recovery.addresses', { request: noBody, response: Addresses, timeoutMs });
+export const duplicateCall = defineCall('recovery.duplicate', { request: noBody, response: noBody, timeoutMs });
+/** Returns the page of the catalog that follows a key. */
+export const pageCall = defineCall('recovery.catalog', { request: rawBytes, response: CatalogRecords, timeoutMs });
+
+type RecoveryDeps = MeshModuleDeps &
+  MeshServices &
+  EventsServices & { readonly view: MeshView; readonly store: Store; readonly calls: Calls };
 
 /** Helps hosts that were cloned, changed their address or lost their database. The daemon makes these calls at startup. */
 export class RecoveryService {
@@ -19,16 +32,15 @@ export class RecoveryService {
 
   constructor(deps: RecoveryDeps) {
     this.#deps = deps;
-    const { transport, mesh, store, view, events } = deps;
-    transport.handle('recovery.addresses', async (from) => encodeJson(this.#lastAddressesOf(from)));
-    transport.handle('recovery.duplicate', async (from) => {
+    const { calls, mesh, store, view, events } = deps;
+    calls.serve(addressesCall, (_, { from }) => this.#lastAddressesOf(from));
+    calls.serve(duplicateCall, (_, { from }) => {
       const message = msg('recovery.event-duplicate', { host: view.nameOf(from) });
       events.record({ kind: 'host.twin', message, host: from });
-      return new Uint8Array();
     });
-    transport.handle('recovery.catalog', async (_from, afterKey) => {
+    calls.serve(pageCall, (afterKey) => {
       if (!mesh.isCaughtUp() || mesh.isDiskFailing()) throw new ShoalError('not-ready', msg('catalog.not-synced'));
-      return encodeRecords(await readRecordPage(store, new TextDecoder().decode(afterKey)));
+      return readRecordPage(store, new TextDecoder().decode(afterKey));
     });
   }
 
@@ -48,7 +60,7 @@ export class RecoveryService {
     return false;
   }
 
-  #lastAddressesOf(hostId: HostId): readonly string[] {
+  #lastAddressesOf(hostId: HostId): string[] {
     const { transport, disk, view } = this.#deps;
     const last = hostId === transport.hostId ? transport.addresses() : disk.addresses.of(hostId);
     return (last.length > 0 ? last : view.addressesOf(hostId)).slice(0, limits.addresses);

@@ -1,15 +1,10 @@
 import Type from 'typebox';
-import { Compile } from 'typebox/compile';
-import { ShoalError } from '../../protocol/errors.ts';
-import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
-import { msg } from '../../protocol/messages/message.ts';
 import { Bytes, HostIdSchema } from '../../protocol/schemas/common.ts';
 import { DigestSchema, ManifestRecord, RepositoryName } from '../../protocol/schemas/image.ts';
 import { codedDetail } from '../../protocol/schemas/message.ts';
-import { CatalogRecordSchema, decodeJson, encodeJson } from '../catalog/record-body.ts';
-import type { Clock } from '../lib/clock.ts';
-import type { Transport } from '../mesh/transport.ts';
+import { CatalogRecordSchema } from '../catalog/record-body.ts';
+import { defineCall, NoFields, QUERY_MS, type ResponseOf } from '../mesh/define-call.ts';
 
 /** The maximum number of blobs in one announcement. Longer lists are split across several calls. */
 export const ANNOUNCED_MAX = 8_192;
@@ -31,169 +26,115 @@ const Reference = Type.String({ minLength: 1, maxLength: 160 });
 /** The sender's catalog records of a tag and its manifest, including tombstones. */
 const ReferenceRecords = Type.Optional(Type.Array(CatalogRecordSchema, { maxItems: 2 }));
 
-const bodies = {
-  /** Asks a blob's tracker for peers. A downloading host repeats this every few seconds until it has all pieces. */
-  'images.join': {
-    request: Type.Object({
-      digest: DigestSchema,
-      sizeBytes: size,
-      /** Base64 of `PieceSet.bits`. */
-      have: bits,
-      origin: Type.Optional(RepositoryName),
-      /** Trackers to skip because they cannot store the blob. The next member in rank takes over. Older agents omit this. */
-      passedOver: Type.Optional(Type.Array(HostIdSchema, { maxItems: SKIPPED_TRACKERS_MAX })),
+/** Asks a blob's tracker for peers. A downloading host repeats this every few seconds until it has all pieces. */
+export const joinCall = defineCall('images.join', {
+  request: Type.Object({
+    digest: DigestSchema,
+    sizeBytes: size,
+    /** Base64 of `PieceSet.bits`. */
+    have: bits,
+    origin: Type.Optional(RepositoryName),
+    /** Trackers to skip because they cannot store the blob. The next member in rank takes over. Older agents omit this. */
+    passedOver: Type.Optional(Type.Array(HostIdSchema, { maxItems: SKIPPED_TRACKERS_MAX })),
+  }),
+  response: Type.Object({
+    peers: Type.Array(HostIdSchema, { maxItems: 64 }),
+    /** When to join again, in milliseconds. Older agents omit this. */
+    rejoinMs: Type.Optional(Type.Integer({ minimum: 1_000, maximum: 60_000 })),
+    failure: Type.Optional(Failure),
+  }),
+  // The tracker may also be seeding the first copy of every piece, so its responses can take seconds on slow links.
+  timeoutMs: 15_000,
+});
+
+/** Notifies a blob's tracker that the sender has stopped downloading the blob. */
+export const leaveCall = defineCall('images.leave', {
+  request: Type.Object({ digest: DigestSchema }),
+  response: NoFields,
+  timeoutMs: 2_000,
+});
+
+/** Announces to a tracker which complete blobs the sender holds. */
+export const announceCall = defineCall('images.announce', {
+  request: Type.Object({
+    held: Type.Array(Type.Object({ digest: DigestSchema, sizeBytes: size, isPinned: Type.Boolean() }), {
+      maxItems: ANNOUNCED_MAX,
     }),
-    reply: Type.Object({
-      peers: Type.Array(HostIdSchema, { maxItems: 64 }),
-      /** When to join again, in milliseconds. Older agents omit this. */
-      rejoinMs: Type.Optional(Type.Integer({ minimum: 1_000, maximum: 60_000 })),
-      failure: Type.Optional(Failure),
-    }),
-  },
-  /** Notifies a blob's tracker that the sender has stopped downloading the blob. */
-  'images.leave': { request: Type.Object({ digest: DigestSchema }), reply: Type.Object({}) },
-  /** Announces to a tracker which complete blobs the sender holds. */
-  'images.announce': {
-    request: Type.Object({
-      held: Type.Array(Type.Object({ digest: DigestSchema, sizeBytes: size, isPinned: Type.Boolean() }), {
-        maxItems: ANNOUNCED_MAX,
+    dropped: Type.Array(DigestSchema, { maxItems: ANNOUNCED_MAX }),
+    /** If true, `held` is the full list and replaces the sender's earlier announcements to this tracker. */
+    isAll: Type.Boolean(),
+  }),
+  response: NoFields,
+  timeoutMs: 3_000,
+});
+
+/** Asks a tracker which hosts hold these blobs. */
+export const locateCall = defineCall('images.locate', {
+  request: Type.Object({ digests: Type.Array(DigestSchema, { maxItems: LOCATED_MAX }) }),
+  response: Type.Object({
+    blobs: Type.Array(
+      Type.Object({
+        digest: DigestSchema,
+        sizeBytes: size,
+        holders: Type.Array(Type.Object({ hostId: HostIdSchema, isPinned: Type.Boolean() }), {
+          maxItems: HOLDERS_MAX,
+        }),
       }),
-      dropped: Type.Array(DigestSchema, { maxItems: ANNOUNCED_MAX }),
-      /** If true, `held` is the full list and replaces the sender's earlier announcements to this tracker. */
-      isAll: Type.Boolean(),
-    }),
-    reply: Type.Object({}),
-  },
-  /** Asks a tracker which hosts hold these blobs. */
-  'images.locate': {
-    request: Type.Object({ digests: Type.Array(DigestSchema, { maxItems: LOCATED_MAX }) }),
-    reply: Type.Object({
-      blobs: Type.Array(
-        Type.Object({
-          digest: DigestSchema,
-          sizeBytes: size,
-          holders: Type.Array(Type.Object({ hostId: HostIdSchema, isPinned: Type.Boolean() }), {
-            maxItems: HOLDERS_MAX,
-          }),
-        }),
-        { maxItems: LOCATED_MAX },
-      ),
-    }),
-  },
-  /** Asks a host to store a replica of a blob. It responds once the blob is on its disk. */
-  'images.keep': {
-    request: Type.Object({ digest: DigestSchema, sizeBytes: size }),
-    reply: Type.Object({}),
-  },
-  /** Asks a host which of these blobs it holds. With `isPromise`, the host also leases them, so that they are not garbage-collected. */
-  'images.touch': {
-    request: Type.Object({
-      digests: Type.Array(DigestSchema, { maxItems: LOCATED_MAX }),
-      isPromise: Type.Boolean(),
-    }),
-    reply: Type.Object({ held: Type.Array(DigestSchema, { maxItems: LOCATED_MAX }) }),
-  },
-  /** Asks a repository's steward to resolve a tag or digest to a manifest. */
-  'images.resolve': {
-    request: Type.Object({
-      repository: RepositoryName,
-      reference: Reference,
-      /** Fetch the manifest from the upstream again, because no member can provide its content. */
-      refetch: Type.Boolean(),
-      known: ReferenceRecords,
-    }),
-    reply: Type.Object({ record: Type.Union([ManifestRecord, Type.Null()]), known: ReferenceRecords }),
-  },
-  /** Asks a host for its blob downloads in progress. */
-  'images.transfers': {
-    request: Type.Object({}),
-    reply: Type.Object({
-      transfers: Type.Array(
-        Type.Object({
-          digest: DigestSchema,
-          sizeBytes: size,
-          doneBytes: size,
-          bytesPerS: Type.Integer({ minimum: 0 }),
-          originBytes: size,
-          peers: Type.Array(Type.Object({ hostId: HostIdSchema, doneBytes: size }), { maxItems: 64 }),
-        }),
-        { maxItems: 256 },
-      ),
-    }),
-  },
-} as const;
+      { maxItems: LOCATED_MAX },
+    ),
+  }),
+  timeoutMs: 2_000,
+});
 
-type Bodies = typeof bodies;
-export type ImageMethod = keyof Bodies;
-export type RequestOf<M extends ImageMethod> = Type.Static<Bodies[M]['request']>;
-export type ReplyOf<M extends ImageMethod> = Type.Static<Bodies[M]['reply']>;
+/** Asks a host to store a replica of a blob. It responds once the blob is on its disk. */
+export const keepCall = defineCall('images.keep', {
+  request: Type.Object({ digest: DigestSchema, sizeBytes: size }),
+  response: NoFields,
+  // Callers add the transfer time of the blob.
+  timeoutMs: 30_000,
+});
 
-const compiled = Object.fromEntries(
-  Object.entries(bodies).map(([method, { request, reply }]) => [
-    method,
-    { request: Compile(request), reply: Compile(reply) },
-  ]),
-);
+/** Asks a host which of these blobs it holds. With `isPromise`, the host also leases them, so that they are not garbage-collected. */
+export const touchCall = defineCall('images.touch', {
+  request: Type.Object({
+    digests: Type.Array(DigestSchema, { maxItems: LOCATED_MAX }),
+    isPromise: Type.Boolean(),
+  }),
+  response: Type.Object({ held: Type.Array(DigestSchema, { maxItems: LOCATED_MAX }) }),
+  timeoutMs: 2_000,
+});
 
-const check = (method: ImageMethod, side: 'request' | 'reply') => (value: unknown) =>
-  compiled[method]?.[side].Check(value) ?? false;
+/** Asks a repository's steward to resolve a tag or digest to a manifest. */
+export const resolveCall = defineCall('images.resolve', {
+  request: Type.Object({
+    repository: RepositoryName,
+    reference: Reference,
+    /** Fetch the manifest from the upstream again, because no member can provide its content. */
+    refetch: Type.Boolean(),
+    known: ReferenceRecords,
+  }),
+  response: Type.Object({ record: Type.Union([ManifestRecord, Type.Null()]), known: ReferenceRecords }),
+  // An upstream reference takes two upstream requests and a catalog write.
+  timeoutMs: 150_000,
+});
 
-export interface CallOptions {
-  readonly timeoutMs: number;
-  readonly signal?: AbortSignal;
-}
+/** Asks a host for its blob downloads in progress. */
+export const transfersCall = defineCall('images.transfers', {
+  request: NoFields,
+  response: Type.Object({
+    transfers: Type.Array(
+      Type.Object({
+        digest: DigestSchema,
+        sizeBytes: size,
+        doneBytes: size,
+        bytesPerS: Type.Integer({ minimum: 0 }),
+        originBytes: size,
+        peers: Type.Array(Type.Object({ hostId: HostIdSchema, doneBytes: size }), { maxItems: 64 }),
+      }),
+      { maxItems: 256 },
+    ),
+  }),
+  timeoutMs: QUERY_MS,
+});
 
-export type ImageHandler<M extends ImageMethod> = (
-  from: HostId,
-  request: RequestOf<M>,
-  signal: AbortSignal,
-) => Promise<ReplyOf<M>>;
-
-/** Typed, validated calls between the images modules of two agents. A call to this host goes directly to the handler. */
-export class ImageCalls {
-  readonly #transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
-  readonly #clock: Clock;
-  readonly #localHandlers = new Map<ImageMethod, (request: unknown, signal: AbortSignal) => Promise<unknown>>();
-
-  constructor(transport: Pick<Transport, 'hostId' | 'call' | 'handle'>, clock: Clock) {
-    this.#transport = transport;
-    this.#clock = clock;
-  }
-
-  handle<M extends ImageMethod>(method: M, handler: ImageHandler<M>): void {
-    const { hostId } = this.#transport;
-    this.#localHandlers.set(method, (request, signal) => handler(hostId, request as RequestOf<M>, signal));
-    this.#transport.handle(method, async (from, body, signal) => {
-      const request = decodeJson<RequestOf<M>>(body, check(method, 'request'), method);
-      return encodeJson(await handler(from, request, signal));
-    });
-  }
-
-  /** @throws ShoalError the errors of `Transport.call`, or the error that the handler threw */
-  async call<M extends ImageMethod>(
-    to: HostId,
-    method: M,
-    request: RequestOf<M>,
-    options: CallOptions,
-  ): Promise<ReplyOf<M>> {
-    const local = to === this.#transport.hostId ? this.#localHandlers.get(method) : undefined;
-    if (local !== undefined)
-      return (await this.#withTimeout(options, (signal) => local(request, signal))) as ReplyOf<M>;
-    const reply = await this.#transport.call(to, method, encodeJson(request), options);
-    return decodeJson<ReplyOf<M>>(reply, check(method, 'reply'), method);
-  }
-
-  async #withTimeout<T>({ timeoutMs, signal }: CallOptions, task: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const timeout = new AbortController();
-    const cancel = this.#clock.after(timeoutMs, () =>
-      timeout.abort(new ShoalError('timeout', msg('images.local-call-timeout', { seconds: timeoutMs / 1_000 }))),
-    );
-    try {
-      return await task(signal === undefined ? timeout.signal : AbortSignal.any([signal, timeout.signal]));
-    } finally {
-      cancel();
-    }
-  }
-}
-
-export type BlobLocations = ReplyOf<'images.locate'>['blobs'];
+export type BlobLocations = ResponseOf<typeof locateCall>['blobs'];

@@ -27,18 +27,18 @@ import type { SecretCipher } from '../catalog/secret-cipher.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { compareText } from '../lib/core/order.ts';
 import type { Log } from '../lib/log.ts';
+import type { Calls } from '../mesh/calls.ts';
 import type { ImagePlatform } from './api.ts';
 import { mayPull } from './core/image-access.ts';
 import { blobsOf, reachedFrom, uniqueSizeBytes } from './core/sizes.ts';
 import { findLineage } from './find-lineage.ts';
-import type { ImageCalls } from './image-calls.ts';
+import { transfersCall } from './image-calls.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import { COPIES, type ImagePeers } from './image-peers.ts';
 import type { ImageResolver, ImageResolverDeps } from './image-resolver.ts';
 import { imageSettingsRecord, namespaceRecords, repositoryRecords, upstreamRecords } from './records.ts';
 import type { Replication } from './replication/replication.ts';
 
-const TRANSFERS_CALL_MS = 1_500;
 /** How many hosts are queried in parallel, to avoid a burst of calls in a large mesh. */
 const PARALLEL_CALLS = 32;
 /** How many of a base repository's newest tags are offered. */
@@ -51,7 +51,7 @@ export interface ImageViewsDeps extends Pick<ImageResolverDeps, 'records' | 'own
   readonly resolver: ImageResolver;
   readonly cipher: SecretCipher;
   readonly peers: ImagePeers;
-  readonly calls: ImageCalls;
+  readonly calls: Calls;
   readonly view: Pick<MeshView, 'hosts'>;
   readonly log: Log;
 }
@@ -224,7 +224,7 @@ export class ImageViews implements ImagePlatform {
   async #transfersOf(hostId: Transfer['hostId']): Promise<Transfer[]> {
     const { calls, peers, log } = this.#deps;
     try {
-      const { transfers } = await calls.call(hostId, 'images.transfers', {}, { timeoutMs: TRANSFERS_CALL_MS });
+      const { transfers } = await calls.call(hostId, transfersCall, {});
       const hostName = peers.nameOf(hostId);
       return transfers.map((transfer) => ({
         ...transfer,

@@ -16,6 +16,7 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import { hostIntentRecords } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
+import type { Calls } from '../mesh/calls.ts';
 import { isNewRun } from '../mesh/core/membership/liveness.ts';
 import type { Identity } from '../mesh/identity.ts';
 import type { MeshService } from '../mesh/mesh-service.ts';
@@ -26,7 +27,7 @@ import { AuditedGate, type AuditedGateDeps } from './audited-gate.ts';
 import type { Blobs } from './blobs.ts';
 import { neededOnHosts } from './core/image-use.ts';
 import { EnginePushes } from './engine-pushes.ts';
-import { ImageCalls } from './image-calls.ts';
+import { transfersCall } from './image-calls.ts';
 import { ImageCatalog } from './image-catalog.ts';
 import { ImageOperations } from './image-operations.ts';
 import { ImagePeers } from './image-peers.ts';
@@ -61,6 +62,7 @@ export interface ImagesDeps {
   readonly identity: Identity;
   readonly blobs: Blobs;
   readonly transport: Transport;
+  readonly calls: Calls;
   readonly mesh: Pick<MeshService, 'onSwarm'>;
   readonly catalog: Catalog;
   readonly view: MeshView;
@@ -111,14 +113,13 @@ export class Images implements HostImages {
 
   constructor(deps: ImagesDeps) {
     this.#usage = new UsageReporter(deps);
-    const { transport, catalog, view, clock, identity, cipher } = deps;
+    const { transport, calls, catalog, view, clock, identity, cipher } = deps;
     this.#deps = deps;
     const log = deps.log.child({ part: 'images' });
     const images = new ImageCatalog(catalog);
     const peers = new ImagePeers({ hostId: identity.hostId, view, clock });
-    const calls = new ImageCalls(transport, clock);
     const records = catalogViewOf(catalog);
-    const common = { ...deps, log, images, records, peers, calls };
+    const common = { ...deps, log, images, records, peers };
     this.#gate = new RegistryGate(common);
     const upstreamConfigs = new UpstreamConfigs(catalog, cipher);
     const localIndex = new LocalBlobIndex(common);
@@ -173,7 +174,7 @@ export class Images implements HostImages {
     this.pushes = new EnginePushes(this.#gate, this.registry, deps.registryHost);
     this.privateBlobs = new PrivateBlobs({ ...common, replication, swarm });
     this.platform = new ImageViews({ ...common, replication, resolver, ownHosts });
-    calls.handle('images.transfers', async () => ({
+    calls.serve(transfersCall, async () => ({
       transfers: swarm
         .transfers()
         .slice(0, 256)

@@ -10,12 +10,14 @@ import type { CommandService } from '../catalog/command-service.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import { callAs } from '../lib/calling-team.ts';
 import type { Clock } from '../lib/clock.ts';
+import type { Calls } from '../mesh/calls.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
+import type { RequestOf } from '../mesh/define-call.ts';
 import type { Blobs } from './blobs.ts';
 import { isRenewalDue } from './core/reachable.ts';
 import { blobsOf } from './core/sizes.ts';
 import { tenantOfRepository } from './core/tenant-of-repository.ts';
-import type { ImageCalls, RequestOf } from './image-calls.ts';
+import { locateCall, resolveCall } from './image-calls.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import type { ImagePeers } from './image-peers.ts';
 import { readManifest } from './read-manifest.ts';
@@ -30,8 +32,6 @@ const TAG_CACHE_MS = 5_000;
 const NEGATIVE_CACHE_MS = 1_000;
 /** After an upstream fails, its tags resolve to their last known digests for this long without another request. */
 const DOWN_MS = 30_000;
-/** The timeout for a steward to resolve an upstream reference, which takes two upstream requests and a catalog write. */
-const RESOLVE_CALL_MS = 150_000;
 /** How long a known tag waits for the upstream before its last digest is used. containerd gives up after 30 s. */
 const KNOWN_TAG_MS = 20_000;
 /** The timeout for a call that the steward can serve from local state. */
@@ -50,7 +50,7 @@ export interface UpstreamImagesDeps extends ReferenceRecordsDeps {
   readonly images: ImageCatalog;
   readonly upstreamConfigs: UpstreamConfigs;
   readonly peers: ImagePeers;
-  readonly calls: ImageCalls;
+  readonly calls: Calls;
   readonly commands: Pick<CommandService, 'run'>;
   readonly clock: Clock;
 }
@@ -73,7 +73,7 @@ export class UpstreamImages {
 
   constructor(deps: UpstreamImagesDeps) {
     this.#deps = deps;
-    deps.calls.handle('images.resolve', async (_from, { repository, reference, refetch, known }, signal) => {
+    deps.calls.serve(resolveCall, async ({ repository, reference, refetch, known }, { signal }) => {
       await mergeReferenceRecords(deps, known);
       const record =
         upstreamOf(repository) === undefined
@@ -133,7 +133,7 @@ export class UpstreamImages {
     const steward = stewardOf(repositoryRecords.key(repository), peers.alive()) ?? peers.hostId;
     try {
       const options = { timeoutMs: QUICK_CALL_MS, signal };
-      const { known } = await calls.call(steward, 'images.resolve', { repository, reference, refetch: false }, options);
+      const { known } = await calls.call(steward, resolveCall, { repository, reference, refetch: false }, options);
       await mergeReferenceRecords(this.#deps, known);
     } catch (error) {
       if (!(error instanceof ShoalError) || signal.aborted) throw error;
@@ -153,18 +153,16 @@ export class UpstreamImages {
    * Calls the steward and pings it while waiting. The call needs a long timeout because the upstream may be slow. Without the
    * pings, a steward that lost power or was partitioned would not be noticed before a deploy times out.
    */
-  async #askSteward(steward: HostId, request: RequestOf<'images.resolve'>, signal: AbortSignal) {
+  async #askSteward(steward: HostId, request: RequestOf<typeof resolveCall>, signal: AbortSignal) {
     const { calls, clock } = this.#deps;
     const unresponsive = new AbortController();
     const stopProbing = clock.every(QUICK_CALL_MS, () => {
-      calls
-        .call(steward, 'images.locate', { digests: [] }, { timeoutMs: QUICK_CALL_MS })
-        .catch(() => unresponsive.abort());
+      calls.call(steward, locateCall, { digests: [] }, { timeoutMs: QUICK_CALL_MS }).catch(() => unresponsive.abort());
     });
     try {
-      const options = { timeoutMs: RESOLVE_CALL_MS, signal: AbortSignal.any([signal, unresponsive.signal]) };
+      const options = { signal: AbortSignal.any([signal, unresponsive.signal]) };
       const tenant = tenantOfRepository(this.#deps.records, request.repository);
-      return await callAs(tenant, () => calls.call(steward, 'images.resolve', request, options));
+      return await callAs(tenant, () => calls.call(steward, resolveCall, request, options));
     } catch (cause) {
       if (!unresponsive.signal.aborted) throw cause;
       throw new ShoalError('host-unreachable', msg('images.host-not-responding'), { cause });

@@ -7,29 +7,28 @@ import { formatRoute } from '../../protocol/route-syntax.ts';
 import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
 import type { Route } from '../../protocol/schemas/route.ts';
 import { ListeningPorts } from '../../protocol/schemas/route-health.ts';
-import { hostQuery } from '../hosts/host-query.ts';
-import type { Transport } from '../mesh/transport.ts';
+import type { Calls } from '../mesh/calls.ts';
+import { defineCall, QUERY_MS } from '../mesh/define-call.ts';
 import type { NetworkHandle } from '../network/network-extension.ts';
 import { describeListening } from '../runtime/core/describe-listening.ts';
 import { serviceOf } from './core/route-table.ts';
 
 const perHost = { maxItems: limits.containersPerHost };
-const call = {
+const listeningCall = defineCall('ingress.listening', {
   request: Type.Array(ContainerIdSchema, perHost),
   response: Type.Array(Type.Union([ListeningPorts, Type.Null()]), perHost),
-};
+  timeoutMs: QUERY_MS,
+});
 
 export interface PortQueriesDeps {
-  readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
+  readonly calls: Calls;
   readonly network: Pick<NetworkHandle, 'services'>;
   readonly listeningPorts: (containerId: ContainerId) => Promise<ListeningPorts | undefined>;
 }
 
 /** Asks hosts for the ports on which their containers listen. Nothing is polled or gossiped. */
-export function createPortQueries({ transport, network, listeningPorts }: PortQueriesDeps) {
-  const ask = hostQuery(transport, 'ingress.listening', call, (ids) =>
-    Promise.all(ids.map(async (id) => (await listeningPorts(id)) ?? null)),
-  );
+export function createPortQueries({ calls, network, listeningPorts }: PortQueriesDeps) {
+  calls.serve(listeningCall, (ids) => Promise.all(ids.map(async (id) => (await listeningPorts(id)) ?? null)));
 
   /** Returns the ports of one ready replica of each `group/app`, of its newest version. Apps whose ports are unknown are absent. */
   async function ofServices(services: readonly string[]): Promise<ReadonlyMap<string, ListeningPorts>> {
@@ -45,10 +44,8 @@ export function createPortQueries({ transport, network, listeningPorts }: PortQu
     const byHost = [...Map.groupBy(samples, ({ hostId }) => hostId)];
     await Promise.all(
       byHost.map(async ([hostId, own]) => {
-        const response = await ask(
-          hostId,
-          own.map(({ containerId }) => containerId),
-        );
+        const ids = own.map(({ containerId }) => containerId);
+        const response = await calls.tryCall(hostId, listeningCall, ids);
         for (const [index, { service }] of own.entries()) if (response?.[index]) found.set(service, response[index]);
       }),
     );

@@ -3,9 +3,9 @@ import type { HostId } from '../../protocol/ids.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
 import { HostIdSchema } from '../../protocol/schemas/common.ts';
 import type { NetworkCheck } from '../../protocol/schemas/network.ts';
-import { hostQuery } from '../hosts/host-query.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
+import { defineCall } from '../mesh/define-call.ts';
 import { checkOf } from '../network/core/network-checks.ts';
 import { activeEndpoints } from '../network/core/ruleset.ts';
 import type { Prober } from '../runtime/prober.ts';
@@ -19,13 +19,13 @@ const PORTS_MAX = 64;
 const HOSTS_MAX = 3;
 
 const Ports = Type.Array(Type.Integer({ minimum: 1, maximum: 65_535 }), { maxItems: PORTS_MAX });
-const call = {
+const call = defineCall('ingress.probe', {
   request: Type.Object({ hostId: HostIdSchema, ports: Ports }),
   response: Type.Object({ open: Ports, blocked: Ports }),
   timeoutMs: 5_000,
-};
+});
 
-export interface RouteProbesDeps extends Pick<PortQueriesDeps, 'transport' | 'network'> {
+export interface RouteProbesDeps extends Pick<PortQueriesDeps, 'calls' | 'network'> {
   readonly view: Pick<MeshView, 'hosts' | 'addressesOf' | 'nameOf'>;
   readonly prober: Pick<Prober, 'accepts'>;
   readonly ports: Pick<PortQueries, 'ofServices'>;
@@ -35,11 +35,11 @@ export interface RouteProbesDeps extends Pick<PortQueriesDeps, 'transport' | 'ne
 
 /** Returns a check in which another host connects to this host's routes. A host's own connections do not pass its firewall. */
 export function createRouteProbes(deps: RouteProbesDeps): () => Promise<NetworkCheck[]> {
-  const { transport, network, view, prober, table } = deps;
+  const { calls, network, view, prober, table } = deps;
   const addressOf = (hostId: HostId) => view.addressesOf(hostId)[0]?.split('/')[2];
 
   // Only members' addresses and routes' ports are probed, so the call cannot be used to scan anything else.
-  const ask = hostQuery(transport, 'ingress.probe', call, async ({ hostId, ports }) => {
+  calls.serve(call, async ({ hostId, ports }) => {
     const address = addressOf(hostId);
     if (address === undefined) return { open: [], blocked: [] };
     const occupied = new Set(occupiedPortsOf(table()));
@@ -60,7 +60,7 @@ export function createRouteProbes(deps: RouteProbesDeps): () => Promise<NetworkC
   }
 
   return async () => {
-    const { hostId } = transport;
+    const { hostId } = calls;
     const [host, address = ''] = [view.nameOf(hostId), addressOf(hostId)];
     const check = (ok: boolean, message: Message) => checkOf('route', host, ok, message);
     const warning = (message: Message) => ({ ...check(true, message), isWarning: true });
@@ -72,7 +72,7 @@ export function createRouteProbes(deps: RouteProbesDeps): () => Promise<NetworkC
     const ports = all.slice(0, PORTS_MAX);
     const others = view.hosts().filter((other) => other.hostId !== hostId && other.status === 'alive');
     for (const { hostId: otherId, name: from } of others.slice(0, HOSTS_MAX)) {
-      const { open = [], blocked = [] } = (await ask(otherId, { hostId, ports })) ?? {};
+      const { open = [], blocked = [] } = (await calls.tryCall(otherId, call, { hostId, ports })) ?? {};
       const count = all.length - open.length - blocked.length;
       if (count === all.length) continue;
       const params = (list: readonly number[]) => ({ host, from, address, ports: list });

@@ -5,7 +5,6 @@ import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { MeshKeyId, MeshKeyRecord, meshKeyLimits } from '../../protocol/schemas/mesh-key.ts';
-import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import { keyIdOf, type SecretCipher } from '../catalog/secret-cipher.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { queryAllHosts } from '../hosts/query-all-hosts.ts';
@@ -13,7 +12,9 @@ import type { Clock } from '../lib/clock.ts';
 import type { Folder, OpenFolder } from '../lib/folder.ts';
 import { KeyedQueue } from '../lib/keyed-queue.ts';
 import type { Log } from '../lib/log.ts';
-import type { Transport } from '../mesh/transport.ts';
+import type { Calls } from '../mesh/calls.ts';
+import { decodeJson, encodeJson } from '../mesh/codec/json.ts';
+import { defineCall, noBody } from '../mesh/define-call.ts';
 import { isExcluded } from './core/rotation.ts';
 
 const CALL_MS = 3_000;
@@ -27,10 +28,14 @@ export type MeshKey = Type.Static<typeof MeshKey>;
 
 const isKey = (value: unknown) => Check(MeshKey, value) && keyIdOf(Buffer.from(value.hex, 'hex')) === value.record.id;
 const decodeKey = (bytes: Uint8Array) => decodeJson<MeshKey>(bytes, isKey, 'mesh key');
-const decodeId = (bytes: Uint8Array) => decodeJson<string>(bytes, (value) => Check(MeshKeyId, value), 'key id');
+const keyCodec = { encode: (key: MeshKey) => encodeJson(key), decode: decodeKey };
+
+const getCall = defineCall('keys.get', { request: MeshKeyId, response: keyCodec, timeoutMs: CALL_MS });
+const checkCall = defineCall('keys.check', { request: MeshKeyId, response: MeshKeyId, timeoutMs: CALL_MS });
+const putCall = defineCall('keys.put', { request: keyCodec, response: noBody, timeoutMs: CALL_MS });
 
 export interface KeyRingDeps {
-  readonly transport: Transport;
+  readonly calls: Calls;
   readonly view: MeshView;
   readonly cipher: SecretCipher;
   readonly openFolder: OpenFolder;
@@ -48,9 +53,9 @@ export class KeyRing {
   constructor(deps: KeyRingDeps) {
     this.#deps = deps;
     this.#folder = deps.openFolder(KEYS_FOLDER);
-    deps.transport.handle('keys.get', async (from, body) => encodeJson(this.#keyFor(from, decodeId(body))));
-    deps.transport.handle('keys.check', async (from, body) => encodeJson(this.#keyFor(from, decodeId(body)).record.id));
-    deps.transport.handle('keys.put', (_from, body) => this.store(decodeKey(body)).then(() => new Uint8Array()));
+    deps.calls.serve(getCall, (id, { from }) => this.#keyFor(from, id));
+    deps.calls.serve(checkCall, (id, { from }) => this.#keyFor(from, id).record.id);
+    deps.calls.serve(putCall, (key) => this.store(key));
   }
 
   async load(): Promise<void> {
@@ -82,22 +87,22 @@ export class KeyRing {
 
   /** Sends a key to all reachable members. @throws ShoalError not-replicated if no other member stored it */
   async share(id: string): Promise<void> {
-    const { view, transport } = this.#deps;
+    const { view, calls } = this.#deps;
     const { responses } = await queryAllHosts(view, async (hostId) => {
-      if (hostId !== transport.hostId) await this.#call(hostId, 'keys.put', this.#keyFor(hostId, id));
+      if (hostId !== calls.hostId) await calls.call(hostId, putCall, this.#keyFor(hostId, id));
     });
     if (responses.length < 2) throw new ShoalError('not-replicated', msg('trust.key-not-shared'));
   }
 
   /** Asks a few members for a key, unless this host has it. Returns whether it has the key afterwards. */
   async fetch(id: string): Promise<boolean> {
-    const { view, transport, clock } = this.#deps;
-    const peers = view.aliveIds().filter((hostId) => hostId !== transport.hostId);
+    const { view, calls, clock } = this.#deps;
+    const peers = view.aliveIds().filter((hostId) => hostId !== calls.hostId);
     for (let asked = 0; asked < PEERS_PER_FETCH && !this.#keys.has(id); asked++) {
       const [peer] = peers.splice(Math.floor(clock.random() * peers.length), 1);
       if (peer === undefined) break;
       try {
-        await this.store(decodeKey(await this.#call(peer, 'keys.get', id)));
+        await this.store(await calls.call(peer, getCall, id));
       } catch (error) {
         if (!(error instanceof ShoalError)) throw error;
       }
@@ -107,10 +112,8 @@ export class KeyRing {
 
   /** Returns the names of the members that do not confirm that they have a key. */
   async hostsWithout(id: string): Promise<string[]> {
-    const { view, transport } = this.#deps;
-    const { responses } = await queryAllHosts<unknown>(view, async (hostId) =>
-      hostId === transport.hostId ? this.#keyFor(hostId, id) : this.#call(hostId, 'keys.check', id),
-    );
+    const { view, calls } = this.#deps;
+    const { responses } = await queryAllHosts(view, (hostId) => calls.call(hostId, checkCall, id));
     const holders = new Set(responses.map(({ hostId }) => hostId));
     return view
       .memberIds()
@@ -129,9 +132,5 @@ export class KeyRing {
   #add(key: MeshKey): void {
     this.#keys.set(key.record.id, key);
     this.#deps.cipher.add(Buffer.from(key.hex, 'hex'));
-  }
-
-  #call(hostId: HostId, method: string, body: MeshKey | string): Promise<Uint8Array> {
-    return this.#deps.transport.call(hostId, method, encodeJson(body), { timeoutMs: CALL_MS });
   }
 }

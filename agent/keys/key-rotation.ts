@@ -75,8 +75,8 @@ export class KeyRotation {
 
   /** On the steward, rewrites the records that use an older key. */
   async reencrypt(signal: AbortSignal): Promise<void> {
-    const { steward, view, transport, cipher, events, isReady } = this.#deps;
-    if (view.stewardOf(STEWARD_KEY) !== transport.hostId) return;
+    const { steward, view, calls, cipher, events, isReady } = this.#deps;
+    if (view.stewardOf(STEWARD_KEY) !== calls.hostId) return;
     if (!isReady()) throw new ShoalError('not-ready', msg('catalog.not-synced'));
     if (needsAnotherRotation(this.#keys)) {
       await this.rotate();

@@ -13,16 +13,15 @@ import {
   LogRecord,
   type LogRequest,
 } from '../../protocol/schemas/logs.ts';
-import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import { checkHostAvailable } from '../hosts/check-host-available.ts';
-import type { HostLoss } from '../hosts/host-loss.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { queryAllHosts } from '../hosts/query-all-hosts.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
-import type { Transport } from '../mesh/transport.ts';
+import type { Calls } from '../mesh/calls.ts';
+import { defineCall, QUERY_MS } from '../mesh/define-call.ts';
 import type { LastOutputs } from './last-outputs.ts';
-import { LOG_STREAM, type LogSource } from './log-source.ts';
+import { type LogSource, logStream } from './log-source.ts';
 import { type LogBatch, MergedLogs } from './merged-logs.ts';
 import { receiveRecords } from './record-stream.ts';
 
@@ -53,20 +52,19 @@ const LastOutputFilter = Type.Object({
   replica: Type.Optional(Type.Integer({ minimum: 0 })),
 });
 export type LastOutputFilter = Type.Static<typeof LastOutputFilter>;
-const lastOutputFilter = Compile(LastOutputFilter);
-const lastOutputList = Compile(Type.Array(LastOutput, { maxItems: 10_000 }));
-const LAST_OUTPUTS = 'logs.last';
-/** A host that does not list its last outputs within this time is skipped. */
-const LIST_TIMEOUT_MS = 1_500;
+const lastOutputsCall = defineCall('logs.last', {
+  request: LastOutputFilter,
+  response: Type.Array(LastOutput, { maxItems: 10_000 }),
+  timeoutMs: QUERY_MS,
+});
 
 export interface LogReaderDeps {
-  readonly transport: Pick<Transport, 'hostId' | 'openStream' | 'call' | 'handle'>;
+  readonly calls: Calls;
   readonly view: Pick<MeshView, 'hosts'>;
   readonly lastOutputs: Pick<LastOutputs, 'list'>;
   readonly source: LogSource;
   readonly clock: Clock;
   readonly container: (id: string) => Container | undefined;
-  readonly losses: Pick<HostLoss, 'watch'>;
 }
 
 /** Reads the logs of containers on any host, merged by time. It does not read ahead, so a slow client slows the hosts down. */
@@ -75,10 +73,7 @@ export class LogReader {
 
   constructor(deps: LogReaderDeps) {
     this.#deps = deps;
-    deps.transport.handle(LAST_OUTPUTS, async (_from, body) => {
-      const filter = decodeJson<LastOutputFilter>(body, (value) => lastOutputFilter.Check(value), 'last outputs');
-      return encodeJson(await deps.lastOutputs.list(matcherOf(filter)));
-    });
+    deps.calls.serve(lastOutputsCall, async (filter) => [...(await deps.lastOutputs.list(matcherOf(filter)))]);
   }
 
   /**
@@ -128,16 +123,9 @@ export class LogReader {
     { container: name, ...options }: LogOptions,
     signal: AbortSignal,
   ): Promise<AsyncIterable<readonly LogEntry[]>> {
-    const { view, lastOutputs, transport } = this.#deps;
+    const { view, calls } = this.#deps;
     const { responses, missing } = await queryAllHosts(view, async (hostId, hostName) => {
-      const kept =
-        hostId === transport.hostId
-          ? await lastOutputs.list(matcherOf(filter))
-          : decodeJson<LastOutput[]>(
-              await transport.call(hostId, LAST_OUTPUTS, encodeJson(filter), { timeoutMs: LIST_TIMEOUT_MS }),
-              (value) => lastOutputList.Check(value),
-              'last outputs',
-            );
+      const kept = await calls.call(hostId, lastOutputsCall, filter);
       return kept.map(({ containerId, container, replica, extra }) => ({
         ...(extra === undefined ? {} : { extra }),
         ...{ id: containerId, name: container, replica, hostId, hostName, hostStatus: 'alive' as const },
@@ -203,8 +191,8 @@ export class LogReader {
     request: LogRequest,
     signal: AbortSignal,
   ): AsyncGenerator<readonly LogRecord[]> {
-    const { transport, source, container: find } = this.#deps;
-    if (container.hostId === transport.hostId) {
+    const { calls, source, container: find } = this.#deps;
+    if (container.hostId === calls.hostId) {
       const local = new AbortController();
       try {
         yield* source.read(request, AbortSignal.any([signal, local.signal]));
@@ -215,7 +203,7 @@ export class LogReader {
     }
     checkHostAvailable(find(container.id) ?? container);
     const isRecord = (value: unknown): value is LogRecord => logRecord.Check(value);
-    yield* receiveRecords(this.#deps, { hostId: container.hostId, method: LOG_STREAM, request, isRecord }, signal);
+    yield* receiveRecords(this.#deps, { hostId: container.hostId, definition: logStream, request, isRecord }, signal);
   }
 }
 

@@ -1,14 +1,13 @@
-import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
 import { selectContainer } from '../../protocol/extra-containers.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { ContainerState } from '../../protocol/schemas/host.ts';
 import { type LogRecord, LogRequest } from '../../protocol/schemas/logs.ts';
-import { decodeJson } from '../catalog/record-body.ts';
 import type { Engine, LogRange } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
-import type { Transport } from '../mesh/transport.ts';
+import type { Calls } from '../mesh/calls.ts';
+import { defineStream } from '../mesh/define-call.ts';
 import { type Line, LineJoiner } from './core/line-joiner.ts';
 import { TailBuffer } from './core/tail-buffer.ts';
 import { hasText } from './has-text.ts';
@@ -17,17 +16,15 @@ import { ReaderPool } from './reader-pool.ts';
 import { sendRecords } from './record-stream.ts';
 import { tailLines } from './tail-lines.ts';
 
-export const LOG_STREAM = 'logs.read';
+export const logStream = defineStream('logs.read', { request: LogRequest, timeoutMs: 5_000 });
 
 /** How often a followed container is checked while it is stopped or not yet created. */
 const POLL_MS = 1_000;
 /** The most text that is buffered to return the tail of a filtered log. */
 const FILTERED_CHARS_MAX = 4 * 1024 * 1024;
 
-const logRequest = Compile(LogRequest);
-
 export interface LogSourceDeps {
-  readonly transport: Pick<Transport, 'handleStream'>;
+  readonly calls: Calls;
   readonly engine: Pick<Engine, 'logs' | 'inspect'>;
   readonly clock: Clock;
   /** Returns a container of this host, or undefined if it no longer exists. */
@@ -42,10 +39,9 @@ export class LogSource {
 
   constructor(deps: LogSourceDeps) {
     this.#deps = deps;
-    deps.transport.handleStream(LOG_STREAM, async (_from, header, signal) => {
-      const request = decodeJson<LogRequest>(header, (value) => logRequest.Check(value), 'log request');
-      return sendRecords(this.read(request, signal), deps.clock, signal);
-    });
+    deps.calls.serveStream(logStream, (request, { signal }) =>
+      sendRecords(this.read(request, signal), deps.clock, signal),
+    );
   }
 
   /**

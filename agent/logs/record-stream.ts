@@ -3,28 +3,24 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { encodeJson } from '../catalog/record-body.ts';
-import type { HostLoss } from '../hosts/host-loss.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
-import type { Transport } from '../mesh/transport.ts';
+import type { Calls } from '../mesh/calls.ts';
+import type { StreamDefinition } from '../mesh/define-call.ts';
 
-/** How long a host has to accept a log stream. */
-const OPEN_TIMEOUT_MS = 5_000;
 /** An idle stream sends a heartbeat this often, because a connection is closed after two minutes without traffic. */
 const HEARTBEAT_MS = 30_000;
 /** The longest record in JSON, if every character is escaped. */
 const RECORD_CHARS_MAX = 6 * limits.logLineBytes + 1_024;
 
 export interface RecordStreamDeps {
-  readonly transport: Pick<Transport, 'openStream'>;
-  readonly losses: Pick<HostLoss, 'watch'>;
+  readonly calls: Calls;
 }
 
-interface RecordRequest<T> {
+interface RecordRequest<Q, T> {
   readonly hostId: HostId;
-  readonly method: string;
-  readonly request: object;
+  readonly definition: StreamDefinition<Q>;
+  readonly request: Q;
   readonly isRecord: (value: unknown) => value is T;
 }
 
@@ -40,17 +36,13 @@ export const sendRecords =
   };
 
 /** Yields the records that another member sends. @throws ShoalError if the host refuses, is lost or sends an invalid record */
-export async function* receiveRecords<T>(
-  { transport, losses }: RecordStreamDeps,
-  { hostId, method, request, isRecord }: RecordRequest<T>,
+export async function* receiveRecords<Q, T>(
+  { calls }: RecordStreamDeps,
+  { hostId, definition, request, isRecord }: RecordRequest<Q, T>,
   signal: AbortSignal,
 ): AsyncGenerator<readonly T[]> {
-  const stream = await transport.openStream(hostId, method, encodeJson(request), {
-    timeoutMs: OPEN_TIMEOUT_MS,
-    signal,
-  });
+  const stream = await calls.open(hostId, definition, request, signal);
   const end = () => stream.destroy();
-  const unwatch = losses.watch(hostId, (error) => stream.destroy(error));
   signal.addEventListener('abort', end, { once: true });
   try {
     const decoder = new TextDecoder();
@@ -67,12 +59,11 @@ export async function* receiveRecords<T>(
       : new ShoalError('host-unreachable', msg('logs.connection-lost'), { cause });
   } finally {
     signal.removeEventListener('abort', end);
-    unwatch();
     stream.destroy();
   }
 }
 
-function parseRecord<T>(line: string, isRecord: RecordRequest<T>['isRecord']): T {
+function parseRecord<T>(line: string, isRecord: (value: unknown) => value is T): T {
   let value: unknown;
   try {
     value = JSON.parse(line);

@@ -22,7 +22,7 @@ export interface PeerAddresses {
 export interface CallOptions {
   /** The timeout for the whole call, including dialling. */
   readonly timeoutMs: number;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Handles one call. A thrown ShoalError is passed on to the caller. Any other error is reported as `internal`. */
@@ -52,6 +52,7 @@ export interface TransportStats {
 
 /**
  * Carries gossip, calls, streams and join requests between agents over authenticated, encrypted connections.
+ * Modules make their calls and streams through `Calls`.
  *
  * A *link* carries the gossip between two peers on one long-lived stream per direction. `send` opens a link on demand,
  * and `keep` makes it persistent. `send` never blocks: messages from the same event loop iteration share a frame, and a

@@ -6,7 +6,7 @@ import { counter, gauge, type MetricDefinition } from '../lib/module.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../runtime/index.ts';
 import type { MetricsApi } from './api.ts';
 import { usageFields } from './core/history.ts';
-import { MeshUsage } from './mesh-usage.ts';
+import { MeshUsage, type MeshUsageDeps } from './mesh-usage.ts';
 import { processMetrics } from './process-metrics.ts';
 import { createRegistry } from './registry.ts';
 import { usageRoutes } from './routes.ts';
@@ -20,7 +20,8 @@ export interface MetricsAdapters {
   readonly meter: UsageMeter;
 }
 
-export type MetricsModuleDeps = MetricsAdapters &
+export type MetricsModuleDeps = Pick<MeshUsageDeps, 'calls'> &
+  MetricsAdapters &
   RuntimeAdapters &
   EventsServices &
   HostsServices &

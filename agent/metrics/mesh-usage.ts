@@ -1,21 +1,16 @@
 import Type from 'typebox';
-import { Compile } from 'typebox/compile';
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
-import type { ContainerId, HostId } from '../../protocol/ids.ts';
+import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { ContainerIdSchema, ExtraName } from '../../protocol/schemas/common.ts';
 import type { Container } from '../../protocol/schemas/host.ts';
 import { type AppUsageHistory, type Usage, UsageHistory, type UsagePoint } from '../../protocol/schemas/usage.ts';
-import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import { isDown } from '../hosts/core/placed-container.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
-import type { Transport } from '../mesh/transport.ts';
+import type { Calls } from '../mesh/calls.ts';
+import { defineCall, NoFields, QUERY_MS } from '../mesh/define-call.ts';
 import { totalOf } from './core/app-histories.ts';
 import type { LatestSample, UsageSampler } from './usage-sampler.ts';
-
-/** A host that does not respond within this time is listed as missing. */
-const CURRENT_TIMEOUT_MS = 1_500;
-const HISTORY_TIMEOUT_MS = 5_000;
 
 const Sample = Type.Tuple([Type.Number(), Type.Number(), Type.Number(), Type.Number(), Type.Number(), Type.Number()]);
 const LatestShape = Type.Object({ atMs: Type.Number(), sample: Sample });
@@ -39,15 +34,17 @@ const AppHistoryRequest = Type.Object({
   stepMs: Type.Optional(Type.Integer({ minimum: 1 })),
 });
 type AppHistoryRequest = Type.Static<typeof AppHistoryRequest>;
-const appRequestShape = Compile(AppHistoryRequest);
-const [currentShape, requestShape, historyShape] = [
-  Compile(CurrentUsage),
-  Compile(HistoryRequest),
-  Compile(UsageHistory),
-];
+
+const nowCall = defineCall('usage.now', { request: NoFields, response: CurrentUsage, timeoutMs: QUERY_MS });
+const historyCall = defineCall('usage.history', { request: HistoryRequest, response: UsageHistory, timeoutMs: 5_000 });
+const appHistoryCall = defineCall('usage.app-history', {
+  request: AppHistoryRequest,
+  response: UsageHistory,
+  timeoutMs: QUERY_MS,
+});
 
 export interface MeshUsageDeps {
-  readonly transport: Transport;
+  readonly calls: Calls;
   readonly sampler: UsageSampler;
   readonly view: Pick<MeshView, 'hosts'>;
   readonly containers: () => readonly Container[];
@@ -59,49 +56,27 @@ export class MeshUsage {
 
   constructor(deps: MeshUsageDeps) {
     this.#deps = deps;
-    const { transport, sampler } = deps;
-    transport.handle('usage.now', async () => encodeJson(currentOf(sampler)));
-    transport.handle('usage.app-history', async (_from, body) => {
-      const request = decodeJson<AppHistoryRequest>(body, (value) => appRequestShape.Check(value), 'usage request');
-      return encodeJson(sampler.appHistory(request.appUid, request.sinceMs, request.stepMs));
-    });
-    transport.handle('usage.history', async (_from, body) => {
-      const { containerId, sinceMs, stepMs, name } = decodeJson<HistoryRequest>(
-        body,
-        (v) => requestShape.Check(v),
-        'usage request',
-      );
-      return encodeJson(sampler.history(containerId as ContainerId | undefined, sinceMs, stepMs, name));
-    });
+    const { calls, sampler } = deps;
+    calls.serve(nowCall, () => currentOf(sampler));
+    calls.serve(appHistoryCall, ({ appUid, sinceMs, stepMs }) => sampler.appHistory(appUid, sinceMs, stepMs));
+    calls.serve(historyCall, ({ containerId, sinceMs, stepMs, name }) =>
+      sampler.history(containerId, sinceMs, stepMs, name),
+    );
   }
 
   /** Returns the usage history of a host or of one of its containers. @throws ShoalError host-unreachable, timeout */
-  async history(hostId: HostId, request: HistoryRequest): Promise<UsageHistory> {
-    const { transport, sampler } = this.#deps;
-    if (hostId === transport.hostId) {
-      return sampler.history(
-        request.containerId as ContainerId | undefined,
-        request.sinceMs,
-        request.stepMs,
-        request.name,
-      );
-    }
-    const body = await transport.call(hostId, 'usage.history', encodeJson(request), { timeoutMs: HISTORY_TIMEOUT_MS });
-    return decodeJson<UsageHistory>(body, (value) => historyShape.Check(value), 'usage history');
+  history(hostId: HostId, request: HistoryRequest): Promise<UsageHistory> {
+    return this.#deps.calls.call(hostId, historyCall, request);
   }
 
   /** Returns the total usage of an app. All hosts are queried, because any of them may have run it earlier. */
   async appHistory({ appUid, sinceMs, stepMs }: AppHistoryRequest): Promise<AppUsageHistory> {
-    const { transport, sampler, view } = this.#deps;
+    const { calls, sampler, view } = this.#deps;
     const local = sampler.appHistory(appUid, sinceMs, stepMs);
-    const request = encodeJson({ appUid, sinceMs, stepMs: local.stepMs });
-    const read = async (hostId: HostId): Promise<UsageHistory> => {
-      const body = await transport.call(hostId, 'usage.app-history', request, { timeoutMs: CURRENT_TIMEOUT_MS });
-      return decodeJson<UsageHistory>(body, (value) => historyShape.Check(value), 'usage history');
-    };
-    const others = view.hosts().filter(({ hostId }) => hostId !== transport.hostId);
+    const request = { appUid, sinceMs, stepMs: local.stepMs };
+    const others = view.hosts().filter(({ hostId }) => hostId !== calls.hostId);
     const histories = await Promise.all(
-      others.map(({ hostId, status }) => (isDown(status) ? undefined : read(hostId).catch(() => undefined))),
+      others.map(({ hostId, status }) => (isDown(status) ? undefined : calls.tryCall(hostId, appHistoryCall, request))),
     );
     return {
       history: totalOf([local, ...histories.filter((history) => history !== undefined)], local.stepMs),
@@ -111,7 +86,7 @@ export class MeshUsage {
 
   /** Returns the latest usage of all hosts and containers. The hosts are queried in parallel. */
   async now(): Promise<Usage> {
-    const { view, containers } = this.#deps;
+    const { view, containers, calls } = this.#deps;
     const usage: Usage = { hosts: [], containers: [], missing: [] };
     const byId = new Map(containers().map((container) => [container.id, container]));
     const hosts = view.hosts().filter(({ status }) => status !== 'left');
@@ -122,7 +97,7 @@ export class MeshUsage {
           return;
         }
         try {
-          const now = await this.#currentOf(hostId);
+          const now = await calls.call(hostId, nowCall, {});
           if (now.host !== undefined) usage.hosts.push({ ...pointOf(now.host), hostId, hostName: name });
           for (const { id, newest } of now.containers) {
             const known = byId.get(id);
@@ -141,13 +116,6 @@ export class MeshUsage {
     usage.hosts.sort(by);
     usage.containers.sort((a, b) => (a.container < b.container ? -1 : 1));
     return usage;
-  }
-
-  async #currentOf(hostId: HostId): Promise<CurrentUsage> {
-    const { transport, sampler } = this.#deps;
-    if (hostId === transport.hostId) return currentOf(sampler);
-    const body = await transport.call(hostId, 'usage.now', encodeJson({}), { timeoutMs: CURRENT_TIMEOUT_MS });
-    return decodeJson<CurrentUsage>(body, (value) => currentShape.Check(value), 'usage');
   }
 }
 

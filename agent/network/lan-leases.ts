@@ -1,22 +1,19 @@
 import Type from 'typebox';
-import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { ContainerId, HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { ContainerIdSchema, Name } from '../../protocol/schemas/common.ts';
 import { Ipv4, type LanLeaseRecord } from '../../protocol/schemas/network.ts';
 import type { Catalog } from '../catalog/catalog.ts';
-import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import type { Steward } from '../catalog/steward.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
-import type { Transport } from '../mesh/transport.ts';
+import type { Calls } from '../mesh/calls.ts';
+import { defineCall } from '../mesh/define-call.ts';
 import { winningClaims } from './core/address-plan.ts';
 import { chooseLanAddress } from './core/lan-addresses.ts';
 import { lanLeaseRecords, networkRecords } from './records.ts';
 
-const METHOD = 'network.lease';
-const CALL_MS = 5_000;
 const RETRY_MS = 500;
 /** How long a steward that does not respond is retried. The mesh chooses another one within this time. */
 const LEASE_MS = 30_000;
@@ -25,12 +22,12 @@ const Request = Type.Object({ network: Name, containerId: ContainerIdSchema });
 type Request = Type.Static<typeof Request>;
 const Response = Type.Object({ address: Ipv4 });
 type Response = Type.Static<typeof Response>;
-const validators = { request: Compile(Request), response: Compile(Response) };
+const leaseCall = defineCall('network.lease', { request: Request, response: Response, timeoutMs: 5_000 });
 
 export interface LanLeasesDeps {
   readonly catalog: Catalog;
   readonly steward: Pick<Steward, 'change'>;
-  readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
+  readonly calls: Calls;
   readonly view: Pick<MeshView, 'stewardOf' | 'memberIds' | 'aliveIds' | 'isEvicted'>;
   readonly isReady: () => boolean;
   readonly clock: Clock;
@@ -42,14 +39,7 @@ export class LanLeases {
 
   constructor(deps: LanLeasesDeps) {
     this.#deps = deps;
-    deps.transport.handle(METHOD, async (from, body) =>
-      encodeJson(
-        await this.#grant(
-          from,
-          decodeJson<Request>(body, (value) => validators.request.Check(value), 'lease'),
-        ),
-      ),
-    );
+    deps.calls.serve(leaseCall, (request, { from }) => this.#grant(from, request));
   }
 
   /**
@@ -77,11 +67,11 @@ export class LanLeases {
 
   /** Deletes this host's leases that are not in use, and those of evicted hosts. A host that is only unreachable keeps its leases. */
   async releaseUnused(isInUse: (containerId: ContainerId) => boolean): Promise<void> {
-    const { catalog, view, transport } = this.#deps;
+    const { catalog, view, calls } = this.#deps;
     const isUnused = ({ network, hostId, containerId }: LanLeaseRecord): boolean =>
-      hostId === transport.hostId
+      hostId === calls.hostId
         ? !isInUse(containerId)
-        : view.isEvicted(hostId) && view.stewardOf(networkRecords.key(network)) === transport.hostId;
+        : view.isEvicted(hostId) && view.stewardOf(networkRecords.key(network)) === calls.hostId;
     const unused = catalog.list(lanLeaseRecords.prefix()).filter(({ value }) => isUnused(value));
     if (unused.length > 0) await catalog.commit(catalog.draft(unused.map(({ key }) => ({ key, value: undefined }))));
   }
@@ -91,9 +81,7 @@ export class LanLeases {
     const leases = this.#all();
     const claimed = ({ network, address }: LanLeaseRecord) => `${network} ${address}`;
     const winners = winningClaims(leases, claimed, ({ containerId }) => containerId);
-    return leases.filter(
-      (lease) => lease.hostId === this.#deps.transport.hostId && winners.get(claimed(lease)) !== lease,
-    );
+    return leases.filter((lease) => lease.hostId === this.#deps.calls.hostId && winners.get(claimed(lease)) !== lease);
   }
 
   #all(): readonly LanLeaseRecord[] {
@@ -101,11 +89,9 @@ export class LanLeases {
   }
 
   async #askSteward(request: Request): Promise<Response> {
-    const { view, transport } = this.#deps;
-    const steward = view.stewardOf(networkRecords.key(request.network)) ?? transport.hostId;
-    if (steward === transport.hostId) return this.#grant(steward, request);
-    const body = await transport.call(steward, METHOD, encodeJson(request), { timeoutMs: CALL_MS });
-    return decodeJson<Response>(body, (value) => validators.response.Check(value), 'lease');
+    const { view, calls } = this.#deps;
+    const steward = view.stewardOf(networkRecords.key(request.network)) ?? calls.hostId;
+    return calls.call(steward, leaseCall, request);
   }
 
   async #grant(hostId: HostId, { network, containerId }: Request): Promise<Response> {

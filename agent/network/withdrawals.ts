@@ -1,20 +1,16 @@
 import Type from 'typebox';
-import { Compile } from 'typebox/compile';
-import { ShoalError } from '../../protocol/errors.ts';
 import type { ContainerId, HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
 import { Ipv4 } from '../../protocol/schemas/network.ts';
-import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
-import type { Transport } from '../mesh/transport.ts';
+import type { Calls } from '../mesh/calls.ts';
+import { defineCall } from '../mesh/define-call.ts';
 import type { NetworkController } from './network-controller.ts';
 
-const METHOD = 'network.withdraw';
 /** How long a host waits for the gossip that says the containers are stopping. */
 const APPLY_MS = 2_000;
-const CALL_MS = APPLY_MS + 1_000;
 /** Stops within this time share one call to each host. */
 const BATCH_MS = 10;
 const POLL_MS = 200;
@@ -27,7 +23,11 @@ const Request = Type.Object({
 type Request = Type.Static<typeof Request>;
 const Response = Type.Object({ inFlight: Type.Integer({ minimum: 0 }) });
 type Response = Type.Static<typeof Response>;
-const validators = { request: Compile(Request), response: Compile(Response) };
+const withdrawCall = defineCall('network.withdraw', {
+  request: Request,
+  response: Response,
+  timeoutMs: APPLY_MS + 1_000,
+});
 
 export interface Withdrawal {
   readonly containerId: ContainerId;
@@ -37,7 +37,7 @@ export interface Withdrawal {
 }
 
 export interface WithdrawalsDeps {
-  readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
+  readonly calls: Calls;
   readonly view: Pick<MeshView, 'aliveIds'>;
   readonly controller: Pick<NetworkController, 'applied' | 'waitFor' | 'countInFlight'>;
   readonly clock: Clock;
@@ -54,11 +54,7 @@ export class Withdrawals {
 
   constructor(deps: WithdrawalsDeps) {
     this.#deps = deps;
-    deps.transport.handle(METHOD, async (_from, body) =>
-      encodeJson(
-        await this.#confirm(decodeJson<Request>(body, (value) => validators.request.Check(value), 'withdrawal')),
-      ),
-    );
+    deps.calls.serve(withdrawCall, (request) => this.#confirm(request));
   }
 
   withdraw(item: Withdrawal): Promise<void> {
@@ -90,15 +86,7 @@ export class Withdrawals {
 
   /** A host that does not respond is not waited for. */
   async #countOn(hostId: HostId, request: Request): Promise<number> {
-    const { transport } = this.#deps;
-    if (hostId === transport.hostId) return (await this.#confirm(request)).inFlight;
-    try {
-      const body = await transport.call(hostId, METHOD, encodeJson(request), { timeoutMs: CALL_MS });
-      return decodeJson<Response>(body, (value) => validators.response.Check(value), 'withdrawal').inFlight;
-    } catch (error) {
-      if (!(error instanceof ShoalError)) throw error;
-      return 0;
-    }
+    return (await this.#deps.calls.tryCall(hostId, withdrawCall, request))?.inFlight ?? 0;
   }
 
   async #confirm({ containerIds, addresses }: Request): Promise<Response> {

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { Name } from '../../protocol/schemas/common.ts';
@@ -11,31 +10,30 @@ import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import { overlay } from '../catalog/core/overlay.ts';
 import type { AnyRecordKind } from '../catalog/core/record-kind.ts';
 import type { CatalogView, Refused, Write } from '../catalog/core/verdict.ts';
-import { CatalogRecordSchema, decodeJson, encodeJson, transferMs } from '../catalog/record-body.ts';
+import { CatalogRecords } from '../catalog/record-body.ts';
 import { createRecordValidator, type RecordValidator } from '../catalog/record-validator.ts';
 import type { Steward, WriteGuard } from '../catalog/steward.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { clusterRecords } from '../hosts/records.ts';
 import { KeyedQueue } from '../lib/keyed-queue.ts';
+import type { Calls } from '../mesh/calls.ts';
+import { decodeJson } from '../mesh/codec/json.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
-import type { Transport } from '../mesh/transport.ts';
+import { defineCall, noBody } from '../mesh/define-call.ts';
 import { growthOf, refuseOverQuota } from './core/admission.ts';
 
-const METHOD = 'quota.admit';
-/** Shorter than the call that brought the command to this member. */
-const TIMEOUT_MS = 2_500;
 const MAX_WAITING_PER_TEAM = 256;
 
-const Records = Type.Array(CatalogRecordSchema, { maxItems: 4_096 });
-const Admission = Type.Object({ team: Name, known: Records, records: Records });
+const Admission = Type.Object({ team: Name, known: CatalogRecords, records: CatalogRecords });
 type Admission = Type.Static<typeof Admission>;
-const admissions = Compile(Admission);
+/** The timeout is shorter than that of the call that brought the command to this member. */
+const admitCall = defineCall('quota.admit', { request: Admission, response: noBody, timeoutMs: 2_500, transfers: 1 });
 
 export interface QuotaGuardDeps {
   readonly catalog: Catalog;
   readonly recordKinds: readonly AnyRecordKind[];
   readonly steward: Pick<Steward, 'merge'>;
-  readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
+  readonly calls: Calls;
   readonly view: RosterView & Pick<MeshView, 'stewardOf'>;
   readonly isReady: () => boolean;
 }
@@ -51,10 +49,7 @@ export class QuotaGuard implements WriteGuard {
 
   constructor(deps: QuotaGuardDeps) {
     this.#deps = deps;
-    deps.transport.handle(METHOD, async (_from, body) => {
-      await this.#decide(decodeJson<Admission>(body, (value) => admissions.Check(value), METHOD));
-      return new Uint8Array();
-    });
+    deps.calls.serve(admitCall, (admission) => this.#decide(admission));
   }
 
   refusalOf(writes: readonly Write[], before: CatalogView): Refused | undefined {
@@ -66,16 +61,13 @@ export class QuotaGuard implements WriteGuard {
   }
 
   async admit(writes: readonly Write[], records: readonly CatalogRecord[]): Promise<void> {
-    const { catalog, transport, view } = this.#deps;
+    const { catalog, calls, view } = this.#deps;
     const growth = growthOf(catalogViewOf(catalog), writes);
     if (growth === undefined) return;
     const { team } = growth.quota;
     const known = growth.references.flatMap((key) => catalog.record(key) ?? []);
-    const admission = { team, known, records: [...records] };
-    const steward = view.stewardOf(teamRecords.key(team)) ?? transport.hostId;
-    if (steward === transport.hostId) return this.#decide(admission);
-    const body = encodeJson(admission);
-    await transport.call(steward, METHOD, body, { timeoutMs: TIMEOUT_MS + transferMs(body) });
+    const steward = view.stewardOf(teamRecords.key(team)) ?? calls.hostId;
+    await calls.call(steward, admitCall, { team, known, records });
   }
 
   #decide({ team, known, records }: Admission): Promise<void> {
@@ -93,7 +85,7 @@ export class QuotaGuard implements WriteGuard {
   #writeOf({ key, value, deleted }: CatalogRecord): Write {
     this.#validate ??= createRecordValidator(this.#deps.recordKinds);
     const isValid = (parsed: unknown) => parsed instanceof Object && this.#validate?.(key, parsed) === undefined;
-    return { key, value: deleted ? undefined : decodeJson<object>(Buffer.from(value), isValid, METHOD) };
+    return { key, value: deleted ? undefined : decodeJson<object>(Buffer.from(value), isValid, admitCall.method) };
   }
 
   /** A new global deployment is written with one replica. It counts with the number that its controller will give it. */

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { Check } from 'typebox/value';
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
@@ -8,38 +7,38 @@ import { CodedMessage } from '../../protocol/schemas/message.ts';
 import type { MeshUpgradeRecord } from '../../protocol/schemas/operation.ts';
 import { ReleaseManifest } from '../../protocol/schemas/release.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
-import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import { queryAllHosts } from '../hosts/query-all-hosts.ts';
 import { Readiness, type ReadinessDeps } from '../hosts/readiness.ts';
 import { KeyedQueue } from '../lib/keyed-queue.ts';
-import type { Transport } from '../mesh/transport.ts';
-import { currentHost, type HostProgress } from './core/advance-upgrade.ts';
+import type { Calls } from '../mesh/calls.ts';
+import { defineCall, NoFields } from '../mesh/define-call.ts';
+import { currentHost } from './core/advance-upgrade.ts';
 import { runningUpgrade } from './core/decisions.ts';
 import { isTrusted } from './core/trust.ts';
 import type { Installation } from './installation.ts';
 import type { ReleaseStore } from './release-store.ts';
 
-const CALL = { timeoutMs: 5_000 };
 const WAITING_MAX = 8;
 const REASON_MAX = 500;
 
 const Status = Type.Object({ installed: Type.Optional(ReleaseManifest) });
-const StepCall = Type.Object({ id: OperationIdSchema, attempt: Type.Integer() });
+const Step = Type.Object({ id: OperationIdSchema, attempt: Type.Integer() });
 const Progress = Type.Union([
   Type.Object({ state: Type.Enum(['busy', 'staged', 'done']) }),
   Type.Object({ state: Type.Literal('failed'), reason: CodedMessage }),
 ]);
-const decode = <S extends Type.TSchema>(schema: S, body: Uint8Array) =>
-  decodeJson<Type.Static<S>>(body, (value) => Check(schema, value), 'upgrade call');
+type Progress = Type.Static<typeof Progress>;
+const statusCall = defineCall('releases.status', { request: NoFields, response: Status, timeoutMs: 5_000 });
+const stepCall = defineCall('releases.step', { request: Step, response: Progress, timeoutMs: 5_000 });
 
-const failed = (error: unknown): HostProgress => ({
+const failed = (error: unknown): Progress => ({
   state: 'failed',
   reason: messageOfError(error),
 });
 
 export interface HostUpgraderDeps extends ReadinessDeps {
   readonly installation: Installation;
-  readonly transport: Transport;
+  readonly calls: Calls;
   readonly catalog: Catalog;
 }
 
@@ -49,34 +48,27 @@ export class HostUpgrader {
   readonly #store: ReleaseStore;
   readonly #signal: AbortSignal;
   readonly #queue = new KeyedQueue(WAITING_MAX);
-  #download: { readonly attempt: string; readonly sha256: string; progress: HostProgress } | undefined;
+  #download: { readonly attempt: string; readonly sha256: string; progress: Progress } | undefined;
 
   constructor(deps: HostUpgraderDeps, store: ReleaseStore, signal: AbortSignal) {
     this.#deps = deps;
     this.#store = store;
     this.#signal = signal;
-    deps.transport.handle('releases.status', async () => encodeJson({ installed: deps.installation.release }));
-    deps.transport.handle('releases.step', async (_from, body) =>
-      encodeJson(await this.step(deps.hostId, decode(StepCall, body))),
-    );
+    const { calls, installation } = deps;
+    calls.serve(statusCall, () => (installation.release ? { installed: installation.release } : {}));
+    calls.serve(stepCall, ({ id, attempt }) => this.#queue.run('step', () => this.#step(id, attempt).catch(failed)));
   }
 
   /** Returns the installed release of every host that responds. */
   async installedReleases(): Promise<ReadonlyMap<HostId, ReleaseManifest | undefined>> {
-    const { view, transport, installation } = this.#deps;
-    const { responses } = await queryAllHosts(view, async (hostId) =>
-      hostId === transport.hostId
-        ? installation.release
-        : decode(Status, await transport.call(hostId, 'releases.status', encodeJson({}), CALL)).installed,
-    );
-    return new Map(responses.map(({ hostId, response }) => [hostId, response]));
+    const { view, calls } = this.#deps;
+    const { responses } = await queryAllHosts(view, (hostId) => calls.call(hostId, statusCall, {}));
+    return new Map(responses.map(({ hostId, response }) => [hostId, response.installed]));
   }
 
   /** Makes a host continue its part, and returns its progress. It is safe to repeat. */
-  async step(hostId: HostId, { id, attempt }: Type.Static<typeof StepCall>): Promise<HostProgress> {
-    const { transport } = this.#deps;
-    if (hostId === transport.hostId) return this.#queue.run('step', () => this.#step(id, attempt).catch(failed));
-    return decode(Progress, await transport.call(hostId, 'releases.step', encodeJson({ id, attempt }), CALL));
+  async step(hostId: HostId, { id, attempt }: Type.Static<typeof Step>): Promise<Progress> {
+    return this.#deps.calls.call(hostId, stepCall, { id, attempt });
   }
 
   /** After a switch, reports to the upgrade service that this agent is healthy. Returns false if it must be called again. */
@@ -91,7 +83,7 @@ export class HostUpgrader {
   }
 
   /** Acts only on this host's own copy of the operation, so a steward with an outdated copy starts nothing. */
-  async #step(id: OperationId, number: number): Promise<HostProgress> {
+  async #step(id: OperationId, number: number): Promise<Progress> {
     const { installation, catalog, hostId, view } = this.#deps;
     if ((await installation.pending()) !== undefined) return { state: 'busy' };
     const attempt = `${id}.${number}`;
@@ -126,7 +118,7 @@ export class HostUpgrader {
 
   #startDownload(attempt: string, sha256: string): void {
     const { installation } = this.#deps;
-    const report = (progress: HostProgress): void => {
+    const report = (progress: Progress): void => {
       this.#download = { attempt, sha256, progress };
     };
     report({ state: 'busy' });

@@ -1,11 +1,10 @@
 import Type from 'typebox';
-import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { ContainerId, HostId, ReservationId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
-import { decodeJson, encodeJson } from '../catalog/record-body.ts';
-import type { Transport } from '../mesh/transport.ts';
+import type { Calls } from '../mesh/calls.ts';
+import { defineCall, noBody } from '../mesh/define-call.ts';
 import { askCodec, awardCodec, bidCodec, claimsCodec, releaseCodec } from '../placement/auction-codec.ts';
 import type { AwardResult } from '../placement/core/ledger.ts';
 import type { Ask, Award, Bid } from '../placement/core/types.ts';
@@ -30,11 +29,6 @@ export interface HostService {
   power(containerId: ContainerId, action: PowerAction, powerOptions?: PowerOptions): Promise<void>;
 }
 
-const ASK_MS = 2_000;
-const AWARD_MS = 1_500;
-/** The host responds once it has accepted the request, so this timeout excludes the stop grace period. */
-const POWER_MS = 10_000;
-
 const PowerBody = Type.Object({
   containerId: ContainerIdSchema,
   action: Type.Union(
@@ -43,35 +37,48 @@ const PowerBody = Type.Object({
   killSignal: Type.Optional(Type.String({ pattern: '^(SIG)?[A-Z0-9+-]{1,16}$' })),
   why: Type.Optional(Type.String({ pattern: '^[a-z -]{1,64}$' })),
 });
-const powerBody = Compile(PowerBody);
+type PowerRequest = PowerOptions & { readonly containerId: ContainerId; readonly action: PowerAction };
 
-/** Calls any host: the local one directly, and the others over the mesh. It also serves those calls for the local host. */
+const askCall = defineCall('host.ask', { request: askCodec, response: bidCodec, timeoutMs: 2_000 });
+const quoteCall = defineCall('host.quote', { request: askCodec, response: bidCodec, timeoutMs: 2_000 });
+const awardCall = defineCall('host.award', { request: awardCodec, response: claimsCodec, timeoutMs: 1_500 });
+const releaseCall = defineCall('host.release', { request: releaseCodec, response: noBody, timeoutMs: 2_000 });
+/** The host responds once it has accepted the request, so the timeout excludes the stop grace period. */
+const powerCall = defineCall('host.power', {
+  request: Type.Unsafe<PowerRequest>(PowerBody),
+  response: noBody,
+  timeoutMs: 10_000,
+});
+
+/** Gives auctions and controllers the `HostService` of any host, and serves that of this host. */
 export class HostCalls {
-  readonly #transport: Transport;
-  readonly #own: HostService;
+  readonly #calls: Calls;
 
-  constructor(transport: Transport, own: HostService) {
-    this.#transport = transport;
-    this.#own = own;
-    serve(transport, own);
+  constructor(calls: Calls, own: HostService) {
+    this.#calls = calls;
+    calls.serve(askCall, (ask) => own.ask(ask));
+    calls.serve(quoteCall, (ask) => own.quote(ask));
+    calls.serve(awardCall, (award) => {
+      const result = own.award(award);
+      if (!result.ok) throw new ShoalError(result.reason, msg('runtime.award-mismatch'));
+      return result;
+    });
+    calls.serve(releaseCall, ({ reservationId }) => own.release(reservationId));
+    calls.serve(powerCall, ({ containerId, action, ...options }) => own.power(containerId, action, options));
   }
 
-  async ask(hostId: HostId, ask: Ask): Promise<Bid> {
-    if (hostId === this.#transport.hostId) return this.#own.ask(ask);
-    return bidCodec.decode(await this.#call(hostId, 'host.ask', askCodec.encode(ask), ASK_MS));
+  ask(hostId: HostId, ask: Ask): Promise<Bid> {
+    return this.#calls.call(hostId, askCall, ask);
   }
 
-  async quote(hostId: HostId, ask: Ask, signal?: AbortSignal): Promise<Bid> {
-    if (hostId === this.#transport.hostId) return this.#own.quote(ask);
-    return bidCodec.decode(await this.#call(hostId, 'host.quote', askCodec.encode(ask), ASK_MS, signal));
+  quote(hostId: HostId, ask: Ask, signal?: AbortSignal): Promise<Bid> {
+    return this.#calls.call(hostId, quoteCall, ask, { signal });
   }
 
   /** @throws ShoalError host-unreachable or timeout, in which case the host may or may not have accepted the award */
   async award(hostId: HostId, award: Award): Promise<AwardResult> {
-    if (hostId === this.#transport.hostId) return this.#own.award(award);
     try {
-      const reply = await this.#call(hostId, 'host.award', awardCodec.encode(award), AWARD_MS);
-      return { ok: true, claims: claimsCodec.decode(reply).claims };
+      return { ok: true, claims: (await this.#calls.call(hostId, awardCall, award)).claims };
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
       if (error.code === 'reservation-expired' || error.code === 'invalid-request')
@@ -80,44 +87,16 @@ export class HostCalls {
     }
   }
 
-  async release(hostId: HostId, reservationId: ReservationId): Promise<void> {
-    if (hostId === this.#transport.hostId) this.#own.release(reservationId);
-    else await this.#call(hostId, 'host.release', releaseCodec.encode({ reservationId }), ASK_MS);
+  release(hostId: HostId, reservationId: ReservationId): Promise<void> {
+    return this.#calls.call(hostId, releaseCall, { reservationId });
   }
 
-  async power(
+  power(
     hostId: HostId,
     containerId: ContainerId,
     action: PowerAction,
-    options: PowerOptions & { readonly signal?: AbortSignal } = {},
+    { signal, ...options }: PowerOptions & { readonly signal?: AbortSignal } = {},
   ): Promise<void> {
-    const { signal, ...powerOptions } = options;
-    if (hostId === this.#transport.hostId) return this.#own.power(containerId, action, powerOptions);
-    await this.#call(hostId, 'host.power', encodeJson({ containerId, action, ...powerOptions }), POWER_MS, signal);
+    return this.#calls.call(hostId, powerCall, { containerId, action, ...options }, { signal });
   }
-
-  #call(to: HostId, method: string, body: Uint8Array, timeoutMs: number, signal?: AbortSignal): Promise<Uint8Array> {
-    return this.#transport.call(to, method, body, signal === undefined ? { timeoutMs } : { timeoutMs, signal });
-  }
-}
-
-const nothing = new Uint8Array();
-
-function serve(transport: Transport, own: HostService): void {
-  transport.handle('host.ask', async (_from, body) => bidCodec.encode(await own.ask(askCodec.decode(body))));
-  transport.handle('host.quote', async (_from, body) => bidCodec.encode(await own.quote(askCodec.decode(body))));
-  transport.handle('host.award', async (_from, body) => {
-    const result = own.award(awardCodec.decode(body));
-    if (!result.ok) throw new ShoalError(result.reason, msg('runtime.award-mismatch'));
-    return claimsCodec.encode(result);
-  });
-  transport.handle('host.release', async (_from, body) => {
-    own.release(releaseCodec.decode(body).reservationId);
-    return nothing;
-  });
-  transport.handle('host.power', async (_from, body) => {
-    const request = decodeJson<Type.Static<typeof PowerBody>>(body, (v) => powerBody.Check(v), 'power operation');
-    await own.power(request.containerId, request.action, request);
-    return nothing;
-  });
 }

@@ -110,7 +110,7 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
     onEvent: (event) => events.record({ ...event, host: hostId }),
     beforeRemove: async (...args) => void (await Promise.all(preRemoveHooks.map((hook) => hook(...args)))),
   });
-  const hostCalls = new HostCalls(transport, host);
+  const hostCalls = new HostCalls(deps.calls, host);
   deps.runner.handle('container.power', (command, { signal }) => powerContainer(deps, hostCalls, command, signal));
 
   // The other hosts replace the containers of an evicted host, so it must not keep running them.

@@ -11,7 +11,6 @@ import type { HostsServices } from '../hosts/index.ts';
 import type { Clock } from '../lib/clock.ts';
 import { nowSinceMs } from '../lib/elapsed.ts';
 import type { Log } from '../lib/log.ts';
-import type { Transport } from '../mesh/transport.ts';
 import type { ContainerSecrets } from '../runtime/container-secrets.ts';
 import type { SecretsApi } from './api.ts';
 import { secretCommands } from './commands.ts';
@@ -39,7 +38,7 @@ export interface SecretsAdapters {
 export type SecretsModuleDeps = SecretsAdapters &
   CatalogServices &
   EventsServices &
-  HostsServices & { readonly hostId: HostId; readonly transport: Transport; readonly clock: Clock; readonly log: Log };
+  HostsServices & { readonly hostId: HostId; readonly clock: Clock; readonly log: Log };
 
 /** Creates the services that store secrets and give them to this host's containers. */
 export function createSecretsModule(deps: SecretsModuleDeps) {

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
@@ -8,14 +7,13 @@ import { Name } from '../../protocol/schemas/common.ts';
 import { SecretVersionRecord } from '../../protocol/schemas/secret.ts';
 import { SecretName } from '../../protocol/schemas/secret-ref.ts';
 import type { Catalog } from '../catalog/catalog.ts';
-import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import type { SecretCipher } from '../catalog/secret-cipher.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
-import type { Transport } from '../mesh/transport.ts';
+import type { Calls } from '../mesh/calls.ts';
+import { defineCall } from '../mesh/define-call.ts';
 import { secretVersionRecords, stewardKeyOf } from './records.ts';
 
-const CALL_MS = 2_000;
 /** A missing secret, or its mesh key, may still be replicating, so it is looked up several times. */
 const ROUNDS = 3;
 const PAUSE_MS = 1_000;
@@ -28,14 +26,17 @@ const NewerRequest = Type.Object({
   }),
 });
 type NewerRequest = Type.Static<typeof NewerRequest>;
-const newerRequest = Compile(NewerRequest);
-const newerResponse = Compile(Type.Array(SecretVersionRecord, { maxItems: limits.secrets }));
+const newerCall = defineCall('secrets.newer', {
+  request: NewerRequest,
+  response: Type.Array(SecretVersionRecord, { maxItems: limits.secrets }),
+  timeoutMs: 2_000,
+});
 
 /** Binds a ciphertext to its secret, so that it cannot be copied to another name or group. */
 const purposeOf = (group: string, name: string): string => `secret ${group}/${name}`;
 
 export interface SecretValuesDeps {
-  readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
+  readonly calls: Calls;
   readonly catalog: Pick<Catalog, 'list' | 'record'>;
   readonly cipher: SecretCipher;
   readonly view: { stewardOf(key: string): HostId | undefined };
@@ -48,10 +49,9 @@ export class SecretValues {
 
   constructor(deps: SecretValuesDeps) {
     this.#deps = deps;
-    deps.transport.handle('secrets.newer', async (_from, body) => {
-      const { group, known } = decodeJson<NewerRequest>(body, (value) => newerRequest.Check(value), 'secret names');
-      return encodeJson(known.flatMap(({ name, id }) => this.#local(group, name).filter((current) => current.id > id)));
-    });
+    deps.calls.serve(newerCall, ({ group, known }) =>
+      known.flatMap(({ name, id }) => this.#local(group, name).filter((current) => current.id > id)),
+    );
   }
 
   encrypt(group: string, name: string, value: Buffer): string {
@@ -95,15 +95,9 @@ export class SecretValues {
 
   /** Returns nothing if the steward does not respond, so that containers can start on an isolated host. */
   async #askSteward(request: NewerRequest, signal: AbortSignal): Promise<readonly SecretVersionRecord[]> {
-    const { transport, view } = this.#deps;
+    const { calls, view } = this.#deps;
     const steward = view.stewardOf(stewardKeyOf(request.group));
-    if (steward === undefined || steward === transport.hostId) return [];
-    try {
-      const body = await transport.call(steward, 'secrets.newer', encodeJson(request), { timeoutMs: CALL_MS, signal });
-      return decodeJson<SecretVersionRecord[]>(body, (value) => newerResponse.Check(value), 'secret versions');
-    } catch (error) {
-      if (error instanceof ShoalError) return [];
-      throw error;
-    }
+    if (steward === undefined || steward === calls.hostId) return [];
+    return (await calls.tryCall(steward, newerCall, request, { signal })) ?? [];
   }
 }

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { Check } from 'typebox/value';
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
@@ -8,9 +7,9 @@ import { type SeedEntry, SeedListing } from '../../protocol/schemas/seed.ts';
 import { hashSeed, packSeed, type SeedItem, unpackSeed } from '../../protocol/seed-archive.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
-import { decodeJson, encodeJson } from '../catalog/record-body.ts';
 import { Limiter } from '../lib/limiter.ts';
-import type { Transport } from '../mesh/transport.ts';
+import type { Calls } from '../mesh/calls.ts';
+import { defineCall } from '../mesh/define-call.ts';
 import { currentCopy } from '../volumes/core/copies.ts';
 import type { VolumeFiles } from '../volumes/volume-files.ts';
 import type { TaskContext } from '../volumes/volume-task.ts';
@@ -34,6 +33,7 @@ type Request = Type.Static<typeof Request>;
 const names = Type.Array(Type.String({ maxLength: 256 }), { maxItems: 16 });
 const Comparison = Type.Object({ conflicts: names, written: names, removed: names });
 type Comparison = Type.Static<typeof Comparison>;
+const compareCall = defineCall('seeds.compare', { request: Request, response: Comparison, timeoutMs: COMPARE_MS });
 
 interface Target {
   readonly group: string;
@@ -42,7 +42,7 @@ interface Target {
 }
 
 export interface SeedsDeps extends Pick<CatalogServices, 'catalog'> {
-  readonly transport: Transport;
+  readonly calls: Calls;
   readonly volumeFiles: VolumeFiles;
 }
 
@@ -55,25 +55,21 @@ export class Seeds {
   constructor(deps: SeedsDeps, store: SnapshotStore) {
     this.#deps = deps;
     this.#store = store;
-    deps.transport.handle('seeds.compare', async (_from, body, signal) => {
-      const request = decodeJson<Request>(body, (value) => Check(Request, value), 'directory');
-      return encodeJson(await this.compare(deps.transport.hostId, request, signal));
-    });
+    deps.calls.serve(compareCall, (request, { signal }) =>
+      this.#compares.run(() => this.#compareHere(request, signal)),
+    );
   }
 
   /** Asks the volume's host what an update would do, and returns the first names of each kind. */
   async compare(hostId: HostId, request: Request, signal: AbortSignal): Promise<Comparison> {
-    const { transport } = this.#deps;
-    if (hostId === transport.hostId) return this.#compares.run(() => this.#compareHere(request, signal));
-    const body = await transport.call(hostId, 'seeds.compare', encodeJson(request), { timeoutMs: COMPARE_MS, signal });
-    return decodeJson<Comparison>(body, (value) => Check(Comparison, value), 'comparison');
+    return this.#deps.calls.call(hostId, compareCall, request, { signal });
   }
 
   async #compareHere({ group, volume, listing, snapshot }: Request, signal: AbortSignal): Promise<Comparison> {
-    const { catalog, transport, volumeFiles } = this.#deps;
+    const { catalog, calls, volumeFiles } = this.#deps;
     const records = catalogViewOf(catalog);
     const copy = currentCopy(records, group, volume);
-    if (copy?.hostId !== transport.hostId)
+    if (copy?.hostId !== calls.hostId)
       throw new ShoalError('conflict', msg('volumes.not-here', { volume: `${group}/${volume}` }));
     const base = await this.#entriesOf(group, seedsOf(records, group, volume)[0]?.id, signal);
     const next = snapshot

@@ -59,7 +59,7 @@ export type TerminalModuleDeps = RuntimeAdapters &
 
 /** Creates the services that open shells in containers and record them. */
 export function createTerminalModule(deps: TerminalModuleDeps) {
-  const { catalog, credentials, transport, losses, hostsApi } = deps;
+  const { catalog, credentials, calls, hostsApi } = deps;
   const local = { ...deps, hostName: deps.name, find: deps.findLocalContainer };
   const settings = () => catalog.get(shellSettingsRecord.key())?.value;
   const execTracker = new ExecTracker(local);
@@ -76,7 +76,7 @@ export function createTerminalModule(deps: TerminalModuleDeps) {
     if (shells.count > 0 && keys.some((key) => permissionKinds.some((kind) => kind.owns(key)))) shells.endRevoked();
   });
   const api: TerminalApi = {
-    shells: new MeshShells(new ShellCalls(transport, shells, losses), (id) => hostsApi.container(id), deps.access),
+    shells: new MeshShells(new ShellCalls(calls, shells), (id) => hostsApi.container(id), deps.access),
     recordings: new MeshRecordings({ ...deps, own: recordings }),
     shellSettings: () => settings() ?? shellDefaults,
   };

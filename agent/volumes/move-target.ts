@@ -11,7 +11,7 @@ import type { VolumesContext } from './context.ts';
 import { copiesMadeBy, expiry, hasTakenEffect, readVolumeOperation } from './core/copies.ts';
 import { usesOfAll } from './core/mounts.ts';
 import type { LocalCopies } from './local-copies.ts';
-import { defineCall } from './volume-calls.ts';
+import { serveWithRecords } from './volume-calls.ts';
 
 const SWITCH_MS = 60_000;
 /** Before it returns a ticket, the target runs a helper container, and may have to create that container's image. */
@@ -39,7 +39,7 @@ export class MoveTarget {
   constructor(context: VolumesContext, copies: LocalCopies, onSwitch: (id: OperationId) => Promise<void>) {
     this.#context = context;
     const request = Type.Object({ id: OperationIdSchema, volume: VolumeName, sizeBytes: Bytes });
-    this.requestTicket = defineCall(
+    this.requestTicket = serveWithRecords(
       context,
       'volumes.receive',
       { request, response: Type.String({ maxLength: 8_192 }) },
@@ -51,7 +51,7 @@ export class MoveTarget {
       },
       TICKET_MS,
     );
-    this.hasImages = defineCall(
+    this.hasImages = serveWithRecords(
       context,
       'volumes.has-images',
       { request: OperationIdSchema, response: Type.Boolean() },
@@ -61,7 +61,7 @@ export class MoveTarget {
         return images === 'present';
       },
     );
-    this.#requestSwitch = defineCall(
+    this.#requestSwitch = serveWithRecords(
       context,
       'volumes.switch',
       { request: OperationIdSchema, response: Type.Null() },

@@ -16,7 +16,7 @@ import { containerMounts, type Mount, volumeNameOf } from './core/mounts.ts';
 import type { LocalCopies } from './local-copies.ts';
 import { createNfsVolume } from './nfs-volumes.ts';
 import { stewardKeyOf } from './records.ts';
-import { defineCall } from './volume-calls.ts';
+import { serveWithRecords } from './volume-calls.ts';
 
 /** How long a new container waits for its volume: long enough for a lost steward to be replaced. */
 const CLAIM_MS = 30_000;
@@ -50,7 +50,7 @@ export class VolumeMounter {
     this.#copies = copies;
     this.#reconciler = reconciler;
     const request = Type.Object({ volume: VolumeRecord, copy: VolumeCopy, isJob: Type.Boolean() });
-    this.#claim = defineCall(context, 'volumes.claim', { request, response: Type.Null() }, async (claim) => {
+    this.#claim = serveWithRecords(context, 'volumes.claim', { request, response: Type.Null() }, async (claim) => {
       if (!context.isReady()) throw new ShoalError('not-ready', msg('catalog.not-synced'));
       await context.steward.change(stewardKeyOf(claim.volume.group), () =>
         decideClaim(context.records, claim, context.stateOf),

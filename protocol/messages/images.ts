@@ -85,7 +85,6 @@ export const images = {
   'images.trackers-not-responding':
     'Could not locate the blobs because the hosts that track them are not responding. Push again in a moment.',
   'images.host-not-responding': 'The host did not respond.',
-  'images.local-call-timeout': 'The request timed out on this host after {seconds} s.',
   'images.blob-deleted': 'Blob {digest} was deleted during the transfer.',
   'images.blob-evicted': 'Blob {digest} was removed from the host before it could be pinned.',
   'images.no-space-for-blob': 'This host does not have enough disk space for {digest}.',

@@ -17,6 +17,8 @@ export const mesh = {
   'mesh.call-cancelled': 'The request was cancelled.',
   'mesh.caller-disconnected': 'The calling host disconnected.',
   'mesh.call-timed-out': 'The host did not respond within {timeoutMs} ms.',
+  'mesh.host-timed-out':
+    '{host} did not respond within {seconds} s while {activity}. Check it with `shoal doctor`, then try again.',
   'mesh.connection-closed': 'The connection closed before the host responded.',
   'mesh.too-many-calls': 'Too many concurrent requests from one host. Try again later.',
   'mesh.too-many-streams': 'Too many concurrent streams from one host. Try again later.',

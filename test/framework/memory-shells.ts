@@ -4,12 +4,12 @@ import { FakeExec } from '../../agent/docker/exec-fake.ts';
 import type { NewEvent } from '../../agent/events/event-recorder.ts';
 import { FakeClock } from '../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../agent/lib/log.ts';
-import { FakeNetwork } from '../../agent/mesh/transport-fake.ts';
 import { MeshShells } from '../../agent/terminal/mesh-shells.ts';
 import { ShellCalls } from '../../agent/terminal/shell-calls.ts';
 import { Shells } from '../../agent/terminal/shells.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import type { Container, ContainerState } from '../../protocol/schemas/host.ts';
+import { callsOver } from './calls-over.ts';
 
 const hostId = '12D3KooWBhV9dp6FDvi3vSQ7Y2JH7nVd9yLuVdNtGv4CkKXy3h7m' as HostId;
 const container = { id: 'ct_1', name: 'team-web-0-abcd', group: 'team', engineId: 'e1', phase: 'running' };
@@ -53,7 +53,7 @@ export function shellsOfHost() {
     shells.redeem(sessionId, shells.ticket(sessionId, { id }).ticket)(far, 0);
     return near.resume().on('error', () => {});
   };
-  const calls = new ShellCalls(new FakeNetwork(clock).transport(hostId), shells, { watch: () => () => {} });
+  const calls = new ShellCalls(callsOver({ hostId }), shells);
   /** The same shells, through the interface that the API uses. */
   const platform = new MeshShells(calls, () => seen, new AccessControl({ get: () => undefined, list: () => [] }));
   return { shells, engine, open, attach, clock, revoked, events, platform, container: seen };

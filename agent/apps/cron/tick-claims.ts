@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
@@ -7,14 +6,14 @@ import { AppName, Name } from '../../../protocol/schemas/common.ts';
 import { LastTick } from '../../../protocol/schemas/cron.ts';
 import type { Run } from '../../../protocol/schemas/run.ts';
 import { type Catalog, catalogViewOf } from '../../catalog/catalog.ts';
-import { decodeJson, encodeJson, encodeRecords } from '../../catalog/record-body.ts';
+import { storeCall } from '../../catalog/replicator.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
-import type { Transport } from '../../mesh/transport.ts';
+import type { Calls } from '../../mesh/calls.ts';
+import { defineCall } from '../../mesh/define-call.ts';
 import { lastTickMs } from '../core/cron/ticks.ts';
 import { type CronKnowledge, type GrantedTick, isClaimWon, type Vote, voteOn, votersOf } from '../core/cron/votes.ts';
 import { appRecords, runRecords } from '../records.ts';
 
-const CALL_MS = 1_500;
 /** Above this number of cron jobs, the vote that was cast longest ago is forgotten. */
 const GRANTS_MAX = 20_000;
 
@@ -26,11 +25,14 @@ const Claim = Type.Object({
   tickMs: Type.Optional(LastTick.properties.tickMs),
 });
 type Claim = Type.Static<typeof Claim>;
-const claimSchema = Compile(Claim);
-const isVote = (value: unknown) => value === 'granted' || value === 'taken' || value === 'stale';
+const voteCall = defineCall('cron.claim', {
+  request: Claim,
+  response: Type.Enum(['granted', 'taken', 'stale']),
+  timeoutMs: 1_500,
+});
 
 export interface TickClaimsDeps {
-  readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
+  readonly calls: Calls;
   readonly catalog: Pick<Catalog, 'get' | 'list' | 'record'>;
   readonly view: Pick<MeshView, 'memberIds' | 'aliveIds' | 'conditions'>;
 }
@@ -46,26 +48,16 @@ export class TickClaims {
 
   constructor(deps: TickClaimsDeps) {
     this.#deps = deps;
-    deps.transport.handle('cron.claim', async (from, body) =>
-      encodeJson(
-        this.#vote(
-          from,
-          decodeJson<Claim>(body, (value) => claimSchema.Check(value), 'tick claim'),
-        ),
-      ),
-    );
+    deps.calls.serve(voteCall, (claim, { from }) => this.#vote(from, claim));
   }
 
   /** Returns whether a majority confirms that this member is up to date, and grants it the tick if one is given. */
   async claim(app: App, tickMs: number | undefined, signal: AbortSignal): Promise<boolean> {
-    const { transport } = this.#deps;
+    const { calls } = this.#deps;
     const names = { group: app.group, app: app.name };
     const claim: Claim = { ...names, ...this.#knowledgeOf(names), ...(tickMs === undefined ? {} : { tickMs }) };
-    const ownVote = () => this.#vote(transport.hostId, claim);
-    return this.#poll(app, ownVote, async (hostId) => {
-      const response = await transport.call(hostId, 'cron.claim', encodeJson(claim), { timeoutMs: CALL_MS, signal });
-      return decodeJson<Vote>(response, isVote, 'tick vote');
-    });
+    const ownVote = () => this.#vote(calls.hostId, claim);
+    return this.#poll(app, ownVote, (hostId) => calls.call(hostId, voteCall, claim, { signal }));
   }
 
   /**
@@ -73,7 +65,7 @@ export class TickClaims {
    * starts. Otherwise the majority side of a new partition would see a run that still waits, and start it again.
    */
   async storeOnMajority({ group, app, id }: Run, signal: AbortSignal): Promise<boolean> {
-    const { transport, catalog } = this.#deps;
+    const { calls, catalog } = this.#deps;
     const job = catalog.get(appRecords.key(group, app))?.value;
     const record = catalog.record(runRecords.key(group, app, id));
     if (job === undefined || record === undefined) return false;
@@ -81,15 +73,15 @@ export class TickClaims {
       job,
       () => 'granted',
       async (hostId) => {
-        await transport.call(hostId, 'catalog.store', encodeRecords([record]), { timeoutMs: CALL_MS, signal });
+        await calls.call(hostId, storeCall, [record], { signal });
         return 'granted';
       },
     );
   }
 
   async #poll(app: App, ownVote: () => Vote, ask: (hostId: HostId) => Promise<Vote>): Promise<boolean> {
-    const { transport, view } = this.#deps;
-    const self = transport.hostId;
+    const { calls, view } = this.#deps;
+    const self = calls.hostId;
     const alive = view.aliveIds();
     const mesh = { self, alive, members: view.memberIds(), isIsolated: view.conditions().isolated };
     const voters = votersOf(appRecords.key(app.group, app.name), mesh, app.onHostLoss);

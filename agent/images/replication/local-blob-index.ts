@@ -4,11 +4,12 @@ import type { HostId } from '../../../protocol/ids.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { Emitter } from '../../lib/emitter.ts';
 import type { Log } from '../../lib/log.ts';
+import type { Calls } from '../../mesh/calls.ts';
+import type { RequestOf } from '../../mesh/define-call.ts';
 import type { Blobs } from '../blobs.ts';
-import { ANNOUNCED_MAX, type ImageCalls, type RequestOf } from '../image-calls.ts';
+import { ANNOUNCED_MAX, announceCall } from '../image-calls.ts';
 import type { ImagePeers } from '../image-peers.ts';
 
-const ANNOUNCE_CALL_MS = 3_000;
 /** Changes within this time are sent in one announcement. */
 const BATCH_MS = 20;
 const RETRY_MS = 1_000;
@@ -30,7 +31,7 @@ interface PendingChanges {
 export interface LocalBlobIndexDeps {
   readonly blobs: Pick<Blobs, 'list'>;
   readonly peers: Pick<ImagePeers, 'alive' | 'isAlive' | 'trackersOf'>;
-  readonly calls: Pick<ImageCalls, 'call'>;
+  readonly calls: Pick<Calls, 'call'>;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -207,7 +208,7 @@ export class LocalBlobIndex {
   async #send(
     tracker: HostId,
     digests: readonly Digest[],
-    changes: Pick<RequestOf<'images.announce'>, 'dropped' | 'isAll'>,
+    changes: Pick<RequestOf<typeof announceCall>, 'dropped' | 'isAll'>,
   ): Promise<boolean> {
     const { calls, log } = this.#deps;
     const held = digests.flatMap((digest) => this.#entry(digest) ?? []);
@@ -215,7 +216,7 @@ export class LocalBlobIndex {
     if (held.length > 0) this.#knownEmpty.delete(tracker);
     this.#busy.add(tracker);
     try {
-      await calls.call(tracker, 'images.announce', { held, ...changes }, { timeoutMs: ANNOUNCE_CALL_MS });
+      await calls.call(tracker, announceCall, { held, ...changes });
       return true;
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;

@@ -6,16 +6,16 @@ import { PINNED_SHARE_MAX } from '../../../protocol/schemas/image.ts';
 import { formatBytesRoundedDown } from '../../../protocol/units.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
+import type { Calls } from '../../mesh/calls.ts';
 import type { Blobs } from '../blobs.ts';
-import { type BlobLocations, type ImageCalls, LOCATED_MAX } from '../image-calls.ts';
+import { type BlobLocations, keepCall, LOCATED_MAX, locateCall, touchCall } from '../image-calls.ts';
 import { type ImagePeers, WRITE_COPIES } from '../image-peers.ts';
 import type { Swarm } from '../swarm/swarm.ts';
 import { BlobLeases } from './blob-leases.ts';
 import type { LocalBlobIndex } from './local-blob-index.ts';
 
-const LOCATE_CALL_MS = 2_000;
 /** Returns the timeout for copying a blob: 30 s plus the transfer time on an idle 1 Mbit/s link. */
-export const copyTimeoutMs = (sizeBytes: number): number => 30_000 + Math.ceil(sizeBytes / 125);
+export const copyTimeoutMs = (sizeBytes: number): number => keepCall.timeoutMs + Math.ceil(sizeBytes / 125);
 /** How many hosts may be skipped when placing one replica. */
 const SKIPPED_MAX = 8;
 /** Errors that are specific to one host, so another host may succeed. */
@@ -35,7 +35,7 @@ export interface SizedBlob {
 export interface ReplicationDeps {
   readonly blobs: Blobs;
   readonly peers: ImagePeers;
-  readonly calls: ImageCalls;
+  readonly calls: Calls;
   readonly localIndex: LocalBlobIndex;
   readonly swarm: Pick<Swarm, 'download'>;
   readonly clock: Clock;
@@ -53,11 +53,11 @@ export class Replication {
     this.#deps = deps;
     this.#leases = new BlobLeases(deps.clock);
     const { calls, blobs, localIndex } = deps;
-    calls.handle('images.keep', async (from, blob, signal) => {
+    calls.serve(keepCall, async (blob, { from, signal }) => {
       await this.storeReplica({ ...blob, holder: from }, signal);
       return {};
     });
-    calls.handle('images.touch', async (_from, { digests, isPromise }) => {
+    calls.serve(touchCall, async ({ digests, isPromise }) => {
       const held = digests.filter((digest) => localIndex.sizeOf(digest) !== undefined);
       if (isPromise) for (const digest of held) this.#leases.lease(digest);
       await blobs.touch(held);
@@ -156,7 +156,7 @@ export class Replication {
         if (tracker === undefined) return batch;
         try {
           const request = { digests: batch };
-          const { blobs } = await calls.call(tracker, 'images.locate', request, { timeoutMs: LOCATE_CALL_MS });
+          const { blobs } = await calls.call(tracker, locateCall, request);
           for (const blob of blobs) found.set(blob.digest, blob);
           return [];
         } catch (error) {
@@ -318,7 +318,7 @@ export class Replication {
     let asked = hostId;
     for (let passed = 0; ; passed++) {
       try {
-        await calls.call(asked, 'images.keep', { digest, sizeBytes }, { timeoutMs });
+        await calls.call(asked, keepCall, { digest, sizeBytes }, { timeoutMs });
         return;
       } catch (error) {
         const [next] = peers.nextFor(digest, passedOver, 1);
@@ -350,7 +350,7 @@ export class Replication {
         chunks(all, LOCATED_MAX).map(async (digests) => {
           try {
             const request = { digests, isPromise: shouldLease };
-            const { held } = await calls.call(hostId, 'images.touch', request, { timeoutMs: LOCATE_CALL_MS });
+            const { held } = await calls.call(hostId, touchCall, request);
             for (const digest of held) {
               const kept = (confirmed.get(digest)?.kept ?? 0) + Number(pinnedHosts.has(`${hostId} ${digest}`));
               confirmed.set(digest, { kept });

@@ -3,22 +3,21 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { type Detail, fromDetail } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { Log } from '../../lib/log.ts';
+import type { Calls } from '../../mesh/calls.ts';
+import type { RequestOf } from '../../mesh/define-call.ts';
 import { REJOIN_MS } from '../core/swarm/limits.ts';
-import { type ImageCalls, type RequestOf, SKIPPED_TRACKERS_MAX } from '../image-calls.ts';
+import { joinCall, leaveCall, SKIPPED_TRACKERS_MAX } from '../image-calls.ts';
 import type { ImagePeers } from '../image-peers.ts';
 import type { Download } from './download.ts';
 
-/** The tracker may also be seeding the first copy of every piece, so its responses can take seconds on slow links. */
-const JOIN_CALL_MS = 15_000;
 /** The maximum number of join calls in flight for one blob and tracker. */
 const JOINS_MAX = 4;
 /** How long readers wait for the tracker's first response, which may say that the blob is unavailable. */
 const OPEN_MS = 2_000;
-const LEAVE_CALL_MS = 2_000;
 
 export interface TrackerClientDeps {
   readonly peers: ImagePeers;
-  readonly calls: Pick<ImageCalls, 'call'>;
+  readonly calls: Pick<Calls, 'call'>;
   readonly clock: Clock;
   readonly log: Log;
   /** Whether the download is still active. */
@@ -80,7 +79,7 @@ export class TrackerClient {
       ...(origin === undefined || !download.isOwn ? {} : { origin }),
     };
     try {
-      const reply = await calls.call(tracker, 'images.join', request, { timeoutMs: JOIN_CALL_MS });
+      const reply = await calls.call(tracker, joinCall, request);
       if (this.#isStopped || !isActive(download)) return;
       if (reply.failure !== undefined) {
         // Ignore a failure from a tracker that has been replaced or skipped since the call.
@@ -106,7 +105,7 @@ export class TrackerClient {
    * Asks the tracker's successor for peers, because a live tracker may be unreachable from this host only. The successor knows the
    * holders too. It fetches from the upstream only if this host makes no progress, and it expires this host without a leave call.
    */
-  async #joinSuccessor(download: Download, tracker: HostId, request: RequestOf<'images.join'>): Promise<void> {
+  async #joinSuccessor(download: Download, tracker: HostId, request: RequestOf<typeof joinCall>): Promise<void> {
     const { peers, calls, log, isActive, onPeers } = this.#deps;
     const { digest } = download.blob;
     const successor = peers
@@ -115,7 +114,7 @@ export class TrackerClient {
     if (successor === undefined || this.#isStopped || !isActive(download) || tracker !== this.#trackerOf(download))
       return;
     try {
-      const reply = await calls.call(successor, 'images.join', request, { timeoutMs: JOIN_CALL_MS });
+      const reply = await calls.call(successor, joinCall, request);
       if (!this.#isStopped && isActive(download)) onPeers(download, reply.peers);
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
@@ -151,7 +150,7 @@ export class TrackerClient {
   #leaveTracker({ blob: { digest } }: Download, tracker: HostId): void {
     const { calls, log } = this.#deps;
     calls
-      .call(tracker, 'images.leave', { digest }, { timeoutMs: LEAVE_CALL_MS })
+      .call(tracker, leaveCall, { digest })
       .catch((error: unknown) => log.debug({ digest, error }, 'could not leave the tracker; the entry will expire'));
   }
 

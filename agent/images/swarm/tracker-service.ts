@@ -6,11 +6,13 @@ import { cacheNamespace, parseCachedName } from '../../../protocol/upstream-cach
 import type { Clock } from '../../lib/clock.ts';
 import { Limiter } from '../../lib/limiter.ts';
 import type { Log } from '../../lib/log.ts';
+import type { Calls } from '../../mesh/calls.ts';
+import type { RequestOf, ResponseOf } from '../../mesh/define-call.ts';
 import type { Blobs } from '../blobs.ts';
 import type { OriginFailure, TrackerEffect, TrackerEvent } from '../core/swarm/events.ts';
 import { SWARM_TICK_MS } from '../core/swarm/limits.ts';
 import { createTracker, isTrackerIdle, stepTracker } from '../core/swarm/tracker.ts';
-import type { ImageCalls, ReplyOf, RequestOf } from '../image-calls.ts';
+import { announceCall, joinCall, leaveCall, locateCall } from '../image-calls.ts';
 import type { ImagePeers } from '../image-peers.ts';
 import { type Swarm, UPSTREAM_MISMATCH } from './swarm.ts';
 import { Ticker } from './ticker.ts';
@@ -24,7 +26,7 @@ const SMALL_FETCHES_MAX = 8;
 export interface TrackerServiceDeps {
   readonly blobs: Blobs;
   readonly peers: ImagePeers;
-  readonly calls: ImageCalls;
+  readonly calls: Calls;
   readonly upstreamConfigs: UpstreamConfigs;
   readonly swarm: Pick<Swarm, 'download' | 'originPiece'>;
   readonly clock: Clock;
@@ -44,16 +46,16 @@ export class TrackerService {
     this.#deps = deps;
     this.#tracker = createTracker({ self: deps.peers.hostId });
     const { calls } = deps;
-    calls.handle('images.join', async (from, request) => this.#join(from, request));
-    calls.handle('images.leave', async (from, { digest }) => {
+    calls.serve(joinCall, async (request, { from }) => this.#join(from, request));
+    calls.serve(leaveCall, async ({ digest }, { from }) => {
       this.#step({ type: 'leave', from, digest });
       return {};
     });
-    calls.handle('images.announce', async (from, { held, dropped, isAll }) => {
+    calls.serve(announceCall, async ({ held, dropped, isAll }, { from }) => {
       this.#step({ type: 'announced', from, zone: deps.peers.zoneOf(from), held, dropped, isAll });
       return {};
     });
-    calls.handle('images.locate', async (_from, { digests }) => ({ blobs: digests.flatMap((d) => this.#locate(d)) }));
+    calls.serve(locateCall, async ({ digests }) => ({ blobs: digests.flatMap((d) => this.#locate(d)) }));
     this.#ticker = new Ticker({
       clock: deps.clock,
       periodMs: SWARM_TICK_MS,
@@ -77,7 +79,7 @@ export class TrackerService {
     this.#step({ type: 'members-changed' });
   }
 
-  #locate(digest: Digest): ReplyOf<'images.locate'>['blobs'] {
+  #locate(digest: Digest): ResponseOf<typeof locateCall>['blobs'] {
     const held = [...(this.#tracker.holders.get(digest) ?? [])];
     const [first] = held;
     if (first === undefined) return [];
@@ -85,7 +87,7 @@ export class TrackerService {
     return [{ digest, sizeBytes: first[1].sizeBytes, holders }];
   }
 
-  #join(from: HostId, request: RequestOf<'images.join'>): ReplyOf<'images.join'> {
+  #join(from: HostId, request: RequestOf<typeof joinCall>): ResponseOf<typeof joinCall> {
     const { digest, sizeBytes, have, origin, passedOver } = request;
     const { peers } = this.#deps;
     const zone = peers.zoneOf(from);

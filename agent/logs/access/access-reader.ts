@@ -17,7 +17,7 @@ import type { Clock } from '../../lib/clock.ts';
 import { pause } from '../../lib/pause.ts';
 import { type LogBatch, MergedLogs } from '../merged-logs.ts';
 import { type RecordStreamDeps, receiveRecords } from '../record-stream.ts';
-import { ACCESS_LOG_STREAM, type AccessSource, noticeOf } from './access-source.ts';
+import { type AccessSource, accessLogStream, noticeOf } from './access-source.ts';
 
 /** The delay before reconnecting to a host whose stream ended. */
 const RETRY_MS = 2_000;
@@ -133,7 +133,7 @@ export class AccessReader {
     const status = view.host(hostId)?.status;
     if (status === undefined || status === 'dead' || status === 'left') throw hostLostError(hostName, status);
     const isRecord = (value: unknown): value is AccessLogRecord => accessLogRecord.Check(value);
-    return receiveRecords(this.#deps, { hostId, method: ACCESS_LOG_STREAM, request, isRecord }, signal);
+    return receiveRecords(this.#deps, { hostId, definition: accessLogStream, request, isRecord }, signal);
   }
 }
 

@@ -1,4 +1,3 @@
-import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import {
@@ -7,23 +6,21 @@ import {
   type AccessLogRecord,
   AccessLogRequest,
 } from '../../../protocol/schemas/access-log.ts';
-import { decodeJson } from '../../catalog/record-body.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { Limiter } from '../../lib/limiter.ts';
-import type { Transport } from '../../mesh/transport.ts';
+import type { Calls } from '../../mesh/calls.ts';
+import { defineStream } from '../../mesh/define-call.ts';
 import { type AccessFilter, accessLineOf, LINE_FEED, type Page, scanPage } from '../core/access-lines.ts';
 import { ReaderPool } from '../reader-pool.ts';
 import { sendRecords } from '../record-stream.ts';
 import { type AccessSegment, type AccessStore, logKeyOf } from './access-store.ts';
 
-export const ACCESS_LOG_STREAM = 'logs.access';
+export const accessLogStream = defineStream('logs.access', { request: AccessLogRequest, timeoutMs: 5_000 });
 
 /** How much is read and filtered at a time. It limits the memory of a reader, and how long it keeps the agent from other work. */
 const PAGE_BYTES = 128 * 1024;
 const DETAIL_LENGTH_MAX = 1_024;
 const START: AccessLogCursor = { segment: 0, offset: 0, header: '' };
-
-const accessLogRequest = Compile(AccessLogRequest);
 
 type Records = readonly AccessLogRecord[];
 
@@ -35,7 +32,7 @@ export const noticeOf = (kind: AccessLogNotice['kind'], hostName: string, messag
 });
 
 export interface AccessSourceDeps {
-  readonly transport: Pick<Transport, 'handleStream'>;
+  readonly calls: Calls;
   readonly files: AccessStore;
   readonly hostName: string;
   readonly clock: Clock;
@@ -49,10 +46,9 @@ export class AccessSource {
 
   constructor(deps: AccessSourceDeps) {
     this.#deps = deps;
-    deps.transport.handleStream(ACCESS_LOG_STREAM, async (_from, header, signal) => {
-      const request = decodeJson<AccessLogRequest>(header, (value) => accessLogRequest.Check(value), 'log request');
-      return sendRecords(this.read(request, signal), deps.clock, signal);
-    });
+    deps.calls.serveStream(accessLogStream, (request, { signal }) =>
+      sendRecords(this.read(request, signal), deps.clock, signal),
+    );
   }
 
   /**

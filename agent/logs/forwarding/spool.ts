@@ -1,8 +1,8 @@
-import { decodeJson, encodeJson } from '../../catalog/record-body.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { addTo } from '../../lib/core/add-to.ts';
 import { shareWithMinimum } from '../../lib/core/share.ts';
 import type { Folder } from '../../lib/folder.ts';
+import { decodeJson, encodeJson } from '../../mesh/codec/json.ts';
 import type { Store } from '../../mesh/store.ts';
 import type { ForwardedLine } from '../core/forwarded-line.ts';
 import { SEGMENT_BYTES, type Segment, Segments } from '../core/segments.ts';

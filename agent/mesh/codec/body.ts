@@ -5,6 +5,8 @@ import { shape } from './shape.ts';
 
 /** Encodes and decodes the body of a request or response. */
 export interface BodyCodec<T> {
+  /** Set if the body is JSON. */
+  readonly schema?: Type.TSchema;
   encode(value: T): Uint8Array;
   /** @throws ShoalError invalid-request for any invalid input */
   decode(bytes: Uint8Array): T;

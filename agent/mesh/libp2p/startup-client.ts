@@ -1,6 +1,7 @@
 import { privateKeyFromProtobuf } from '@libp2p/crypto/keys';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { MeshId } from '../../../protocol/ids.ts';
+import type { CallDefinition } from '../define-call.ts';
 import type { PeerAddresses } from '../transport.ts';
 import { makeCall } from './calls.ts';
 import { createNode } from './node.ts';
@@ -9,7 +10,7 @@ import { protocolStrings } from './protocols.ts';
 /** Calls other members before this agent starts, without listening or taking part in the mesh. */
 export interface StartupClient extends AsyncDisposable {
   /** @throws ShoalError host-unreachable, timeout, or the peer's error */
-  call(peer: PeerAddresses, method: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
+  call<Q, R>(peer: PeerAddresses, call: CallDefinition<Q, R>, request: Q): Promise<R>;
 }
 
 /** Creates a client that authenticates with the host's key, in the format of `HostIdentity.privateKey`. */
@@ -20,12 +21,13 @@ export async function createStartupClient(privateKey: Uint8Array, meshId: MeshId
   await node.start();
   const closed = new AbortController();
   return {
-    call({ hostId, addresses }, method, body, timeoutMs) {
+    async call({ hostId, addresses }, { method, request, response, timeoutMs }, value) {
       const open = (signal: AbortSignal) => {
         const pinned = addresses.map((address) => multiaddr(`${address}/p2p/${hostId}`));
         return node.dialProtocol(pinned, protocolStrings(meshId, 'call'), { signal });
       };
-      return makeCall({ open }, { method, body, id: 'startup' }, { timeoutMs, signal: closed.signal });
+      const sent = { method, body: request.encode(value), id: 'startup' };
+      return response.decode(await makeCall({ open }, sent, { timeoutMs, signal: closed.signal }));
     },
     async [Symbol.asyncDispose]() {
       closed.abort();

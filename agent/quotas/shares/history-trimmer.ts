@@ -24,8 +24,8 @@ export class HistoryTrimmer {
   }
 
   async step(): Promise<void> {
-    const { view, transport, clock, steward, isReady } = this.#deps;
-    if (clock.monotonicMs() < this.#dueMs || view.stewardOf(STEWARD_KEY) !== transport.hostId || !isReady()) return;
+    const { view, calls, clock, steward, isReady } = this.#deps;
+    if (clock.monotonicMs() < this.#dueMs || view.stewardOf(STEWARD_KEY) !== calls.hostId || !isReady()) return;
     this.#dueMs = clock.monotonicMs() + INTERVAL_MS;
     const state = this.#state();
     if (surplusHistory(state).size === 0) return;

@@ -1,18 +1,15 @@
 import Type from 'typebox';
-import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { Bytes } from '../../../protocol/schemas/common.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
-import { decodeJson, encodeJson } from '../../catalog/record-body.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import type { Clock } from '../../lib/clock.ts';
+import type { Calls } from '../../mesh/calls.ts';
 import type { CatalogRecord } from '../../mesh/core/records/record.ts';
-import type { Transport } from '../../mesh/transport.ts';
+import { defineCall, noBody } from '../../mesh/define-call.ts';
 import type { Holder } from './core/accounts.ts';
 import { type Demand, type PoolState, refuseOverShare } from './core/standing.ts';
 
-const METHOD = 'share.reserve';
-const TIMEOUT_MS = 2_000;
 const LARGE_BYTES = 32 * 1_024;
 /** A reservation whose write has failed ends after this time. */
 const RESERVATION_MS = 30_000;
@@ -27,11 +24,11 @@ const Reservation = Type.Object({
   hlc: Type.String({ maxLength: 128 }),
 });
 type Reservation = Type.Static<typeof Reservation>;
-const reservations = Compile(Reservation);
+const reserveCall = defineCall('share.reserve', { request: Reservation, response: noBody, timeoutMs: 2_000 });
 
 export interface LargeWritesDeps {
   readonly catalog: Pick<Catalog, 'record'>;
-  readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle'>;
+  readonly calls: Calls;
   readonly view: Pick<MeshView, 'stewardOf'>;
   readonly clock: Clock;
 }
@@ -46,22 +43,18 @@ export class LargeWrites {
   constructor(deps: LargeWritesDeps, state: () => PoolState) {
     this.#deps = deps;
     this.#state = state;
-    deps.transport.handle(METHOD, async (_from, body) => {
-      this.#decide(decodeJson<Reservation>(body, (value) => reservations.Check(value), METHOD));
-      return new Uint8Array();
-    });
+    deps.calls.serve(reserveCall, (reservation) => this.#decide(reservation));
   }
 
   /** Does nothing for a small demand. @throws ShoalError quota-exceeded */
   async reserve({ pool, ...demand }: Demand, records: readonly CatalogRecord[]): Promise<void> {
     if (pool !== 'catalog-memory' || demand.amount < LARGE_BYTES) return;
-    const { transport, view } = this.#deps;
+    const { calls, view } = this.#deps;
     const { key, hlc } = records.reduce((a, b) => (a.value.length > b.value.length ? a : b));
     const reservation = { ...demand, key, hlc };
-    const steward = view.stewardOf(demand.holder) ?? transport.hostId;
-    if (steward === transport.hostId) return this.#decide(reservation);
+    const steward = view.stewardOf(demand.holder) ?? calls.hostId;
     try {
-      await transport.call(steward, METHOD, encodeJson(reservation), { timeoutMs: TIMEOUT_MS });
+      await calls.call(steward, reserveCall, reservation);
     } catch (error) {
       if (!(error instanceof ShoalError) || error.code === 'quota-exceeded') throw error;
       // That member is unreachable, or runs an older release.

@@ -8,16 +8,14 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { ContainerIdSchema } from '../../../protocol/schemas/common.ts';
 import { Tenant } from '../../../protocol/schemas/tenant.ts';
 import type { AccessControl } from '../../access/access-control.ts';
-import { decodeJson, encodeJson } from '../../catalog/record-body.ts';
-import type { HostsServices } from '../../hosts/index.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import { SharedPool } from '../../lib/shared-pool.ts';
-import type { Transport } from '../../mesh/transport.ts';
+import type { Calls } from '../../mesh/calls.ts';
+import { defineStream } from '../../mesh/define-call.ts';
 import type { RuntimeServices } from '../../runtime/index.ts';
 import type { Caller, ContainerGate } from '../container-gate.ts';
 import type { PortDialer } from './port-dialer.ts';
 
-const METHOD = 'port.connect';
 const OPEN_MS = 15_000;
 /** The connections to the containers of one host, which is what its network service relays. */
 const RELAYS_MAX = 512;
@@ -32,9 +30,10 @@ const Request = Type.Object({
   tenant: Type.Optional(Tenant),
 });
 type Request = Type.Static<typeof Request>;
+const portStream = defineStream('port.connect', { request: Request, timeoutMs: OPEN_MS });
 
-export interface PortForwardsDeps extends Pick<HostsServices, 'losses'>, Pick<RuntimeServices, 'findLocalContainer'> {
-  readonly transport: Transport;
+export interface PortForwardsDeps extends Pick<RuntimeServices, 'findLocalContainer'> {
+  readonly calls: Calls;
   readonly portDialer: PortDialer;
   readonly gate: ContainerGate;
   readonly access: Pick<AccessControl, 'tenantOf'>;
@@ -48,8 +47,8 @@ export class PortForwards {
 
   constructor(deps: PortForwardsDeps) {
     this.#deps = deps;
-    deps.transport.handleStream(METHOD, async (_from, header, signal) => {
-      const socket = await this.#dial(decodeJson<Request>(header, (value) => Check(Request, value), METHOD));
+    deps.calls.serveStream(portStream, async (request, { signal }) => {
+      const socket = await this.#dial(request);
       const abandon = () => socket.destroy();
       if (signal.aborted) abandon();
       signal.addEventListener('abort', abandon);
@@ -87,13 +86,8 @@ export class PortForwards {
   }
 
   async #openOn(hostId: HostId, request: Request): Promise<Duplex> {
-    const { transport, losses } = this.#deps;
-    if (hostId === transport.hostId) return this.#dial(request);
-    const stream = await transport.openStream(hostId, METHOD, encodeJson(request), { timeoutMs: OPEN_MS });
-    return stream.once(
-      'close',
-      losses.watch(hostId, (error) => stream.destroy(error)),
-    );
+    const { calls } = this.#deps;
+    return hostId === calls.hostId ? this.#dial(request) : calls.open(hostId, portStream, request);
   }
 
   async #dial({ containerId, port, tenant }: Request): Promise<Duplex> {

@@ -5,12 +5,12 @@ import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import { Recording } from '../../../protocol/schemas/recording.ts';
-import { encodeJson } from '../../catalog/record-body.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { fairEvictions } from '../../lib/core/fair-evictions.ts';
 import type { Folder } from '../../lib/folder.ts';
 import type { Log } from '../../lib/log.ts';
+import { encodeJson } from '../../mesh/codec/json.ts';
 import { Recorder } from './recorder.ts';
 
 const META_BYTES_MAX = 64 * 1024;

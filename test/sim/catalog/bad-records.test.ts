@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { appRecords, versionRecords } from '../../../agent/apps/records.ts';
-import { encodeRecords } from '../../../agent/catalog/record-body.ts';
 import { operationRecords } from '../../../agent/catalog/records.ts';
 import { eventRecords } from '../../../agent/events/records.ts';
 import { clusterRecords, hostIntentRecords, tokenRecords } from '../../../agent/hosts/records.ts';
+import { encodeJson } from '../../../agent/mesh/codec/json.ts';
 import type { CatalogRecord, Hlc } from '../../../agent/mesh/core/records/record.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
@@ -19,7 +19,7 @@ function recordOf(mesh: MemoryMesh, key: string, value: string): CatalogRecord {
 async function give(mesh: MemoryMesh, record: CatalogRecord): Promise<void> {
   const { transport } = mesh.host(1).agent ?? {};
   await transport
-    ?.call(mesh.host(3).id, 'catalog.store', encodeRecords([record]), { timeoutMs: 1_000 })
+    ?.call(mesh.host(3).id, 'catalog.store', encodeJson([record]), { timeoutMs: 1_000 })
     .catch(() => undefined);
   await mesh.advance(2_000);
 }

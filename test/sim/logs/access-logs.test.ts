@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { createApi } from '../../../agent/daemon/api.ts';
 import { assemble } from '../../../agent/daemon/assemble.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
-import { ACCESS_LOG_STREAM } from '../../../agent/logs/access/access-source.ts';
+import { accessLogStream } from '../../../agent/logs/access/access-source.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { AccessLogEntry } from '../../../protocol/schemas/access-log.ts';
@@ -115,7 +115,7 @@ it('a host that is down, and one whose release has no access logs, are named', a
     await mesh.restart(2, (adapters) => {
       const { transport } = adapters;
       const handleStream = transport.handleStream.bind(transport);
-      transport.handleStream = (method, handler) => method !== ACCESS_LOG_STREAM && handleStream(method, handler);
+      transport.handleStream = (method, handler) => method !== accessLogStream.method && handleStream(method, handler);
       return assemble(adapters);
     });
     await mesh.advance(5_000);

@@ -8,6 +8,7 @@ import type { CallHandler } from '../../../agent/mesh/transport.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
+import { callsOver } from '../../framework/calls-over.ts';
 import { CatalogMember, hostIdOf } from '../../framework/catalog-member.ts';
 
 const content = Buffer.from('port = 80\n');
@@ -28,7 +29,7 @@ function world(responseOf: (hostId: HostId, round: number) => Reply = () => unde
     catalog: member.catalog,
     clock: member.clock,
     aliveIds: () => [hostIdOf('self'), ...others],
-    transport: {
+    calls: callsOver({
       hostId: hostIdOf('self'),
       handle: (_method, handle) => {
         handler = handle;
@@ -39,7 +40,7 @@ function world(responseOf: (hostId: HostId, round: number) => Reply = () => unde
         if (response === undefined) throw new ShoalError('host-unreachable', verbatim('away'));
         return response;
       },
-    },
+    }),
   });
   const serve = (body: object) => {
     if (handler === undefined) throw new Error('nothing is served');

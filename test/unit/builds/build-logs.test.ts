@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { BuildLogs } from '../../../agent/builds/build-logs.ts';
 import type { BuildsDeps } from '../../../agent/builds/deps.ts';
+import { callsOver } from '../../framework/calls-over.ts';
 
 it('deletes the logs of deleted builds, and then the oldest of the team that has the most', async () => {
   const names = ['blue-1', 'red-2', 'red-3', 'red-4', 'red-5'];
@@ -9,7 +10,7 @@ it('deletes the logs of deleted builds, and then the oldest of the team that has
   const builds = names.map((claimId) => ({ value: { group: claimId.split('-')[0], attempts: [{ claimId }] } }));
   const deps = {
     openFolder: () => ({ list, remove }),
-    transport: { handle() {} },
+    calls: callsOver(),
     records: { list: () => builds },
     teamOf: (group: string) => group,
   };

@@ -1,18 +1,20 @@
+import { Check } from 'typebox/value';
 import { describe, expect, it } from 'vitest';
 import { groupRecords } from '../../../agent/apps/records.ts';
 import { CommandService } from '../../../agent/catalog/command-service.ts';
 import type { KeyPrefix } from '../../../agent/catalog/core/record-kind.ts';
-import { encodeJson } from '../../../agent/catalog/record-body.ts';
 import { retrySlotRecords } from '../../../agent/catalog/records.ts';
-import { type CommandRequest, decodeRequest } from '../../../agent/catalog/request.ts';
+import { CommandRequest } from '../../../agent/catalog/request.ts';
 import { Steward } from '../../../agent/catalog/steward.ts';
 import { commandTable } from '../../../agent/daemon/modules.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
+import { decodeJson, encodeJson } from '../../../agent/mesh/codec/json.ts';
 import { HISTORY_PREFIX } from '../../../agent/mesh/core/records/keys.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
+import { callsOver } from '../../framework/calls-over.ts';
 import { CatalogMember } from '../../framework/catalog-member.ts';
 
 const described = (description: string, group = 'team'): Command => ({ kind: 'group.put', group, description });
@@ -39,7 +41,7 @@ function world() {
   const sent: CommandRequest[] = [];
   const deliver = (request: CommandRequest) => stewardOn(state.steward).execute(request, { isForwarded: true });
   const call = async (_to: string, _method: string, body: Uint8Array): Promise<Uint8Array> => {
-    const request = decodeRequest(body);
+    const request = decodeJson<CommandRequest>(body, (value) => Check(CommandRequest, value), 'command');
     sent.push(request);
     const outcome = await deliver(request);
     if (!state.isResponseLost) return encodeJson(outcome);
@@ -49,7 +51,7 @@ function world() {
   const alive = [asker.hostId, first.hostId];
   const service = new CommandService({
     commandTable,
-    transport: { hostId: asker.hostId, call, handle: () => {} },
+    calls: callsOver({ hostId: asker.hostId, call }),
     isCutOff: () => false,
     view: { aliveIds: () => alive, stewardOf: () => state.steward.hostId },
     ...{ catalog: asker.catalog, steward: stewardOn(asker), clock },

@@ -6,6 +6,7 @@ import { silentLog } from '../../../agent/lib/log.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
+import { callsOver } from '../../framework/calls-over.ts';
 import { CatalogMember, hostIdOf } from '../../framework/catalog-member.ts';
 
 type Serve = (body: Uint8Array) => Promise<Uint8Array>;
@@ -20,14 +21,14 @@ function world(away: readonly string[] = [], aheadMs = 0, ownFailure?: ShoalErro
   const alive = others.map(({ hostId }) => hostId);
   const replicatorOf = (member: CatalogMember) =>
     new Replicator({
-      transport: {
+      calls: callsOver({
         handle: (_method, handler) => serving.set(member.hostId, (body) => handler(self.hostId, body, abort.signal)),
         call: async (to, _method, body) => {
           asked.push(to);
           if (away.some((name) => hostIdOf(name) === to)) throw new ShoalError('host-unreachable', verbatim('away'));
           return serving.get(to)?.(body) ?? new Uint8Array();
         },
-      },
+      }),
       catalog:
         member === self && ownFailure !== undefined ? { commit: () => Promise.reject(ownFailure) } : member.catalog,
       others: () => alive,

@@ -4,6 +4,7 @@ import { GarbageCollector, type GarbageCollectorDeps } from '../../../agent/imag
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import type { TagRecord } from '../../../protocol/schemas/image.ts';
+import { callsOver } from '../../framework/calls-over.ts';
 import { hostA, newWorld } from '../../framework/model-world.ts';
 import { digestOf, factsOf } from './fixtures.ts';
 
@@ -38,7 +39,7 @@ function collecting(nowMs: number) {
     catalog,
     images: new ImageCatalog(catalog as never),
     peers: { hostId: hostA, alive: () => [hostA] },
-    calls: { handle: () => {} },
+    calls: callsOver(),
     replication: { isLeased: () => false },
     steward: {
       change: async (_key: string, draw: () => Parameters<typeof world.apply>[0]) => world.apply(draw()),

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { RequestOf } from '../../../agent/images/image-calls.ts';
+import type { announceCall } from '../../../agent/images/image-calls.ts';
 import { LocalBlobIndex } from '../../../agent/images/replication/local-blob-index.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
+import type { RequestOf } from '../../../agent/mesh/define-call.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
@@ -13,14 +14,14 @@ const [digest, tracker] = [`sha256:${'a'.repeat(64)}` as Digest, 'tracker' as Ho
 /** Creates an index with a single tracker. `respond` finishes the call that is in flight. */
 function world() {
   const clock = new FakeClock();
-  const announcements: RequestOf<'images.announce'>[] = [];
+  const announcements: RequestOf<typeof announceCall>[] = [];
   let respond = Promise.withResolvers<unknown>();
   const localIndex = new LocalBlobIndex({
     blobs: { list: async () => [] },
     peers: { alive: () => [tracker], isAlive: () => true, trackersOf: () => [tracker] },
     calls: {
       call: async (_to, _method, request) => {
-        announcements.push(request as RequestOf<'images.announce'>);
+        announcements.push(request as RequestOf<typeof announceCall>);
         respond = Promise.withResolvers();
         return (await respond.promise) as never;
       },

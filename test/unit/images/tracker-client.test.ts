@@ -33,7 +33,7 @@ function world() {
         passedOver.includes(state.tracker) ? successor : state.tracker,
     } as unknown as ImagePeers,
     calls: {
-      call: (tracker, method) => {
+      call: (tracker, { method }) => {
         const { promise, resolve, reject } = Promise.withResolvers<object>();
         if (method === 'images.join') asked.push({ tracker, respond: resolve, fail: reject });
         return promise as never;

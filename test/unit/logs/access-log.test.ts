@@ -7,6 +7,7 @@ import { AccessStore, logKeyOf } from '../../../agent/logs/access/access-store.t
 import { accessLineOf, headerLine, scanPage } from '../../../agent/logs/core/access-lines.ts';
 import { forwardedAccessLine, syslogMessage } from '../../../agent/logs/core/forwarded-line.ts';
 import type { AccessLogRequest } from '../../../protocol/schemas/access-log.ts';
+import { callsOver } from '../../framework/calls-over.ts';
 import { accessLine } from '../../framework/synthetic-access-log.ts';
 
 const MiB = 1024 ** 2;
@@ -65,8 +66,7 @@ describe("a host's log of several files", () => {
       );
       await files.append(key, Buffer.from(header + lines.join('')), (batch + 1) * 1_000);
     }
-    const transport = { handleStream: () => {} };
-    const source = new AccessSource({ files, transport, hostName: 'h1', clock: new FakeClock() });
+    const source = new AccessSource({ files, calls: callsOver(), hostName: 'h1', clock: new FakeClock() });
     const open = (request: Partial<AccessLogRequest>) =>
       source.read({ ...base, ...request }, new AbortController().signal);
     const read = async (request: Partial<AccessLogRequest>) =>

@@ -2,9 +2,10 @@ import { expect, it } from 'vitest';
 import { LogSource, type LogSourceDeps } from '../../../agent/logs/log-source.ts';
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { callsOver } from '../../framework/calls-over.ts';
 
 it("guests may use only half of a host's log streams", () => {
-  const deps = { transport: { handleStream: () => {} }, clock: { nowMs: () => 0 }, find: () => ({}) };
+  const deps = { calls: callsOver(), clock: { nowMs: () => 0 }, find: () => ({}) };
   const source = new LogSource(deps as unknown as LogSourceDeps);
   const ending = new AbortController();
   const read = (isGuest: boolean) => () =>

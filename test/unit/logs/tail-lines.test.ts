@@ -4,6 +4,7 @@ import { LogSource, type LogSourceDeps } from '../../../agent/logs/log-source.ts
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { LogRequest } from '../../../protocol/schemas/logs.ts';
+import { callsOver } from '../../framework/calls-over.ts';
 
 const PART = 'x'.repeat(limits.logLineBytes);
 const line = (text: string) => [{ text, isLineEnd: true }];
@@ -29,7 +30,7 @@ async function readTail(
       yield counted.filter((message) => message.at <= until && message.stream === (stream ?? message.stream));
     },
   };
-  const deps = { transport: { handleStream: () => {} }, clock: { nowMs: () => 0 }, find: () => ({ engineId: 'e' }) };
+  const deps = { calls: callsOver(), clock: { nowMs: () => 0 }, find: () => ({ engineId: 'e' }) };
   const source = new LogSource({ ...deps, engine } as unknown as LogSourceDeps);
   const request = { containerId: 'ct_1' as ContainerId, follow: false, tail, ...wanted };
   const lines: string[] = [];

@@ -1,14 +1,15 @@
 import { expect, it } from 'vitest';
 import { SecretCipher } from '../../../agent/catalog/secret-cipher.ts';
 import { systemClock } from '../../../agent/lib/system-clock.ts';
+import type { Transport } from '../../../agent/mesh/transport.ts';
 import { versionsOf } from '../../../agent/secrets/core/secrets.ts';
 import { SecretValues, type SecretValuesDeps } from '../../../agent/secrets/secret-values.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
+import { callsOver } from '../../framework/calls-over.ts';
 import { newWorld } from '../../framework/model-world.ts';
 
-type Transport = SecretValuesDeps['transport'];
 const { signal } = new AbortController();
 
 /** Creates a member whose catalog has received the given values of `web/db`. */
@@ -20,7 +21,7 @@ function member(
 ) {
   const world = newWorld();
   const values = new SecretValues({
-    transport: { hostId: hostId as HostId, handle() {}, call: async () => new Uint8Array(), ...transport },
+    calls: callsOver({ hostId: hostId as HostId, call: async () => new Uint8Array(), ...transport }),
     catalog: {
       list: (prefix) => world.list(prefix).map((record) => ({ ...record, revision: '' })),
       record: (key) => (hasTombstones ? { key, deleted: true } : undefined),

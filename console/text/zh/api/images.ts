@@ -66,7 +66,6 @@ export const images: Record<keyof typeof english, string> = {
   'images.replication-timeout': '复制 blob 超时。',
   'images.trackers-not-responding': '无法定位这些 blob，因为跟踪它们的主机没有响应。请稍后重新推送。',
   'images.host-not-responding': '该主机没有响应。',
-  'images.local-call-timeout': '请求在此主机上于 {seconds} 秒后超时。',
   'images.blob-deleted': 'blob {digest} 在传输过程中被删除。',
   'images.blob-evicted': 'blob {digest} 在固定之前已从该主机移除。',
   'images.no-space-for-blob': '此主机没有足够的磁盘空间存放 {digest}。',

@@ -9,6 +9,7 @@ import { bootstrap } from './bootstrap.ts';
 import { buildSource } from './build-source.ts';
 import { builder } from './builder.ts';
 import { builds } from './builds.ts';
+import { calls } from './calls.ts';
 import { catalog } from './catalog.ts';
 import { certificates } from './certificates.ts';
 import { common } from './common.ts';
@@ -66,6 +67,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...lib,
   ...docker,
   ...mesh,
+  ...calls,
   ...catalog,
   ...http,
   ...access,

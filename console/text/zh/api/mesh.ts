@@ -18,6 +18,7 @@ export const mesh: Record<keyof typeof english, string> = {
   'mesh.call-cancelled': '请求已取消。',
   'mesh.caller-disconnected': '发起请求的主机已断开连接。',
   'mesh.call-timed-out': '该主机在 {timeoutMs} 毫秒内没有响应。',
+  'mesh.host-timed-out': '{host} 在{activity}时超过 {seconds} 秒没有响应。请用 `shoal doctor` 检查该主机，然后重试。',
   'mesh.connection-closed': '连接在收到响应之前已断开。',
   'mesh.too-many-calls': '来自同一主机的并发请求过多。请稍后重试。',
   'mesh.too-many-streams': '来自同一主机的并发数据流过多。请稍后重试。',

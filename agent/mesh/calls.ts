@@ -1,0 +1,133 @@
+import type { Duplex } from 'node:stream';
+import { ShoalError } from '../../protocol/errors.ts';
+import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import type { Clock } from '../lib/clock.ts';
+import type { CallDefinition, Method, StreamDefinition } from './define-call.ts';
+import type { CallOptions, Transport } from './transport.ts';
+
+/** Handles a valid request. The signal aborts when the caller stops waiting. A thrown ShoalError reaches the caller. */
+type Handler<Request, Response> = (
+  request: Request,
+  context: { readonly from: HostId; readonly signal: AbortSignal },
+) => Response | Promise<Response>;
+
+export interface CallsDeps {
+  readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle' | 'openStream' | 'handleStream'>;
+  readonly clock: Clock;
+  readonly hostName: (hostId: HostId) => string;
+  /** Calls `onLost` once, when a host is dead or gone. Returns the unsubscribe function. */
+  readonly watchHostLoss: (hostId: HostId, onLost: (error: ShoalError) => void) => () => void;
+}
+
+/** Returns the extra time that a call gets to send a large body: 250 ms per 128 KiB, which is 4 Mbit/s. */
+const transferMs = (body: Uint8Array): number => Math.floor(body.length / (128 * 1_024)) * 250;
+const either = (own: AbortSignal, other: AbortSignal | undefined) => (other ? AbortSignal.any([own, other]) : own);
+
+/** Makes and serves all calls and streams between agents. It validates every request and response that it receives. */
+export class Calls {
+  readonly hostId: HostId;
+  readonly #deps: CallsDeps;
+  readonly #handlers = new Map<Method, unknown>();
+
+  constructor(deps: CallsDeps) {
+    this.hostId = deps.transport.hostId;
+    this.#deps = deps;
+  }
+
+  serve<Q, R>({ method, request, response }: CallDefinition<Q, R>, handle: NoInfer<Handler<Q, R>>): void {
+    if (this.#handlers.has(method)) throw new Error(`${method} already has a handler`);
+    this.#handlers.set(method, handle);
+    this.#deps.transport.handle(method, async (from, body, signal) =>
+      response.encode(await handle(request.decode(body), { from, signal })),
+    );
+  }
+
+  /**
+   * Calls any member. A call to this host goes directly to the handler, and its timeout only aborts the handler's signal.
+   *
+   * @throws ShoalError host-unreachable, timeout, cancelled, invalid-request for an invalid response, or the handler's error
+   */
+  async call<Q, R>(
+    to: HostId,
+    call: CallDefinition<Q, R>,
+    request: NoInfer<Q>,
+    options: Partial<CallOptions> = {},
+  ): Promise<R> {
+    const { transport, clock, watchHostLoss } = this.#deps;
+    const { method, transfers = 0, isEndedByHostLoss } = call;
+    let { timeoutMs = call.timeoutMs, signal } = options;
+    const end = new AbortController();
+    using cleanup = new DisposableStack();
+    if (to === this.hostId) {
+      cleanup.defer(clock.after(timeoutMs, () => end.abort(this.#timeout(to, method, timeoutMs))));
+      const handle = this.#handlers.get(method) as Handler<Q, R>;
+      return await handle(request, { from: to, signal: either(end.signal, signal) });
+    }
+    if (isEndedByHostLoss) {
+      cleanup.defer(watchHostLoss(to, (error) => end.abort(error)));
+      signal = either(end.signal, signal);
+    }
+    const body = call.request.encode(request);
+    timeoutMs += transfers * transferMs(body);
+    try {
+      return call.response.decode(await transport.call(to, method, body, { timeoutMs, signal }));
+    } catch (error) {
+      throw end.signal.reason ?? this.#explain(error, to, method, timeoutMs);
+    }
+  }
+
+  /** Like `call`, but returns undefined if another host does not respond, refuses or does not know the call. */
+  async tryCall<Q, R>(to: HostId, call: CallDefinition<Q, R>, request: NoInfer<Q>, options?: Partial<CallOptions>) {
+    try {
+      return await this.call(to, call, request, options);
+    } catch (error) {
+      if (error instanceof ShoalError && to !== this.hostId) return undefined;
+      throw error;
+    }
+  }
+
+  /** `accept` throws to refuse, or returns the function that receives the stream. Its signal aborts when the stream closes. */
+  serveStream<Q>(
+    { method, request }: StreamDefinition<Q>,
+    accept: NoInfer<Handler<Q, (stream: Duplex) => void>>,
+  ): void {
+    this.#deps.transport.handleStream(method, async (from, header, signal) =>
+      accept(request.decode(header), { from, signal }),
+    );
+  }
+
+  /**
+   * Opens a stream to another member. It fails as soon as that host is lost, so the caller must listen for its `error` event.
+   *
+   * @throws ShoalError the same errors as `call`
+   */
+  async open<Q>(
+    to: HostId,
+    definition: StreamDefinition<Q>,
+    request: NoInfer<Q>,
+    signal?: AbortSignal,
+  ): Promise<Duplex> {
+    const { transport, watchHostLoss } = this.#deps;
+    const { method, timeoutMs } = definition;
+    try {
+      const stream = await transport.openStream(to, method, definition.request.encode(request), { timeoutMs, signal });
+      const unwatch = watchHostLoss(to, (error) => stream.destroy(error));
+      return stream.once('close', unwatch);
+    } catch (error) {
+      throw this.#explain(error, to, method, timeoutMs);
+    }
+  }
+
+  /** Adds the host and the call to the transport's timeout. A timeout that the host reports is about something else. */
+  #explain(error: unknown, to: HostId, method: Method, timeoutMs: number): unknown {
+    const message = error instanceof ShoalError ? error.codedMessage : undefined;
+    const isOwn = message?.code === 'mesh.call-timed-out' && message.params.timeoutMs === timeoutMs;
+    return isOwn ? this.#timeout(to, method, timeoutMs) : error;
+  }
+
+  #timeout(to: HostId, method: Method, timeoutMs: number): ShoalError {
+    const [host, seconds] = [this.#deps.hostName(to), Math.round(timeoutMs / 100) / 10];
+    return new ShoalError('timeout', msg('mesh.host-timed-out', { host, seconds, activity: msg(`calls.${method}`) }));
+  }
+}

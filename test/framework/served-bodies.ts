@@ -1,0 +1,19 @@
+import { mock } from 'node:test';
+import { Calls } from '../../agent/mesh/calls.ts';
+import type { BodyCodec } from '../../agent/mesh/codec/body.ts';
+import { MemoryMesh } from './memory-mesh.ts';
+
+/** Starts a simulated agent, and returns the codecs of all that it serves, by `METHOD request` and `METHOD response`. */
+export async function servedBodies(): Promise<ReadonlyMap<string, BodyCodec<unknown>>> {
+  const [calls, streams] = [mock.method(Calls.prototype, 'serve'), mock.method(Calls.prototype, 'serveStream')];
+  try {
+    (await MemoryMesh.start({ hosts: 1 })).stop();
+    const all = [...calls.mock.calls, ...streams.mock.calls];
+    return new Map([
+      ...all.map(({ arguments: [call] }) => [`${call.method} request`, call.request] as const),
+      ...calls.mock.calls.map(({ arguments: [call] }) => [`${call.method} response`, call.response] as const),
+    ]);
+  } finally {
+    mock.reset();
+  }
+}
