@@ -3,9 +3,7 @@
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { cliReference } from './generate/cli-reference.ts';
-import { composeReference } from './generate/compose-reference.ts';
-import { openApi } from './generate/openapi.ts';
+import { lists } from './generate/lists.ts';
 import { protobuf } from './generate/protobuf.ts';
 
 /** A generated file. `path` is relative to the repository root. */
@@ -16,9 +14,11 @@ export interface Generated {
 
 const generators: readonly ((root: string) => Promise<readonly Generated[]>)[] = [
   protobuf,
-  openApi,
-  cliReference,
-  composeReference,
+  lists,
+  // These load the agent, which imports the files that are generated above.
+  async (root) => (await import('./generate/openapi.ts')).openApi(root),
+  async () => (await import('./generate/cli-reference.ts')).cliReference(),
+  async (root) => (await import('./generate/compose-reference.ts')).composeReference(root),
 ];
 
 const root = join(import.meta.dirname, '..');

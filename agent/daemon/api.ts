@@ -1,8 +1,7 @@
 import { createServer, type ServerOptions } from '../http/server.ts';
 import type { Api } from '../http/typed.ts';
 import { accessPolicyOf } from './access-policy.ts';
-import { allRoutes } from './modules.ts';
-import type { Platform } from './platform.ts';
+import { allRoutes, type Platform } from './modules.ts';
 
 /** Creates the HTTP API with the routes of all modules. */
 export const createApi = (options: Omit<ServerOptions<Platform>, 'routes' | 'policy'>): Promise<Api> =>

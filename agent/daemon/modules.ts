@@ -1,42 +1,147 @@
-import { accessModule } from '../access/index.ts';
-import { appsModule } from '../apps/index.ts';
-import { auditModule } from '../audit/index.ts';
-import { autoscalingModule } from '../autoscaling/index.ts';
-import { backupsModule } from '../backups/index.ts';
-import { bootstrapModule } from '../bootstrap/index.ts';
-import { buildsModule } from '../builds/index.ts';
-import { buildTriggersModule } from '../builds/triggers/index.ts';
+import type { HostId } from '../../protocol/ids.ts';
+import { accessModule, createAccessModule } from '../access/index.ts';
+import type { VolumePlacement } from '../apps/core/deploy/version-volumes.ts';
+import { appsModule, createAppsModule } from '../apps/index.ts';
+import { auditModule, createAuditModule } from '../audit/index.ts';
+import { autoscalingModule, createAutoscalingModule } from '../autoscaling/index.ts';
+import { backupsModule, createBackupsModule } from '../backups/index.ts';
+import { bootstrapModule, createBootstrapModule } from '../bootstrap/index.ts';
+import type { BuildsAdapters } from '../builds/deps.ts';
+import { buildsModule, createBuildsModule } from '../builds/index.ts';
+import { isDeployedByBuild } from '../builds/triggers/core/deploy-target.ts';
+import { buildTriggersModule, createBuildTriggersModule } from '../builds/triggers/index.ts';
 import { type CommandDefinition, CommandTable } from '../catalog/core/command.ts';
 import { type AnyRecordKind, retentionRulesOf } from '../catalog/core/record-kind.ts';
-import { catalogModule } from '../catalog/index.ts';
-import { certificatesModule } from '../certificates/index.ts';
-import { eventsModule } from '../events/index.ts';
-import { filesModule } from '../files/index.ts';
-import { hostsModule } from '../hosts/index.ts';
+import { type CatalogModuleDeps, catalogModule, createCatalogModule } from '../catalog/index.ts';
+import { type CertificatesAdapters, certificatesModule, createCertificatesModule } from '../certificates/index.ts';
+import { createEventsModule, eventsModule } from '../events/index.ts';
+import { createFilesModule, filesModule } from '../files/index.ts';
+import { createHostsModule, hostsModule } from '../hosts/index.ts';
 import type { Routes } from '../http/route-context.ts';
-import { imagesModule } from '../images/index.ts';
-import { ingressModule } from '../ingress/index.ts';
-import { integrityModule } from '../integrity/index.ts';
-import { jobsModule } from '../jobs/index.ts';
-import { keysModule } from '../keys/index.ts';
-import { logsModule } from '../logs/index.ts';
-import { metricsModule } from '../metrics/index.ts';
-import { networkModule } from '../network/index.ts';
-import { notificationsModule } from '../notifications/index.ts';
-import { operationsModule } from '../operations/index.ts';
-import { quotasModule } from '../quotas/index.ts';
-import { releasesModule } from '../releases/index.ts';
-import { runtimeModule } from '../runtime/index.ts';
-import { secretsModule } from '../secrets/index.ts';
-import { snapshotsModule } from '../snapshots/index.ts';
-import { sshModule } from '../ssh/index.ts';
-import { stacksModule } from '../stacks/index.ts';
+import { createImagesModule, type ImagesAdapters, type ImagesModuleDeps, imagesModule } from '../images/index.ts';
+import { createIngressModule, type IngressAdapters, ingressModule } from '../ingress/index.ts';
+import { createIntegrityModule, integrityModule } from '../integrity/index.ts';
+import { createJobsModule, jobsModule } from '../jobs/index.ts';
+import { createKeysModule, keysModule } from '../keys/index.ts';
+import { createLogsModule, type LogsAdapters, logsModule } from '../logs/index.ts';
+import { createMeshModule, type MeshModuleDeps } from '../mesh/index.ts';
+import { createMetricsModule, type MetricsAdapters, metricsModule } from '../metrics/index.ts';
+import { createNetworkModule, type NetworkAdapters, networkModule } from '../network/index.ts';
+import { createNotificationsModule, type NotificationsAdapters, notificationsModule } from '../notifications/index.ts';
+import { createOperationsModule, operationsModule } from '../operations/index.ts';
+import { createQuotasModule, quotasModule } from '../quotas/index.ts';
+import { createReleasesModule, type ReleasesAdapters, releasesModule } from '../releases/index.ts';
+import { createRuntimeModule, type RuntimeAdapters, type RuntimeModuleDeps, runtimeModule } from '../runtime/index.ts';
+import { createSecretsModule, type SecretsAdapters, secretsModule } from '../secrets/index.ts';
+import { createSnapshotsModule, snapshotsModule } from '../snapshots/index.ts';
+import { createSshModule, type SshAdapters, sshModule } from '../ssh/index.ts';
+import { createStacksModule, stacksModule } from '../stacks/index.ts';
+import { mayBuildUnconfined } from '../teams/core/grants.ts';
 import { isolationGuard } from '../teams/core/isolation-guard.ts';
-import { teamsModule } from '../teams/index.ts';
-import { terminalModule } from '../terminal/index.ts';
-import { usersModule } from '../users/index.ts';
-import { volumesModule } from '../volumes/index.ts';
-import type { Platform } from './platform.ts';
+import { createTeamsModule, teamsModule } from '../teams/index.ts';
+import { createTerminalModule, terminalModule } from '../terminal/index.ts';
+import { createUsersModule, usersModule } from '../users/index.ts';
+import { createVolumesModule, type VolumesAdapters, volumesModule } from '../volumes/index.ts';
+import { ModuleList } from './module-list.ts';
+
+/** Everything that an agent needs from outside: real adapters in production, fakes in the simulator. */
+export type Adapters = MeshModuleDeps &
+  Pick<CatalogModuleDeps, 'meshKey'> &
+  RuntimeAdapters &
+  SecretsAdapters &
+  ImagesAdapters &
+  VolumesAdapters &
+  ReleasesAdapters &
+  NetworkAdapters &
+  CertificatesAdapters &
+  IngressAdapters &
+  LogsAdapters &
+  BuildsAdapters &
+  SshAdapters &
+  NotificationsAdapters &
+  MetricsAdapters;
+
+/** What earlier modules need from later ones. These functions are called only after all modules exist. */
+export type Upcalls = Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'watchHostLoss' | 'recordEvent'> &
+  Pick<ImagesModuleDeps, 'claimNamespace'> &
+  Pick<
+    RuntimeModuleDeps,
+    | 'contentOf'
+    | 'copyOf'
+    | 'confinementOf'
+    | 'volumeQuotaBytesOf'
+    | 'isCopyChanged'
+    | 'images'
+    | 'containerNetwork'
+    | 'containerSecrets'
+    | 'containerVolumes'
+    | 'routePorts'
+    | 'awaitedPorts'
+    | 'proxyReport'
+    | 'networkReport'
+  >;
+
+type Base = Adapters &
+  Pick<CatalogModuleDeps, 'recordKinds' | 'commandTable'> & {
+    readonly hostId: HostId;
+    readonly upcalls: Upcalls;
+    readonly volumePlacement: () => VolumePlacement;
+  };
+
+/** All modules, by folder. Each may import only those before it. They start in this order, and stop in reverse. */
+export const modules = ModuleList.of<Base>()
+  .library('lib')
+  .library('docker')
+  .add('mesh', {}, createMeshModule)
+  .add('catalog', catalogModule, (deps) => createCatalogModule({ ...deps, ...deps.upcalls }))
+  .library('http')
+  .add('access', accessModule, createAccessModule)
+  .add('users', usersModule, createUsersModule)
+  .add('events', eventsModule, createEventsModule)
+  .add('hosts', hostsModule, createHostsModule)
+  .add('operations', operationsModule, createOperationsModule)
+  .add('keys', keysModule, createKeysModule)
+  .add('audit', auditModule, createAuditModule)
+  .library('placement')
+  .add('runtime', runtimeModule, (deps) => createRuntimeModule({ ...deps, ...deps.upcalls }))
+  .add('apps', appsModule, createAppsModule)
+  .add('secrets', secretsModule, createSecretsModule)
+  .add('images', imagesModule, (deps) => createImagesModule({ ...deps, ...deps.upcalls }))
+  .add('volumes', volumesModule, createVolumesModule)
+  .add('snapshots', snapshotsModule, createSnapshotsModule)
+  .add('releases', releasesModule, createReleasesModule)
+  .add('network', networkModule, createNetworkModule)
+  .add('certificates', certificatesModule, createCertificatesModule)
+  .add('ingress', ingressModule, createIngressModule)
+  .add('logs', logsModule, createLogsModule)
+  .add('jobs', jobsModule, createJobsModule)
+  .add('terminal', terminalModule, createTerminalModule)
+  .add('files', filesModule, createFilesModule)
+  .add('ssh', sshModule, (deps, _earlier, { shells }) => createSshModule({ ...deps, shells }))
+  .add('metrics', metricsModule, (deps, earlier) =>
+    createMetricsModule({ ...deps, moduleMetrics: earlier.flatMap(({ metrics = [] }) => metrics) }),
+  )
+  .add('autoscaling', autoscalingModule, createAutoscalingModule)
+  .add('stacks', stacksModule, (deps, _earlier, platform) =>
+    createStacksModule({ ...deps, platform, isDeployedByBuild }),
+  )
+  .add('builds', buildsModule, (deps) =>
+    createBuildsModule({ ...deps, claimNamespace: deps.upcalls.claimNamespace, mayBuildUnconfined }),
+  )
+  .add('builds/triggers', buildTriggersModule, (deps, _earlier, platform) =>
+    createBuildTriggersModule({ ...deps, platform }),
+  )
+  .add('quotas', quotasModule, createQuotasModule)
+  .add('integrity', integrityModule, createIntegrityModule)
+  .add('teams', teamsModule, createTeamsModule)
+  .add('bootstrap', bootstrapModule, createBootstrapModule)
+  .add('backups', backupsModule, createBackupsModule)
+  .add('notifications', notificationsModule, (deps, _earlier, platform) =>
+    createNotificationsModule({ ...deps, platform }),
+  );
+
+/** Everything that the HTTP API serves: the APIs of all modules, merged into one object. */
+export type Platform = ReturnType<typeof modules.create>['api'];
 
 /** What a module declares before any agent runs. */
 interface ModuleDeclaration {
@@ -45,45 +150,9 @@ interface ModuleDeclaration {
   readonly routes?: readonly Routes<Platform>[];
 }
 
-const modules: readonly ModuleDeclaration[] = [
-  catalogModule,
-  accessModule,
-  usersModule,
-  eventsModule,
-  hostsModule,
-  operationsModule,
-  keysModule,
-  auditModule,
-  runtimeModule,
-  appsModule,
-  secretsModule,
-  imagesModule,
-  volumesModule,
-  snapshotsModule,
-  releasesModule,
-  networkModule,
-  certificatesModule,
-  ingressModule,
-  logsModule,
-  jobsModule,
-  terminalModule,
-  filesModule,
-  sshModule,
-  metricsModule,
-  autoscalingModule,
-  quotasModule,
-  stacksModule,
-  buildsModule,
-  buildTriggersModule,
-  integrityModule,
-  teamsModule,
-  bootstrapModule,
-  backupsModule,
-  notificationsModule,
-];
-
-export const recordKinds = modules.flatMap(({ records = [] }) => records);
+const declarations: readonly ModuleDeclaration[] = modules.declarations;
+export const recordKinds = declarations.flatMap(({ records = [] }) => records);
 export const retentionRules = retentionRulesOf(recordKinds);
-export const commandDefinitions = modules.flatMap(({ commands = [] }) => commands);
+export const commandDefinitions = declarations.flatMap(({ commands = [] }) => commands);
 export const commandTable = new CommandTable(commandDefinitions, isolationGuard);
-export const allRoutes = modules.flatMap(({ routes = [] }) => routes);
+export const allRoutes = declarations.flatMap(({ routes = [] }) => routes);

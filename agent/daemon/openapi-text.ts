@@ -1,6 +1,6 @@
 import { silentLog } from '../lib/log.ts';
 import { createApi } from './api.ts';
-import type { Platform } from './platform.ts';
+import type { Platform } from './modules.ts';
 
 /** Returns the API's OpenAPI 3.1 document. The same routes always produce the same text. */
 export async function openApiText(): Promise<string> {

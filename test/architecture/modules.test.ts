@@ -1,50 +1,11 @@
-import { globSync, readdirSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { modules } from '../../agent/daemon/modules.ts';
 import { codeOf, findCycles, type Import, importsOf, root, sourcesIn } from './import-graph.ts';
 
 /** The modules of the agent. Each may import `protocol/` and the modules before it. */
-const moduleOrder = [
-  'lib',
-  'docker',
-  'mesh',
-  'catalog',
-  'http',
-  'access',
-  'users',
-  'events',
-  'hosts',
-  'operations',
-  'keys',
-  'audit',
-  'placement',
-  'runtime',
-  'apps',
-  'secrets',
-  'images',
-  'volumes',
-  'snapshots',
-  'releases',
-  'network',
-  'certificates',
-  'ingress',
-  'logs',
-  'jobs',
-  'terminal',
-  'files',
-  'ssh',
-  'metrics',
-  'autoscaling',
-  'stacks',
-  'builds',
-  'quotas',
-  'integrity',
-  'teams',
-  'bootstrap',
-  'backups',
-  'notifications',
-  'daemon',
-];
+const moduleOrder = [...modules.folders.filter((folder) => !folder.includes('/')), 'daemon'];
 
 /** Packages that only these folders may import. */
 const packageOwners: readonly { readonly name: RegExp; readonly folders: readonly string[] }[] = [
@@ -80,6 +41,11 @@ describe('modules', () => {
   it.each(moduleOrder)('%s imports only earlier modules', (name) => {
     const earlier = moduleOrder.slice(0, moduleOrder.indexOf(name)).map((other) => `agent/${other}`);
     expect(describeAll(importsLeaving(`agent/${name}`, ['protocol', 'package.json', ...earlier]))).toEqual([]);
+  });
+
+  it('are described in ARCHITECTURE.md, in their order', () => {
+    const rows = readFileSync(join(root, 'ARCHITECTURE.md'), 'utf8').match(/(?<=^\| \[`)[\w-]+(?=`\]\(agent\/)/gm);
+    expect(rows).toEqual([...moduleOrder, 'cli']);
   });
 
   it('each have exactly one README', () => {

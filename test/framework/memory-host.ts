@@ -1,5 +1,5 @@
 import type { Services } from '../../agent/daemon/assemble.ts';
-import type { Platform } from '../../agent/daemon/platform.ts';
+import type { Platform } from '../../agent/daemon/modules.ts';
 import type { FakeEngine } from '../../agent/docker/engine-fake.ts';
 import type { FakeBlobStore } from '../../agent/images/blob-store/blob-store-fake.ts';
 import type { FakeBlobs } from '../../agent/images/blobs-fake.ts';

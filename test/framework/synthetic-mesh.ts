@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Platform } from '../../agent/daemon/platform.ts';
+import type { Platform } from '../../agent/daemon/modules.ts';
 import type { ShellPlatform } from '../../agent/terminal/api.ts';
 import { framed } from '../../agent/terminal/frame-stream.ts';
 import type { ContainerId, HostId, OperationId } from '../../protocol/ids.ts';

@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Actor } from '../../../agent/catalog/core/permission.ts';
 import { createApi } from '../../../agent/daemon/api.ts';
-import { commandTable } from '../../../agent/daemon/modules.ts';
-import type { Platform } from '../../../agent/daemon/platform.ts';
+import { commandTable, type Platform } from '../../../agent/daemon/modules.ts';
 import type { Api } from '../../../agent/http/typed.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { ShoalError } from '../../../protocol/errors.ts';

@@ -1,5 +1,5 @@
 import { createApi } from '../../../agent/daemon/api.ts';
-import type { Platform } from '../../../agent/daemon/platform.ts';
+import type { Platform } from '../../../agent/daemon/modules.ts';
 import { createOptions } from '../../../agent/docker/dockerode/create-options.ts';
 import type { Api } from '../../../agent/http/typed.ts';
 import { type Log, silentLog } from '../../../agent/lib/log.ts';

@@ -1,8 +1,12 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { accessPolicyOf } from '../../../agent/daemon/access-policy.ts';
-import { allRoutes, commandDefinitions, commandTable, recordKinds } from '../../../agent/daemon/modules.ts';
-import type { Platform } from '../../../agent/daemon/platform.ts';
+import {
+  allRoutes,
+  commandDefinitions,
+  commandTable,
+  type Platform,
+  recordKinds,
+} from '../../../agent/daemon/modules.ts';
 import type { RoutePermission } from '../../../agent/http/permission.ts';
 import type { Routes } from '../../../agent/http/route-context.ts';
 import { createServer } from '../../../agent/http/server.ts';
@@ -38,17 +42,14 @@ describe('commands', () => {
   });
 
   // Members of different releases must agree on steward keys, or two stewards would decide the same record.
-  it('keep their steward keys and references', () => {
+  // An update of the snapshot may therefore add lines, but must not change a steward key.
+  it('keep their steward keys and references', async () => {
     const lines = sampleCommands.flatMap((command) => {
       const rules = commandTable.definitionOf(command).steward;
       if (rules === undefined) return [];
       return [`${command.kind}: ${rules.stewardKey(command)} <-`, ...rules.references(command).toSorted()].join(' ');
     });
-    expect(lines).toEqual(
-      readFileSync(new URL('steward-keys.txt', import.meta.url), 'utf8')
-        .trim()
-        .split('\n'),
-    );
+    await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('./steward-keys.txt');
   });
 });
 

@@ -1,0 +1,58 @@
+import type { ModuleInstance } from '../lib/module.ts';
+
+/**
+ * Lists modules in order. Each receives the services of all earlier ones, so the compiler rejects a module that is added
+ * before something it needs. Names of services and API members must be unique across modules.
+ */
+export class ModuleList<Base, Services extends object, Api extends object, Declaration> {
+  readonly folders: readonly string[];
+  readonly declarations: readonly Declaration[];
+  /** Creates the modules of one agent. */
+  readonly create: (base: Base) => { services: Services; api: Api; instances: readonly ModuleInstance[] };
+
+  private constructor(
+    folders: readonly string[],
+    declarations: readonly Declaration[],
+    create: ModuleList<Base, Services, Api, Declaration>['create'],
+  ) {
+    this.folders = folders;
+    this.declarations = declarations;
+    this.create = create;
+  }
+
+  /** Starts a list. `Base` is what all modules can use. */
+  static of<Base extends object>(): ModuleList<Base, Base, object, never> {
+    return new ModuleList([], [], (base: Base) => ({ services: base, api: {}, instances: [] }));
+  }
+
+  /** Adds a module that only provides code for later ones. */
+  library(folder: string): ModuleList<Base, Services, Api, Declaration> {
+    return new ModuleList([...this.folders, folder], this.declarations, this.create);
+  }
+
+  add<D, S extends object = object, A extends object = object>(
+    folder: string,
+    declaration: D,
+    create: (
+      deps: Services,
+      earlier: readonly ModuleInstance[],
+      api: Api,
+    ) => ModuleInstance & { readonly services?: S; readonly api?: A },
+  ): ModuleList<Base, Services & S, Api & A, Declaration | D> {
+    return new ModuleList([...this.folders, folder], [...this.declarations, declaration], (base: Base) => {
+      const { services, api, instances } = this.create(base);
+      const added = create(services, instances, api);
+      return {
+        services: merge(services, added.services),
+        api: merge(api, added.api),
+        instances: [...instances, added],
+      };
+    });
+  }
+}
+
+function merge<A extends object, B extends object>(base: A, added: B | undefined): A & B {
+  const duplicate = Object.keys(added ?? {}).find((name) => name in base);
+  if (duplicate !== undefined) throw new Error(`two modules provide "${duplicate}"`);
+  return { ...base, ...added } as A & B;
+}
