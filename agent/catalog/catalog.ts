@@ -29,7 +29,8 @@ export interface Catalog {
 }
 
 /** Presents a catalog in the form that pure decisions read. */
-export const catalogViewOf = (catalog: Pick<Catalog, 'get' | 'list'>): CatalogView => ({
+export const catalogViewOf = (catalog: Pick<Catalog, 'get' | 'list'> & Pick<CatalogView, 'keys'>): CatalogView => ({
   get: (key) => catalog.get(key)?.value,
   list: (prefix) => catalog.list(prefix),
+  keys: catalog.keys?.bind(catalog),
 });

@@ -1,10 +1,10 @@
 import type { Digest } from '../../protocol/digest.ts';
-import { namespaceOf, upstreamOf } from '../../protocol/image-reference.ts';
+import { upstreamOf } from '../../protocol/image-reference.ts';
 import type { ManifestRecord, RepositoryRecord, TagRecord } from '../../protocol/schemas/image.ts';
-import type { Catalog } from '../catalog/catalog.ts';
+import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import { historyOf, type RecordKey } from '../catalog/core/record-kind.ts';
 import { compareText } from '../lib/core/order.ts';
-import { countedIn } from './core/quotas.ts';
+import { countedBlobs } from './core/quotas.ts';
 import { manifestsOf, repositoryIn, tagsOf } from './core/repository-contents.ts';
 import { blobsOf, fingerprintOf, type SizedBlob, uniqueSizeBytes } from './core/sizes.ts';
 import { hiddenBlobRecords, manifestRecords, repositoryRecords, tagRecords } from './records.ts';
@@ -83,12 +83,9 @@ export class ImageCatalog {
 
   /** Returns the size of the blobs that count towards the quota of a namespace, including the `added` ones. */
   usedBytes(namespace: string, added: readonly SizedBlob[] = []): number {
-    const blobs = this.repositories()
-      .values()
-      .filter((repository) => namespaceOf(repository) === namespace)
-      .flatMap((repository) => countedIn(namespace, this.manifests(repository)).flatMap(blobsOf))
-      .map(({ digest, sizeBytes }) => ({ digest, sizeBytes }));
-    return uniqueSizeBytes([...blobs, ...added]);
+    const counted = new Set<Digest>();
+    const storedBytes = uniqueSizeBytes(countedBlobs(catalogViewOf(this.#catalog), namespace), counted);
+    return storedBytes + uniqueSizeBytes(added, counted);
   }
 
   /** Returns the tag values that lost a conflict when a partition healed, for as long as the catalog's history keeps them. */

@@ -22,6 +22,7 @@ export const logStream = defineStream('logs.read', { request: LogRequest, timeou
 const POLL_MS = 1_000;
 /** The most text that is buffered to return the tail of a filtered log. */
 const FILTERED_CHARS_MAX = 4 * 1024 * 1024;
+const BATCH_LINES = 128;
 
 export interface LogSourceDeps {
   readonly calls: Calls;
@@ -148,7 +149,8 @@ export class LogSource {
     for await (const records of this.#lines(engineId, range, request, signal)) {
       for (const record of records) newest.add(record);
     }
-    yield newest.items;
+    const { items } = newest;
+    for (let at = 0; at < items.length; at += BATCH_LINES) yield items.slice(at, at + BATCH_LINES);
   }
 
   async *#lines(

@@ -5,6 +5,7 @@ import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
+import { readSlices } from '../lib/read-slices.ts';
 import type { Calls } from '../mesh/calls.ts';
 import type { StreamDefinition } from '../mesh/define-call.ts';
 
@@ -47,7 +48,7 @@ export async function* receiveRecords<Q, T>(
   try {
     const decoder = new TextDecoder();
     let rest = '';
-    for await (const chunk of stream) {
+    for await (const chunk of readSlices(stream)) {
       const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
       rest = lines.pop() ?? '';
       if (rest.length > RECORD_CHARS_MAX) throw invalidStream();

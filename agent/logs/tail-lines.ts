@@ -3,8 +3,10 @@ import type { LogRecord } from '../../protocol/schemas/logs.ts';
 import { LineJoiner } from './core/line-joiner.ts';
 import { TailBuffer } from './core/tail-buffer.ts';
 
-/** The most text that is buffered while counting lines. */
-const BUFFER_CHARS_MAX = 4 * 1024 * 1024;
+/** The most that is buffered while counting lines. */
+const BUFFER_CHARS_MAX = 512 * 1024;
+/** The memory that a line takes besides its text. */
+const LINE_CHARS = 128;
 const GROWTH_FACTOR = 8;
 /** No further round starts if it would read about this much. Without a limit, a line that never ends would be read in full. */
 const ROUND_BYTES_MAX = 16 * 1024 * 1024;
@@ -16,30 +18,28 @@ export type ReadTail = (messages: number, joiner: LineJoiner) => AsyncIterable<r
  * Yields the last `tail` complete lines of a log.
  *
  * Docker counts each part of a long line as a line, so each round requests more messages until there are enough lines. One extra
- * line is requested, because the first may be incomplete. If the lines are too large to buffer, Docker's own count is used.
+ * line is requested, because the first may be incomplete. Lines that are too large to buffer are counted first, and then read again.
  */
 export async function* tailLines(read: ReadTail, tail: number): AsyncGenerator<readonly LogRecord[]> {
   for (let requested = tail + 1; ; requested *= GROWTH_FACTOR) {
     const joiner = new LineJoiner();
-    const buffer = new TailBuffer<LogRecord>(tail, BUFFER_CHARS_MAX, ({ text = '' }) => text.length);
+    const buffer = new TailBuffer<LogRecord>(tail, BUFFER_CHARS_MAX, ({ text = '' }) => text.length + LINE_CHARS);
     let lines = 0;
     for await (const records of read(requested, joiner)) {
       for (const record of records) buffer.add(record);
       lines += records.length;
     }
-    const { items } = buffer;
-    const isTooLarge = items.length < Math.min(lines, tail);
-    if (isTooLarge && requested === tail + 1) {
-      yield* read(tail, new LineJoiner());
-      return;
-    }
     const { consumed } = joiner;
     const isWholeLog = consumed.messages < requested;
     const isLastRound =
       requested * GROWTH_FACTOR > limits.logTailLines || consumed.bytes * GROWTH_FACTOR > ROUND_BYTES_MAX;
-    if (lines > tail || isWholeLog || isTooLarge || isLastRound) {
-      yield items;
-      return;
+    if (lines <= tail && !isWholeLog && !isLastRound) continue;
+    if (buffer.items.length === Math.min(lines, tail)) return yield buffer.items;
+    let surplus = Math.max(0, lines - tail);
+    for await (const records of read(requested, new LineJoiner())) {
+      if (records.length > surplus) yield records.slice(surplus);
+      surplus = Math.max(0, surplus - records.length);
     }
+    return;
   }
 }

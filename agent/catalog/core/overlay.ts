@@ -1,3 +1,4 @@
+import { keysUnder } from './values-under.ts';
 import { compareText } from '../../lib/core/order.ts';
 import type { KeyPrefix, RecordKey } from './record-kind.ts';
 import type { CatalogView, Write } from './verdict.ts';
@@ -7,6 +8,10 @@ export function overlay(view: CatalogView, writes: readonly Write[]): CatalogVie
   const written = new Map(writes.map(({ key, value }) => [key, value]));
   return {
     get: <T>(key: RecordKey<T>) => (written.has(key) ? (written.get(key) as T | undefined) : view.get(key)),
+    keys: (prefix) => {
+      const added = written.keys().filter((key) => key.startsWith(prefix) && written.get(key) !== undefined);
+      return [...keysUnder(view, prefix).filter((key) => !written.has(key)), ...added].sort(compareText);
+    },
     list: <T>(prefix: KeyPrefix<T>) => {
       const kept = view.list(prefix).filter(({ key }) => !written.has(key));
       const added = [...written].flatMap(([key, value]) =>

@@ -11,6 +11,8 @@ import type { KeyPrefix, RecordKey } from './record-kind.ts';
 export interface CatalogView {
   get<T>(key: RecordKey<T>): T | undefined;
   list<T>(prefix: KeyPrefix<T>): readonly { readonly key: RecordKey<T>; readonly value: T }[];
+  /** See `keysUnder`. */
+  readonly keys?: ((prefix: KeyPrefix<unknown>) => readonly string[]) | undefined;
 }
 
 /** The inputs of a decision besides the catalog: the sender, the member that took the request, time, randomness and hashing. */

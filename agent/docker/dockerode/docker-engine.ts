@@ -1,3 +1,4 @@
+import { readSlices } from '../../lib/read-slices.ts';
 import { Agent } from 'node:http';
 import { Readable } from 'node:stream';
 import { inspect } from 'node:util';
@@ -457,8 +458,8 @@ export class DockerEngine implements Engine {
         this.#openLog(engineId, range, abort.signal),
       );
       const frames = new LogFrameReader();
-      for await (const chunk of stream) {
-        const messages = frames.push(chunk as Buffer);
+      for await (const chunk of readSlices(stream)) {
+        const messages = frames.push(chunk);
         if (messages.length > 0) yield messages;
       }
       const last = frames.end();

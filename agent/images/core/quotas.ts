@@ -1,3 +1,5 @@
+import type { Digest } from '../../../protocol/digest.ts';
+import { valuesUnder } from '../../catalog/core/values-under.ts';
 import { namespaceOf, upstreamOf } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
@@ -55,9 +57,9 @@ export function checkQuota(repository: string, manifest: ManifestFacts, view: Ca
   const namespace = namespaceOf(repository);
   const quotaBytes = view.get(namespaceRecords.key(namespace))?.quotaBytes;
   if (quotaBytes === undefined) return undefined;
-  const blobs = countedBlobs(view, namespace);
-  const beforeBytes = uniqueSizeBytes(blobs);
-  const afterBytes = uniqueSizeBytes([...blobs, ...blobsOf(manifest)]);
+  const counted = new Set<Digest>();
+  const beforeBytes = uniqueSizeBytes(countedBlobs(view, namespace), counted);
+  const afterBytes = beforeBytes + uniqueSizeBytes(blobsOf(manifest), counted);
   if (afterBytes <= quotaBytes || afterBytes <= beforeBytes) return undefined;
   const sizes = {
     quota: formatBytesRoundedDown(quotaBytes),
@@ -67,10 +69,9 @@ export function checkQuota(repository: string, manifest: ManifestFacts, view: Ca
   return refuse('quota-exceeded', msg('images.quota-image-too-large', { namespace, ...sizes }));
 }
 
-/** Returns the blobs that count towards the quotas of a namespace and its team. */
-export function countedBlobs(view: CatalogView, namespace: string): readonly SizedBlob[] {
+/** Yields the blobs that count towards the quotas of a namespace and its team. */
+export function* countedBlobs(view: CatalogView, namespace: string): Generator<SizedBlob> {
   // Repositories without a slash belong to the default namespace, so its keys have no common prefix.
   const prefix = namespace === namespaceOf('') ? manifestRecords.prefix() : manifestRecords.prefix(namespace);
-  const manifests = view.list(prefix).map(({ value }) => value);
-  return countedIn(namespace, manifests).flatMap(blobsOf);
+  for (const manifest of valuesUnder(view, prefix)) yield* countedIn(namespace, [manifest]).flatMap(blobsOf);
 }

@@ -9,12 +9,13 @@ export const blobsOf = (
   manifest: Pick<ManifestRecord, 'digest' | 'sizeBytes' | 'config' | 'layers'>,
 ): readonly SizedBlob[] => [manifest, ...(manifest.config === undefined ? [] : [manifest.config]), ...manifest.layers];
 
-/** Returns the total size of the blobs, counting each digest once. */
-export function uniqueSizeBytes(blobs: Iterable<SizedBlob>): number {
-  const sizes = new Map<Digest, number>();
-  for (const { digest, sizeBytes } of blobs) sizes.set(digest, sizeBytes);
+/** Returns the total size of the blobs, counting each digest once. It skips those in `counted`, and adds the others to it. */
+export function uniqueSizeBytes(blobs: Iterable<SizedBlob>, counted = new Set<Digest>()): number {
   let sumBytes = 0;
-  for (const sizeBytes of sizes.values()) sumBytes += sizeBytes;
+  for (const { digest, sizeBytes } of blobs) {
+    if (!counted.has(digest)) sumBytes += sizeBytes;
+    counted.add(digest);
+  }
   return sumBytes;
 }
 

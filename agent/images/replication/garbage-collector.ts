@@ -23,7 +23,7 @@ import { fingerprintOf } from '../core/sizes.ts';
 import type { ImageCatalog } from '../image-catalog.ts';
 import type { ImagePeers } from '../image-peers.ts';
 import { manifestRecords, repositoryRecords, tagRecords } from '../records.ts';
-import { createPacer } from './pacer.ts';
+import { createPacer } from '../../lib/pacer.ts';
 import { PENDING_KEPT_MS } from './pending-blobs.ts';
 import type { Replication } from './replication.ts';
 

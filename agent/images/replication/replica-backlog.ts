@@ -4,7 +4,7 @@ import type { Clock } from '../../lib/clock.ts';
 import type { ImageCatalog } from '../image-catalog.ts';
 import type { ImagePeers } from '../image-peers.ts';
 import type { LocalBlobIndex } from './local-blob-index.ts';
-import { createPacer } from './pacer.ts';
+import { createPacer } from '../../lib/pacer.ts';
 
 /** Private blobs are tracked like a repository with this name, which no real one can have. */
 const PRIVATE = '';

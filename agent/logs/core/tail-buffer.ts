@@ -23,7 +23,7 @@ export class TailBuffer<T> {
       this.#chars -= this.#sizeOf(dropped);
     }
     // Compact only occasionally, because it copies all remaining items.
-    if (this.#first > 1_024 && this.#first * 2 > this.#items.length) {
+    if (this.#first * 2 > this.#items.length) {
       this.#items = this.#items.slice(this.#first);
       this.#first = 0;
     }

@@ -25,7 +25,8 @@ const muxing = yamux({
   maxInboundStreams: muxedStreams,
   maxOutboundStreams: muxedStreams,
   // The window must fit in the read buffer, or the streams of a slow reader are reset.
-  streamOptions: { maxStreamWindowSize: 4 * MiB, maxReadBufferLength: 8 * MiB },
+  // A stalled reader holds up to two windows. One carries 10 MB/s at a round-trip time of 50 ms.
+  streamOptions: { maxStreamWindowSize: MiB / 2, maxReadBufferLength: 8 * MiB },
   // A burst of calls can reach the peer before it has finished its handshake.
   maxEarlyStreams: limits.callsPerPeer,
 });

@@ -1,3 +1,4 @@
+import { valuesUnder } from '../../catalog/core/values-under.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { isName } from '../../../protocol/names.ts';
 import { isDnsName } from '../../../protocol/route-syntax.ts';
@@ -44,7 +45,7 @@ export function isOwnable(kind: OwnedKind, name: string): boolean {
   return isName(name) && (kind === 'group' || !reservedNames[kind].includes(name));
 }
 
-const hasAny = (view: CatalogView, prefix: KeyPrefix<unknown>): boolean => view.list(prefix).length > 0;
+const hasAny = (view: CatalogView, prefix: KeyPrefix<unknown>): boolean => !valuesUnder(view, prefix).next().done;
 
 /** Checks whether something has this name, or data is stored under it. */
 export function isInUse(view: CatalogView, kind: OwnedKind, name: string): boolean {

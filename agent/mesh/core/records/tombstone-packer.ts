@@ -32,7 +32,8 @@ export class TombstonePacker {
       if (this.#authors.length >= NUMBERED_MAX) return stamp;
       this.#numbers.set(author, this.#authors.push(author) - 1);
     }
-    return `${stamp.slice(0, HLC_TIME_LENGTH)}#${this.#numbers.get(author)}`;
+    // `join` copies. A concatenation would refer to the whole timestamp, and keep it in memory.
+    return [stamp.slice(0, HLC_TIME_LENGTH), this.#numbers.get(author)].join('#');
   }
 
   #lengthen(short: string): string {
