@@ -2,6 +2,7 @@ import type { Digest } from '../../protocol/digest.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
+import { elapsedMs } from '../lib/elapsed.ts';
 import { rank } from '../mesh/core/rendezvous.ts';
 import type { PieceSource } from './blobs.ts';
 import { holdersOf, rendezvousKey } from './core/holders.ts';
@@ -129,7 +130,7 @@ export class ImagePeers {
       const host = view.host(hostId);
       if (host === undefined) return false;
       if (host.status === 'alive' || host.status === 'suspect') return true;
-      return host.incarnation > 0 && clock.nowMs() - host.sinceMs < AWAY_MS;
+      return host.incarnation > 0 && elapsedMs(clock, host.sinceMs) < AWAY_MS;
     };
     const eligible = view.memberIds().filter(isEligible);
     // Draining hosts get no replicas unless there are no other hosts.

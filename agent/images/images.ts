@@ -10,11 +10,13 @@ import type { CommandTable } from '../catalog/core/command.ts';
 import { operationRecords } from '../catalog/records.ts';
 import type { SecretCipher } from '../catalog/secret-cipher.ts';
 import type { Steward } from '../catalog/steward.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
 import type { Engine, RegistryLogin } from '../docker/engine.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { hostIntentRecords } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
+import type { Controllers } from '../lib/controllers/controller.ts';
 import type { Log } from '../lib/log.ts';
 import type { Calls } from '../mesh/calls.ts';
 import { isNewRun } from '../mesh/core/membership/liveness.ts';
@@ -37,7 +39,7 @@ import { ImageViews } from './image-views.ts';
 import { LayerProgress } from './layer-progress.ts';
 import { MeshRegistry } from './mesh-registry.ts';
 import { PrivateBlobs } from './private-blobs.ts';
-import { imageSettingsRecord, manifestRecords } from './records.ts';
+import { imageSettingsRecord } from './records.ts';
 import type { Caller } from './registry-backend.ts';
 import { type RegistryAccounts, RegistryGate } from './registry-gate.ts';
 import { GarbageCollector } from './replication/garbage-collector.ts';
@@ -50,13 +52,6 @@ import { Swarm } from './swarm/swarm.ts';
 import { TrackerService } from './swarm/tracker-service.ts';
 import { UpstreamConfigs } from './swarm/upstream-configs.ts';
 import { UpstreamImages } from './upstream-images.ts';
-
-/** How often the disk usage of the blob store is sampled. */
-const USAGE_EVERY_MS = 5_000;
-/** This host announces its full list of blobs every 18 samples (90 s). */
-const SAMPLES_PER_ANNOUNCEMENT = 18;
-/** With many blobs the full list is announced less often, so that its average cost stays the same. */
-const ANNOUNCED_PER_SAMPLE = 100;
 
 export interface ImagesDeps {
   readonly identity: Identity;
@@ -72,6 +67,7 @@ export interface ImagesDeps {
   readonly events: EventRecorder;
   readonly engine: Pick<Engine, 'pull' | 'findImage'>;
   readonly cipher: SecretCipher;
+  readonly controllers: Controllers;
   readonly clock: Clock;
   readonly log: Log;
   /** The address at which this host's Docker engine reaches the registry, such as `127.0.0.1:5000`. Undefined if the registry is disabled. */
@@ -98,17 +94,12 @@ export class Images implements HostImages {
   readonly #swarm: Swarm;
   readonly #trackerService: TrackerService;
   readonly #replicas: ReplicaReconciler;
-  readonly #collector: GarbageCollector;
   readonly #tasks: ImageTasks;
   readonly #operations: ImageOperations;
   readonly #progress: LayerProgress;
   readonly #prefetch: Prefetch;
   readonly #incarnations = new Map<HostId, number>();
   readonly #usage: UsageReporter;
-  /** Set when trackers may have stale entries for this host. At startup they may still have those of its previous run. */
-  #isAnnouncementDue = true;
-  #samples = 0;
-  #stopSampling = () => {};
   #stopListening = () => {};
 
   constructor(deps: ImagesDeps) {
@@ -133,6 +124,7 @@ export class Images implements HostImages {
     const upstreams = new UpstreamImages({ ...common, upstreamConfigs });
     const collector = new GarbageCollector({
       ...common,
+      hostId: identity.hostId,
       replication,
       onRemoved: (digest) => this.#removed(digest),
     });
@@ -148,7 +140,6 @@ export class Images implements HostImages {
     });
     this.#localIndex = localIndex;
     this.#swarm = swarm;
-    this.#collector = collector;
     this.#trackerService = new TrackerService({ ...common, upstreamConfigs, swarm });
     this.#replicas = new ReplicaReconciler({ ...common, localIndex, replication });
     this.#operations = new ImageOperations(common);
@@ -180,11 +171,19 @@ export class Images implements HostImages {
         .slice(0, 256)
         .map((transfer) => ({ ...transfer, peers: transfer.peers.map((peer) => ({ ...peer })) })),
     }));
+    deps.controllers.define({
+      name: 'transfer-limits',
+      watches: [watchRecords(catalog, [imageSettingsRecord])],
+      reconcile: () => {
+        const { uploadBytesPerS, downloadBytesPerS, originBytesPerS } = records.get(imageSettingsRecord.key()) ?? {};
+        return deps.blobs.setCaps({ uploadBytesPerS, downloadBytesPerS, originBytesPerS });
+      },
+    });
     deps.mesh.onSwarm((from, message) => void swarm.receive(from, message));
   }
 
   async start(): Promise<void> {
-    const { blobs, clock } = this.#deps;
+    const { blobs } = this.#deps;
     this.#stopListening = blobs.onEvent((event) => {
       if (event.type === 'stored') return this.#localIndex.stored(event.digest, event.sizeBytes);
       this.#removed(event.digest);
@@ -193,27 +192,16 @@ export class Images implements HostImages {
     await this.#localIndex.start();
     await this.registry.start();
     await this.#usage.sample();
-    this.#stopSampling = clock.every(USAGE_EVERY_MS, () => {
-      this.#announceIfDue();
-      void this.#usage.sample();
-    });
-    await this.#applySettings();
-    this.#replicas.start();
-    this.#collector.start();
     this.#operations.start();
   }
 
   stop(): void {
-    this.#stopSampling();
     this.#stopListening();
     this.#tasks.stop();
     this.#operations.stop();
-    this.#collector.stop();
-    this.#replicas.stop();
     this.#prefetch.stop();
     this.#trackerService.stop();
     this.#swarm.stop();
-    this.#localIndex.stop();
   }
 
   /** Resumes this host's tasks in running image operations. Call it after the first attempt to connect to Docker. */
@@ -291,7 +279,7 @@ export class Images implements HostImages {
 
   /** Called when other members declared this host dead. They have forgotten its blobs, so it announces them again. */
   declaredDead(): void {
-    this.#isAnnouncementDue = true;
+    this.#localIndex.announceAll();
   }
 
   hostRecordChanged(): void {
@@ -304,8 +292,7 @@ export class Images implements HostImages {
       this.#tasks.wake();
       this.#operations.wake();
     }
-    if (keys.some(manifestRecords.owns) || keys.some(hostIntentRecords.owns)) this.#replicas.wake();
-    if (keys.some(imageSettingsRecord.owns)) void this.#applySettings();
+    if (keys.some(hostIntentRecords.owns)) this.#replicas.wake();
   }
 
   async #isOnOwnEngine(reference: string, signal: AbortSignal): Promise<boolean> {
@@ -335,26 +322,6 @@ export class Images implements HostImages {
       () => arrived()?.bytes,
       this.engineLogin(),
     );
-  }
-
-  async #applySettings(): Promise<void> {
-    const { blobs, catalog, log } = this.#deps;
-    const { uploadBytesPerS, downloadBytesPerS, originBytesPerS } = catalog.get(imageSettingsRecord.key())?.value ?? {};
-    try {
-      await blobs.setCaps({ uploadBytesPerS, downloadBytesPerS, originBytesPerS });
-    } catch (error) {
-      log.error({ error }, 'could not apply the bandwidth limits for image transfers');
-    }
-  }
-
-  /** Also runs periodically without a known reason, because announcements can be lost. */
-  #announceIfDue(): void {
-    this.#samples += 1;
-    const period = Math.max(SAMPLES_PER_ANNOUNCEMENT, this.#localIndex.size / ANNOUNCED_PER_SAMPLE);
-    if (!this.#isAnnouncementDue && this.#samples < period) return;
-    this.#samples = 0;
-    this.#isAnnouncementDue = false;
-    this.#localIndex.announceAll();
   }
 }
 

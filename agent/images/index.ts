@@ -33,7 +33,7 @@ import { namespaceRoutes } from './routes/namespaces.ts';
 import { repositoryRoutes } from './routes/repositories.ts';
 import { transferRoutes } from './routes/transfers.ts';
 import { upstreamRoutes } from './routes/upstreams.ts';
-import { createTagConflictResolver } from './tag-conflict-resolver.ts';
+import { defineTagConflictResolver } from './tag-conflict-resolver.ts';
 
 export const imagesModule = {
   records: [
@@ -97,7 +97,7 @@ export function createImagesModule(deps: ImagesModuleDeps) {
     changed: deps.hostRecordChanged,
   });
   subscribe(images, deps);
-  const tagConflictResolver = createTagConflictResolver(deps);
+  defineTagConflictResolver(deps);
   deps.presentOperations((record, hasSteps) => {
     if (!isImageOperation(record)) return undefined;
     const operation = composeImageOperation(
@@ -119,12 +119,8 @@ export function createImagesModule(deps: ImagesModuleDeps) {
     init: () => images.start(),
     start() {
       images.resume();
-      tagConflictResolver.start();
     },
-    stop() {
-      tagConflictResolver.stop();
-      images.stop();
-    },
+    stop: () => images.stop(),
   };
 }
 

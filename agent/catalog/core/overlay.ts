@@ -1,6 +1,6 @@
-import { keysUnder } from './values-under.ts';
 import { compareText } from '../../lib/core/order.ts';
 import type { KeyPrefix, RecordKey } from './record-kind.ts';
+import { keysUnder } from './values-under.ts';
 import type { CatalogView, Write } from './verdict.ts';
 
 /** Returns a view of the catalog as it would be after the given writes. */

@@ -1,4 +1,3 @@
-import { readSlices } from '../../lib/read-slices.ts';
 import { Agent } from 'node:http';
 import { Readable } from 'node:stream';
 import { inspect } from 'node:util';
@@ -7,6 +6,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { isImageReference } from '../../../protocol/image-reference.ts';
 import { msg, verbatim } from '../../../protocol/messages/message.ts';
 import { compareText } from '../../lib/core/order.ts';
+import { readSlices } from '../../lib/read-slices.ts';
 import type { EngineEndpoint } from '../engine.ts';
 import {
   type ContainerExport,

@@ -5,6 +5,7 @@ import type { DiskBlob } from './disk-blob.ts';
 export class BlobIndex {
   readonly #blobs = new Map<Digest, DiskBlob>();
   #totalBytes = 0;
+  #pinnedBytes = 0;
 
   get size(): number {
     return this.#blobs.size;
@@ -15,6 +16,16 @@ export class BlobIndex {
     return this.#totalBytes;
   }
 
+  get pinnedBytes(): number {
+    return this.#pinnedBytes;
+  }
+
+  /** Pins or unpins a blob that is in the index. */
+  pin(blob: DiskBlob, isPinned: boolean): void {
+    if (blob.isPinned !== isPinned) this.#pinnedBytes += isPinned ? blob.sizeBytes : -blob.sizeBytes;
+    blob.isPinned = isPinned;
+  }
+
   get(digest: Digest): DiskBlob | undefined {
     return this.#blobs.get(digest);
   }
@@ -23,6 +34,7 @@ export class BlobIndex {
     this.delete(blob.digest);
     this.#blobs.set(blob.digest, blob);
     this.#totalBytes += blob.sizeBytes;
+    if (blob.isPinned) this.#pinnedBytes += blob.sizeBytes;
   }
 
   delete(digest: Digest): DiskBlob | undefined {
@@ -30,6 +42,7 @@ export class BlobIndex {
     if (blob === undefined) return undefined;
     this.#blobs.delete(digest);
     this.#totalBytes -= blob.sizeBytes;
+    if (blob.isPinned) this.#pinnedBytes -= blob.sizeBytes;
     return blob;
   }
 

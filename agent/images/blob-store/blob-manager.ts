@@ -132,7 +132,7 @@ export class BlobManager {
       await writing(() =>
         partial === undefined ? this.#files.writeMetadata(digest, { ...metadata, isPinned }) : partial.pin(isPinned),
       );
-      blob.isPinned = isPinned;
+      this.index.pin(blob, isPinned);
       this.#lastUse.rewritten(blob);
     });
   }

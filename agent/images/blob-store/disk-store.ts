@@ -78,11 +78,9 @@ export class DiskStore implements BlobStore {
   }
 
   async usage(): Promise<StoreUsage> {
-    const { index } = this.#manager;
-    let pinnedBytes = 0;
-    for (const blob of index) if (blob.isPinned) pinnedBytes += blob.sizeBytes;
+    const { size, pinnedBytes } = this.#manager.index;
     const { usedBytes, quotaBytes } = this.#space;
-    return { blobs: index.size, usedBytes, pinnedBytes, quotaBytes, diskFreeBytes: await this.#space.diskFreeBytes() };
+    return { blobs: size, usedBytes, pinnedBytes, quotaBytes, diskFreeBytes: await this.#space.diskFreeBytes() };
   }
 
   onEvent(handler: (event: BlobStoreEvent) => void): () => void {

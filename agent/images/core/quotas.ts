@@ -1,11 +1,11 @@
 import type { Digest } from '../../../protocol/digest.ts';
-import { valuesUnder } from '../../catalog/core/values-under.ts';
 import { namespaceOf, upstreamOf } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { ManifestFacts, ManifestRecord, NamespaceRecord } from '../../../protocol/schemas/image.ts';
 import { formatBytesRoundedDown } from '../../../protocol/units.ts';
+import { valuesUnder } from '../../catalog/core/values-under.ts';
 import {
   type CatalogView,
   type DecideContext,

@@ -21,6 +21,8 @@ export interface ReachableInput {
   /** The images of all containers, and of all versions in the catalog, because any version can be a rollback target. */
   readonly uses: Iterable<ImageUse>;
   readonly nowMs: number;
+  /** Returns the time since a timestamp, without clock steps. By default, it is counted up to `nowMs`. */
+  readonly elapsedMs?: (since: string) => number;
   /** How long a pushed manifest is kept after it becomes unreferenced. A new reference may still be replicating, or be added later. */
   readonly graceMs: number;
 }
@@ -58,7 +60,7 @@ export function isKeptByTags(manifests: readonly ManifestRecord[], tags: readonl
 
 /** Works like `reachable`, but leaves out the used digests that have no manifest, so its cost does not depend on their number. */
 export function mark(
-  { manifests, tags, nowMs, graceMs }: Omit<ReachableInput, 'uses'>,
+  { manifests, tags, nowMs, graceMs, elapsedMs = (since) => nowMs - Date.parse(since) }: Omit<ReachableInput, 'uses'>,
   used: ReadonlySet<Digest>,
 ): Reachable {
   const graph = new Graph(manifests);
@@ -67,7 +69,9 @@ export function mark(
   const needed = new Set(manifests.filter((manifest) => graph.isReached(manifest)));
   for (const manifest of manifests) {
     const keptMs = upstreamOf(manifest.repository) === undefined ? graceMs : UPSTREAM_KEPT_MS;
-    if (unneededMs(manifest, nowMs) < keptMs) graph.reach(manifest.repository, manifest.digest);
+    // The grace period starts at the time in the record, so that all members count from the same moment.
+    const unneededMs = manifest.unneededSince === undefined ? 0 : elapsedMs(manifest.unneededSince);
+    if (unneededMs < keptMs) graph.reach(manifest.repository, manifest.digest);
   }
   const blobs = graph.blobs();
   const outdated = manifests
@@ -82,10 +86,6 @@ function corrected(manifest: ManifestRecord, isNeeded: boolean, nowMs: number): 
   if (isNeeded === (unneededSince === undefined)) return [];
   return [isNeeded ? rest : { ...rest, unneededSince: new Date(nowMs).toISOString() }];
 }
-
-/** The grace period starts at the time in the record, so that all members count from the same moment. */
-const unneededMs = ({ unneededSince }: ManifestRecord, nowMs: number): number =>
-  unneededSince === undefined ? 0 : nowMs - Date.parse(unneededSince);
 
 const ageMs = ({ repository, pushedAt }: Dated, nowMs: number): number =>
   upstreamOf(repository) === undefined ? 0 : nowMs - Date.parse(pushedAt);

@@ -1,6 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { imagesOf } from '../../../protocol/extra-containers.ts';
+import type { HostId } from '../../../protocol/ids.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { ManifestRecord, TagRecord } from '../../../protocol/schemas/image.ts';
@@ -10,8 +11,10 @@ import type { Write } from '../../catalog/core/verdict.ts';
 import type { Steward } from '../../catalog/steward.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import type { Clock } from '../../lib/clock.ts';
-import type { Log } from '../../lib/log.ts';
-import { stewardOf } from '../../mesh/core/rendezvous.ts';
+import type { Controllers } from '../../lib/controllers/controller.ts';
+import { elapsedMs } from '../../lib/elapsed.ts';
+import { Limiter } from '../../lib/limiter.ts';
+import { createPacer } from '../../lib/pacer.ts';
 import { digestsOf, type ImageUse } from '../../runtime/core/image-digests.ts';
 import type { StoredBlob } from '../blob-store/blob-store.ts';
 import type { Blobs } from '../blobs.ts';
@@ -21,15 +24,14 @@ import { isExpired, isKeptByTags, mark, type Reachable, reachable } from '../cor
 import { tagsToDelete } from '../core/retention.ts';
 import { fingerprintOf } from '../core/sizes.ts';
 import type { ImageCatalog } from '../image-catalog.ts';
-import type { ImagePeers } from '../image-peers.ts';
 import { manifestRecords, repositoryRecords, tagRecords } from '../records.ts';
-import { createPacer } from '../../lib/pacer.ts';
 import { PENDING_KEPT_MS } from './pending-blobs.ts';
 import type { Replication } from './replication.ts';
 
 /** How long unreferenced images are kept. A new reference may still be replicating, or a user may want the image back. */
 const GRACE_MS = 2 * 3_600_000;
-const SWEEP_EVERY_MS = 10 * 60_000;
+/** Sweeps run with the resync of their controllers. The first one waits, so that interrupted pushes can resume. */
+const FIRST_SWEEP_MS = 10 * 60_000;
 /** How long a partial blob of a referenced image is kept after its last use. */
 const STALE_PARTIAL_MS = 24 * 3_600_000;
 /** How long to wait for one steward's writes to reach the other members. */
@@ -42,12 +44,12 @@ export interface GarbageCollectorDeps {
   readonly blobs: Blobs;
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly images: ImageCatalog;
-  readonly peers: ImagePeers;
+  readonly hostId: HostId;
   readonly replication: Pick<Replication, 'isLeased'>;
   readonly steward: Pick<Steward, 'change'>;
-  readonly view: Pick<MeshView, 'containers'>;
+  readonly view: Pick<MeshView, 'containers' | 'stewardOf'>;
   readonly clock: Clock;
-  readonly log: Log;
+  readonly controllers: Controllers;
   /** Called when a blob is removed from this host. */
   readonly onRemoved: (digest: Digest) => void;
   /** Whether this member has synced enough of the catalog to delete its local blobs. */
@@ -67,53 +69,72 @@ export interface Collected {
  */
 export class GarbageCollector {
   readonly #deps: GarbageCollectorDeps;
-  /** Whether a repository can have no garbage until it changes. Sweeps do not read such a repository. */
-  readonly #isSettled: (repository: string) => boolean;
-  #cancelSweeps = () => {};
-  #sweeping: Promise<unknown> = Promise.resolve();
-  #isStopped = false;
+  /** By repository: whether it can have no garbage until it changes. Sweeps do not read such a repository. */
+  readonly #settled = new Map<string, boolean>();
+  readonly #blobSweeps = new Limiter(1);
 
   constructor(deps: GarbageCollectorDeps) {
     this.#deps = deps;
-    this.#isSettled = deps.images.memoize((repository) => {
-      if (upstreamOf(repository) !== undefined) return false;
-      const tags = deps.images.tags(repository);
-      if (this.#unretained(repository, tags).length > 0) return false;
-      return isKeptByTags(deps.images.manifests(repository), tags);
+    const { images, controllers } = deps;
+    images.onChange((repository) => this.#settled.delete(repository));
+    /** Shared by the repositories of one sweep. Deletions are decided with the current uses. */
+    let used: ReadonlySet<Digest> | undefined;
+    controllers.define({
+      name: 'image-retention',
+      keys: () => {
+        used = undefined;
+        return images.repositories().filter((repository) => !this.#settled.get(repository));
+      },
+      stewardKey: repositoryRecords.key,
+      // A sweep in a minority is skipped. If it waited for `majority`, it would run before the other side's tags have arrived.
+      requires: ['synced'],
+      debounceMs: FIRST_SWEEP_MS,
+      concurrency: 1,
+      reconcile: async (repository) => {
+        used ??= digestsOf(this.#uses());
+        if (!this.#isRestoring()) await this.#sweepRecords(repository, used, GRACE_MS);
+      },
+    });
+    controllers.define({
+      name: 'blob-collection',
+      requires: ['synced'],
+      debounceMs: FIRST_SWEEP_MS,
+      reconcile: async () => {
+        if (!this.#isRestoring()) await this.#blobSweeps.run(() => this.#dropBlobs(GRACE_MS));
+      },
     });
   }
 
-  start(): void {
-    const { clock, log } = this.#deps;
-    this.#cancelSweeps = clock.every(SWEEP_EVERY_MS, () => {
-      this.collect().catch((error: unknown) => {
-        if (!(error instanceof ShoalError)) throw error;
-        log.debug({ error }, 'garbage collection stopped early; the next sweep will continue');
-      });
-    });
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    this.#cancelSweeps();
-  }
-
-  /** Runs a sweep after any sweeps that are already running or queued. */
-  collect(graceMs: number = GRACE_MS): Promise<Collected> {
-    const sweep = () => this.#sweep(graceMs);
-    const mine = this.#sweeping.then(sweep, sweep);
-    this.#sweeping = mine.catch(() => undefined);
-    return mine;
-  }
-
-  async #sweep(graceMs: number): Promise<Collected> {
-    if (!this.#deps.isReady()) throw new ShoalError('not-ready', msg('images.catalog-not-synced'));
-    if (this.#deps.catalog.get(restoreRecord.key())?.value.isWaiting)
-      throw new ShoalError('conflict', msg('backups.waiting'));
-    const written = this.#deps.isInMajority() ? await this.#sweepRecords(graceMs) : 0;
+  /** Sweeps now, at a user's request. */
+  async collect(graceMs: number = GRACE_MS): Promise<Collected> {
+    const { images, view, hostId, clock, isReady } = this.#deps;
+    if (!isReady()) throw new ShoalError('not-ready', msg('images.catalog-not-synced'));
+    if (this.#isRestoring()) throw new ShoalError('conflict', msg('backups.waiting'));
+    const pace = createPacer(clock);
+    const used = digestsOf(this.#uses());
+    let written = 0;
+    for (const repository of images.repositories()) {
+      await pace();
+      if (view.stewardOf(repositoryRecords.key(repository)) === hostId)
+        written += await this.#sweepRecords(repository, used, graceMs);
+    }
     // Other stewards may be applying retention rules right now. Wait for their writes, so that this sweep frees those layers too.
-    if (written > 0 || this.#hasRetention()) await this.#pause(GOSSIP_MS);
-    return this.#dropBlobs(graceMs);
+    if (written > 0 || this.#hasRetention()) await new Promise<void>((resolve) => clock.after(GOSSIP_MS, resolve));
+    return this.#blobSweeps.run(() => this.#dropBlobs(graceMs));
+  }
+
+  #isRestoring(): boolean {
+    return this.#deps.catalog.get(restoreRecord.key())?.value.isWaiting === true;
+  }
+
+  #isSettled(repository: string): boolean {
+    const { images } = this.#deps;
+    if (!this.#settled.has(repository) && upstreamOf(repository) === undefined) {
+      const tags = images.tags(repository);
+      const isRetained = this.#unretained(repository, tags).length === 0;
+      this.#settled.set(repository, isRetained && isKeptByTags(images.manifests(repository), tags));
+    }
+    return this.#settled.get(repository) === true;
   }
 
   #hasRetention(): boolean {
@@ -121,30 +142,18 @@ export class GarbageCollector {
     return images.repositories().some((repository) => images.settingsOf(repository)?.retention !== undefined);
   }
 
-  /** Sweeps the repositories that this member is the steward of. Returns the number of changed records. */
-  async #sweepRecords(graceMs: number): Promise<number> {
-    const { images, clock } = this.#deps;
-    const pace = createPacer(clock);
-    const used = digestsOf(this.#uses());
-    let written = 0;
-    for (const repository of images.repositories().filter((name) => this.#isSteward(name))) {
-      await pace();
-      if (this.#isStopped) break;
-      if (this.#isSettled(repository)) continue;
-      const { unreachable, outdated } = this.#mark(repository, used, graceMs);
-      const settings = images.settingsOf(repository);
-      const hasExpired = images.tags(repository).some((tag) => isExpired(tag, clock.nowMs()));
-      if (settings?.retention === undefined && !hasExpired && unreachable.length + outdated.length === 0) continue;
-      written += await this.#change(repository, () => this.#writesFor(repository, graceMs));
-    }
-    return written;
-  }
-
-  /** Computes the writes in the repository's command queue, so that an image that was just tagged is not deleted. */
-  async #change(repository: string, computeWrites: () => readonly Write[]): Promise<number> {
+  /** Sweeps a repository that this member is the steward of. Returns the number of changed records. */
+  async #sweepRecords(repository: string, used: ReadonlySet<Digest>, graceMs: number): Promise<number> {
+    const { images, steward, clock, isInMajority } = this.#deps;
+    if (!isInMajority() || this.#isSettled(repository)) return 0;
+    const { unreachable, outdated } = this.#mark(repository, used, graceMs);
+    const tags = images.tags(repository);
+    const hasExpired = tags.some((tag) => isExpired(tag, clock.nowMs()));
+    if (!hasExpired && this.#unretained(repository, tags).length + unreachable.length + outdated.length === 0) return 0;
     let count = 0;
-    await this.#deps.steward.change(repositoryRecords.key(repository), () => {
-      const writes = computeWrites();
+    // Compute the writes in the repository's command queue, so that an image that was just tagged is not deleted.
+    await steward.change(repositoryRecords.key(repository), () => {
+      const writes = this.#writesFor(repository, graceMs);
       count = writes.length;
       return writes;
     });
@@ -165,12 +174,13 @@ export class GarbageCollector {
     const untagged = new Set([...this.#unretained(repository, tags), ...expired]);
     // Mark without those tags, so that their images are handled in the same sweep.
     const kept = tags.filter(({ tag }) => !untagged.has(tag));
-    const { unreachable, outdated } = this.#reachable(graceMs, manifests, kept);
+    const uses = this.#uses();
+    const { unreachable, outdated } = reachable({ ...this.#inputOf(manifests, kept, graceMs), uses });
     const gone = withAttachments(
       unreachable.map(({ digest }) => digest),
       manifests,
       kept,
-      digestsOf(this.#uses()),
+      digestsOf(uses),
     );
     const deletions = [...gone.digests].map((digest) => ({
       key: manifestRecords.key(repository, digest),
@@ -200,13 +210,11 @@ export class GarbageCollector {
     const stored = await blobs.list();
     // Compute this after listing the store, so that a blob that became referenced in the meantime is kept.
     const garbage = await this.#unreachableAmong(stored, graceMs);
-    const nowMs = clock.nowMs();
     const unneeded = stored.filter((blob) => {
-      const idleMs = nowMs - Math.max(blob.usedAtMs, blob.addedAtMs);
-      return (
-        idleMs >=
-        keptMs(blob, !garbage.has(fingerprintOf(blob.digest)) || images.privateBlobs().has(blob.digest), graceMs)
-      );
+      const isNeeded = !garbage.has(fingerprintOf(blob.digest)) || images.privateBlobs().has(blob.digest);
+      if (isNeeded && blob.isComplete) return false;
+      const keptMs = isNeeded ? STALE_PARTIAL_MS : Math.min(PENDING_KEPT_MS, blob.isComplete ? graceMs : Infinity);
+      return elapsedMs(clock, Math.max(blob.usedAtMs, blob.addedAtMs)) >= keptMs;
     });
     const removed = new Set(await this.#remove(unneeded.map(({ digest }) => digest)));
     const gone = unneeded.filter(({ digest }) => removed.has(digest));
@@ -244,10 +252,16 @@ export class GarbageCollector {
     return garbage;
   }
 
+  /** Marks one repository. Manifests in other repositories cannot keep its manifests, but uses by digest can. */
   #mark(repository: string, used: ReadonlySet<Digest>, graceMs: number): Reachable {
+    const { images } = this.#deps;
+    return mark(this.#inputOf(images.manifests(repository), images.tags(repository), graceMs), used);
+  }
+
+  #inputOf(manifests: readonly ManifestRecord[], kept: readonly TagRecord[], graceMs: number) {
     const { images, clock } = this.#deps;
-    const tags = [...images.tags(repository), ...images.conflictingTags()];
-    return mark({ manifests: images.manifests(repository), tags, nowMs: clock.nowMs(), graceMs }, used);
+    const tags = [...kept, ...images.conflictingTags()];
+    return { manifests, tags, nowMs: clock.nowMs(), graceMs, elapsedMs: (since: string) => elapsedMs(clock, since) };
   }
 
   /**
@@ -266,31 +280,9 @@ export class GarbageCollector {
     return removed;
   }
 
-  /** Marks one repository. Manifests in other repositories cannot keep its manifests, but uses by digest can. */
-  #reachable(graceMs: number, manifests: readonly ManifestRecord[], tags: readonly TagRecord[]): Reachable {
-    const { images, clock } = this.#deps;
-    const input = { manifests, tags: [...tags, ...images.conflictingTags()], uses: this.#uses() };
-    return reachable({ ...input, nowMs: clock.nowMs(), graceMs });
-  }
-
   #uses(): ImageUse[] {
     const { catalog, view } = this.#deps;
     const versions = catalog.list(versionRecords.prefix()).flatMap(({ value }) => imagesOf(value));
     return [...versions, ...view.containers()];
   }
-
-  #isSteward(repository: string): boolean {
-    const { peers } = this.#deps;
-    return stewardOf(repositoryRecords.key(repository), peers.alive()) === peers.hostId;
-  }
-
-  #pause(delayMs: number): Promise<void> {
-    return new Promise((resolve) => this.#deps.clock.after(delayMs, resolve));
-  }
-}
-
-/** Returns how long a blob is kept after its last use. */
-function keptMs({ isComplete }: StoredBlob, isNeeded: boolean, graceMs: number): number {
-  if (isNeeded) return isComplete ? Number.POSITIVE_INFINITY : STALE_PARTIAL_MS;
-  return isComplete ? Math.min(graceMs, PENDING_KEPT_MS) : PENDING_KEPT_MS;
 }

@@ -1,9 +1,12 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
 import type { Clock } from '../../lib/clock.ts';
+import type { Controller, Controllers } from '../../lib/controllers/controller.ts';
 import { Emitter } from '../../lib/emitter.ts';
 import type { Log } from '../../lib/log.ts';
+import { createPacer } from '../../lib/pacer.ts';
 import type { Calls } from '../../mesh/calls.ts';
 import type { RequestOf } from '../../mesh/define-call.ts';
 import type { Blobs } from '../blobs.ts';
@@ -13,7 +16,12 @@ import type { ImagePeers } from '../image-peers.ts';
 /** Changes within this time are sent in one announcement. */
 const BATCH_MS = 20;
 const RETRY_MS = 1_000;
-const REVIEW_BATCH = 100;
+/** Full lists are repeated without a known reason, because announcements can be lost. */
+const FULL_LIST_MS = 90_000;
+/** With many blobs they are repeated less often, so that their average cost stays the same. */
+const FULL_LIST_PER_BLOB_MS = 50;
+/** How long the other members get to see this host as alive, before it replaces what they know about its blobs. */
+const SETTLE_MS = 5_000;
 
 interface Held {
   readonly sizeBytes: number;
@@ -32,6 +40,7 @@ export interface LocalBlobIndexDeps {
   readonly blobs: Pick<Blobs, 'list'>;
   readonly peers: Pick<ImagePeers, 'alive' | 'isAlive' | 'trackersOf'>;
   readonly calls: Pick<Calls, 'call'>;
+  readonly controllers: Controllers;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -46,32 +55,34 @@ export class LocalBlobIndex {
   readonly #deps: LocalBlobIndexDeps;
   readonly #held = new Map<Digest, Held>();
   readonly #pending = new Map<HostId, PendingChanges>();
-  readonly #busy = new Set<HostId>();
-  readonly #timers = new Map<HostId, () => void>();
   /** Trackers that are due a full list, which replaces the earlier announcements. */
   readonly #needsFullList = new Set<HostId>();
   /** Trackers whose last announcement from this host was an empty full list. Nothing can have been lost, so they need no repeat. */
   readonly #knownEmpty = new Set<HostId>();
-  /** Blobs whose trackers have not been recomputed since the last membership change. */
-  #review: Digest[] = [];
-  #cancelReview: (() => void) | undefined;
-  #isStopped = false;
+  readonly #announcements: Controller;
+  readonly #reviews: Controller;
+  /** When the next full lists are due, on the monotonic clock. */
+  #fullListDueMs = Number.POSITIVE_INFINITY;
+  #isReviewDue = false;
 
   constructor(deps: LocalBlobIndexDeps) {
     this.#deps = deps;
+    this.#reviews = deps.controllers.define({ name: 'blob-trackers', reconcile: (_, signal) => this.#review(signal) });
+    this.#announcements = deps.controllers.define({
+      name: 'blob-announcements',
+      keys: () => [...this.#pending.keys(), ...this.#needsFullList],
+      debounceMs: BATCH_MS,
+      concurrency: limits.members,
+      reconcile: (tracker, signal) => this.#announce(tracker as HostId, signal),
+    });
   }
 
   async start(): Promise<void> {
     for (const { digest, sizeBytes, isComplete, isPinned } of await this.#deps.blobs.list()) {
       if (isComplete) this.#add(digest, sizeBytes, isPinned);
     }
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    this.#cancelReview?.();
-    for (const cancel of this.#timers.values()) cancel();
-    this.#timers.clear();
+    // Trackers may still have the entries of this host's previous run.
+    this.announceAll();
   }
 
   get size(): number {
@@ -113,11 +124,8 @@ export class LocalBlobIndex {
 
   /** Announces blobs to their new trackers after a membership change. */
   membersChanged(): void {
-    const { peers } = this.#deps;
-    for (const tracker of this.#pending.keys()) if (!peers.isAlive(tracker)) this.#pending.delete(tracker);
-    this.#review = [...this.#held.keys()];
-    this.#cancelReview?.();
-    this.#reviewSome();
+    this.#isReviewDue = true;
+    this.#reviews.wake();
   }
 
   /** Announces blobs again to a tracker that restarted and lost its state. */
@@ -128,12 +136,9 @@ export class LocalBlobIndex {
   }
 
   /** Sends each tracker its full list, which repairs any lost announcements. */
-  announceAll(): void {
-    for (const held of this.#held.values()) held.announcedTo = [];
-    for (const tracker of this.#deps.peers.alive())
-      if (!this.#knownEmpty.has(tracker)) this.#needsFullList.add(tracker);
-    this.membersChanged();
-    for (const tracker of this.#needsFullList) this.#schedule(tracker, BATCH_MS);
+  announceAll(delayMs = SETTLE_MS): void {
+    this.#fullListDueMs = Math.min(this.#fullListDueMs, this.#deps.clock.monotonicMs() + delayMs);
+    this.#reviews.wake();
   }
 
   #add(digest: Digest, sizeBytes: number, isPinned: boolean): void {
@@ -141,67 +146,68 @@ export class LocalBlobIndex {
     for (const tracker of this.#deps.peers.trackersOf(digest)) this.#enqueue(tracker, digest, true);
   }
 
-  /** Works in batches, because hashing thousands of blobs against hundreds of members would block the event loop. */
-  #reviewSome(): void {
+  /** Queues each blob for the trackers that do not know it, or for all its trackers if full lists are due. */
+  async #review(signal: AbortSignal) {
     const { peers, clock } = this.#deps;
-    this.#cancelReview = undefined;
-    for (const digest of this.#review.splice(-REVIEW_BATCH)) {
-      const held = this.#held.get(digest);
-      if (held === undefined) continue;
-      held.announcedTo = held.announcedTo.filter((tracker) => peers.isAlive(tracker));
+    const pace = createPacer(clock);
+    const isFull = clock.monotonicMs() >= this.#fullListDueMs;
+    if (isFull) this.#fullListDueMs = clock.monotonicMs() + Math.max(FULL_LIST_MS, this.size * FULL_LIST_PER_BLOB_MS);
+    const blobs = isFull || this.#isReviewDue ? this.#held : [];
+    this.#isReviewDue = false;
+    for (const [digest, held] of blobs) {
+      held.announcedTo = isFull ? [] : held.announcedTo.filter((tracker) => peers.isAlive(tracker));
       for (const tracker of peers.trackersOf(digest))
         if (!held.announcedTo.includes(tracker)) this.#enqueue(tracker, digest, true);
+      await pace();
+      signal.throwIfAborted();
     }
-    if (this.#review.length > 0) this.#cancelReview = clock.after(0, () => this.#reviewSome());
+    for (const tracker of isFull ? peers.alive() : [])
+      if (!this.#knownEmpty.has(tracker)) this.#needsFullList.add(tracker);
+    for (const tracker of this.#needsFullList) this.#announcements.wake(tracker);
+    return { requeueAfterMs: this.#fullListDueMs - clock.monotonicMs() };
   }
 
   #enqueue(tracker: HostId, digest: Digest, isHeld: boolean): void {
-    if (this.#isStopped) return;
     const changes = this.#pending.get(tracker) ?? { held: new Set(), dropped: new Set() };
     this.#pending.set(tracker, changes);
     (isHeld ? changes.held : changes.dropped).add(digest);
     (isHeld ? changes.dropped : changes.held).delete(digest);
-    this.#schedule(tracker, BATCH_MS);
+    this.#announcements.wake(tracker);
   }
 
-  #schedule(tracker: HostId, delayMs: number): void {
-    if (this.#isStopped || this.#busy.has(tracker) || this.#timers.has(tracker)) return;
-    const cancel = this.#deps.clock.after(delayMs, () => {
-      this.#timers.delete(tracker);
-      void this.#announce(tracker);
-    });
-    this.#timers.set(tracker, cancel);
+  async #announce(tracker: HostId, signal: AbortSignal) {
+    const isFull = this.#needsFullList.delete(tracker);
+    const isConfirmed = await (isFull ? this.#sendFullList(tracker, signal) : this.#sendChanges(tracker, signal));
+    if (!this.#deps.peers.isAlive(tracker)) this.#pending.delete(tracker);
+    else if (isFull && !isConfirmed) this.#needsFullList.add(tracker);
+    if (!this.#pending.has(tracker) && !this.#needsFullList.has(tracker)) return;
+    return { requeueAfterMs: isConfirmed ? 0 : RETRY_MS };
   }
 
-  async #announce(tracker: HostId): Promise<void> {
-    if (this.#needsFullList.has(tracker) && this.#review.length === 0) return this.#announceFullList(tracker);
+  async #sendChanges(tracker: HostId, signal: AbortSignal): Promise<boolean> {
     const changes = this.#pending.get(tracker);
-    if (changes === undefined) return;
+    if (changes === undefined) return true;
     const held = [...changes.held].slice(0, ANNOUNCED_MAX);
     const dropped = [...changes.dropped].slice(0, ANNOUNCED_MAX);
     // Remove them before sending, so that changes during the call are queued again.
     for (const digest of held) changes.held.delete(digest);
     for (const digest of dropped) changes.dropped.delete(digest);
-    const isConfirmed = await this.#send(tracker, held, { dropped, isAll: false });
+    const isConfirmed = await this.#send(tracker, held, { dropped, isAll: false }, signal);
     if (!isConfirmed)
       for (const digest of [...held, ...dropped]) (this.#held.has(digest) ? changes.held : changes.dropped).add(digest);
-    if (!this.#deps.peers.isAlive(tracker)) this.#pending.delete(tracker);
-    else if (changes.held.size + changes.dropped.size > 0) this.#schedule(tracker, isConfirmed ? 0 : RETRY_MS);
-    else this.#pending.delete(tracker);
+    if (changes.held.size + changes.dropped.size === 0) this.#pending.delete(tracker);
+    return isConfirmed;
   }
 
-  async #announceFullList(tracker: HostId): Promise<void> {
-    this.#needsFullList.delete(tracker);
+  async #sendFullList(tracker: HostId, signal: AbortSignal): Promise<boolean> {
     const { peers } = this.#deps;
     const held = [...this.#held.keys()].filter((digest) => peers.trackersOf(digest).includes(tracker));
     // A list that does not fit in one call is sent as incremental changes, without `isAll`.
-    if (held.length > ANNOUNCED_MAX) return this.#schedule(tracker, 0);
+    if (held.length > ANNOUNCED_MAX) return true;
     this.#pending.delete(tracker);
-    const isConfirmed = await this.#send(tracker, held, { dropped: [], isAll: true });
+    const isConfirmed = await this.#send(tracker, held, { dropped: [], isAll: true }, signal);
     if (isConfirmed && held.length === 0) this.#knownEmpty.add(tracker);
-    if (!isConfirmed && peers.isAlive(tracker)) this.#needsFullList.add(tracker);
-    if (this.#pending.has(tracker) || this.#needsFullList.has(tracker))
-      this.#schedule(tracker, isConfirmed ? 0 : RETRY_MS);
+    return isConfirmed;
   }
 
   /** Returns whether the tracker confirmed. A failed call may still have arrived, so the blobs are marked as announced either way. */
@@ -209,21 +215,19 @@ export class LocalBlobIndex {
     tracker: HostId,
     digests: readonly Digest[],
     changes: Pick<RequestOf<typeof announceCall>, 'dropped' | 'isAll'>,
+    signal: AbortSignal,
   ): Promise<boolean> {
     const { calls, log } = this.#deps;
     const held = digests.flatMap((digest) => this.#entry(digest) ?? []);
     for (const { digest } of held) this.#markAnnounced(digest, tracker);
     if (held.length > 0) this.#knownEmpty.delete(tracker);
-    this.#busy.add(tracker);
     try {
-      await calls.call(tracker, announceCall, { held, ...changes });
+      await calls.call(tracker, announceCall, { held, ...changes }, { signal });
       return true;
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
       log.debug({ tracker, error }, 'could not announce blobs to a tracker; retrying');
       return false;
-    } finally {
-      this.#busy.delete(tracker);
     }
   }
 

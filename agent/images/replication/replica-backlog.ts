@@ -1,18 +1,22 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import type { Clock } from '../../lib/clock.ts';
+import type { Controller, Controllers } from '../../lib/controllers/controller.ts';
+import { createPacer } from '../../lib/pacer.ts';
 import type { ImageCatalog } from '../image-catalog.ts';
 import type { ImagePeers } from '../image-peers.ts';
 import type { LocalBlobIndex } from './local-blob-index.ts';
-import { createPacer } from '../../lib/pacer.ts';
 
 /** Private blobs are tracked like a repository with this name, which no real one can have. */
 const PRIVATE = '';
+/** The delay after a change, so that a burst of changes causes only one run. */
+export const DEBOUNCE_MS = 1_000;
 
 interface ReplicaBacklogDeps {
   readonly images: ImageCatalog;
   readonly peers: Pick<ImagePeers, 'hostId' | 'holdersOf' | 'placement'>;
   readonly localIndex: Pick<LocalBlobIndex, 'isPinned' | 'pinChanged'>;
+  readonly controllers: Controllers;
   readonly clock: Clock;
 }
 
@@ -21,6 +25,8 @@ interface Backlog {
   readonly misplaced: ReadonlyMap<Digest, number>;
   /** Pinned blobs that only upstream images still reference, because the pushed image was deleted. */
   readonly upstreamOnly: ReadonlySet<Digest>;
+  /** False if a repository is left out, because it has not been read since it changed. */
+  readonly isComplete: boolean;
 }
 
 /**
@@ -29,50 +35,62 @@ interface Backlog {
  */
 export class ReplicaBacklog {
   readonly #deps: ReplicaBacklogDeps;
-  readonly #dirty = new Set<string>();
+  readonly #reviews: Controller;
+  /** The repositories to read, each with the number of its changes. */
+  readonly #dirty = new Map<string, number>();
   readonly #changedPins = new Set<Digest>();
   /** By repository: its misplaced blobs or, for an upstream repository, its pinned blobs. */
   readonly #watched = new Map<string, ReadonlyMap<Digest, number>>();
   #placement: string | undefined;
   #privateBlobs: ReadonlyMap<Digest, number> | undefined;
-  #backlog: Backlog | undefined;
 
-  constructor(deps: ReplicaBacklogDeps) {
+  /** @param onComplete called when all changes have been read */
+  constructor(deps: ReplicaBacklogDeps, onComplete: () => void) {
     this.#deps = deps;
-    deps.images.onChange((repository) => this.#dirty.add(repository));
+    this.#reviews = deps.controllers.define({
+      name: 'blob-assignments',
+      keys: () => this.#dirty.keys(),
+      requires: ['synced'],
+      concurrency: 1,
+      reconcile: async (repository) => {
+        await this.#review(repository);
+        if (this.#dirty.size === 0) onComplete();
+      },
+    });
+    deps.images.onChange((repository) => this.#changed(repository, DEBOUNCE_MS));
     deps.localIndex.pinChanged.on((digest) => this.#changedPins.add(digest));
   }
 
-  /** Processes the changes since the last call, and returns the remaining work. */
+  /** Queues the repositories that changes of pins and holders affect, and returns the remaining work of the others. */
   async update(): Promise<Backlog> {
     const { images, peers, clock } = this.#deps;
     const pace = createPacer(clock);
-    if (this.#privateBlobs !== images.privateBlobs()) this.#dirty.add(PRIVATE);
+    if (this.#privateBlobs !== images.privateBlobs()) this.#changed(PRIVATE);
     this.#privateBlobs = images.privateBlobs();
     if (this.#placement !== peers.placement()) {
       this.#placement = peers.placement();
       this.#changedPins.clear();
-      for (const repository of [PRIVATE, ...images.repositories()]) this.#dirty.add(repository);
+      for (const repository of [PRIVATE, ...images.repositories()]) this.#changed(repository);
     }
     for (const digest of [...this.#changedPins]) {
       await pace();
-      for (const repository of [PRIVATE, ...images.candidatesFor(digest)]) this.#dirty.add(repository);
+      for (const repository of [PRIVATE, ...images.candidatesFor(digest)]) this.#changed(repository);
       this.#changedPins.delete(digest);
     }
-    for (const repository of [...this.#dirty]) {
-      this.#backlog = undefined;
-      await this.#review(repository, pace);
-      // The holders may change back before the next round, which must still repeat this review.
-      if (this.#placement !== peers.placement()) this.#placement = undefined;
-    }
-    this.#backlog ??= await this.#collect(pace);
-    return this.#backlog;
+    return this.#collect(pace);
   }
 
-  async #review(repository: string, pace: () => Promise<void>): Promise<void> {
-    const { images, peers, localIndex } = this.#deps;
+  #changed(repository: string, delayMs = 0): void {
+    this.#dirty.set(repository, (this.#dirty.get(repository) ?? 0) + 1);
+    this.#watched.delete(repository);
+    this.#reviews.wake(repository, delayMs);
+  }
+
+  async #review(repository: string): Promise<void> {
+    const { images, peers, localIndex, clock } = this.#deps;
+    const pace = createPacer(clock);
+    const changes = this.#dirty.get(repository);
     const blobs = repository === PRIVATE ? images.privateBlobs() : images.blobsIn(repository);
-    this.#dirty.delete(repository);
     const isPushed = upstreamOf(repository) === undefined;
     const watched = new Map<Digest, number>();
     for (const [digest, sizeBytes] of blobs) {
@@ -82,18 +100,22 @@ export class ReplicaBacklog {
     }
     if (watched.size > 0) this.#watched.set(repository, watched);
     else this.#watched.delete(repository);
+    if (changes === this.#dirty.get(repository)) this.#dirty.delete(repository);
+    // The holders may change back before the next update, which must still repeat this review.
+    if (this.#placement !== peers.placement()) this.#placement = undefined;
   }
 
   async #collect(pace: () => Promise<void>): Promise<Backlog> {
     const misplaced = new Map<Digest, number>();
     const upstreamOnly = new Set<Digest>();
-    for (const [repository, blobs] of this.#watched) {
+    const isComplete = this.#dirty.size === 0;
+    for (const [repository, blobs] of [...this.#watched]) {
       for (const [digest, sizeBytes] of blobs) {
         await pace();
         if (upstreamOf(repository) === undefined) misplaced.set(digest, sizeBytes);
         else if (!this.#deps.images.isPushed(digest)) upstreamOnly.add(digest);
       }
     }
-    return { misplaced, upstreamOnly };
+    return { misplaced, upstreamOnly, isComplete };
   }
 }

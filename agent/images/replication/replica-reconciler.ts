@@ -3,19 +3,18 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { PINNED_SHARE_MAX } from '../../../protocol/schemas/image.ts';
 import type { Clock } from '../../lib/clock.ts';
+import type { Controller, Controllers } from '../../lib/controllers/controller.ts';
 import type { Log } from '../../lib/log.ts';
-import { ReconcileLoop } from '../../lib/reconcile-loop.ts';
 import type { Blobs } from '../blobs.ts';
 import { isSurplus } from '../core/holders.ts';
 import type { ImageCatalog } from '../image-catalog.ts';
 import { type ImagePeers, WRITE_COPIES } from '../image-peers.ts';
 import type { LocalBlobIndex } from './local-blob-index.ts';
-import { ReplicaBacklog } from './replica-backlog.ts';
+import { DEBOUNCE_MS, ReplicaBacklog } from './replica-backlog.ts';
 import { copyTimeoutMs, type Replication, type SizedBlob } from './replication.ts';
 
+/** A host that is down stops being a holder without any notification. A round with nothing to do reads no image and no blob. */
 const ROUND_MS = 10_000;
-/** The delay after a change, so that a burst of changes causes only one round. */
-const DEBOUNCE_MS = 1_000;
 /** How many replicas are downloaded in parallel. It is low so that rebalancing does not slow down pulls. */
 const PARALLEL_COPIES = 2;
 /** The maximum number of replicas that this host releases in one round. */
@@ -31,8 +30,7 @@ export interface ReplicaReconcilerDeps {
   readonly replication: Pick<Replication, 'storeReplica' | 'handOff' | 'locate' | 'isLeased'>;
   readonly clock: Clock;
   readonly log: Log;
-  /** Whether this member has synced enough of the catalog to act on it. */
-  readonly isReady: () => boolean;
+  readonly controllers: Controllers;
   /** Called when the host record must be published again. */
   readonly changed: () => void;
 }
@@ -43,30 +41,19 @@ export interface ReplicaReconcilerDeps {
  */
 export class ReplicaReconciler {
   readonly #deps: ReplicaReconcilerDeps;
-  readonly #stopped = new AbortController();
-  readonly #rounds: ReconcileLoop;
+  readonly #rounds: Controller;
   readonly #backlog: ReplicaBacklog;
   #leftBytes: number | undefined;
 
   constructor(deps: ReplicaReconcilerDeps) {
     this.#deps = deps;
-    this.#backlog = new ReplicaBacklog(deps);
-    this.#rounds = new ReconcileLoop({
-      ...{ clock: deps.clock, log: deps.log, what: 'reconciling blob replicas' },
-      ...{ soonMs: DEBOUNCE_MS, everyMs: ROUND_MS, retryMs: ROUND_MS },
-      round: async () => {
-        if (deps.isReady()) await this.#reconcile();
-      },
+    this.#backlog = new ReplicaBacklog(deps, () => this.#rounds.wake('', 0));
+    this.#rounds = deps.controllers.define({
+      name: 'blob-replicas',
+      requires: ['synced'],
+      debounceMs: DEBOUNCE_MS,
+      reconcile: (_, signal) => this.#reconcile(signal),
     });
-  }
-
-  start(): void {
-    this.#rounds.start();
-  }
-
-  stop(): void {
-    this.#stopped.abort(new ShoalError('not-ready', msg('images.agent-stopping')));
-    this.#rounds.stop();
   }
 
   /**
@@ -77,26 +64,27 @@ export class ReplicaReconciler {
     return this.#leftBytes;
   }
 
-  /** Schedules a round. Call it when members or images change. */
+  /** Schedules a round. Call it when members change, or a blob is removed. */
   wake(): void {
     this.#rounds.wake();
   }
 
-  async #reconcile(): Promise<void> {
+  async #reconcile(signal: AbortSignal) {
     const { images, replication, localIndex } = this.#deps;
     const missing: SizedBlob[] = [];
     const unassigned: Digest[] = [];
-    const { misplaced, upstreamOnly } = await this.#backlog.update();
+    const { misplaced, upstreamOnly, isComplete } = await this.#backlog.update();
     for (const [digest, sizeBytes] of misplaced) {
       if (localIndex.isPinned(digest)) unassigned.push(digest);
       else missing.push({ digest, sizeBytes });
     }
-    await this.#storeMissing(missing);
+    await this.#storeMissing(missing, signal);
     await this.#handOffExcess();
     await this.#release(unassigned);
     // A blob may have been pushed again during this round.
     await this.#unpin([...upstreamOnly].filter((digest) => !replication.isLeased(digest) && !images.isPushed(digest)));
-    this.#updateDrainProgress(unassigned);
+    if (isComplete) this.#updateDrainProgress(unassigned);
+    return { requeueAfterMs: this.#leftBytes ? DEBOUNCE_MS : ROUND_MS };
   }
 
   #updateDrainProgress(unassigned: readonly Digest[]): void {
@@ -108,18 +96,17 @@ export class ReplicaReconciler {
           .reduce((sum, digest) => sum + (localIndex.sizeOf(digest) ?? 0), 0)
       : undefined;
     if (this.#leftBytes !== before) changed();
-    if ((this.#leftBytes ?? 0) > 0) this.#rounds.wake();
   }
 
-  async #storeMissing(missing: readonly SizedBlob[]): Promise<void> {
+  async #storeMissing(missing: readonly SizedBlob[], signal: AbortSignal): Promise<void> {
     const { log, replication } = this.#deps;
     const queue = [...missing];
     const refused: SizedBlob[] = [];
     const work = async () => {
       for (let blob = queue.shift(); blob !== undefined; blob = queue.shift()) {
-        if (this.#stopped.signal.aborted) return;
+        signal.throwIfAborted();
         try {
-          await this.#storeWithTimeout(blob);
+          await this.#storeWithTimeout(blob, signal);
         } catch (error) {
           if (!(error instanceof ShoalError)) throw error;
           if (error.code === 'not-stored') refused.push(blob);
@@ -161,13 +148,13 @@ export class ReplicaReconciler {
   }
 
   /** Uses a timeout, so that a blob whose holders are unreachable does not block the others forever. */
-  async #storeWithTimeout(blob: SizedBlob): Promise<void> {
+  async #storeWithTimeout(blob: SizedBlob, signal: AbortSignal): Promise<void> {
     const { replication, clock } = this.#deps;
     const timeout = new AbortController();
     const onTimeout = () => timeout.abort(new ShoalError('timeout', msg('images.replication-timeout')));
     const cancel = clock.after(copyTimeoutMs(blob.sizeBytes), onTimeout);
     try {
-      await replication.storeReplica(blob, AbortSignal.any([timeout.signal, this.#stopped.signal]));
+      await replication.storeReplica(blob, AbortSignal.any([timeout.signal, signal]));
     } finally {
       cancel();
     }

@@ -1,9 +1,10 @@
-import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostBlobs } from '../../../protocol/schemas/host.ts';
 import type { Clock } from '../../lib/clock.ts';
-import type { Log } from '../../lib/log.ts';
+import type { Controllers } from '../../lib/controllers/controller.ts';
 import type { Blobs } from '../blobs.ts';
 
+/** Nothing reports a change of the free disk space. */
+const SAMPLE_MS = 5_000;
 const STEP_BYTES = 16 * 1024 ** 2;
 /** While usage keeps changing, it is published every 12 to 24 samples. The jitter spreads out hosts that pull the same layer. */
 const BUSY_SAMPLES = 12;
@@ -13,7 +14,7 @@ interface UsageReporterDeps {
   /** Called when there is a new value to publish. */
   readonly changed: () => void;
   readonly clock: Pick<Clock, 'random'>;
-  readonly log: Log;
+  readonly controllers: Controllers;
 }
 
 /**
@@ -28,6 +29,11 @@ export class UsageReporter {
 
   constructor(deps: UsageReporterDeps) {
     this.#deps = deps;
+    deps.controllers.define({
+      name: 'blob-usage',
+      debounceMs: SAMPLE_MS,
+      reconcile: () => this.sample().then(() => ({ requeueAfterMs: SAMPLE_MS })),
+    });
   }
 
   /** The last published usage. Undefined before the first sample. */
@@ -35,23 +41,18 @@ export class UsageReporter {
     return this.#published;
   }
 
-  /** Samples the usage. Call it every few seconds. With `force`, a change is published even if the previous one was recent. */
+  /** Samples the usage. With `force`, a change is published even if the previous one was recent. */
   async sample({ force = false } = {}): Promise<void> {
-    try {
-      const usage = await this.#read();
-      const text = JSON.stringify(usage);
-      const isChanging = text !== this.#lastSample;
-      this.#lastSample = text;
-      this.#samplesSincePublished += 1;
-      const isTooSoon = this.#published !== undefined && isChanging && this.#samplesSincePublished < BUSY_SAMPLES;
-      if ((isTooSoon && !force) || text === JSON.stringify(this.#published)) return;
-      this.#samplesSincePublished = -Math.floor(this.#deps.clock.random() * BUSY_SAMPLES);
-      this.#published = usage;
-      this.#deps.changed();
-    } catch (error) {
-      if (!(error instanceof ShoalError)) throw error;
-      this.#deps.log.warn({ error }, 'could not read the disk usage of the blob store');
-    }
+    const usage = await this.#read();
+    const text = JSON.stringify(usage);
+    const isChanging = text !== this.#lastSample;
+    this.#lastSample = text;
+    this.#samplesSincePublished += 1;
+    const isTooSoon = this.#published !== undefined && isChanging && this.#samplesSincePublished < BUSY_SAMPLES;
+    if ((isTooSoon && !force) || text === JSON.stringify(this.#published)) return;
+    this.#samplesSincePublished = -Math.floor(this.#deps.clock.random() * BUSY_SAMPLES);
+    this.#published = usage;
+    this.#deps.changed();
   }
 
   async #read(): Promise<HostBlobs> {

@@ -1,4 +1,3 @@
-import { valuesUnder } from '../../catalog/core/values-under.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { isName } from '../../../protocol/names.ts';
 import { isDnsName } from '../../../protocol/route-syntax.ts';
@@ -9,6 +8,7 @@ import { ownerRecords } from '../../access/records.ts';
 import { appRecords, groupRecords } from '../../apps/records.ts';
 import { deletedOf } from '../../catalog/core/deleted-records.ts';
 import type { KeyPrefix, RecordKey } from '../../catalog/core/record-kind.ts';
+import { valuesUnder } from '../../catalog/core/values-under.ts';
 import { type CatalogView, timestamp, type Write } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import { eventRecords } from '../../events/records.ts';

@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { ImageCatalog } from '../../../agent/images/image-catalog.ts';
 import { GarbageCollector, type GarbageCollectorDeps } from '../../../agent/images/replication/garbage-collector.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
+import { ControllerRuntime } from '../../../agent/lib/controllers/controller-runtime.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import type { TagRecord } from '../../../protocol/schemas/image.ts';
-import { callsOver } from '../../framework/calls-over.ts';
 import { hostA, newWorld } from '../../framework/model-world.ts';
 import { digestOf, factsOf } from './fixtures.ts';
 
@@ -38,15 +38,14 @@ function collecting(nowMs: number) {
     blobs: { list: async () => [], remove: async () => {} },
     catalog,
     images: new ImageCatalog(catalog as never),
-    peers: { hostId: hostA, alive: () => [hostA] },
-    calls: callsOver(),
+    hostId: hostA,
     replication: { isLeased: () => false },
     steward: {
       change: async (_key: string, draw: () => Parameters<typeof world.apply>[0]) => world.apply(draw()),
     },
-    view: { containers: () => [] },
+    view: { containers: () => [], stewardOf: () => hostA },
     clock,
-    log: silentLog,
+    controllers: new ControllerRuntime({ clock, log: silentLog }),
     onRemoved: () => {},
     isReady: () => true,
     isInMajority: () => true,

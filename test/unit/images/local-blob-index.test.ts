@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { announceCall } from '../../../agent/images/image-calls.ts';
 import { LocalBlobIndex } from '../../../agent/images/replication/local-blob-index.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
+import { ControllerRuntime } from '../../../agent/lib/controllers/controller-runtime.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import type { RequestOf } from '../../../agent/mesh/define-call.ts';
 import type { Digest } from '../../../protocol/digest.ts';
@@ -16,7 +17,10 @@ function world() {
   const clock = new FakeClock();
   const announcements: RequestOf<typeof announceCall>[] = [];
   let respond = Promise.withResolvers<unknown>();
+  const controllers = new ControllerRuntime({ clock, log: silentLog });
+  controllers.start();
   const localIndex = new LocalBlobIndex({
+    controllers,
     blobs: { list: async () => [] },
     peers: { alive: () => [tracker], isAlive: () => true, trackersOf: () => [tracker] },
     calls: {
@@ -65,7 +69,7 @@ describe('LocalBlobIndex', () => {
   it('repeats an empty full list only after the tracker has received blobs', async () => {
     const { clock, localIndex, announcements, respond } = world();
     const repeat = async () => {
-      localIndex.announceAll();
+      localIndex.announceAll(0);
       await clock.advance(100);
       respond();
       await clock.advance(100);

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { UsageReporter } from '../../../agent/images/replication/usage-reporter.ts';
+import { FakeClock } from '../../../agent/lib/clock-fake.ts';
+import { ControllerRuntime } from '../../../agent/lib/controllers/controller-runtime.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 
 const MiB = 1024 ** 2;
@@ -17,7 +19,7 @@ async function publishedSizes(sizes: readonly number[]): Promise<readonly (numbe
     blobs,
     changed: () => published.push(usage.published?.usedBytes),
     clock: { random: () => 0 },
-    log: silentLog,
+    controllers: new ControllerRuntime({ clock: new FakeClock(), log: silentLog }),
   });
   for (usedBytes of sizes) await usage.sample();
   return published;
