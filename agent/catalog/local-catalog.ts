@@ -26,7 +26,7 @@ export interface LocalCatalogDeps {
 const KEEP_DELETED_BELOW = 0.8;
 
 /** Caches the parsed value of each record version, so it is validated only once. `undefined` marks an invalid value. */
-const values = new WeakMap<CatalogRecord, object | undefined>();
+const values = new WeakMap<CatalogRecord, Stored<unknown> | undefined>();
 
 /**
  * This member's catalog. It reads locally and commits through the mesh. Any member, running any agent version, may have written
@@ -171,10 +171,14 @@ export class LocalCatalog implements Catalog {
   }
 
   #stored<T>(record: CatalogRecord): Stored<T> | undefined {
-    const value = values.has(record) ? values.get(record) : this.#read(record);
-    return value === undefined
-      ? undefined
-      : { key: record.key as RecordKey<T>, value: value as T, revision: record.hlc };
+    if (values.has(record)) return values.get(record) as Stored<T> | undefined;
+    const value = this.#read(record);
+    const stored = value && { key: record.key as RecordKey<T>, value: value as T, revision: record.hlc };
+    // A record from the disk is a new object on every read, so caching it would only delay its garbage collection.
+    if (!this.#state.records.isInMemory(record.key)) return stored;
+    // A copy, for the reason given in `loadRecord`.
+    values.set(record, stored && { ...stored });
+    return this.#stored(record);
   }
 
   #read(record: CatalogRecord): object | undefined {
@@ -187,10 +191,7 @@ export class LocalCatalog implements Catalog {
       this.#deps.log.warn({ key: record.key, author: record.author }, 'ignoring an invalid catalog record');
       this.#deps.log.debug({ key: record.key, reason: formatMessage(violation) }, 'catalog record failed validation');
     }
-    const read = violation === undefined ? value : undefined;
-    // A record from the disk is a new object on every read, so caching it would only delay its garbage collection.
-    if (this.#state.records.isInMemory(record.key)) values.set(record, read);
-    return read;
+    return violation === undefined ? value : undefined;
   }
 }
 

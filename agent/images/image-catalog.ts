@@ -2,7 +2,7 @@ import type { Digest } from '../../protocol/digest.ts';
 import { upstreamOf } from '../../protocol/image-reference.ts';
 import type { ManifestRecord, RepositoryRecord, TagRecord } from '../../protocol/schemas/image.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
-import { historyOf, type RecordKey } from '../catalog/core/record-kind.ts';
+import { historyOf, type KeyPrefix, type RecordKey } from '../catalog/core/record-kind.ts';
 import { compareText } from '../lib/core/order.ts';
 import { countedBlobs } from './core/quotas.ts';
 import { manifestsOf, repositoryIn, tagsOf } from './core/repository-contents.ts';
@@ -76,6 +76,14 @@ export class ImageCatalog {
     return manifestsOf(this.#catalog, repository);
   }
 
+  /** Yields the tags or manifests of one repository one at a time, so that a pass over all repositories does not grow the heap. */
+  *each<T>(prefix: KeyPrefix<T>): Generator<T> {
+    for (const key of this.#catalog.keys(prefix)) {
+      const stored = key.includes('/', prefix.length) ? undefined : this.#catalog.get(key as RecordKey<T>);
+      if (stored !== undefined) yield stored.value;
+    }
+  }
+
   /** Returns the repositories that have a tag. During a sync, their manifests may not have arrived yet. */
   taggedRepositories(): ReadonlySet<string> {
     return new Set(this.#catalog.keys(tagRecords.prefix()).values().map(repositoryIn));
@@ -116,11 +124,8 @@ export class ImageCatalog {
   /** Returns the blobs that the manifests of a repository reference, with their sizes. */
   blobsIn(repository: string): ReadonlyMap<Digest, number> {
     const sizes = new Map<Digest, number>();
-    // Read one manifest at a time, so that a pass over all repositories does not grow the heap.
-    for (const key of this.#catalog.keys(manifestRecords.prefix(repository))) {
-      const stored = repositoryIn(key) === repository ? this.#catalog.get(key as RecordKey<ManifestRecord>) : undefined;
-      if (stored !== undefined) for (const { digest, sizeBytes } of blobsOf(stored.value)) sizes.set(digest, sizeBytes);
-    }
+    for (const manifest of this.each(manifestRecords.prefix(repository)))
+      for (const { digest, sizeBytes } of blobsOf(manifest)) sizes.set(digest, sizeBytes);
     if (sizes.size > 0) this.#fingerprints.set(repository, Float64Array.from(sizes.keys(), fingerprintOf));
     return sizes;
   }

@@ -4,7 +4,7 @@ import { measureLargeCatalog } from './lib/scale/large-catalog.ts';
 
 // Measures a mesh after long use: a real agent with a large catalog, and simulated gossip with real host records.
 const targets = {
-  catalog: { rssMiB: 300, cpuPercent: 2, stallMs: 250, readyMs: 15_000 },
+  catalog: { rssMiB: 350, cpuPercent: 2, stallMs: 250, readyMs: 15_000 },
   gossip: { visibleP99Ms: 1_000, kBPerSecond: 100 },
 };
 

@@ -2,7 +2,7 @@ import type { Digest } from '../../../protocol/digest.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import type { ManifestRecord, TagRecord } from '../../../protocol/schemas/image.ts';
 import { digestsOf, type ImageUse } from '../../runtime/core/image-digests.ts';
-import { blobsOf } from './sizes.ts';
+import { blobsOf, fingerprintOf } from './sizes.ts';
 
 const DAY_MS = 86_400_000;
 /** How long an unreferenced upstream image stays cached, in case it is pulled again. */
@@ -49,13 +49,23 @@ export function reachable(input: ReachableInput): Reachable {
   return { ...marked, blobs };
 }
 
-/** Whether the tags of a pushed repository keep exactly its manifests. Then neither time nor uses can turn any into garbage. */
-export function isKeptByTags(manifests: readonly ManifestRecord[], tags: readonly TagRecord[]): boolean {
-  if (manifests.some(({ unneededSince }) => unneededSince !== undefined)) return false;
-  const { blobs, unreachable } = mark({ manifests, tags, nowMs: 0, graceMs: 0 }, new Set());
-  return (
-    unreachable.length === 0 && blobs.size === new Set(manifests.flatMap(blobsOf).map(({ digest }) => digest)).size
-  );
+/**
+ * Whether the tags of a pushed repository keep exactly its manifests. Then neither time nor uses can turn any into garbage.
+ * It runs on every repository, so it holds only fingerprints, never the records.
+ */
+export function isKeptByTags(manifests: Iterable<ManifestRecord>, tags: Iterable<Pick<TagRecord, 'digest'>>): boolean {
+  const present = new Set<number>();
+  const edges: (readonly [from: Digest, to: Digest])[] = [];
+  for (const { digest, subject, unneededSince, manifests: children } of manifests) {
+    if (unneededSince !== undefined) return false;
+    present.add(fingerprintOf(digest));
+    for (const child of children) edges.push([digest, child.digest]);
+    if (subject !== undefined) edges.push([subject, digest]);
+  }
+  const keptBy = Map.groupBy(edges, ([from]) => fingerprintOf(from));
+  const reached = new Set(Array.from(tags, ({ digest }) => fingerprintOf(digest)));
+  for (const each of reached) for (const [, to] of keptBy.get(each) ?? []) reached.add(fingerprintOf(to));
+  return reached.size === present.size && reached.isSubsetOf(present);
 }
 
 /** Works like `reachable`, but leaves out the used digests that have no manifest, so its cost does not depend on their number. */

@@ -130,9 +130,10 @@ export class GarbageCollector {
   #isSettled(repository: string): boolean {
     const { images } = this.#deps;
     if (!this.#settled.has(repository) && upstreamOf(repository) === undefined) {
-      const tags = images.tags(repository);
-      const isRetained = this.#unretained(repository, tags).length === 0;
-      this.#settled.set(repository, isRetained && isKeptByTags(images.manifests(repository), tags));
+      const hasRules = images.settingsOf(repository)?.retention !== undefined;
+      const isRetained = !hasRules || this.#unretained(repository, images.tags(repository)).length === 0;
+      const tags = images.each(tagRecords.prefix(repository));
+      this.#settled.set(repository, isRetained && isKeptByTags(images.each(manifestRecords.prefix(repository)), tags));
     }
     return this.#settled.get(repository) === true;
   }

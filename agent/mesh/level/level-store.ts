@@ -9,6 +9,8 @@ import { freeBytes, OPENING_BYTES, releaseReservedSpace, reserveSpace } from './
 
 /** The sizes of LevelDB's write buffer and block cache, in bytes. The agent reads little after startup. */
 const MEMORY = { writeBufferSize: 1024 ** 2, cacheSize: 1024 ** 2 };
+/** LevelDB maps its open tables into memory. Larger blocks compress better, and 74 is the lowest limit on open files. */
+const TABLES = { blockSize: 32 * 1024, maxOpenFiles: 74 };
 const READ_BATCH = 100;
 
 /** Implements `Store` on LevelDB. One process owns the directory, and every batch is synced before it resolves. */
@@ -39,6 +41,7 @@ export class LevelStore implements Store {
     const level = new Level<string, Uint8Array>(directory, {
       ...{ keyEncoding: 'utf8', valueEncoding: 'view' },
       ...MEMORY,
+      ...TABLES,
     });
     await withShoalError(() =>
       level.open().catch(async (error: unknown) => {

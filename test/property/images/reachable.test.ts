@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { reachable } from '../../../agent/images/core/reachable.ts';
+import { isKeptByTags, reachable } from '../../../agent/images/core/reachable.ts';
 import { matchesGlob } from '../../../agent/images/core/retention.ts';
 import { blobsOf } from '../../../agent/images/core/sizes.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
@@ -90,6 +90,22 @@ it('lists exactly the manifests that are not reachable', () => {
       }
     }),
     { numRuns: 500 },
+  );
+});
+
+it('skips only repositories that have no garbage', () => {
+  fc.assert(
+    fc.property(scene, (input) => {
+      for (const [repository, manifests] of Map.groupBy(input.manifests, (each) => each.repository)) {
+        const tags = input.tags.filter((tag) => tag.repository === repository);
+        if (upstreamOf(repository) !== undefined || !isKeptByTags(manifests, tags)) continue;
+        expect(reachable({ manifests, tags, uses: [], nowMs, graceMs: 0 })).toMatchObject({
+          unreachable: [],
+          outdated: [],
+        });
+      }
+    }),
+    { numRuns: 2_000 },
   );
 });
 

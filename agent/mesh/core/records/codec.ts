@@ -40,7 +40,9 @@ export function decodeRecord(
 export function loadRecord(state: CatalogState, name: string, bytes: Uint8Array, nowMs: number): readonly string[] {
   const decoded = decodeRecord(bytes);
   if (decoded.ok) {
-    const { removed } = merge(state, [decoded.record], nowMs, 'disk');
+    // A copy, so that the results of `decodeRecord` are always short-lived. If they were kept here, V8 would allocate them in
+    // the old generation from then on, and every later read from the disk would stay in memory until a full collection.
+    const { removed } = merge(state, [{ ...decoded.record }], nowMs, 'disk');
     if (decoded.record.key === name) markStored(state, decoded.record);
     return removed;
   }
