@@ -2,6 +2,7 @@ import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import { formatMessage, type Message, msg, verbatim } from '../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
+import { Emitter } from '../lib/emitter.ts';
 import type { Log } from '../lib/log.ts';
 import { fullness } from '../mesh/core/records/capacity.ts';
 import { type CatalogState, getRecord, observeFootprints } from '../mesh/core/records/catalog.ts';
@@ -34,7 +35,7 @@ const values = new WeakMap<CatalogRecord, Stored<unknown> | undefined>();
  */
 export class LocalCatalog implements Catalog {
   readonly #deps: LocalCatalogDeps;
-  readonly #handlers = new Set<(keys: readonly string[]) => void>();
+  readonly #changes = new Emitter<[keys: readonly string[]]>();
   readonly #validate: RecordValidator;
   readonly #extensions: ((writes: readonly Write[]) => readonly Write[])[] = [];
   /** The deleted value for each tombstone drafted here. It spreads by gossip, because it may be too large for a command's response. */
@@ -157,13 +158,12 @@ export class LocalCatalog implements Catalog {
   }
 
   onChange(handler: (keys: readonly string[]) => void): () => void {
-    this.#handlers.add(handler);
-    return () => this.#handlers.delete(handler);
+    return this.#changes.on(handler);
   }
 
   /** Notifies the change handlers that the mesh merged new versions of these keys. */
   changed(keys: readonly string[]): void {
-    for (const handler of this.#handlers) handler(keys);
+    this.#changes.emit(keys);
   }
 
   get #state(): CatalogState {

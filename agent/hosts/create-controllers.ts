@@ -31,7 +31,7 @@ export function createControllers(deps: ControllersDeps): ControllerRuntime {
   const runtime = new ControllerRuntime({
     clock,
     log,
-    isSteward: (key) => view.stewardOf(key) === hostId,
+    isSteward: (key) => view.isSteward(hostId, key),
     holds: (condition) => conditions[condition](),
   });
   // The view returns the same list until its members change.

@@ -5,7 +5,7 @@ import { releaseLimits } from '../../protocol/schemas/release.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
 import { elapsedMs } from '../lib/elapsed.ts';
-import { stewardOf } from '../mesh/core/rendezvous.ts';
+import { isStewardOf, stewardOf } from '../mesh/core/rendezvous.ts';
 import type { LivenessView } from '../mesh/mesh-service.ts';
 import {
   ENGINE_LOST_MS,
@@ -181,6 +181,11 @@ export class MeshView {
     const steward = stewardOf(key, this.aliveIds());
     this.#stewards.set(key, steward);
     return steward;
+  }
+
+  /** Checks whether a host is a key's steward. In a large mesh, that is much cheaper than finding the steward. */
+  isSteward(hostId: HostId, key: string): boolean {
+    return (this.#stewards.has(key) || isStewardOf(key, hostId, this.aliveIds())) && this.stewardOf(key) === hostId;
   }
 
   /** Returns a host's name, or its id if it is not a member. */

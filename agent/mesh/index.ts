@@ -22,9 +22,25 @@ export function createMeshModule(deps: MeshModuleDeps) {
   const { transport } = deps;
   const mesh = new MeshService(deps);
   const events = new MeshEvents();
+  const errors = { count: 0, last: '' };
+  /** Records are replicated, so one on which a subscriber fails would otherwise end every agent. Returns whether none failed. */
+  const guarded =
+    <Args extends readonly unknown[]>(emitter: Emitter<Args>) =>
+    (...args: Args): boolean => {
+      try {
+        emitter.emit(...args);
+        return true;
+      } catch (error) {
+        if (String(error) !== errors.last) deps.log.error({ error }, 'failed to handle a change in the mesh');
+        errors.count += 1;
+        errors.last = String(error);
+        return false;
+      }
+    };
   return {
     services: { mesh, meshEvents: events },
     metrics: [
+      counter('shoal_mesh_handler_errors_total', 'Changes in the mesh on which a module failed', () => errors.count),
       counter('shoal_transport_sent_bytes_total', 'Bytes sent to other agents', () => transport.stats().sentBytes),
       counter(
         'shoal_transport_received_bytes_total',
@@ -51,13 +67,17 @@ export function createMeshModule(deps: MeshModuleDeps) {
     ],
     init: () =>
       mesh.start({
-        onCatalogChanged: (...args) => events.catalogChanged.emit(...args),
-        onHostRecord: (...args) => events.hostRecord.emit(...args),
-        onLiveness: (...args) => events.liveness.emit(...args),
-        onMistaken: (...args) => events.misjudged.emit(...args),
-        onIsolated: (...args) => events.isolated.emit(...args),
-        onConflict: (...args) => events.conflict.emit(...args),
-        onDuplicateIdentity: () => events.duplicateIdentity.emit(),
+        onCatalogChanged(keys) {
+          const emit = guarded(events.catalogChanged);
+          // The subscriber that failed has not seen the rest of the batch.
+          if (!emit(keys)) for (const key of keys) emit([key]);
+        },
+        onHostRecord: guarded(events.hostRecord),
+        onLiveness: guarded(events.liveness),
+        onMistaken: guarded(events.misjudged),
+        onIsolated: guarded(events.isolated),
+        onConflict: guarded(events.conflict),
+        onDuplicateIdentity: guarded(events.duplicateIdentity),
       }),
     async stop() {
       try {

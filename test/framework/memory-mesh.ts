@@ -95,6 +95,8 @@ export class MemoryMesh {
   /** The ACME server. */
   readonly acme: FakeAcme;
   readonly hosts: readonly MemoryHost[];
+  /** Turn this off only to write records that break the invariants, or in a benchmark. */
+  checksInvariants = true;
   readonly #options: MemoryMeshOptions &
     Required<Omit<MemoryMeshOptions, 'networkRange' | 'startsPartitioned' | 'log'>>;
   readonly #integrity = new ReferentialIntegrity();
@@ -272,6 +274,7 @@ export class MemoryMesh {
   async advance(ms: number): Promise<void> {
     for (let leftMs = ms; leftMs > 0; leftMs -= STEP_MS) {
       await this.clock.advance(Math.min(STEP_MS, leftMs));
+      if (!this.checksInvariants) continue;
       const found = [
         ...this.hosts.flatMap(violations),
         ...this.#integrity.violations(this.hosts, this.clock.monotonicMs()),

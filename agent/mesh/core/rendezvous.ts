@@ -23,6 +23,12 @@ export function stewardOf(key: string, members: Iterable<HostId>): HostId | unde
   return best?.member;
 }
 
+/** Checks whether `stewardOf` would return this member. On average, it hashes only a logarithmic number of the others. */
+export function isStewardOf(key: string, member: HostId, members: readonly HostId[]): boolean {
+  const own = scored(key, member);
+  return members.every((other) => byScore(own, scored(key, other)) <= 0) && members.includes(member);
+}
+
 /** Returns the top `n` members for a key: the steward, followed by its successors. */
 export function rank(key: string, members: Iterable<HostId>, n: number): readonly HostId[] {
   return [...members]

@@ -37,6 +37,11 @@ export class FuzzedMesh {
     if (!this.faults.has(text)) this.faults.set(text, this.label);
   }
 
+  get mesh(): MemoryMesh {
+    if (this.#current === undefined) throw new Error('there is no mesh');
+    return this.#current.mesh;
+  }
+
   /** Replaces the mesh with a new one. */
   async reset(): Promise<void> {
     await this.stop();

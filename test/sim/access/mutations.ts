@@ -6,6 +6,7 @@ import { VICTIM } from './api-scenario.ts';
 export interface Schema {
   readonly $ref?: string;
   readonly type?: string;
+  readonly const?: unknown;
   readonly enum?: readonly unknown[];
   readonly anyOf?: readonly Schema[];
   readonly pattern?: string;
@@ -65,6 +66,7 @@ function matching({ pattern }: Schema): string[] {
 export function validValue(reference: Schema, field = ''): unknown {
   const schema = resolve(reference);
   const { type, anyOf, properties = {}, required = [], items = {}, pattern = '', minLength = 0 } = schema;
+  if (schema.const !== undefined) return schema.const;
   if (schema.enum !== undefined) return schema.enum[0];
   if (anyOf?.[0] !== undefined) return validValue(anyOf[0], field);
   if (type === 'object')
