@@ -1,5 +1,6 @@
 import type { Message } from '../../protocol/messages/message.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
+import type { ControllerCheck } from '../../protocol/schemas/controller-failure.ts';
 import type { Container, Host, Member } from '../../protocol/schemas/host.ts';
 import type { Token } from '../../protocol/schemas/join-token.ts';
 import type { CatalogApi, Revisioned } from '../catalog/api.ts';
@@ -18,6 +19,8 @@ export type ReadinessStatus = { readonly ready: true } | { readonly ready: false
 /** The hosts module's interface for routes. All methods read this member's own view of the mesh. */
 export interface HostsApi extends ServingMember {
   readiness(): ReadinessStatus;
+  /** Asks all hosts which of their controllers keep failing. */
+  checkControllers(): Promise<ControllerCheck[]>;
   hosts(): readonly Host[];
   host(idOrName: string): Host | undefined;
   members(): readonly Member[];

@@ -27,7 +27,7 @@ export interface HostsApiDeps {
 }
 
 /** Implements `HostsApi` on this member's view of the mesh. */
-export function createHostsApi(deps: HostsApiDeps): HostsApi {
+export function createHostsApi(deps: HostsApiDeps, checkControllers: HostsApi['checkControllers']): HostsApi {
   const { hostId, name, meshId, agentVersion, catalog, mesh, view } = deps;
   const readiness = new Readiness(deps);
   return {
@@ -35,6 +35,7 @@ export function createHostsApi(deps: HostsApiDeps): HostsApi {
     hostName: name,
     meshId,
     agentVersion,
+    checkControllers,
     readiness: () => readiness.now(),
     view: () => ({
       alive: view.aliveIds().length,

@@ -1,17 +1,20 @@
 import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
+import type { EventsServices } from '../events/index.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Condition } from '../lib/controllers/controller.ts';
 import { watch } from '../lib/controllers/controller.ts';
 import { ControllerRuntime } from '../lib/controllers/controller-runtime.ts';
 import type { Log } from '../lib/log.ts';
 import type { MeshServices } from '../mesh/index.ts';
+import { describeFailure } from './controller-health.ts';
 import type { HostChanges } from './host-changes.ts';
 import type { MeshView } from './mesh-view.ts';
 import { restartRecords } from './records.ts';
 
-interface ControllersDeps extends MeshServices, Pick<CatalogServices, 'isReady' | 'catalog'> {
+interface ControllersDeps extends MeshServices, EventsServices, Pick<CatalogServices, 'isReady' | 'catalog'> {
   readonly hostId: HostId;
   readonly view: MeshView;
   readonly hostChanges: HostChanges;
@@ -33,6 +36,11 @@ export function createControllers(deps: ControllersDeps): ControllerRuntime {
     log,
     isSteward: (key) => view.isSteward(hostId, key),
     holds: (condition) => conditions[condition](),
+    onLasting(failure, hasEnded) {
+      const outcome = hasEnded ? 'recovered' : 'failed';
+      const message = msg(`hosts.controller-${outcome}`, describeFailure(failure, view.nameOf(hostId)));
+      deps.events.record({ kind: `controller.${outcome}`, host: hostId, message });
+    },
   });
   // The view returns the same list until its members change.
   let alive: readonly HostId[] = [];

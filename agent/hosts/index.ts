@@ -12,6 +12,7 @@ import { gauge } from '../lib/module.ts';
 import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
 import type { Store } from '../mesh/store.ts';
 import { hostCommands } from './commands.ts';
+import { controllerMetrics, serveControllerChecks } from './controller-health.ts';
 import { createHostsApi, type HostsApiDeps } from './create-api.ts';
 import { createControllers } from './create-controllers.ts';
 import { FeatureGate } from './feature-gate.ts';
@@ -78,7 +79,8 @@ export function createHostsModule(base: HostsModuleDeps) {
   const hostChanges = new HostChanges(deps);
   const join = new JoinService(deps);
   const tokens = new TokenIssuer({ ...deps, addresses: () => transport.addresses() });
-  const api = createHostsApi(deps);
+  const controllers = createControllers({ ...deps, hostChanges });
+  const api = createHostsApi(deps, serveControllerChecks(controllers, deps.calls, view));
   recordMeshTimeline({ ...deps, hostChanges });
 
   runner.handle('token.create', (command, context) => tokens.create(command, context));
@@ -101,7 +103,7 @@ export function createHostsModule(base: HostsModuleDeps) {
     services: {
       view,
       hostChanges,
-      controllers: createControllers({ ...deps, hostChanges }),
+      controllers,
       hostsApi: api,
       /** Reports this host as shut down when the agent stops. While a member is too old for that, the host is found dead instead. */
       announceShutdown(): void {
@@ -114,7 +116,10 @@ export function createHostsModule(base: HostsModuleDeps) {
       losses: new HostLoss(base.watchers, view),
     },
     api,
-    metrics: [gauge('shoal_members', 'Members by status, as seen by this member', membersByStatus, ['status'])],
+    metrics: [
+      ...controllerMetrics(controllers),
+      gauge('shoal_members', 'Members by status, as seen by this member', membersByStatus, ['status']),
+    ],
     start: () => features.publish(),
     async init() {
       features.checkAgent(base.name, FEATURES);

@@ -27,13 +27,7 @@ export const gauge = (
 });
 
 /** Declares a total that only grows. `read` returns the total so far. */
-export const counter = (name: string, help: string, read: MetricDefinition['read']): MetricDefinition => ({
-  name,
-  help,
-  type: 'counter',
-  labels: [],
-  read,
-});
+export const counter: typeof gauge = (...fields) => ({ ...gauge(...fields), type: 'counter' });
 
 /** What the daemon needs from a running module. Modules are initialized and started in order, and stopped in reverse order. */
 export interface ModuleInstance {

@@ -264,6 +264,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: Schemas['ShellSettingsChange'] };
     response: Schemas['ShellSettings'];
   };
+  checkControllers: {
+    request: { params?: never; query?: never; body?: never };
+    response: { failures: Array<{ hostName: string; controller: string; detail: string; codedDetail?: { code: string; params: {  } } }> };
+  };
   checkNetwork: {
     request: { params?: never; query?: never; body?: never };
     response: { checks: Array<Schemas['NetworkCheck']> };
@@ -1373,6 +1377,7 @@ export const routes = {
   changePassword: { method: 'PUT', path: '/v1/me/password', hasBody: true },
   changeRepository: { method: 'PATCH', path: '/v1/repositories/{repository}', hasBody: true },
   changeShellSettings: { method: 'PATCH', path: '/v1/shell-settings', hasBody: true },
+  checkControllers: { method: 'GET', path: '/v1/controller-checks' },
   checkNetwork: { method: 'GET', path: '/v1/network-checks' },
   checkReferences: { method: 'GET', path: '/v1/reference-checks' },
   claimName: { method: 'POST', path: '/v1/teams/{team}/claims', hasBody: true, hasIdempotencyKey: true },

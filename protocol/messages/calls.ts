@@ -12,6 +12,7 @@ export const calls = {
   'calls.catalog.store': 'storing a copy of the change',
   'calls.command': 'applying the change',
   'calls.command.relay': 'forwarding the change',
+  'calls.controllers.failures': 'listing its failing controllers',
   'calls.cron.claim': 'confirming a scheduled run',
   'calls.files.find-copy': 'looking for a writable file',
   'calls.files.get': 'sending a configuration file',

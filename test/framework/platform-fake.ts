@@ -218,6 +218,8 @@ export class FakePlatform implements Platform {
     for (const watcher of this.#watchers) watcher(new Set(topics));
   }
 
+  checkControllers = async () => [];
+
   readiness() {
     return this.ready;
   }

@@ -236,12 +236,12 @@ function detailIn(text: string): string {
   return text.slice(0, 200);
 }
 
-/** Skips a check that needs a mesh-wide role, so that a team member still gets the others. */
+/** Skips a check that needs a mesh-wide role or a newer agent, so that the others still run. */
 async function ifPermitted<T>(response: Promise<T>, empty: NoInfer<T>): Promise<T> {
   try {
     return await response;
   } catch (error) {
-    if (error instanceof CliError && error.problem?.code === 'forbidden') return empty;
+    if (error instanceof CliError && ['forbidden', 'not-found'].includes(error.problem?.code ?? '')) return empty;
     throw error;
   }
 }
@@ -269,6 +269,11 @@ async function meshChecks(api: Api): Promise<Check[]> {
         ok: host.status === 'alive' && host.engine.state === 'ready',
         what: `host ${host.name}: ${hostStatusText(host)}${host.status === 'left' ? '' : `, engine ${host.engine.state}`}`,
         next: `shoal host show ${host.name}`,
+      })),
+      ...(await ifPermitted(api.call('checkControllers'), { failures: [] })).failures.map(({ hostName, detail }) => ({
+        ok: false,
+        what: detail,
+        next: `on ${hostName}: journalctl -u shoal`,
       })),
       ...catalogChecks(mesh.catalogFullness),
       ...(await ifPermitted(api.list('listImageUsage'), [])).flatMap(storageChecks),

@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { ControllerCheck } from '../../../protocol/schemas/controller-failure.ts';
 import { Mesh } from '../../../protocol/schemas/member.ts';
 import { PROTOCOL_VERSION } from '../../../protocol/version.ts';
 import { publicRoute, requires } from '../../http/permission.ts';
@@ -25,6 +26,20 @@ export const meshRoutes: Routes<HostsPlatform> = (app, { platform }) => {
       protocolVersion: PROTOCOL_VERSION,
       ...platform.view(),
     }),
+  );
+
+  app.get(
+    '/v1/controller-checks',
+    {
+      config: requires('read', 'mesh'),
+      schema: {
+        operationId: 'checkControllers',
+        description: 'Reports the controllers that have failed for at least a minute, on the hosts that respond.',
+        tags: ['mesh'],
+        response: responses({ 200: Type.Object({ failures: Type.Array(ControllerCheck) }) }),
+      },
+    },
+    async () => ({ failures: await platform.checkControllers() }),
   );
 
   app.get(

@@ -1,5 +1,5 @@
 import { countClockSteps } from '../elapsed.ts';
-import type { Controller, ControllerDefinition, ControllerFailure, Controllers } from './controller.ts';
+import type { Controller, ControllerDefinition, Controllers } from './controller.ts';
 import type { KeyFailuresDeps } from './key-failures.ts';
 import { WorkQueue, type WorkQueueDeps } from './work-queue.ts';
 
@@ -66,14 +66,8 @@ export class ControllerRuntime implements Controllers {
     this.#checkBlockedLater();
   }
 
-  /** Returns each controller with its totals since the start, and its failing keys. */
-  status(): { definition: ControllerDefinition; runs: number; errors: number; failing: ControllerFailure[] }[] {
-    return [...this.#queues.values()].map(({ definition, runs, failures }) => ({
-      definition,
-      runs,
-      errors: failures.total,
-      failing: failures.list(),
-    }));
+  queues(): WorkQueue[] {
+    return [...this.#queues.values()];
   }
 
   #checkBlockedLater(): void {

@@ -6,7 +6,7 @@ import { onHost, reached, runOf } from '../jobs/job-scenario.ts';
 /** Returns the apps and jobs that get a step on any host during an action. */
 async function wokenBy(mesh: MemoryMesh, action: () => Promise<unknown>): Promise<string[]> {
   const spies = mesh.running
-    .flatMap(({ services }) => services.controllers.status())
+    .flatMap(({ services }) => services.controllers.queues())
     .filter(({ definition }) => ['apps', 'jobs'].includes(definition.name))
     .map(({ definition }) => vi.spyOn(definition, 'reconcile').mockClear());
   await action();

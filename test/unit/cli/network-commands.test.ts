@@ -65,15 +65,18 @@ test('app show tells how other containers reach the app', async () => {
   expect(stdout).toMatch(/networks +default \(as postgres\)\nendpoints +10\.208\.0\.2, 10\.208\.2\.2 \(canary\)/);
 });
 
-test('doctor fails if a network check fails or an app refers to a missing network', async () => {
+test('doctor fails if a controller or a network check fails, or an app refers to a missing network', async () => {
   api.json('GET /readyz', {}).json('GET /v1', {}).list('GET /v1/hosts', []).list('GET /v1/image-usage', []);
   api.json('GET /v1/ingress', { hosts: [] });
   api.list('GET /v1/volumes', []);
   api.json('GET /v1/reference-checks', { dangling: [{ group: 'shop', app: 'web', kind: 'network', name: 'lan' }] });
+  api.json('GET /v1/controller-checks', { failures: [{ hostName: 'h2', detail: 'apps keeps failing' }] });
   api.json('GET /v1/network-checks', { checks: [{ ok: false, detail: 'Allow UDP port 7423 to h2' }] });
   expect(await run('doctor')).toMatchObject({
     exitCode: 1,
-    stdout: expect.stringMatching(/FAIL Allow UDP port 7423.*FAIL app shop\/web refers to the missing network lan/s),
+    stdout: expect.stringMatching(
+      /FAIL apps keeps failing.*FAIL Allow UDP port 7423.*FAIL app shop\/web refers to the missing network lan/s,
+    ),
   });
 });
 

@@ -97,7 +97,7 @@ it('retries only the failing key, logs it once, and reports it after a minute', 
   expect((await after(59_999)).join('')).toMatch(/^a{5,6}$/);
   expect(onLasting).not.toHaveBeenCalled();
   await after(1);
-  expect(runtime.status()).toMatchObject([{ failing: [{ key: 'a', isLasting: true }] }]);
+  expect(runtime.queues()[0]?.failures.list()).toMatchObject([{ key: 'a', isLasting: true }]);
   await after(100_000);
   broken = '';
   await after(30_000);

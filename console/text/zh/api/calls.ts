@@ -13,6 +13,7 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.catalog.store': '保存变更副本',
   'calls.command': '应用变更',
   'calls.command.relay': '转发变更',
+  'calls.controllers.failures': '列出失败的控制器',
   'calls.cron.claim': '确认定时运行',
   'calls.files.find-copy': '查找可写文件',
   'calls.files.get': '发送配置文件',
