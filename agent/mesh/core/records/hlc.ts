@@ -67,7 +67,7 @@ export function following(stamp: HlcParts, author: HostId): Hlc {
 
 /**
  * Advances the clock to a received timestamp, unless that is more than `limits.clockAheadMs` ahead of the wall clock. A
- * timestamp that the logical clock has passed, or can reach by counting, is always accepted, so members keep accepting
+ * timestamp that the logical clock has passed, or that only has a higher counter, is always accepted, so members keep accepting
  * each other's writes after their wall clocks are set back.
  */
 export function receive(
@@ -76,7 +76,7 @@ export function receive(
   nowMs: number,
 ): { readonly ok: true } | { readonly ok: false; readonly reason: 'from-the-future' } {
   if (!isAfter(stamp, clock)) return { ok: true };
-  if (stamp.ms > Math.max(nowMs + limits.clockAheadMs, clock.ms + 1)) return { ok: false, reason: 'from-the-future' };
+  if (stamp.ms > Math.max(nowMs + limits.clockAheadMs, clock.ms)) return { ok: false, reason: 'from-the-future' };
   advance(clock, stamp);
   return { ok: true };
 }
