@@ -1,14 +1,15 @@
 import type { Digest } from '../../protocol/digest.ts';
-import { ShoalError } from '../../protocol/errors.ts';
+import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../protocol/messages/message.ts';
 import type { HostTask } from '../../protocol/schemas/host.ts';
 import type { ImageOperationRecord } from '../../protocol/schemas/operation.ts';
-import type { Catalog } from '../catalog/catalog.ts';
+import { isImageOperation } from '../../protocol/schemas/operation.ts';
 import type { Clock } from '../lib/clock.ts';
+import type { Controllers } from '../lib/controllers/controller.ts';
+import type { RunningOperations } from '../operations/running-operations.ts';
 import type { Blobs } from './blobs.ts';
-import { runningImageOperations } from './core/image-operations.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import type { GarbageCollector } from './replication/garbage-collector.ts';
 import type { Replication } from './replication/replication.ts';
@@ -27,7 +28,8 @@ type PullImage = (
 
 export interface ImageTasksDeps {
   readonly hostId: HostId;
-  readonly catalog: Pick<Catalog, 'list'>;
+  readonly controllers: Controllers;
+  readonly runningOperations: RunningOperations;
   readonly blobs: Pick<Blobs, 'list' | 'verify'>;
   readonly collector: Pick<GarbageCollector, 'collect'>;
   readonly replication: Pick<Replication, 'locate'>;
@@ -56,6 +58,8 @@ export class ImageTasks {
 
   constructor(deps: ImageTasksDeps) {
     this.#deps = deps;
+    const watches = [deps.runningOperations.watch(isImageOperation, () => 'all')];
+    deps.controllers.define({ name: 'image-tasks', watches, reconcile: () => this.#reconcile() });
   }
 
   stop(): void {
@@ -71,8 +75,7 @@ export class ImageTasks {
   }
 
   /** Starts and cancels tasks to match the running operations in the catalog. */
-  wake(): void {
-    if (this.#isStopped) return;
+  #reconcile(): void {
     const wanted = new Map(this.#requested().map((operation) => [operation.id, operation]));
     for (const [id, { cancel }] of this.#running) {
       if (wanted.has(id)) continue;
@@ -86,8 +89,8 @@ export class ImageTasks {
   }
 
   #requested(): readonly ImageOperationRecord[] {
-    const { catalog, hostId } = this.#deps;
-    return runningImageOperations(catalog).filter(({ hosts }) => hosts.includes(hostId));
+    const { runningOperations, hostId } = this.#deps;
+    return runningOperations.list(isImageOperation).filter(({ hosts }) => hosts.includes(hostId));
   }
 
   #begin(operation: ImageOperationRecord): void {
@@ -106,10 +109,7 @@ export class ImageTasks {
     const performed = this.#perform(operation, running).finally(() => this.#deps.usage.sample({ force: true }));
     performed.then(
       (findings) => this.#end(running, 'done', findings),
-      (error: unknown) => {
-        if (!(error instanceof ShoalError)) throw error;
-        this.#end(running, 'failed', error.codedMessage);
-      },
+      (error: unknown) => this.#end(running, 'failed', messageOfError(error)),
     );
   }
 

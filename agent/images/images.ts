@@ -7,7 +7,6 @@ import type { HostBlobs, HostTask, PullProgress } from '../../protocol/schemas/h
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { CommandService } from '../catalog/command-service.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
-import { operationRecords } from '../catalog/records.ts';
 import type { SecretCipher } from '../catalog/secret-cipher.ts';
 import type { Steward } from '../catalog/steward.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
@@ -31,10 +30,9 @@ import { neededOnHosts } from './core/image-use.ts';
 import { EnginePushes } from './engine-pushes.ts';
 import { transfersCall } from './image-calls.ts';
 import { ImageCatalog } from './image-catalog.ts';
-import { ImageOperations } from './image-operations.ts';
 import { ImagePeers } from './image-peers.ts';
 import { ImageResolver } from './image-resolver.ts';
-import { ImageTasks } from './image-tasks.ts';
+import { ImageTasks, type ImageTasksDeps } from './image-tasks.ts';
 import { ImageViews } from './image-views.ts';
 import { LayerProgress } from './layer-progress.ts';
 import { MeshRegistry } from './mesh-registry.ts';
@@ -53,7 +51,7 @@ import { TrackerService } from './swarm/tracker-service.ts';
 import { UpstreamConfigs } from './swarm/upstream-configs.ts';
 import { UpstreamImages } from './upstream-images.ts';
 
-export interface ImagesDeps {
+export interface ImagesDeps extends Pick<ImageTasksDeps, 'runningOperations'> {
   readonly identity: Identity;
   readonly blobs: Blobs;
   readonly transport: Transport;
@@ -95,7 +93,6 @@ export class Images implements HostImages {
   readonly #trackerService: TrackerService;
   readonly #replicas: ReplicaReconciler;
   readonly #tasks: ImageTasks;
-  readonly #operations: ImageOperations;
   readonly #progress: LayerProgress;
   readonly #prefetch: Prefetch;
   readonly #incarnations = new Map<HostId, number>();
@@ -142,7 +139,6 @@ export class Images implements HostImages {
     this.#swarm = swarm;
     this.#trackerService = new TrackerService({ ...common, upstreamConfigs, swarm });
     this.#replicas = new ReplicaReconciler({ ...common, localIndex, replication });
-    this.#operations = new ImageOperations(common);
     this.#progress = new LayerProgress(images, localIndex, swarm);
     this.#tasks = new ImageTasks({
       ...common,
@@ -192,21 +188,14 @@ export class Images implements HostImages {
     await this.#localIndex.start();
     await this.registry.start();
     await this.#usage.sample();
-    this.#operations.start();
   }
 
   stop(): void {
     this.#stopListening();
     this.#tasks.stop();
-    this.#operations.stop();
     this.#prefetch.stop();
     this.#trackerService.stop();
     this.#swarm.stop();
-  }
-
-  /** Resumes this host's tasks in running image operations. Call it after the first attempt to connect to Docker. */
-  resume(): void {
-    this.#tasks.wake();
   }
 
   /** Implements `HostImages.blobs`. */
@@ -282,16 +271,8 @@ export class Images implements HostImages {
     this.#localIndex.announceAll();
   }
 
-  hostRecordChanged(): void {
-    this.#operations.wake();
-  }
-
   catalogChanged(keys: readonly string[]): void {
     this.privateBlobs.catalogChanged(keys);
-    if (keys.some(operationRecords.owns)) {
-      this.#tasks.wake();
-      this.#operations.wake();
-    }
     if (keys.some(hostIntentRecords.owns)) this.#replicas.wake();
   }
 

@@ -15,6 +15,7 @@ import type { ImagesApi } from './api.ts';
 import type { TransferStats } from './blobs.ts';
 import { imageCommands } from './commands.ts';
 import { composeImageOperation } from './core/image-operation-view.ts';
+import { defineImageOperations } from './image-operations.ts';
 import { Images, type ImagesDeps } from './images.ts';
 import {
   hiddenBlobRecords,
@@ -97,6 +98,7 @@ export function createImagesModule(deps: ImagesModuleDeps) {
     changed: deps.hostRecordChanged,
   });
   subscribe(images, deps);
+  defineImageOperations(deps);
   defineTagConflictResolver(deps);
   deps.presentOperations((record, hasSteps) => {
     if (!isImageOperation(record)) return undefined;
@@ -117,16 +119,12 @@ export function createImagesModule(deps: ImagesModuleDeps) {
     ),
     // Before the runtime starts, so that the first host record already reports the blob store.
     init: () => images.start(),
-    start() {
-      images.resume();
-    },
     stop: () => images.stop(),
   };
 }
 
 function subscribe(images: Images, { catalog, hostChanges, meshEvents, view }: ImagesModuleDeps): void {
   catalog.onChange((keys) => images.catalogChanged(keys));
-  hostChanges.record.on(() => images.hostRecordChanged());
   hostChanges.members.on((evicted) => {
     for (const hostId of evicted) images.lost(hostId);
     images.membersChanged();

@@ -1,5 +1,4 @@
 import { ShoalError } from '../../protocol/errors.ts';
-import type { HostId } from '../../protocol/ids.ts';
 import { fromDetail } from '../../protocol/messages/message.ts';
 import type { MeshUpgradeRecord } from '../../protocol/schemas/operation.ts';
 import { releaseLimits } from '../../protocol/schemas/release.ts';
@@ -10,21 +9,25 @@ import type { EventsServices } from '../events/index.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { restartRecords } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
+import { elapsedMs } from '../lib/elapsed.ts';
 import { advanceUpgrade, currentHost, type HostProgress } from './core/advance-upgrade.ts';
 import type { HostUpgrader } from './host-upgrader.ts';
 import { latestUpgradeRecord } from './records.ts';
 
 export interface DriveDeps extends CatalogServices, EventsServices {
-  readonly hostId: HostId;
   readonly view: MeshView;
   readonly clock: Clock;
 }
 
 /** On the operation's steward, asks the current host for its progress and records the next state. */
-export async function driveUpgrade(deps: DriveDeps, upgrader: HostUpgrader, stored: MeshUpgradeRecord): Promise<void> {
+export async function driveUpgrade(
+  deps: DriveDeps,
+  upgrader: HostUpgrader,
+  stored: MeshUpgradeRecord,
+  signal: AbortSignal,
+): Promise<void> {
   const { catalog, steward, view, clock, events } = deps;
   const key = operationRecords.key(stored.id);
-  if (view.stewardOf(key) !== deps.hostId || !deps.isReady()) return;
   const revision = catalog.get(key)?.revision;
   // Ids sort by time. An older id only means that the record has not arrived yet.
   const isSuperseded = (catalog.get(latestUpgradeRecord.key())?.value.operationId ?? '') > stored.id;
@@ -34,8 +37,8 @@ export async function driveUpgrade(deps: DriveDeps, upgrader: HostUpgrader, stor
     host && (view.isMember(host.hostId) ? await upgrader.step(host.hostId, upgrade).catch(unreachable) : removed);
   // The side that lost contact with most hosts must not pause the work of the other side.
   if (progress?.state === 'unreachable' && view.conditions().isolated) return;
-  const next = advanceUpgrade(upgrade, progress, clock.nowMs());
-  if (next === upgrade) return;
+  const next = advanceUpgrade(upgrade, progress, clock.nowMs(), elapsedMs(clock, upgrade.stepStartedAt));
+  if (next === upgrade || signal.aborted) return;
   await steward.change(key, () => {
     if (catalog.get(key)?.revision !== revision) return [];
     if (next.paused !== undefined && next.paused !== upgrade.paused)

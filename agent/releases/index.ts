@@ -1,14 +1,15 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { OperationId } from '../../protocol/ids.ts';
+import type { OperationRecord } from '../../protocol/schemas/operation.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import { operationRecords } from '../catalog/records.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
+import type { HostsServices } from '../hosts/index.ts';
 import { activeFeatureRecords } from '../hosts/records.ts';
-import type { Log } from '../lib/log.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { OperationsServices } from '../operations/index.ts';
 import type { ReleasesApi } from './api.ts';
 import { releaseCommands } from './commands.ts';
-import { isFinished } from './core/advance-upgrade.ts';
+import { currentHost, isFinished } from './core/advance-upgrade.ts';
 import { runningUpgrade } from './core/decisions.ts';
 import { planUpgrade } from './core/plan-upgrade.ts';
 import { type DriveDeps, driveUpgrade } from './drive-upgrade.ts';
@@ -24,7 +25,7 @@ export const releasesModule = {
 };
 
 export type ReleasesAdapters = Pick<ReleaseStoreDeps, 'installation'>;
-type Deps = ReleaseStoreDeps & HostUpgraderDeps & DriveDeps & OperationsServices & { readonly log: Log };
+type Deps = ReleaseStoreDeps & HostUpgraderDeps & DriveDeps & OperationsServices & Pick<HostsServices, 'controllers'>;
 
 /** Creates the services that store releases of Shoal and upgrade the mesh. */
 export function createReleasesModule(deps: Deps) {
@@ -58,51 +59,37 @@ export function createReleasesModule(deps: Deps) {
       return plan;
     },
   };
-  return {
-    services: { releases },
-    api,
-    start: () => startLoop(deps, upgrader, stopping.signal),
-    stop: () => stopping.abort(),
-  };
+  defineControllers(deps, upgrader);
+  return { services: { releases }, api, stop: () => stopping.abort() };
 }
 
-/** Polls while an upgrade is running or this agent has to confirm its health, and is idle otherwise. */
-function startLoop(deps: Deps, upgrader: HostUpgrader, signal: AbortSignal): void {
-  const { catalog, clock, log } = deps;
-  const records = catalogViewOf(catalog);
-  const running = new Set<OperationId>();
+const POLL_MS = 500;
+const isUpgrade = (operation: OperationRecord) => operation.kind === 'mesh-upgrade';
+
+function defineControllers(deps: Deps, upgrader: HostUpgrader): void {
+  const { controllers, runningOperations, catalog } = deps;
   let isConfirmed = false;
-  const round = async () => {
-    isConfirmed ||= await upgrader.confirmHealth().catch((error: unknown) => {
-      log.warn({ error }, 'cannot confirm the upgrade of this host');
-      return false;
-    });
-    if (!isConfirmed || running.size > 0) loop.wake();
-    for (const id of running) {
-      const upgrade = runningUpgrade(records, id);
-      if (upgrade === undefined) running.delete(id);
-      else await driveUpgrade(deps, upgrader, upgrade);
-    }
-  };
-  const loop = new ReconcileLoop({
-    clock,
-    log,
-    what: 'upgrading the mesh',
-    soonMs: 500,
-    retryMs: 500,
-    everyMs: 3_600_000,
-    round,
+  controllers.define({
+    name: 'upgrade-health',
+    debounceMs: POLL_MS,
+    // The upgrade service rolls back if the confirmation is late.
+    retry: { firstMs: POLL_MS, maxMs: POLL_MS },
+    async reconcile() {
+      isConfirmed ||= await upgrader.confirmHealth();
+      return isConfirmed ? {} : { requeueAfterMs: POLL_MS };
+    },
   });
-  const track = (keys: readonly string[]) => {
-    for (const key of keys.filter(operationRecords.owns)) {
-      const operation = records.get(key);
-      if (operation?.kind === 'mesh-upgrade') running.add(operation.id);
-    }
-    if (running.size > 0) loop.wake();
-  };
-  catalog.onChange(track);
-  const latest = runningUpgrade(records);
-  if (latest !== undefined) running.add(latest.id);
-  signal.addEventListener('abort', () => loop.stop());
-  loop.start();
+  controllers.define({
+    name: 'mesh-upgrades',
+    watches: [runningOperations.watch(isUpgrade), watchRecords(catalog, [latestUpgradeRecord])],
+    keys: () => runningOperations.list(isUpgrade).map(({ id }) => id),
+    stewardKey: (id) => operationRecords.key(id as OperationId),
+    requires: ['synced'],
+    debounceMs: POLL_MS,
+    async reconcile(id, signal) {
+      const upgrade = runningUpgrade(catalogViewOf(catalog), id as OperationId);
+      if (upgrade !== undefined) await driveUpgrade(deps, upgrader, upgrade, signal);
+      return upgrade && currentHost(upgrade) && { requeueAfterMs: POLL_MS };
+    },
+  });
 }

@@ -4,7 +4,6 @@ import { msg } from '../../protocol/messages/message.ts';
 import type { AccessServices } from '../access/index.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { EventsServices } from '../events/index.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import { SharedPool } from '../lib/shared-pool.ts';
 import { currentCopy } from '../volumes/core/copies.ts';
 import type { VolumesServices } from '../volumes/index.ts';
@@ -34,8 +33,6 @@ export type SnapshotsModuleDeps = AccessServices &
   EventsServices &
   VolumesServices;
 
-const SCHEDULE_EVERY_MS = 10_000;
-
 /** Creates the services that take, schedule, restore, export and import snapshots. */
 export function createSnapshotsModule(deps: SnapshotsModuleDeps) {
   const store = new SnapshotStore(deps);
@@ -44,15 +41,8 @@ export function createSnapshotsModule(deps: SnapshotsModuleDeps) {
   deps.volumeTasks.register('volume-restore', (context) => restoreTask({ ...deps, store }, seeds, context));
   provideLookups(deps);
   addChecks(deps);
-  const loop = new ReconcileLoop({
-    ...deps,
-    what: 'starting scheduled snapshots',
-    soonMs: SCHEDULE_EVERY_MS,
-    everyMs: SCHEDULE_EVERY_MS,
-    retryMs: SCHEDULE_EVERY_MS,
-    round: () => runSchedules(deps),
-  });
-  return { services: { seeds }, api: createApi(deps, store), start: () => loop.start(), stop: () => loop.stop() };
+  runSchedules(deps);
+  return { services: { seeds }, api: createApi(deps, store) };
 }
 
 /** Tells earlier modules which blobs to keep, and when each volume's last snapshot was taken. */

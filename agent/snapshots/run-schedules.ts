@@ -1,37 +1,72 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
+import { nextTick } from '../../protocol/schedule.ts';
+import { isVolumeOperation } from '../../protocol/schemas/operation.ts';
+import { groupRecords } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import type { Clock } from '../lib/clock.ts';
+import { watch } from '../lib/controllers/controller.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
 import type { Log } from '../lib/log.ts';
-import { stewardKeyOf } from '../volumes/records.ts';
+import type { OperationsServices } from '../operations/index.ts';
+import { copyRecords, stewardKeyOf, volumeRecords } from '../volumes/records.ts';
 import { dropOrphans, dueSnapshot } from './core/schedules.ts';
 import { scheduleRecords, tickRecords } from './records.ts';
 
 const actor: Actor = { id: 'schedule', role: 'admin' };
+const REFUSED_RETRY_MS = 10_000;
 
 export type SchedulerDeps = CatalogServices &
-  HostsServices & { readonly hostId: HostId; readonly clock: Clock; readonly log: Log };
+  HostsServices &
+  OperationsServices & { readonly hostId: HostId; readonly clock: Clock; readonly log: Log };
 
-/** Starts the snapshots that are due in the groups that this member is the steward of. */
-export async function runSchedules(deps: SchedulerDeps): Promise<void> {
-  const { catalog, view, steward, commands, clock, log, hostId } = deps;
+const groupIn = (recordKey: string): string => recordKey.split('/')[1] ?? '';
+
+/** Starts scheduled snapshots, and deletes unused ticks and schedules, on the steward of a group's volumes. */
+export function runSchedules(deps: SchedulerDeps): void {
+  const { controllers, runningOperations, hostChanges, catalog, view, steward, commands, clock, log } = deps;
   const records = catalogViewOf(catalog);
-  const all = [...records.list(scheduleRecords.prefix()), ...records.list(tickRecords.prefix())];
-  for (const group of new Set(all.map(({ value }) => value.group))) {
-    if (!deps.isReady() || view.stewardOf(stewardKeyOf(group)) !== hostId) continue;
-    await steward.change(stewardKeyOf(group), () => dropOrphans(records, group));
-    for (const { value: schedule } of records.list(scheduleRecords.prefix(group))) {
-      const command = dueSnapshot(records, schedule, view.aliveIds(), clock.nowMs());
-      if (command === undefined) continue;
-      await commands.run(command, { actor, signal: deadlineAfter(limits.apiCommandMs) }).catch((error: unknown) => {
-        if (!(error instanceof ShoalError)) throw error;
-        log.warn({ group, volume: command.volume, error }, 'could not start a scheduled snapshot; retrying');
+  const schedulesOf = (group: string) => catalog.keys(scheduleRecords.prefix(group));
+  const kinds = [scheduleRecords, tickRecords, volumeRecords];
+  controllers.define({
+    name: 'snapshot-schedules',
+    watches: [
+      watchRecords(catalog, [...kinds, copyRecords], (key) => schedulesOf(groupIn(key))),
+      runningOperations.watch(isVolumeOperation, ({ group, state }) => (state === 'running' ? [] : schedulesOf(group))),
+      watch(hostChanges.liveness),
+    ],
+    keys: () => catalog.keys(scheduleRecords.prefix()),
+    stewardKey: (key) => stewardKeyOf(groupIn(key)),
+    requires: ['synced'],
+    debounceMs: 1_000,
+    async reconcile(key, signal) {
+      const stored = scheduleRecords.owns(key) ? records.get(key) : undefined;
+      if (stored === undefined) return;
+      const nowMs = clock.nowMs();
+      const command = dueSnapshot(records, stored, view.aliveIds(), nowMs);
+      if (command === undefined) return { requeueAfterMs: (nextTick(stored.schedule, nowMs) ?? Infinity) - nowMs };
+      const context = { actor, signal: AbortSignal.any([signal, deadlineAfter(limits.apiCommandMs)]) };
+      await commands.run(command, context).catch((error: unknown) => {
+        // A team's own limits are no failure of the mesh. The team is notified of the overdue snapshot.
+        if (!(error instanceof ShoalError && ['quota-exceeded', 'conflict'].includes(error.code))) throw error;
+        log.warn({ key, error }, 'a scheduled snapshot was refused; will retry');
       });
-    }
-  }
+      return { requeueAfterMs: REFUSED_RETRY_MS };
+    },
+  });
+  controllers.define({
+    name: 'snapshot-orphans',
+    watches: [watchRecords(catalog, [...kinds, groupRecords], (key) => [groupIn(key)])],
+    keys: () => [scheduleRecords, tickRecords].flatMap((kind) => catalog.keys(kind.prefix()).map(groupIn)),
+    stewardKey: stewardKeyOf,
+    requires: ['synced'],
+    // A schedule can arrive before its group.
+    debounceMs: 10_000,
+    reconcile: (group) => steward.change(stewardKeyOf(group), () => dropOrphans(records, group)),
+  });
 }

@@ -49,9 +49,9 @@ export class Execution {
   readonly #started: StackOperationRecord;
   readonly #abort = new AbortController();
 
-  constructor(deps: StacksDeps, operation: StackOperationRecord) {
+  constructor(deps: StacksDeps, operation: StackOperationRecord, signal: AbortSignal) {
     this.deps = deps;
-    this.signal = this.#abort.signal;
+    this.signal = AbortSignal.any([this.#abort.signal, signal]);
     this.group = operation.group;
     this.#started = operation;
   }

@@ -6,7 +6,7 @@ import type { StacksModuleDeps } from './deps.ts';
 import { dependenciesOf, presentOperation, presentStack } from './present.ts';
 import { chunkRecords, stackRecords } from './records.ts';
 import { stackRoutes } from './routes.ts';
-import { StackController } from './stack-controller.ts';
+import { defineStackControllers } from './stack-controllers.ts';
 import { StackPlanner } from './stack-planner.ts';
 
 export const stacksModule = { records: [stackRecords, chunkRecords], commands: stackCommands, routes: [stackRoutes] };
@@ -15,7 +15,7 @@ export const stacksModule = { records: [stackRecords, chunkRecords], commands: s
 export function createStacksModule(base: StacksModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const planner = new StackPlanner(deps);
-  const controller = new StackController(deps);
+  defineStackControllers(deps);
   deps.presentOperations((record) => (isStackOperation(record) ? presentOperation(deps, record) : undefined));
   const api: StacksApi = {
     stacks: {
@@ -32,5 +32,5 @@ export function createStacksModule(base: StacksModuleDeps) {
     const stack = deps.records.get(stackRecords.key(group));
     return (stack && dependenciesOf(deps, stack).get(app)) ?? [];
   };
-  return { services: { dependenciesOfApp }, api, start: () => controller.start(), stop: () => controller.stop() };
+  return { services: { dependenciesOfApp }, api };
 }

@@ -1,9 +1,13 @@
 import type { HostId } from '../../protocol/ids.ts';
+import { isVolumeOperation } from '../../protocol/schemas/operation.ts';
 import { readMoveOperation } from '../apps/core/drains.ts';
 import type { AppsModuleDeps, AppsServices } from '../apps/index.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { Write } from '../catalog/core/verdict.ts';
+import { RecordIndex } from '../catalog/record-index.ts';
+import { operationRecords } from '../catalog/records.ts';
 import { isReachable } from '../hosts/core/placed-container.ts';
+import { nowSinceMs } from '../lib/elapsed.ts';
 import { pause } from '../lib/pause.ts';
 import type { RuntimeAdapters } from '../runtime/index.ts';
 import type { HostState } from './core/locations.ts';
@@ -16,22 +20,31 @@ export interface VolumesAdapters extends Pick<RuntimeAdapters, 'engine' | 'probe
 
 export type VolumesModuleDeps = VolumesAdapters & AppsModuleDeps & AppsServices;
 
+/** How often unfinished work is checked. Nothing announces a write to a volume, or that a host has been down for too long. */
+export const POLL = { requeueAfterMs: 3_000 };
+
 /** Adds the helpers that all services of this module use. `stopped` aborts when the agent stops. */
 export function createContext(deps: VolumesModuleDeps, stopped: AbortSignal) {
   const { catalog, view, clock } = deps;
   const records = catalogViewOf(catalog);
+  const byDrain = new RecordIndex(catalog, operationRecords.prefix(), (op) =>
+    isVolumeOperation(op) && op.drainId ? [op.drainId] : [],
+  );
   return {
     ...deps,
     records,
     stopped,
     /** Stores what this host decides about its own copies and operations. That must also work while it is cut off. */
     write: async (writes: readonly Write[]): Promise<void> => catalog.commit(catalog.draft(writes)),
+    /** Lists the moves that a drain has started, oldest first. */
+    movesOfDrain: (id: string) => byDrain.get(id).flatMap(({ value }) => (isVolumeOperation(value) ? value : [])),
     stateOf(hostId: HostId): HostState {
       const host = view.host(hostId);
       if (host === undefined) return 'gone';
       if (!isReachable(view.effectiveStatusOf(hostId))) return 'down';
       const drain = host.drainedBy && readMoveOperation(records, host.drainedBy);
-      const isPastDeadline = drain?.moveVolumes !== true && Date.parse(drain?.deadlineAt ?? '') <= clock.nowMs();
+      const isPastDeadline =
+        drain && !drain.moveVolumes && Date.parse(drain.deadlineAt ?? '') <= nowSinceMs(clock, drain.createdAt);
       return host.drainedAt !== undefined || isPastDeadline ? 'drained' : 'up';
     },
     /** Polls a condition, less often the longer it takes. Returns false after the timeout. @throws the reason of the signal */

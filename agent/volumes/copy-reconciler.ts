@@ -3,8 +3,15 @@ import type { ContainerId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { VolumeCopy } from '../../protocol/schemas/volume.ts';
 import { controlledAmong } from '../apps/core/restore-pause.ts';
+import { adoptionRecords } from '../apps/records.ts';
 import { timestamp } from '../catalog/core/verdict.ts';
+import { RecordIndex } from '../catalog/record-index.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
+import { type Result, watch } from '../lib/controllers/controller.ts';
+import { elapsedMs } from '../lib/elapsed.ts';
+import { isLost } from '../runtime/call-errors.ts';
 import type { VolumesContext } from './context.ts';
+import { POLL } from './context.ts';
 import {
   copiesOf,
   copyKey,
@@ -19,7 +26,7 @@ import {
 import { mayBeRestored } from './core/deletions.ts';
 import { problemOfCopy } from './core/locations.ts';
 import type { LocalCopies } from './local-copies.ts';
-import { copyRecords, volumeRecords } from './records.ts';
+import { copyRecords, deletionRecords, volumeRecords } from './records.ts';
 
 /** How often a copy with data is checked and measured, at most. */
 const CHECK_MS = 15_000;
@@ -27,6 +34,14 @@ const CHECK_MS = 15_000;
 const MEASURE_SHARE = 200;
 /** A smaller change of size is not worth a catalog write. */
 const SIZE_STEP = 0.02;
+/** How often a copy that is not current is checked for its expiry. */
+const EXPIRY_CHECK_MS = 60_000;
+
+/** The host's status shows that Docker is down, and a volume stays in use until its containers have stopped. */
+function waitForDocker(error: unknown): Result {
+  if (error instanceof ShoalError && (isLost(error) || error.code === 'conflict')) return POLL;
+  throw error;
+}
 
 /** Keeps the records of this host's copies true, and deletes the copies that are no longer needed. */
 export class CopyReconciler {
@@ -36,38 +51,60 @@ export class CopyReconciler {
   readonly #dueMs = new Map<string, number>();
   /** For each disposable copy, the last container that was about to be created on it. Docker does not know of that yet. */
   readonly #reserved = new Map<string, { readonly containerId: ContainerId; readonly atMs: number }>();
-  /** The disposable copies on which a container has been ready, even if only between two rounds. */
+  /** The disposable copies on which a container has been ready, even if only between two checks. */
   readonly #started = new Set<string>();
-  #isMeasuring = false;
 
   constructor(context: VolumesContext, copies: LocalCopies) {
     this.#context = context;
     this.#copies = copies;
+    const { controllers, catalog, records, hostChanges, hostId, view, findLocalContainer } = context;
+    const byHost = new RecordIndex(catalog, copyRecords.prefix(), (copy) => [copy.hostId]);
+    const mayBeHere = (owner: string) => owner === hostId || !view.isMember(owner);
+    const ofVolume = watchRecords(catalog, [copyRecords, volumeRecords, deletionRecords], (key) => {
+      const [, group = '', name = ''] = key.split('/');
+      return copiesOf(records, group, name).flatMap((copy) => (mayBeHere(copy.hostId) ? copyKey(copy) : []));
+    });
+    const ofContainers = watch(hostChanges.record, (record) => {
+      if (record.hostId !== hostId) return [];
+      for (const [id, { containerId }] of this.#reserved)
+        if (findLocalContainer(containerId)?.ready) this.#started.add(id);
+      return byHost.get(hostId).flatMap(({ key, value }) => (this.#isKept(value) ? [] : key));
+    });
+    const keysOn = (owner: string) => byHost.get(owner).map(({ key }) => key);
+    const withCopy =
+      (work: (copy: VolumeCopy, signal: AbortSignal) => Promise<Result>) => (key: string, signal: AbortSignal) => {
+        const copy = copyRecords.owns(key) ? records.get(key) : undefined;
+        return copy && work(copy, signal).catch(waitForDocker);
+      };
+    controllers.define({
+      name: 'volume-copies',
+      watches: [ofVolume, ofContainers, watch(hostChanges.members), watchRecords(catalog, [adoptionRecords])],
+      keys: () => byHost.terms().filter(mayBeHere).flatMap(keysOn),
+      requires: ['synced'],
+      debounceMs: 200,
+      concurrency: 4,
+      reconcile: withCopy((copy, signal) =>
+        copy.hostId === hostId ? this.#reconcile(copy, signal) : this.#reclaim(copy, signal),
+      ),
+      forget: (key) => {
+        for (const byId of [this.#dueMs, this.#reserved, this.#started]) byId.delete(key.split('/')[3] ?? '');
+      },
+    });
+    // Measuring a large volume takes minutes, so it has its own queue.
+    controllers.define({
+      name: 'volume-sizes',
+      watches: [ofVolume],
+      keys: () => keysOn(hostId),
+      requires: ['synced'],
+      debounceMs: 200,
+      concurrency: 1,
+      retry: { firstMs: 2 * CHECK_MS, maxMs: 20 * CHECK_MS },
+      reconcile: withCopy((copy, signal) => this.#measure(copy, signal)),
+    });
   }
 
   reserve({ id }: VolumeCopy, containerId: ContainerId): void {
     this.#reserved.set(id, { containerId, atMs: this.#context.clock.monotonicMs() });
-  }
-
-  /** Call this whenever this host's record changes. */
-  containersChanged(): void {
-    for (const [id, { containerId }] of this.#reserved)
-      if (this.#context.findLocalContainer(containerId)?.ready === true) this.#started.add(id);
-  }
-
-  async round(): Promise<void> {
-    const { records, hostId, view } = this.#context;
-    const all = records.list(copyRecords.prefix()).map(({ value }) => value);
-    const ids = new Set(all.map(({ id }) => id));
-    for (const map of [this.#dueMs, this.#reserved, this.#started])
-      for (const id of map.keys()) if (!ids.has(id)) map.delete(id);
-    const own = all.filter((copy) => copy.hostId === hostId);
-    await this.#each(
-      all.filter((copy) => !view.isMember(copy.hostId) && !this.#dueMs.has(copy.id)),
-      (copy) => this.#reclaim(copy),
-    );
-    await this.#each(own, (copy) => this.#reconcile(copy));
-    void this.#measureDue(own.filter((copy) => copy.isDisposable !== true && isCurrent(records, copy)));
   }
 
   /** Keeps or deletes the disposable copies of a group now, because one of its containers was removed. */
@@ -77,23 +114,20 @@ export class CopyReconciler {
     const disposable = records
       .list(copyRecords.prefix(group))
       .flatMap(({ value }) => (value.hostId === hostId && value.isDisposable ? value : []));
-    await this.#each(disposable, (copy) => this.#reconcile(copy));
+    // The controller retries, and reports a lasting failure.
+    for (const copy of disposable) await this.#reconcile(copy, this.#context.stopped).catch(() => undefined);
   }
 
-  /** One copy's failure must not hold up the others. The next round retries it. */
-  async #each(copies: readonly VolumeCopy[], work: (copy: VolumeCopy) => Promise<void>): Promise<void> {
-    for (const copy of copies) {
-      await work(copy).catch((error: unknown) => {
-        if (!(error instanceof ShoalError)) throw error;
-        this.#context.log.debug({ volume: copy.dockerName, error }, 'failed to check a volume; will retry');
-      });
-    }
+  /** Checks whether a copy stays as it is until a record of its volume changes. */
+  #isKept(copy: VolumeCopy): boolean {
+    return copy.isDisposable !== true && isCurrent(this.#context.records, copy);
   }
 
   /** Takes over a copy that this machine held under an earlier identity. Its generation stays, so a replaced copy stays replaced. */
-  async #reclaim(copy: VolumeCopy): Promise<void> {
-    const { hostId, name, stopped, events } = this.#context;
-    if (await this.#copies.exists(copy, stopped)) {
+  async #reclaim(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
+    const { hostId, name, view, events } = this.#context;
+    if (view.isMember(copy.hostId) || this.#dueMs.has(copy.id)) return;
+    if (await this.#copies.exists(copy, signal)) {
       await this.#copies.observe(copy, { hostId, hostName: name });
       const message = msg('volumes.event-found', { volume: `${copy.group}/${copy.volume}`, host: name });
       events.record({ kind: 'volume.found', message, group: copy.group, host: hostId });
@@ -101,18 +135,20 @@ export class CopyReconciler {
     this.#dueMs.set(copy.id, 0);
   }
 
-  #reconcile(listed: VolumeCopy): Promise<void> {
+  #reconcile(listed: VolumeCopy, signal: AbortSignal): Promise<Result> {
     const { records } = this.#context;
     return this.#copies.exclusively(listed.group, [listed.volume], async () => {
       const copy = records.get(copyKey(listed));
-      if (copy === undefined || mayBeRestored(records, copy)) return;
+      if (copy === undefined || this.#isKept(copy)) return;
+      if (mayBeRestored(records, copy)) return POLL;
       if (this.#isExpired(copy)) {
-        await this.#removeContainers(copy, true);
-        await this.#delete(copy);
+        await this.#removeContainers(copy, true, signal);
+        await this.#delete(copy, signal);
       } else if (copy.generation > 0) {
-        if (!isUsable(records, copy)) await this.#removeContainers(copy, false);
-        if (copy.isDisposable === true) await this.#settle(copy);
+        if (!isUsable(records, copy)) await this.#removeContainers(copy, false, signal);
+        if (copy.isDisposable === true) await this.#settle(copy, signal);
       }
+      return copy.isDisposable === true ? POLL : { requeueAfterMs: EXPIRY_CHECK_MS };
     });
   }
 
@@ -121,17 +157,17 @@ export class CopyReconciler {
     const { records, clock, stateOf } = this.#context;
     if (copy.generation === 0) {
       const finishedAt = readVolumeOperation(records, copy.operationId)?.finishedAt;
-      return copy.expiresAt !== undefined || Date.parse(finishedAt ?? '') + KEEP_REPLACED_MS <= clock.nowMs();
+      return copy.expiresAt !== undefined || elapsedMs(clock, finishedAt ?? '') >= KEEP_REPLACED_MS;
     }
     const current = currentCopy(records, copy.group, copy.volume);
     const isReplaced = current !== undefined && current.id !== copy.id && problemOfCopy(current, stateOf) === undefined;
-    return isReplaced && Date.parse(copy.expiresAt ?? '') <= clock.nowMs();
+    return isReplaced && elapsedMs(clock, Date.parse(copy.expiresAt ?? '') - KEEP_REPLACED_MS) >= KEEP_REPLACED_MS;
   }
 
-  async #removeContainers(copy: VolumeCopy, includesCompleted: boolean): Promise<void> {
-    const { stopped, removeLocalContainer, records, view } = this.#context;
-    const users = await this.#copies.users([copy], stopped);
-    if (users.length === 0 || !(await this.#copies.exists(copy, stopped))) return;
+  async #removeContainers(copy: VolumeCopy, includesCompleted: boolean, signal: AbortSignal): Promise<void> {
+    const { removeLocalContainer, records, view } = this.#context;
+    const users = await this.#copies.users([copy], signal);
+    if (users.length === 0 || !(await this.#copies.exists(copy, signal))) return;
     for (const { replica } of users) {
       const placed = replica && view.container(replica.id);
       if (placed !== undefined && controlledAmong(records, [placed]).length === 0) continue;
@@ -141,21 +177,21 @@ export class CopyReconciler {
   }
 
   /** Keeps a disposable copy for good once it holds data or its app has started on it. Deletes it if it is empty and unused. */
-  async #settle(copy: VolumeCopy): Promise<void> {
-    const { records, volumeFiles, stopped, clock } = this.#context;
+  async #settle(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
+    const { records, volumeFiles, clock } = this.#context;
     const volume = readVolume(records, copy.group, copy.volume);
-    if (!(await this.#copies.exists(copy, stopped))) return this.#delete(copy);
+    if (!(await this.#copies.exists(copy, signal))) return this.#delete(copy, signal);
     // Users first: a container that is removed after the measurement could still write.
-    const users = await this.#copies.users([copy], stopped);
+    const users = await this.#copies.users([copy], signal);
     const hasStarted =
       this.#started.has(copy.id) ||
       users.some(({ replica }) => replica?.ready === true || replica?.phase === 'completed');
     const kept = { isDisposable: false, keptSince: timestamp({ nowMs: clock.nowMs() }) };
     if (hasStarted && volume?.image === undefined) return this.#copies.observe(copy, kept);
-    const { isEmpty, sizeBytes } = await volumeFiles.measure(copy.dockerName, stopped);
+    const { isEmpty, sizeBytes } = await volumeFiles.measure(copy.dockerName, signal);
     if (!isEmpty) return this.#copies.observe(copy, { ...kept, sizeBytes });
     if (users.length === 0 && !this.#isReserved(copy) && runningOperationOf(records, volume) === undefined)
-      await this.#delete(copy);
+      await this.#delete(copy, signal);
   }
 
   #isReserved({ id }: VolumeCopy): boolean {
@@ -167,10 +203,10 @@ export class CopyReconciler {
     return phase === undefined ? clock.monotonicMs() - reserved.atMs < 5_000 : phase !== 'failed';
   }
 
-  async #delete(copy: VolumeCopy): Promise<void> {
-    const { engine, records, stopped, write } = this.#context;
+  async #delete(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
+    const { engine, records, write } = this.#context;
     const { group, volume } = copy;
-    if (await this.#copies.exists(copy, stopped)) await engine.removeVolume(copy.dockerName, stopped);
+    if (await this.#copies.exists(copy, signal)) await engine.removeVolume(copy.dockerName, signal);
     const isLast =
       copy.generation > 0 &&
       copiesOf(records, group, volume).every(({ id, generation }) => id === copy.id || generation === 0);
@@ -179,25 +215,20 @@ export class CopyReconciler {
     await write(keys.map((key) => ({ key, value: undefined, isFollowUp: true })));
   }
 
-  /** Runs beside the rounds, because measuring a large volume takes minutes. */
-  async #measureDue(copies: readonly VolumeCopy[]): Promise<void> {
-    const { clock, volumeFiles, stopped } = this.#context;
-    if (this.#isMeasuring) return;
-    this.#isMeasuring = true;
-    await this.#each(
-      copies.filter(({ id }) => (this.#dueMs.get(id) ?? 0) <= clock.monotonicMs()),
-      async (copy) => {
-        const startMs = clock.monotonicMs();
-        this.#dueMs.set(copy.id, startMs + CHECK_MS);
-        const isMissing = !(await this.#copies.exists(copy, stopped));
-        if (isMissing !== (copy.isMissing ?? false)) await this.#copies.observe(copy, { isMissing });
-        if (isMissing) return;
-        const { sizeBytes } = await volumeFiles.measure(copy.dockerName, stopped);
-        this.#dueMs.set(copy.id, startMs + Math.max(CHECK_MS, MEASURE_SHARE * (clock.monotonicMs() - startMs)));
-        if (Math.abs(sizeBytes - (copy.sizeBytes ?? -1)) > sizeBytes * SIZE_STEP)
-          await this.#copies.observe(copy, { sizeBytes });
-      },
-    );
-    this.#isMeasuring = false;
+  async #measure(copy: VolumeCopy, signal: AbortSignal): Promise<Result> {
+    const { clock, volumeFiles, hostId } = this.#context;
+    if (copy.hostId !== hostId || !this.#isKept(copy)) return;
+    const [startMs, dueMs = 0] = [clock.monotonicMs(), this.#dueMs.get(copy.id)];
+    if (startMs < dueMs) return { requeueAfterMs: dueMs - startMs };
+    this.#dueMs.set(copy.id, startMs + CHECK_MS);
+    const isMissing = !(await this.#copies.exists(copy, signal));
+    if (isMissing !== (copy.isMissing ?? false)) await this.#copies.observe(copy, { isMissing });
+    if (!isMissing) {
+      const { sizeBytes } = await volumeFiles.measure(copy.dockerName, signal);
+      this.#dueMs.set(copy.id, startMs + Math.max(CHECK_MS, MEASURE_SHARE * (clock.monotonicMs() - startMs)));
+      if (Math.abs(sizeBytes - (copy.sizeBytes ?? -1)) > sizeBytes * SIZE_STEP)
+        await this.#copies.observe(copy, { sizeBytes });
+    }
+    return { requeueAfterMs: CHECK_MS };
   }
 }

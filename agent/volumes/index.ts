@@ -8,8 +8,6 @@ import {
 import type { VolumePlacement } from '../apps/core/deploy/version-volumes.ts';
 import { submitWithGroup } from '../apps/submit-with-group.ts';
 import { operationRecords } from '../catalog/records.ts';
-import { hostIntentRecords } from '../hosts/records.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { ContainerVolumes } from '../runtime/container-volumes.ts';
 import type { VolumesApi } from './api.ts';
 import { chooseHost } from './choose-host.ts';
@@ -18,7 +16,7 @@ import { createContext, type VolumesContext, type VolumesModuleDeps } from './co
 import { CopyReconciler } from './copy-reconciler.ts';
 import { currentCopy } from './core/copies.ts';
 import { acknowledgeDeletions } from './core/deletions.ts';
-import { movesOfDrain, planDrain } from './core/drains.ts';
+import { planDrain } from './core/drains.ts';
 import { listVolumes } from './core/list-volumes.ts';
 import { problemOfCopy, versionVolumes } from './core/locations.ts';
 import { checkSharing, writerCommands } from './core/sharing.ts';
@@ -55,22 +53,12 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   const source: MoveSource = new MoveSource(context, copies, () => target);
   const target = new MoveTarget(context, copies, (id) => source.switchOver(id));
   const guard = new StartGuard(context, copies, target);
-  const tasks = new TaskRunner(context, copies);
+  const tasks = new TaskRunner(context, copies, target);
   tasks.register('volume-create', createTask(context, copies));
   tasks.register('volume-reset', createTask(context, copies));
   tasks.register('volume-move', (task) => source.run(task));
-  const loops = [
-    loopOf(context, 'checking volumes', 200, () => reconciler.round()),
-    loopOf(context, 'running volume operations', 10, async () => {
-      target.prune();
-      await tasks.round();
-      await drainVolumes(context);
-    }),
-  ];
-  onChange(context, () => {
-    reconciler.containersChanged();
-    for (const loop of loops) loop.wake();
-  });
+  drainVolumes(context);
+  wakeApps(context);
   addChecks(context);
   deps.catalog.extendWrites((writes) => acknowledgeDeletions(records, writes));
   deps.presentOperations((record) => (isVolumeOperation(record) ? present(context, record) : undefined));
@@ -102,31 +90,14 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
       },
     },
     api,
-    start() {
-      for (const loop of loops) loop.start();
-    },
-    stop() {
-      stopped.abort(new ShoalError('cancelled', msg('apps.cancelled')));
-      for (const loop of loops) loop.stop();
-    },
+    stop: () => stopped.abort(new ShoalError('cancelled', msg('apps.cancelled'))),
   };
 }
 
 export type VolumesServices = ReturnType<typeof createVolumesModule>['services'];
 
-const loopOf = ({ clock, log, isReady }: VolumesContext, what: string, soonMs: number, round: () => Promise<void>) =>
-  new ReconcileLoop({
-    clock,
-    log,
-    what,
-    soonMs,
-    everyMs: 3_000,
-    retryMs: 1_000,
-    round: async () => (isReady() ? round() : undefined),
-  });
-
-/** Calls `wake`, and wakes the controllers of the apps concerned, when something changes that volumes depend on. */
-function onChange({ catalog, records, hostChanges, hostId, wakeGroup }: VolumesContext, wake: () => void): void {
+/** Wakes the controllers of a group's apps when its volumes change. */
+function wakeApps({ catalog, records, wakeGroup }: VolumesContext): void {
   catalog.onChange((keys) => {
     const groups = keys.flatMap((key) => {
       const operation = operationRecords.owns(key) ? records.get(key) : undefined;
@@ -134,12 +105,7 @@ function onChange({ catalog, records, hostChanges, hostId, wakeGroup }: VolumesC
       return volumeRecords.owns(key) || copyRecords.owns(key) ? key.split('/').slice(1, 2) : [];
     });
     for (const group of new Set(groups)) wakeGroup(group);
-    if (groups.length > 0 || keys.includes(hostIntentRecords.key(hostId))) wake();
   });
-  hostChanges.record.on((record) => {
-    if (record.hostId === hostId) wake();
-  });
-  hostChanges.liveness.on(wake);
 }
 
 function addChecks(context: VolumesContext): void {
@@ -166,12 +132,12 @@ function addChecks(context: VolumesContext): void {
 }
 
 function placementOf(context: VolumesContext): VolumePlacement {
-  const { records, stateOf } = context;
+  const { records, stateOf, movesOfDrain } = context;
   return {
     ofVersion: (app, cluster, version) => versionVolumes(records, app, cluster, version, stateOf),
-    ofDrain: (drain) => planDrain(records, drain),
+    ofDrain: (drain) => planDrain(records, drain, movesOfDrain(drain.id)),
     movesOf(drain) {
-      const latest = new Map(movesOfDrain(records, drain).map((move) => [`${move.group}/${move.volumes[0]}`, move]));
+      const latest = new Map(movesOfDrain(drain.id).map((move) => [`${move.group}/${move.volumes[0]}`, move]));
       return [...latest.values()].map((move) => present(context, move));
     },
   };

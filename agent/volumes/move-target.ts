@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { ShoalError } from '../../protocol/errors.ts';
+import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import { imagesOf } from '../../protocol/extra-containers.ts';
 import type { HostId, OperationId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
@@ -135,8 +135,7 @@ export class MoveTarget {
         incoming.images = 'present';
       },
       (error: unknown) => {
-        if (!(error instanceof ShoalError)) throw error;
-        incoming.images = error;
+        incoming.images = error instanceof ShoalError ? error : new ShoalError('internal', messageOfError(error));
       },
     );
     return incoming;

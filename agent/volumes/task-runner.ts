@@ -3,13 +3,17 @@ import type { OperationId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { problemOfError } from '../../protocol/problem.ts';
 import type { VolumeOperationRecord } from '../../protocol/schemas/operation.ts';
+import { isMoveOperation, isVolumeOperation } from '../../protocol/schemas/operation.ts';
 import { tenantOfGroup } from '../access/core/tenants.ts';
 import { readMoveOperation } from '../apps/core/drains.ts';
 import type { Write } from '../catalog/core/verdict.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
+import { type Controller, type Result, watch } from '../lib/controllers/controller.ts';
 import { SharedPool } from '../lib/shared-pool.ts';
 import { recordEnds } from '../operations/change-operation.ts';
 import { endOperation, operationWrite } from '../operations/core/lifecycle.ts';
 import type { VolumesContext } from './context.ts';
+import { POLL } from './context.ts';
 import { cleanupWrites } from './core/cleanup-writes.ts';
 import {
   activation,
@@ -17,11 +21,13 @@ import {
   expiry,
   hasTakenEffect,
   KEEP_REPLACED_MS,
+  readVolume,
   readVolumeOperation,
   runningOperationOf,
 } from './core/copies.ts';
 import { whyStranded } from './core/locations.ts';
 import type { LocalCopies } from './local-copies.ts';
+import type { MoveTarget } from './move-target.ts';
 import { stewardKeyOf, volumeRecords } from './records.ts';
 import type { TaskContext, TaskProgress, VolumeTask } from './volume-task.ts';
 
@@ -41,31 +47,75 @@ export class TaskRunner {
   readonly #tasks = new Map<Kind, VolumeTask>();
   readonly #pool = new SharedPool('volume-operations', AT_ONCE_MAX, { adminSlots: 1 });
   readonly #running = new Map<OperationId, AbortController>();
+  readonly #controller: Controller;
 
-  constructor(context: VolumesContext, copies: LocalCopies) {
+  constructor(context: VolumesContext, copies: LocalCopies, target: MoveTarget) {
     this.#context = context;
     this.#copies = copies;
+    const { controllers, runningOperations, hostChanges, catalog, records, hostId } = context;
+    const ifInvolved = (op?: VolumeOperationRecord) => (op && [op.hostId, op.toHostId].includes(hostId) ? [op.id] : []);
+    const ofVolume = (key: string) =>
+      runningOperationOf(records, volumeRecords.owns(key) ? records.get(key) : undefined);
+    const active = () => [...this.#running.keys()];
+    this.#controller = controllers.define({
+      name: 'volume-operations',
+      watches: [
+        runningOperations.watch(isVolumeOperation, (operation) => ifInvolved(operation)),
+        runningOperations.watch(isMoveOperation, active),
+        watchRecords(catalog, [volumeRecords], (key) => [...ifInvolved(ofVolume(key)), ...active()]),
+        watch(hostChanges.liveness, active),
+      ],
+      keys: () => runningOperations.list(isVolumeOperation).flatMap(ifInvolved).sort(),
+      requires: ['synced'],
+      debounceMs: 10,
+      reconcile: (id) => {
+        target.prune();
+        return this.#supervise(id as OperationId);
+      },
+    });
+    const keyOf = (op?: VolumeOperationRecord) => (op ? [`${op.group}/${op.id}`] : []);
+    controllers.define({
+      name: 'lost-volume-operations',
+      watches: [
+        runningOperations.watch(isVolumeOperation, (operation) => keyOf(operation)),
+        watchRecords(catalog, [volumeRecords], (key) => keyOf(ofVolume(key))),
+      ],
+      keys: () => runningOperations.list(isVolumeOperation).flatMap(keyOf),
+      stewardKey: (key) => stewardKeyOf(key.split('/')[0] ?? ''),
+      requires: ['synced', 'connected'],
+      reconcile: (key) => this.#endIfHostLost(key.split('/')[1] as OperationId),
+    });
   }
 
   register(kind: Kind, task: VolumeTask): void {
     this.#tasks.set(kind, task);
   }
 
-  async round(): Promise<void> {
-    const { records, hostId } = this.#context;
-    const found = records.list(volumeRecords.prefix()).flatMap(({ value }) => runningOperationOf(records, value) ?? []);
-    const operations = new Map(found.map((operation) => [operation.id, operation]));
-    for (const [id, running] of this.#running) {
-      const reason = this.#whyAbort(operations.get(id));
-      if (reason !== undefined) running.abort(reason);
-    }
-    for (const operation of operations.values()) {
-      if (operation.hostId !== hostId || this.#running.has(operation.id)) continue;
-      // A drain is a mesh admin's work, whoever owns the volume.
-      const tenant = { ...tenantOfGroup(records, operation.group), ...(operation.drainId && { isAdmin: true }) };
-      if (this.#pool.hasRoomFor(tenant)) void this.#perform(operation).finally(this.#pool.take(tenant).release);
-    }
-    for (const operation of operations.values()) if (operation.hostId !== hostId) await this.#endIfHostLost(operation);
+  /** Returns a running operation, unless its volumes refer to another one. */
+  #read(id: OperationId): VolumeOperationRecord | undefined {
+    const { records } = this.#context;
+    const operation = readVolumeOperation(records, id);
+    const isWanted = operation?.volumes.some((name) => readVolume(records, operation.group, name)?.operationId === id);
+    return isWanted && operation?.state === 'running' ? operation : undefined;
+  }
+
+  /** Starts or aborts the task of an operation. The task outlives this run, so that a later one can abort it. */
+  #supervise(id: OperationId): Result {
+    const { records, hostId, log } = this.#context;
+    const operation = this.#read(id);
+    const reason = this.#whyAbort(operation);
+    if (reason !== undefined) this.#running.get(id)?.abort(reason);
+    if (operation?.hostId !== hostId) return;
+    // A drain is a mesh admin's work, whoever owns the volume.
+    const tenant = { ...tenantOfGroup(records, operation.group), ...(operation.drainId && { isAdmin: true }) };
+    if (this.#running.has(id) || !this.#pool.hasRoomFor(tenant)) return POLL;
+    this.#perform(operation)
+      .finally(this.#pool.take(tenant).release)
+      .then(() => this.#controller.wakeAll())
+      .catch((error: unknown) =>
+        log.warn({ operation: id, error }, 'failed to store the result of a volume operation'),
+      );
+    return POLL;
   }
 
   #whyAbort(operation: VolumeOperationRecord | undefined): ShoalError | undefined {
@@ -79,9 +129,8 @@ export class TaskRunner {
     return new ShoalError('host-unreachable', msg('volumes.host-unavailable', { host: view.nameOf(toHostId) }));
   }
 
-  /** Never rejects. */
   async #perform(operation: VolumeOperationRecord): Promise<void> {
-    const { records, stopped, clock, write, log } = this.#context;
+    const { records, stopped, clock, write } = this.#context;
     const abort = new AbortController();
     this.#running.set(operation.id, abort);
     const progress: TaskProgress = {};
@@ -98,8 +147,6 @@ export class TaskRunner {
       const cleanup = cleanupWrites(records, operation, clock.nowMs());
       if (latest.state === 'running') await this.#end({ ...latest, ...progress }, error, cleanup);
       else await write([operationWrite(latest), ...cleanup]);
-    } catch (cause) {
-      log.warn({ operation: operation.id, error: cause }, 'failed to store the result of a volume operation');
     } finally {
       this.#running.delete(operation.id);
     }
@@ -194,11 +241,13 @@ export class TaskRunner {
   }
 
   /** It touches no copy: the host may only be cut off, and then its own decision counts. */
-  async #endIfHostLost(operation: VolumeOperationRecord): Promise<void> {
+  async #endIfHostLost(id: OperationId): Promise<Result> {
     const { view, hostId, records } = this.#context;
+    const operation = this.#read(id);
+    if (operation === undefined || operation.hostId === hostId) return;
     const isLost =
       view.isEvicted(operation.hostId) || view.effectiveStatusOf(operation.hostId).hostLostMs >= HOST_LOST_MS;
-    if (!isLost || view.stewardOf(stewardKeyOf(operation.group)) !== hostId || view.conditions().isolated) return;
+    if (!isLost) return POLL;
     const error = new ShoalError(
       'host-unreachable',
       msg('volumes.host-unavailable', { host: view.nameOf(operation.hostId) }),

@@ -47,15 +47,19 @@ type Outcome = HostResult & { readonly why?: 'away' | 'late' | 'failed' };
  * Decides from the hosts' reports whether a running image operation has finished. It succeeds when every task succeeds. A task
  * fails if its host is down for a minute or it is not done after an hour. A cancelled operation finishes immediately.
  */
-export function evaluateImageOperation(record: ImageOperationRecord, observation: Observation): Evaluation {
-  const ageMs = observation.nowMs - Date.parse(record.createdAt);
+export function evaluateImageOperation(
+  record: ImageOperationRecord,
+  observation: Observation,
+  elapsedMs = (atMs: number) => observation.nowMs - atMs,
+): Evaluation {
+  const ageMs = elapsedMs(Date.parse(record.createdAt));
   const outcomes: Outcome[] = [];
   let againInMs = Math.max(0, IMAGE_OPERATION_MS - ageMs);
   let open = 0;
   for (const hostId of record.hosts) {
     const host = observation.hostOf(hostId);
     const task = taskOf(host?.record, record.id);
-    const outcome = outcomeOf(hostId, host, task, observation.nowMs, ageMs);
+    const outcome = outcomeOf(hostId, host, task, elapsedMs, ageMs);
     if ('waitMs' in outcome) {
       open += 1;
       againInMs = Math.min(againInMs, outcome.waitMs);
@@ -71,7 +75,7 @@ function outcomeOf(
   hostId: HostId,
   host: TaskHost | undefined,
   task: HostTask | undefined,
-  nowMs: number,
+  elapsedMs: (atMs: number) => number,
   ageMs: number,
 ): Outcome | { readonly waitMs: number } {
   const bytes = task?.bytes ?? 0;
@@ -88,7 +92,7 @@ function outcomeOf(
   if (ageMs >= IMAGE_OPERATION_MS)
     return failure('late', msg('images.task-timeout', { minutes: IMAGE_OPERATION_MS / 60_000 }));
   if (host.status === 'alive' || host.status === 'suspect') return { waitMs: Number.POSITIVE_INFINITY };
-  const waitMs = HOST_AWAY_MS - (nowMs - host.sinceMs);
+  const waitMs = HOST_AWAY_MS - elapsedMs(host.sinceMs);
   if (waitMs > 0) return { waitMs };
   return failure('away', host.status === 'left' ? msg('images.task-host-left') : msg('images.task-host-dead'));
 }

@@ -65,7 +65,7 @@ function start(request: OperationRequest, view: CatalogView, context: DecideCont
 }
 
 /** Returns the running image operations, oldest first. */
-export const runningImageOperations = (view: Pick<CatalogView, 'list'>): readonly ImageOperationRecord[] =>
+const runningImageOperations = (view: Pick<CatalogView, 'list'>): readonly ImageOperationRecord[] =>
   view
     .list(operationRecords.prefix())
     .flatMap(({ value }) => (isImageOperation(value) && value.state === 'running' ? [value] : []));

@@ -24,11 +24,12 @@ export function currentHost({ steps, paused, cancelRequested }: MeshUpgradeRecor
   return host?.step === 'restarting' || (paused === undefined && cancelRequested !== true) ? host : undefined;
 }
 
-/** Returns the next state of an upgrade, or the same object if nothing changes. */
+/** Returns the next state of an upgrade, or the same object if nothing changes. `elapsedMs` is the age of its current step. */
 export function advanceUpgrade(
   upgrade: MeshUpgradeRecord,
   progress: HostProgress | undefined,
   nowMs: number,
+  elapsedMs: number,
 ): MeshUpgradeRecord {
   const current = currentHost(upgrade);
   if (current === undefined || progress === undefined) return endIfOver(upgrade, nowMs);
@@ -41,7 +42,6 @@ export function advanceUpgrade(
     ...moveTo('failed'),
     paused: toDetail(msg('releases.host-failed', { host: current.hostName, reason }), 1_024),
   });
-  const elapsedMs = nowMs - Date.parse(upgrade.stepStartedAt);
   if (progress.state === 'failed') return fail(progress.reason);
   if (progress.state === 'done') return moveTo('done');
   if (progress.state === 'removed') return moveTo('skipped');

@@ -123,7 +123,7 @@ export function deleteStack(
 export const superseding = (running: StackOperationRecord, nowMs: number): Write =>
   supersedeOperation(running, msg('stacks.superseded'), nowMs);
 
-export const isExpired = ({ expiresAt = '' }: StackRecord, nowMs: number): boolean => Date.parse(expiresAt) <= nowMs;
+const isExpired = ({ expiresAt = '' }: StackRecord, nowMs: number): boolean => Date.parse(expiresAt) <= nowMs;
 
 export function cancelOperation(
   { group, operationId: id }: CommandOf<'stack-operation.cancel'>,

@@ -1,24 +1,13 @@
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
-import {
-  isVolumeOperation,
-  type MoveOperationRecord,
-  type VolumeOperationRecord,
-} from '../../../protocol/schemas/operation.ts';
+import type { MoveOperationRecord, VolumeOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/volume.ts';
 import type { DrainVolumes } from '../../apps/core/deploy/version-volumes.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-import { operationRecords } from '../../catalog/records.ts';
 import { copyRecords } from '../records.ts';
 import { isCurrent, readVolume } from './copies.ts';
 import { usesOfAll } from './mounts.ts';
 
 const ATTEMPTS_MAX = 3;
-
-/** Lists the moves that a drain has started, oldest first. */
-export const movesOfDrain = (view: CatalogView, { id }: MoveOperationRecord): VolumeOperationRecord[] =>
-  view
-    .list(operationRecords.prefix())
-    .flatMap(({ value }) => (isVolumeOperation(value) && value.drainId === id ? value : []));
 
 /** The next volume to move, with its earlier attempts. */
 interface NextMove {
@@ -30,8 +19,11 @@ interface NextMove {
  * Decides what a drain does with the volumes of its host. They move one at a time. Even without `moveVolumes`, a volume for an
  * image's `VOLUME` moves if it was empty when the drain began: Redis, for example, first writes its data when it is stopped.
  */
-export function planDrain(view: CatalogView, drain: MoveOperationRecord): DrainVolumes & { readonly next?: NextMove } {
-  const moves = movesOfDrain(view, drain);
+export function planDrain(
+  view: CatalogView,
+  drain: MoveOperationRecord,
+  moves: readonly VolumeOperationRecord[],
+): DrainVolumes & { readonly next?: NextMove } {
   if (moves.some(({ state }) => state === 'running')) return { state: 'moving' };
   const isFromImage = ({ group, volume }: VolumeCopy) => readVolume(view, group, volume)?.image !== undefined;
   const copies = view

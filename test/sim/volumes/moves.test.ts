@@ -60,6 +60,10 @@ describe('moving a volume', () => {
         [25, 0],
       ] as const) {
         for (const host of mesh.hosts) host.skewMs = hours * 3_600_000;
+        await mesh.advance(10_000);
+        expect(source.engine.volumes.size, 'a clock step does not count').toBe(1);
+        await mesh.stopAgent(source.number);
+        await mesh.restart(source.number);
         await mesh.advance(5_000);
         expect(source.engine.volumes.size).toBe(copies);
       }
