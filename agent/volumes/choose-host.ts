@@ -9,6 +9,9 @@ import type { VolumesContext } from './context.ts';
 import { currentCopy } from './core/copies.ts';
 import { isContainerOf, linkedVolumes, usesOfAll } from './core/mounts.ts';
 
+/** How long a user's request waits for the bid of a slow host. */
+const REQUEST_BID_WAIT_MS = 5_000;
+
 /** Returns why the replicas that mount these volumes could not run on a host. Each app is checked with a dry run of its auction. */
 async function whyUnfit(
   context: VolumesContext,
@@ -16,8 +19,9 @@ async function whyUnfit(
   names: readonly string[],
   hostId: HostId,
   signal: AbortSignal,
+  bidWaitMs = 0,
 ): Promise<Message | undefined> {
-  const { view, records, auctioneer, stateOf } = context;
+  const { view, records, auctioneer, stateOf, waitUntil } = context;
   const host = view.nameOf(hostId);
   if (stateOf(hostId) !== 'up') return msg('volumes.host-unavailable', { host });
   if (names.some((name) => currentCopy(records, group, name)?.hostId === hostId)) return undefined;
@@ -29,18 +33,16 @@ async function whyUnfit(
     const selector = readCluster(records, cluster)?.selector ?? [];
     const own = view.containersOf(group, app.name).filter((container) => isContainerOf(use, container));
     const request = { app, deployment, version, selector, replicas, volumeHost: hostId, allOrNothing: true };
-    const { missing, refusals } = await auctioneer.dryRun(
-      request,
-      signal,
-      own.map((c) => ({ hostId: c.hostId, containerId: c.id })),
-    );
-    if (missing.length === 0) continue;
-    const refusal = refusals.find((each) => each.hostId === hostId);
-    return msg('volumes.unfit', {
-      app: `${group}/${app.name}`,
-      host,
-      reason: refusal ? fromDetail(refusal) : msg('volumes.timed-out'),
-    });
+    const leaving = own.map((c) => ({ hostId: c.hostId, containerId: c.id }));
+    let reason: Message | undefined;
+    const hasResponded = async () => {
+      const { missing, refusals } = await auctioneer.dryRun(request, signal, leaving);
+      const refusal = refusals.find((each) => each.hostId === hostId);
+      reason = missing.length === 0 ? undefined : refusal ? fromDetail(refusal) : msg('volumes.timed-out');
+      return reason === undefined || refusal?.rule !== 'no-answer';
+    };
+    await waitUntil(hasResponded, bidWaitMs, signal);
+    if (reason !== undefined) return msg('volumes.unfit', { app: `${group}/${app.name}`, host, reason });
   }
   return undefined;
 }
@@ -99,6 +101,7 @@ export async function chooseHost(
   const [best] = candidates;
   if (best === undefined) throw new ShoalError('not-found', msg('volumes.no-host', { host: wanted ?? '' }));
   const fit = await firstFit(context, group, name, candidates, signal);
-  if (fit === undefined) await checkTarget(context, group, linkedVolumes(context.records, group, name), best, signal);
+  if (fit === undefined)
+    await checkTarget(context, group, linkedVolumes(context.records, group, name), best, signal, REQUEST_BID_WAIT_MS);
   return fit ?? best;
 }

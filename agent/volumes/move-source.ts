@@ -24,13 +24,14 @@ import {
 import { isContainerOf, usesOfAll } from './core/mounts.ts';
 import type { LocalCopies } from './local-copies.ts';
 import type { MoveTarget } from './move-target.ts';
+import { retryTimeouts, SLOW_HOST_MS } from './retry-timeouts.ts';
 import type { TaskContext } from './volume-task.ts';
 
 /** Copying is repeated while the app runs, until a pass is this short or the limit is reached. That keeps the final pass short. */
 const SHORT_PASS_MS = 10_000;
 const LIVE_PASSES_MAX = 4;
 const PULL_MS = 30 * 60_000;
-/** How long the app stays down for its first container to be created on the target. It covers the loss of the app's steward. */
+/** How long the app stays down for its first container to be placed on the target. It covers the loss of the app's steward. */
 const START_MS = 90_000;
 const HEALTHY_MS = 15 * 60_000;
 
@@ -95,13 +96,15 @@ export class MoveSource {
     const { volumeFiles, view, clock, waitUntil } = this.#context;
     const { signal, report } = task;
     const { id, group, toHostId } = move;
+    const retrying = <T>(step: () => Promise<T>) => retryTimeouts(this.#context, signal, step);
+    const hasImages = () => retrying(() => this.#target().hasImages(toHostId, move, id, signal));
     this.#checkFirstStarts(move);
-    await checkTarget(this.#context, group, move.volumes, toHostId, signal);
+    await checkTarget(this.#context, group, move.volumes, toHostId, signal, SLOW_HOST_MS);
     const transfers: { copy: VolumeCopy; ticket: string }[] = [];
     let [bytes, totalBytes] = [0, 0];
     for (const volume of move.volumes) {
-      const copy = await this.#copies.current(group, volume, signal);
-      const { sizeBytes } = await volumeFiles.measure(copy.dockerName, signal);
+      const copy = await retrying(() => this.#copies.current(group, volume, signal));
+      const { sizeBytes } = await retrying(() => volumeFiles.measure(copy.dockerName, signal));
       await this.#copies.observe(copy, { sizeBytes });
       totalBytes += sizeBytes;
       transfers.push({
@@ -118,14 +121,13 @@ export class MoveSource {
           bytes = before + sent;
           report({ bytes, totalBytes: Math.max(bytes, totalBytes) });
         };
-        await volumeFiles.send(copy.dockerName, { addresses, ticket, isFinal, onProgress }, signal);
+        await retrying(() => volumeFiles.send(copy.dockerName, { addresses, ticket, isFinal, onProgress }, signal));
       }
     };
     for (let passes = 0; passes < LIVE_PASSES_MAX; passes++) {
       const startMs = clock.monotonicMs();
       await pass(false);
-      if (!(await waitUntil(() => this.#target().hasImages(toHostId, move, id, signal), PULL_MS, signal)))
-        throw this.#notStarted(move, msg('volumes.timed-out'));
+      if (!(await waitUntil(hasImages, PULL_MS, signal))) throw this.#notStarted(move, msg('volumes.timed-out'));
       if (clock.monotonicMs() - startMs < SHORT_PASS_MS) break;
     }
     report({ phase: 'stopping' });
@@ -140,7 +142,7 @@ export class MoveSource {
 
   /** In the phase `starting`, the stewards of the apps replace the containers. The target asks for the switch at the first start. */
   async #awaitSwitch(move: Move, sources: readonly VolumeCopy[], { signal, report }: TaskContext): Promise<void> {
-    const { waitUntil } = this.#context;
+    const { waitUntil, view } = this.#context;
     this.#switchable.set(move.id, sources);
     try {
       report({ phase: 'starting' });
@@ -151,7 +153,11 @@ export class MoveSource {
         if (failure !== undefined) throw this.#notStarted(move, failure);
         return false;
       };
-      if (!(await waitUntil(isSwitched, START_MS, signal))) throw this.#notStarted(move, msg('volumes.timed-out'));
+      if (await waitUntil(isSwitched, START_MS, signal)) return;
+      const containers = view.recordOf(move.toHostId)?.containers ?? [];
+      const isCreating = this.#servicesOf(move).some((use) => containers.some((each) => isContainerOf(use, each)));
+      if (!(isCreating && (await waitUntil(isSwitched, SLOW_HOST_MS, signal))))
+        throw this.#notStarted(move, msg('volumes.timed-out'));
     } finally {
       if (!this.#switchable.delete(move.id)) await this.#switching;
     }

@@ -11,11 +11,8 @@ import type { VolumesContext } from './context.ts';
 import { copiesMadeBy, expiry, hasTakenEffect, readVolumeOperation } from './core/copies.ts';
 import { usesOfAll } from './core/mounts.ts';
 import type { LocalCopies } from './local-copies.ts';
+import { retryTimeouts, SLOW_HOST_MS } from './retry-timeouts.ts';
 import { serveWithRecords } from './volume-calls.ts';
-
-const SWITCH_MS = 60_000;
-/** Before it returns a ticket, the target runs a helper container, and may have to create that container's image. */
-const TICKET_MS = 60_000;
 
 /** A move to this host. */
 interface Incoming {
@@ -46,10 +43,11 @@ export class MoveTarget {
       async ({ id, volume, sizeBytes }, from) => {
         const move = this.#read(id, from);
         const signal = AbortSignal.any([this.#begin(move).ended.signal, context.stopped]);
-        const { dockerName } = await copies.stage(move.group, volume, id, signal);
-        return context.volumeFiles.receive(dockerName, sizeBytes, signal);
+        const { dockerName } = await retryTimeouts(context, signal, () => copies.stage(move.group, volume, id, signal));
+        return retryTimeouts(context, signal, () => context.volumeFiles.receive(dockerName, sizeBytes, signal));
       },
-      TICKET_MS,
+      // The source must not repeat this call, because each one creates a copy.
+      SLOW_HOST_MS,
     );
     this.hasImages = serveWithRecords(
       context,
@@ -90,7 +88,7 @@ export class MoveTarget {
           () => false,
         );
       };
-      await waitUntil(isDecided, SWITCH_MS, signal);
+      await waitUntil(isDecided, SLOW_HOST_MS, signal);
     }
   }
 

@@ -70,11 +70,48 @@ describe('moving a volume', () => {
     });
   });
 
-  it('waits for a busy target that is slow to prepare its copy', async () => {
+  /** Makes a method time out, as it does on an overloaded host, for the two minutes after its first use. */
+  function timeOut(mesh: MemoryMesh, owner: object, method: string, isSlow = (_args: unknown[]) => true): void {
+    const original = Reflect.get(owner, method).bind(owner);
+    let untilMs: number | undefined;
+    Reflect.set(owner, method, async (...args: unknown[]) => {
+      if (isSlow(args)) untilMs ??= mesh.clock.monotonicMs() + 120_000;
+      if (!isSlow(args) || mesh.clock.monotonicMs() >= (untilMs ?? 0)) return original(...args);
+      await new Promise<void>((resolve) => mesh.clock.after(10_000, resolve));
+      throw new ShoalError('timeout', verbatim('no response'));
+    });
+  }
+  const slowCall = (name: string) => (mesh: MemoryMesh, source: MemoryHost) =>
+    timeOut(mesh, source.agent?.transport ?? {}, 'call', ([, method]) => method === name);
+  const delays: Record<string, (mesh: MemoryMesh, source: MemoryHost, target: MemoryHost) => void> = {
+    bid: slowCall('host.quote'),
+    'measure the volume': (mesh, source) => timeOut(mesh, source.volumeFiles, 'measure'),
+    'create its copy': (mesh, _source, target) => timeOut(mesh, target.engine, 'findVolume'),
+    'prepare its copy': (_mesh, _source, target) => Object.assign(target.volumeFiles, { prepareMs: 120_000 }),
+    'report its images': slowCall('volumes.has-images'),
+    'confirm the switch': (mesh, _source, target) => slowCall('volumes.switch')(mesh, target),
+  };
+  it.each(Object.keys(delays))('waits for a live host that takes two minutes to %s', async (step) => {
     await onMesh(three, async (mesh) => {
-      const { target, move } = await database(mesh);
-      target.volumeFiles.prepareMs = 30_000;
-      expect(await mesh.finished(1, await move())).toMatchObject({ state: 'succeeded' });
+      const { source, target, checkRows, move } = await database(mesh);
+      delays[step]?.(mesh, source, target);
+      const startMs = mesh.clock.monotonicMs();
+      expect(await mesh.finished(1, await move(), 180_000)).toMatchObject({ state: 'succeeded' });
+      expect(mesh.clock.monotonicMs() - startMs).toBeGreaterThan(120_000);
+      expect([onlyReplica(mesh).host.name, target.engine.volumes.size]).toEqual([target.name, 1]);
+      checkRows();
+    });
+  });
+
+  it('stops waiting for a slow target that dies', async () => {
+    await onMesh(three, async (mesh) => {
+      const { source, target, checkRows, move } = await database(mesh);
+      slowCall('volumes.has-images')(mesh, source);
+      const id = await move();
+      await mesh.advance(15_000);
+      powerOff(mesh, target);
+      expect(await mesh.finished(source.number, id, 30_000)).toMatchObject({ problem: { code: 'host-unreachable' } });
+      checkRows();
     });
   });
 
