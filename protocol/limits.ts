@@ -84,6 +84,8 @@ export const limits = {
   deletedValueBytes: 16 * MiB,
   /** How long an operation is kept after it ends. */
   operationRetentionMs: 7 * 24 * 3_600_000,
+  /** The most operations, and the most stored responses. Those of running operations and of the last hour are kept regardless. */
+  requestHistoryRecords: 10_000,
 
   // Resources that users create
   groups: 1_000,

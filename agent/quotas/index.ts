@@ -17,6 +17,7 @@ import { createImageStorage, type ImageStorage } from './image-storage.ts';
 import { QuotaGuard, type QuotaGuardDeps } from './quota-guard.ts';
 import { pricesRecord, usageRecords } from './records.ts';
 import { quotaRoutes, usageReportRoutes } from './routes.ts';
+import type { HistoryTrimmerDeps } from './shares/history-trimmer.ts';
 import { poolRoutes } from './shares/routes.ts';
 import { Shares } from './shares/shares.ts';
 import { UsageRecorder, type UsageRecorderDeps } from './usage-recorder.ts';
@@ -31,6 +32,7 @@ export const quotasModule = {
 
 export type QuotasModuleDeps = CatalogServices &
   EventsServices &
+  HistoryTrimmerDeps &
   QuotaGuardDeps &
   Omit<UsageRecorderDeps, 'imageStorage'> & { readonly log: Log };
 
@@ -43,9 +45,8 @@ export function createQuotasModule(deps: QuotasModuleDeps) {
   const shares = new Shares(deps);
   const round = async () => {
     await recorder.step();
-    await shares.trimHistory();
   };
-  const loop = new ReconcileLoop({ clock, log, ...intervals, what: 'recording usage and trimming history', round });
+  const loop = new ReconcileLoop({ clock, log, ...intervals, what: 'recording usage', round });
   steward.guardWith(new QuotaGuard(deps));
   catalog.extendWrites((writes) => quotaDeletions(catalogViewOf(catalog), writes));
   steward.shareWith(shares);

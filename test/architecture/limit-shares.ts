@@ -8,7 +8,7 @@ export const catalogPools: Readonly<Record<PoolName, string>> = {
   'catalog-memory': 'catalogMemoryBytes',
   'catalog-disk': 'catalogDiskBytes',
   'catalog-records': 'catalogRecords',
-  'request-history': 'requestHistoryBytes',
+  'request-history': 'requestHistoryBytes requestHistoryRecords',
   'job-runs': 'jobRuns',
   deletions: 'tombstones',
   'deleted-values': 'deletedValueBytes',

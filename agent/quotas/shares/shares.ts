@@ -18,7 +18,7 @@ import { PoolLedger } from './core/pool-ledger.ts';
 import { capacityOf, chargesOf } from './core/pools.ts';
 import { excessOf, type PoolState, poolStatus, refuseOverShare } from './core/standing.ts';
 import { isUpkeep, UpkeepRoom } from './core/upkeep.ts';
-import { HistoryTrimmer, type HistoryTrimmerDeps } from './history-trimmer.ts';
+import { defineHistoryTrimmer, type HistoryTrimmerDeps } from './history-trimmer.ts';
 import { LargeWrites } from './large-writes.ts';
 
 /** Two change sets of the same stack differ slightly in size. */
@@ -28,18 +28,13 @@ const COMPRESSION_SLACK = 1.1;
 export class Shares implements ShareGuard, EventShares {
   readonly #deps: HistoryTrimmerDeps;
   readonly #largeWrites: LargeWrites;
-  readonly #trimmer: HistoryTrimmer;
   readonly #upkeepRoom = new UpkeepRoom();
   #ledger: PoolLedger | undefined;
 
   constructor(deps: HistoryTrimmerDeps) {
     this.#deps = deps;
     this.#largeWrites = new LargeWrites(deps, () => this.#state());
-    this.#trimmer = new HistoryTrimmer(deps, () => this.#state());
-  }
-
-  async trimHistory(): Promise<void> {
-    if (this.teamCount() > 1) await this.#trimmer.step();
+    defineHistoryTrimmer(deps, () => (this.teamCount() > 1 ? this.#state() : undefined));
   }
 
   teamCount(): number {
