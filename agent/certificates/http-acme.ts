@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from 'acme-client';
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { backoffMs } from '../lib/core/backoff.ts';
 import type { Acme, AcmeOrder, AcmeOutcome } from './acme.ts';
 import { generateKey, parseCertificate } from './pem.ts';
 
@@ -71,8 +72,8 @@ async function waitWhile(
   order: Parameters<Client['getOrder']>[0],
   signal: AbortSignal,
 ) {
-  for (let delayMs = POLL_FIRST_MS; ; delayMs = Math.min(2 * delayMs, POLL_MAX_MS)) {
-    await sleep(delayMs, undefined, { signal });
+  for (let polls = 1; ; polls++) {
+    await sleep(backoffMs(polls, POLL_FIRST_MS, POLL_MAX_MS), undefined, { signal });
     const current = await client.getOrder(order);
     if (current.status !== status) return current;
   }

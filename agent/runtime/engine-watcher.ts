@@ -1,7 +1,9 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { type Engine, type EngineContainer, type EngineEvent, SUBSCRIBED } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
+import { backoffMs } from '../lib/core/backoff.ts';
 import type { Log } from '../lib/log.ts';
+import { pause } from '../lib/pause.ts';
 
 /** Interval of the full resync, which recovers from missed events. */
 const RESYNC_MS = 30_000;
@@ -177,20 +179,10 @@ export class EngineWatcher {
     this.#firstAttempt.resolve();
   }
 
-  #pause(): Promise<void> {
-    const capMs = Math.min(RETRY_CAP_MS, RETRY_FIRST_MS * 2 ** Math.min(this.#attempts, 10));
+  #pause(): Promise<boolean> {
+    const { clock } = this.#deps;
     this.#attempts += 1;
-    const delayMs = capMs * (0.5 + this.#deps.clock.random() / 2);
-    return new Promise((resolve) => {
-      const cancel = this.#deps.clock.after(delayMs, () => {
-        this.#stopped.signal.removeEventListener('abort', end);
-        resolve();
-      });
-      const end = () => {
-        cancel();
-        resolve();
-      };
-      this.#stopped.signal.addEventListener('abort', end, { once: true });
-    });
+    const delayMs = backoffMs(this.#attempts, RETRY_FIRST_MS, RETRY_CAP_MS) * (0.5 + clock.random() / 2);
+    return pause(clock, delayMs, this.#stopped.signal);
   }
 }

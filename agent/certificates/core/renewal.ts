@@ -1,4 +1,5 @@
 import type { AcmeRecord, IssuedRecord, OrderRecord } from '../../../protocol/schemas/certificate.ts';
+import { backoffMs } from '../../lib/core/backoff.ts';
 import { issuedRecords, orderRecords } from '../records.ts';
 import { type Inventory, isExpired, uploadFor } from './inventory.ts';
 import { isPublicName } from './names.ts';
@@ -20,10 +21,7 @@ export function renewAtMs({ notBefore, notAfter, issuedAt }: IssuedRecord): numb
 
 /** Returns the delay after the given number of attempts. A longer delay that the server asked for takes precedence. */
 export const backOffMs = (attempts: number, retryAfterMs = 0): number =>
-  Math.max(
-    Math.min(BACK_OFF_FIRST_MS * 2 ** (attempts - 1), BACK_OFF_MAX_MS),
-    Math.min(retryAfterMs, RETRY_AFTER_MAX_MS),
-  );
+  Math.max(backoffMs(attempts, BACK_OFF_FIRST_MS, BACK_OFF_MAX_MS), Math.min(retryAfterMs, RETRY_AFTER_MAX_MS));
 
 const isCurrent = (issued: IssuedRecord | undefined, issuedBy: string | undefined, nowMs: number): boolean =>
   issued !== undefined && issued.issuedBy === issuedBy && nowMs < renewAtMs(issued);

@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { backoffMs } from '../../lib/core/backoff.ts';
 import type { TokenBucket } from '../../lib/token-bucket.ts';
 import type { BlobStore } from '../blob-store/blob-store.ts';
 import type { FetchOrigin } from '../blobs.ts';
@@ -160,7 +161,7 @@ export class OriginFetcher {
 
   async #pause(retries: number, request: FetchOrigin, signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
-    const delayMs = Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** retries) * (0.5 + clock.random());
+    const delayMs = backoffMs(retries + 1, RETRY_MS, RETRY_MS_MAX) * (0.5 + clock.random());
     const { promise, resolve } = Promise.withResolvers<void>();
     const onAbort = () => resolve();
     const cancel = clock.after(delayMs, resolve);

@@ -1,6 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { LogForwardState } from '../../../protocol/schemas/log-forward.ts';
+import { backoffMs } from '../../lib/core/backoff.ts';
 import { pause } from '../../lib/pause.ts';
 import { type ForwardedLine, lossLine } from '../core/forwarded-line.ts';
 import type { Collector } from './collector.ts';
@@ -121,9 +122,8 @@ export class Forwarder {
         if (!(error instanceof ShoalError)) throw error;
         if (signal.aborted) return;
         this.#lastError = error.codedMessage;
-        const waitMs = Math.min(BACKOFF_MAX_MS, BACKOFF_MS * 2 ** failures);
-        failures = Math.min(failures + 1, 10);
-        await pause(clock, waitMs * (0.5 + clock.random() / 2), signal);
+        failures += 1;
+        await pause(clock, backoffMs(failures, BACKOFF_MS, BACKOFF_MAX_MS) * (0.5 + clock.random() / 2), signal);
       }
     }
   }

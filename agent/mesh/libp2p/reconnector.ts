@@ -1,5 +1,6 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { backoffMs } from '../../lib/core/backoff.ts';
 
 /** After n consecutive failures, the backoff is uniformly distributed in [0, min(cap, base * 2^n)]. */
 const BACKOFF_BASE_MS = 100;
@@ -22,8 +23,8 @@ interface DialState {
 }
 
 /** Returns the delay before the next dial after `failures` consecutive failures (exponential backoff, full jitter). */
-export function backoffMs(failures: number, random: number): number {
-  return random * Math.min(BACKOFF_CAP_MS, BACKOFF_BASE_MS * 2 ** Math.min(failures, 16));
+export function redialDelayMs(failures: number, random: number): number {
+  return random * backoffMs(failures + 1, BACKOFF_BASE_MS, BACKOFF_CAP_MS);
 }
 
 /** Keeps connections to a set of peers open, and redials them indefinitely with backoff. */
@@ -83,7 +84,7 @@ export class Reconnector {
     if (dialState === undefined) return;
     const { clock, self } = this.#deps;
     const first = self < peer ? 0 : YIELD_MS * (0.5 + clock.random());
-    const delay = dialState.failures === 0 ? first : backoffMs(dialState.failures, clock.random());
+    const delay = dialState.failures === 0 ? first : redialDelayMs(dialState.failures, clock.random());
     dialState.cancel?.();
     dialState.cancel = clock.after(delay, () => void this.#dial(peer, dialState));
   }

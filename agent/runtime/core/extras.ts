@@ -2,7 +2,7 @@ import { extraName, extrasOf, MAIN, PAUSE } from '../../../protocol/extra-contai
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { ExtraState } from '../../../protocol/schemas/host.ts';
 import type { Context } from '../../lib/core/context.ts';
-import { BACKOFF_CAP_MS, BACKOFF_RESET_MS, backoffMs } from './backoff.ts';
+import { BACKOFF_CAP_MS, BACKOFF_RESET_MS, restartDelayMs } from './backoff.ts';
 import { FAILURES_MAX, type ManagedContainer, type Reason, SETTLE_MS } from './container.ts';
 import type { ObservedState, TimelineKind } from './messages.ts';
 import { healthyDeadlineMs } from './startup.ts';
@@ -216,7 +216,7 @@ function onSidecarExit(extras: Extras, sidecar: Sidecar, seen: ObservedState, ma
   // If Docker refused the last start, the times still describe the run before it.
   const isRecentExit = ctx.nowMs - seen.finishedAtMs < BACKOFF_RESET_MS;
   if (isRecentExit && seen.finishedAtMs - seen.startedAtMs >= BACKOFF_RESET_MS) sidecar.backoffSteps = 0;
-  const delayMs = backoffMs(sidecar.backoffSteps, ctx.rng);
+  const delayMs = restartDelayMs(sidecar.backoffSteps, ctx.rng);
   sidecar.backoffSteps += 1;
   sidecar.retryAtMs = ctx.nowMs + delayMs;
   const message = msg('runtime.sidecar-exited', {

@@ -1,6 +1,6 @@
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Context } from '../../lib/core/context.ts';
-import { backoffMs } from './backoff.ts';
+import { restartDelayMs } from './backoff.ts';
 import {
   type Call,
   FAILED_RETENTION_MS,
@@ -116,7 +116,7 @@ function free(c: ManagedContainer): Effect[] {
 /** (running | starting | stopping) -> backoff */
 export function toBackoff(c: ManagedContainer, engineId: string, ctx: Context): Effect[] {
   if (runsOnce(c)) return toCompleted(c, engineId);
-  const delayMs = Math.max(backoffMs(c.backoffSteps, ctx.rng), c.identity.spec.restartRules?.delayMs ?? 0);
+  const delayMs = Math.max(restartDelayMs(c.backoffSteps, ctx.rng), c.identity.spec.restartRules?.delayMs ?? 0);
   c.backoffSteps += 1;
   c.lifecycle = { phase: 'backoff', engineId, untilMs: ctx.nowMs + delayMs };
   return [

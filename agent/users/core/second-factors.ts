@@ -11,6 +11,7 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
+import { backoffMs } from '../../lib/core/backoff.ts';
 import { codeAttemptRecords, usedRecoveryCodeRecords } from '../records.ts';
 import { signInPolicyOf } from './sign-in-policy.ts';
 import { accept, deleteWhere } from './writes.ts';
@@ -24,7 +25,7 @@ const noFailures = { failures: 0, lockedUntilMs: 0 };
 const lockEndMs = (failures: number, nowMs: number): number =>
   failures < FAILURES_BEFORE_LOCK
     ? 0
-    : nowMs + Math.min(FIRST_LOCK_MS * 2 ** (failures - FAILURES_BEFORE_LOCK), LOCK_MAX_MS);
+    : nowMs + backoffMs(failures - FAILURES_BEFORE_LOCK + 1, FIRST_LOCK_MS, LOCK_MAX_MS);
 
 const changed = () => refuse('conflict', msg('users.factor-changed'));
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { adopt } from '../../../agent/runtime/core/adopt.ts';
-import { BACKOFF_CAP_MS, backoffMs } from '../../../agent/runtime/core/backoff.ts';
+import { BACKOFF_CAP_MS, restartDelayMs } from '../../../agent/runtime/core/backoff.ts';
 import {
   type DesiredState,
   deadlineOf,
@@ -274,8 +274,8 @@ describe('exits', () => {
 
   it.each([0, 3, 9, 1_000])('the delay after %i restarts has 20 percent jitter and is capped', (steps) => {
     const full = Math.min(BACKOFF_CAP_MS, 100 * 2 ** steps);
-    expect(backoffMs(steps, () => 0)).toBe(Math.round(full * 0.8));
-    expect(backoffMs(steps, () => 0.999_999)).toBeLessThanOrEqual(full * 1.2);
+    expect(restartDelayMs(steps, () => 0)).toBe(Math.round(full * 0.8));
+    expect(restartDelayMs(steps, () => 0.999_999)).toBeLessThanOrEqual(full * 1.2);
   });
 });
 

@@ -1,4 +1,5 @@
 import type { HostId } from '../../../../protocol/ids.ts';
+import { backoffMs } from '../../../lib/core/backoff.ts';
 import type { BanReason } from './events.ts';
 import { peerLimits } from './limits.ts';
 import type { Blob, PeerState, Penalty, Step } from './peer-state.ts';
@@ -39,7 +40,7 @@ export function resetStrikes(blob: Blob, peer: HostId): void {
 /** Bans a misbehaving peer for a time that doubles with each ban. */
 export function ban(step: Step, blob: Blob, peer: HostId, why: BanReason): void {
   const penalty = penaltyOf(blob, peer);
-  const untilMs = step.state.nowMs + Math.min(peerLimits.banMsMax, peerLimits.banMs * 2 ** penalty.bans);
+  const untilMs = step.state.nowMs + backoffMs(penalty.bans + 1, peerLimits.banMs, peerLimits.banMsMax);
   penalty.bans += 1;
   penalty.untilMs = untilMs;
   if (why === 'false-proof') penalty.signerBannedUntilMs = untilMs;

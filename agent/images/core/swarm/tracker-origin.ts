@@ -1,4 +1,5 @@
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
+import { backoffMs } from '../../../lib/core/backoff.ts';
 import { PieceSet, pieceCountOf } from '../pieces.ts';
 import { difference } from './choose.ts';
 import type { OriginFailure, TrackerEffect } from './events.ts';
@@ -37,7 +38,7 @@ function cancelLease(state: TrackerState, swarm: Swarm): TrackerEffect[] {
 function endLease({ nowMs }: TrackerState, swarm: Swarm): void {
   const { originBackoffMs, originBackoffMsMax } = trackerLimits;
   swarm.lease = undefined;
-  swarm.notBeforeMs = nowMs + Math.min(originBackoffMsMax, originBackoffMs * 2 ** swarm.attempts);
+  swarm.notBeforeMs = nowMs + backoffMs(swarm.attempts + 1, originBackoffMs, originBackoffMsMax);
   swarm.attempts += 1;
   swarm.progressAtMs = nowMs;
 }

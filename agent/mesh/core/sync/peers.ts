@@ -1,5 +1,6 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
+import { backoffMs } from '../../../lib/core/backoff.ts';
 import { syncLimits } from './sync-limits.ts';
 
 /** The budget and backoff state for one anti-entropy peer. */
@@ -58,7 +59,7 @@ export function noteDifference(peer: SyncPeer, pair: string, nowMs: number): boo
     return true;
   }
   peer.roundsWithoutProgress += 1;
-  peer.notBeforeMs = nowMs + Math.min(syncLimits.backoffMaxMs, syncLimits.periodMs * 2 ** peer.roundsWithoutProgress);
+  peer.notBeforeMs = nowMs + backoffMs(peer.roundsWithoutProgress + 1, syncLimits.periodMs, syncLimits.backoffMaxMs);
   return false;
 }
 

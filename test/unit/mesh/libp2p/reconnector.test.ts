@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Clock } from '../../../../agent/lib/clock.ts';
-import { backoffMs, Reconnector } from '../../../../agent/mesh/libp2p/reconnector.ts';
+import { Reconnector, redialDelayMs } from '../../../../agent/mesh/libp2p/reconnector.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 
 const [low, high] = ['A' as HostId, 'B' as HostId];
@@ -58,7 +58,7 @@ describe('the backoff', () => {
     [1_000, 1, 5_000],
     [9, 0, 0],
   ])('after %i failures with random value %d is %i ms', (failures, random, expected) => {
-    expect(backoffMs(failures, random)).toBe(expected);
+    expect(redialDelayMs(failures, random)).toBe(expected);
   });
 });
 
