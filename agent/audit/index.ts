@@ -50,10 +50,10 @@ export function createAuditModule(base: AuditModuleDeps) {
   const audit = new AuditLog({
     ...deps,
     tenantOf: (attempt) => tenantOfAttempt(catalogViewOf(catalog), attempt),
-    onWritten: () => replicator.wake(),
+    onWritten: () => replicator.controller.wake(base.hostId),
   });
   hostChanges.liveness.on((hostId) => replicator.recheck(hostId));
-  hostChanges.members.on(() => replicator.wake());
+  hostChanges.members.on(() => replicator.controller.wakeAll());
   base.joinAttempts.on(({ tokenId, name, hostId, source, code }) => {
     const attempt = { action: 'joinHost', source, target: name, details: [`token=${tokenId}`, `id=${hostId}`], code };
     if (code === undefined) audit.record({ ...attempt, actor: tokenId, result: 'succeeded' });
@@ -102,11 +102,7 @@ export function createAuditModule(base: AuditModuleDeps) {
       counter('shoal_audit_dropped_entries_total', 'Audit entries that could not be written', () => audit.dropped),
     ],
     init: () => segments.load().catch((error: unknown) => log.error({ error }, 'cannot read the audit log')),
-    start: () => replicator.wake(),
-    async stop() {
-      replicator.stop();
-      await audit.stop();
-    },
+    stop: () => audit.stop(),
   };
 }
 

@@ -6,7 +6,6 @@ import { catalogViewOf } from '../catalog/catalog.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource } from '../catalog/core/permission.ts';
 import { refuse } from '../catalog/core/verdict.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { BackupsApi } from './api.ts';
 import { restoreStatus } from './core/adoption.ts';
 import { type ExportDeps, exportBackup } from './export-backup.ts';
@@ -49,20 +48,9 @@ const schedulingCommands = [
 
 /** Creates the export of backups, and the controller that runs only in a restored mesh. */
 export function createBackupsModule(deps: ExportDeps & RestoreControllerDeps) {
-  const { catalog, runner, view, clock, log } = deps;
+  const { catalog, runner, view } = deps;
   const records = catalogViewOf(catalog);
-  const controller = new RestoreController(deps);
-  const timing = { soonMs: 0, everyMs: 2_000, retryMs: 2_000 };
-  const loop = new ReconcileLoop({
-    clock,
-    log,
-    ...timing,
-    what: 'adopting containers',
-    round: () => controller.round(),
-  });
-  const wakeIfRestored = (): void => {
-    if (records.get(restoreRecord.key()) !== undefined) loop.wake();
-  };
+  new RestoreController(deps);
   for (const kind of schedulingCommands)
     runner.check(kind, () => {
       if (isRestoreWaiting(records)) throw new ShoalError('conflict', msg('backups.waiting'));
@@ -71,14 +59,5 @@ export function createBackupsModule(deps: ExportDeps & RestoreControllerDeps) {
     exportBackup: (options, signal) => exportBackup(deps, options, signal),
     restoreStatus: () => restoreStatus(records, view.containers()),
   };
-  return {
-    api,
-    start() {
-      catalog.onChange((keys) => {
-        if (keys.some(restoreRecord.owns)) wakeIfRestored();
-      });
-      wakeIfRestored();
-    },
-    stop: () => loop.stop(),
-  };
+  return { api };
 }

@@ -1,16 +1,19 @@
+import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { adoptionRecords, restoreRecord } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
 import type { EventsServices } from '../events/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
-import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
+import { type Result, watch } from '../lib/controllers/controller.ts';
+import type { MeshModuleDeps } from '../mesh/index.ts';
 import { decideAdoption, missingHosts } from './core/adoption.ts';
 
 /** Time for the last host's records about volumes and images to reach every member. */
 const SETTLE_MS = 10_000;
 
-export type RestoreControllerDeps = MeshModuleDeps & MeshServices & CatalogServices & EventsServices & HostsServices;
+export type RestoreControllerDeps = MeshModuleDeps & CatalogServices & EventsServices & HostsServices;
 
 /** Evaluates hosts one at a time on one steward, so that two containers never get the same slot. Ends the wait when all are back. */
 export class RestoreController {
@@ -19,17 +22,32 @@ export class RestoreController {
 
   constructor(deps: RestoreControllerDeps) {
     this.#deps = deps;
+    const { catalog, hostChanges, controllers } = deps;
+    const ifUnadopted = (hostId: HostId) =>
+      catalog.get(restoreRecord.key()) && !catalog.get(adoptionRecords.key(hostId)) ? 'all' : [];
+    controllers.define({
+      name: 'mesh-restore',
+      watches: [
+        watchRecords(catalog, [restoreRecord, adoptionRecords]),
+        watch(hostChanges.record, ({ hostId }) => ifUnadopted(hostId)),
+        watch(hostChanges.liveness, ifUnadopted),
+        watch(hostChanges.members),
+      ],
+      stewardKey: () => restoreRecord.key(),
+      requires: ['synced', 'host-records'],
+      reconcile: (_key, signal) => this.#reconcile(signal),
+    });
   }
 
-  async round(): Promise<void> {
-    const { catalog, view, mesh, steward, transport, events, clock, isReady } = this.#deps;
+  async #reconcile(signal: AbortSignal): Promise<Result> {
+    const { catalog, view, steward, events, clock } = this.#deps;
     const records = catalogViewOf(catalog);
     const key = restoreRecord.key();
     const restore = records.get(key);
-    if (restore === undefined || view.stewardOf(key) !== transport.hostId || !isReady() || !mesh.hasEveryRecord())
-      return;
+    if (restore === undefined) return;
     for (const hostId of view.aliveIds()) {
       if (records.get(adoptionRecords.key(hostId)) || view.recordOf(hostId)?.engine.state !== 'ready') continue;
+      signal.throwIfAborted();
       const value = decideAdoption(records, hostId, view.containers());
       await steward.change(key, () => [{ key: adoptionRecords.key(hostId), value }]);
       const params = {
@@ -42,7 +60,8 @@ export class RestoreController {
     }
     if (!restore.isWaiting || missingHosts(records).length > 0) return;
     this.#completeSinceMs ??= clock.monotonicMs();
-    if (clock.monotonicMs() - this.#completeSinceMs < SETTLE_MS) return;
+    const requeueAfterMs = this.#completeSinceMs + SETTLE_MS - clock.monotonicMs();
+    if (requeueAfterMs > 0) return { requeueAfterMs };
     await steward.change(key, () => [{ key, value: { ...restore, isWaiting: false } }]);
     events.record({ kind: 'restore.finished', message: msg('backups.event-finished') });
   }

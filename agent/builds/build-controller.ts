@@ -1,15 +1,24 @@
-import { ShoalError } from '../../protocol/errors.ts';
 import type { ReservationId } from '../../protocol/ids.ts';
 import { fromDetail, msg } from '../../protocol/messages/message.ts';
 import type { Build } from '../../protocol/schemas/build.ts';
-import { pause } from '../lib/pause.ts';
+import { RecordIndex } from '../catalog/record-index.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
+import type { Result } from '../lib/controllers/controller.ts';
 import { type AttemptStatus, followCall } from './build-runner.ts';
-import { type Attempt, afterInterruption, currentAttempt, queueName, withResult, withState } from './core/progress.ts';
-import { buildsOf, buildWrite, dueBuilds } from './core/queue.ts';
+import {
+  type Attempt,
+  afterInterruption,
+  currentAttempt,
+  isActive,
+  queueName,
+  withResult,
+  withState,
+} from './core/progress.ts';
+import { buildWrite, dueBuilds } from './core/queue.ts';
 import { matchesRef } from './core/refs.ts';
 import type { BuildsDeps } from './deps.ts';
 import { placeBuild } from './place-build.ts';
-import { buildRecords, type QueueId, queueKey } from './records.ts';
+import { buildRecords, queueIn, queueKey } from './records.ts';
 
 const RETRY_MS = 1_000;
 const PLACEMENT_RETRY_MS = 2_000;
@@ -19,107 +28,90 @@ const REPORT_EVERY_MS = 30_000;
 /** A build is given up on a host that has not responded for this long, even if the host counts as alive. */
 const SILENCE_MS = 60_000;
 
-/** Places and follows the builds of the queues that this member is the steward of. */
+/** What the steward remembers of a build's placement, or of one attempt. Times are on the monotonic clock. */
+interface Progress {
+  readonly claimId: string | undefined;
+  readonly reservationId?: ReservationId;
+  /** Since when the build has waited for a host, or for its host's response. */
+  waitingSinceMs?: number | undefined;
+  reportAtMs?: number;
+}
+
+/** Places and follows the builds of the queues that this member is the steward of. Its keys are those of the builds. */
 export class BuildController {
   readonly #deps: BuildsDeps;
-  readonly #driven = new Set<string>();
-  readonly #stopping = new AbortController();
+  readonly #active: RecordIndex<Build>;
+  readonly #progress = new Map<string, Progress>();
 
   constructor(deps: BuildsDeps) {
+    const { catalog, controllers } = deps;
     this.#deps = deps;
+    this.#active = new RecordIndex(catalog, buildRecords.prefix(), (each) => (isActive(each) ? [queueKey(each)] : []));
+    const dueKeys = (key: string) => this.#dueInQueueOf(key).map((build) => buildRecords.key(build));
+    controllers.define({
+      name: 'builds',
+      watches: [watchRecords(catalog, [buildRecords], dueKeys)],
+      keys: () => this.#active.terms().flatMap(dueKeys),
+      stewardKey: (key) => queueKey(queueIn(key)),
+      requires: ['synced', 'connected'],
+      // Each running build waits in a long poll. The hosts limit their number.
+      concurrency: Infinity,
+      reconcile: (key, signal) => this.#reconcile(key, signal),
+      forget: (key) => this.#progress.delete(key),
+    });
   }
 
-  /** Takes on the builds of a queue that are due. */
-  wake(queue: QueueId): void {
-    for (const build of this.#due(queue)) if (!this.#driven.has(build.id)) void this.#drive(build);
+  #dueInQueueOf(key: string): Build[] {
+    return dueBuilds(this.#active.get(queueKey(queueIn(key))).map(({ value }) => value));
   }
 
-  wakeAll(): void {
-    const builds = this.#deps.records.list(buildRecords.prefix());
-    for (const queue of new Map(builds.map(({ value }) => [queueKey(value), value])).values()) this.wake(queue);
+  #latest(key: string): Build | undefined {
+    return this.#dueInQueueOf(key).find((build) => buildRecords.key(build) === key);
   }
 
-  stop(): void {
-    this.#stopping.abort();
+  async #reconcile(key: string, signal: AbortSignal): Promise<Result> {
+    const build = this.#latest(key);
+    if (build === undefined) return void this.#progress.delete(key);
+    const [attempt, known] = [currentAttempt(build), this.#progress.get(key)];
+    const progress = known && known.claimId === attempt?.claimId ? known : { claimId: attempt?.claimId };
+    this.#progress.set(key, progress);
+    return attempt ? this.#follow(build, attempt, progress, signal) : this.#place(build, progress, signal);
   }
 
-  #due(queue: QueueId): Build[] {
-    const { view, hostId, records } = this.#deps;
-    const isSteward = !this.#stopping.signal.aborted && view.stewardOf(queueKey(queue)) === hostId;
-    return isSteward ? dueBuilds(buildsOf(records, queue)) : [];
-  }
-
-  #latest(build: Build): Build | undefined {
-    return this.#due(build).find(({ id }) => id === build.id);
-  }
-
-  /** Checks that a build is still in the same state and attempt, and that this member may decide about it. */
-  #isCurrent(build: Build): boolean {
-    const { isReady, view } = this.#deps;
-    const latest = this.#latest(build);
-    const isSame = latest?.state === build.state && currentAttempt(latest)?.claimId === currentAttempt(build)?.claimId;
-    return isSame && isReady() && !view.conditions().isolated;
-  }
-
-  async #drive(first: Build): Promise<void> {
-    this.#driven.add(first.id);
-    for (let build = this.#latest(first); build !== undefined; build = this.#latest(first)) {
-      try {
-        const attempt = currentAttempt(build);
-        if (!this.#isCurrent(build)) await this.#pause(RETRY_MS);
-        else await (attempt === undefined ? this.#place(build) : this.#follow(build, attempt));
-      } catch (error) {
-        if (!(error instanceof ShoalError)) throw error;
-        this.#deps.log.warn({ error, build: build.id }, 'cannot advance a build; will retry');
-        await this.#pause(RETRY_MS);
-      }
-    }
-    this.#driven.delete(first.id);
-  }
-
-  async #place(build: Build): Promise<void> {
+  async #place(build: Build, progress: Progress, signal: AbortSignal): Promise<Result> {
     const { clock } = this.#deps;
-    const deadlineMs = clock.monotonicMs() + PLACEMENT_TIMEOUT_MS;
-    let reportAtMs = 0;
-    while (this.#isCurrent(build)) {
-      const placement = await placeBuild(this.#deps, build, this.#stopping.signal);
-      if (placement.ok) {
-        const { attempt, reservationId, limits } = placement;
-        const running = {
-          ...withState(build, 'running', clock.nowMs()),
-          limits,
-          attempts: [...build.attempts, attempt],
-        };
-        // If the build was cancelled meanwhile, nothing is written and the reservation expires.
-        await this.#write(build, running);
-        return this.#follow(running, attempt, reservationId);
-      }
-      const { reasons } = placement;
-      if (clock.monotonicMs() >= deadlineMs)
-        return this.#write(build, withState(build, 'failed', clock.nowMs(), msg('builds.no-host', { reasons })));
-      const waiting = withState(build, 'queued', clock.nowMs(), msg('builds.waiting', { reasons }));
-      if (clock.monotonicMs() >= reportAtMs && waiting.detail !== this.#latest(build)?.detail) {
-        reportAtMs = clock.monotonicMs() + REPORT_EVERY_MS;
-        await this.#write(build, waiting);
-      }
-      await this.#pause(PLACEMENT_RETRY_MS);
+    progress.waitingSinceMs ??= clock.monotonicMs();
+    const placement = await placeBuild(this.#deps, build, signal);
+    if (placement.ok) {
+      const { attempt, reservationId, limits } = placement;
+      const attempts = [...build.attempts, attempt];
+      this.#progress.set(buildRecords.key(build), { claimId: attempt.claimId, reservationId });
+      // If the build was cancelled meanwhile, nothing is written and the reservation expires.
+      return this.#write(build, { ...withState(build, 'running', clock.nowMs()), limits, attempts }, signal);
     }
+    const { reasons } = placement;
+    if (clock.monotonicMs() - progress.waitingSinceMs >= PLACEMENT_TIMEOUT_MS)
+      return this.#write(build, withState(build, 'failed', clock.nowMs(), msg('builds.no-host', { reasons })), signal);
+    const waiting = withState(build, 'queued', clock.nowMs(), msg('builds.waiting', { reasons }));
+    if (clock.monotonicMs() >= (progress.reportAtMs ?? 0) && waiting.detail !== build.detail) {
+      progress.reportAtMs = clock.monotonicMs() + REPORT_EVERY_MS;
+      await this.#write(build, waiting, signal);
+    }
+    return { requeueAfterMs: PLACEMENT_RETRY_MS };
   }
 
-  async #follow(build: Build, { hostId }: Attempt, reservationId?: ReservationId): Promise<void> {
-    const { catalog, view, clock } = this.#deps;
+  async #follow(build: Build, { hostId }: Attempt, progress: Progress, signal: AbortSignal): Promise<Result> {
+    const { catalog, calls, view, clock } = this.#deps;
+    const { reservationId, waitingSinceMs = clock.monotonicMs() } = progress;
     const record = catalog.record(buildRecords.key(build));
-    let respondedAtMs = clock.monotonicMs();
-    while (record !== undefined && this.#isCurrent(build)) {
-      const status = await this.#deps.calls.tryCall(hostId, followCall, {
-        record,
-        ...(reservationId && { reservationId }),
-      });
-      const isExpected = view.aliveIds().includes(hostId) && clock.monotonicMs() - respondedAtMs < SILENCE_MS;
-      if (status?.state === 'running') respondedAtMs = clock.monotonicMs();
-      else if (status === undefined && isExpected) await this.#pause(RETRY_MS);
-      else return this.#write(build, this.#afterAttempt(build, status));
-    }
+    if (record === undefined) return;
+    const request = { record, ...(reservationId && { reservationId }) };
+    const status = await calls.tryCall(hostId, followCall, request, { signal });
+    progress.waitingSinceMs = status === undefined && !signal.aborted ? waitingSinceMs : undefined;
+    if (status?.state === 'running') return { requeueAfterMs: 0 };
+    const isExpected = view.aliveIds().includes(hostId) && clock.monotonicMs() - waitingSinceMs < SILENCE_MS;
+    if (status === undefined && isExpected) return { requeueAfterMs: RETRY_MS };
+    await this.#write(build, this.#afterAttempt(build, status), signal);
   }
 
   #afterAttempt(build: Build, status: AttemptStatus | undefined): Build {
@@ -133,13 +125,15 @@ export class BuildController {
   }
 
   /** Stores the next state of a build, unless the build has changed meanwhile. */
-  async #write(before: Build, after: Build): Promise<void> {
+  async #write(before: Build, after: Build, signal: AbortSignal): Promise<void> {
     const { steward, events } = this.#deps;
     let isWritten = false;
     await steward.change(
       queueKey(before),
       () => {
-        isWritten = this.#isCurrent(before);
+        const latest = signal.aborted ? undefined : this.#latest(buildRecords.key(before));
+        isWritten =
+          latest?.state === before.state && currentAttempt(latest)?.claimId === currentAttempt(before)?.claimId;
         return isWritten ? [buildWrite(after)] : [];
       },
       { isGuarded: after.state === 'running' },
@@ -151,9 +145,5 @@ export class BuildController {
       ? msg('builds.event-succeeded', { name, number, image: `${repository}:${result.tag}` })
       : msg('builds.event-failed', { name, number, reason: fromDetail({ detail, codedDetail }) });
     events.record({ kind: `build.${state}`, message, group, build: after.id });
-  }
-
-  #pause(ms: number): Promise<boolean> {
-    return pause(this.#deps.clock, ms, this.#stopping.signal);
   }
 }

@@ -46,7 +46,7 @@ export class BuildRunner {
   constructor(deps: BuildsDeps, logs: BuildLogs) {
     this.#deps = deps;
     this.#logs = logs;
-    deps.calls.serve(followCall, (request) => this.#follow(request));
+    deps.calls.serve(followCall, (request, { signal }) => this.#follow(request, signal));
   }
 
   /** Stops and forgets the attempts whose builds have ended, were deleted or run elsewhere. */
@@ -64,7 +64,7 @@ export class BuildRunner {
     for (const { abort } of this.#attempts.values()) abort.abort(stopped());
   }
 
-  async #follow({ record, reservationId }: RequestOf<typeof followCall>): Promise<AttemptStatus> {
+  async #follow({ record, reservationId }: RequestOf<typeof followCall>, signal: AbortSignal): Promise<AttemptStatus> {
     const { steward, records, hostId, clock, claimReservation } = this.#deps;
     await steward.merge([record]);
     const build = buildRecords.owns(record.key) ? records.get(record.key) : undefined;
@@ -79,7 +79,8 @@ export class BuildRunner {
       this.#attempts.set(attempt.claimId, local);
     }
     const waiting = new AbortController();
-    const running = pause(clock, WAIT_MS, waiting.signal).then(() => ({ state: 'running' }) as const);
+    const waited = pause(clock, WAIT_MS, AbortSignal.any([signal, waiting.signal]));
+    const running = waited.then(() => ({ state: 'running' }) as const);
     return Promise.race([local.outcome, running]).finally(() => waiting.abort());
   }
 

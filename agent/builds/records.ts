@@ -34,3 +34,9 @@ export const queuePrefix = ({ group, definition = UPLOADS }: QueueId) => buildRe
 
 /** Returns the key whose steward writes a queue's builds. */
 export const queueKey = ({ group, definition = UPLOADS }: QueueId) => definitionRecords.key(group, definition);
+
+/** Returns the queue in the key of a build, a definition, or a record of its triggers. */
+export function queueIn(key: string): QueueId {
+  const [, group = '', definition] = key.split('/');
+  return { group, definition: definition === UPLOADS ? undefined : definition };
+}

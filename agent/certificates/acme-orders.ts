@@ -8,10 +8,10 @@ import {
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
-import { pause } from '../lib/pause.ts';
+import type { Result } from '../lib/controllers/controller.ts';
 import type { Acme, AcmeOutcome } from './acme.ts';
 import { type Inventory, keyPurposes } from './core/inventory.ts';
-import { backOffMs, isOrderDue, nextAttempt } from './core/renewal.ts';
+import { backOffMs, isOrderDue, nextAttempt, orderOf } from './core/renewal.ts';
 import { encryptKey, type KeyedCertificate } from './pem.ts';
 import { issuedRecords, orderRecords, stewardKeyOf } from './records.ts';
 
@@ -26,33 +26,35 @@ export interface AcmeOrdersDeps extends Pick<CatalogServices, 'catalog' | 'ciphe
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
   readonly inventory: () => Inventory;
-  readonly isSteward: (key: string) => boolean;
 }
 
-/** Orders and renews ACME certificates, one at a time, for the names that this member is the steward of. */
+/** Orders and renews ACME certificates. */
 export class AcmeOrders {
   readonly #deps: AcmeOrdersDeps;
+  /** The due orders that wait for their settings to propagate, by name. */
+  readonly #waits = new Map<string, { readonly settingsAt: string; readonly untilMs: number }>();
 
   constructor(deps: AcmeOrdersDeps) {
     this.#deps = deps;
   }
 
-  async reconcile(signal: AbortSignal): Promise<void> {
-    const { inventory, clock } = this.#deps;
-    const first = inventory();
-    const due = [...first.names].filter((name) => this.#isDue(first, name));
-    if (due.length === 0 || !(await pause(clock, PROPAGATION_MS, signal))) return;
-    for (const name of due) {
-      const current = inventory();
-      const { acme } = current;
-      // New settings trigger another round, which waits for them to propagate.
-      if (signal.aborted || acme === undefined || acme.updatedAt !== first.acme?.updatedAt) return;
-      if (this.#isDue(current, name)) await this.#attempt(nextAttempt(current, name, acme), acme, signal);
+  async reconcile(name: string, signal: AbortSignal): Promise<Result> {
+    const [inventory, nowMs] = [this.#deps.inventory(), this.#deps.clock.monotonicMs()];
+    const { acme } = inventory;
+    if (acme === undefined || !isOrderDue(inventory, name)) {
+      this.forget(name);
+      const backOffLeftMs = Date.parse(orderOf(inventory, name)?.nextAttemptAt ?? '') - inventory.nowMs;
+      return backOffLeftMs > 0 ? { requeueAfterMs: backOffLeftMs } : undefined;
     }
+    const wait = this.#waits.get(name);
+    const untilMs = wait?.settingsAt === acme.updatedAt ? wait.untilMs : nowMs + PROPAGATION_MS;
+    this.#waits.set(name, { settingsAt: acme.updatedAt, untilMs });
+    if (nowMs < untilMs) return { requeueAfterMs: untilMs - nowMs };
+    await this.#attempt(nextAttempt(inventory, name, acme), acme, signal);
   }
 
-  #isDue(inventory: Inventory, name: string): boolean {
-    return isOrderDue(inventory, name) && this.#deps.isSteward(stewardKeyOf(name));
+  forget(name: string): void {
+    this.#waits.delete(name);
   }
 
   async #attempt(order: OrderRecord, settings: AcmeRecord, signal: AbortSignal): Promise<void> {
@@ -62,8 +64,8 @@ export class AcmeOrders {
     // Stored first, so that neither a restart nor the next steward repeats the attempt before its back-off ends.
     await this.#storeOrder(order);
     const outcome = await acme.order({ name: order.name, directory, caPem, email, accountKeyPem }, signal);
-    if (signal.aborted) return;
-    await (outcome.ok ? this.#succeed(order.name, directory, outcome.certificate) : this.#fail(order, outcome));
+    if (outcome.ok) await this.#succeed(order.name, directory, outcome.certificate);
+    else if (!signal.aborted) await this.#fail(order, outcome);
   }
 
   async #succeed(name: string, directory: string, certificate: KeyedCertificate): Promise<void> {

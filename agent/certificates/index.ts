@@ -1,15 +1,15 @@
-import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
-import { msg } from '../../protocol/messages/message.ts';
 import { type Certificate, LETS_ENCRYPT_DIRECTORY } from '../../protocol/schemas/certificate.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
 import type { EventsServices } from '../events/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import type { Clock } from '../lib/clock.ts';
+import { watch } from '../lib/controllers/controller.ts';
+import { Emitter } from '../lib/emitter.ts';
 import type { Log } from '../lib/log.ts';
 import { gauge, type MetricDefinition } from '../lib/module.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { TlsSource } from '../lib/tls-source.ts';
 import type { Acme } from './acme.ts';
 import { AcmeOrders } from './acme-orders.ts';
@@ -19,16 +19,17 @@ import { certificateCommands } from './commands.ts';
 import { listCertificates } from './core/certificate-list.ts';
 import { type Inventory, keyPurposes, readInventory } from './core/inventory.ts';
 import { isServerName } from './core/names.ts';
-import { obsoleteRecords } from './core/renewal.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import { HostCertificates } from './host-certificates.ts';
 import { MeshCa } from './mesh-ca.ts';
 import { encryptKey, generateKey, parseCertificate } from './pem.ts';
 import {
+  AUTHORITY_STEWARD_KEY,
   acmeRecord,
   authorityRecords,
   consoleRecord,
   issuedRecords,
+  nameIn,
   orderRecords,
   stewardKeyOf,
   uploadRecords,
@@ -55,71 +56,79 @@ export type CertificatesModuleDeps = CertificatesAdapters &
   EventsServices &
   HostsServices & { readonly hostId: HostId; readonly clock: Clock; readonly log: Log };
 
-/** Expiry, renewal and the end of a back-off are noticed within this time. */
-const CHECK_EVERY_MS = 60_000;
-
 /** Creates the services that obtain, renew and select the certificates that the ingress serves. */
 export function createCertificatesModule(deps: CertificatesModuleDeps) {
-  const { catalog, steward, view, hostId, clock, log } = deps;
+  const { catalog, controllers, clock } = deps;
   const stopping = new AbortController();
+  let routeNames: readonly string[] = [];
   let names: ReadonlySet<string> = new Set();
   const consoleNames = () => [catalog.get(consoleRecord.key())?.value.name ?? []].flat();
   const unusable = new UnusableUploads();
   const inventory = () =>
-    readInventory(catalogViewOf(catalog), new Set([...names, ...consoleNames()]), clock.nowMs(), (upload) =>
-      unusable.reasonOf(upload),
-    );
-  const isSteward = (key: string) => view.stewardOf(key) === hostId;
+    readInventory(catalogViewOf(catalog), names, clock.nowMs(), (upload) => unusable.reasonOf(upload));
   const served = new ServedCertificates({ ...deps, inventory });
-  const meshCa = new MeshCa({ ...deps, inventory, isSteward });
-  const orders = new AcmeOrders({ ...deps, inventory, isSteward });
+  const meshCa = new MeshCa({ ...deps, inventory });
+  const orders = new AcmeOrders({ ...deps, inventory });
 
-  const deleteObsolete = async (): Promise<void> => {
-    const obsolete = obsoleteRecords(inventory()).filter(({ name }) => isSteward(stewardKeyOf(name)));
-    for (const { name, key } of obsolete) await steward.change(stewardKeyOf(name), () => [{ key, value: undefined }]);
-  };
-  const loop = (what: string, round: (signal: AbortSignal) => Promise<void>) =>
-    new ReconcileLoop({
-      clock,
-      log,
-      what,
-      soonMs: 0,
-      everyMs: CHECK_EVERY_MS,
-      retryMs: 1_000,
-      async round() {
-        if (!deps.isReady()) throw new ShoalError('not-ready', msg('certificates.not-ready'));
-        await round(stopping.signal);
-      },
-    });
-  // Separate loops, so that a slow ACME server never delays a certificate from the mesh's CA.
-  const loops = [
-    loop('issuing certificates', (signal) => {
-      unusable.report(inventory(), (name) => isSteward(uploadRecords.key(name)), deps.events);
-      return meshCa.reconcile(signal).then(deleteObsolete);
-    }),
-    loop('ordering certificates', (signal) => orders.reconcile(signal)),
-  ];
-  let isStarted = false;
-  const wake = (): void => {
-    if (isStarted) for (const each of loops) each.wake();
-  };
-
-  catalog.onChange((keys) => {
-    if (!keys.some((key) => certificatesModule.records.some((kind) => kind.owns(key)))) return;
+  const namesChanged = new Emitter<[names: ReadonlySet<string>]>();
+  const setNames = (wanted = routeNames): void => {
+    routeNames = wanted;
+    const before = names;
+    names = new Set([...wanted.filter(isServerName).sort(), ...consoleNames()]);
+    const changed = names.symmetricDifference(before);
+    if (changed.size === 0) return;
+    namesChanged.emit(changed);
+    // At once, so that the proxy never gets a route without its stored certificate.
     served.refresh();
-    wake();
+  };
+  catalog.onChange((keys) => {
+    if (keys.some(consoleRecord.owns)) setNames();
   });
-  deps.hostChanges.liveness.on(wake);
-  deps.hostChanges.members.on(wake);
+
+  // Renewals and deletions have days to spare, so they wait for a resync.
+  const perName = {
+    watches: [
+      watch(namesChanged, (changed) => changed),
+      watchRecords(catalog, [issuedRecords, orderRecords], (key) => [nameIn(key)]),
+      watchRecords(catalog, [authorityRecords, uploadRecords, acmeRecord]),
+      watch(deps.cipher.keyAdded),
+    ],
+    keys: () => [...names, ...[issuedRecords, orderRecords].flatMap((kind) => catalog.keys(kind.prefix()).map(nameIn))],
+    stewardKey: stewardKeyOf,
+    requires: ['synced'],
+    concurrency: 1,
+  } as const;
+  // Separate controllers, so that a slow ACME server never delays a certificate from the mesh's CA.
+  controllers.define({ ...perName, name: 'certificates', reconcile: (name, signal) => meshCa.reconcile(name, signal) });
+  controllers.define({
+    ...perName,
+    name: 'acme-orders',
+    reconcile: (name, signal) => orders.reconcile(name, signal),
+    forget: (name) => orders.forget(name),
+  });
+  controllers.define({
+    name: 'certificate-authority',
+    watches: [watchRecords(catalog, [authorityRecords])],
+    stewardKey: () => AUTHORITY_STEWARD_KEY,
+    requires: ['synced'],
+    reconcile: () => meshCa.removeNewerAuthorities(),
+  });
+  controllers.define({
+    name: 'uploaded-certificates',
+    watches: [watchRecords(catalog, [uploadRecords], (key) => [nameIn(key)])],
+    keys: () => catalog.keys(uploadRecords.prefix()).map(nameIn),
+    stewardKey: uploadRecords.key,
+    requires: ['synced'],
+    reconcile: (name) => unusable.report(catalog.get(uploadRecords.key(name))?.value, deps.events),
+  });
+  controllers.define({
+    name: 'served-certificates',
+    watches: [watchRecords(catalog, certificatesModule.records), watch(namesChanged), watch(deps.cipher.keyAdded)],
+    reconcile: () => served.refresh(),
+  });
 
   const certificates: CertificateSource = {
-    setNames(wanted) {
-      const next = new Set(wanted.filter(isServerName).sort());
-      if (next.size === names.size && next.isSubsetOf(names)) return;
-      names = next;
-      served.refresh();
-      wake();
-    },
+    setNames,
     served: () => served.current,
     consoleName: () => consoleNames()[0],
     onChange: (handler) => served.changed.on(handler),
@@ -139,20 +148,8 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
     services: { certificates, hostCertificates, meshCa },
     api: createApi(deps, inventory, meshCa),
     metrics: [expiryGauge(() => listCertificates(inventory()))],
-    init() {
-      deps.cipher.keyAdded.on(() => served.refresh());
-      served.refresh();
-    },
-    start() {
-      isStarted = true;
-      const cancelRefresh = clock.every(CHECK_EVERY_MS, () => served.refresh());
-      stopping.signal.addEventListener('abort', cancelRefresh);
-      for (const each of loops) each.start();
-    },
-    stop() {
-      stopping.abort();
-      for (const each of loops) each.stop();
-    },
+    init: () => void served.refresh(),
+    stop: () => stopping.abort(),
   };
 }
 

@@ -6,7 +6,7 @@ import type { CatalogServices } from '../catalog/index.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
 import { authoritiesOf, type Inventory, keyPurposes } from './core/inventory.ts';
-import { needsMeshCertificate } from './core/renewal.ts';
+import { needsMeshCertificate, obsoleteKeys } from './core/renewal.ts';
 import { encryptKey, type KeyedCertificate } from './pem.ts';
 import { AUTHORITY_STEWARD_KEY, authorityRecords, issuedRecords, stewardKeyOf } from './records.ts';
 import type { Signer, Validity } from './signer.ts';
@@ -23,10 +23,9 @@ export interface MeshCaDeps extends Pick<CatalogServices, 'cipher' | 'commands' 
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
   readonly inventory: () => Inventory;
-  readonly isSteward: (key: string) => boolean;
 }
 
-/** Creates the mesh's CA, and issues certificates for the names that this member is the steward of. */
+/** Creates the mesh's CA, and issues certificates with it. */
 export class MeshCa {
   readonly #deps: MeshCaDeps;
 
@@ -64,14 +63,12 @@ export class MeshCa {
     return signer.issue({ ...authority, keyPem }, name, this.#validity(CERTIFICATE_LIFETIME_MS), aliases);
   }
 
-  async reconcile(signal: AbortSignal): Promise<void> {
-    const { inventory, isSteward } = this.#deps;
-    if (isSteward(AUTHORITY_STEWARD_KEY)) await this.#removeNewerAuthorities();
-    const current = inventory();
-    for (const name of current.names) {
-      if (signal.aborted) return;
-      if (isSteward(stewardKeyOf(name)) && needsMeshCertificate(current, name)) await this.#issue(name, signal);
-    }
+  /** Issues or renews the certificate of a name, and deletes its obsolete records. */
+  async reconcile(name: string, signal: AbortSignal): Promise<void> {
+    const { inventory, steward } = this.#deps;
+    if (needsMeshCertificate(inventory(), name)) await this.#issue(name, signal);
+    const deletions = () => obsoleteKeys(inventory(), name).map((key) => ({ key, value: undefined }));
+    await steward.change(stewardKeyOf(name), deletions);
   }
 
   async #issue(name: string, signal: AbortSignal): Promise<void> {
@@ -88,7 +85,7 @@ export class MeshCa {
     await steward.change(stewardKeyOf(name), () => [{ key: issuedRecords.key('mesh-ca', name), value }]);
   }
 
-  async #removeNewerAuthorities(): Promise<void> {
+  async removeNewerAuthorities(): Promise<void> {
     const { steward, inventory, events } = this.#deps;
     const [winner, ...losers] = authoritiesOf(inventory().view);
     if (winner === undefined || losers.length === 0) return;

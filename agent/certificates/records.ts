@@ -12,6 +12,9 @@ import { defineRecordKind } from '../catalog/core/record-kind.ts';
 /** A key cannot contain `*`, and a name cannot start with `_`. */
 const segmentOf = (name: string): string => name.replace('*', '_');
 
+/** Returns the name in the key of a certificate or an order. */
+export const nameIn = (key: string): string => key.slice(key.lastIndexOf('/') + 1).replace(/^_/, '*');
+
 /** The mesh's CA. Each has its own key, so that a CA created during a partition cannot overwrite an older one. */
 export const authorityRecords = defineRecordKind({
   name: 'authorities',

@@ -1,11 +1,12 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { IssuedRecord, UploadRecord } from '../../protocol/schemas/certificate.ts';
 import type { SecretCipher } from '../catalog/secret-cipher.ts';
+import type { Result } from '../lib/controllers/controller.ts';
 import { Emitter } from '../lib/emitter.ts';
 import type { Log } from '../lib/log.ts';
 import type { TlsCertificates } from '../lib/tls-source.ts';
 import type { CertificateSource, ServedCertificate } from './certificate-source.ts';
-import { type Inventory, issuedFor, keyPurposes, selectServed, uploadFor } from './core/inventory.ts';
+import { EXPIRY_MARGIN_MS, type Inventory, issuedFor, keyPurposes, selectServed, uploadFor } from './core/inventory.ts';
 import { usesAcme } from './core/renewal.ts';
 import { isSelfSigned } from './pem.ts';
 
@@ -40,16 +41,14 @@ export class ServedCertificates {
     return found && { name, cert: found.certPem, key: found.keyPem };
   }
 
-  /** Selects the certificates again, and emits `changed` if the result differs. */
-  refresh(): void {
+  /** Selects the certificates again, and emits `changed` if the result differs. Returns the delay until one expires. */
+  refresh(): Result {
     const inventory = this.#deps.inventory();
     const known = this.#decrypted;
-    this.#decrypted = new Map(
-      selectServed(inventory).map((record) => {
-        const id = record.certPem;
-        return [id, known.get(id) ?? this.#decrypt(record)];
-      }),
-    );
+    const selected = selectServed(inventory);
+    const endMs = selected.reduce((ms, { notAfter }) => Math.min(ms, Date.parse(notAfter)), Infinity);
+    const result = { requeueAfterMs: endMs - EXPIRY_MARGIN_MS - inventory.nowMs };
+    this.#decrypted = new Map(selected.map((each) => [each.certPem, known.get(each.certPem) ?? this.#decrypt(each)]));
     const certificates = [...this.#decrypted.values()].filter((certificate) => certificate !== undefined);
     const acmeThumbprint = inventory.acme?.account.thumbprint;
     const isChallengePortNeeded = inventory.names.values().some((name) => usesAcme(inventory, name));
@@ -59,13 +58,14 @@ export class ServedCertificates {
       acmeThumbprint === before.acmeThumbprint &&
       certificates.length === before.certificates.length &&
       certificates.every((certificate, index) => certificate === before.certificates[index]);
-    if (isSame) return;
+    if (isSame) return result;
     this.#current = {
       certificates,
       isChallengePortNeeded,
       ...(acmeThumbprint === undefined ? {} : { acmeThumbprint }),
     };
     this.changed.emit();
+    return result;
   }
 
   #decrypt(record: UploadRecord | IssuedRecord): ServedCertificate | undefined {

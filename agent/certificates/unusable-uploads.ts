@@ -1,7 +1,6 @@
 import { type Message, msg } from '../../protocol/messages/message.ts';
 import type { UploadRecord } from '../../protocol/schemas/certificate.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
-import type { Inventory } from './core/inventory.ts';
 import { whyUnloadable } from './pem.ts';
 
 /** Finds the stored uploads that the proxy cannot load. Each record is checked and reported once by an agent process. */
@@ -14,18 +13,12 @@ export class UnusableUploads {
     return this.#reasons.get(upload);
   }
 
-  /** Records an event for each unusable upload that this member is responsible for. */
-  report(
-    { uploads, unusable }: Inventory,
-    isOwn: (name: string) => boolean,
-    events: Pick<EventRecorder, 'record'>,
-  ): void {
-    for (const upload of uploads) {
-      const { name } = upload;
-      const reason = unusable.get(name);
-      if (reason === undefined || this.#reported.has(upload) || !isOwn(name)) continue;
-      this.#reported.add(upload);
-      events.record({ kind: 'certificate.skipped', message: msg('certificates.not-served', { name, reason }) });
-    }
+  /** Records an event if an upload is unusable. */
+  report(upload: UploadRecord | undefined, events: Pick<EventRecorder, 'record'>): void {
+    const reason = upload && this.reasonOf(upload);
+    if (upload === undefined || reason === undefined || this.#reported.has(upload)) return;
+    this.#reported.add(upload);
+    const message = msg('certificates.not-served', { name: upload.name, reason });
+    events.record({ kind: 'certificate.skipped', message });
   }
 }

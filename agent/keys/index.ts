@@ -1,11 +1,12 @@
 import { msg } from '../../protocol/messages/message.ts';
 import { defineDirectCommand } from '../catalog/core/command.ts';
 import { meshResource } from '../catalog/core/permission.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
 import type { HostsServices } from '../hosts/index.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
+import { watch } from '../lib/controllers/controller.ts';
 import type { KeysApi } from './api.ts';
 import { KeyRing } from './key-ring.ts';
-import { KeyRotation, type KeyRotationDeps } from './key-rotation.ts';
+import { KeyRotation, type KeyRotationDeps, STEWARD_KEY } from './key-rotation.ts';
 import { meshKeyRecords } from './records.ts';
 import { keyRoutes } from './routes.ts';
 
@@ -19,20 +20,33 @@ export const keysModule = { records: [meshKeyRecords], commands: [rotateCommand]
 
 /** Creates the services that rotate the mesh key. They are idle until the first rotation. */
 export function createKeysModule(deps: KeyRotationDeps & HostsServices) {
-  const { catalog, cipher, runner, hostChanges, watchers, clock, log } = deps;
-  const stopping = new AbortController();
+  const { catalog, cipher, runner, hostChanges, watchers, controllers } = deps;
   const ring = new KeyRing(deps);
   const rotation = new KeyRotation(deps, ring);
-  const common = { clock, log, everyMs: 3_600_000 };
-  const fetch = () => rotation.fetchMissing();
-  const reencrypt = () => rotation.reencrypt(stopping.signal).then(() => watchers.touch('members'));
-  const loops = [
-    new ReconcileLoop({ ...common, what: 'fetching mesh keys', soonMs: 0, retryMs: 1_000, round: fetch }),
-    new ReconcileLoop({ ...common, what: 're-encrypting records', soonMs: 1_000, retryMs: 10_000, round: reencrypt }),
-  ];
-  const wake = (): void => {
-    if (rotation.hasRotated) for (const loop of loops) loop.wake();
-  };
+  controllers.define({
+    name: 'mesh-keys',
+    watches: [watchRecords(catalog, [meshKeyRecords])],
+    keys: () => catalog.list(meshKeyRecords.prefix()).map(({ value }) => value.id),
+    // The members that have the key may be down. The key's status lists this host meanwhile.
+    reconcile: async (id) => ((await ring.fetch(id)) ? watchers.touch('members') : { requeueAfterMs: 1_000 }),
+  });
+  controllers.define({
+    name: 'reencryption',
+    watches: [
+      watchRecords(catalog, [meshKeyRecords]),
+      watch(cipher.keyAdded),
+      watch(hostChanges.liveness),
+      watch(hostChanges.members),
+      (onChange) => catalog.onChange((keys) => onChange(() => keys.filter((key) => rotation.isStale(key)))),
+    ],
+    // The first key is no record. It runs even if none is stale, because another rotation may be needed.
+    keys: () => (rotation.hasRotated ? [STEWARD_KEY, ...rotation.staleRecords()] : []),
+    stewardKey: () => STEWARD_KEY,
+    requires: ['synced'],
+    debounceMs: 1_000,
+    concurrency: 1,
+    reconcile: (key) => rotation.reencrypt(key),
+  });
 
   runner.handle('key.rotate', async () => {
     await rotation.rotate();
@@ -47,20 +61,8 @@ export function createKeysModule(deps: KeyRotationDeps & HostsServices) {
       await ring.load();
       rotation.selectKey();
       catalog.onChange((keys) => {
-        const hasNewKey = keys.some((key) => meshKeyRecords.owns(key));
-        if (hasNewKey) rotation.selectKey();
-        if (hasNewKey || (rotation.hasRotated && keys.some((key) => rotation.isStale(key)))) wake();
+        if (keys.some(meshKeyRecords.owns)) rotation.selectKey();
       });
-    },
-    start() {
-      cipher.keyAdded.on(wake);
-      hostChanges.liveness.on(wake);
-      hostChanges.members.on(wake);
-      wake();
-    },
-    stop() {
-      stopping.abort();
-      for (const loop of loops) loop.stop();
     },
   };
 }

@@ -13,7 +13,7 @@ import type { KeyRing, KeyRingDeps } from './key-ring.ts';
 import { meshKeyRecords } from './records.ts';
 
 /** The steward of this key moves records to the current mesh key. */
-const STEWARD_KEY = 'meshkeys';
+export const STEWARD_KEY = 'meshkeys';
 
 export type KeyRotationDeps = KeyRingDeps &
   CatalogServices &
@@ -25,6 +25,8 @@ export class KeyRotation {
   readonly #ring: KeyRing;
   readonly #kinds: readonly AnyRecordKind[];
   #keys: readonly MeshKeyRecord[] = [];
+  /** The key that was last sent to the live members, and who they were. */
+  #shared = '';
 
   constructor(deps: KeyRotationDeps, ring: KeyRing) {
     this.#deps = deps;
@@ -62,42 +64,36 @@ export class KeyRotation {
       ...(key === undefined ? {} : { rotatedAt: key.createdAt }),
       isRotationSuggested: this.#evicted().some((hostId) => !isExcluded(key, hostId)),
       pendingHosts: key === undefined ? [] : await this.#ring.hostsWithout(key.id),
-      pendingRecords: key === undefined ? 0 : this.#staleRecords().length,
+      pendingRecords: key === undefined ? 0 : this.staleRecords().length,
     };
   }
 
-  /** @throws ShoalError not-ready if an announced key is still missing afterwards */
-  async fetchMissing(): Promise<void> {
-    let hasAll = true;
-    for (const { id } of this.#keys) if (!(await this.#ring.fetch(id))) hasAll = false;
-    if (!hasAll) throw new ShoalError('not-ready', msg('trust.key-missing'));
-  }
-
-  /** On the steward, rewrites the records that use an older key. */
-  async reencrypt(signal: AbortSignal): Promise<void> {
-    const { steward, view, calls, cipher, events, isReady } = this.#deps;
-    if (view.stewardOf(STEWARD_KEY) !== calls.hostId) return;
-    if (!isReady()) throw new ShoalError('not-ready', msg('catalog.not-synced'));
+  /** Rewrites a record if it uses an older key. */
+  async reencrypt(key: string): Promise<void> {
+    const { steward, view, cipher, events, watchers } = this.#deps;
     if (needsAnotherRotation(this.#keys)) {
       await this.rotate();
       events.record({ kind: 'key.rotated', message: msg('trust.key-rotated-again') });
     }
+    if (!this.isStale(key)) return;
     const { currentId } = cipher;
-    const stale = this.#staleRecords();
+    const shared = [currentId, ...view.aliveIds()].join();
     // If only this host had the key, losing it would make every rewritten record unreadable.
-    if (stale.length > 0 && view.memberIds().length > 1) await this.#ring.share(currentId);
-    for (const key of stale) {
-      if (signal.aborted || cipher.currentId !== currentId) return;
-      await steward.change(key, () => this.#rewrite(key));
+    if (view.memberIds().length > 1 && this.#shared !== shared) {
+      if (view.aliveIds().length === 1) return;
+      await this.#ring.share(currentId);
+      this.#shared = shared;
     }
+    await steward.change(key, () => (cipher.currentId === currentId ? this.#rewrite(key) : []));
+    watchers.touch('members');
   }
 
   /** Checks whether a record uses an older key. */
   isStale(key: string): boolean {
-    return this.#kinds.some((kind) => kind.owns(key)) && this.#rewrite(key).length > 0;
+    return this.hasRotated && this.#kinds.some((kind) => kind.owns(key)) && this.#rewrite(key).length > 0;
   }
 
-  #staleRecords(): string[] {
+  staleRecords(): string[] {
     const { catalog } = this.#deps;
     const keys = this.#kinds.flatMap(({ name }) => [name, ...catalog.keys(`${name}/` as KeyPrefix<unknown>)]);
     return keys.filter((key) => this.#rewrite(key).length > 0);

@@ -96,15 +96,10 @@ export function createLogsModule(deps: LogsModuleDeps) {
         () => access.writer.droppedLines,
       ),
     ],
-    async start() {
-      lastOutputs.start();
-      forwarding.start();
-      await access.writer.start();
-    },
+    start: () => access.writer.start(),
     async stop() {
       await using stopping = new AsyncDisposableStack();
       stopping.defer(() => forwarding.stop());
-      stopping.defer(() => lastOutputs.stop());
       stopping.defer(() => access.writer.stop());
     },
   };

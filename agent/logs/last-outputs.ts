@@ -6,6 +6,7 @@ import { msg } from '../../protocol/messages/message.ts';
 import { LastOutput, LogRecord, type LogRequest } from '../../protocol/schemas/logs.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
+import type { Controller, Controllers, Result } from '../lib/controllers/controller.ts';
 import { fairEvictions } from '../lib/core/fair-evictions.ts';
 import type { Folder } from '../lib/folder.ts';
 import type { Log } from '../lib/log.ts';
@@ -29,6 +30,7 @@ export interface LastOutputsDeps {
   readonly folder: Folder;
   readonly teamOf: (group: string) => string | undefined;
   readonly engine: Pick<Engine, 'logs'>;
+  readonly controllers: Controllers;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -38,18 +40,11 @@ export class LastOutputs {
   readonly #deps: LastOutputsDeps;
   readonly #entries = new Map<string, { readonly metadata: LastOutput; readonly sizeBytes: number }>();
   #loading: Promise<void> | undefined;
-  #stopPruning = () => {};
+  readonly #pruner: Controller;
 
   constructor(deps: LastOutputsDeps) {
     this.#deps = deps;
-  }
-
-  start(): void {
-    this.#stopPruning = this.#deps.clock.every(PRUNE_MS, () => void this.#prune().catch(() => {}));
-  }
-
-  stop(): void {
-    this.#stopPruning();
+    this.#pruner = deps.controllers.define({ name: 'last-outputs', reconcile: () => this.#prune() });
   }
 
   /** Saves the output of a container that is about to be removed. A failure is logged and does not block the removal. */
@@ -65,7 +60,7 @@ export class LastOutputs {
       const content = Buffer.from([removed, ...records].map((value) => `${JSON.stringify(value)}\n`).join(''));
       await folder.put(fileOf(metadata), content);
       this.#entries.set(fileOf(metadata), { metadata: removed, sizeBytes: content.length });
-      await this.#prune();
+      this.#pruner.wake();
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error;
       log.debug({ container: metadata.containerId, code: error.code }, 'could not save the last output of a container');
@@ -141,7 +136,7 @@ export class LastOutputs {
     }
   }
 
-  async #prune(): Promise<void> {
+  async #prune(): Promise<Result> {
     await this.#load();
     const oldestFirst = [...this.#entries.values()].sort((a, b) =>
       a.metadata.removedAt < b.metadata.removedAt ? -1 : 1,
@@ -160,6 +155,7 @@ export class LastOutputs {
       this.#entries.delete(fileOf(metadata));
       await this.#deps.folder.remove(fileOf(metadata)).catch(() => {});
     }
+    if (kept.length > 0) return { requeueAfterMs: PRUNE_MS };
   }
 }
 

@@ -4,7 +4,7 @@ import type { ContainerState } from '../../protocol/schemas/host.ts';
 import { type UsageHistory, usageSpanMs } from '../../protocol/schemas/usage.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
-import type { Log } from '../lib/log.ts';
+import type { Controllers } from '../lib/controllers/controller.ts';
 import { AppHistories } from './core/app-histories.ts';
 import { History, namedColumns, type UsageSample } from './core/history.ts';
 import { sampleOf, sumOf } from './core/rates.ts';
@@ -38,7 +38,7 @@ export interface UsageSamplerDeps {
   readonly meter: UsageMeter;
   readonly engine: Pick<Engine, 'inspect'>;
   readonly clock: Clock;
-  readonly log: Log;
+  readonly controllers: Controllers;
   readonly containers: () => readonly ContainerState[];
   /** Called once for each run of a container in which it reaches its process limit. */
   readonly onPidsLimit: (container: ContainerState, max: number) => void;
@@ -54,22 +54,24 @@ export class UsageSampler {
   /** For replicas with extra containers, the usage of each container by `containerKey`. `#containers` has their sum. */
   readonly #parts = new Map<string, Track>();
   readonly #apps = new AppHistories();
-  readonly #stopped = new AbortController();
-  #stopTicking = () => {};
-  #isSampling = false;
 
   constructor(deps: UsageSamplerDeps) {
     this.#deps = deps;
-  }
-
-  start(): void {
-    this.#stopTicking = this.#deps.clock.every(SAMPLE_MS, () => void this.#sampleAll());
-    void this.#sampleAll();
-  }
-
-  stop(): void {
-    this.#stopTicking();
-    this.#stopped.abort();
+    const { clock, controllers } = deps;
+    let dueMs: number | undefined;
+    controllers.define({
+      name: 'usage-samples',
+      retry: { firstMs: SAMPLE_MS, maxMs: SAMPLE_MS },
+      reconcile: async (_key, signal) => {
+        // A history needs one sample in each step, so neither a slow round nor a resync may shift the next one.
+        dueMs ??= clock.monotonicMs();
+        if (dueMs <= clock.monotonicMs()) {
+          await this.#sampleAll(signal);
+          dueMs += SAMPLE_MS * (1 + Math.floor((clock.monotonicMs() - dueMs) / SAMPLE_MS));
+        }
+        return { requeueAfterMs: dueMs - clock.monotonicMs() };
+      },
+    });
   }
 
   get host(): LatestSample | undefined {
@@ -111,28 +113,20 @@ export class UsageSampler {
     return namedColumns((history ?? new History()).columns(Math.max(sinceMs, nowMs - usageSpanMs), nowMs, stepMs));
   }
 
-  /** Samples the host and all running containers. It is skipped if the previous round is still running. */
-  async #sampleAll(): Promise<void> {
-    if (this.#isSampling) return;
-    this.#isSampling = true;
-    const { meter, containers, clock, log } = this.#deps;
-    try {
-      this.#addReading(this.#host, await meter.host());
-      for (const container of containers()) {
-        if (this.#stopped.signal.aborted) return;
-        if (container.extras !== undefined) await this.#sampleReplica(container);
-        else await this.#sampleContainer(container, this.#containers, container.id);
-      }
-      this.#addAppTotals();
-      this.#deps.setMemoryUse(this.#memoryUse());
-      for (const tracks of [this.#containers, this.#parts] as Map<string, Track>[]) {
-        for (const [key, { readAtMs }] of tracks)
-          if (clock.monotonicMs() - readAtMs > ENDED_RETENTION_MS) tracks.delete(key);
-      }
-    } catch (error) {
-      log.debug({ error }, 'could not read resource usage');
-    } finally {
-      this.#isSampling = false;
+  /** Samples the host and all running containers. */
+  async #sampleAll(signal: AbortSignal): Promise<void> {
+    const { meter, containers, clock } = this.#deps;
+    this.#addReading(this.#host, await meter.host());
+    for (const container of containers()) {
+      if (signal.aborted) return;
+      if (container.extras !== undefined) await this.#sampleReplica(container, signal);
+      else await this.#sampleContainer(container, this.#containers, container.id, signal);
+    }
+    this.#addAppTotals();
+    this.#deps.setMemoryUse(this.#memoryUse());
+    for (const tracks of [this.#containers, this.#parts] as Map<string, Track>[]) {
+      for (const [key, { readAtMs }] of tracks)
+        if (clock.monotonicMs() - readAtMs > ENDED_RETENTION_MS) tracks.delete(key);
     }
   }
 
@@ -145,11 +139,12 @@ export class UsageSampler {
     this.#apps.add(this.#deps.clock.nowMs(), round);
   }
 
-  async #sampleReplica(replica: ContainerState): Promise<void> {
+  async #sampleReplica(replica: ContainerState, signal: AbortSignal): Promise<void> {
     const samples: UsageSample[] = [];
     for (const name of containerNamesOf(replica)) {
       const container = selectContainer(replica, name);
-      const sample = container && (await this.#sampleContainer(container, this.#parts, containerKey(replica.id, name)));
+      const sample =
+        container && (await this.#sampleContainer(container, this.#parts, containerKey(replica.id, name), signal));
       if (sample !== undefined) samples.push(sample);
     }
     if (samples.length === 0) return;
@@ -163,6 +158,7 @@ export class UsageSampler {
     container: ContainerState,
     tracks: Map<string, Track>,
     key: string,
+    signal: AbortSignal,
   ): Promise<UsageSample | undefined> {
     const { phase, engineId, startedAt = '', restarts } = container;
     if (!['running', 'paused'].includes(phase) || engineId === undefined) return undefined;
@@ -172,7 +168,7 @@ export class UsageSampler {
     track.readAtMs ||= clock.monotonicMs();
     const run = `${engineId} ${startedAt} ${restarts}`;
     if (track.run !== run || track.pid === undefined) {
-      track.pid = (await engine.inspect(engineId, this.#stopped.signal).catch(() => undefined))?.pid;
+      track.pid = (await engine.inspect(engineId, signal).catch(() => undefined))?.pid;
       track.run = run;
     }
     const counters = track.pid === undefined ? undefined : await meter.container(track.pid);

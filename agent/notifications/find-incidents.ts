@@ -1,7 +1,5 @@
 import { endedOf } from '../../protocol/ended-replicas.ts';
 import type { OperationId } from '../../protocol/ids.ts';
-import { notificationLimits } from '../../protocol/schemas/notification.ts';
-import { ownerOf } from '../access/core/access.ts';
 import { appRecords } from '../apps/records.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import { operationRecords } from '../catalog/records.ts';
@@ -10,7 +8,6 @@ import { eventKinds, type eventRecords } from '../events/records.ts';
 import { isReachable, isSettled } from '../hosts/core/placed-container.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { IngressApi } from '../ingress/api.ts';
-import { fairShare } from '../lib/core/fair-share.ts';
 import { overdueVolumes } from '../snapshots/core/schedules.ts';
 import { expiryOf, failureOf, type Incident } from './core/incidents.ts';
 
@@ -23,29 +20,22 @@ export interface IncidentSources {
   readonly platform: CertificatesApi & IngressApi;
 }
 
-type GroupIncident = Incident & { readonly group?: string | undefined };
+export type GroupIncident = Incident & { readonly group?: string | undefined };
 
-/** Returns the conditions that hold now, and the failures of the last hour. Teams take turns, so that none can hide the others'. */
-export function findIncidents(sources: IncidentSources, nowMs: number): Incident[] {
+/** Returns the current incidents of one subject, which is one of the names below or the key of an app. */
+export function findIncidents(sources: IncidentSources, subject: string, nowMs: number): GroupIncident[] {
   const { catalog, view, platform } = sources;
-  const down = [...downApps(sources)];
-  const records = catalogViewOf(catalog);
-  const all: GroupIncident[] = [
-    ...downHosts(view),
-    ...unhealthyHosts(view),
-    ...down,
-    ...degradedApps(sources, down),
-    ...platform.certificates.list().flatMap((certificate) => expiryOf(certificate, nowMs) ?? []),
-    ...overdueVolumes(records, nowMs - SNAPSHOT_OVERDUE_MS).map(({ group, name }) => ({
-      id: `snapshot/${group}/${name}`,
-      group,
-      kind: 'snapshot.overdue',
-      message: `The scheduled snapshot of volume ${group}/${name} has not started. Check it with: shoal volume show ${group}/${name}`,
-    })),
-    ...recentFailures(catalog, nowMs),
-  ];
-  const teamOf = ({ group }: GroupIncident) => group && ownerOf(records, 'group', group);
-  return fairShare(all, teamOf, notificationLimits.incidents).map(({ group: _group, ...incident }) => incident);
+  if (subject === 'hosts') return [...downHosts(view), ...unhealthyHosts(view)];
+  if (subject === 'routes') return degradedApps(sources);
+  if (subject === 'certificates') return platform.certificates.list().flatMap((each) => expiryOf(each, nowMs) ?? []);
+  if (subject === 'failures') return eventKinds.flatMap((kind) => [...failuresIn(kind, catalog, nowMs)]);
+  if (subject !== 'snapshots') return downApp(sources, subject);
+  return overdueVolumes(catalogViewOf(catalog), nowMs - SNAPSHOT_OVERDUE_MS).map(({ group, name }) => ({
+    id: `snapshot/${group}/${name}`,
+    group,
+    kind: 'snapshot.overdue',
+    message: `The scheduled snapshot of volume ${group}/${name} has not started. Check it with: shoal volume show ${group}/${name}`,
+  }));
 }
 
 function* downHosts(view: MeshView): Generator<Incident> {
@@ -66,32 +56,28 @@ function* unhealthyHosts(view: MeshView): Generator<Incident> {
   }
 }
 
-function* downApps({ catalog, view }: IncidentSources): Generator<GroupIncident> {
-  for (const { value: app } of catalog.list(appRecords.prefix())) {
-    const { group, name } = app;
-    const shouldRun = app.deployments.some(
-      (each) => each.replicas > endedOf(each).finished.length && (each.reached ?? []).length > 0,
-    );
-    if (!shouldRun || app.state === 'deleting' || app.mode === 'job' || app.mode === 'cron') continue;
-    if (view.containersOf(group, name).some((container) => isReachable(container) && isSettled(container))) continue;
-    yield { id: app.uid, group, kind: 'app.down', message: `App ${group}/${name} has no ready replicas` };
-  }
+function downApp({ catalog, view }: IncidentSources, key: string): GroupIncident[] {
+  const app = appRecords.owns(key) ? catalog.get(key)?.value : undefined;
+  if (app === undefined) return [];
+  const { group, name } = app;
+  const shouldRun = app.deployments.some(
+    (each) => each.replicas > endedOf(each).finished.length && (each.reached ?? []).length > 0,
+  );
+  if (!shouldRun || app.state === 'deleting' || app.mode === 'job' || app.mode === 'cron') return [];
+  if (view.containersOf(group, name).some((container) => isReachable(container) && isSettled(container))) return [];
+  return [{ id: app.uid, group, kind: 'app.down', message: `App ${group}/${name} has no ready replicas` }];
 }
 
-/** An app is one incident, however many of its routes fail. One that is down has been reported as that. */
-function degradedApps({ catalog, platform }: IncidentSources, down: readonly Incident[]): GroupIncident[] {
+/** An app is one incident, however many of its routes fail. */
+function degradedApps({ catalog, platform }: IncidentSources): GroupIncident[] {
   const byApp = new Map<string, GroupIncident>();
   for (const { group, app, problem } of platform.ingress.routes({ isFailing: true })) {
     const uid = catalog.get(appRecords.key(group, app))?.value.uid;
-    if (uid === undefined || down.some(({ id }) => id === uid)) continue;
+    if (uid === undefined) continue;
     const message = `App ${group}/${app} is degraded. ${problem?.detail}`;
     byApp.set(uid, { id: `degraded/${uid}`, group, kind: 'app.degraded', message });
   }
   return [...byApp.values()];
-}
-
-function* recentFailures(catalog: Catalog, nowMs: number): Generator<GroupIncident> {
-  for (const kind of eventKinds) yield* failuresIn(kind, catalog, nowMs);
 }
 
 function* failuresIn(kind: typeof eventRecords, catalog: Catalog, nowMs: number): Generator<GroupIncident> {

@@ -1,14 +1,10 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import type { Log } from '../lib/log.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { NotificationsApi } from './api.ts';
 import { channelCommands } from './commands.ts';
 import { Notifier, type NotifierDeps, urlPurpose } from './notifier.ts';
 import { channelRecords, notifiedRecords } from './records.ts';
 import { notificationRoutes } from './routes.ts';
-
-const CHECK_MS = 10_000;
 
 export const notificationsModule = {
   records: [channelRecords, notifiedRecords],
@@ -19,11 +15,9 @@ export const notificationsModule = {
 export type NotificationsAdapters = Pick<NotifierDeps, 'postWebhook'>;
 
 /** Reports incidents to webhooks. */
-export function createNotificationsModule(deps: NotifierDeps & { readonly log: Log }) {
-  const { catalog, cipher, clock, log } = deps;
+export function createNotificationsModule(deps: NotifierDeps) {
+  const { catalog, cipher } = deps;
   const notifier = new Notifier(deps);
-  const intervals = { soonMs: CHECK_MS, everyMs: CHECK_MS, retryMs: CHECK_MS };
-  const loop = new ReconcileLoop({ clock, log, ...intervals, what: 'notifying', round: () => notifier.step() });
   const notifications: NotificationsApi['notifications'] = {
     list: () =>
       catalog.list(channelRecords.prefix()).map(({ value: { encryptedUrl: _hidden, ...channel } }) => channel),
@@ -35,5 +29,5 @@ export function createNotificationsModule(deps: NotifierDeps & { readonly log: L
       if (reason !== undefined) throw new ShoalError('conflict', msg('notifications.failed', { name, reason }));
     },
   };
-  return { api: { notifications }, start: () => loop.start(), stop: () => loop.stop() };
+  return { api: { notifications } };
 }

@@ -1,13 +1,14 @@
-import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { type ChannelRecord, notificationLimits } from '../../protocol/schemas/notification.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
-import type { Clock } from '../lib/clock.ts';
+import type { Result } from '../lib/controllers/controller.ts';
+import { backoffMs } from '../lib/core/backoff.ts';
 import { type Incident, payloadOf } from './core/incidents.ts';
-import { findIncidents, type IncidentSources } from './find-incidents.ts';
 import type { PostWebhook } from './post-webhook.ts';
 import { channelRecords, notifiedRecords, STEWARD_KEY } from './records.ts';
+import { CHECK_MS, type TrackerDeps, trackIncidents } from './track-incidents.ts';
 
 /** A condition must last this long to be reported. */
 const GRACE_MS = 30_000;
@@ -17,22 +18,37 @@ const FIRST_RETRY_MS = 10_000;
 
 export const urlPurpose = (channel: string): string => `notification channel ${channel}`;
 
-export interface NotifierDeps extends IncidentSources, Pick<CatalogServices, 'steward' | 'cipher' | 'isReady'> {
-  readonly hostId: HostId;
-  readonly clock: Clock;
+export interface NotifierDeps extends TrackerDeps, Pick<CatalogServices, 'steward' | 'cipher'> {
   readonly events: Pick<EventRecorder, 'record'>;
   readonly postWebhook: PostWebhook;
+}
+
+/** What the steward remembers of a channel. Times are on the monotonic clock. */
+interface ChannelState {
+  readonly sinceMs: number;
+  readonly seen: Map<string, { firstMs: number; lastMs: number }>;
+  attempts: number;
+  dueMs: number;
 }
 
 /** Sends new incidents while this member is the steward, and records them so that a successor does not repeat them. */
 export class Notifier {
   readonly #deps: NotifierDeps;
-  readonly #seen = new Map<string, { firstMs: number; lastMs: number }>();
-  readonly #retries = new Map<string, { attempts: number; dueMs: number }>();
-  #stewardSinceMs: number | undefined;
+  readonly #incidents: () => Incident[];
+  readonly #channels = new Map<string, ChannelState>();
 
   constructor(deps: NotifierDeps) {
     this.#deps = deps;
+    this.#incidents = trackIncidents(deps);
+    deps.controllers.define({
+      name: 'notifications',
+      watches: [watchRecords(deps.catalog, [channelRecords])],
+      keys: () => deps.catalog.list(channelRecords.prefix()).map(({ value }) => value.name),
+      stewardKey: () => STEWARD_KEY,
+      requires: ['synced'],
+      reconcile: (name) => this.#reconcile(name),
+      forget: (name) => this.#channels.delete(name),
+    });
   }
 
   async send({ name, format, encryptedUrl }: ChannelRecord, incidents: readonly Incident[]): ReturnType<PostWebhook> {
@@ -40,38 +56,33 @@ export class Notifier {
     return await postWebhook(cipher.decrypt(encryptedUrl, urlPurpose(name)), payloadOf(format, incidents));
   }
 
-  async step(): Promise<void> {
-    const { catalog, view, hostId, clock, isReady } = this.#deps;
-    const channels = catalog.list(channelRecords.prefix()).map(({ value }) => value);
-    for (const name of this.#retries.keys())
-      if (!channels.some((channel) => channel.name === name)) this.#retries.delete(name);
-    if (channels.length === 0 || view.stewardOf(STEWARD_KEY) !== hostId || !isReady()) {
-      this.#seen.clear();
-      this.#stewardSinceMs = undefined;
-      return;
-    }
-    const nowMs = clock.monotonicMs();
-    this.#stewardSinceMs ??= nowMs;
+  async #reconcile(name: string): Promise<Result> {
+    const channel = this.#deps.catalog.get(channelRecords.key(name))?.value;
+    if (channel === undefined) return void this.#channels.delete(name);
+    const nowMs = this.#deps.clock.monotonicMs();
+    const state: ChannelState = this.#channels.get(name) ?? { sinceMs: nowMs, seen: new Map(), attempts: 0, dueMs: 0 };
+    this.#channels.set(name, state);
     const due: Incident[] = [];
-    for (const incident of findIncidents(this.#deps, clock.nowMs())) {
-      const firstMs = this.#seen.get(incident.id)?.firstMs ?? nowMs;
-      this.#seen.set(incident.id, { firstMs, lastMs: nowMs });
+    for (const incident of this.#incidents()) {
+      const firstMs = state.seen.get(incident.id)?.firstMs ?? nowMs;
+      state.seen.set(incident.id, { firstMs, lastMs: nowMs });
       if (incident.at !== undefined || nowMs - firstMs >= GRACE_MS) due.push(incident);
     }
-    for (const [id, { lastMs }] of this.#seen) if (nowMs - lastMs > RECOVERY_MS) this.#seen.delete(id);
-    const canEnd = nowMs - this.#stewardSinceMs > RECOVERY_MS;
-    await Promise.all(channels.map((channel) => this.#update(channel, due, canEnd)));
+    for (const [id, { lastMs }] of state.seen) if (nowMs - lastMs > RECOVERY_MS) state.seen.delete(id);
+    await this.#update(channel, state, due);
+    return { requeueAfterMs: CHECK_MS };
   }
 
-  async #update(channel: ChannelRecord, due: readonly Incident[], canEnd: boolean): Promise<void> {
-    const { catalog, steward } = this.#deps;
+  async #update(channel: ChannelRecord, state: ChannelState, due: readonly Incident[]): Promise<void> {
+    const { catalog, steward, clock } = this.#deps;
+    const canEnd = clock.monotonicMs() - state.sinceMs > RECOVERY_MS;
     const key = notifiedRecords.key(channel.name);
     const before = catalog.get(key)?.value.ids ?? [];
-    const kept = before.filter((id) => !canEnd || this.#seen.has(id));
+    const kept = before.filter((id) => !canEnd || state.seen.has(id));
     const batch = due
       .filter(({ id, at }) => !kept.includes(id) && (at === undefined || at >= channel.createdAt))
       .slice(0, Math.min(notificationLimits.perRequest, notificationLimits.incidents - kept.length));
-    const isDone = batch.length > 0 && (await this.#attempt(channel, batch));
+    const isDone = batch.length > 0 && (await this.#attempt(channel, state, batch));
     if (!isDone && kept.length === before.length) return;
     const ids = isDone ? [...kept, ...batch.map(({ id }) => id)] : kept;
     await steward.change(STEWARD_KEY, () =>
@@ -80,17 +91,17 @@ export class Notifier {
   }
 
   /** Returns true if the batch was delivered, or its last attempt failed. */
-  async #attempt(channel: ChannelRecord, batch: readonly Incident[]): Promise<boolean> {
+  async #attempt(channel: ChannelRecord, state: ChannelState, batch: readonly Incident[]): Promise<boolean> {
     const { clock, events } = this.#deps;
     const { name } = channel;
-    const { attempts = 0, dueMs = 0 } = this.#retries.get(name) ?? {};
-    if (clock.monotonicMs() < dueMs) return false;
+    if (clock.monotonicMs() < state.dueMs) return false;
     const reason = await this.send(channel, batch);
-    if (reason !== undefined && attempts + 1 < notificationLimits.attempts) {
-      this.#retries.set(name, { attempts: attempts + 1, dueMs: clock.monotonicMs() + FIRST_RETRY_MS * 2 ** attempts });
+    state.attempts += 1;
+    if (reason !== undefined && state.attempts < notificationLimits.attempts) {
+      state.dueMs = clock.monotonicMs() + backoffMs(state.attempts, FIRST_RETRY_MS, Infinity);
       return false;
     }
-    this.#retries.delete(name);
+    state.attempts = 0;
     if (reason !== undefined)
       events.record({ kind: 'notification.failed', message: msg('notifications.failed', { name, reason }) });
     return true;

@@ -3,8 +3,6 @@ import { quotaRecords } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
-import type { Log } from '../lib/log.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { QuotasApi } from './api.ts';
 import { quotaCommands } from './commands.ts';
 import { namesByTeam } from './core/admission.ts';
@@ -22,8 +20,6 @@ import { poolRoutes } from './shares/routes.ts';
 import { Shares } from './shares/shares.ts';
 import { UsageRecorder, type UsageRecorderDeps } from './usage-recorder.ts';
 
-const SAMPLE_MS = 5_000;
-
 export const quotasModule = {
   records: [quotaRecords, pricesRecord, usageRecords],
   commands: quotaCommands,
@@ -34,19 +30,14 @@ export type QuotasModuleDeps = CatalogServices &
   EventsServices &
   HistoryTrimmerDeps &
   QuotaGuardDeps &
-  Omit<UsageRecorderDeps, 'imageStorage'> & { readonly log: Log };
+  Omit<UsageRecorderDeps, 'imageStorage'>;
 
 /** Enforces the quotas of teams, and records what the teams use. */
 export function createQuotasModule(deps: QuotasModuleDeps) {
-  const { catalog, steward, clock, log } = deps;
+  const { catalog, steward, clock } = deps;
   const imageStorage = createImageStorage(catalog, clock);
-  const recorder = new UsageRecorder({ ...deps, imageStorage });
-  const intervals = { soonMs: SAMPLE_MS, everyMs: SAMPLE_MS, retryMs: SAMPLE_MS };
+  new UsageRecorder({ ...deps, imageStorage });
   const shares = new Shares(deps);
-  const round = async () => {
-    await recorder.step();
-  };
-  const loop = new ReconcileLoop({ clock, log, ...intervals, what: 'recording usage', round });
   steward.guardWith(new QuotaGuard(deps));
   catalog.extendWrites((writes) => quotaDeletions(catalogViewOf(catalog), writes));
   steward.shareWith(shares);
@@ -55,8 +46,6 @@ export function createQuotasModule(deps: QuotasModuleDeps) {
   return {
     services: { volumeQuotaBytesOf: (team: string) => catalog.get(quotaRecords.key(team))?.value.volumeBytes },
     api: { quotas: createApi(deps, imageStorage, shares) },
-    start: () => loop.start(),
-    stop: () => loop.stop(),
   };
 }
 

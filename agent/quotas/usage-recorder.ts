@@ -1,10 +1,13 @@
 import type { HostId } from '../../protocol/ids.ts';
 import { ownerOf } from '../access/core/access.ts';
+import { ownerRecords } from '../access/records.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { Steward } from '../catalog/steward.ts';
-import { isReachable } from '../hosts/core/placed-container.ts';
-import type { MeshView } from '../hosts/mesh-view.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
+import { isDown } from '../hosts/core/placed-container.ts';
+import type { HostsServices } from '../hosts/index.ts';
 import type { Clock } from '../lib/clock.ts';
+import { type Controller, type Result, watch } from '../lib/controllers/controller.ts';
 import { namesByTeam } from './core/admission.ts';
 import { storageAndBuildSpans } from './core/resource-usage.ts';
 import { expiredUsage, type Span, usageWrites } from './core/usage-days.ts';
@@ -19,82 +22,93 @@ const WRITE_AFTER_CHANGE_MS = 60_000;
 /** A running container counts back to its start, by at most this much. That covers what a lost steward had not written. */
 const BACKFILL_MS = 15 * 60_000;
 
-export interface UsageRecorderDeps {
-  readonly hostId: HostId;
+export interface UsageRecorderDeps extends Pick<HostsServices, 'view' | 'hostChanges' | 'controllers'> {
   readonly catalog: Catalog;
   readonly steward: Pick<Steward, 'change'>;
-  readonly view: Pick<MeshView, 'stewardOf' | 'containers'>;
   readonly imageStorage: ImageStorage;
   readonly clock: Clock;
-  readonly isReady: () => boolean;
 }
 
 /** Records the usage of all teams from the host records. Only one member, the steward of `usage`, does so at a time. */
 export class UsageRecorder {
   readonly #deps: UsageRecorderDeps;
-  /** By container and start time. */
-  readonly #spans = new Map<string, Span>();
+  readonly #writer: Controller;
+  /** By host, and then by container and start time. The span of a running container has no end. */
+  readonly #spans = new Map<string, Map<string, Span>>();
   /** On the monotonic clock. Undefined while another member is the steward. */
   #writtenAtMs: number | undefined;
   #hasChanged = false;
 
   constructor(deps: UsageRecorderDeps) {
     this.#deps = deps;
+    const { catalog, view, hostChanges, controllers } = deps;
+    const onSteward = { stewardKey: () => STEWARD_KEY, requires: ['synced'] } as const;
+    controllers.define({
+      ...onSteward,
+      name: 'team-usage-spans',
+      watches: [
+        watch(hostChanges.record, ({ hostId }) => [hostId]),
+        watch(hostChanges.liveness, (hostId) => [hostId]),
+        watch(hostChanges.members),
+        watchRecords(catalog, [ownerRecords]),
+      ],
+      keys: () => [...view.memberIds(), ...this.#spans.keys()],
+      debounceMs: 250,
+      reconcile: (hostId) => this.#updateSpans(hostId as HostId),
+      forget: (hostId) => this.#spans.delete(hostId),
+    });
+    this.#writer = controllers.define({
+      ...onSteward,
+      name: 'team-usage',
+      reconcile: () => this.#write(),
+      forget: () => {
+        this.#writtenAtMs = undefined;
+      },
+    });
   }
 
-  async step(): Promise<void> {
-    const { hostId, view, clock, catalog, steward, isReady } = this.#deps;
-    if (view.stewardOf(STEWARD_KEY) !== hostId || !isReady()) {
-      this.#spans.clear();
-      this.#writtenAtMs = undefined;
-      return;
-    }
+  async #write(): Promise<Result> {
+    const { clock, catalog, steward } = this.#deps;
     const [nowMs, monotonicMs] = [clock.nowMs(), clock.monotonicMs()];
-    this.#sample(nowMs);
     this.#writtenAtMs ??= monotonicMs;
     const elapsedMs = monotonicMs - this.#writtenAtMs;
-    if (elapsedMs < (this.#hasChanged ? WRITE_AFTER_CHANGE_MS : WRITE_MS)) return;
-    const spans = [...this.#spans.values(), ...(await this.#storageSpans(nowMs - elapsedMs, nowMs))];
+    const requeueAfterMs = (this.#hasChanged ? WRITE_AFTER_CHANGE_MS : WRITE_MS) - elapsedMs;
+    if (requeueAfterMs > 0) return { requeueAfterMs };
+    const spans = await this.#storageSpans(nowMs - elapsedMs, nowMs);
+    for (const span of this.#allSpans()) spans.push({ ...span, fromMs: Math.max(span.fromMs, nowMs - BACKFILL_MS) });
     await steward.change(STEWARD_KEY, () => [
       ...usageWrites(catalogViewOf(catalog), spans, nowMs),
       ...expiredUsage(catalog.keys(usageRecords.prefix())),
     ]);
     this.#writtenAtMs = monotonicMs;
-    this.#hasChanged = false;
-    for (const [key, { toMs }] of this.#spans) if (toMs !== nowMs) this.#spans.delete(key);
+    // A span may have ended during the write.
+    this.#hasChanged = this.#allSpans().some(({ toMs }) => toMs > nowMs && toMs < Infinity);
+    return { requeueAfterMs: WRITE_MS };
   }
 
-  #sample(nowMs: number): void {
-    const records = catalogViewOf(this.#deps.catalog);
-    for (const container of this.#deps.view.containers()) {
-      const {
-        id,
-        group,
-        app,
-        phase,
-        startedAt = '',
-        memoryBytes,
-        memoryLimitBytes = memoryBytes,
-        cpuMilli,
-      } = container;
-      const team = ownerOf(records, 'group', group);
-      if (team === undefined || !isReachable(container) || (phase !== 'running' && phase !== 'paused')) continue;
-      const key = `${id} ${startedAt}`;
-      const fromMs = Math.max(Date.parse(startedAt) || nowMs, nowMs - BACKFILL_MS);
-      this.#hasChanged ||= !this.#spans.has(key);
-      this.#spans.set(key, {
-        team,
-        app: `${group}/${app}`,
-        rates: [memoryLimitBytes / MiB, cpuMilli, 0],
-        fromMs,
-        toMs: nowMs,
-      });
+  #allSpans(): Span[] {
+    return [...this.#spans.values()].flatMap((ofHost) => [...ofHost.values()]);
+  }
+
+  #updateSpans(hostId: HostId): void {
+    const { catalog, view, clock } = this.#deps;
+    const [host, nowMs] = [view.host(hostId), clock.nowMs()];
+    const [before, spans] = [this.#spans.get(hostId), new Map<string, Span>()];
+    for (const [key, span] of before ?? [])
+      if (span.toMs >= nowMs - BACKFILL_MS) spans.set(key, { ...span, toMs: Math.min(span.toMs, nowMs) });
+    for (const container of host?.record && !isDown(host.status) ? host.record.containers : []) {
+      const { id, group, app, phase, startedAt = '' } = container;
+      const team = ownerOf(catalogViewOf(catalog), 'group', group);
+      if (team === undefined || (phase !== 'running' && phase !== 'paused')) continue;
+      const rates: Span['rates'] = [(container.memoryLimitBytes ?? container.memoryBytes) / MiB, container.cpuMilli, 0];
+      const fromMs = Date.parse(startedAt) || nowMs;
+      spans.set(`${id} ${startedAt}`, { team, app: `${group}/${app}`, rates, fromMs, toMs: Infinity });
     }
-    for (const [key, { toMs }] of this.#spans) {
-      this.#hasChanged ||= toMs !== nowMs;
-      // Limits the map while writes keep failing.
-      if (toMs < nowMs - BACKFILL_MS) this.#spans.delete(key);
-    }
+    if (spans.size === 0) this.#spans.delete(hostId);
+    else this.#spans.set(hostId, spans);
+    if (spans.entries().every(([key, { toMs }]) => toMs === before?.get(key)?.toMs)) return;
+    this.#hasChanged = true;
+    this.#writer.wake();
   }
 
   async #storageSpans(fromMs: number, toMs: number): Promise<Span[]> {

@@ -134,11 +134,11 @@ export class Bidder {
       takenPorts: new Set([...listening, ...this.#unmanagedPorts]),
       routePorts: new Set(ports.length === 0 ? [] : this.#deps.routePorts()),
       // The host of a private cluster serves only one team.
-      shares: PRIVATE_CLUSTER_LABEL in labels ? undefined : this.#shares.factsFor(appUid, clock.nowMs()),
+      shares: PRIVATE_CLUSTER_LABEL in labels ? undefined : this.#shares.factsFor(appUid, clock.monotonicMs()),
       hasImage: isPresent,
       diskFreeBytes,
       hasFilledDisk: this.#deps.hasFilledDisk(requirement),
-      recentFailures: countFailures(this.#failures, appUid, clock.nowMs()),
+      recentFailures: countFailures(this.#failures, appUid, clock.monotonicMs()),
     };
   }
 
@@ -166,7 +166,7 @@ export class Bidder {
 
   /** Frees the resources of a container that has failed or been removed. */
   free({ containerId }: ContainerIdentity): void {
-    this.#shares.beforeFree(containerId, this.#deps.clock.nowMs());
+    this.#shares.beforeFree(containerId, this.#deps.clock.monotonicMs());
     free(this.ledger, containerId);
   }
 
@@ -198,7 +198,7 @@ export class Bidder {
 
   /** Records a failure, which counts against this host in the app's next auctions. */
   failed({ appUid }: ContainerIdentity): void {
-    recordFailure(this.#failures, appUid, this.#deps.clock.nowMs());
+    recordFailure(this.#failures, appUid, this.#deps.clock.monotonicMs());
   }
 
   /** Updates the unmanaged containers and their host ports, and recalculates the allocatable memory. */

@@ -60,7 +60,6 @@ export class HostAgent implements HostService {
   readonly #checkOutput: CheckOutputReader;
   readonly #supervisor: Supervisor;
   readonly #watcher: EngineWatcher;
-  readonly #oldImages: OldImages | undefined;
   readonly #inventoryPoller: InventoryPoller;
   readonly #feed: RecordFeed;
   readonly #wanted: DesiredStateStore;
@@ -86,7 +85,7 @@ export class HostAgent implements HostService {
       (record) => encodeRecord(record, options.teamOf),
     );
     const changed = (isProgress?: boolean) => this.#feed.changed(isProgress);
-    this.#inventoryPoller = new InventoryPoller({ machine, clock, log, onChange: () => this.changed() });
+    this.#inventoryPoller = new InventoryPoller({ ...options, onChange: () => this.changed() });
     const images = new ImageFetcher(engine, clock, options.images);
     this.#imageFetcher = images;
     this.#disk = new EngineDisk(engine, machine);
@@ -201,14 +200,12 @@ export class HostAgent implements HostService {
       onEvent: (event) => this.#onEngineEvent(event),
       onState: (isReady) => this.#onEngineState(isReady),
     });
-    this.#oldImages = options.images && new OldImages({ engine, clock, log, images: options.images });
+    if (options.images) new OldImages({ ...options, images: options.images });
   }
 
   /** Adopts existing containers. If the engine is unreachable, it still resolves, then keeps reconnecting and refuses to bid. */
   async start(): Promise<void> {
     const { machine, capacity = {} } = this.#options;
-    this.#oldImages?.start();
-    this.#inventoryPoller.start();
     const [facts, previous] = await Promise.all([
       machine.facts(),
       this.#last.load(),
@@ -225,27 +222,22 @@ export class HostAgent implements HostService {
     });
     await this.#watcher.start();
     this.#isStarted = true;
-    void this.#diskGuard?.run();
     this.#feed.listen((record) => this.#last.keep(record));
     this.#feed.changed();
   }
 
   /** Cancels all timers, streams and calls. The containers keep running. */
   stop(): void {
-    this.#oldImages?.stop();
-    this.#inventoryPoller.stop();
     this.#watcher.stop();
     this.#executor.stop();
     this.#extras.stop();
     this.#extraRemover.stop();
     this.#checker.stop();
     this.#ports.stop();
-    this.#changedFiles.stop();
     this.#checkOutput.stop();
     this.#supervisor.stop();
     this.#bidder.stop();
     this.#disk.stop();
-    this.#diskGuard?.stop();
     this.#feed.stop();
     this.#last.stop();
   }

@@ -27,6 +27,7 @@ export interface RuntimeAdapters
   extends Omit<
     HostAgentOptions,
     | 'identity'
+    | 'controllers'
     | 'addresses'
     | 'intent'
     | 'teams'

@@ -1,6 +1,7 @@
 import { Check } from 'typebox/value';
 import { HostInventory } from '../../protocol/schemas/host-inventory.ts';
 import type { Clock } from '../lib/clock.ts';
+import type { Controllers, Result } from '../lib/controllers/controller.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
 import type { Log } from '../lib/log.ts';
 import { pause } from '../lib/pause.ts';
@@ -16,6 +17,7 @@ const SECTIONS: readonly Section[] = ['cpu', 'memory', 'os', 'system', 'disks', 
 
 export interface InventoryPollerDeps {
   readonly machine: Pick<Machine, 'readInventory'>;
+  readonly controllers: Controllers;
   readonly clock: Clock;
   readonly log: Log;
   /** Called when the inventory differs from the previous one. */
@@ -25,13 +27,18 @@ export interface InventoryPollerDeps {
 /** Reads the host's inventory shortly after start and then every hour. A section that fails or times out keeps its last value. */
 export class InventoryPoller {
   readonly #deps: InventoryPollerDeps;
-  readonly #stopped = new AbortController();
   /** Sections that are being read. A read cannot be cancelled, so one that hangs must not be started again. */
   readonly #inFlight = new Set<Section>();
+  #dueMs = 0;
   #inventory: HostInventory | undefined;
 
   constructor(deps: InventoryPollerDeps) {
     this.#deps = deps;
+    deps.controllers.define({
+      name: 'host-inventory',
+      debounceMs: START_DELAY_MS,
+      reconcile: (_key, signal) => this.#poll(signal),
+    });
   }
 
   /** The latest inventory, or undefined until a section has been read. */
@@ -39,33 +46,24 @@ export class InventoryPoller {
     return this.#inventory;
   }
 
-  start(): void {
-    void this.#run();
-  }
-
-  stop(): void {
-    this.#stopped.abort();
-  }
-
-  async #run(): Promise<void> {
+  async #poll(signal: AbortSignal): Promise<Result> {
     const { clock, onChange } = this.#deps;
-    const { signal } = this.#stopped;
-    for (let delayMs = START_DELAY_MS; await pause(clock, delayMs, signal); delayMs = POLL_INTERVAL_MS) {
-      const next: HostInventory = { ...this.#inventory };
-      for (const section of SECTIONS) {
-        if (!this.#inFlight.has(section)) Object.assign(next, await this.#readWithTimeout(section));
-        if (signal.aborted) return;
-      }
-      if (canonicalJson(next) === canonicalJson(this.#inventory ?? {})) continue;
-      this.#inventory = next;
-      onChange();
+    if (clock.monotonicMs() < this.#dueMs) return { requeueAfterMs: this.#dueMs - clock.monotonicMs() };
+    this.#dueMs = clock.monotonicMs() + POLL_INTERVAL_MS;
+    const next: HostInventory = { ...this.#inventory };
+    for (const section of SECTIONS) {
+      if (!this.#inFlight.has(section)) Object.assign(next, await this.#readWithTimeout(section, signal));
+      if (signal.aborted) return;
     }
+    if (canonicalJson(next) === canonicalJson(this.#inventory ?? {})) return;
+    this.#inventory = next;
+    onChange();
   }
 
-  async #readWithTimeout(section: Section): Promise<HostInventory> {
+  async #readWithTimeout(section: Section, signal: AbortSignal): Promise<HostInventory> {
     const { clock, log } = this.#deps;
     const done = new AbortController();
-    const timeout = pause(clock, SECTION_TIMEOUT_MS, AbortSignal.any([done.signal, this.#stopped.signal]));
+    const timeout = pause(clock, SECTION_TIMEOUT_MS, AbortSignal.any([done.signal, signal]));
     const result = await Promise.race([this.#read(section), timeout]);
     done.abort();
     if (result === true) log.warn({ section }, 'reading the host inventory timed out');

@@ -3,17 +3,20 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { parseImageReference } from '../../protocol/image-reference.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
+import type { Controllers } from '../lib/controllers/controller.ts';
 import type { Log } from '../lib/log.ts';
 import { digestsOf } from './core/image-digests.ts';
 import type { HostImages } from './options.ts';
 
-const SWEEP_EVERY_MS = 3_600_000;
+/** Docker is busy enough while the agent starts. After the first run, each resync is one. */
+const START_DELAY_MS = 600_000;
 /** Unused images are kept this long, in case they are needed again. */
 const KEPT_MS = 24 * 3_600_000;
 
 export interface OldImagesDeps {
   readonly engine: Pick<Engine, 'images' | 'list' | 'removeImage'>;
   readonly images: Pick<HostImages, 'engineReference' | 'needed'>;
+  readonly controllers: Controllers;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -24,38 +27,32 @@ export interface OldImagesDeps {
  */
 export class OldImages {
   readonly #deps: OldImagesDeps;
-  readonly #stopped = new AbortController();
   /** When each image was first found unused, by reference. */
   #unneededSinceMs = new Map<string, number>();
 
   constructor(deps: OldImagesDeps) {
     this.#deps = deps;
+    deps.controllers.define({
+      name: 'old-images',
+      debounceMs: START_DELAY_MS,
+      reconcile: (_key, signal) => this.#sweep(signal),
+    });
   }
 
-  start(): void {
-    const cancel = this.#deps.clock.every(SWEEP_EVERY_MS, () => void this.#sweep());
-    this.#stopped.signal.addEventListener('abort', cancel, { once: true });
-  }
-
-  stop(): void {
-    this.#stopped.abort();
-  }
-
-  async #sweep(): Promise<void> {
+  async #sweep(signal: AbortSignal): Promise<void> {
     const { log } = this.#deps;
     let removed = 0;
     try {
-      for (const reference of await this.#old()) if (await this.#remove(reference)) removed += 1;
+      for (const reference of await this.#old(signal)) if (await this.#remove(reference, signal)) removed += 1;
     } catch (error) {
-      if (!(error instanceof ShoalError)) throw error;
-      log.debug({ error }, 'image cleanup failed and will be retried');
+      // The host record already shows that Docker is down.
+      if (!(error instanceof ShoalError && ['engine-unavailable', 'timeout'].includes(error.code))) throw error;
     }
     if (removed > 0) log.info({ removed }, 'removed unused images from Docker');
   }
 
-  async #old(): Promise<readonly string[]> {
+  async #old(signal: AbortSignal): Promise<readonly string[]> {
     const { engine, images, clock } = this.#deps;
-    const { signal } = this.#stopped;
     const references = await engine.images(signal);
     const used = digestsOf(await engine.list(signal));
     // Read this after the lists, so that an image that became needed in the meantime is kept.
@@ -79,9 +76,9 @@ export class OldImages {
   }
 
   /** Returns false if Docker refuses because the image is in use. */
-  async #remove(reference: string): Promise<boolean> {
+  async #remove(reference: string, signal: AbortSignal): Promise<boolean> {
     try {
-      await this.#deps.engine.removeImage(reference, this.#stopped.signal);
+      await this.#deps.engine.removeImage(reference, signal);
       // If the image is pulled again, its 24 hours start over.
       this.#unneededSinceMs.delete(reference);
       return true;

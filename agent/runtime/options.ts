@@ -7,6 +7,7 @@ import type { NetworkReport } from '../../protocol/schemas/network-health.ts';
 import type { ProxyReport } from '../../protocol/schemas/route-health.ts';
 import type { Engine, RegistryLogin } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
+import type { Controllers } from '../lib/controllers/controller.ts';
 import type { Log } from '../lib/log.ts';
 import type { Store } from '../mesh/store.ts';
 import type { PortKey, PortRange } from '../placement/core/ports.ts';
@@ -59,6 +60,7 @@ export interface HostAgentOptions {
   readonly diskMeter?: DiskMeter;
   readonly prober: Prober;
   readonly store: Store;
+  readonly controllers: Controllers;
   readonly clock: Clock;
   readonly log: Log;
   /** Overrides the measured capacity of the machine. */

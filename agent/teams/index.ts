@@ -1,12 +1,14 @@
 import type { AccessServices } from '../access/index.ts';
+import { ownerRecords } from '../access/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
 import type { HostsServices } from '../hosts/index.ts';
+import type { Clock } from '../lib/clock.ts';
 import type { TeamsApi } from './api.ts';
-import { type ClaimSettlerDeps, createClaimSettler } from './claim-settler.ts';
 import { teamCommands } from './commands.ts';
-import { claimedBy } from './core/claims.ts';
+import { claimedBy, settleClaim } from './core/claims.ts';
 import { confinementOf } from './core/confinement.ts';
 import { grantUses } from './core/grant-uses.ts';
 import { listTeams } from './core/list-teams.ts';
@@ -14,7 +16,13 @@ import { recordUsedNames } from './core/names.ts';
 import { pendingInvitations } from './core/team-invitations.ts';
 import { checkAdoption, checkHostIsVacant } from './host-checks.ts';
 import { NameClaims } from './name-claims.ts';
-import { grantRecords, hostRequestRecords, teamInvitationRecords, usedNameRecords } from './records.ts';
+import {
+  grantRecords,
+  hostRequestRecords,
+  TEAMS_STEWARD_KEY,
+  teamInvitationRecords,
+  usedNameRecords,
+} from './records.ts';
 import { clusterHostRoutes } from './routes/cluster-hosts.ts';
 import { grantRoutes } from './routes/grants.ts';
 import { ownerRoutes } from './routes/owners.ts';
@@ -27,19 +35,30 @@ export const teamsModule = {
   routes: [teamRoutes, teamInvitationRoutes, grantRoutes, ownerRoutes, clusterHostRoutes],
 };
 
-type TeamsModuleDeps = ClaimSettlerDeps &
-  CatalogServices &
+type TeamsModuleDeps = CatalogServices &
   AccessServices &
-  HostsServices & { readonly commandTable: CommandTable };
+  HostsServices & { readonly commandTable: CommandTable; readonly clock: Clock };
 
 /** Creates the services that give names to teams and hosts to private clusters. */
 export function createTeamsModule(deps: TeamsModuleDeps) {
   const { catalog, runner, access, view, commandTable, clock } = deps;
   const records = catalogViewOf(catalog);
   const ownership = new NameClaims(records, runner);
-  const settler = createClaimSettler(deps, records);
-  deps.hostChanges.liveness.on((_hostId, status, previous) => {
-    if (status !== previous) settler.wake();
+  // After a partition, the older claim of a name must win. The catalog would keep the newer one.
+  deps.controllers.define({
+    name: 'name-owners',
+    watches: [
+      watchRecords(catalog, [ownerRecords], (key) => [key]),
+      watchRecords(catalog, [usedNameRecords], (key) => [key.replace(usedNameRecords.name, ownerRecords.name)]),
+    ],
+    keys: () => catalog.keys(ownerRecords.prefix()),
+    stewardKey: () => TEAMS_STEWARD_KEY,
+    debounceMs: 100,
+    reconcile: (key) =>
+      deps.steward.change(TEAMS_STEWARD_KEY, () => {
+        const ownership = ownerRecords.owns(key) ? records.get(key) : undefined;
+        return ownership === undefined ? [] : settleClaim(records, ownership);
+      }),
   });
   catalog.extendWrites((writes) => recordUsedNames(records, writes, clock.nowMs()));
   access.allowClaims((actor, action, resource) => {
@@ -60,10 +79,5 @@ export function createTeamsModule(deps: TeamsModuleDeps) {
     grantUses: (revoked) =>
       grantUses(records, revoked, ({ group, name }) => deps.hostsApi.containers({ group, app: name })),
   };
-  return {
-    services: { ownership, confinementOf: confinementOf.bind(undefined, records) },
-    api,
-    start: () => settler.start(),
-    stop: () => settler.stop(),
-  };
+  return { services: { ownership, confinementOf: confinementOf.bind(undefined, records) }, api };
 }

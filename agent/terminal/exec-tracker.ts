@@ -1,9 +1,7 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { Engine } from '../docker/engine.ts';
-import type { Clock } from '../lib/clock.ts';
-import { Limiter } from '../lib/limiter.ts';
+import type { Controllers, Result } from '../lib/controllers/controller.ts';
 import type { Log } from '../lib/log.ts';
-import { pause } from '../lib/pause.ts';
 import type { Store } from '../mesh/store.ts';
 
 const PREFIX = 'shells/';
@@ -15,7 +13,7 @@ const END_CONCURRENCY = 8;
 export interface ExecTrackerDeps {
   readonly engine: Pick<Engine, 'endExec'>;
   readonly store: Store;
-  readonly clock: Clock;
+  readonly controllers: Controllers;
   readonly log: Log;
 }
 
@@ -25,29 +23,16 @@ export interface ExecTrackerDeps {
  */
 export class ExecTracker {
   readonly #deps: ExecTrackerDeps;
-  readonly #stopped = new AbortController();
+  readonly #orphans = new Set<string>();
 
   constructor(deps: ExecTrackerDeps) {
     this.#deps = deps;
-  }
-
-  /** Ends the processes that a previous run of the agent left behind. Retries until Docker responds. */
-  async start(): Promise<void> {
-    const { log } = this.#deps;
-    let ids = await this.#storedIds();
-    if (ids.length === 0) return;
-    log.info({ count: ids.length }, 'ending orphaned shell processes');
-    const { signal } = this.#stopped;
-    const ending = new Limiter(END_CONCURRENCY);
-    for (; ids.length > 0 && !signal.aborted; await pause(this.#deps.clock, RETRY_MS, signal)) {
-      const haveEnded = await Promise.all(ids.map((id) => ending.run(() => this.#end(id))));
-      ids = ids.filter((_id, index) => haveEnded[index] !== true);
-      if (ids.length === 0) return;
-    }
-  }
-
-  stop(): void {
-    this.#stopped.abort();
+    deps.controllers.define({
+      name: 'orphaned-shells',
+      keys: () => this.#orphans,
+      concurrency: END_CONCURRENCY,
+      reconcile: (execId, signal) => this.#end(execId, signal),
+    });
   }
 
   /** Stores the id of a process that is about to start. @throws ShoalError not-stored */
@@ -60,26 +45,25 @@ export class ExecTracker {
     await this.#deps.store.write([{ type: 'del', key: PREFIX + execId }]).catch(() => {});
   }
 
-  /** Returns the stored ids. If the store fails or is already closed, logs a warning and returns those read so far. */
-  async #storedIds(): Promise<string[]> {
+  /** Finds the processes that a previous run of the agent left behind. If the store fails, it logs a warning. */
+  async load(): Promise<void> {
     const { store, log } = this.#deps;
-    const ids: string[] = [];
     try {
-      for await (const [key] of store.entries(PREFIX)) ids.push(key.slice(PREFIX.length));
+      for await (const [key] of store.entries(PREFIX)) this.#orphans.add(key.slice(PREFIX.length));
     } catch (error) {
       log.warn({ error }, 'could not look up orphaned shell processes');
     }
-    return ids;
+    if (this.#orphans.size > 0) log.info({ count: this.#orphans.size }, 'ending orphaned shell processes');
   }
 
-  async #end(execId: string): Promise<boolean> {
+  async #end(execId: string, signal: AbortSignal): Promise<Result> {
     try {
-      await this.#deps.engine.endExec(execId, this.#stopped.signal);
+      await this.#deps.engine.endExec(execId, signal);
     } catch (error) {
-      if (error instanceof ShoalError) return false;
+      if (error instanceof ShoalError) return { requeueAfterMs: RETRY_MS };
       throw error;
     }
     await this.untrack(execId);
-    return true;
+    this.#orphans.delete(execId);
   }
 }

@@ -84,11 +84,7 @@ export function createTerminalModule(deps: TerminalModuleDeps) {
   return {
     api,
     metrics: [gauge('shoal_shells', 'Open shells in containers on this host', () => shells.count)],
-    start: () => void execTracker.start(),
-    async stop() {
-      await using stopping = new AsyncDisposableStack();
-      stopping.defer(() => shells.stop());
-      stopping.defer(() => execTracker.stop());
-    },
+    init: () => execTracker.load(),
+    stop: () => shells.stop(),
   };
 }

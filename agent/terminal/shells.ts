@@ -10,6 +10,7 @@ import type { Holder } from '../access/credentials.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
+import type { Controller, Controllers, Result } from '../lib/controllers/controller.ts';
 import { Limiter } from '../lib/limiter.ts';
 import type { Log } from '../lib/log.ts';
 import { type PoolSlot, SharedPool } from '../lib/shared-pool.ts';
@@ -40,6 +41,7 @@ export interface ShellsDeps {
   readonly recordings: Pick<Recordings, 'begin'>;
   /** Returns whether shells in a group's containers are recorded. */
   readonly isRecorded: (group: string) => boolean;
+  readonly controllers: Controllers;
   readonly clock: Clock;
   readonly log: Log;
   readonly events: Pick<EventRecorder, 'record'>;
@@ -83,13 +85,13 @@ export class Shells {
   readonly #viewers = new Map<Duplex, { readonly holder: Holder; readonly group: string }>();
   readonly #pool = new SharedPool('shells', limits.shells);
   readonly #starting = new Limiter(START_CONCURRENCY);
-  readonly #stopSweeping: () => void;
+  readonly #sweeper: Controller;
   readonly #stopped = new AbortController();
 
   constructor(deps: ShellsDeps) {
     this.#deps = deps;
     this.#tickets = new Tickets(deps.clock);
-    this.#stopSweeping = deps.clock.every(SWEEP_MS, () => this.#sweep());
+    this.#sweeper = deps.controllers.define({ name: 'shells', debounceMs: SWEEP_MS, reconcile: () => this.#sweep() });
   }
 
   /** Starts a process in a container. @throws ShoalError not-found, conflict, rate-limited, engine-unavailable */
@@ -167,6 +169,7 @@ export class Shells {
       done: Promise.resolve(),
     };
     this.#entries.set(id, entry);
+    this.#sweeper.wake();
     // Leave out the arguments: they may contain passwords, and all users can read events.
     const opened = { container: container.name, command: command[0]?.slice(0, 200) ?? '' };
     this.#recordEvent(
@@ -246,7 +249,6 @@ export class Shells {
 
   /** Closes all shells. Otherwise their processes would keep running after the agent has stopped. */
   async stop(): Promise<void> {
-    this.#stopSweeping();
     this.#stopped.abort();
     const open = [...this.#entries.values()].filter(({ endedAtMs }) => endedAtMs === undefined);
     for (const { session } of open) session.disconnectViewers();
@@ -280,10 +282,9 @@ export class Shells {
     this.#entries.delete(id);
   }
 
-  #sweep(): void {
+  #sweep(): Result {
     const { clock } = this.#deps;
     const nowMs = clock.monotonicMs();
-    this.#tickets.expire();
     this.endRevoked();
     for (const [id, { session, endedAtMs }] of this.#entries) {
       if (endedAtMs !== undefined) {
@@ -294,6 +295,7 @@ export class Shells {
         }
       } else if (session.viewers === 0 && nowMs - session.leftAtMs > DETACHED_TIMEOUT_MS) void session.close();
     }
+    if (this.#entries.size > 0) return { requeueAfterMs: SWEEP_MS };
   }
 
   #view(id: string, { session, container, request, command, openedAtMs, isRecorded }: Entry): ShellSessionView {

@@ -14,6 +14,7 @@ interface IssuedTicket {
   readonly slot: PoolSlot;
   readonly sessionId: string;
   readonly holder: Holder;
+  /** On the monotonic clock. */
   readonly expiresAtMs: number;
 }
 
@@ -29,11 +30,12 @@ export class Tickets {
 
   /** Creates a ticket for a session. @throws ShoalError rate-limited */
   issue(sessionId: string, holder: Holder, tenant?: Tenant): { readonly ticket: string; readonly expiresAtMs: number } {
+    this.#expire();
     const slot = this.#pool.take(tenant);
     const ticket = randomBytes(24).toString('base64url');
-    const expiresAtMs = this.#clock.nowMs() + TICKET_TTL_MS;
+    const expiresAtMs = this.#clock.monotonicMs() + TICKET_TTL_MS;
     this.#issued.set(ticket, { sessionId, holder, expiresAtMs, slot });
-    return { ticket, expiresAtMs };
+    return { ticket, expiresAtMs: this.#clock.nowMs() + TICKET_TTL_MS };
   }
 
   /** Consumes a ticket and returns the user it was issued to. @throws ShoalError forbidden */
@@ -41,16 +43,16 @@ export class Tickets {
     const issued = this.#issued.get(ticket);
     issued?.slot.release();
     this.#issued.delete(ticket);
-    if (issued?.sessionId !== sessionId || issued.expiresAtMs < this.#clock.nowMs()) {
+    if (issued?.sessionId !== sessionId || issued.expiresAtMs < this.#clock.monotonicMs()) {
       throw new ShoalError('forbidden', msg('terminal.ticket-invalid', { seconds: TICKET_TTL_MS / 1_000 }));
     }
     return issued.holder;
   }
 
   /** Deletes expired tickets. */
-  expire(): void {
+  #expire(): void {
     for (const [ticket, { expiresAtMs, slot }] of this.#issued) {
-      if (expiresAtMs >= this.#clock.nowMs()) continue;
+      if (expiresAtMs >= this.#clock.monotonicMs()) continue;
       slot.release();
       this.#issued.delete(ticket);
     }

@@ -3,6 +3,7 @@ import { AccessControl } from '../../agent/access/access-control.ts';
 import { FakeExec } from '../../agent/docker/exec-fake.ts';
 import type { NewEvent } from '../../agent/events/event-recorder.ts';
 import { FakeClock } from '../../agent/lib/clock-fake.ts';
+import { ControllerRuntime } from '../../agent/lib/controllers/controller-runtime.ts';
 import { silentLog } from '../../agent/lib/log.ts';
 import { MeshShells } from '../../agent/terminal/mesh-shells.ts';
 import { ShellCalls } from '../../agent/terminal/shell-calls.ts';
@@ -23,7 +24,10 @@ export function shellsOfHost() {
   const clock = new FakeClock();
   /** `starting` counts the exec calls in progress. They block until `ready` resolves. */
   const engine = { starting: 0, ready: Promise.resolve() };
+  const controllers = new ControllerRuntime({ clock, log: silentLog });
+  controllers.start();
   const shells = new Shells({
+    controllers,
     engine: {
       exec: async (_engineId, request) => {
         engine.starting += 1;

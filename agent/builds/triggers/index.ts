@@ -16,7 +16,7 @@ export const buildTriggersModule = {
 /** Creates the services that start builds after a push or a change of base, and deploy their images. */
 export function createBuildTriggersModule(base: TriggersModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
-  const controller = new TriggerController(deps);
+  new TriggerController(deps);
   const api: BuildTriggersApi = { webhooks: createWebhooks(deps) };
-  return { api, start: () => controller.start(), stop: () => controller.stop() };
+  return { api };
 }

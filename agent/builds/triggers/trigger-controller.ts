@@ -2,11 +2,16 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { BuildDefinition } from '../../../protocol/schemas/build-definition.ts';
 import { tenantOfGroup } from '../../access/core/tenants.ts';
 import { isRestoreWaiting } from '../../apps/core/restore-pause.ts';
+import { restoreRecord } from '../../apps/records.ts';
+import { RecordIndex } from '../../catalog/record-index.ts';
 import { operationRecords } from '../../catalog/records.ts';
+import { watchRecords } from '../../catalog/watch-records.ts';
 import { tagRecords } from '../../images/records.ts';
-import { ReconcileLoop } from '../../lib/reconcile-loop.ts';
+import type { Controller, Result } from '../../lib/controllers/controller.ts';
+import { backoffMs } from '../../lib/core/backoff.ts';
 import { SharedPool } from '../../lib/shared-pool.ts';
-import { buildRecords, definitionRecords } from '../records.ts';
+import { stackRecords } from '../../stacks/records.ts';
+import { buildRecords, definitionRecords, queueIn, queueKey } from '../records.ts';
 import { rebuildCandidate } from './core/build-history.ts';
 import { isPending } from './core/deliveries.ts';
 import { deployBuilds, hasDeployWork } from './deploy-builds.ts';
@@ -22,6 +27,7 @@ const RECHECK_BASES_MS = 300_000;
 /** A group whose forge hangs cannot take all slots. */
 const RUNNING_MAX = 16;
 const RUNNING_PER_GROUP_MAX = 4;
+const DEBOUNCE_MS = 20;
 const RETRY_MS = 1_000;
 const RETRY_MAX_MS = 30_000;
 
@@ -29,145 +35,146 @@ const RETRY_MAX_MS = 30_000;
 interface Schedule {
   readonly definition: BuildDefinition;
   readonly abort: AbortController;
-  polledAtMs: number;
-  /** The build whose bases were last checked, and the key prefixes of their tags. */
-  bases?: { readonly buildId: string; readonly prefixes: readonly string[]; dueMs: number };
-  readonly retries: Map<Work, { readonly delayMs: number; readonly dueMs: number }>;
+  /** The build whose bases are watched, and the key prefixes of their tags. */
+  bases?: { readonly buildId: string; readonly prefixes: readonly string[] };
+  /** Each piece has its own time on the monotonic clock, so that a deploy that waits for a host delays no build. */
+  readonly dueMs: Map<Work, number>;
+  readonly failures: Map<Work, number>;
 }
 
 type Work = (task: TriggerTask) => Promise<void>;
 
-/** Starts builds and deploys for the definitions that this member is the steward of. */
+/** Starts builds and deploys for the definitions that this member is the steward of. Its keys are those of the definitions. */
 export class TriggerController {
   readonly #deps: TriggersDeps;
   readonly #pool = new SharedPool('trigger-tasks', RUNNING_MAX);
-  readonly #loop: ReconcileLoop;
-  /** By steward key, with the least recently served definition first. */
+  readonly #controller: Controller;
   readonly #schedules = new Map<string, Schedule>();
-  /** The groups of the definitions with running work, by steward key. */
-  readonly #running = new Map<string, string>();
+  readonly #running = new Set<BuildDefinition>();
+  /** The keys that wait for a slot, in order. */
+  readonly #waiting = new Set<string>();
 
   constructor(deps: TriggersDeps) {
     this.#deps = deps;
-    this.#loop = new ReconcileLoop({
-      ...deps,
-      what: 'running build triggers',
-      soonMs: 20,
-      everyMs: 2_000,
-      retryMs: RETRY_MS,
-      round: () => this.#round(),
+    const { catalog, controllers } = deps;
+    const kinds = [definitionRecords, triggerRecords, webhookRecords];
+    const deploying = new RecordIndex(catalog, buildRecords.prefix(), (build) =>
+      build.deploy?.state === 'pending' || build.deploy?.state === 'deploying' ? [queueKey(build)] : [],
+    );
+    this.#controller = controllers.define({
+      name: 'build-triggers',
+      watches: [
+        watchRecords(catalog, [...kinds, buildRecords], (key) => this.#onRecord(key)),
+        watchRecords(catalog, [tagRecords], (key) => this.#onTag(key)),
+        watchRecords(catalog, [operationRecords, stackRecords], () => deploying.terms()),
+        watchRecords(catalog, [restoreRecord]),
+      ],
+      keys: () => kinds.flatMap((kind) => catalog.keys(kind.prefix())).map((key) => queueKey(queueIn(key))),
+      stewardKey: (key) => key,
+      requires: ['synced', 'connected'],
+      debounceMs: DEBOUNCE_MS,
+      // The pool must decide who waits.
+      concurrency: 2 * RUNNING_MAX,
+      reconcile: (key, signal) => this.#reconcile(key, signal),
+      forget: (key) => this.#schedules.delete(key),
     });
-    deps.catalog.onChange((keys) => this.#onChange(keys));
-  }
-
-  start(): void {
-    this.#loop.start();
-  }
-
-  stop(): void {
-    this.#loop.stop();
-    for (const { abort } of this.#schedules.values()) abort.abort();
-  }
-
-  #onChange(keys: readonly string[]): void {
-    const tags = keys.filter(tagRecords.owns);
-    for (const { bases } of this.#schedules.values())
-      if (bases && tags.some((key) => bases.prefixes.some((prefix) => key.startsWith(prefix)))) bases.dueMs = 0;
-    const watched = this.#schedules.size === 0 ? [] : [triggerRecords, buildRecords, operationRecords];
-    if ([definitionRecords, ...watched].some((kind) => keys.some(kind.owns))) this.#loop.wake();
-  }
-
-  #isOwn(key: string): boolean {
-    const { isReady, view, records, hostId } = this.#deps;
-    return view.stewardOf(key) === hostId && isReady() && !view.conditions().isolated && !isRestoreWaiting(records);
-  }
-
-  async #round(): Promise<void> {
-    this.#syncSchedules();
-    for (const [key, schedule] of [...this.#schedules]) {
-      const inGroup = [...this.#running.values()].filter((group) => group === schedule.definition.group);
-      if (this.#running.has(key) || inGroup.length >= RUNNING_PER_GROUP_MAX) continue;
-      const tenant = tenantOfGroup(this.#deps.records, schedule.definition.group);
-      if (!this.#pool.hasRoomFor(tenant)) continue;
-      const task = new TriggerTask(this.#deps, schedule.definition, schedule.abort.signal);
-      const work = this.#takeWork(schedule, task);
-      if (work !== undefined) void this.#run(schedule, task, work).finally(this.#pool.take(tenant).release);
-    }
-    await this.#deleteOrphans();
   }
 
   /** A change to a definition interrupts its work, and makes everything due. */
-  #syncSchedules(): void {
-    const { records } = this.#deps;
-    for (const [key, { definition, abort }] of this.#schedules) {
-      const current = records.get(definitionRecords.key(definition.group, definition.name));
-      if (current?.updatedAt === definition.updatedAt && this.#isOwn(key)) continue;
-      abort.abort();
+  #onRecord(changed: string): string[] {
+    const key = queueKey(queueIn(changed));
+    const schedule = this.#schedules.get(key);
+    if (schedule && schedule.definition.updatedAt !== this.#deps.records.get(key)?.updatedAt) {
+      schedule.abort.abort();
       this.#schedules.delete(key);
     }
-    for (const { key, value: definition } of records.list(definitionRecords.prefix()))
-      if (!this.#schedules.has(key) && this.#isOwn(key))
-        this.#schedules.set(key, {
-          definition,
-          abort: new AbortController(),
-          polledAtMs: -Infinity,
-          retries: new Map(),
-        });
+    return [key];
   }
 
-  #takeWork(schedule: Schedule, task: TriggerTask): Work | undefined {
-    const { clock } = this.#deps;
-    const nowMs = clock.monotonicMs();
-    const isAllowed = (work: Work) => (schedule.retries.get(work)?.dueMs ?? 0) <= nowMs;
+  #onTag(tag: string): string[] {
+    const affected = [...this.#schedules].filter(([, { bases }]) => bases?.prefixes.some((of) => tag.startsWith(of)));
+    for (const [, { dueMs }] of affected) dueMs.delete(checkBases);
+    return affected.map(([key]) => key);
+  }
+
+  async #reconcile(key: string, signal: AbortSignal): Promise<Result> {
+    const { records, clock } = this.#deps;
+    if (isRestoreWaiting(records)) return;
+    const definition = records.get(queueKey(queueIn(key)));
+    if (definition === undefined) return this.#deleteOrphans(key);
+    const tenant = tenantOfGroup(records, definition.group);
+    const inGroup = [...this.#running].filter(({ group }) => group === definition.group);
+    if (inGroup.length >= RUNNING_PER_GROUP_MAX || !this.#pool.hasRoomFor(tenant)) return void this.#waiting.add(key);
+    const schedule: Schedule = this.#schedules.get(key) ?? {
+      definition,
+      abort: new AbortController(),
+      dueMs: new Map(),
+      failures: new Map(),
+    };
+    this.#schedules.set(key, schedule);
+    const task = new TriggerTask(this.#deps, definition, AbortSignal.any([signal, schedule.abort.signal]));
+    const wanted = [...this.#wantedWork(schedule, task)];
+    const leftMs = (work: Work) => (schedule.dueMs.get(work) ?? -Infinity) - clock.monotonicMs();
+    const work = wanted.find((each) => leftMs(each) <= 0);
+    if (work === undefined) return { requeueAfterMs: Math.min(...wanted.map(leftMs)) };
+    using _slot = this.#pool.take(tenant);
+    await this.#run(schedule, task, work);
+    return { requeueAfterMs: DEBOUNCE_MS };
+  }
+
+  /** Yields the work that a definition needs, most urgent first. */
+  *#wantedWork(schedule: Schedule, task: TriggerTask): Generator<Work> {
     const { pollIntervalMs, rebuildOnBaseChange } = task.definition.spec;
     const { deliveries, polled, pollProblem } = task.state;
-    if (isAllowed(deployBuilds) && hasDeployWork(task)) return deployBuilds;
-    if (isAllowed(handleDeliveries) && deliveries.some(isPending)) return handleDeliveries;
-    const build = rebuildOnBaseChange ? rebuildCandidate(task.history, clock.nowMs()) : undefined;
-    if (build && (schedule.bases?.buildId !== build.id || schedule.bases.dueMs <= nowMs)) {
+    if (hasDeployWork(task)) yield deployBuilds;
+    if (deliveries.some(isPending)) yield handleDeliveries;
+    const build = rebuildOnBaseChange ? rebuildCandidate(task.history, this.#deps.clock.nowMs()) : undefined;
+    if (build && schedule.bases?.buildId !== build.id) {
       const prefixes = basesOf(build).map(({ repository }) => tagRecords.prefix(repository));
-      schedule.bases = { buildId: build.id, prefixes, dueMs: nowMs + CHECK_BASES_EVERY_MS };
-      return checkBases;
+      schedule.bases = { buildId: build.id, prefixes };
+      schedule.dueMs.delete(checkBases);
     }
-    if (pollIntervalMs === undefined) return (polled || pollProblem) && isAllowed(forgetPoll) ? forgetPoll : undefined;
-    if (nowMs < schedule.polledAtMs + pollIntervalMs) return undefined;
-    schedule.polledAtMs = nowMs;
-    return poll;
+    if (build) yield checkBases;
+    if (pollIntervalMs !== undefined) yield poll;
+    else if (polled || pollProblem) yield forgetPoll;
   }
 
-  /** Never rejects. A poll that fails is repeated at its next interval. */
-  async #run(schedule: Schedule, task: TriggerTask, work: Work): Promise<void> {
+  /** A forge or registry that fails is the user's problem, and does not fail the key. A poll is then repeated at its next interval. */
+  async #run({ dueMs, failures, abort }: Schedule, task: TriggerTask, work: Work): Promise<void> {
     const { log, clock } = this.#deps;
-    const key = task.stewardKey;
-    this.#schedules.delete(key);
-    this.#schedules.set(key, schedule);
-    this.#running.set(key, task.definition.group);
+    const postpone = (delayMs = 0) => dueMs.set(work, clock.monotonicMs() + delayMs);
+    if (work === poll) postpone(task.definition.spec.pollIntervalMs);
+    if (work === checkBases) postpone(CHECK_BASES_EVERY_MS);
+    this.#running.add(task.definition);
     try {
       await work(task);
-      schedule.retries.delete(work);
+      failures.delete(work);
     } catch (error) {
-      const level = error instanceof ShoalError || task.signal.aborted ? 'debug' : 'warn';
-      log[level]({ definition: key, error }, 'a build trigger failed and will be retried');
-      if (work === checkBases && schedule.bases)
-        schedule.bases.dueMs = Math.min(schedule.bases.dueMs, clock.monotonicMs() + RECHECK_BASES_MS);
-      const delayMs = schedule.retries.get(work)?.delayMs ?? RETRY_MS;
-      schedule.retries.set(work, {
-        delayMs: Math.min(2 * delayMs, RETRY_MAX_MS),
-        dueMs: clock.monotonicMs() + delayMs,
-      });
+      if (abort.signal.aborted) return;
+      if (!(error instanceof ShoalError) || task.signal.aborted) {
+        dueMs.delete(work);
+        throw error;
+      }
+      log.debug({ definition: task.stewardKey, error }, 'a build trigger failed and will be retried');
+      const count = (failures.get(work) ?? 0) + 1;
+      failures.set(work, count);
+      if (work === checkBases) postpone(dueMs.has(work) ? RECHECK_BASES_MS : 0);
+      else if (work !== poll) postpone(backoffMs(count, RETRY_MS, RETRY_MAX_MS));
+    } finally {
+      this.#running.delete(task.definition);
+      for (const key of this.#waiting) this.#controller.wake(key);
+      this.#waiting.clear();
     }
-    this.#running.delete(key);
-    this.#loop.wake();
   }
 
-  /** Deletes the records of deleted definitions. It needs the tombstone, because a missing definition may still be replicating. */
-  async #deleteOrphans(): Promise<void> {
-    const { records, catalog, steward } = this.#deps;
-    for (const { key, value } of [...records.list(webhookRecords.prefix()), ...records.list(triggerRecords.prefix())]) {
-      const owner = definitionRecords.key(value.group, value.name);
-      const isOrphan = () => catalog.record(owner)?.deleted === true;
-      if (isOrphan() && this.#isOwn(owner))
-        await steward.change(owner, () => (isOrphan() ? [{ key, value: undefined }] : []));
-    }
+  /** Deletes the records of a deleted definition. It needs the tombstone, because a missing definition may still be replicating. */
+  #deleteOrphans(owner: string): Promise<void> {
+    const { catalog, steward } = this.#deps;
+    const { group, definition = '' } = queueIn(owner);
+    const orphans = () =>
+      [webhookRecords, triggerRecords].flatMap((kind) => catalog.get<unknown>(kind.key(group, definition)) ?? []);
+    return steward.change(owner, () =>
+      catalog.record(owner)?.deleted ? orphans().map(({ key }) => ({ key, value: undefined })) : [],
+    );
   }
 }

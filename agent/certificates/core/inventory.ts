@@ -11,8 +11,8 @@ import { compareText } from '../../lib/core/order.ts';
 import { acmeRecord, authorityRecords, issuedRecords, uploadRecords } from '../records.ts';
 import { wildcardOf } from './names.ts';
 
-/** A certificate is replaced this long before it expires, because hosts check once a minute and clocks differ. */
-const EXPIRY_MARGIN_MS = 5 * 60_000;
+/** A certificate is replaced this long before it expires, because clocks differ. */
+export const EXPIRY_MARGIN_MS = 5 * 60_000;
 
 /** The contexts to which encrypted private keys are bound. Changing one makes the stored keys unreadable. */
 export const keyPurposes = {

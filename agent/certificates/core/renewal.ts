@@ -64,21 +64,18 @@ export function nextAttempt(inventory: Inventory, name: string, acme: AcmeRecord
 }
 
 /**
- * Returns the records to delete. A certificate that is no longer renewed is kept until it expires, which is normally at least a third
+ * Returns a name's keys to delete. A certificate that is no longer renewed is kept until it expires, which is normally at least a third
  * of its lifetime later. Nothing of value is deleted, so this is safe even if `names` is incomplete.
  */
-export function obsoleteRecords(inventory: Inventory): readonly { readonly name: string; readonly key: string }[] {
+export function obsoleteKeys(inventory: Inventory, name: string): string[] {
   const { view, names, nowMs } = inventory;
-  const isRenewed = ({ name, source }: IssuedRecord) =>
-    source === 'acme' ? usesAcme(inventory, name) : names.has(name);
-  const certificates = view
-    .list(issuedRecords.prefix())
-    .filter(({ value }) => isExpired(value, nowMs) && !isRenewed(value));
+  const isRenewed = { acme: usesAcme(inventory, name), 'mesh-ca': names.has(name) };
+  const keys = (['acme', 'mesh-ca'] as const).flatMap((source) => {
+    const issued = view.get(issuedRecords.key(source, name));
+    return issued && isExpired(issued, nowMs) && !isRenewed[source] ? issuedRecords.key(source, name) : [];
+  });
   // Removing a route and adding it again must not reset the back-off.
-  const orders = view
-    .list(orderRecords.prefix())
-    .filter(
-      ({ value }) => Date.parse(value.nextAttemptAt) + DAY_MS <= nowMs && !needsAcmeCertificate(inventory, value.name),
-    );
-  return [...certificates, ...orders].map(({ key, value }) => ({ name: value.name, key }));
+  const order = view.get(orderRecords.key(name));
+  const isOld = order !== undefined && Date.parse(order.nextAttemptAt) + DAY_MS <= nowMs;
+  return isOld && !needsAcmeCertificate(inventory, name) ? [...keys, orderRecords.key(name)] : keys;
 }

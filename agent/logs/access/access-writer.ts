@@ -10,8 +10,8 @@ import type { EventRecorder } from '../../events/event-recorder.ts';
 import type { AccessLogChunk } from '../../ingress/core/proxy-state.ts';
 import type { HttpProxy } from '../../ingress/proxy.ts';
 import type { Clock } from '../../lib/clock.ts';
+import type { Controller, Controllers, Result } from '../../lib/controllers/controller.ts';
 import type { Log } from '../../lib/log.ts';
-import { pause } from '../../lib/pause.ts';
 import { countLines, droppedLine, headerLine } from '../core/access-lines.ts';
 import { type AccessStore, logKeyOf } from './access-store.ts';
 
@@ -44,6 +44,7 @@ export interface AccessWriterDeps {
   readonly records: CatalogView;
   readonly forward: (lines: AppLines) => Promise<void>;
   readonly events: Pick<EventRecorder, 'record'>;
+  readonly controllers: Controllers;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -53,7 +54,7 @@ export class AccessWriter {
   /** The lines that the proxy or the disk has lost since the agent started. */
   droppedLines = 0;
   readonly #deps: AccessWriterDeps;
-  readonly #stopped = new AbortController();
+  readonly #controller: Controller;
   readonly #routes = new Map<string, LoggedRoute>();
   readonly #reportedAtMs = new Map<string, number>();
   /** The team of every app, by the key of its log. */
@@ -61,10 +62,14 @@ export class AccessWriter {
   #hasSeenRoutes = false;
   #needsTrim = false;
   #isFailureReported = false;
-  #running: Promise<void> | undefined;
 
   constructor(deps: AccessWriterDeps) {
     this.#deps = deps;
+    this.#controller = deps.controllers.define({
+      name: 'access-log',
+      debounceMs: DRAIN_MS,
+      reconcile: () => this.#run(),
+    });
   }
 
   /** Finds the files of an earlier run, whose apps may have been deleted since. */
@@ -74,8 +79,6 @@ export class AccessWriter {
   }
 
   async stop(): Promise<void> {
-    this.#stopped.abort();
-    await this.#running;
     // The queue is in the proxy's memory, which a reboot would lose.
     if (this.#routes.size > 0) await this.#drain();
   }
@@ -107,26 +110,20 @@ export class AccessWriter {
     this.#wake();
   }
 
-  get #hasWork(): boolean {
-    return (this.#routes.size > 0 || this.#needsTrim) && !this.#stopped.signal.aborted;
-  }
-
   #wake(): void {
-    if (this.#hasWork) this.#running ??= this.#run();
+    if (this.#routes.size > 0 || this.#needsTrim) this.#controller.wake();
   }
 
-  async #run(): Promise<void> {
+  async #run(): Promise<Result> {
     const { clock, files } = this.#deps;
-    let hasMore = false;
-    while (this.#hasWork && (await pause(clock, hasMore ? 0 : DRAIN_MS, this.#stopped.signal))) {
-      hasMore = this.#routes.size > 0 && (await this.#drain());
-      for (const [id, { removedAtMs = Infinity }] of this.#routes)
-        if (!hasMore && clock.monotonicMs() - removedAtMs > LINGER_MS) this.#routes.delete(id);
-      if (!this.#needsTrim) continue;
+    const hasMore = this.#routes.size > 0 && (await this.#drain());
+    for (const [id, { removedAtMs = Infinity }] of this.#routes)
+      if (!hasMore && clock.monotonicMs() - removedAtMs > LINGER_MS) this.#routes.delete(id);
+    if (this.#needsTrim) {
       this.#needsTrim = false;
       await this.#onDisk(() => files.trim(limits.accessLogBytes, (key) => this.#teamOf(key)));
     }
-    this.#running = undefined;
+    if (this.#routes.size > 0) return { requeueAfterMs: hasMore ? 0 : DRAIN_MS };
   }
 
   /** Stores one chunk of the queue. Returns whether the queue has more. */

@@ -1,4 +1,4 @@
-import { ShoalError } from '../../../protocol/errors.ts';
+import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { LogForwardState } from '../../../protocol/schemas/log-forward.ts';
 import { backoffMs } from '../../lib/core/backoff.ts';
@@ -104,7 +104,7 @@ export class Forwarder {
   }
 
   async #run(): Promise<void> {
-    const { clock } = this.#deps;
+    const { clock, log } = this.#deps;
     const { signal } = this.#stopped;
     try {
       this.#openedSpool = await this.#spool;
@@ -119,9 +119,9 @@ export class Forwarder {
         failures = 0;
         this.#lastError = undefined;
       } catch (error) {
-        if (!(error instanceof ShoalError)) throw error;
         if (signal.aborted) return;
-        this.#lastError = error.codedMessage;
+        if (!(error instanceof ShoalError) && failures === 0) log.error({ error }, 'log forwarding failed; will retry');
+        this.#lastError = messageOfError(error);
         failures += 1;
         await pause(clock, backoffMs(failures, BACKOFF_MS, BACKOFF_MAX_MS) * (0.5 + clock.random() / 2), signal);
       }

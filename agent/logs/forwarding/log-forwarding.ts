@@ -9,10 +9,12 @@ import { ownerOf } from '../../access/core/access.ts';
 import { teamRecords } from '../../access/records.ts';
 import { type Catalog, catalogViewOf } from '../../catalog/catalog.ts';
 import type { SecretCipher } from '../../catalog/secret-cipher.ts';
+import { watchRecords } from '../../catalog/watch-records.ts';
+import type { HostsServices } from '../../hosts/index.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { type Controller, type Result, watch } from '../../lib/controllers/controller.ts';
 import type { Folder } from '../../lib/folder.ts';
 import type { Log } from '../../lib/log.ts';
-import { pause } from '../../lib/pause.ts';
 import type { Store } from '../../mesh/store.ts';
 import type { AppLines } from '../access/access-writer.ts';
 import { accessLineOf, scanPage } from '../core/access-lines.ts';
@@ -26,12 +28,9 @@ import { Spool } from './spool.ts';
 
 /** The delay before a log is read again after an error. */
 const RETRY_MS = 5_000;
-/** How often the list of containers is checked for changes. */
-const POLL_MS = 1_000;
-/** How often the saved positions of removed containers are deleted. */
-const PRUNE_MS = 3_600_000;
 
-export interface LogForwardingDeps {
+export interface LogForwardingDeps extends Pick<HostsServices, 'controllers' | 'hostChanges'> {
+  readonly hostId: string;
   readonly catalog: Catalog;
   readonly source: Pick<LogSource, 'tail'>;
   readonly collectors: Collectors;
@@ -75,30 +74,38 @@ export class LogForwarding {
   readonly #deps: LogForwardingDeps;
   readonly #destinations = new Map<string, Destination>();
   readonly #tails = new Map<string, Tail>();
-  readonly #stopped = new AbortController();
+  readonly #tailer: Controller;
   #changing: Promise<void> = Promise.resolve();
-  #stopWatching: readonly (() => void)[] = [];
 
   constructor(deps: LogForwardingDeps) {
     this.#deps = deps;
-  }
-
-  start(): void {
-    const { catalog, clock } = this.#deps;
-    this.#stopWatching = [
-      catalog.onChange((keys) => {
-        if (keys.some((key) => logForwardRecords.owns(key))) this.#settingsChanged();
-      }),
-      clock.every(POLL_MS, () => this.#syncTails()),
-      clock.every(PRUNE_MS, () => this.#prunePositions()),
-    ];
-    this.#settingsChanged();
+    const { catalog, controllers, hostChanges } = deps;
+    const nameIn = (key: string) => key.slice(logForwardRecords.prefix().length);
+    controllers.define({
+      name: 'log-forwards',
+      watches: [watchRecords(catalog, [logForwardRecords], (key) => [nameIn(key)])],
+      keys: () => catalog.keys(logForwardRecords.prefix()).map(nameIn),
+      concurrency: 1,
+      reconcile: (name) => {
+        const applied = this.#applySettings(name);
+        this.#changing = applied.catch(() => {});
+        return applied;
+      },
+    });
+    const forwarded = () =>
+      new Set(this.#containers().flatMap((each) => (this.#destinationsOf(each).length > 0 ? keyOf(each) : [])));
+    const changed = () => forwarded().symmetricDifference(this.#tails);
+    this.#tailer = controllers.define({
+      name: 'log-tails',
+      watches: [watch(hostChanges.record, ({ hostId }) => (hostId === deps.hostId ? changed() : []))],
+      keys: forwarded,
+      // A run lasts as long as its container.
+      concurrency: Infinity,
+      reconcile: (key, signal) => this.#tail(key, signal),
+    });
   }
 
   async stop(): Promise<void> {
-    for (const stop of this.#stopWatching) stop();
-    this.#stopped.abort();
-    await this.#changing;
     await Promise.all(
       [...this.#destinations.values()].flatMap(({ forwarder, accessForwarder }) => [
         forwarder.stop(),
@@ -135,36 +142,24 @@ export class LogForwarding {
     await Promise.all(destinations.map(({ accessForwarder }) => accessForwarder.add('access', lines).catch(() => {})));
   }
 
-  #settingsChanged(): void {
-    this.#changing = this.#changing
-      .then(() => this.#applySettings())
-      .catch((error: unknown) => this.#deps.log.warn({ error }, 'could not apply the log forwarding settings'));
-  }
-
-  async #applySettings(): Promise<void> {
-    if (this.#stopped.signal.aborted) return;
-    const wanted = new Map(this.#deps.catalog.list(logForwardRecords.prefix()).map(({ value }) => [value.name, value]));
-    let isChanged = false;
-    for (const [name, { record, forwarder, accessForwarder }] of this.#destinations) {
-      if (wanted.get(name)?.updatedAt === record.updatedAt) continue;
-      this.#destinations.delete(name);
-      isChanged = true;
-      await Promise.all([forwarder.stop(), accessForwarder.stop()]);
-      if (wanted.has(name)) continue;
-      for (const spool of [name, accessSpoolOf(name)]) await Spool.remove({ ...this.#deps, name: spool });
-    }
-    for (const record of wanted.values()) {
-      if (this.#destinations.has(record.name)) continue;
-      isChanged = true;
-      this.#destinations.set(record.name, {
-        record,
-        forwarder: this.#forwarder(record, record.name),
-        accessForwarder: this.#forwarder(record, accessSpoolOf(record.name)),
-      });
+  async #applySettings(name: string): Promise<void> {
+    const record = this.#deps.catalog.get(logForwardRecords.key(name))?.value;
+    const before = this.#destinations.get(name);
+    // A resync deletes the positions of removed containers. If a spool cannot be opened, its forwarder reports the error.
+    if (record?.updatedAt === before?.record.updatedAt)
+      return before?.forwarder.retain(new Set(this.#containers().map(keyOf))).catch(() => {});
+    this.#destinations.delete(name);
+    await Promise.all([before?.forwarder.stop(), before?.accessForwarder.stop()]);
+    if (record !== undefined) {
+      const accessForwarder = this.#forwarder(record, accessSpoolOf(name));
+      this.#destinations.set(name, { record, forwarder: this.#forwarder(record, name), accessForwarder });
     }
     // Restart all tails, so that each log is read from the position of the destination that is furthest behind.
-    if (isChanged) for (const id of [...this.#tails.keys()]) this.#endTail(id);
-    this.#syncTails();
+    for (const { controller } of this.#tails.values()) controller.abort();
+    this.#tails.clear();
+    this.#tailer.wakeAll();
+    if (record === undefined)
+      for (const spool of [name, accessSpoolOf(name)]) await Spool.remove({ ...this.#deps, name: spool });
   }
 
   #forwarder(record: LogForwardRecord, name: string): Forwarder {
@@ -193,26 +188,14 @@ export class LogForwarding {
       ]);
   }
 
-  #syncTails(): void {
-    const containers = this.#containers();
-    const present = new Set<string>(containers.map(keyOf));
-    for (const id of [...this.#tails.keys()]) if (!present.has(id)) this.#tails.delete(id);
-    for (const container of containers) {
-      if (this.#tails.has(keyOf(container)) || this.#destinationsOf(container).length === 0) continue;
-      const controller = new AbortController();
-      const ended = this.#tail(container, AbortSignal.any([controller.signal, this.#stopped.signal]));
-      this.#tails.set(keyOf(container), { controller, ended });
-    }
-  }
-
-  /** Spools a container's last lines before it is removed. Polling alone would miss a container that exits immediately. */
+  /** Spools a container's last lines before it is removed. A tail alone would miss a container that exits immediately. */
   async finish(container: SourceContainer, engineId: string): Promise<void> {
     if (this.#destinationsOf(container).length === 0) return;
     const { clock, log } = this.#deps;
     const tail = this.#tails.get(keyOf(container));
     const timeout = new AbortController();
     const cancel = clock.after(FINISH_TIMEOUT_MS, () => timeout.abort());
-    // Keep an entry until the container is gone, so that polling does not start a new tail for it.
+    // Keep an entry until the container is gone, so that no new tail starts for it.
     this.#tails.set(keyOf(container), { controller: timeout, ended: Promise.resolve() });
     tail?.controller.abort();
     try {
@@ -226,17 +209,6 @@ export class LogForwarding {
     }
   }
 
-  #prunePositions(): void {
-    const present = new Set<string>(this.#containers().map(keyOf));
-    // If a spool cannot be opened, its forwarder reports the error.
-    for (const { forwarder } of this.#destinations.values()) forwarder.retain(present).catch(() => {});
-  }
-
-  #endTail(id: string): void {
-    this.#tails.get(id)?.controller.abort();
-    this.#tails.delete(id);
-  }
-
   #destinationsOf({ group, app }: Pick<SourceContainer, 'group' | 'app'>): readonly Destination[] {
     return [...this.#destinations.values()].filter(
       ({ record: { scope } }) =>
@@ -245,18 +217,21 @@ export class LogForwarding {
   }
 
   /** Follows a container's log until the container is removed or the destinations change. */
-  async #tail(container: SourceContainer, signal: AbortSignal): Promise<void> {
-    const { clock, log } = this.#deps;
-    while (!signal.aborted) {
-      try {
-        await this.#spoolLog(container, true, signal);
-        return;
-      } catch (error) {
-        if (!(error instanceof ShoalError)) throw error;
-        if (error.code === 'not-found') return;
-        log.debug({ container: container.id, code: error.code }, 'could not read a log for forwarding');
-        await pause(clock, RETRY_MS, signal);
-      }
+  async #tail(key: string, signal: AbortSignal): Promise<Result> {
+    const container = this.#containers().find((each) => keyOf(each) === key);
+    if (container === undefined) return void this.#tails.delete(key);
+    if (this.#tails.has(key) || this.#destinationsOf(container).length === 0) return;
+    const controller = new AbortController();
+    const spooled = this.#spoolLog(container, true, AbortSignal.any([signal, controller.signal]));
+    this.#tails.set(key, { controller, ended: spooled.catch(() => {}) });
+    try {
+      await spooled;
+    } catch (error) {
+      if (controller.signal.aborted || (error instanceof ShoalError && error.code === 'not-found')) return;
+      this.#tails.delete(key);
+      if (!(error instanceof ShoalError)) throw error;
+      this.#deps.log.debug({ container: container.id, code: error.code }, 'could not read a log for forwarding');
+      return { requeueAfterMs: RETRY_MS };
     }
   }
 

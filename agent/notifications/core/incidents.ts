@@ -43,14 +43,15 @@ function kindOf(operation: OperationRecord): string | undefined {
     : undefined;
 }
 
-/** Warns 14 days before expiry, or in the last sixth of a shorter lifetime, when renewal is overdue. */
+/** Returns when to warn: 14 days before expiry, or in the last sixth of a shorter lifetime, when renewal is overdue. */
+export const warnAtMs = ({ notBefore, notAfter }: Pick<Certificate, 'notBefore' | 'notAfter'>): number =>
+  Date.parse(notAfter) - Math.min(EXPIRY_WARNING_MS, (Date.parse(notAfter) - Date.parse(notBefore)) / 6);
+
 export function expiryOf(
   { name, state, notBefore, notAfter }: Pick<Certificate, 'name' | 'state' | 'notBefore' | 'notAfter'>,
   nowMs: number,
 ): Incident | undefined {
-  const endMs = Date.parse(notAfter);
-  if (state !== 'active' || endMs - nowMs > Math.min(EXPIRY_WARNING_MS, (endMs - Date.parse(notBefore)) / 6))
-    return undefined;
+  if (state !== 'active' || nowMs < warnAtMs({ notBefore, notAfter })) return undefined;
   return {
     id: `${name}/${notAfter}`,
     kind: 'certificate.expiring',

@@ -11,6 +11,7 @@ const BARRED_MS = 60 * 60_000;
 export class BarredVersions {
   readonly #store: Store;
   readonly #clock: Clock;
+  /** On the monotonic clock. The store has the time of day. */
   readonly #untilMs = new Map<string, number>();
 
   constructor(store: Store, clock: Clock) {
@@ -20,25 +21,29 @@ export class BarredVersions {
 
   async load(): Promise<void> {
     for await (const [key, value] of this.#store.entries(PREFIX))
-      this.#untilMs.set(key, Number(new TextDecoder().decode(value)));
+      this.#untilMs.set(key, Number(new TextDecoder().decode(value)) - this.#clock.nowMs() + this.#clock.monotonicMs());
   }
 
   add({ appUid, version, specHash }: ContainerIdentity): void {
-    this.#untilMs.set(`${PREFIX}${appUid}/${revisionOf(version, specHash)}`, this.#clock.nowMs() + BARRED_MS);
+    this.#untilMs.set(`${PREFIX}${appUid}/${revisionOf(version, specHash)}`, this.#clock.monotonicMs() + BARRED_MS);
   }
 
   /** An older steward sends no revision, so all versions of the app match. */
   has({ appUid, revision = '' }: Requirement): boolean {
-    const nowMs = this.#clock.nowMs();
+    const nowMs = this.#clock.monotonicMs();
     return [...this.#untilMs].some(([key, ms]) => ms > nowMs && key.startsWith(`${PREFIX}${appUid}/${revision}`));
   }
 
   /** Writes the entries and deletes expired ones. It fails while the disk is full. */
   async save(): Promise<void> {
-    const nowMs = this.#clock.nowMs();
+    const nowMs = this.#clock.monotonicMs();
     const writes = [...this.#untilMs].map(([key, ms]) =>
       ms > nowMs
-        ? { type: 'put' as const, key, value: new TextEncoder().encode(String(ms)) }
+        ? {
+            type: 'put' as const,
+            key,
+            value: new TextEncoder().encode(String(Math.round(ms - nowMs + this.#clock.nowMs()))),
+          }
         : { type: 'del' as const, key },
     );
     await this.#store.write(writes);

@@ -2,7 +2,7 @@ import { extraName, extrasOf, PAUSE } from '../../../protocol/extra-containers.t
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { formatBytes } from '../../../protocol/units.ts';
-import { pause } from '../../lib/pause.ts';
+import type { Controller, Controllers, Result } from '../../lib/controllers/controller.ts';
 import { type ContainerIdentity, engineIdOf, type ManagedContainer, type Reason } from '../core/container.ts';
 import {
   addScan,
@@ -37,6 +37,7 @@ interface DiskGuardDeps
     HostAgentOptions,
     'engine' | 'clock' | 'log' | 'store' | 'identity' | 'mountFiles' | 'onEvent' | 'teamOf' | 'volumeQuotaBytesOf'
   > {
+  readonly controllers: Controllers;
   readonly meter: DiskMeter;
   /** Returns Docker's data directory, or undefined while Docker is down. */
   readonly dataRoot: () => string | undefined;
@@ -55,45 +56,41 @@ interface Replica {
 export class DiskGuard {
   readonly barred: BarredVersions;
   readonly #deps: DiskGuardDeps;
-  readonly #stopped = new AbortController();
+  readonly #volumeQuotas: Controller;
   readonly #history = new Map<string, { readonly lastFree: number; readonly scans: readonly DiskScan[] }>();
   /** The size of each writable file's copy when the disks last had room. */
   #copyBytes: ReadonlyMap<string | undefined, number> | undefined;
   #isSaved = true;
-  #isMeasuringVolumes = false;
+  /** The low disk whose named volumes are being measured. */
+  #lowDisk: { readonly level: Level; readonly replicas: readonly Replica[] } | undefined;
   #warnAtMs = 0;
 
   constructor(deps: DiskGuardDeps) {
     this.#deps = deps;
     this.barred = new BarredVersions(deps.store, deps.clock);
+    deps.controllers.define({
+      name: 'disk-guard',
+      debounceMs: CHECK_MAX_MS,
+      retry: { firstMs: RETRY_MS, maxMs: RETRY_MS },
+      reconcile: (_key, signal) => this.#check(signal),
+    });
+    // Large volumes take minutes to measure, and the other checks cannot wait for that.
+    this.#volumeQuotas = deps.controllers.define({
+      name: 'volume-quotas',
+      reconcile: (_key, signal) => this.#enforceVolumeQuotas(signal),
+    });
   }
 
-  /** Runs until `stop`. */
-  async run(): Promise<void> {
-    const { clock, log } = this.#deps;
-    const { signal } = this.#stopped;
-    for (let delayMs = CHECK_MAX_MS; await pause(clock, delayMs, signal); ) {
-      delayMs = await this.#check().catch((error: unknown) => {
-        if (!signal.aborted) log.warn({ error }, 'failed to check the disk use of containers');
-        return RETRY_MS;
-      });
-    }
-  }
-
-  stop(): void {
-    this.#stopped.abort();
-  }
-
-  /** Returns the time until the next check. */
-  async #check(): Promise<number> {
+  async #check(signal: AbortSignal): Promise<Result> {
     const levels = await this.#levels();
-    if (levels.some((level) => isScanDue(level, this.#history.get(level.key)?.lastFree))) await this.#scan(levels);
+    if (levels.some((level) => isScanDue(level, this.#history.get(level.key)?.lastFree)))
+      await this.#scan(levels, signal);
     if (!this.#isSaved && !levels.some(isCritical))
       this.#isSaved = await this.barred.save().then(
         () => true,
         () => false,
       );
-    return Math.min(CHECK_MAX_MS, ...levels.map(checkDelayMs));
+    return { requeueAfterMs: Math.min(CHECK_MAX_MS, ...levels.map(checkDelayMs)) };
   }
 
   async #levels(): Promise<Level[]> {
@@ -106,8 +103,8 @@ export class DiskGuard {
     );
   }
 
-  async #scan(levels: readonly Level[]): Promise<void> {
-    const replicas = await this.#measure();
+  async #scan(levels: readonly Level[], signal: AbortSignal): Promise<void> {
+    const replicas = await this.#measure(signal);
     const after = await this.#levels();
     for (const level of levels) {
       const { key, free } = level;
@@ -118,12 +115,12 @@ export class DiskGuard {
       const scan = { atMs: this.#deps.clock.monotonicMs(), free: Math.min(free, now.free), held };
       const { fillers, kept } = findFillers(now, scans, scan, (id) => replicas.get(id)?.identity.group);
       this.#history.set(key, { lastFree: free, scans: addScan(kept, scan, level) });
-      await Promise.all(fillers.flatMap((id) => replicas.get(id) ?? []).map((each) => this.#remove(each, now)));
+      await Promise.all(fillers.flatMap((id) => replicas.get(id) ?? []).map((each) => this.#remove(each, now, signal)));
       if (!isLow(now)) continue;
       this.#warn(now);
-      // Large volumes take minutes to measure, and the other checks cannot wait for that.
-      if (fillers.length === 0 && level.unit === 'bytes' && free < lastFree)
-        void this.#enforceVolumeQuotas(now, [...replicas.values()]);
+      if (fillers.length > 0 || level.unit !== 'bytes' || free >= lastFree) continue;
+      this.#lowDisk ??= { level: now, replicas: [...replicas.values()] };
+      this.#volumeQuotas.wake();
     }
     if (after.some(isLow)) return;
     // A disk that gets low again is a new incident.
@@ -132,10 +129,10 @@ export class DiskGuard {
     this.#copyBytes = new Map(uses.map(({ copy, bytes }) => [copy, bytes]));
   }
 
-  async #measure(): Promise<ReadonlyMap<ContainerId, Replica>> {
+  async #measure(signal: AbortSignal): Promise<ReadonlyMap<ContainerId, Replica>> {
     const { containers, meter } = this.#deps;
     const identities = containers().flatMap(({ identity, lifecycle }) => (engineIdOf(lifecycle) ? identity : []));
-    const measured = await meter.measure(identities.flatMap(dockerNamesOf), this.#stopped.signal);
+    const measured = await meter.measure(identities.flatMap(dockerNamesOf), signal);
     return new Map(
       identities.map((identity) => {
         const parts = dockerNamesOf(identity).map((name) => measured.get(name));
@@ -145,7 +142,7 @@ export class DiskGuard {
     );
   }
 
-  async #remove({ identity, uses = [] }: Replica, level: Level): Promise<void> {
+  async #remove({ identity, uses = [] }: Replica, level: Level, signal: AbortSignal): Promise<void> {
     const [largest] = uses.toSorted((a, b) => amountOf([b], level) - amountOf([a], level));
     if (largest === undefined) return;
     const copy = isCritical(level) && this.#isAllNew(largest) ? largest.copy : undefined;
@@ -155,46 +152,44 @@ export class DiskGuard {
       free: describe(level.free, level.unit),
       place: msg(copy === undefined ? PLACES[largest.kind] : 'runtime.disk-copy-reset'),
     });
-    await this.#kill(identity, level, detail);
+    await this.#kill(identity, level, detail, signal);
     if (copy !== undefined) await this.#deps.mountFiles.removeCopy(copy);
   }
 
   /** For each team that has more than its quota on a disk, removes the replicas with its largest volumes. The volumes are kept. */
-  async #enforceVolumeQuotas(level: Level, replicas: readonly Replica[]): Promise<void> {
-    if (this.#isMeasuringVolumes) return;
-    this.#isMeasuringVolumes = true;
-    const { meter, teamOf, volumeQuotaBytesOf, log } = this.#deps;
+  async #enforceVolumeQuotas(signal: AbortSignal): Promise<void> {
+    if (this.#lowDisk === undefined) return;
+    const { level, replicas } = this.#lowDisk;
+    const { meter, teamOf, volumeQuotaBytesOf } = this.#deps;
     try {
       for (const [team, own] of Map.groupBy(replicas, ({ identity }) => teamOf?.(identity.group))) {
         const quotaBytes = team === undefined ? undefined : volumeQuotaBytesOf?.(team);
         if (team === undefined || quotaBytes === undefined) continue;
         const volumes = new Map<ContainerIdentity, ReadonlyMap<string, number>>();
         for (const { identity } of own)
-          volumes.set(
-            identity,
-            await meter.measureVolumes(dockerNamesOf(identity), level.device, this.#stopped.signal),
-          );
+          volumes.set(identity, await meter.measureVolumes(dockerNamesOf(identity), level.device, signal));
         const detail = msg('runtime.over-volume-quota', {
           host: this.#deps.identity.hostName,
           team,
           quota: formatBytes(quotaBytes),
         });
-        await Promise.all(findOverQuota(volumes, quotaBytes).map((identity) => this.#kill(identity, level, detail)));
+        await Promise.all(
+          findOverQuota(volumes, quotaBytes).map((identity) => this.#kill(identity, level, detail, signal)),
+        );
       }
-    } catch (error) {
-      if (!this.#stopped.signal.aborted) log.warn({ error }, 'failed to measure named volumes');
+    } finally {
+      this.#lowDisk = undefined;
     }
-    this.#isMeasuringVolumes = false;
   }
 
-  async #kill(identity: ContainerIdentity, level: Level, detail: Message): Promise<void> {
+  async #kill(identity: ContainerIdentity, level: Level, detail: Message, signal: AbortSignal): Promise<void> {
     const { engine, discard, log } = this.#deps;
     log.warn({ container: identity.name, path: level.path }, 'removing a container that fills the disk');
     this.barred.add(identity);
     this.#isSaved = false;
     discard(identity.containerId, { code: 'disk-full', detail });
     // It would keep writing during its grace period. Docker refuses this for containers that have already exited.
-    await Promise.allSettled(dockerNamesOf(identity).map((name) => engine.kill(name, 'SIGKILL', this.#stopped.signal)));
+    await Promise.allSettled(dockerNamesOf(identity).map((name) => engine.kill(name, 'SIGKILL', signal)));
   }
 
   /** A copy that has grown gradually may be a database, and is never deleted. */

@@ -4,7 +4,7 @@ import { DockerEngine } from '../../../agent/docker/dockerode/docker-engine.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { systemClock } from '../../../agent/lib/system-clock.ts';
 import { FakeStore } from '../../../agent/mesh/store-fake.ts';
-import { HostAgent } from '../../../agent/runtime/host-agent.ts';
+import type { HostAgent } from '../../../agent/runtime/host-agent.ts';
 import { FakeMountFiles } from '../../../agent/runtime/mount-files-fake.ts';
 import { NetProber } from '../../../agent/runtime/net-prober.ts';
 import { createMachine } from '../../../agent/runtime/system-machine.ts';
@@ -12,6 +12,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { ContainerId, HostId, MeshId } from '../../../protocol/ids.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
 import { FakeAuctioneer } from '../../unit/runtime/auctioneer-fake.ts';
+import { StandaloneAgent } from '../../unit/runtime/standalone-agent.ts';
 import { RealHost } from './real-host.ts';
 
 const host = new RealHost('enghost');
@@ -27,7 +28,7 @@ class RealWorld extends FakeAuctioneer {
   agent = this.newAgent();
 
   newAgent(): HostAgent {
-    return new HostAgent({
+    return new StandaloneAgent({
       identity: {
         hostId: '12D3KooWQYhTNQdmr3ArTeUHRYzFg94BKyTkoWBDWez9kSCVe2Xo' as HostId,
         hostName: 'h1',

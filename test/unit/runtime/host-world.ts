@@ -3,7 +3,7 @@ import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { FakeStore } from '../../../agent/mesh/store-fake.ts';
 import { FakeDiskMeter } from '../../../agent/runtime/disk-guard/disk-meter-fake.ts';
-import { HostAgent } from '../../../agent/runtime/host-agent.ts';
+import type { HostAgent } from '../../../agent/runtime/host-agent.ts';
 import { FakeMachine } from '../../../agent/runtime/machine-fake.ts';
 import { FakeMountFiles } from '../../../agent/runtime/mount-files-fake.ts';
 import type { HostEvent } from '../../../agent/runtime/options.ts';
@@ -12,6 +12,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId, MeshId } from '../../../protocol/ids.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
 import { FakeAuctioneer } from './auctioneer-fake.ts';
+import { StandaloneAgent } from './standalone-agent.ts';
 
 const hostId = '12D3KooWQYhTNQdmr3ArTeUHRYzFg94BKyTkoWBDWez9kSCVe2Xo' as HostId;
 const meshId = 'mesh-one' as MeshId;
@@ -47,7 +48,7 @@ export class HostWorld extends FakeAuctioneer {
   }
 
   newAgent(mesh = meshId): HostAgent {
-    return new HostAgent({
+    return new StandaloneAgent({
       identity: { hostId, hostName: 'h1', meshId: mesh, agentVersion: '1', zone: 'z1', labels: { disk: 'ssd' } },
       engine: this.engine,
       machine: this.machine,

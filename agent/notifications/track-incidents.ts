@@ -1,0 +1,88 @@
+import { notificationLimits } from '../../protocol/schemas/notification.ts';
+import { ownerOf } from '../access/core/access.ts';
+import { appRecords } from '../apps/records.ts';
+import { catalogViewOf } from '../catalog/catalog.ts';
+import { operationRecords } from '../catalog/records.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
+import { certificatesModule } from '../certificates/index.ts';
+import { eventKinds } from '../events/records.ts';
+import type { HostsServices } from '../hosts/index.ts';
+import { routeRecords } from '../ingress/records.ts';
+import type { Clock } from '../lib/clock.ts';
+import { watch } from '../lib/controllers/controller.ts';
+import { fairShare } from '../lib/core/fair-share.ts';
+import { type Incident, warnAtMs } from './core/incidents.ts';
+import { findIncidents, type GroupIncident, type IncidentSources } from './find-incidents.ts';
+import { channelRecords, STEWARD_KEY } from './records.ts';
+
+export const CHECK_MS = 10_000;
+const CHECK_SNAPSHOTS_MS = 60_000;
+/** In the order in which they are reported, after hosts and apps. */
+const OTHER_SUBJECTS = ['routes', 'certificates', 'snapshots', 'failures'];
+
+export interface TrackerDeps extends IncidentSources, Pick<HostsServices, 'controllers' | 'hostChanges'> {
+  readonly clock: Clock;
+}
+
+/** Keeps the incidents up to date on the steward while a channel exists, and returns a function that lists them. */
+export function trackIncidents(deps: TrackerDeps): () => Incident[] {
+  const { catalog, view, hostChanges, platform, clock } = deps;
+  const found = new Map<string, GroupIncident[]>();
+  let statuses = new Map<string, string>();
+  const isUsed = () => catalog.keys(channelRecords.prefix()).length > 0;
+  const ifUsed = (...subjects: string[]) => (isUsed() ? subjects : []);
+  const subjectsOf = (apps: Iterable<string>) => ['routes', ...[...apps].map((app) => appRecords.prefix() + app)];
+
+  /** A host's effective status also changes with time, so it is polled. */
+  function wakeAppsOfChangedHosts(): void {
+    const before = statuses;
+    statuses = new Map(view.memberIds().map((hostId) => [hostId, view.effectiveStatusOf(hostId).hostStatus]));
+    const changed = view.memberIds().filter((hostId) => statuses.get(hostId) !== before.get(hostId));
+    for (const subject of changed.flatMap((hostId) => subjectsOf(view.appsOn(hostId)))) controller.wake(subject, 0);
+  }
+
+  function delayOf(subject: string): number | undefined {
+    if (subject === 'hosts') return CHECK_MS;
+    if (subject === 'snapshots') return found.has(subject) ? CHECK_MS : CHECK_SNAPSHOTS_MS;
+    if (subject !== 'certificates') return undefined;
+    const delaysMs = platform.certificates.list().map((each) => warnAtMs(each) - clock.nowMs());
+    return Math.min(...delaysMs.filter((ms) => ms > 0));
+  }
+
+  const controller = deps.controllers.define({
+    name: 'incidents',
+    watches: [
+      watchRecords(catalog, [channelRecords]),
+      watchRecords(catalog, [appRecords], (key) => ifUsed(key, 'routes')),
+      watchRecords(catalog, [routeRecords, ...certificatesModule.records], () => ifUsed('routes', 'certificates')),
+      watchRecords(catalog, [operationRecords, ...eventKinds], () => ifUsed('failures')),
+      watch(hostChanges.record, (_record, apps) => (isUsed() ? subjectsOf(apps) : [])),
+      watch(hostChanges.liveness, (hostId) => ifUsed('hosts', ...subjectsOf(view.appsOn(hostId)))),
+      watch(hostChanges.members),
+    ],
+    keys: () => (isUsed() ? ['hosts', ...catalog.keys(appRecords.prefix()), ...OTHER_SUBJECTS] : []),
+    stewardKey: () => STEWARD_KEY,
+    requires: ['synced'],
+    debounceMs: CHECK_MS / 2,
+    reconcile(subject) {
+      found.delete(subject);
+      if (!isUsed()) return;
+      const incidents = findIncidents(deps, subject, clock.nowMs());
+      if (incidents.length > 0) found.set(subject, incidents);
+      if (subject === 'hosts') wakeAppsOfChangedHosts();
+      return { requeueAfterMs: delayOf(subject) };
+    },
+    forget: (subject) => found.delete(subject),
+  });
+
+  return () => {
+    const apps = [...found.keys()].filter(appRecords.owns).sort();
+    const all = ['hosts', ...apps, ...OTHER_SUBJECTS].flatMap((subject) => found.get(subject) ?? []);
+    // An app that is down is not also reported as degraded.
+    const covered = new Set(all.map(({ id }) => `degraded/${id}`));
+    const shown = all.filter(({ id }) => !covered.has(id));
+    // Teams take turns, so that none can hide the others' incidents.
+    const teamOf = ({ group }: GroupIncident) => group && ownerOf(catalogViewOf(catalog), 'group', group);
+    return fairShare(shown, teamOf, notificationLimits.incidents).map(({ group: _group, ...incident }) => incident);
+  };
+}
