@@ -29,10 +29,6 @@ export class SegmentStore {
     return [...this.#segments.values()];
   }
 
-  get isEmpty(): boolean {
-    return this.#segments.size === 0;
-  }
-
   /** Reads the list of files from disk. */
   load(): Promise<void> {
     return this.#lock.run(async () => {

@@ -9,6 +9,8 @@ import type { CatalogServices } from '../catalog/index.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Result } from '../lib/controllers/controller.ts';
+import { nowSinceMs } from '../lib/elapsed.ts';
+import { hlcMs } from '../mesh/core/records/hlc.ts';
 import type { Acme, AcmeOutcome } from './acme.ts';
 import { type Inventory, keyPurposes } from './core/inventory.ts';
 import { backOffMs, isOrderDue, nextAttempt, orderOf } from './core/renewal.ts';
@@ -41,10 +43,15 @@ export class AcmeOrders {
   async reconcile(name: string, signal: AbortSignal): Promise<Result> {
     const [inventory, nowMs] = [this.#deps.inventory(), this.#deps.clock.monotonicMs()];
     const { acme } = inventory;
-    if (acme === undefined || !isOrderDue(inventory, name)) {
+    const order = orderOf(inventory, name);
+    const nextMs = order === undefined ? 0 : Date.parse(order.nextAttemptAt);
+    // A delay that the server asked for began when the record was written.
+    const hlc = this.#deps.catalog.record(orderRecords.key(name))?.hlc;
+    const sinceMs = Math.min(hlc ? hlcMs(hlc) : 0, nextMs - backOffMs(order?.attempts ?? 1));
+    const steadyNowMs = nowSinceMs(this.#deps.clock, sinceMs);
+    if (acme === undefined || !isOrderDue(inventory, name, steadyNowMs)) {
       this.forget(name);
-      const backOffLeftMs = Date.parse(orderOf(inventory, name)?.nextAttemptAt ?? '') - inventory.nowMs;
-      return backOffLeftMs > 0 ? { requeueAfterMs: backOffLeftMs } : undefined;
+      return nextMs > steadyNowMs ? { requeueAfterMs: nextMs - steadyNowMs } : undefined;
     }
     const wait = this.#waits.get(name);
     const untilMs = wait?.settingsAt === acme.updatedAt ? wait.untilMs : nowMs + PROPAGATION_MS;

@@ -8,6 +8,7 @@ import type { Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Controller, Controllers, Result } from '../lib/controllers/controller.ts';
 import { fairEvictions } from '../lib/core/fair-evictions.ts';
+import { elapsedMs } from '../lib/elapsed.ts';
 import type { Folder } from '../lib/folder.ts';
 import type { Log } from '../lib/log.ts';
 import { LineJoiner } from './core/line-joiner.ts';
@@ -113,7 +114,7 @@ export class LastOutputs {
   }
 
   #isExpired({ removedAt }: LastOutput): boolean {
-    return this.#deps.clock.nowMs() - Date.parse(removedAt) > limits.lastOutputMs;
+    return elapsedMs(this.#deps.clock, removedAt) > limits.lastOutputMs;
   }
 
   #load(): Promise<void> {

@@ -8,6 +8,8 @@ import { eventKinds, type eventRecords } from '../events/records.ts';
 import { isReachable, isSettled } from '../hosts/core/placed-container.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { IngressApi } from '../ingress/api.ts';
+import type { Clock } from '../lib/clock.ts';
+import { elapsedMs } from '../lib/elapsed.ts';
 import { overdueVolumes } from '../snapshots/core/schedules.ts';
 import { expiryOf, failureOf, type Incident } from './core/incidents.ts';
 
@@ -16,6 +18,7 @@ const SNAPSHOT_OVERDUE_MS = 300_000;
 
 export interface IncidentSources {
   readonly catalog: Catalog;
+  readonly clock: Clock;
   readonly view: MeshView;
   readonly platform: CertificatesApi & IngressApi;
 }
@@ -23,12 +26,13 @@ export interface IncidentSources {
 export type GroupIncident = Incident & { readonly group?: string | undefined };
 
 /** Returns the current incidents of one subject, which is one of the names below or the key of an app. */
-export function findIncidents(sources: IncidentSources, subject: string, nowMs: number): GroupIncident[] {
-  const { catalog, view, platform } = sources;
+export function findIncidents(sources: IncidentSources, subject: string): GroupIncident[] {
+  const { catalog, view, platform, clock } = sources;
+  const nowMs = clock.nowMs();
   if (subject === 'hosts') return [...downHosts(view), ...unhealthyHosts(view)];
   if (subject === 'routes') return degradedApps(sources);
   if (subject === 'certificates') return platform.certificates.list().flatMap((each) => expiryOf(each, nowMs) ?? []);
-  if (subject === 'failures') return eventKinds.flatMap((kind) => [...failuresIn(kind, catalog, nowMs)]);
+  if (subject === 'failures') return eventKinds.flatMap((kind) => [...failuresIn(kind, sources)]);
   if (subject !== 'snapshots') return downApp(sources, subject);
   return overdueVolumes(catalogViewOf(catalog), nowMs - SNAPSHOT_OVERDUE_MS).map(({ group, name }) => ({
     id: `snapshot/${group}/${name}`,
@@ -80,11 +84,11 @@ function degradedApps({ catalog, platform }: IncidentSources): GroupIncident[] {
   return [...byApp.values()];
 }
 
-function* failuresIn(kind: typeof eventRecords, catalog: Catalog, nowMs: number): Generator<GroupIncident> {
+function* failuresIn(kind: typeof eventRecords, { catalog, clock }: IncidentSources): Generator<GroupIncident> {
   for (const key of catalog.keys(kind.prefix()).toReversed()) {
     const event = kind.owns(key) ? catalog.get(key)?.value : undefined;
     if (event === undefined) continue;
-    if (nowMs - Date.parse(event.at) > EVENT_WINDOW_MS) return;
+    if (elapsedMs(clock, event.at) > EVENT_WINDOW_MS) return;
     const operation =
       event.kind === 'operation.failed' ? catalog.get(operationRecords.key(event.operation as OperationId)) : undefined;
     const failure = failureOf(event, operation?.value);

@@ -8,7 +8,6 @@ import { certificatesModule } from '../certificates/index.ts';
 import { eventKinds } from '../events/records.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import { routeRecords } from '../ingress/records.ts';
-import type { Clock } from '../lib/clock.ts';
 import { watch } from '../lib/controllers/controller.ts';
 import { fairShare } from '../lib/core/fair-share.ts';
 import { type Incident, warnAtMs } from './core/incidents.ts';
@@ -20,9 +19,7 @@ const CHECK_SNAPSHOTS_MS = 60_000;
 /** In the order in which they are reported, after hosts and apps. */
 const OTHER_SUBJECTS = ['routes', 'certificates', 'snapshots', 'failures'];
 
-export interface TrackerDeps extends IncidentSources, Pick<HostsServices, 'controllers' | 'hostChanges'> {
-  readonly clock: Clock;
-}
+export type TrackerDeps = IncidentSources & Pick<HostsServices, 'controllers' | 'hostChanges'>;
 
 /** Keeps the incidents up to date on the steward while a channel exists, and returns a function that lists them. */
 export function trackIncidents(deps: TrackerDeps): () => Incident[] {
@@ -67,7 +64,7 @@ export function trackIncidents(deps: TrackerDeps): () => Incident[] {
     reconcile(subject) {
       found.delete(subject);
       if (!isUsed()) return;
-      const incidents = findIncidents(deps, subject, clock.nowMs());
+      const incidents = findIncidents(deps, subject);
       if (incidents.length > 0) found.set(subject, incidents);
       if (subject === 'hosts') wakeAppsOfChangedHosts();
       return { requeueAfterMs: delayOf(subject) };

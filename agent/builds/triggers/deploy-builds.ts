@@ -5,6 +5,7 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { localContext, predictVerdict } from '../../apps/local-decisions.ts';
 import { appRecords } from '../../apps/records.ts';
 import { resolveSpec } from '../../apps/routes/resolve-image.ts';
+import { elapsedMs } from '../../lib/elapsed.ts';
 import { runningOperationOf } from '../../stacks/core/stacks.ts';
 import { stackRecords } from '../../stacks/records.ts';
 import { deployedServices } from '../../stacks/stored-changes.ts';
@@ -37,7 +38,7 @@ export async function deployBuilds(task: TriggerTask): Promise<void> {
     if (!isDue(task, build)) continue;
     const step = await startRollout(task, build).catch((error: unknown): DeployStep => {
       if (!(error instanceof ShoalError) || task.signal.aborted) throw error;
-      const isRecent = task.deps.clock.nowMs() - Date.parse(build.finishedAt ?? '') < RETRY_FOR_MS;
+      const isRecent = elapsedMs(task.deps.clock, build.finishedAt ?? '') < RETRY_FOR_MS;
       if (isRecent && (errors[error.code].retryable || error.code === 'precondition-failed')) throw error;
       return { state: 'failed', reason: error.codedMessage };
     });

@@ -1,6 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { WebhookDelivery } from '../../../protocol/schemas/build-trigger.ts';
+import { elapsedMs } from '../../lib/elapsed.ts';
 import { matchesRef } from '../core/refs.ts';
 import type { GitRef } from '../source/git.ts';
 import { isBuilt } from './core/build-history.ts';
@@ -28,7 +29,7 @@ export async function handleDeliveries(task: TriggerTask): Promise<void> {
   } catch (error) {
     if (!(error instanceof ShoalError) || task.signal.aborted) throw error;
     for (const delivery of pending) {
-      const isExpired = task.deps.clock.nowMs() - Date.parse(delivery.receivedAt) > RETRY_FOR_MS;
+      const isExpired = elapsedMs(task.deps.clock, delivery.receivedAt) > RETRY_FOR_MS;
       await settle(task, delivery, isExpired ? 'failed' : 'pending', error.codedMessage);
       if (isExpired && delivery === pending[0]) report(task, error.codedMessage);
     }

@@ -49,10 +49,11 @@ export function orderOf({ view, acme }: Inventory, name: string): OrderRecord | 
   return order?.settingsAt === acme?.updatedAt ? order : undefined;
 }
 
-export function isOrderDue(inventory: Inventory, name: string): boolean {
+/** @param nowMs the time against which the back-off is measured */
+export function isOrderDue(inventory: Inventory, name: string, nowMs = inventory.nowMs): boolean {
   if (!needsAcmeCertificate(inventory, name)) return false;
   const order = orderOf(inventory, name);
-  return order === undefined || Date.parse(order.nextAttemptAt) <= inventory.nowMs;
+  return order === undefined || Date.parse(order.nextAttemptAt) <= nowMs;
 }
 
 /** Returns the record of the next attempt. It already contains the back-off, in case the agent dies during the attempt. */

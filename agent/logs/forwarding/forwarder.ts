@@ -104,7 +104,7 @@ export class Forwarder {
   }
 
   async #run(): Promise<void> {
-    const { clock, log } = this.#deps;
+    const { clock } = this.#deps;
     const { signal } = this.#stopped;
     try {
       this.#openedSpool = await this.#spool;
@@ -120,7 +120,6 @@ export class Forwarder {
         this.#lastError = undefined;
       } catch (error) {
         if (signal.aborted) return;
-        if (!(error instanceof ShoalError) && failures === 0) log.error({ error }, 'log forwarding failed; will retry');
         this.#lastError = messageOfError(error);
         failures += 1;
         await pause(clock, backoffMs(failures, BACKOFF_MS, BACKOFF_MAX_MS) * (0.5 + clock.random() / 2), signal);

@@ -1,5 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { stewardKeyOf } from '../../../agent/certificates/records.ts';
+import { verbatim } from '../../../protocol/messages/message.ts';
 import type { MemoryHost } from '../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { deployed, deployOf, onMesh } from '../framework/agent-scenario.ts';
@@ -120,10 +121,25 @@ describe('an ACME certificate', () => {
       await addRoute(mesh, NAME);
       await mesh.until('the order starts', () => mesh.acme.orders.length === 1);
       mesh.kill(mesh.stewardOf(stewardKeyOf(NAME)));
-      await mesh.advance(90_000);
+      // A step of the clock does not end the back-off.
+      skip(mesh, 60 * MINUTE_MS);
+      await mesh.advance(4 * MINUTE_MS);
       expect(mesh.acme.orders).toHaveLength(1);
-      skip(mesh, 5 * MINUTE_MS);
       await served(mesh, NAME, by('Fake ACME'));
+    }));
+
+  it('is ordered again when the server allows it, and is replaced as soon as it expires', () =>
+    onMesh({ hosts: 1 }, async (mesh) => {
+      const refusal = { ok: false, reason: verbatim('rate limited'), retryAfterMs: 7 * MINUTE_MS } as const;
+      vi.spyOn(mesh.acme, 'order').mockResolvedValueOnce(refusal);
+      mesh.acme.lifetimeMs = 5.5 * MINUTE_MS;
+      await deployed(mesh, 1, deployOf('web', 1));
+      await setAcme(mesh, true);
+      await addRoute(mesh, NAME);
+      await mesh.advance(7 * MINUTE_MS);
+      expect(mesh.acme.orders).toEqual([]);
+      await served(mesh, NAME, by('Fake ACME'), 30_000);
+      await served(mesh, NAME, by('Shoal CA'), 35_000);
     }));
 
   it('backs off while the server is down or refuses, even across restarts, and the name is served meanwhile', () =>
@@ -142,7 +158,7 @@ describe('an ACME certificate', () => {
 
       mesh.acme.isDown = false;
       mesh.acme.passesChallenge = () => false;
-      skip(mesh, 5 * MINUTE_MS);
+      await mesh.advance(4 * MINUTE_MS);
       await failsWith('certificates.challenge-failed');
       expect(listed(mesh.host(2))).toMatchObject({ source: 'mesh-ca', state: 'active', order: { attempts: 2 } });
       await served(mesh, NAME, by('Shoal CA'), 0);

@@ -30,6 +30,21 @@ it('reports a lost host and its app once, also across a steward change', () =>
     expect(kinds).toEqual(['host.lost', 'app.down', 'host.lost']);
   }));
 
+it('reports nothing for a host and its app that are back within the grace period, and reports them when Docker stays down', () =>
+  onMesh({ hosts: 3 }, async (mesh) => {
+    const kinds = await addChannel(mesh);
+    const other = (mesh.stewardOf('notifications') % 3) + 1;
+    await deployed(mesh, 1, deployOf('web', 1, { constraints: [{ label: 'host', op: 'in', values: [`h${other}`] }] }));
+    mesh.kill(other);
+    await mesh.advance(20_000);
+    await mesh.restart(other);
+    await mesh.advance(180_000);
+    expect(kinds).toEqual([]);
+    mesh.host(other).engine.crash();
+    await mesh.until('both are reported', () => kinds.length === 2, 150_000);
+    expect(kinds.toSorted()).toEqual(['app.down', 'host.lost']);
+  }));
+
 it('stops after 8 attempts to report a failed deploy', () =>
   onMesh({ hosts: 1 }, async (mesh) => {
     const kinds = await addChannel(mesh, 'HTTP 500');

@@ -2,12 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { listCertificates } from '../../../agent/certificates/core/certificate-list.ts';
 import { readInventory, selectServed } from '../../../agent/certificates/core/inventory.ts';
 import { isPublicName } from '../../../agent/certificates/core/names.ts';
-import {
-  backOffMs,
-  isOrderDue,
-  needsMeshCertificate,
-  obsoleteRecords,
-} from '../../../agent/certificates/core/renewal.ts';
+import { backOffMs, isOrderDue, needsMeshCertificate, obsoleteKeys } from '../../../agent/certificates/core/renewal.ts';
 import { acmeRecord, issuedRecords, orderRecords } from '../../../agent/certificates/records.ts';
 import { type IssuedRecord, LETS_ENCRYPT_DIRECTORY } from '../../../protocol/schemas/certificate.ts';
 import { World } from '../../framework/model-world.ts';
@@ -153,7 +148,7 @@ describe('renewal', () => {
 
   it('deletes only what has no route and has expired', () => {
     const full = world().issued('mesh-ca', 90).issued('acme', 60).failed(50).uploaded('own', NAME, 1);
-    const keys = (day: number, names: string[]) => obsoleteRecords(full.on(day, names)).map(({ key }) => key);
+    const keys = (day: number, names: string[]) => obsoleteKeys(full.on(day, names), NAME);
     expect(keys(100, [NAME])).toEqual([]);
     expect(keys(50, [])).toEqual([]);
     expect(keys(60, [])).toEqual([`certificates/acme/${NAME}`, `orders/${NAME}`]);
