@@ -25,37 +25,30 @@ export type TrackerDeps = IncidentSources & Pick<HostsServices, 'controllers' | 
 export function trackIncidents(deps: TrackerDeps): () => Incident[] {
   const { catalog, view, hostChanges, platform, clock } = deps;
   const found = new Map<string, GroupIncident[]>();
-  let statuses = new Map<string, string>();
   const isUsed = () => catalog.keys(channelRecords.prefix()).length > 0;
   const ifUsed = (...subjects: string[]) => (isUsed() ? subjects : []);
-  const subjectsOf = (apps: Iterable<string>) => ['routes', ...[...apps].map((app) => appRecords.prefix() + app)];
-
-  /** A host's effective status also changes with time, so it is polled. */
-  function wakeAppsOfChangedHosts(): void {
-    const before = statuses;
-    statuses = new Map(view.memberIds().map((hostId) => [hostId, view.effectiveStatusOf(hostId).hostStatus]));
-    const changed = view.memberIds().filter((hostId) => statuses.get(hostId) !== before.get(hostId));
-    for (const subject of changed.flatMap((hostId) => subjectsOf(view.appsOn(hostId)))) controller.wake(subject, 0);
-  }
+  const subjectsOf = (apps: Iterable<string>) => [
+    'hosts',
+    'routes',
+    ...[...apps].map((app) => appRecords.prefix() + app),
+  ];
 
   function delayOf(subject: string): number | undefined {
-    if (subject === 'hosts') return CHECK_MS;
     if (subject === 'snapshots') return found.has(subject) ? CHECK_MS : CHECK_SNAPSHOTS_MS;
     if (subject !== 'certificates') return undefined;
     const delaysMs = platform.certificates.list().map((each) => warnAtMs(each) - clock.nowMs());
     return Math.min(...delaysMs.filter((ms) => ms > 0));
   }
 
-  const controller = deps.controllers.define({
+  deps.controllers.define({
     name: 'incidents',
     watches: [
       watchRecords(catalog, [channelRecords]),
       watchRecords(catalog, [appRecords], (key) => ifUsed(key, 'routes')),
       watchRecords(catalog, [routeRecords, ...certificatesModule.records], () => ifUsed('routes', 'certificates')),
       watchRecords(catalog, [operationRecords, ...eventKinds], () => ifUsed('failures')),
-      watch(hostChanges.record, (_record, apps) => (isUsed() ? subjectsOf(apps) : [])),
-      watch(hostChanges.liveness, (hostId) => ifUsed('hosts', ...subjectsOf(view.appsOn(hostId)))),
-      watch(hostChanges.members),
+      watch(hostChanges.record, (_record, apps) => ifUsed(...subjectsOf(apps))),
+      watch(hostChanges.status, (hostId) => ifUsed(...subjectsOf(view.appsOn(hostId)))),
     ],
     keys: () => (isUsed() ? ['hosts', ...catalog.keys(appRecords.prefix()), ...OTHER_SUBJECTS] : []),
     stewardKey: () => STEWARD_KEY,
@@ -66,7 +59,6 @@ export function trackIncidents(deps: TrackerDeps): () => Incident[] {
       if (!isUsed()) return;
       const incidents = findIncidents(deps, subject);
       if (incidents.length > 0) found.set(subject, incidents);
-      if (subject === 'hosts') wakeAppsOfChangedHosts();
       return { requeueAfterMs: delayOf(subject) };
     },
     forget: (subject) => found.delete(subject),

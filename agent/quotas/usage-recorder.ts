@@ -48,8 +48,7 @@ export class UsageRecorder {
       name: 'team-usage-spans',
       watches: [
         watch(hostChanges.record, ({ hostId }) => [hostId]),
-        watch(hostChanges.liveness, (hostId) => [hostId]),
-        watch(hostChanges.members),
+        watch(hostChanges.status, (hostId) => [hostId]),
         watchRecords(catalog, [ownerRecords]),
       ],
       keys: () => [...view.memberIds(), ...this.#spans.keys()],
