@@ -1,16 +1,14 @@
 import type { HostId } from '../../protocol/ids.ts';
 import type { RouteRecord } from '../../protocol/schemas/route.ts';
-import { ownerRecords } from '../access/records.ts';
-import { appRecords } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { CertificatesServices } from '../certificates/index.ts';
 import type { EventsServices } from '../events/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
+import { watch } from '../lib/controllers/controller.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
 import { Emitter } from '../lib/emitter.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { NetworkServices } from '../network/index.ts';
 import type { OperationsServices } from '../operations/index.ts';
 import type { PortKey } from '../placement/core/ports.ts';
@@ -22,7 +20,7 @@ import { awaitedPortsOf } from './core/awaited-ports.ts';
 import { servedNames } from './core/desired-proxy.ts';
 import { reportsOf, rolloutWarnings } from './core/proxy-reports.ts';
 import type { ProxyState } from './core/proxy-state.ts';
-import { occupiedPortsOf, type RouteTable, readRouteTable } from './core/route-table.ts';
+import { occupiedPortsOf } from './core/route-table.ts';
 import { createHostQueries } from './host-queries.ts';
 import { createIngressReader } from './ingress-reader.ts';
 import { routeMetrics } from './metrics.ts';
@@ -32,8 +30,9 @@ import type { HttpProxy } from './proxy.ts';
 import { ProxyController } from './proxy-controller.ts';
 import { ProxyHealth } from './proxy-health.ts';
 import { ingressSettingsRecord, routeRecords } from './records.ts';
-import { RouteMaintenance } from './route-maintenance.ts';
+import { maintainRoutes } from './route-maintenance.ts';
 import { createRouteProbes } from './route-probes.ts';
+import { routeTableCache } from './route-table-cache.ts';
 import { ingressRoutes } from './routes.ts';
 import { TrafficMonitor } from './traffic-monitor.ts';
 
@@ -58,23 +57,17 @@ export type IngressModuleDeps = IngressAdapters &
   NetworkServices &
   CertificatesServices & { readonly hostId: HostId; readonly commandTable: CommandTable };
 
-const MAINTENANCE_EVERY_MS = 10_000;
-
 /** Creates the services that keep the routes, and make this host's proxy and kernel serve them. */
 export function createIngressModule(base: IngressModuleDeps) {
   const { catalog, network, certificates, runner } = base;
   const isOn = base.containerNetwork !== undefined;
-  let cachedTable: RouteTable | undefined;
-  const table = (): RouteTable => {
-    cachedTable ??= readRouteTable(catalogViewOf(catalog));
-    return cachedTable;
-  };
+  const { table, tableChanged } = routeTableCache(catalog);
   const loggedRoutes = new Emitter<[readonly RouteRecord[]]>();
   const onDesired = ({ routes }: ProxyState): void => {
     const ids = new Set(routes.flatMap(({ id, accessLog }) => (accessLog === undefined ? [] : id)));
     loggedRoutes.emit(table().served.filter(({ id }) => ids.has(id)));
   };
-  const deps = { ...base, table, onDesired };
+  const deps = { ...base, table, tableChanged, onDesired };
   const controller: ProxyController = new ProxyController({ ...deps, onApplied: () => monitor.routesChanged() });
   const ports = createPortQueries(deps);
   const health = new ProxyHealth({ ...deps, catalog: catalogViewOf(catalog), ports, status: () => controller.status });
@@ -84,17 +77,13 @@ export function createIngressModule(base: IngressModuleDeps) {
     onPoll: (stats) => health.observe(stats),
   });
   const queries = createHostQueries({ ...deps, monitor, status: () => (isOn ? controller.status : { state: 'off' }) });
-  const maintenance = new RouteMaintenance(deps);
-  const loop = new ReconcileLoop({
-    ...deps,
-    what: 'route maintenance',
-    soonMs: 20,
-    everyMs: MAINTENANCE_EVERY_MS,
-    retryMs: 1_000,
-    round: () => {
-      certificates.setNames(servedNames(table()));
-      return maintenance.reconcile();
-    },
+  maintainRoutes(deps);
+  const publishNames = (): void => certificates.setNames(servedNames(table()));
+  base.controllers.define({
+    name: 'route-names',
+    watches: [watch(tableChanged)],
+    debounceMs: 20,
+    reconcile: publishNames,
   });
 
   controller.attempted.on(() => health.refresh());
@@ -112,13 +101,7 @@ export function createIngressModule(base: IngressModuleDeps) {
   network.extend(controller);
   base.addNetworkCheck(createRouteProbes({ ...deps, ports, boundPorts: () => controller.boundPorts }));
   certificates.onChange(() => network.wake());
-  catalog.onChange((keys) => {
-    if (!keys.some((key) => [appRecords, ownerRecords, ...ingressModule.records].some((kind) => kind.owns(key))))
-      return;
-    cachedTable = undefined;
-    network.wake();
-    loop.wake();
-  });
+  tableChanged.on(() => network.wake());
   const hashPasswords = createPasswordHasher(base.cipher);
   runner.handle('route.put', async (command, context) => {
     const [hashed = command] = await hashPasswords(command.group, [command]);
@@ -145,12 +128,7 @@ export function createIngressModule(base: IngressModuleDeps) {
     api,
     metrics: routeMetrics(monitor, table),
     // Before any module starts, so that the certificates module never acts on an empty list of names.
-    init: () => certificates.setNames(servedNames(table())),
-    start: () => loop.start(),
-    stop() {
-      loop.stop();
-      monitor.stop();
-    },
+    init: publishNames,
   };
 }
 

@@ -10,6 +10,9 @@ export const routeRecords = defineRecordKind({
   topics: ['apps'],
 });
 
+/** Returns the prefix of the routes of the app with this catalog key. */
+export const routesOfAppKey = (key: string) => routeRecords.prefix(...key.split('/').slice(1));
+
 /** The domain, and the hosts that serve HTTP routes. The steward of this record also decides all routes. */
 export const ingressSettingsRecord = defineRecordKind({
   name: 'settings/ingress',

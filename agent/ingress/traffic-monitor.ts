@@ -4,8 +4,7 @@ import { type Message, msg } from '../../protocol/messages/message.ts';
 import { formatRoute } from '../../protocol/route-syntax.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
-import type { Log } from '../lib/log.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
+import type { Controller, Controllers } from '../lib/controllers/controller.ts';
 import type { NetworkHandle } from '../network/network-extension.ts';
 import { describeSkipped } from './core/proxy-reports.ts';
 import type { BreakerState, ProxyStats, SkippedItem } from './core/proxy-state.ts';
@@ -41,14 +40,13 @@ export interface TrafficMonitorDeps {
   /** Gets the result of each poll. It is undefined while there are no routes or the proxy is down. */
   readonly onPoll: (stats: ProxyStats | undefined) => void;
   readonly clock: Clock;
-  readonly log: Log;
+  readonly controllers: Controllers;
 }
 
 /** Polls the counters of this host's proxy, keeps the last minute of them, and records breaker transitions and skipped items as events. */
 export class TrafficMonitor {
   readonly #deps: TrafficMonitorDeps;
-  readonly #loop: ReconcileLoop;
-  readonly #stopped = new AbortController();
+  readonly #controller: Controller;
   readonly #skipped = new Set<string>();
   #window: readonly Sample[] = [];
   #last: ProxyStats | undefined;
@@ -56,29 +54,23 @@ export class TrafficMonitor {
 
   constructor(deps: TrafficMonitorDeps) {
     this.#deps = deps;
-    this.#loop = new ReconcileLoop({
-      ...deps,
-      what: 'reading the proxy statistics',
-      soonMs: 0,
-      everyMs: POLL_MS,
-      retryMs: POLL_MS,
-      round: async () => void (await this.read()),
+    this.#controller = deps.controllers.define({
+      name: 'proxy-traffic',
+      reconcile: async (_key, signal) => {
+        await this.read(signal);
+        return { requeueAfterMs: deps.hasRoutes() || this.#window.length > 0 ? POLL_MS : undefined };
+      },
     });
   }
 
   /** Takes the first sample at once, so that the first requests of a route are counted. */
   routesChanged(): void {
-    if (this.#window.length === 0 && this.#deps.hasRoutes()) this.#loop.wake();
-  }
-
-  stop(): void {
-    this.#stopped.abort();
-    this.#loop.stop();
+    if (this.#window.length === 0 && this.#deps.hasRoutes()) this.#controller.wake();
   }
 
   /** Takes a sample, and returns the window that ends with it. It is empty while there are no routes or the proxy is down. */
-  read(): Promise<readonly Sample[]> {
-    this.#polling ??= this.#poll()
+  read(signal = new AbortController().signal): Promise<readonly Sample[]> {
+    this.#polling ??= this.#poll(signal)
       .then((window) => {
         this.#deps.onPoll(window.at(-1)?.stats);
         return window;
@@ -102,14 +94,14 @@ export class TrafficMonitor {
     return byApp;
   }
 
-  async #poll(): Promise<readonly Sample[]> {
+  async #poll(signal: AbortSignal): Promise<readonly Sample[]> {
     const { proxy, hasRoutes, clock } = this.#deps;
     if (!hasRoutes()) {
       this.#window = [];
       return [];
     }
     try {
-      const stats = await proxy.stats(this.#stopped.signal);
+      const stats = await proxy.stats(signal);
       for (const transition of newTransitions(this.#last, stats).slice(-EVENTS_MAX)) this.#record(transition);
       this.#recordSkipped(stats);
       this.#last = stats;
@@ -117,7 +109,7 @@ export class TrafficMonitor {
       return this.#window;
     } catch (error) {
       // The controller reports a proxy that is down.
-      if (error instanceof ShoalError || this.#stopped.signal.aborted) return [];
+      if (error instanceof ShoalError || signal.aborted) return [];
       throw error;
     }
   }

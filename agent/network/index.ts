@@ -1,6 +1,4 @@
-import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
-import { msg } from '../../protocol/messages/message.ts';
 import type { NetworkReport } from '../../protocol/schemas/network-health.ts';
 import { allowListRecords, ownerRecords, teamRecords } from '../access/records.ts';
 import { specCommands } from '../apps/core/command-spec.ts';
@@ -9,7 +7,6 @@ import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { ContainerNetwork } from '../runtime/container-network.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../runtime/index.ts';
 import { bypassDockerResolver } from './bypass-docker-resolver.ts';
@@ -53,9 +50,6 @@ export type NetworkModuleDeps = NetworkAdapters &
   HostsServices &
   RuntimeServices & { readonly hostId: HostId };
 
-/** The service addresses of a member that was not ready yet are assigned this much later, at most. */
-const ADDRESSES_EVERY_MS = 60_000;
-
 /** Creates the services that connect this host's containers to the container network. */
 export function createNetworkModule(deps: NetworkModuleDeps) {
   const { tunnelPort, catalog, hostChanges } = deps;
@@ -80,7 +74,7 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
     bypassDockerResolver: (engineId, address, signal) =>
       void bypassDockerResolver({ ...deps, controller }, { engineId, address }, signal),
   });
-  const addressLoop = serviceAddressLoop(deps);
+  new ServiceAddresses(deps);
   const isOn = tunnelPort !== undefined;
 
   // Their replacements get addresses in the new subnet.
@@ -89,8 +83,6 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
   });
   const wake = (): void => controller.wake();
   catalog.onChange((keys) => {
-    if (keys.some((key) => lanLeaseRecords.owns(key) || networkRecords.owns(key))) lan.wake();
-    if (keys.some((key) => appRecords.owns(key) || serviceAddressRecords.owns(key))) addressLoop.wake();
     if (
       keys.some((key) =>
         [appRecords, versionRecords, ownerRecords, teamRecords, ...networkModule.records].some((kind) =>
@@ -102,14 +94,11 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
   });
   hostChanges.record.on(wake);
   hostChanges.members.on(wake);
-  hostChanges.members.on(() => lan.wake());
   hostChanges.record.on(({ hostId, containers }) => {
     if (hostId !== deps.hostId) return;
     ports.observe(containers);
-    if (containers.some(({ lanAddress }) => lanAddress !== undefined)) lan.wake();
   });
   hostChanges.liveness.on(() => {
-    addressLoop.wake();
     controller.livenessChanged();
   });
 
@@ -130,35 +119,15 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
     },
     api: createNetworkApi(catalogView, network, diagnostics),
     start() {
-      addressLoop.start();
-      lan.start();
       if (!isOn) return;
       controller.start();
       health.start();
     },
     stop() {
-      addressLoop.stop();
-      lan.stop();
       ports.stop();
       controller.stop();
-      health.stop();
     },
   };
 }
 
 export type NetworkServices = ReturnType<typeof createNetworkModule>['services'];
-
-function serviceAddressLoop(deps: NetworkModuleDeps): ReconcileLoop {
-  const addresses = new ServiceAddresses(deps);
-  return new ReconcileLoop({
-    ...deps,
-    what: 'assigning service addresses',
-    soonMs: 0,
-    everyMs: ADDRESSES_EVERY_MS,
-    retryMs: 500,
-    round: async () => {
-      if (!deps.isReady()) throw new ShoalError('not-ready', msg('network.starting'));
-      await addresses.reconcile();
-    },
-  });
-}

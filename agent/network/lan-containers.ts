@@ -5,24 +5,25 @@ import { gatewayOf } from '../../protocol/ipv4.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { DEFAULT_NETWORK, type Macvlan } from '../../protocol/schemas/network.ts';
 import type { Catalog } from '../catalog/catalog.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
+import type { HostChanges } from '../hosts/host-changes.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
-import type { Clock } from '../lib/clock.ts';
+import { type Controller, type Controllers, type Result, watch } from '../lib/controllers/controller.ts';
 import { KeyedQueue } from '../lib/keyed-queue.ts';
-import type { Log } from '../lib/log.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { ContainerAddresses, ContainerIdentity } from '../runtime/core/container.ts';
 import { lanGatewayOf } from './core/lan-addresses.ts';
 import type { Dataplane } from './dataplane.ts';
 import type { LanLeases } from './lan-leases.ts';
 import type { NetworkController } from './network-controller.ts';
-import { networkRecords } from './records.ts';
+import { lanLeaseRecords, networkRecords } from './records.ts';
 
 /** Docker takes the default route from the network whose name sorts first, so this must sort before `shoal`. */
 const DOCKER_PREFIX = 'lan.shoal.';
 /** How long a create waits for the record of a network that was created a moment ago. */
 const RECORD_WAIT_MS = 10_000;
+const STARTING_CHECK_MS = 2_000;
 /** Has a place for every container of the host, so a team's share of containers is also its share of this queue. */
 const WAITING_MAX = 2_000;
 
@@ -36,16 +37,14 @@ export interface LanContainersDeps {
   readonly view: Pick<MeshView, 'recordOf'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly removeLocalContainer: (containerId: ContainerId, why: string) => void;
-  readonly isReady: () => boolean;
-  readonly clock: Clock;
-  readonly log: Log;
+  readonly hostChanges: HostChanges;
+  readonly controllers: Controllers;
 }
 
 /** Connects this host's containers to macvlan networks, in addition to the container network. */
 export class LanContainers {
   readonly #deps: LanContainersDeps;
-  readonly #loop: ReconcileLoop;
-  readonly #stopped = new AbortController();
+  readonly #upkeep: Controller;
   /** Docker 20.10 creates duplicates of a network if it is asked twice at once. */
   readonly #engineChanges = new KeyedQueue(WAITING_MAX);
   /** The containers that hold a lease, or are asking for one. */
@@ -57,23 +56,19 @@ export class LanContainers {
 
   constructor(deps: LanContainersDeps) {
     this.#deps = deps;
-    this.#loop = new ReconcileLoop({
-      ...{ clock: deps.clock, log: deps.log, what: 'macvlan upkeep', soonMs: 0, everyMs: 60_000, retryMs: 2_000 },
-      round: () => this.#round(),
+    const { catalog, hostChanges } = deps;
+    this.#upkeep = deps.controllers.define({
+      name: 'macvlan',
+      watches: [
+        watchRecords(catalog, [lanLeaseRecords, networkRecords]),
+        watch(hostChanges.members, () => ['leases']),
+        watch(hostChanges.liveness, () => ['leases']),
+        watch(hostChanges.record, ({ hostId }) => (hostId === deps.hostId && this.#holders.size > 0 ? 'all' : [])),
+      ],
+      keys: () => ['leases', 'networks', 'routes'],
+      requires: ['synced'],
+      reconcile: (part, signal) => this.#reconcile(part, signal),
     });
-  }
-
-  start(): void {
-    this.#loop.start();
-  }
-
-  stop(): void {
-    this.#stopped.abort();
-    this.#loop.stop();
-  }
-
-  wake(): void {
-    this.#loop.wake();
   }
 
   /** Leases an address if the container is on a macvlan network. @throws ShoalError create-failed */
@@ -95,7 +90,7 @@ export class LanContainers {
   }
 
   release(containerId: ContainerId): void {
-    if (this.#holders.delete(containerId)) this.wake();
+    if (this.#holders.delete(containerId)) this.#upkeep.wakeAll();
   }
 
   /** Adds the LAN interface to a container that is about to start. Docker 20.10 accepts only one network in a create request. */
@@ -141,16 +136,15 @@ export class LanContainers {
     })[0];
   }
 
-  async #round(): Promise<void> {
-    const { hostId, view, leases, isReady } = this.#deps;
-    const record = view.recordOf(hostId);
-    if (!isReady() || record === undefined) throw new ShoalError('not-ready', msg('network.starting'));
+  async #reconcile(part: string, signal: AbortSignal): Promise<Result> {
+    const { hostId, view, leases, controller } = this.#deps;
     // Until the engine's containers have been listed, any of them may be using a lease.
-    const isListed = record.engine.state === 'ready';
-    await leases.releaseUnused((containerId) => !isListed || this.#holders.has(containerId));
-    if (!isListed) throw new ShoalError('not-ready', msg('network.starting'));
-    this.#removeConflicting();
-    await Promise.all([this.#prune(), this.#repairRoutes()]);
+    const isListed = view.recordOf(hostId)?.engine.state === 'ready';
+    if (part === 'leases') await leases.releaseUnused((containerId) => !isListed || this.#holders.has(containerId));
+    if (!isListed || (part === 'routes' && this.#holders.size > 0 && controller.applied === undefined))
+      return { requeueAfterMs: STARTING_CHECK_MS };
+    if (part === 'leases') return this.#removeConflicting();
+    return part === 'networks' ? this.#prune(signal) : this.#repairRoutes(signal);
   }
 
   #removeConflicting(): void {
@@ -166,18 +160,18 @@ export class LanContainers {
   }
 
   /** Removes the Docker networks of deleted macvlan networks. */
-  async #prune(): Promise<void> {
+  async #prune(signal: AbortSignal): Promise<void> {
     const { catalog, engine } = this.#deps;
     const keep = catalog
       .list(networkRecords.prefix())
       .flatMap(({ value: { name, macvlan } }) => (macvlan === undefined ? [] : DOCKER_PREFIX + name));
     if (keep.join() === this.#pruned) return;
-    await this.#engineChanges.run('', () => engine.pruneNetworks(DOCKER_PREFIX, keep, this.#stopped.signal));
+    await this.#engineChanges.run('', () => engine.pruneNetworks(DOCKER_PREFIX, keep, signal));
     this.#pruned = keep.join();
   }
 
   /** Covers containers that were started with `docker start`, or by an agent that crashed right afterwards. */
-  async #repairRoutes(): Promise<void> {
+  async #repairRoutes(signal: AbortSignal): Promise<void> {
     const { hostId, view } = this.#deps;
     const routed = new Set<string>();
     for (const { engineId, name, extras, address, lanAddress, startedAt } of view.recordOf(hostId)?.containers ?? []) {
@@ -185,7 +179,7 @@ export class LanContainers {
         continue;
       const run = `${engineId} ${startedAt}`;
       const owner = extras === undefined ? engineId : extraName(name, PAUSE);
-      if (!this.#routed.has(run)) await this.addRoute(owner, address, this.#stopped.signal);
+      if (!this.#routed.has(run)) await this.addRoute(owner, address, signal);
       routed.add(run);
     }
     this.#routed = routed;

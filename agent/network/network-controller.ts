@@ -6,8 +6,7 @@ import type { SubnetRecord } from '../../protocol/schemas/network.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
-import type { Log } from '../lib/log.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
+import type { Controller, Controllers, Result } from '../lib/controllers/controller.ts';
 import { type AttachedContainer, attachedContainerOf, desiredState, type NetworkHost } from './core/desired-state.ts';
 import type { DnsClient, NetworkService, NetworkState } from './core/network-state.ts';
 import type { Dataplane, DataplaneStatus } from './dataplane.ts';
@@ -34,7 +33,7 @@ export interface NetworkControllerDeps {
   readonly dnsClients: () => readonly DnsClient[];
   readonly isTunnelDown: (hostId: HostId) => boolean;
   readonly clock: Clock;
-  readonly log: Log;
+  readonly controllers: Controllers;
 }
 
 /** A state that is in effect on this host. */
@@ -46,8 +45,8 @@ export interface Applied {
 /** Keeps this host's network service, and the extensions, in step with the catalog and the host records. */
 export class NetworkController implements NetworkHandle {
   readonly #deps: NetworkControllerDeps;
-  readonly #loop: ReconcileLoop;
-  readonly #probeLoop: ReconcileLoop;
+  #rounds: Controller | undefined;
+  #probes: Controller | undefined;
   readonly #prober: PeerProber;
   readonly #extensions: NetworkExtension[] = [];
   readonly #waiters = new Set<() => void>();
@@ -57,28 +56,12 @@ export class NetworkController implements NetworkHandle {
   #services: ReadonlyMap<string, NetworkService> = new Map();
   #applied: (Applied & { readonly text: string }) | undefined;
   #failingSinceMs: number | undefined;
-  #isStarted = false;
   #isStale = true;
   #problem: Message = msg('network.starting');
 
   constructor(deps: NetworkControllerDeps) {
     this.#deps = deps;
     this.#prober = new PeerProber(deps.dataplane);
-    const loop = { clock: deps.clock, log: deps.log, retryMs: RETRY_MS };
-    this.#loop = new ReconcileLoop({
-      ...loop,
-      what: 'network configuration',
-      soonMs: 5,
-      everyMs: STATUS_EVERY_MS,
-      round: () => this.#round(),
-    });
-    this.#probeLoop = new ReconcileLoop({
-      ...loop,
-      what: 'peer probing',
-      soonMs: 0,
-      everyMs: PROBE_EVERY_MS,
-      round: () => this.#probe(),
-    });
   }
 
   /** The state that is in effect, or undefined until the first one has been applied. */
@@ -99,15 +82,17 @@ export class NetworkController implements NetworkHandle {
   }
 
   start(): void {
-    this.#isStarted = true;
-    this.#loop.start();
-    this.#probeLoop.start();
+    const { controllers } = this.#deps;
+    this.#rounds = controllers.define({
+      name: 'network',
+      debounceMs: 5,
+      reconcile: (_key, signal) => this.#round(signal),
+    });
+    this.#probes = controllers.define({ name: 'silent-hosts', reconcile: (_key, signal) => this.#probe(signal) });
   }
 
   stop(): void {
     this.#stopped.abort();
-    this.#loop.stop();
-    this.#probeLoop.stop();
     for (const check of this.#waiters) check();
   }
 
@@ -117,7 +102,7 @@ export class NetworkController implements NetworkHandle {
 
   wake(): void {
     this.#isStale = true;
-    if (this.#isStarted) this.#loop.wake();
+    this.#rounds?.wake();
   }
 
   /** Calls back at the end of every round in which the kernel is up to date. */
@@ -129,7 +114,7 @@ export class NetworkController implements NetworkHandle {
 
   livenessChanged(): void {
     this.wake();
-    if (this.#isStarted) this.#probeLoop.wake();
+    this.#probes?.wake();
   }
 
   services(): ReadonlyMap<string, NetworkService> {
@@ -164,19 +149,21 @@ export class NetworkController implements NetworkHandle {
     return counts.reduce((sum, count) => sum + (count.status === 'fulfilled' ? count.value : 0), 0);
   }
 
-  async #round(): Promise<void> {
+  async #round(signal: AbortSignal): Promise<Result> {
     this.#failingSinceMs ??= this.#deps.clock.monotonicMs();
     try {
-      await this.#reconcile();
+      await this.#reconcile(signal);
+      return { requeueAfterMs: STATUS_EVERY_MS };
     } catch (error) {
       this.#problem = messageOfError(error);
-      throw error;
+      if (!(error instanceof ShoalError)) throw error;
+      // The host record reports the problems of the network service and of the proxy.
+      return { requeueAfterMs: RETRY_MS };
     }
   }
 
-  async #reconcile(): Promise<void> {
+  async #reconcile(signal: AbortSignal): Promise<void> {
     const { dataplane, claims, tunnelPort } = this.#deps;
-    const { signal } = this.#stopped;
     // While the network service is down, the proxy must still follow the endpoints.
     const status = await dataplane.status(signal).catch((error: unknown) => {
       if (this.#applied === undefined) throw error;
@@ -253,9 +240,10 @@ export class NetworkController implements NetworkHandle {
     return status !== 'alive' && status !== 'suspect';
   }
 
-  async #probe(): Promise<void> {
-    if (this.#applied === undefined) throw new ShoalError('not-ready', this.#problem);
+  async #probe(signal: AbortSignal): Promise<Result> {
+    if (this.#applied === undefined) return { requeueAfterMs: RETRY_MS };
     const silent = [...this.#deps.claims.winners().values()].filter(({ hostId }) => this.#isSilent(hostId));
-    if (await this.#prober.probe(silent, this.#stopped.signal)) this.wake();
+    if (await this.#prober.probe(silent, signal)) this.wake();
+    return { requeueAfterMs: PROBE_EVERY_MS };
   }
 }

@@ -4,9 +4,7 @@ import type { SubnetRecord } from '../../protocol/schemas/network.ts';
 import type { NetworkReport } from '../../protocol/schemas/network-health.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
-import type { Clock } from '../lib/clock.ts';
-import type { Log } from '../lib/log.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
+import type { Controllers } from '../lib/controllers/controller.ts';
 import { DOWN_AFTER_PROBES, networkReport } from './core/tunnel-health.ts';
 import type { Dataplane } from './dataplane.ts';
 import type { NetworkController } from './network-controller.ts';
@@ -26,16 +24,13 @@ export interface NetworkHealthDeps {
   readonly view: Pick<MeshView, 'aliveIds' | 'recordOf' | 'nameOf'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly hostRecordChanged: () => void;
-  readonly clock: Clock;
-  readonly log: Log;
+  readonly controllers: Controllers;
 }
 
 /** Probes the tunnels to live hosts, and keeps the report on this host's network for the host record. */
 export class NetworkHealth {
   readonly #deps: NetworkHealthDeps;
   readonly #prober: PeerProber;
-  readonly #loop: ReconcileLoop;
-  readonly #stopped = new AbortController();
   /** The failed probes in a row, for each peer whose last probe failed. */
   #failures: ReadonlyMap<HostId, number> = new Map();
   #hasReachedAny = true;
@@ -46,14 +41,6 @@ export class NetworkHealth {
   constructor(deps: NetworkHealthDeps) {
     this.#deps = deps;
     this.#prober = new PeerProber(deps.dataplane);
-    this.#loop = new ReconcileLoop({
-      ...deps,
-      what: 'tunnel probing',
-      soonMs: PROBE_EVERY_MS,
-      everyMs: PROBE_EVERY_MS,
-      retryMs: PROBE_EVERY_MS,
-      round: () => this.#round(),
-    });
   }
 
   get report(): NetworkReport | undefined {
@@ -61,12 +48,16 @@ export class NetworkHealth {
   }
 
   start(): void {
-    this.#loop.start();
-  }
-
-  stop(): void {
-    this.#stopped.abort();
-    this.#loop.stop();
+    let isFirst = true;
+    this.#deps.controllers.define({
+      name: 'tunnel-health',
+      reconcile: async (_key, signal) => {
+        // At the start, the tunnel is not configured yet.
+        if (!isFirst) await this.#round(signal);
+        isFirst = false;
+        return { requeueAfterMs: PROBE_EVERY_MS };
+      },
+    });
   }
 
   /** Checks whether the tunnel to another host is down, by this host's probes or by that host's own report. */
@@ -76,14 +67,14 @@ export class NetworkHealth {
     return isReported || (this.#failures.get(hostId) ?? 0) >= DOWN_AFTER_PROBES;
   }
 
-  async #round(): Promise<void> {
+  async #round(signal: AbortSignal): Promise<void> {
     const { hostId, tunnelPort, controller, claims, view } = this.#deps;
     const alive = new Set(view.aliveIds());
     const all = [...claims.winners().values()];
     const self = all.find((claim) => claim.hostId === hostId);
     const peers = all.filter((claim) => claim !== self && alive.has(claim.hostId));
-    await this.#probe(peers);
-    if (this.#stopped.signal.aborted) return;
+    await this.#probe(peers, signal);
+    if (signal.aborted) return;
     const { problem, warning } = controller.applied?.status ?? {};
     // A problem that lasts for one round only is a restart of a service.
     const fault = controller.isFailing ? controller.problem : this.#hadProblem ? problem : undefined;
@@ -97,14 +88,14 @@ export class NetworkHealth {
     this.#publish(networkReport({ host: view.nameOf(hostId), port: tunnelPort, fault, warning, peers: probed }));
   }
 
-  async #probe(peers: readonly SubnetRecord[]): Promise<void> {
+  async #probe(peers: readonly SubnetRecord[], signal: AbortSignal): Promise<void> {
     const before = this.#failures;
     this.#turn += SAMPLE_SIZE;
     const due = peers.filter(
       ({ hostId }, index) =>
         !this.#hasReachedAny || before.has(hostId) || (index + this.#turn) % peers.length < SAMPLE_SIZE,
     );
-    await this.#prober.probe(due, this.#stopped.signal);
+    await this.#prober.probe(due, signal);
     const failed = due.filter(({ hostId }) => this.#prober.isUnreachable(hostId));
     this.#hasReachedAny = failed.length < due.length;
     this.#failures = new Map(failed.map(({ hostId }) => [hostId, (before.get(hostId) ?? 0) + 1]));

@@ -3,10 +3,9 @@ import { extraName, extrasOf, PAUSE } from '../../protocol/extra-containers.ts';
 import type { ContainerId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Engine } from '../docker/engine.ts';
-import type { Clock } from '../lib/clock.ts';
+import type { Controller, Controllers } from '../lib/controllers/controller.ts';
 import { Limiter } from '../lib/limiter.ts';
 import type { Log } from '../lib/log.ts';
-import { ReconcileLoop } from '../lib/reconcile-loop.ts';
 import type { ContainerIdentity } from '../runtime/core/container.ts';
 import { canForge } from './core/can-forge.ts';
 import { DOCKER_NETWORK } from './core/network-state.ts';
@@ -15,13 +14,11 @@ import type { Dataplane } from './dataplane.ts';
 
 /** A container that cannot forge packets is bound this much later, together with others, so that a deploy does not wait for it. */
 const BATCH_MS = 2_000;
-const RETRY_MS = 1_000;
-const RETRY_MAX_MS = 10_000;
 
 export interface PortBinderDeps {
   readonly engine: Pick<Engine, 'endpointOf'>;
   readonly dataplane: Pick<Dataplane, 'bindPorts'>;
-  readonly clock: Clock;
+  readonly controllers: Controllers;
   readonly log: Log;
 }
 
@@ -34,43 +31,48 @@ interface Port {
   readonly startedAt?: string;
 }
 
+/** The host record already reports a network service that is down. */
+function waitForService(error: unknown) {
+  if (messageOfError(error).code !== 'dataplane.service-down') throw error;
+  return { requeueAfterMs: BATCH_MS };
+}
+
 /** Tells the network service which container is behind each port of the bridge. */
 export class PortBinder {
   readonly #deps: PortBinderDeps;
   readonly #ports = new Map<ContainerId, Port>();
-  readonly #loop: ReconcileLoop;
+  readonly #controller: Controller;
   readonly #rounds = new Limiter(1);
   readonly #stopped = new AbortController();
   /** While the service expects a guarded container, other new ports pass nothing until they are bound. */
   #isGuarding = false;
+  /** A call before the containers are known would lift the guard that the previous agent has left. */
+  #hasHadPorts = false;
 
   constructor(deps: PortBinderDeps) {
     this.#deps = deps;
-    this.#loop = new ReconcileLoop({
-      ...deps,
-      what: 'binding bridge ports',
-      soonMs: BATCH_MS,
-      everyMs: Number.POSITIVE_INFINITY,
-      retryMs: RETRY_MS,
-      retryMaxMs: RETRY_MAX_MS,
-      round: () => this.#send(),
+    this.#controller = deps.controllers.define({
+      name: 'bridge-ports',
+      debounceMs: BATCH_MS,
+      retry: { firstMs: 1_000, maxMs: 10_000 },
+      reconcile: () => (this.#hasHadPorts ? this.#send().catch(waitForService) : undefined),
     });
   }
 
   stop(): void {
     this.#stopped.abort();
-    this.#loop.stop();
   }
 
   /** Registers a container that may be running already. */
   add(identity: ContainerIdentity, address: string): void {
+    this.#hasHadPorts = true;
     if (!this.#ports.has(identity.containerId))
       this.#ports.set(identity.containerId, { identity, address, phase: 'pending' });
-    this.#loop.wake();
+    this.#controller.wake();
   }
 
   remove(containerId: ContainerId): void {
-    if (this.#ports.delete(containerId) && this.#isGuarding) this.#loop.wake();
+    if (this.#ports.delete(containerId) && this.#isGuarding) this.#controller.wake();
   }
 
   /** Notices containers that were started from outside, as with `docker restart`. */
@@ -80,7 +82,7 @@ export class PortBinder {
       if (port === undefined || port.phase === 'guarded' || startedAt === undefined || startedAt === port.startedAt)
         continue;
       this.#change(id, { startedAt, phase: 'pending' });
-      this.#loop.wake();
+      this.#controller.wake();
     }
   }
 
@@ -96,9 +98,9 @@ export class PortBinder {
       await start();
     } finally {
       this.#change(containerId, { phase: 'pending' });
-      // After a failure the guard stays in place, and the loop tries again.
+      // After a failure the guard stays in place, and the controller tries again.
       if (this.#isGuarding) await this.#send().catch(() => undefined);
-      this.#loop.wake();
+      this.#controller.wake();
     }
   }
 
@@ -131,7 +133,7 @@ export class PortBinder {
             'could not read the link of a container',
           );
           if (canForge(port.identity.spec)) starting.push(port.address);
-          this.#loop.wake();
+          this.#controller.wake();
         }
       }
       await this.#deps.dataplane.bindPorts(links, starting, this.#stopped.signal);

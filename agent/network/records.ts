@@ -47,3 +47,6 @@ export const exceptionRecords = defineRecordKind({
   idOf: ({ group, app }) => [group, app] as const,
   topics: ['apps'],
 });
+
+/** Returns `group/app` from the key of an app, or of its version, address or exceptions. */
+export const serviceOfKey = (key: string): string => key.split('/', 3).slice(1).join('/');

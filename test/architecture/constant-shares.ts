@@ -61,7 +61,7 @@ export const notShared = {
     runtime/disk-pressure:SCANS_MAX
     builds/plan-poll:BUILDS_PER_POLL_MAX images/garbage-collector:WRITES_MAX
     images/replica-reconciler:HANDED_OFF_MAX images/replica-reconciler:RELEASED_MAX ingress/route-maintenance:WRITES_MAX
-    ingress/traffic-monitor:EVENTS_MAX integrity/next-repair:RESTORED_MAX integrity/versions:ADOPTED_MAX network/service-addresses:WRITES_MAX
+    ingress/traffic-monitor:EVENTS_MAX integrity/next-repair:RESTORED_MAX integrity/versions:ADOPTED_MAX
     users/writes:DELETES_MAX`,
   'applies to one item, request or connection': `
     builds/build-limiter:MISSES_MAX runtime/measure-files:SEEN_MAX teams/ceilings:CPU_SHARES_MAX

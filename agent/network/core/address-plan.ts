@@ -26,7 +26,7 @@ function chooseByHash(
   id: string,
   count: number,
   valueAt: (index: number) => string,
-  taken: ReadonlySet<string>,
+  taken: Pick<ReadonlySet<string>, 'has'>,
 ): string | undefined {
   let index = 0;
   for (let attempt = 0; attempt < HASHED_ATTEMPTS + count; attempt++) {
@@ -53,7 +53,11 @@ export function chooseSubnet(range: string, hostId: string, taken: ReadonlySet<s
 export const serviceAddressCountOf = (range: string): number => parseCidr(serviceRangeOf(range)).size - 2;
 
 /** Chooses a service address for an app. Returns undefined if none is free. */
-export function chooseServiceAddress(range: string, appUid: string, taken: ReadonlySet<string>): string | undefined {
+export function chooseServiceAddress(
+  range: string,
+  appUid: string,
+  taken: Pick<ReadonlySet<string>, 'has'>,
+): string | undefined {
   const { first } = parseCidr(serviceRangeOf(range));
   return chooseByHash(appUid, serviceAddressCountOf(range), (index) => numberToAddress(first + 1 + index), taken);
 }

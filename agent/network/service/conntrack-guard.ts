@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
-import { pause } from '../../lib/pause.ts';
+import type { Result } from '../../lib/controllers/controller.ts';
 import { renderBlock, teamOfFlow, teamsOverShare } from '../core/conntrack-shares.ts';
 import type { NetworkState } from '../core/network-state.ts';
 import { loadTable } from './kernel.ts';
@@ -10,7 +10,7 @@ import type { TaskFailures } from './task-failures.ts';
 
 const CHECK_MS = 1_000;
 /** Listing a large table takes seconds of CPU time. */
-const LIST_AGAIN_MS = 5_000;
+const LIST_AGAIN_MS = 6_000;
 /** The table is not divided until it is this full. */
 const NEARLY_FULL = 0.8;
 /** The table's use moves around that mark while a team is blocked, and the warning should not follow it. */
@@ -33,16 +33,13 @@ export class ConntrackGuard {
     return this.#warning && this.#clock.monotonicMs() < this.#warning.untilMs ? this.#warning.message : undefined;
   }
 
-  /** Runs until the signal aborts. */
-  async run(signal: AbortSignal): Promise<void> {
-    while (await pause(this.#clock, CHECK_MS, signal)) {
-      const capacity = readSetting('max');
-      if (capacity === 0 || readSetting('count') < capacity * NEARLY_FULL) continue;
-      const [team] = (await this.#failures.attempt('dividing the conntrack table', () => this.#block(capacity))) ?? [];
-      const message = team === undefined ? msg('dataplane.conntrack-full') : msg('dataplane.conntrack-share', { team });
-      this.#warning = { message, untilMs: this.#clock.monotonicMs() + WARNING_MS };
-      await pause(this.#clock, LIST_AGAIN_MS, signal);
-    }
+  async check(): Promise<Result> {
+    const capacity = readSetting('max');
+    if (capacity === 0 || readSetting('count') < capacity * NEARLY_FULL) return { requeueAfterMs: CHECK_MS };
+    const [team] = (await this.#failures.attempt('dividing the conntrack table', () => this.#block(capacity))) ?? [];
+    const message = team === undefined ? msg('dataplane.conntrack-full') : msg('dataplane.conntrack-share', { team });
+    this.#warning = { message, untilMs: this.#clock.monotonicMs() + WARNING_MS };
+    return { requeueAfterMs: LIST_AGAIN_MS };
   }
 
   /** Blocks the teams that are over their share, and returns them. */

@@ -1,6 +1,6 @@
 import type { Clock } from '../../lib/clock.ts';
+import type { Result } from '../../lib/controllers/controller.ts';
 import { backoffMs } from '../../lib/core/backoff.ts';
-import { pause } from '../../lib/pause.ts';
 import { type AffectedPart, affectedPart } from '../core/kernel-events.ts';
 import { followLines } from './run.ts';
 import type { TaskFailures } from './task-failures.ts';
@@ -23,29 +23,27 @@ const MONITORS = {
 export interface MonitorDeps {
   readonly clock: Clock;
   readonly failures: TaskFailures;
-  readonly signal: AbortSignal;
 }
 
-/** Calls `onChange` whenever firewall rules are deleted (`nft`), or interfaces, addresses or routes change (`ip`), until the signal aborts. */
+/** Calls `onChange` whenever firewall rules are deleted (`nft`), or interfaces, addresses or routes change (`ip`), until the monitor ends. */
 export async function monitorKernel(
   program: keyof typeof MONITORS,
-  { clock, failures, signal }: MonitorDeps,
+  { clock, failures }: MonitorDeps,
+  signal: AbortSignal,
   onChange: (part: AffectedPart) => void,
-): Promise<void> {
+): Promise<Result> {
   const task = `${program} monitor`;
-  while (!signal.aborted) {
-    const renewal = new AbortController();
-    let lines = 0;
-    const ended = followLines(program, MONITORS[program], AbortSignal.any([signal, renewal.signal]), (line) => {
-      const part = affectedPart(line);
-      if (part !== undefined) onChange(part);
-      if (++lines >= LINES_MAX) renewal.abort();
-    });
-    // Changes may have been missed while no monitor was running. If it cannot run at all, this amounts to polling.
-    onChange('all');
-    const cancel = clock.after(STABLE_AFTER_MS, () => failures.clear(task));
-    const error = await ended;
-    cancel();
-    await pause(clock, backoffMs(error ? failures.add(task, error) : 1, RETRY_FIRST_MS, RETRY_MAX_MS), signal);
-  }
+  const renewal = new AbortController();
+  let lines = 0;
+  const ended = followLines(program, MONITORS[program], AbortSignal.any([signal, renewal.signal]), (line) => {
+    const part = affectedPart(line);
+    if (part !== undefined) onChange(part);
+    if (++lines >= LINES_MAX) renewal.abort();
+  });
+  // Changes may have been missed while no monitor was running. If it cannot run at all, this amounts to polling.
+  onChange('all');
+  const cancel = clock.after(STABLE_AFTER_MS, () => failures.clear(task));
+  const error = await ended;
+  cancel();
+  return { requeueAfterMs: backoffMs(error ? failures.add(task, error) : 1, RETRY_FIRST_MS, RETRY_MAX_MS) };
 }

@@ -3,6 +3,7 @@ import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { gatewayOf } from '../../../protocol/ipv4.ts';
 import { formatMessage, type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { ControllerRuntime } from '../../lib/controllers/controller-runtime.ts';
 import { backoffMs } from '../../lib/core/backoff.ts';
 import { KeyedQueue } from '../../lib/keyed-queue.ts';
 import { readIfPresent, writePrivateFile } from '../../lib/local-files.ts';
@@ -74,7 +75,7 @@ export class NetworkService implements Dataplane {
   readonly #repairs: RepairSchedule;
   readonly #failures: TaskFailures;
   readonly #rounds = new KeyedQueue(WAITING_ROUNDS_MAX);
-  readonly #stopped = new AbortController();
+  readonly #controllers: ControllerRuntime;
   #current: { readonly state: NetworkState; readonly ruleset: Ruleset } | undefined;
   /** The state that the DNS server has taken. */
   #served: NetworkState | undefined;
@@ -85,7 +86,7 @@ export class NetworkService implements Dataplane {
   #rejected: { readonly stamp: string; readonly error: unknown; readonly untilMs: number } | undefined;
   #hasFailedProbe = false;
 
-  private constructor(deps: NetworkServiceDeps, tunnel: Tunnel) {
+  private constructor(deps: NetworkServiceDeps, tunnel: Tunnel, hasLegacyIptables: boolean) {
     const { directory, clock, log } = deps;
     this.#deps = deps;
     this.#paths = { state: join(directory, 'state.json'), resolvConf: join(directory, 'resolv.conf') };
@@ -98,6 +99,9 @@ export class NetworkService implements Dataplane {
     this.#conntrack = new ConntrackGuard(clock, this.#failures, () => this.#current?.state);
     this.#cleaner = new FlowCleaner(this.#failures);
     this.#resolver = new EndpointResolver(clock, () => this.#repairs.linksChanged());
+    // The service logs its problems itself, once each.
+    this.#controllers = new ControllerRuntime({ clock, log: { ...log, warn: log.debug } });
+    this.#controllers.define({ name: 'conntrack-shares', reconcile: () => this.#conntrack.check() });
     const repair = (scope: Scope) =>
       this.#inTurn(async () => {
         await this.#sync(scope);
@@ -106,7 +110,7 @@ export class NetworkService implements Dataplane {
     const withState = (part: (ruleset: Ruleset) => Promise<void>) => () =>
       this.#inTurn(async () => this.#current && part(this.#current.ruleset));
     this.#repairs = new RepairSchedule(
-      { clock, log, failures: this.#failures, signal: this.#stopped.signal },
+      { clock, failures: this.#failures, controllers: this.#controllers, hasLegacyIptables },
       {
         all: () => repair('all'),
         links: () => repair('links'),
@@ -121,16 +125,15 @@ export class NetworkService implements Dataplane {
   /** Starts the service, and resumes the state that it had before a restart. */
   static async start(deps: NetworkServiceDeps): Promise<NetworkService> {
     const tunnel = await Tunnel.open(join(deps.directory, 'private-key'), deps.clock);
-    const service = new NetworkService(deps, tunnel);
+    const service = new NetworkService(deps, tunnel, await usesLegacyIptables());
     await service.#resume().catch((error: unknown) => deps.log.warn({ error }, 'could not resume the last state'));
-    service.#repairs.start(await usesLegacyIptables());
-    void service.#conntrack.run(service.#stopped.signal);
+    service.#controllers.start();
     return service;
   }
 
   /** Stops serving DNS. The kernel keeps its configuration, so traffic continues. */
   async stop(): Promise<void> {
-    this.#stopped.abort();
+    await this.#controllers.stop();
     await this.#inTurn(() => this.#dns.stop());
   }
 

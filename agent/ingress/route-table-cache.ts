@@ -1,0 +1,31 @@
+import { ownerRecords } from '../access/records.ts';
+import { appRecords } from '../apps/records.ts';
+import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
+import { Emitter } from '../lib/emitter.ts';
+import { type RouteTable, readRouteTable } from './core/route-table.ts';
+import { ingressSettingsRecord, routeRecords, routesOfAppKey } from './records.ts';
+
+/** Keeps the route table until it may have changed. Deploys and rollouts write app records often, but leave it as it is. */
+export function routeTableCache(catalog: Catalog) {
+  const tableChanged = new Emitter();
+  let cached: RouteTable | undefined;
+  let ids = new Set<string>();
+  const affectsTable = (key: string): boolean =>
+    appRecords.owns(key)
+      ? catalog
+          .list(routesOfAppKey(key))
+          .some(({ value: { id, appUid } }) => ids.has(id) !== (catalog.get(key)?.value.uid === appUid))
+      : [routeRecords, ingressSettingsRecord, ownerRecords].some((kind) => kind.owns(key));
+  catalog.onChange((keys) => {
+    if (!keys.some(affectsTable)) return;
+    cached = undefined;
+    tableChanged.emit();
+  });
+  const table = (): RouteTable => {
+    if (cached !== undefined) return cached;
+    cached = readRouteTable(catalogViewOf(catalog));
+    ids = new Set(cached.all.map(({ id }) => id));
+    return cached;
+  };
+  return { table, tableChanged };
+}
