@@ -1,18 +1,16 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { appendFile, readFile, rm } from 'node:fs/promises';
 import { type IncomingMessage, request } from 'node:http';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-import Type from 'typebox';
-import { Compile } from 'typebox/compile';
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
 import { readIfPresent, writePrivateFile } from '../lib/local-files.ts';
 import { readStartError } from '../lib/start-error.ts';
-import { encodeState, skipRoute } from './core/encode-state.ts';
+import { encodeState, replacedRoutes, skipRoute } from './core/encode-state.ts';
 import {
   canBind,
   formatListeners,
@@ -24,6 +22,7 @@ import {
   parseListeners,
 } from './core/listeners.ts';
 import type { AccessLogChunk, ProxyState, ProxyStats } from './core/proxy-state.ts';
+import { parseAccessLog, responses } from './nginx-responses.ts';
 import type { Applied, HttpProxy } from './proxy.ts';
 
 /** The largest body that the control socket accepts (nginx/nginx.conf). */
@@ -32,55 +31,26 @@ const MAX_STATE_BYTES = 16 * 2 ** 20;
 const DIGEST_BYTES = 128;
 const TIMEOUT_MS = 10_000;
 const RELOAD_POLL_MS = 20;
+/** Updates are folded into a whole state after this size or time. The code of 0.2.0 does not read them after a rollback. */
+const FOLD_AFTER = { sizeBytes: 2 ** 20, delayMs: 30_000 };
 
-const Count = Type.Integer({ minimum: 0 });
-const Breaker = { routeId: Type.String(), address: Type.String(), state: Type.Enum(['closed', 'open', 'half-open']) };
-const RouteStats = Type.Object({
-  id: Type.String(),
-  requests: Count,
-  errors: Count,
-  failures: Type.Optional(Type.Record(Type.String(), Count)),
-  fallbacks: Count,
-  latencySumMs: Count,
-  latencyBuckets: Type.Array(Count),
-});
-/** The responses of nginx/control.lua. */
-const responses = {
-  /** `stream` is absent while nginx still runs the code of 0.2.0. */
-  status: Compile(
-    Type.Object({
-      digest: Type.String(),
-      listeners: Type.String(),
-      stream: Type.Optional(Type.String()),
-      isReloading: Type.Optional(Type.Boolean()),
-    }),
-  ),
-  state: Compile(Type.Object({})),
-  stats: Compile(
-    Type.Object({
-      bootId: Type.String(),
-      routes: Type.Array(RouteStats),
-      breakers: Type.Array(Type.Object(Breaker)),
-      transitions: Type.Array(Type.Object({ sequence: Count, ...Breaker })),
-      skipped: Type.Optional(
-        Type.Array(
-          Type.Object({
-            kind: Type.Enum(['route', 'endpoint', 'certificate']),
-            id: Type.String(),
-            address: Type.Optional(Type.String()),
-            reason: Type.String(),
-          }),
-        ),
-      ),
-    }),
-  ),
-  inFlight: Compile(Type.Record(Type.String(), Count)),
-};
+/** A state that nginx has, with the updates that have led to it. */
+interface Loaded {
+  readonly state: ProxyState;
+  readonly digest: string;
+  readonly result: Applied;
+  readonly updates?: { readonly sizeBytes: number; readonly sinceMs: number };
+}
+
+const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 /** Controls the nginx that bin/shoal-ingress runs, through the socket and the files in its runtime directory. */
 export class NginxProxy implements HttpProxy {
   readonly #directory: string;
   #savedDigest: string | undefined;
+  #loaded: Loaded | undefined;
+  /** The listeners of that state. nginx drops those that it cannot bind when it restarts. */
+  #listeners: string | undefined;
   #hasIpv6: boolean | undefined;
   #lastApply: Promise<unknown> = Promise.resolve();
 
@@ -91,12 +61,18 @@ export class NginxProxy implements HttpProxy {
   apply(state: ProxyState, signal: AbortSignal): Promise<Applied> {
     const applied = this.#lastApply.then(() =>
       this.#attempt(signal, async (deadline) => {
+        const before = this.#loaded;
+        this.#loaded = undefined;
+        // Whatever keeps nginx from taking an update, it then gets the whole state.
+        this.#loaded = before && (await this.#update(before, state, deadline).catch(() => undefined));
+        if (this.#loaded !== undefined) return this.#loaded.result;
         const { digest, listeners, stream } = await this.#call('/status', responses.status, deadline);
         const { served, problem } = this.#supported(state, stream !== undefined);
-        await this.#load(served, digest, deadline);
+        const loadedDigest = await this.#load(served, digest, deadline);
         const bindable = problem === undefined ? served : { ...served, passthroughs: [] };
         const takenPorts = await this.#listen(bindable, { listeners, stream: stream ?? '' }, deadline);
-        return { takenPorts, ...(problem && { problem }) };
+        this.#loaded = { state, digest: loadedDigest, result: { takenPorts, ...(problem && { problem }) } };
+        return this.#loaded.result;
       }),
     );
     this.#lastApply = Promise.allSettled([applied]);
@@ -122,6 +98,28 @@ export class NginxProxy implements HttpProxy {
     return [...new Set(addresses)].reduce((sum, address) => sum + (counts[address] ?? 0), 0);
   }
 
+  /** Sends only the routes that have changed. Resolves to undefined, or rejects, if that is not enough. */
+  async #update(before: Loaded, state: ProxyState, signal: AbortSignal): Promise<Loaded | undefined> {
+    const routes = state === before.state ? [] : replacedRoutes(before.state, state);
+    const { sizeBytes = 0, sinceMs = performance.now() } = before.updates ?? {};
+    if (routes === undefined || performance.now() - sinceMs > FOLD_AFTER.delayMs) return undefined;
+    if (routes.length === 0) {
+      if (before.result.takenPorts.length > 0 || before.result.problem !== undefined) return undefined;
+      const { digest, listeners, stream } = await this.#call('/status', responses.status, signal);
+      return digest === before.digest && stream !== undefined && listeners + stream === this.#listeners
+        ? before
+        : undefined;
+    }
+    const digest = digestOf(before.digest + JSON.stringify(routes));
+    const line = `${JSON.stringify({ after: before.digest, digest, routes })}\n`;
+    const updates = { sizeBytes: sizeBytes + Buffer.byteLength(line), sinceMs };
+    if (updates.sizeBytes > FOLD_AFTER.sizeBytes) return undefined;
+    this.#savedDigest = undefined;
+    await this.#call('/routes', responses.state, signal, line);
+    await appendFile(join(this.#directory, 'updates.jsonl'), line, { mode: 0o600 });
+    return { ...before, state, digest, updates };
+  }
+
   /** Leaves out what this host's nginx cannot serve. The code of 0.2.0 would ignore policies, and so serve protected routes openly. */
   #supported(state: ProxyState, isCurrent: boolean): { served: ProxyState; problem?: Message } {
     const { passthroughs, proxyProtocolPorts, ...rest } = state;
@@ -136,18 +134,20 @@ export class NginxProxy implements HttpProxy {
     return { served: { ...rest, routes }, ...(isAffected && { problem: msg('proxy.outdated') }) };
   }
 
-  async #load(state: ProxyState, loadedDigest: string, signal: AbortSignal): Promise<void> {
+  async #load(state: ProxyState, loadedDigest: string, signal: AbortSignal): Promise<string> {
     const content = encodeState(state, MAX_STATE_BYTES - DIGEST_BYTES);
     if (Buffer.byteLength(content) > MAX_STATE_BYTES - DIGEST_BYTES)
       throw new ShoalError('too-large', msg('proxy.state-too-large', { limitMib: MAX_STATE_BYTES / 2 ** 20 }));
-    const digest = createHash('sha256').update(content).digest('hex');
+    const digest = digestOf(content);
     const text = `{"digest":"${digest}",${content.slice(1)}`;
     if (loadedDigest !== digest) await this.#call('/state', responses.state, signal, text);
-    if (loadedDigest === digest && this.#savedDigest === digest) return;
+    if (loadedDigest === digest && this.#savedDigest === digest) return digest;
     // nginx loads this file when it starts, so it gets only a state that nginx has accepted.
     this.#savedDigest = undefined;
     await writePrivateFile(join(this.#directory, 'state.json'), text);
+    await rm(join(this.#directory, 'updates.jsonl'), { force: true });
     this.#savedDigest = digest;
+    return digest;
   }
 
   /** Reloads nginx if its listeners must change. Returns the ports left out, since one that cannot be bound fails a whole reload. */
@@ -155,6 +155,7 @@ export class NginxProxy implements HttpProxy {
     const isLoaded = (config: ListenerConfig, status: Partial<ListenerConfig> = loaded) =>
       config.listeners === status.listeners && config.stream === (status.stream ?? '');
     const wanted = listenersOf(state);
+    this.#listeners = loaded.listeners + loaded.stream;
     if (isLoaded(formatListeners(state, wanted, this.#hasIpv6 ?? true, loaded))) return [];
 
     const masterPid = await this.#masterPid();
@@ -189,6 +190,7 @@ export class NginxProxy implements HttpProxy {
         throw error;
       }
     }
+    this.#listeners = config.listeners + config.stream;
     return taken.map(({ port }) => port);
   }
 
@@ -238,24 +240,6 @@ export class NginxProxy implements HttpProxy {
     // During a reload, an old worker closes the connections on which no request has arrived yet.
     return send().catch(send);
   }
-}
-
-/** Parses what `take` in nginx/access-log.lua returns. */
-function parseAccessLog(body: Buffer): AccessLogChunk {
-  const batches: AccessLogChunk['batches'][number][] = [];
-  const dropped: AccessLogChunk['dropped'][number][] = [];
-  let hasMore = false;
-  for (let start = 0, end = body.indexOf('\n'); end >= 0; end = body.indexOf('\n', start)) {
-    const [first = '', second = '', count] = body.toString('latin1', start, end).split(' ');
-    start = end + 1;
-    if (first === 'more') hasMore = true;
-    else if (first === 'dropped') dropped.push({ routeId: second, count: Number(count) });
-    else {
-      batches.push({ routeId: first, lines: body.subarray(start, start + Number(second)) });
-      start += Number(second);
-    }
-  }
-  return { batches, dropped, hasMore };
 }
 
 async function readHostSockets(pid: number): Promise<HostSockets> {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { formatMessage, type Message, msg } from '../../protocol/messages/message.ts';
@@ -9,7 +10,13 @@ import type { Clock } from '../lib/clock.ts';
 import { Emitter } from '../lib/emitter.ts';
 import type { NetworkService } from '../network/core/network-state.ts';
 import type { NetworkExtension, NetworkHandle } from '../network/network-extension.ts';
-import { type DesiredProxyInput, desiredProxy, kernelRules } from './core/desired-proxy.ts';
+import {
+  changedRoutes,
+  type DesiredProxyInput,
+  desiredProxy,
+  kernelRules,
+  routesByService,
+} from './core/desired-proxy.ts';
 import { isWebPort, publicPortsOf } from './core/listeners.ts';
 import type { ProxyState } from './core/proxy-state.ts';
 import { isIngressHost, type RouteTable } from './core/route-table.ts';
@@ -31,11 +38,11 @@ export interface ProxyControllerDeps {
   readonly view: Pick<MeshView, 'host'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
-  /** Called with each new state, before the proxy gets it. */
+  /** Called with each state in which more than endpoints may have changed, before the proxy gets it. */
   readonly onDesired: (state: ProxyState) => void;
   /** Called when the proxy has been given another state. */
   readonly onApplied: () => void;
-  readonly network: Pick<NetworkHandle, 'wake'>;
+  readonly network: Pick<NetworkHandle, 'wake' | 'services'>;
 }
 
 export type ProxyStatus =
@@ -46,15 +53,25 @@ export type ProxyStatus =
 const consoleUrlOf = (api: string | undefined, name: string | undefined): string | undefined =>
   api && `https://${name === undefined ? api : api.replace(/.*:/, `${name}:`)}`;
 
+type Desired = { readonly input: DesiredProxyInput; readonly state: ProxyState };
+
+const indexOf = (table: RouteTable) => ({ table, kernel: kernelRules(table), routes: routesByService(table) });
+
 /** Keeps this host's proxy and port forwards in step with the routes. The network module calls it in each of its rounds. */
 export class ProxyController implements NetworkExtension {
   /** Emitted after each attempt to apply a state, which may have changed `status`. */
   readonly attempted = new Emitter();
   readonly #deps: ProxyControllerDeps;
-  #desired: { readonly input: DesiredProxyInput; readonly state: ProxyState; readonly text: string } | undefined;
-  #applied: { readonly text: string; readonly atMs: number } | undefined;
+  #desired: Desired | undefined;
+  /** Where each route is in the desired state, by id. */
+  #positions = new Map<string, number>();
+  #applied: { readonly state: ProxyState; readonly atMs: number } | undefined;
+  #index: ReturnType<typeof indexOf> | undefined;
+  /** The hosts that route to each service. A removed route still counts, because it may have requests in flight. */
+  readonly #senders = new Map<string, 'all' | 'selected'>();
   #status: ProxyStatus = { state: 'starting' };
   #boundPorts: readonly number[] | undefined;
+  #wantedPorts: readonly number[] = [];
   #isDown = false;
 
   constructor(deps: ProxyControllerDeps) {
@@ -78,29 +95,37 @@ export class ProxyController implements NetworkExtension {
   /** A port is opened only after the proxy has bound it, so that a route cannot expose another program. */
   rules(openAtStart: readonly number[]) {
     this.#boundPorts ??= openAtStart;
-    return { ...kernelRules(this.#deps.table()), openPorts: this.#boundPorts.filter((port) => !isWebPort(port)) };
+    return { ...this.#indexed().kernel, openPorts: this.#boundPorts.filter((port) => !isWebPort(port)) };
   }
 
-  async apply(services: ReadonlyMap<string, NetworkService>, gateway: string, signal: AbortSignal): Promise<void> {
+  async apply(
+    services: ReadonlyMap<string, NetworkService>,
+    changed: readonly string[],
+    gateway: string,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { proxy, clock, name: host, onApplied } = this.#deps;
-    const { state, text } = this.#compute(services, gateway);
+    const known = this.#desired;
+    // After an error, the changes are lost, so the next call must compute everything.
+    this.#desired = undefined;
+    const input = this.#inputOf(services, gateway);
+    const state = this.#compute(known, input, changed);
+    this.#desired = { input, state };
     const isIdle = state.routes.length === 0 && !state.servesNames;
     const before = this.#applied;
-    if (text === before?.text && (isIdle || clock.monotonicMs() - before.atMs < RECHECK_MS)) return;
+    if (state === before?.state && (isIdle || clock.monotonicMs() - before.atMs < RECHECK_MS)) return;
     this.#applied = undefined;
     if (isIdle) this.#status = { state: 'idle' };
-    const wanted = publicPortsOf(state);
-    // The port of a removed route closes even if the proxy does not respond.
-    this.#setBoundPorts((this.#boundPorts ?? []).filter((port) => wanted.includes(port)));
+    const wanted = this.#wantedPorts;
     try {
       const { takenPorts: ports, problem } = await proxy.apply(state, signal);
-      this.#applied = { text, atMs: clock.monotonicMs() };
+      this.#applied = { state, atMs: clock.monotonicMs() };
       this.#isDown = false;
-      this.#setBoundPorts(wanted.filter((port) => !ports.includes(port)));
+      this.#setBoundPorts(ports.length === 0 ? wanted : wanted.filter((port) => !ports.includes(port)));
       if (ports.length > 0) this.#fail('ingress.port-taken', msg('ingress.ports-taken', { ports, host }));
       else if (problem) this.#fail('ingress.failed', msg('ingress.proxy-failed', { host, reason: problem }));
       else if (!isIdle) this.#recover();
-      if (text !== before?.text) onApplied();
+      if (state !== before?.state) onApplied();
     } catch (error) {
       if (!(error instanceof ShoalError) || signal.aborted) throw error;
       this.#isDown = true;
@@ -118,7 +143,30 @@ export class ProxyController implements NetworkExtension {
     return this.#deps.proxy.countRequests(addresses, signal);
   }
 
-  #compute(services: ReadonlyMap<string, NetworkService>, gateway: string) {
+  canSend(hostId: HostId, service: string): boolean {
+    const { settings } = this.#indexed().table;
+    const senders = this.#senders.get(service);
+    return (
+      senders === 'all' ||
+      (senders === 'selected' && isIngressHost(settings, this.#deps.view.host(hostId)?.labels ?? {}))
+    );
+  }
+
+  #indexed() {
+    const { table, network } = this.#deps;
+    if (this.#index?.table === table()) return this.#index;
+    this.#index = indexOf(table());
+    for (const service of this.#senders.keys()) if (!network.services().has(service)) this.#senders.delete(service);
+    for (const service of this.#index.routes.keys()) {
+      const isOnAll = this.#index.routes
+        .get(service)
+        .some(({ protocol, internal }) => protocol === 'tcp' || protocol === 'udp' || internal);
+      this.#senders.set(service, isOnAll ? 'all' : (this.#senders.get(service) ?? 'selected'));
+    }
+    return this.#index;
+  }
+
+  #inputOf(services: ReadonlyMap<string, NetworkService>, gateway: string): DesiredProxyInput {
     const { hostId, view, certificates, cipher } = this.#deps;
     const table = this.#deps.table();
     const self = view.host(hostId);
@@ -126,7 +174,7 @@ export class ProxyController implements NetworkExtension {
     if (self?.record === undefined && table.settings.selector.length > 0)
       throw new ShoalError('not-ready', msg('network.starting'));
     const isSelected = isIngressHost(table.settings, self?.labels ?? {});
-    const input: DesiredProxyInput = {
+    return {
       table,
       services,
       gateway,
@@ -136,19 +184,34 @@ export class ProxyController implements NetworkExtension {
       consoleUrl: consoleUrlOf(self?.record?.api, certificates.consoleName()),
       signInKey: cipher.derive(SIGN_IN_KEY_PURPOSE),
     };
-    const known = this.#desired;
+  }
+
+  /** What does not change keeps its identity, by which the proxy's adapter finds the difference. */
+  #compute(known: Desired | undefined, input: DesiredProxyInput, changed: readonly string[]): ProxyState {
     const fields = Object.keys(input) as (keyof DesiredProxyInput)[];
-    if (known !== undefined && fields.every((field) => input[field] === known.input[field])) return known;
+    const isSame = known !== undefined && fields.every((field) => input[field] === known.input[field]);
+    const affected = changed.flatMap((service) => this.#indexed().routes.get(service));
+    const computed = isSame && changedRoutes(affected, known.state, input);
+    if (computed) {
+      let { routes } = known.state;
+      for (const route of computed) {
+        const position = this.#positions.get(route.id) ?? routes.length;
+        if (!isDeepStrictEqual(route, routes[position])) routes = routes.with(position, route);
+      }
+      return routes === known.state.routes ? known.state : { ...known.state, routes };
+    }
     const state = desiredProxy(input);
     this.#deps.onDesired(state);
-    this.#desired = { input, state, text: JSON.stringify(state) };
-    return this.#desired;
+    this.#positions = new Map(state.routes.map(({ id }, position) => [id, position]));
+    this.#wantedPorts = publicPortsOf(state);
+    // The port of a removed route closes even if the proxy does not respond.
+    this.#setBoundPorts((this.#boundPorts ?? []).filter((port) => this.#wantedPorts.includes(port)));
+    return known !== undefined && isDeepStrictEqual(state, known.state) ? known.state : state;
   }
 
   #setBoundPorts(ports: readonly number[]): void {
-    if (ports.join() === this.#boundPorts?.join()) return;
+    if (!isDeepStrictEqual(ports, this.#boundPorts)) this.#deps.network.wake();
     this.#boundPorts = ports;
-    this.#deps.network.wake();
   }
 
   #fail(kind: string, problem: Message): void {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { ShoalError } from '../../protocol/errors.ts';
 import { verbatim } from '../../protocol/messages/message.ts';
 import {
@@ -32,8 +33,9 @@ export class FakeProxy implements HttpProxy {
 
   async apply(state: ProxyState): Promise<{ readonly takenPorts: readonly number[] }> {
     this.#checkUp();
-    if (JSON.stringify(state) !== JSON.stringify(this.state)) this.reconfigurations += 1;
+    if (!isDeepStrictEqual(state, this.state)) this.reconfigurations += 1;
     this.state = state;
+    if (this.takenPorts.size === 0) return { takenPorts: [] };
     const ports = [
       ...(state.servesNames ? [80, 443] : []),
       ...state.routes.flatMap(({ listen }) => listen?.port ?? []),

@@ -1,7 +1,7 @@
 import type { Message } from '../../protocol/messages/message.ts';
 import type { AccessLogChunk, ProxyState, ProxyStats } from './core/proxy-state.ts';
 
-/** What a proxy cannot serve of a state. It serves everything else, and each call tries these again. */
+/** What a proxy cannot serve of a state. It serves everything else, and a repeated call tries these again. */
 export interface Applied {
   /** The ports that another program is using, or whose address the host does not have. */
   readonly takenPorts: readonly number[];
@@ -15,7 +15,7 @@ export interface Applied {
  * Every method throws ShoalError not-ready when the proxy does not respond.
  */
 export interface HttpProxy {
-  /** Resolves once every worker uses the state. Applying an unchanged state is cheap and reconfigures nothing. */
+  /** Resolves once every worker uses the state. Routes that are the same objects as in the last call are not sent again. */
   apply(state: ProxyState, signal: AbortSignal): Promise<Applied>;
   stats(signal: AbortSignal): Promise<ProxyStats>;
   /** Removes the oldest lines from the access log's queue, and returns them. The queue holds 32 MiB, and a line arrives within 0.3 s. */

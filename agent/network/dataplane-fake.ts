@@ -1,13 +1,17 @@
 import { createHash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import { ShoalError } from '../../protocol/errors.ts';
 import { type Message, verbatim } from '../../protocol/messages/message.ts';
-import type { NetworkState } from './core/network-state.ts';
+import { isEmptyUpdate, NetworkModel } from './core/network-model.ts';
+import type { NetworkState, NetworkUpdate } from './core/network-state.ts';
 import type { ContainerLink } from './core/port-rules.ts';
 import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult, ResolverRedirect } from './dataplane.ts';
 
 /** A network service in memory. Like the real one, it outlives the agent. */
 export class FakeDataplane implements Dataplane {
-  state: NetworkState | undefined;
+  model: NetworkModel | undefined;
+  /** Set it to 0 for a restart, or to undefined for a service of 0.2.0. */
+  sequence: number | undefined = 0;
   /** How many times the state has changed. */
   reconfigurations = 0;
   isDown = false;
@@ -31,13 +35,19 @@ export class FakeDataplane implements Dataplane {
     this.#canReach = canReach;
   }
 
+  /** The whole state. In a large mesh, reading `model` is much cheaper. */
+  get state(): NetworkState | undefined {
+    return this.model?.state();
+  }
+
   async status(): Promise<DataplaneStatus> {
     this.#checkUp();
     return {
       publicKey: this.#publicKey,
       mtu: this.mtu,
       resolvConfPath: '/run/resolv.conf',
-      hasState: this.state !== undefined,
+      hasState: this.model !== undefined,
+      ...(this.sequence !== undefined && { sequence: this.sequence }),
       ...(this.problem && { problem: this.problem }),
     };
   }
@@ -47,10 +57,20 @@ export class FakeDataplane implements Dataplane {
     return this.state;
   }
 
-  async apply(state: NetworkState): Promise<void> {
+  async apply(state: NetworkState): Promise<number | undefined> {
     this.#checkUp();
-    if (JSON.stringify(state) !== JSON.stringify(this.state)) this.reconfigurations += 1;
-    this.state = state;
+    if (!isDeepStrictEqual(state, this.state)) this.reconfigurations += 1;
+    this.model = new NetworkModel(state);
+    return this.sequence === undefined ? undefined : ++this.sequence;
+  }
+
+  async update(after: number, update: NetworkUpdate): Promise<number | undefined> {
+    this.#checkUp();
+    if (this.sequence === undefined) throw new ShoalError('not-ready', verbatim('unknown method'));
+    if (after !== this.sequence || update.settings.subnet) return undefined;
+    if (!isEmptyUpdate(update)) this.reconfigurations += 1;
+    this.model?.apply(update);
+    return ++this.sequence;
   }
 
   async probe(subnet: string, depth: 'quick' | 'full'): Promise<ProbeResult> {

@@ -1,6 +1,6 @@
 import type { Message } from '../../protocol/messages/message.ts';
 import type { BridgePort, BuildGuard } from './core/build-rules.ts';
-import type { NetworkState } from './core/network-state.ts';
+import type { NetworkState, NetworkUpdate } from './core/network-state.ts';
 import type { ContainerLink } from './core/port-rules.ts';
 
 export interface DataplaneStatus {
@@ -14,6 +14,8 @@ export interface DataplaneStatus {
   readonly resolvers?: readonly string[];
   /** False until the first state after a reboot is applied. */
   readonly hasState: boolean;
+  /** The number of the last state or update, or 0 after a restart. Absent if the service is of 0.2.0, which takes no updates. */
+  readonly sequence?: number;
   /** Why the state cannot be applied at the moment. */
   readonly problem?: Message;
   /** Why a side task keeps failing, such as the monitor of the firewall. Traffic still flows. */
@@ -55,8 +57,10 @@ export interface Dataplane {
   status(signal: AbortSignal): Promise<DataplaneStatus>;
   /** Returns the state that was applied last, or undefined after a reboot. */
   lastState(signal: AbortSignal): Promise<NetworkState | undefined>;
-  /** Resolves once the state is in effect. Applying an unchanged state reconfigures nothing. */
-  apply(state: NetworkState, signal: AbortSignal): Promise<void>;
+  /** Resolves to the new `sequence` once the state is in effect. Applying an unchanged state reconfigures nothing. */
+  apply(state: NetworkState, signal: AbortSignal): Promise<number | undefined>;
+  /** Like `apply`, for a difference to the state with the number `after`. Resolves to undefined if it needs the whole state instead. */
+  update(after: number, update: NetworkUpdate, signal: AbortSignal): Promise<number | undefined>;
   /** Probes the host with this subnet, which may be this host. A quick probe takes at most a second, and starts no program. */
   probe(subnet: string, depth: 'quick' | 'full', signal: AbortSignal): Promise<ProbeResult>;
   /** Delays DNS responses to a container until `routeToMesh`, so that it does not connect to another app too early. */

@@ -1,8 +1,7 @@
 import type { HostId } from '../../protocol/ids.ts';
 import type { NetworkReport } from '../../protocol/schemas/network-health.ts';
-import { allowListRecords, ownerRecords, teamRecords } from '../access/records.ts';
+import { allowListRecords } from '../access/records.ts';
 import { specCommands } from '../apps/core/command-spec.ts';
-import { appRecords, versionRecords } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
@@ -15,6 +14,7 @@ import { checkAttachments } from './core/check-attachments.ts';
 import { legacyAccessChecks } from './core/egress-policy.ts';
 import { createNetworkApi } from './create-api.ts';
 import type { Dataplane } from './dataplane.ts';
+import { DesiredServices } from './desired-services.ts';
 import { egressRoutes } from './egress-routes.ts';
 import { LanContainers } from './lan-containers.ts';
 import { LanLeases } from './lan-leases.ts';
@@ -23,6 +23,7 @@ import { NetworkController } from './network-controller.ts';
 import { type ExtraCheck, NetworkDiagnostics } from './network-diagnostics.ts';
 import type { NetworkHandle } from './network-extension.ts';
 import { NetworkHealth } from './network-health.ts';
+import { NetworkHosts } from './network-hosts.ts';
 import { PortBinder } from './port-binder.ts';
 import { exceptionRecords, lanLeaseRecords, networkRecords, serviceAddressRecords, subnetRecords } from './records.ts';
 import { networkRoutes, serviceRoutes } from './routes.ts';
@@ -54,52 +55,39 @@ export type NetworkModuleDeps = NetworkAdapters &
 export function createNetworkModule(deps: NetworkModuleDeps) {
   const { tunnelPort, catalog, hostChanges } = deps;
   const claims = new SubnetClaims(deps);
+  const attachedLocally = () => local.attached();
+  const hosts = new NetworkHosts({ ...deps, claims, isTunnelDown: (hostId) => health.isTunnelDown(hostId) });
+  const desired = new DesiredServices({ ...deps, addresses: new ServiceAddresses(deps), attachedLocally });
   const controller: NetworkController = new NetworkController({
     ...deps,
     tunnelPort: tunnelPort ?? 0,
     claims,
-    isTunnelDown: (hostId) => health.isTunnelDown(hostId),
-    attachedLocally: () => local.attached(),
+    hosts,
+    desired,
+    attachedLocally,
     dnsClients: () => local.dnsClients(),
   });
-  const health: NetworkHealth = new NetworkHealth({ ...deps, tunnelPort: tunnelPort ?? 0, controller, claims });
+  const health: NetworkHealth = new NetworkHealth({ ...deps, tunnelPort: tunnelPort ?? 0, controller, claims, hosts });
   const lan = new LanContainers({ ...deps, controller, leases: new LanLeases(deps) });
   const ports = new PortBinder(deps);
-  const local = new LocalContainers({
+  const local: LocalContainers = new LocalContainers({
     ...deps,
     controller,
+    desired,
     lan,
     ports,
     withdrawals: new Withdrawals({ ...deps, controller }),
     bypassDockerResolver: (engineId, address, signal) =>
       void bypassDockerResolver({ ...deps, controller }, { engineId, address }, signal),
   });
-  new ServiceAddresses(deps);
   const isOn = tunnelPort !== undefined;
 
   // Their replacements get addresses in the new subnet.
   controller.onApplied(({ subnet }) => {
     for (const containerId of local.stranded(subnet)) deps.removeLocalContainer(containerId, 'subnet changed');
   });
-  const wake = (): void => controller.wake();
-  catalog.onChange((keys) => {
-    if (
-      keys.some((key) =>
-        [appRecords, versionRecords, ownerRecords, teamRecords, ...networkModule.records].some((kind) =>
-          kind.owns(key),
-        ),
-      )
-    )
-      wake();
-  });
-  hostChanges.record.on(wake);
-  hostChanges.members.on(wake);
   hostChanges.record.on(({ hostId, containers }) => {
-    if (hostId !== deps.hostId) return;
-    ports.observe(containers);
-  });
-  hostChanges.liveness.on(() => {
-    controller.livenessChanged();
+    if (hostId === deps.hostId) ports.observe(containers);
   });
 
   const catalogView = catalogViewOf(catalog);

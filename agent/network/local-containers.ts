@@ -10,8 +10,10 @@ import type { ContainerAddresses, ContainerIdentity } from '../runtime/core/cont
 import { capacityOf, nextContainerAddress } from './core/address-plan.ts';
 import type { AttachedContainer } from './core/desired-state.ts';
 import { REPLICA_TTL_S } from './core/name-resolver.ts';
-import { BRIDGE, type DnsClient, DOCKER_NETWORK, type NetworkState } from './core/network-state.ts';
+import { keyOf } from './core/network-model.ts';
+import { BRIDGE, type DnsClient, DOCKER_NETWORK } from './core/network-state.ts';
 import { ownResolvConfPath } from './core/resolv-conf.ts';
+import type { DesiredServices } from './desired-services.ts';
 import type { LanContainers } from './lan-containers.ts';
 import type { Applied, NetworkController } from './network-controller.ts';
 import type { PortBinder } from './port-binder.ts';
@@ -19,6 +21,11 @@ import type { Withdrawals } from './withdrawals.ts';
 
 /** How long a create or start waits for the network service, which may be restarting. */
 const NETWORK_WAIT_MS = 30_000;
+
+const NOT_STARTED = { phase: 'creating', wanted: 'running', ready: false } as const;
+
+const findIn = (applied: Applied | undefined, identity: ContainerIdentity) =>
+  applied?.services.get(keyOf(identity))?.containers.find(({ id }) => id === identity.containerId);
 
 const exhausted = (subnet: string): Message =>
   msg('network.container-addresses-exhausted', { subnet, count: capacityOf(subnet) });
@@ -29,6 +36,7 @@ const hasDnsSettings = ({ dns, dnsSearch, dnsOptions }: ContainerIdentity['spec'
 export interface LocalContainersDeps {
   readonly engine: Pick<Engine, 'ensureNetwork'>;
   readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing' | 'wake' | 'waitFor' | 'services'>;
+  readonly desired: Pick<DesiredServices, 'leaseChanged'>;
   readonly lan: Pick<LanContainers, 'attach' | 'adopt' | 'release' | 'connect' | 'addRoute'>;
   readonly ports: Pick<PortBinder, 'add' | 'remove' | 'guardStart'>;
   readonly withdrawals: Pick<Withdrawals, 'withdraw'>;
@@ -57,7 +65,7 @@ export class LocalContainers implements ContainerNetwork {
       const { networks, hostname } = spec;
       if (address === undefined) return [];
       const names = { ...(networks && { networks }), ...(hostname && { hostname }) };
-      return { id, group, app, appUid, cluster, replica, version, address, ...names, isReady: false, phase: 'stopped' };
+      return { id, group, app, appUid, cluster, replica, version, address, ...names, ...NOT_STARTED };
     });
   }
 
@@ -74,7 +82,9 @@ export class LocalContainers implements ContainerNetwork {
 
   /** Returns the containers whose address is outside this host's subnet, because the host has lost its earlier subnet to another. */
   stranded(subnet: string): readonly ContainerId[] {
-    return this.attached().flatMap(({ id, address }) => (address === undefined || contains(subnet, address) ? [] : id));
+    return [...this.#leases].flatMap(([id, { address }]) =>
+      address === undefined || contains(subnet, address) ? [] : id,
+    );
   }
 
   problem(): Message | undefined {
@@ -91,7 +101,7 @@ export class LocalContainers implements ContainerNetwork {
 
   async attach(identity: ContainerIdentity, signal: AbortSignal): Promise<NetworkSetup> {
     if (identity.spec.networkMode === 'none') return {};
-    const { state, status } = await this.#waitFor(({ subnet }) => this.stranded(subnet).length === 0);
+    const { state, status } = await this.#waitFor(({ state }) => this.stranded(state.subnet).length === 0);
     const { subnet } = state;
     const gateway = gatewayOf(subnet);
     const resolver = { address: gateway, resolvConfPath: status.resolvConfPath };
@@ -112,7 +122,7 @@ export class LocalContainers implements ContainerNetwork {
     const network = { network: DOCKER_NETWORK, address };
     if (!hasDnsSettings(identity.spec)) return { network, resolver };
     // Docker refuses to create a container with a mount whose source does not exist yet.
-    await this.#waitFor(({ dnsClients = [] }) => dnsClients.some((client) => client.address === address));
+    await this.#waitFor(({ state: { dnsClients = [] } }) => dnsClients.some((client) => client.address === address));
     return { network, resolver: { ...resolver, resolvConfPath: ownResolvConfPath(status.resolvConfPath, address) } };
   }
 
@@ -121,7 +131,7 @@ export class LocalContainers implements ContainerNetwork {
     this.#leases.set(identity.containerId, { ...addresses, identity });
     this.#deps.ports.add(identity, addresses.address);
     if (addresses.lanAddress !== undefined) this.#deps.lan.adopt(identity.containerId);
-    this.#deps.controller.wake();
+    this.#leaseChanged(identity);
   }
 
   addressesOf(containerId: ContainerId): ContainerAddresses {
@@ -134,8 +144,7 @@ export class LocalContainers implements ContainerNetwork {
     const { address, lanAddress } = this.addressesOf(containerId);
     if (address !== undefined && lanAddress !== undefined)
       await this.#deps.lan.connect(identity, engineId, { address, lanAddress }, signal);
-    if (this.#leases.has(containerId))
-      await this.#waitFor(({ containers }) => containers.some(({ id }) => id === containerId));
+    if (this.#leases.has(containerId)) await this.#waitFor((applied) => findIn(applied, identity) !== undefined);
   }
 
   guardStart(identity: ContainerIdentity, start: () => Promise<void>): Promise<void> {
@@ -148,30 +157,33 @@ export class LocalContainers implements ContainerNetwork {
     if (address !== undefined && lanAddress !== undefined) await this.#deps.lan.addRoute(engineId, address, signal);
   }
 
-  async beforeStop({ containerId, group, app }: ContainerIdentity, graceMs: number): Promise<void> {
+  async beforeStop(identity: ContainerIdentity, graceMs: number): Promise<void> {
     const { controller, withdrawals, clock } = this.#deps;
-    const container = controller.applied?.state.containers.find(({ id }) => id === containerId);
+    const container = findIn(controller.applied, identity);
     if (container === undefined) return;
-    const service = controller.services().get(`${group}/${app}`);
+    const service = controller.services().get(keyOf(identity));
     // Without another replica, waiting for idle pooled connections would only lengthen the outage.
-    const hasOthers = service?.endpoints.some((endpoint) => endpoint.containerId !== containerId);
+    const hasOthers = service?.endpoints.some((endpoint) => endpoint.containerId !== container.id);
     if (hasOthers && service?.isDnsrr) {
       // Clients may use an answer until it expires.
-      await withdrawals.withdraw({ containerId, address: container.address, drainMs: 0 });
+      await withdrawals.withdraw({ container, drainMs: 0 });
       await new Promise<void>((resolve) => clock.after(REPLICA_TTL_S * 1_000, resolve));
     }
     // Containers in host mode share one address, so their requests cannot be counted separately.
-    await withdrawals.withdraw({
-      containerId,
-      address: container.address,
-      drainMs: hasOthers && !container.isHostMode ? graceMs : 0,
-    });
+    await withdrawals.withdraw({ container, drainMs: hasOthers && !container.isHostMode ? graceMs : 0 });
   }
 
   release(containerId: ContainerId): void {
     this.#deps.ports.remove(containerId);
     this.#deps.lan.release(containerId);
-    if (this.#leases.delete(containerId)) this.#deps.controller.wake();
+    const lease = this.#leases.get(containerId);
+    this.#leases.delete(containerId);
+    if (lease !== undefined) this.#leaseChanged(lease.identity);
+  }
+
+  #leaseChanged(identity: ContainerIdentity): void {
+    this.#deps.desired.leaseChanged(keyOf(identity));
+    this.#deps.controller.wake();
   }
 
   #assign(identity: ContainerIdentity, subnet: string): string {
@@ -183,7 +195,7 @@ export class LocalContainers implements ContainerNetwork {
     return address;
   }
 
-  async #waitFor(condition: (state: NetworkState) => boolean): Promise<Applied> {
+  async #waitFor(condition: (applied: Applied) => boolean): Promise<Applied> {
     const { controller } = this.#deps;
     const applied = await controller.waitFor(condition, NETWORK_WAIT_MS);
     if (applied !== undefined) return applied;

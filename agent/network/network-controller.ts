@@ -3,20 +3,38 @@ import type { HostId } from '../../protocol/ids.ts';
 import { gatewayOf } from '../../protocol/ipv4.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
 import type { SubnetRecord } from '../../protocol/schemas/network.ts';
+import { ownerOf } from '../access/core/access.ts';
+import { teamCountOf } from '../access/core/tenants.ts';
+import { ownerRecords, teamRecords } from '../access/records.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
+import type { HostChanges } from '../hosts/host-changes.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
+import { hostIntentRecords, networkSettingsRecord } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
-import type { Controller, Controllers, Result } from '../lib/controllers/controller.ts';
-import { type AttachedContainer, attachedContainerOf, desiredState, type NetworkHost } from './core/desired-state.ts';
-import type { DnsClient, NetworkService, NetworkState } from './core/network-state.ts';
+import { type Controller, type Controllers, type Result, watch } from '../lib/controllers/controller.ts';
+import { compareText } from '../lib/core/order.ts';
+import { serviceRangeOf } from './core/address-plan.ts';
+import { type AttachedContainer, canSendTo, peerOf } from './core/desired-state.ts';
+import { changedSettings, isEmptyUpdate, joinState, keyOf, setService } from './core/network-model.ts';
+import type {
+  DnsClient,
+  HostSettings,
+  NetworkContainer,
+  NetworkService,
+  NetworkUpdate,
+  Peer,
+  ServiceState,
+} from './core/network-state.ts';
 import type { Dataplane, DataplaneStatus } from './dataplane.ts';
+import type { DesiredServices } from './desired-services.ts';
 import type { NetworkExtension, NetworkHandle } from './network-extension.ts';
-import { PeerProber } from './peer-prober.ts';
+import type { NetworkHosts } from './network-hosts.ts';
+import { networkRecords } from './records.ts';
 import { rangeOf, type SubnetClaims } from './subnet-claims.ts';
 
 /** How often the network service is asked for its status when nothing changes. */
 const STATUS_EVERY_MS = 5_000;
-const PROBE_EVERY_MS = 2_000;
 const RETRY_MS = 500;
 const FAILING_AFTER_MS = 10_000;
 
@@ -27,41 +45,44 @@ export interface NetworkControllerDeps {
   readonly tunnelPort: number;
   readonly claims: SubnetClaims;
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'host' | 'addressesOf'>;
-  /** Returns this host's containers that have an address, including those that its host record does not show yet. */
+  readonly view: Pick<MeshView, 'recordOf' | 'aliveIds'>;
+  readonly hostChanges: HostChanges;
+  readonly hosts: NetworkHosts;
+  readonly desired: DesiredServices;
   readonly attachedLocally: () => readonly AttachedContainer[];
   readonly dnsClients: () => readonly DnsClient[];
-  readonly isTunnelDown: (hostId: HostId) => boolean;
   readonly clock: Clock;
   readonly controllers: Controllers;
 }
 
 /** A state that is in effect on this host. */
 export interface Applied {
-  readonly state: NetworkState;
+  readonly state: HostSettings;
+  /** By `group/app`. */
+  readonly services: ReadonlyMap<string, ServiceState>;
   readonly status: DataplaneStatus;
 }
 
-/** Keeps this host's network service, and the extensions, in step with the catalog and the host records. */
+/** Sends what has changed to this host's network service, and to the extensions. */
 export class NetworkController implements NetworkHandle {
   readonly #deps: NetworkControllerDeps;
   #rounds: Controller | undefined;
-  #probes: Controller | undefined;
-  readonly #prober: PeerProber;
   readonly #extensions: NetworkExtension[] = [];
   readonly #waiters = new Set<() => void>();
   readonly #stopped = new AbortController();
-  #previous: Pick<NetworkState, 'containers' | 'dnsClients' | 'openPorts'> | undefined;
-  #desired: { readonly state: NetworkState; readonly text: string } | undefined;
-  #services: ReadonlyMap<string, NetworkService> = new Map();
-  #applied: (Applied & { readonly text: string }) | undefined;
+  #previous: Partial<HostSettings> | undefined;
+  #tunnel: { readonly peers: readonly Peer[]; readonly mtu: number } = { peers: [], mtu: Number.POSITIVE_INFINITY };
+  /** Undefined when they must be computed again. */
+  #settings: HostSettings | undefined;
+  #applied: (Applied & { readonly services: Map<string, ServiceState> }) | undefined;
+  /** Present while the network service is known to have the applied state. */
+  #sent: { readonly sequence: number | undefined } | undefined;
+  #statusDueMs = 0;
   #failingSinceMs: number | undefined;
-  #isStale = true;
   #problem: Message = msg('network.starting');
 
   constructor(deps: NetworkControllerDeps) {
     this.#deps = deps;
-    this.#prober = new PeerProber(deps.dataplane);
   }
 
   /** The state that is in effect, or undefined until the first one has been applied. */
@@ -82,13 +103,26 @@ export class NetworkController implements NetworkHandle {
   }
 
   start(): void {
-    const { controllers } = this.#deps;
+    const { hostId, catalog, hostChanges, controllers, hosts, desired } = this.#deps;
+    const settingsChanged = () => {
+      this.#settings = undefined;
+      return [''];
+    };
+    hosts.start(() => this.#applied !== undefined);
+    desired.start();
     this.#rounds = controllers.define({
       name: 'network',
+      watches: [
+        watch(desired.changed, () => ['']),
+        watch(hosts.changed, settingsChanged),
+        watch(hostChanges.record, (record) => (record.hostId === hostId ? settingsChanged() : [])),
+        watchRecords(catalog, [ownerRecords, teamRecords, networkSettingsRecord], settingsChanged),
+        // Containers wait for their networks, and the extensions follow this host's labels.
+        watchRecords(catalog, [networkRecords, hostIntentRecords], () => ['']),
+      ],
       debounceMs: 5,
       reconcile: (_key, signal) => this.#round(signal),
     });
-    this.#probes = controllers.define({ name: 'silent-hosts', reconcile: (_key, signal) => this.#probe(signal) });
   }
 
   stop(): void {
@@ -101,28 +135,38 @@ export class NetworkController implements NetworkHandle {
   }
 
   wake(): void {
-    this.#isStale = true;
+    this.#settings = undefined;
     this.#rounds?.wake();
   }
 
   /** Calls back at the end of every round in which the kernel is up to date. */
-  onApplied(handler: (state: NetworkState) => void): void {
+  onApplied(handler: (state: HostSettings) => void): void {
     this.#waiters.add(() => {
       if (this.#applied !== undefined && !this.#stopped.signal.aborted) handler(this.#applied.state);
     });
   }
 
-  livenessChanged(): void {
-    this.wake();
-    this.#probes?.wake();
+  /** Returns the live hosts whose containers or routes can send traffic to a local container. */
+  sendersTo(container: NetworkContainer): readonly HostId[] {
+    const { view, hostId: self } = this.#deps;
+    const key = keyOf(container);
+    return view
+      .aliveIds()
+      .filter(
+        (hostId) =>
+          hostId === self ||
+          container.isHostMode ||
+          this.#extensions.some((extension) => extension.canSend(hostId, key)) ||
+          (view.recordOf(hostId)?.containers.some((sender) => canSendTo(sender, container.networks)) ?? true),
+      );
   }
 
   services(): ReadonlyMap<string, NetworkService> {
-    return this.#services;
+    return this.#deps.desired.services;
   }
 
   /** Waits until the state in effect meets a condition. Resolves to undefined after the timeout, or when the agent stops. */
-  waitFor(condition: (state: NetworkState) => boolean, timeoutMs: number): Promise<Applied | undefined> {
+  waitFor(condition: (applied: Applied) => boolean, timeoutMs: number): Promise<Applied | undefined> {
     const { promise, resolve } = Promise.withResolvers<Applied | undefined>();
     const finish = (applied: Applied | undefined): void => {
       cancel();
@@ -131,7 +175,7 @@ export class NetworkController implements NetworkHandle {
     };
     const check = (): void => {
       if (this.#stopped.signal.aborted) finish(undefined);
-      else if (this.#applied !== undefined && condition(this.#applied.state)) finish(this.#applied);
+      else if (this.#applied !== undefined && condition(this.#applied)) finish(this.#applied);
     };
     const cancel = this.#deps.clock.after(timeoutMs, () => finish(undefined));
     this.#waiters.add(check);
@@ -153,7 +197,7 @@ export class NetworkController implements NetworkHandle {
     this.#failingSinceMs ??= this.#deps.clock.monotonicMs();
     try {
       await this.#reconcile(signal);
-      return { requeueAfterMs: STATUS_EVERY_MS };
+      return { requeueAfterMs: Math.ceil(this.#statusDueMs - this.#deps.clock.monotonicMs()) };
     } catch (error) {
       this.#problem = messageOfError(error);
       if (!(error instanceof ShoalError)) throw error;
@@ -163,87 +207,104 @@ export class NetworkController implements NetworkHandle {
   }
 
   async #reconcile(signal: AbortSignal): Promise<void> {
-    const { dataplane, claims, tunnelPort } = this.#deps;
+    const { dataplane, claims, tunnelPort, desired } = this.#deps;
+    const reading = this.#readStatus(signal);
     // While the network service is down, the proxy must still follow the endpoints.
-    const status = await dataplane.status(signal).catch((error: unknown) => {
-      if (this.#applied === undefined) throw error;
-      return { ...this.#applied.status, hasState: false };
-    });
-    this.#previous ??= (await dataplane.lastState(signal)) ?? { containers: [] };
+    const status = await reading.catch((error: unknown) => this.#applied?.status ?? Promise.reject(error));
+    if (this.#previous === undefined) {
+      const { containers = [], services = [], ...previous } = (await dataplane.lastState(signal)) ?? {};
+      desired.resume({ containers, services });
+      this.#previous = previous;
+    }
     const self = await claims.ensure({ publicKey: status.publicKey, mtu: status.mtu, port: tunnelPort });
-    this.#isStale ||= status.resolvers?.join() !== this.#desired?.state.resolvers?.join();
-    if (this.#isStale || this.#desired === undefined) this.#desired = this.#compute(self, status);
-    const { state, text } = this.#desired;
-    const isInEffect = status.hasState && status.problem === undefined && text === this.#applied?.text;
+    const isCurrent =
+      self.subnet === this.#settings?.subnet && status.resolvers?.join() === this.#settings.resolvers?.join();
+    const settings = (isCurrent && this.#settings) || this.#computeSettings(self, status);
+    this.#settings = settings;
+    const changes = desired.takeChanges();
+    const [keys, gateway] = [changes.map(([key]) => key), gatewayOf(settings.subnet)];
     const [kernel, ...extensions] = await Promise.allSettled([
-      isInEffect ? undefined : dataplane.apply(state, signal),
-      ...this.#extensions.map((extension) => extension.apply(this.#services, gatewayOf(state.subnet), signal)),
+      reading.then(() => this.#send(settings, changes, status, signal)),
+      ...this.#extensions.map((extension) => extension.apply(desired.services, keys, gateway, signal)),
     ]);
     // A proxy that is down sends no traffic, so it must not hold up starts and stops.
     if (kernel.status === 'fulfilled') {
-      this.#applied = { state, status, text };
+      const services = this.#applied?.services ?? new Map<string, ServiceState>();
+      for (const [key, state] of changes) setService(services, key, state);
+      // The service takes its MTU from the routes to its peers.
+      if (settings.peers !== this.#applied?.state.peers) this.#statusDueMs = 0;
+      this.#applied = { state: settings, services, status };
       this.#failingSinceMs = undefined;
       for (const check of this.#waiters) check();
+    } else {
+      this.#sent = undefined;
+      desired.returnChanges(keys);
     }
     for (const result of [kernel, ...extensions]) if (result.status === 'rejected') throw result.reason;
   }
 
-  #compute(self: SubnetRecord, { resolvers }: DataplaneStatus): { state: NetworkState; text: string } {
-    const { catalog, claims } = this.#deps;
-    this.#isStale = false;
+  /** An update shows whether the service has restarted, so it needs no status of its own. */
+  async #readStatus(signal: AbortSignal): Promise<DataplaneStatus> {
+    const { dataplane, clock } = this.#deps;
+    if (this.#applied && this.#sent?.sequence && clock.monotonicMs() < this.#statusDueMs) return this.#applied.status;
+    const status = await dataplane.status(signal);
+    this.#statusDueMs = clock.monotonicMs() + STATUS_EVERY_MS;
+    if (!status.hasState || status.sequence !== this.#sent?.sequence) this.#sent = undefined;
+    return status;
+  }
+
+  async #send(
+    settings: HostSettings,
+    services: NetworkUpdate['services'],
+    status: DataplaneStatus,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { dataplane, desired } = this.#deps;
+    let sequence: number | undefined;
+    if (this.#sent !== undefined && this.#applied !== undefined) {
+      const update = { settings: changedSettings(this.#applied.state, settings), services };
+      if (isEmptyUpdate(update) && status.problem === undefined) return;
+      if (this.#sent.sequence !== undefined) sequence = await dataplane.update(this.#sent.sequence, update, signal);
+    }
+    this.#sent = { sequence: sequence ?? (await dataplane.apply(joinState(settings, desired.states), signal)) };
+  }
+
+  #computeSettings({ subnet, port, mtu }: SubnetRecord, { resolvers }: DataplaneStatus): HostSettings {
+    const { hostId, catalog, view, hosts, desired } = this.#deps;
+    if (hosts.all() !== desired.hosts) {
+      desired.setHosts(hosts.all());
+      const others = [...hosts.all().values()].filter(({ claim }) => claim.hostId !== hostId);
+      const peers = others.map(peerOf).sort((a, b) => compareText(a.hostId, b.hostId));
+      this.#tunnel = { peers, mtu: Math.min(...others.map(({ claim }) => claim.mtu)) };
+    }
     const rules = this.#extensions.map((extension) => extension.rules(this.#previous?.openPorts ?? []));
     const openPorts = rules.flatMap((each) => each.openPorts ?? []);
-    const base = desiredState({
+    // Until the engine's containers have been listed, those of the previous state keep their settings.
+    if (view.recordOf(hostId)?.engine.state === 'ready') this.#previous = this.#containerSettings();
+    const { dnsClients = [], dnsTeams } = this.#previous ?? {};
+    return {
       range: rangeOf(catalog),
-      self,
-      hosts: [...claims.winners().values()].map((claim) => this.#hostOf(claim)),
-      catalog: catalogViewOf(catalog),
-      previous: this.#previous?.containers ?? [],
+      serviceRange: serviceRangeOf(rangeOf(catalog)),
+      subnet,
+      port,
+      mtu: Math.min(mtu, this.#tunnel.mtu),
+      peers: this.#tunnel.peers,
       portForwards: rules.flatMap(({ portForwards }) => portForwards),
       proxyRedirects: rules.flatMap(({ proxyRedirects }) => proxyRedirects),
-      dnsClients: this.#dnsClients(),
-    });
-    const state = { ...base, ...(openPorts.length > 0 && { openPorts }), ...(resolvers && { resolvers }) };
-    const text = JSON.stringify(state);
-    if (text !== this.#desired?.text)
-      this.#services = new Map(state.services.map((service) => [`${service.group}/${service.app}`, service]));
-    return { state, text };
-  }
-
-  /** Until the engine's containers have been listed, those of the previous state keep their settings. */
-  #dnsClients(): readonly DnsClient[] {
-    const { hostId, view, dnsClients } = this.#deps;
-    const isListed = view.host(hostId)?.record?.engine.state === 'ready';
-    return isListed ? dnsClients() : (this.#previous?.dnsClients ?? []);
-  }
-
-  #hostOf(claim: SubnetRecord): NetworkHost {
-    const { hostId, view, attachedLocally } = this.#deps;
-    const record = view.host(claim.hostId)?.record;
-    const reported = record?.containers.map(attachedContainerOf);
-    const listed = new Set(reported?.flatMap(({ id, address }) => (address === undefined ? [] : id)));
-    const unreported = claim.hostId === hostId ? attachedLocally().filter(({ id }) => !listed.has(id)) : [];
-    const isSilent = this.#isSilent(claim.hostId);
-    // A host that has not reported since this agent started keeps its traffic for as long as it responds.
-    const isDegraded =
-      record !== undefined && (isSilent || this.#deps.isTunnelDown(claim.hostId) || record.engine.state !== 'ready');
-    return {
-      claim,
-      address: view.addressesOf(claim.hostId)[0]?.split('/')[2],
-      condition: isSilent && this.#prober.isUnreachable(claim.hostId) ? 'lost' : isDegraded ? 'standby' : 'up',
-      containers: reported && [...reported, ...unreported],
+      ...(dnsTeams && { dnsTeams }),
+      ...(dnsClients.length > 0 && { dnsClients }),
+      ...(openPorts.length > 0 && { openPorts }),
+      ...(resolvers && { resolvers }),
     };
   }
 
-  #isSilent(hostId: HostId): boolean {
-    const status = this.#deps.view.host(hostId)?.status;
-    return status !== 'alive' && status !== 'suspect';
-  }
-
-  async #probe(signal: AbortSignal): Promise<Result> {
-    if (this.#applied === undefined) return { requeueAfterMs: RETRY_MS };
-    const silent = [...this.#deps.claims.winners().values()].filter(({ hostId }) => this.#isSilent(hostId));
-    if (await this.#prober.probe(silent, signal)) this.wake();
-    return { requeueAfterMs: PROBE_EVERY_MS };
+  #containerSettings(): Pick<HostSettings, 'dnsClients' | 'dnsTeams'> {
+    const [catalog, dnsClients] = [catalogViewOf(this.#deps.catalog), this.#deps.dnsClients()];
+    if (teamCountOf(catalog) < 2) return { dnsClients };
+    const teams = this.#deps.attachedLocally().flatMap(({ address, group }) => {
+      const team = ownerOf(catalog, 'group', group);
+      return address && team ? [[address, team] as const] : [];
+    });
+    return { dnsClients, dnsTeams: Object.fromEntries(teams.sort()) };
   }
 }

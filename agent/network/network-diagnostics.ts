@@ -6,7 +6,7 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import { compareText } from '../lib/core/order.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
 import { checkOf, dnsCheck, peerChecks } from './core/network-checks.ts';
-import type { NetworkState } from './core/network-state.ts';
+import type { HostSettings } from './core/network-state.ts';
 import type { Dataplane } from './dataplane.ts';
 import type { NetworkController } from './network-controller.ts';
 
@@ -71,7 +71,7 @@ export class NetworkDiagnostics {
     }
   }
 
-  async #checkOthers(state: NetworkState, signal: AbortSignal): Promise<NetworkCheck[]> {
+  async #checkOthers(state: HostSettings, signal: AbortSignal): Promise<NetworkCheck[]> {
     const { hostId, view } = this.#deps;
     const checks: NetworkCheck[] = [];
     const waiting = view
@@ -85,7 +85,7 @@ export class NetworkDiagnostics {
     return checks.sort((a, b) => compareText(a.hostName, b.hostName));
   }
 
-  async #checkHost(hostId: HostId, state: NetworkState, signal: AbortSignal): Promise<NetworkCheck[]> {
+  async #checkHost(hostId: HostId, state: HostSettings, signal: AbortSignal): Promise<NetworkCheck[]> {
     const { dataplane, view } = this.#deps;
     const host = view.nameOf(hostId);
     const peer = state.peers.find((each) => each.hostId === hostId);

@@ -1,3 +1,4 @@
+import type { HostId } from '../../protocol/ids.ts';
 import type { NetworkService, NetworkState } from './core/network-state.ts';
 
 /** Lets a later module, the ingress, route traffic to the same endpoints as the container network. */
@@ -12,10 +13,18 @@ export interface NetworkExtension {
    * Makes it use these services, by `group/app`. It is called in every round, whether or not something changed, and at least every
    * 5 seconds. It is not called before the view of the mesh is good enough to act on.
    *
+   * @param changed the services that may have changed since the last call
    * @param gateway this host's address on the container network
    * @throws ShoalError if that failed. The round is then retried.
    */
-  apply(services: ReadonlyMap<string, NetworkService>, gateway: string, signal: AbortSignal): Promise<void>;
+  apply(
+    services: ReadonlyMap<string, NetworkService>,
+    changed: readonly string[],
+    gateway: string,
+    signal: AbortSignal,
+  ): Promise<void>;
+  /** Checks whether it may send traffic from a host to a service. A planned stop waits for such hosts. */
+  canSend(hostId: HostId, service: string): boolean;
   /** Counts the requests in flight from this host to these containers, without WebSockets. A replica is stopped only after they end. */
   countRequests(addresses: readonly string[], signal: AbortSignal): Promise<number>;
 }
@@ -25,6 +34,6 @@ export interface NetworkHandle {
   extend(extension: NetworkExtension): void;
   /** Starts a round soon. */
   wake(): void;
-  /** Returns the services of the last round, by `group/app`. */
+  /** Returns the current services, by `group/app`. */
   services(): ReadonlyMap<string, NetworkService>;
 }

@@ -8,6 +8,7 @@ import type { Controllers } from '../lib/controllers/controller.ts';
 import { DOWN_AFTER_PROBES, networkReport } from './core/tunnel-health.ts';
 import type { Dataplane } from './dataplane.ts';
 import type { NetworkController } from './network-controller.ts';
+import type { NetworkHosts } from './network-hosts.ts';
 import { PeerProber } from './peer-prober.ts';
 import type { SubnetClaims } from './subnet-claims.ts';
 
@@ -19,7 +20,8 @@ export interface NetworkHealthDeps {
   readonly hostId: HostId;
   readonly tunnelPort: number;
   readonly dataplane: Pick<Dataplane, 'probe'>;
-  readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing' | 'wake'>;
+  readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing'>;
+  readonly hosts: Pick<NetworkHosts, 'invalidate'>;
   readonly claims: Pick<SubnetClaims, 'winners'>;
   readonly view: Pick<MeshView, 'aliveIds' | 'recordOf' | 'nameOf'>;
   readonly events: Pick<EventRecorder, 'record'>;
@@ -101,7 +103,7 @@ export class NetworkHealth {
     this.#failures = new Map(failed.map(({ hostId }) => [hostId, (before.get(hostId) ?? 0) + 1]));
     const hasFailed = this.#failures.values().some((count) => count === DOWN_AFTER_PROBES);
     const hasRecovered = before.keys().some((hostId) => !this.#failures.has(hostId));
-    if (hasFailed || hasRecovered) this.#deps.controller.wake();
+    if (hasFailed || hasRecovered) this.#deps.hosts.invalidate();
   }
 
   #publish(report: NetworkReport | undefined): void {

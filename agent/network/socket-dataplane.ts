@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { BridgePort, BuildGuard } from './core/build-rules.ts';
-import type { NetworkState } from './core/network-state.ts';
+import type { NetworkState, NetworkUpdate } from './core/network-state.ts';
 import type { ContainerLink } from './core/port-rules.ts';
 import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult, ResolverRedirect } from './dataplane.ts';
 import { type ControlRequest, type ControlResponse, controlSocketIn, readJson } from './service/control-protocol.ts';
@@ -27,8 +27,12 @@ export class SocketDataplane implements Dataplane {
     return this.#call({ method: 'lastState' }, signal);
   }
 
-  apply(state: NetworkState, signal: AbortSignal): Promise<void> {
+  apply(state: NetworkState, signal: AbortSignal): Promise<number | undefined> {
     return this.#call({ method: 'apply', state }, signal, APPLY_TIMEOUT_MS);
+  }
+
+  update(after: number, update: NetworkUpdate, signal: AbortSignal): Promise<number | undefined> {
+    return this.#call({ method: 'update', after, update }, signal, APPLY_TIMEOUT_MS);
   }
 
   probe(subnet: string, depth: 'quick' | 'full', signal: AbortSignal): Promise<ProbeResult> {

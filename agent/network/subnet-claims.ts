@@ -5,8 +5,9 @@ import { DEFAULT_NETWORK_RANGE, type SubnetRecord } from '../../protocol/schemas
 import type { Catalog } from '../catalog/catalog.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
-import { evictionRecords, networkSettingsRecord } from '../hosts/records.ts';
+import { evictionRecords, memberRecords, networkSettingsRecord } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
+import { Emitter } from '../lib/emitter.ts';
 import { chooseSubnet, winningClaims } from './core/address-plan.ts';
 import { subnetRecords } from './records.ts';
 
@@ -26,23 +27,28 @@ export const rangeOf = (catalog: Pick<Catalog, 'get'>): string =>
 
 /** Reads the subnets of all hosts, and maintains the claim of this one. */
 export class SubnetClaims {
+  readonly changed = new Emitter();
   readonly #deps: SubnetClaimsDeps;
+  #winners: ReadonlyMap<string, SubnetRecord> | undefined;
 
   constructor(deps: SubnetClaimsDeps) {
     this.#deps = deps;
+    deps.catalog.onChange((keys) => {
+      if (!keys.some((key) => subnetRecords.owns(key) || memberRecords.owns(key) || evictionRecords.owns(key))) return;
+      this.#winners = undefined;
+      this.changed.emit();
+    });
   }
 
   /** Returns the claim that holds each subnet. The subnet of an evicted host is free again. */
   winners(): ReadonlyMap<string, SubnetRecord> {
     const { catalog, view } = this.#deps;
-    const claims = catalog
-      .list(subnetRecords.prefix())
-      .flatMap(({ value }) => (view.isMember(value.hostId) ? value : []));
-    return winningClaims(
-      claims,
+    this.#winners ??= winningClaims(
+      catalog.list(subnetRecords.prefix()).flatMap(({ value }) => (view.isMember(value.hostId) ? value : [])),
       ({ subnet }) => subnet,
       ({ hostId }) => hostId,
     );
+    return this.#winners;
   }
 
   /**

@@ -1,12 +1,12 @@
 import Type from 'typebox';
-import type { ContainerId, HostId } from '../../protocol/ids.ts';
+import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
 import { Ipv4 } from '../../protocol/schemas/network.ts';
-import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Calls } from '../mesh/calls.ts';
 import { defineCall } from '../mesh/define-call.ts';
+import type { NetworkContainer } from './core/network-state.ts';
 import type { NetworkController } from './network-controller.ts';
 
 /** How long a host waits for the gossip that says the containers are stopping. */
@@ -30,22 +30,20 @@ const withdrawCall = defineCall('network.withdraw', {
 });
 
 export interface Withdrawal {
-  readonly containerId: ContainerId;
-  readonly address: string;
+  readonly container: NetworkContainer;
   /** How long to wait for its requests in flight. 0 waits only until it gets no new ones. */
   readonly drainMs: number;
 }
 
 export interface WithdrawalsDeps {
   readonly calls: Calls;
-  readonly view: Pick<MeshView, 'aliveIds'>;
-  readonly controller: Pick<NetworkController, 'applied' | 'waitFor' | 'countInFlight'>;
+  readonly controller: Pick<NetworkController, 'applied' | 'waitFor' | 'countInFlight' | 'sendersTo'>;
   readonly clock: Clock;
 }
 
 /**
  * Delays the stop of a container until no host sends it traffic. The host record already says that the container is stopping; this
- * class only waits until every reachable host has acted on that.
+ * class only waits until every host that can send it traffic has acted on that.
  */
 export class Withdrawals {
   readonly #deps: WithdrawalsDeps;
@@ -64,17 +62,18 @@ export class Withdrawals {
   }
 
   #openBatch(drainMs: number) {
-    const { view, clock } = this.#deps;
+    const { controller, clock } = this.#deps;
     const items: Withdrawal[] = [];
     const done = this.#sleep(BATCH_MS).then(async () => {
       this.#open.delete(drainMs);
       const request = {
-        containerIds: items.map((item) => item.containerId),
-        addresses: drainMs === 0 ? [] : items.map((item) => item.address),
+        containerIds: items.map((item) => item.container.id),
+        addresses: drainMs === 0 ? [] : items.map((item) => item.container.address),
       };
       const deadlineMs = clock.monotonicMs() + drainMs;
+      const senders = new Set(items.flatMap((item) => controller.sendersTo(item.container)));
       await Promise.all(
-        view.aliveIds().map(async (hostId) => {
+        [...senders].map(async (hostId) => {
           while ((await this.#countOn(hostId, request)) > 0 && clock.monotonicMs() < deadlineMs)
             await this.#sleep(POLL_MS);
         }),
@@ -93,8 +92,9 @@ export class Withdrawals {
     const { controller } = this.#deps;
     if (controller.applied === undefined) return { inFlight: 0 };
     const stopping = new Set(containerIds);
+    const isRouted = ({ id, phase }: NetworkContainer) => phase === undefined && stopping.has(id);
     const applied = await controller.waitFor(
-      ({ containers }) => !containers.some(({ id, phase }) => phase === undefined && stopping.has(id)),
+      ({ services }) => !services.values().some(({ containers }) => containers.some(isRouted)),
       APPLY_MS,
     );
     // A host that still routes to them has, in effect, a request in flight.

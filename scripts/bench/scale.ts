@@ -1,18 +1,22 @@
 import { table, writeResults } from './lib/results.ts';
 import { measureGossip } from './lib/scale/gossip.ts';
 import { measureLargeCatalog } from './lib/scale/large-catalog.ts';
+import { measureReplicaChange } from './lib/scale/replica-change.ts';
 
 // Measures a mesh after long use: a real agent with a large catalog, and simulated gossip with real host records.
 const targets = {
   catalog: { rssMiB: 350, cpuPercent: 2, stallMs: 250, readyMs: 15_000 },
+  replicaChange: { sentBytes: 10_000, appliedMs: 20, agentCpuPercent: 5 },
   gossip: { visibleP99Ms: 1_000, kBPerSecond: 100 },
 };
 
 const catalog = await measureLargeCatalog();
 table('idle agent', { target: targets.catalog, measured: catalog });
+const replicaChange = await measureReplicaChange();
+table('one replica changes', { target: targets.replicaChange, measured: replicaChange });
 const gossip = measureGossip();
 table('gossip', {
   target: targets.gossip,
   measured: { visibleP99Ms: gossip.visibleMs.p99, kBPerSecond: gossip.kBPerSecond.total.worst },
 });
-writeResults('scale', { targets, catalog, gossip });
+writeResults('scale', { targets, catalog, replicaChange, gossip });

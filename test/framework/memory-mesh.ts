@@ -338,7 +338,7 @@ export class MemoryMesh {
   /** Decodes each record once for all hosts. Otherwise a mesh of 300 hosts would decode and store it 300 times. */
   /** A host responds through the tunnel while it has power and is not cut off, even if its agent is dead. */
   #canReach(from: HostId, subnet: string): boolean {
-    const host = this.hosts.find(({ dataplane }) => dataplane.state?.subnet === subnet);
+    const host = this.hosts.find(({ dataplane }) => dataplane.model?.local.subnet === subnet);
     return host !== undefined && !host.dataplane.isDown && !this.network.isCut(from, host.id);
   }
 

@@ -1,6 +1,7 @@
 import { effectiveOptions } from '../../../protocol/route-options.ts';
 import { defaultRouteOptions, type RouteOptions, type RouteRecord } from '../../../protocol/schemas/route.ts';
 import type { RoutePolicy } from '../../../protocol/schemas/route-policy.ts';
+import { MultiMap } from '../../lib/core/multi-map.ts';
 import { compareText } from '../../lib/core/order.ts';
 import type { NetworkService, NetworkState } from '../../network/core/network-state.ts';
 import { engineName } from '../../runtime/core/engine-name.ts';
@@ -75,6 +76,31 @@ export function desiredProxy(input: DesiredProxyInput): ProxyState {
     ...(passthroughs.length > 0 && { passthroughs }),
     ...(hasSignIn && consoleUrl && key && { signIn: { consoleUrl, key } }),
   };
+}
+
+/** Indexes the routes by each service that they send traffic to: their own, a fallback, or one that authenticates. */
+export function routesByService({ served }: RouteTable): MultiMap<string, RouteRecord> {
+  const index = new MultiMap<string, RouteRecord>();
+  for (const route of served) {
+    const { fallback, policies = [] } = route.options ?? {};
+    const targets = [route, fallback, ...policies.map(({ forwardAuth }) => forwardAuth)];
+    for (const target of targets)
+      if (target !== undefined && 'app' in target) index.add(serviceOf({ group: route.group, ...target }), route);
+  }
+  return index;
+}
+
+/** Computes only the routes whose services have changed. Returns undefined if more than their endpoints may have changed. */
+export function changedRoutes(
+  routes: readonly RouteRecord[],
+  state: ProxyState,
+  input: DesiredProxyInput,
+): ProxyRoute[] | undefined {
+  const own = [...new Set(routes)].filter(({ internal }) => input.isSelected || internal === true);
+  const hasMoved = (route: RouteRecord) =>
+    passthroughOf(route, input)?.address !== state.passthroughs?.find(({ id }) => id === route.id)?.address;
+  if (own.some((route) => route.protocol === 'tls' && hasMoved(route))) return undefined;
+  return own.filter(({ protocol }) => protocol === 'http').map((route) => proxyRouteOf(route, input));
 }
 
 function passthroughOf(route: RouteRecord, { services }: DesiredProxyInput): ProxyPassthrough | undefined {

@@ -38,3 +38,15 @@ export function encodeState(state: ProxyState, limitBytes: number): string {
   const excessBytes = utf8.encode(text).length - limitBytes;
   return excessBytes > 0 ? encode(shrink(state.routes, excessBytes)) : text;
 }
+
+const addressOf = ({ id, host, pathPrefix, isDefault, listen }: ProxyRoute): string =>
+  JSON.stringify([id, host, pathPrefix, isDefault, listen]);
+
+/** Returns the routes that are other objects than before, or undefined if their addresses or anything else in the state may differ. */
+export function replacedRoutes(before: ProxyState, after: ProxyState): ProxyRoute[] | undefined {
+  const names = Object.keys({ ...before, ...after }) as (keyof ProxyState)[];
+  if (names.some((name) => name !== 'routes' && before[name] !== after[name])) return undefined;
+  const old = before.routes.filter((route, position) => route !== after.routes[position]);
+  const routes = after.routes.filter((route, position) => route !== before.routes[position]);
+  return old.map(addressOf).join() === routes.map(addressOf).join() ? routes : undefined;
+}

@@ -111,11 +111,12 @@ local function all_of(routes)
   return all
 end
 
---- Forgets the breakers of endpoints that the routes no longer have.
-function breaker.prune(routes)
+--- Forgets the breakers of endpoints that the routes no longer have. With `is_partial`, those of other routes are kept.
+function breaker.prune(routes, is_partial)
   local all = all_of(routes)
   for _, key in ipairs(shared:get_keys(0)) do
-    if not all[key:match(" (.*)")] then shared:delete(key) end
+    local is_covered = not is_partial or routes[key:match("%S+$")]
+    if is_covered and not all[key:match(" (.*)")] then shared:delete(key) end
   end
 end
 

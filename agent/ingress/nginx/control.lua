@@ -35,6 +35,14 @@ handlers["PUT /state"] = function()
   return "{}"
 end
 
+handlers["PUT /routes"] = function()
+  ngx.req.read_body()
+  local is_loaded, routes = pcall(state.update, ngx.req.get_body_data())
+  if not is_loaded then return ngx.exit(ngx.HTTP_CONFLICT) end
+  breaker.prune(routes, true)
+  return "{}"
+end
+
 handlers["GET /stats"] = function()
   local current = state.current()
   local skipped = certificates.skipped(current)

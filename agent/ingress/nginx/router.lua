@@ -28,6 +28,17 @@ function router.index(routes)
   return index
 end
 
+--- Puts a route in the place of another one with the same address.
+function router.replace(index, old, new)
+  new.position = old.position
+  local port = old.listen and tostring(old.listen.port)
+  for _, list in pairs({ index.defaults, index.names[old.host], index.ports[port] }) do
+    for position, route in ipairs(list) do
+      if route == old then list[position] = new end
+    end
+  end
+end
+
 --- Returns the name with `*` as its first label, or nil if it has only one.
 function router.wildcard_of(name)
   local dot = name:find(".", 2, true)

@@ -1,5 +1,6 @@
 -- Holds the ProxyState (core/proxy-state.ts). Its JSON text is in shared memory beside a version number. Each worker compares that
 -- number on every request and rebuilds its lookup tables when it has changed, so a new state applies to all workers at once.
+-- An update replaces some routes. It is stored under the digest of the state that it follows, so updates form a chain.
 local cjson = require("cjson")
 local addresses = require("addresses")
 local balancer = require("balancer")
@@ -82,11 +83,27 @@ local current, current_version = compile('{"digest":"","routes":[],"certificates
 
 local state = {}
 
+local function follow_updates()
+  local text = shared:get("after " .. current.digest)
+  if not text then return end
+  local update = cjson.decode(text)
+  for _, route in ipairs((load_routes(update.routes, function() end))) do
+    router.replace(current.index, current.routes[route.id], route)
+    current.routes[route.id] = route
+  end
+  current.digest = update.digest
+  return follow_updates()
+end
+
 function state.current()
   local version = shared:get("version")
   if version ~= current_version then
-    local text = shared:get("text")
-    if text then current = compile(text) end
+    follow_updates()
+    local text = current.digest ~= shared:get("digest") and shared:get("text")
+    if text then
+      current = compile(text)
+      follow_updates()
+    end
     current_version = version
   end
   return current
@@ -96,7 +113,28 @@ end
 function state.replace(text)
   compile(text)
   assert(shared:safe_set("text", text))
+  for _, key in ipairs(shared:get_keys(0)) do
+    if key == "digest" or key:find("^after ") then shared:delete(key) end
+  end
   shared:incr("version", 1)
+end
+
+--- Replaces some routes in all workers, and returns them by id. Raises an error if that needs a whole state: after a gap in the
+--- chain, or when the list of skipped items would change.
+function state.update(text)
+  local update, before = cjson.decode(text), state.current()
+  assert(update.after == before.digest)
+  local list, routes = load_routes(update.routes, error)
+  for _, route in ipairs(list) do
+    assert(before.routes[route.id])
+  end
+  for _, item in ipairs(before.skipped) do
+    assert(not routes[item.id])
+  end
+  assert(shared:safe_set("after " .. update.after, text))
+  shared:safe_set("digest", update.digest)
+  shared:incr("version", 1)
+  return routes
 end
 
 --- Loads the state that the agent saved last. It does nothing at a reload, which keeps the shared memory.
@@ -108,6 +146,12 @@ function state.restore()
   local is_loaded, problem = pcall(state.replace, file:read("*a"))
   file:close()
   if not is_loaded then ngx.log(ngx.ERR, "starting without routes, because state.json is not valid: ", problem) end
+  local updates = io.open(ngx.config.prefix() .. "updates.jsonl")
+  if not updates then return end
+  for line in updates:lines() do
+    pcall(state.update, line)
+  end
+  updates:close()
 end
 
 --- Identifies this start of nginx, and with it the life of all counters.

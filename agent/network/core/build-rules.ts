@@ -1,7 +1,7 @@
 import type { AllowList } from '../../../protocol/egress.ts';
 import { egressChains, resolverRules, TO_METADATA } from './egress-rules.ts';
 import { address, cidr, integer, interfaceName, macAddress } from './literals.ts';
-import { chain, REFUSE_CHAIN, replaceTable, set } from './nft-syntax.ts';
+import { chain, replaceTable, set } from './nft-syntax.ts';
 
 export const BUILDS_TABLE = 'shoal_builds';
 /** Tells the `inet` table, which cannot see bridge ports, that a packet comes from one of the operator's containers. */
@@ -87,8 +87,7 @@ function destinationRules({ bridge, resolvers, hasLimitedBuild, stepPorts }: Bui
     egress: { canReachMetadata: false, allowLists },
   }));
   return [
-    REFUSE_CHAIN,
-    egressChains(steps, []),
+    ...egressChains(steps, []).map(({ name, content }) => chain(name, [content])),
     set(
       'steps',
       'ipv4_addr',

@@ -1,23 +1,14 @@
-import { contains, gatewayOf } from '../../../protocol/ipv4.ts';
+import { gatewayOf } from '../../../protocol/ipv4.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
-import {
-  DEFAULT_NETWORK,
-  type NetworkAttachment,
-  type ServiceAddressRecord,
-  type SubnetRecord,
-} from '../../../protocol/schemas/network.ts';
+import { DEFAULT_NETWORK, type NetworkAttachment, type SubnetRecord } from '../../../protocol/schemas/network.ts';
 import type { StoredSpec } from '../../../protocol/schemas/version.ts';
-import { ownerOf } from '../../access/core/access.ts';
-import { teamCountOf } from '../../access/core/tenants.ts';
 import { readVersion } from '../../apps/core/versions.ts';
-import { appRecords } from '../../apps/records.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { compareText } from '../../lib/core/order.ts';
-import { networkRecords, serviceAddressRecords } from '../records.ts';
-import { serviceRangeOf, winningClaims } from './address-plan.ts';
+import { networkRecords } from '../records.ts';
 import { policyOf } from './egress-policy.ts';
-import type { NetworkContainer, NetworkService, NetworkState, Peer } from './network-state.ts';
+import type { NetworkContainer, NetworkService, Peer } from './network-state.ts';
 import { splitTraffic } from './traffic-split.ts';
 
 /** The fields of a container that decide its place in the network. */
@@ -34,19 +25,16 @@ export type AttachedContainer = Pick<
   | 'networks'
   | 'networkMode'
   | 'hostname'
-> &
-  Pick<NetworkContainer, 'isReady' | 'phase'>;
+  | 'phase'
+  | 'wanted'
+  | 'ready'
+>;
 
-/** Converts a container of a host record. It counts as running from `starting` on, so that its names work from its first moment. */
-export function attachedContainerOf({ phase, wanted, ready, ...container }: ContainerState): AttachedContainer {
-  const isReady = ready && phase === 'running';
+/** A container counts as running from `starting` on, so that its names work from its first moment. */
+function phaseOf({ phase, wanted, ready }: AttachedContainer): NetworkContainer['phase'] {
   const isUp = phase === 'starting' || phase === 'running' || phase === 'paused';
-  if (isReady || (isUp && wanted === 'running')) return { ...container, isReady };
-  return {
-    ...container,
-    isReady,
-    phase: isUp || phase === 'stopping' || phase === 'removing' ? 'stopping' : 'stopped',
-  };
+  if ((ready && phase === 'running') || (isUp && wanted === 'running')) return undefined;
+  return isUp || phase === 'stopping' || phase === 'removing' ? 'stopping' : 'stopped';
 }
 
 /** A host that holds its subnet claim. */
@@ -60,18 +48,8 @@ export interface NetworkHost {
    * - `lost`: it does not respond, and its containers get no traffic.
    */
   readonly condition: 'up' | 'standby' | 'lost';
-  /** Undefined if it has not reported since this agent started. Its containers are then taken from `previous`. */
-  readonly containers: readonly AttachedContainer[] | undefined;
-}
-
-export interface DesiredStateInput extends Pick<NetworkState, 'portForwards' | 'proxyRedirects' | 'dnsClients'> {
-  readonly range: string;
-  readonly self: SubnetRecord;
-  /** All hosts, including this one. */
-  readonly hosts: readonly NetworkHost[];
-  readonly catalog: CatalogView;
-  /** The containers of the state that was in effect when this agent started. */
-  readonly previous: readonly NetworkContainer[];
+  /** Whether its record has arrived since this agent started. */
+  readonly hasReported: boolean;
 }
 
 /** Returns the name of a network that is unique in the mesh. */
@@ -84,6 +62,11 @@ const attachmentsOf = ({
   networkMode,
 }: Pick<StoredSpec, 'networks' | 'networkMode'>): readonly NetworkAttachment[] =>
   networkMode === undefined ? (networks ?? [{ name: DEFAULT_NETWORK }]) : [];
+
+/** Checks whether a container can connect to one on these networks. In host mode, it reaches all of them. */
+export const canSendTo = (sender: AttachedContainer, networks: readonly string[]): boolean =>
+  sender.networkMode === 'host' ||
+  attachmentsOf(sender).some(({ name }) => networks.includes(qualifiedName(sender.group, name)));
 
 /** Returns the networks of all versions of an app that are deployed or being replaced, by the names used in their specs. */
 export function deployedAttachments(catalog: CatalogView, app: App): readonly NetworkAttachment[] {
@@ -104,70 +87,20 @@ export function deployedAttachments(catalog: CatalogView, app: App): readonly Ne
     });
 }
 
-/** Returns the claim that holds each service address. */
-export const serviceAddressWinners = (catalog: Pick<CatalogView, 'list'>): ReadonlyMap<string, ServiceAddressRecord> =>
-  winningClaims(
-    catalog.list(serviceAddressRecords.prefix()).map(({ value }) => value),
-    ({ address }) => address,
-    ({ appUid }) => appUid,
-  );
-
-/** Computes what this host's kernel and DNS server should be configured with. */
-export function desiredState(input: DesiredStateInput): NetworkState {
-  const { range, self, hosts, portForwards, proxyRedirects, dnsClients = [] } = input;
-  const containers = hosts.flatMap((host) => containersOf(host, input)).sort((a, b) => compareText(a.id, b.id));
-  return {
-    range,
-    serviceRange: serviceRangeOf(range),
-    subnet: self.subnet,
-    port: self.port,
-    mtu: Math.min(self.mtu, ...hosts.map(({ claim }) => claim.mtu)),
-    peers: hosts
-      .filter(({ claim }) => claim.hostId !== self.hostId)
-      .map(peerOf)
-      .sort((a, b) => compareText(a.hostId, b.hostId)),
-    containers,
-    ...(teamCountOf(input.catalog) > 1 && { dnsTeams: localTeamsOf(input, containers) }),
-    services: servicesOf(input, containers),
-    portForwards,
-    proxyRedirects,
-    ...(dnsClients.length === 0 ? {} : { dnsClients }),
-  };
-}
-
-const localTeamsOf = ({ catalog, self }: DesiredStateInput, containers: readonly NetworkContainer[]) =>
-  Object.fromEntries(
-    containers.flatMap(({ hostId, isHostMode, address, group }) => {
-      const team = hostId === self.hostId && !isHostMode ? ownerOf(catalog, 'group', group) : undefined;
-      return team === undefined ? [] : [[address, team] as const];
-    }),
-  );
-
-function peerOf({ claim: { hostId, publicKey, subnet, port }, address, condition }: NetworkHost): Peer {
+export function peerOf({ claim: { hostId, publicKey, subnet, port }, address, condition }: NetworkHost): Peer {
   const endpoint =
     address === undefined ? {} : { endpoint: `${address.includes(':') ? `[${address}]` : address}:${port}` };
   return { hostId, publicKey, ...endpoint, subnet, isLost: condition === 'lost' };
 }
 
-function containersOf(
-  { claim, containers }: NetworkHost,
-  { catalog, previous, self }: DesiredStateInput,
-): readonly NetworkContainer[] {
-  const { hostId, subnet } = claim;
-  const all =
-    containers?.flatMap((container) => networkContainerOf(container, claim, catalog, hostId === self.hostId) ?? []) ??
-    previous.filter((container) => container.hostId === hostId);
-  // After a host has lost its subnet to another, its old addresses belong to the other host's containers.
-  return all.filter(({ address }) => contains(subnet, address));
-}
-
-function networkContainerOf(
+/** Converts a container of a host record. Returns undefined if it has no address. */
+export function networkContainerOf(
   container: AttachedContainer,
   { hostId, subnet }: SubnetRecord,
   catalog: CatalogView,
-  isLocal: boolean,
+  { isLocal, appUid }: { readonly isLocal: boolean; readonly appUid: string | undefined },
 ): NetworkContainer | undefined {
-  const { id, group, app, appUid, cluster, replica, version, isReady, hostname } = container;
+  const { id, group, app, cluster, replica, version, hostname } = container;
   const isHostMode = container.networkMode === 'host';
   const address = isHostMode ? gatewayOf(subnet) : container.address;
   if (address === undefined) return undefined;
@@ -178,54 +111,61 @@ function networkContainerOf(
     return network !== undefined && network.internal !== true;
   };
   // A container of a deleted app must not get the traffic of a new app with the same name.
-  const isOfApp = catalog.get(appRecords.key(group, app))?.uid === appUid;
-  const phase = container.phase ?? (isOfApp ? undefined : 'stopping');
+  const isOfApp = container.appUid === appUid;
+  const phase = phaseOf(container) ?? (isOfApp ? undefined : 'stopping');
   return {
-    ...{ id, hostId, address, group, app, cluster, replica, version, isHostMode },
+    id,
+    hostId,
+    address,
+    group,
+    app,
+    cluster,
+    replica,
+    version,
+    isHostMode,
     networks: names.map((name) => qualifiedName(group, name)).sort(),
     isInternal: !isHostMode && !names.some(hasRouteOut),
-    isReady: isReady && isOfApp,
+    isReady: container.ready && container.phase === 'running' && isOfApp,
     ...(isLocal && !isHostMode && policyOf(catalog, container, names)),
     ...(phase && { phase }),
     ...(hostname && { hostname }),
   };
 }
 
-function servicesOf(
-  { catalog, hosts }: DesiredStateInput,
+/** The fields of a service that come from its app's versions. */
+type ServiceSpec = Pick<NetworkService, 'networks' | 'isDnsrr' | 'isCompose'>;
+
+/** Reads the deployed versions of an app, which may be on disk. */
+export function serviceSpecOf(catalog: CatalogView, app: App): ServiceSpec {
+  const specs = app.deployments.flatMap(({ version }) => readVersion(catalog, app, version)?.spec ?? []);
+  return {
+    networks: deployedAttachments(catalog, app).map((each) => ({ ...each, name: qualifiedName(app.group, each.name) })),
+    isDnsrr: specs.some(({ endpointMode }) => endpointMode === 'dnsrr'),
+    isCompose: specs.some(({ compose }) => compose),
+  };
+}
+
+/** Decides which of an app's containers get its traffic. */
+export function networkServiceOf(
+  { app, address, spec }: { readonly app: App; readonly address: string | undefined; readonly spec: ServiceSpec },
   containers: readonly NetworkContainer[],
-): readonly NetworkService[] {
-  const addresses = new Map(
-    [...serviceAddressWinners(catalog).values()].map(({ appUid, address }) => [appUid, address]),
-  );
-  const conditions = new Map(hosts.map(({ claim, condition }) => [claim.hostId, condition]));
+  hosts: ReadonlyMap<string, NetworkHost>,
+): NetworkService {
   const onBestHosts = (candidates: readonly NetworkContainer[]) => {
-    const byCondition = Map.groupBy(candidates, ({ hostId }) => conditions.get(hostId));
+    const byCondition = Map.groupBy(candidates, ({ hostId }) => hosts.get(hostId)?.condition);
     return byCondition.get('up') ?? byCondition.get('standby') ?? [];
   };
-  const runningByApp = Map.groupBy(
-    containers.filter(({ phase }) => phase === undefined),
-    ({ group, app }) => `${group}/${app}`,
-  );
-  return catalog.list(appRecords.prefix()).map(({ value: app }) => {
-    const { group, name } = app;
-    const running = runningByApp.get(`${group}/${name}`) ?? [];
-    const ready = onBestHosts(running.filter(({ isReady }) => isReady));
-    const unready = ready.length > 0 ? [] : onBestHosts(running);
-    const specs = app.deployments.flatMap(({ version }) => readVersion(catalog, app, version)?.spec ?? []);
-    const address = addresses.get(app.uid);
-    return {
-      group,
-      app: name,
-      ...(address === undefined ? {} : { address }),
-      networks: deployedAttachments(catalog, app).map((attachment) => ({
-        ...attachment,
-        name: qualifiedName(group, attachment.name),
-      })),
-      ...splitTraffic(app.deployments, ready),
-      ...(unready.length > 0 && { unreadyEndpoints: splitTraffic([], unready).endpoints }),
-      ...(specs.some(({ endpointMode }) => endpointMode === 'dnsrr') && { isDnsrr: true }),
-      ...(specs.some(({ compose }) => compose) && { isCompose: true }),
-    };
-  });
+  const running = containers.filter(({ phase }) => phase === undefined);
+  const ready = onBestHosts(running.filter(({ isReady }) => isReady));
+  const unready = ready.length > 0 ? [] : onBestHosts(running);
+  return {
+    group: app.group,
+    app: app.name,
+    networks: spec.networks,
+    ...(address && { address }),
+    ...splitTraffic(app.deployments, ready),
+    ...(unready.length > 0 && { unreadyEndpoints: splitTraffic([], unready).endpoints }),
+    ...(spec.isDnsrr && { isDnsrr: true }),
+    ...(spec.isCompose && { isCompose: true }),
+  };
 }

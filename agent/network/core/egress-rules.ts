@@ -1,12 +1,13 @@
 import { type Destination, METADATA_IPV4, parseDestination } from '../../../protocol/egress.ts';
 import { address, cidr } from './literals.ts';
 import type { EgressPolicy } from './network-state.ts';
-import { chain } from './nft-syntax.ts';
+import { chain, type NftObject } from './nft-table.ts';
 
 // The rules match the destination that the sender chose, because a host may redirect a metadata address or a published port.
 
 export const TO_METADATA = `ct original ip daddr { ${METADATA_IPV4.join(', ')} }`;
 
+const REFUSE = chain('refuse', ['meta l4proto tcp reject with tcp reset', 'reject']);
 /** On a bridge, the kernel sends a TCP reset without undoing NAT, and the sender ignores it. An ICMP error is translated. */
 const REFUSE_EGRESS = chain('refuse_egress', ['ct status dnat reject', 'goto refuse']);
 
@@ -25,15 +26,15 @@ export const resolverRules = (servers: readonly string[], verdict: string): stri
   servers.flatMap((server) => destinationRules({ range: `${server}/32`, ports: [53, 53] }, verdict));
 
 /**
- * Renders the chain `egress`, which returns for a packet that its sender's policy allows, and otherwise refuses it with the caller's chain `refuse`.
+ * Renders the chain `egress`, which returns for a packet that its sender's policy allows, and otherwise refuses it with the chain `refuse`.
  * Senders with equal policies share their chains. Check every packet with it, so that a change also ends open connections.
  */
 export function egressChains(
   senders: readonly { readonly address: string; readonly egress?: EgressPolicy }[],
   resolvers: readonly string[],
-): string {
+): NftObject[] {
   const names = new Map<string, string>();
-  const chains: string[] = [];
+  const chains: NftObject[] = [];
   const shared = (key: object, rulesOf: () => readonly string[]): string => {
     const text = JSON.stringify(key);
     const known = names.get(text);
@@ -56,5 +57,5 @@ export function egressChains(
   const policies = new Map(senders.map((sender) => [address(sender.address), sender.egress]));
   const jumps = [...policies].flatMap(([source, policy]) => (policy ? `${source} : jump ${policyChain(policy)}` : []));
   const bySender = jumps.length === 0 ? [] : [`ip saddr vmap { ${jumps.join(', ')} }`];
-  return [REFUSE_EGRESS, ...chains, chain('egress', [...resolverRules(resolvers, 'return'), ...bySender])].join('\n');
+  return [REFUSE, REFUSE_EGRESS, ...chains, chain('egress', [...resolverRules(resolvers, 'return'), ...bySender])];
 }

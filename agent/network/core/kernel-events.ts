@@ -3,7 +3,7 @@ import { BRIDGE } from './network-state.ts';
 import { TABLE } from './ruleset.ts';
 
 /** What a change in the kernel may have damaged. */
-export type AffectedPart = 'bridge' | 'table' | 'all';
+export type AffectedPart = 'bridge' | 'table' | 'ports' | 'all';
 
 /** The name that Docker gives to both ends of a container's link. */
 export const CONTAINER_LINK = /^veth[0-9a-f]{7}$/;
@@ -18,8 +18,10 @@ export function affectedPart(line: string): AffectedPart | undefined {
   // Docker adds this rule when it starts.
   if (line.startsWith('add rule ip nat PREROUTING ')) return 'all';
   if (/^(add|insert|replace|create) rule |^# new generation/.test(line)) return undefined;
-  if (['ip', 'ip6', 'inet', 'bridge'].some((family) => line.startsWith(`delete rule ${family} ${TABLE} `)))
-    return 'table';
+  const [, family, table, chain] = /^delete rule (\S+) (\S+) (\S+)/.exec(line) ?? [];
+  if (table === TABLE && (family === 'bridge' || family === 'ip6')) return 'ports';
+  // Updates flush the other chains, and the check would not see their damage.
+  if (table === TABLE) return family === 'inet' || chain === 'forward' ? 'table' : undefined;
   const [, deleted, name = '', flags = ''] = /^(Deleted )?\d+: ([^\s@:]+)\S*: <(.*?)>/.exec(line) ?? [];
   const isUp = deleted === undefined && flags.split(',').includes('UP');
   if (CONTAINER_LINK.test(name)) return isUp && line.includes(` master ${BRIDGE} `) ? 'bridge' : undefined;

@@ -1,9 +1,18 @@
 import { contains, gatewayOf } from '../../../protocol/ipv4.ts';
 import { serviceNamesOf } from '../../../protocol/service-names.ts';
+import { MultiMap } from '../../lib/core/multi-map.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { defaultHostname, replicaName } from '../../runtime/core/hostname.ts';
-import { type NetworkContainer, type NetworkService, type NetworkState, reachableFrom } from './network-state.ts';
-import { activeEndpoints, namedEndpoints, servicesByName } from './ruleset.ts';
+import { byId, keyOf, splitState } from './network-model.ts';
+import {
+  type NetworkContainer,
+  type NetworkService,
+  type NetworkState,
+  type NetworkUpdate,
+  reachableFrom,
+  type ServiceState,
+} from './network-state.ts';
+import { activeEndpoints, namedEndpoints } from './ruleset.ts';
 
 /** A service address never changes, but its app can be deleted and created again. */
 const SERVICE_TTL_S = 10;
@@ -22,6 +31,7 @@ export type Resolution =
 
 /** One meaning of a name. */
 interface Entry {
+  readonly name: string;
   readonly service: NetworkService;
   /** The name resolves for containers on one of these networks. */
   readonly networks: readonly string[];
@@ -40,8 +50,6 @@ type Match = Entry & { readonly prefix?: string };
 /** The container that asks. It is undefined for the host and its host-mode containers, which share one address. */
 type Client = NetworkContainer | undefined;
 
-const keyOf = ({ group, app }: { readonly group: string; readonly app: string }): string => `${group}/${app}`;
-
 const canReach = (client: Client, networks: readonly string[]): boolean =>
   client === undefined || networks.some((network) => client.networks.includes(network));
 
@@ -50,76 +58,82 @@ const hostnamesOf = (container: NetworkContainer): string[] => [
   ...new Set([container.hostname?.toLowerCase() ?? [], defaultHostname(container), replicaName(container)].flat()),
 ];
 
-/** Resolves the names of services and containers for the clients on one host. Build one for each state. */
+function entriesOf(service: NetworkService, containers: readonly NetworkContainer[]): Entry[] {
+  const names = serviceNamesOf(service);
+  const ofHostMode = containers.filter(({ isHostMode }) => isHostMode).flatMap(reachableFrom);
+  const networks = [...new Set([...service.networks.map(({ name }) => name), ...ofHostMode])];
+  const entries: Entry[] = [];
+  for (const form of ['short', 'qualified', 'internal'] as const)
+    entries.push({ name: names[form].toLowerCase(), service, networks, form });
+  for (const { name, aliases = [] } of service.networks)
+    for (const alias of aliases) entries.push({ name: alias.toLowerCase(), service, networks: [name], form: 'alias' });
+  for (const container of containers)
+    for (const name of hostnamesOf(container))
+      entries.push({ name, service, networks: container.networks, form: 'hostname', container });
+  return entries;
+}
+
+/** Resolves the names of services and containers for the clients on one host. */
 export class NameResolver {
   readonly #range: string;
   readonly #subnet: string;
-  readonly #services: ReadonlyMap<string, NetworkService>;
-  readonly #servicesByAddress: ReadonlyMap<string | undefined, NetworkService>;
-  readonly #containersByAddress: ReadonlyMap<string, NetworkContainer>;
-  readonly #entries = new Map<string, Entry[]>();
-  /** The containers of each service that respond. Of those with the same replica number, the one to answer with comes first. */
-  readonly #replicas: ReadonlyMap<string, readonly NetworkContainer[]>;
+  /** Of the containers with the same replica number, the one to answer with comes first. */
+  readonly #services = new Map<string, ServiceState & { readonly entries: readonly Entry[] }>();
+  // An address can reach its next owner one update before it leaves the former one.
+  readonly #servicesByAddress = new MultiMap<string, NetworkService>();
+  readonly #containersByAddress = new MultiMap<string, NetworkContainer>();
+  readonly #entries = new MultiMap<string, Entry>();
+  #lostHosts = new Set<string>();
 
   constructor(state: NetworkState) {
-    const { peers, containers, services } = state;
     this.#range = state.range;
     this.#subnet = state.subnet;
-    this.#services = servicesByName(state);
-    this.#servicesByAddress = new Map(services.map((service) => [service.address, service]));
-    this.#containersByAddress = new Map(containers.filter((c) => !c.isHostMode).map((c) => [c.address, c]));
+    this.update({ settings: state, services: [...splitState(state)] });
+  }
 
-    const lost = new Set(peers.filter(({ isLost }) => isLost).map(({ hostId }) => hostId));
-    const responding = containers
-      .filter(({ hostId, phase }) => phase !== 'stopped' && !lost.has(hostId))
-      .sort(
-        (a, b) =>
-          compareText(a.cluster, b.cluster) || Number(b.isReady) - Number(a.isReady) || newestRunningFirst(a, b),
-      );
-    this.#replicas = Map.groupBy(responding, keyOf);
-
-    const all = Map.groupBy(containers, keyOf);
-    for (const service of services) this.#addService(service, all.get(keyOf(service)) ?? []);
+  /** Replaces the names of the services in an update. */
+  update({ settings: { peers }, services }: NetworkUpdate): void {
+    if (peers) this.#lostHosts = new Set(peers.flatMap(({ hostId, isLost }) => (isLost ? hostId : [])));
+    for (const [key, { service, containers }] of services) {
+      this.#index(key, 'delete');
+      const entries = service === undefined ? [] : entriesOf(service, containers);
+      if (entries.length + containers.length === 0) this.#services.delete(key);
+      else this.#services.set(key, { service, containers: containers.toSorted(bestReplicaFirst), entries });
+      this.#index(key, 'add');
+    }
   }
 
   /** Checks whether an address belongs to this host or to one of its containers. */
   isClient(address: string): boolean {
     return (
-      address === gatewayOf(this.#subnet) || (this.#containersByAddress.has(address) && contains(this.#subnet, address))
+      address === gatewayOf(this.#subnet) ||
+      (this.#containerAt(address) !== undefined && contains(this.#subnet, address))
     );
   }
 
   /** Resolves a name, without the trailing dot, for the client at this address. */
   resolve(clientAddress: string, queryName: string): Resolution {
     if (!this.isClient(clientAddress)) return { kind: 'refuse' };
-    const client = this.#containersByAddress.get(clientAddress);
+    const client = this.#containerAt(clientAddress);
     const name = queryName.toLowerCase();
     const resolution = this.#reverse(name, client) ?? this.#forward(name, client) ?? this.#onNetwork(name, client);
     // `.invalid` never exists (RFC 6761). Internal containers get NXDOMAIN, because musl ignores REFUSED and waits 5 seconds.
     return resolution ?? { kind: client?.isInternal === true || name.endsWith('.invalid') ? 'not-found' : 'forward' };
   }
 
-  #addService(service: NetworkService, containers: readonly NetworkContainer[]): void {
-    const names = serviceNamesOf(service);
-    const networks = [
-      ...new Set([
-        ...service.networks.map(({ name }) => name),
-        ...containers.filter(({ isHostMode }) => isHostMode).flatMap(reachableFrom),
-      ]),
-    ];
-    for (const form of ['short', 'qualified', 'internal'] as const)
-      this.#add(names[form].toLowerCase(), { service, networks, form });
-    for (const { name, aliases = [] } of service.networks)
-      for (const alias of aliases) this.#add(alias.toLowerCase(), { service, networks: [name], form: 'alias' });
-    for (const container of containers)
-      for (const name of hostnamesOf(container))
-        this.#add(name, { service, networks: container.networks, form: 'hostname', container });
+  #index(key: string, action: 'add' | 'delete'): void {
+    const { service, containers = [], entries = [] } = this.#services.get(key) ?? {};
+    if (service?.address !== undefined) this.#servicesByAddress[action](service.address, service);
+    for (const each of containers) if (!each.isHostMode) this.#containersByAddress[action](each.address, each);
+    for (const entry of entries) this.#entries[action](entry.name, entry);
   }
 
-  #add(name: string, entry: Entry): void {
-    const entries = this.#entries.get(name);
-    if (entries === undefined) this.#entries.set(name, [entry]);
-    else entries.push(entry);
+  #containerAt(address: string): NetworkContainer | undefined {
+    return this.#containersByAddress.get(address).toSorted(byId).at(-1);
+  }
+
+  #isResponding({ phase, hostId }: NetworkContainer): boolean {
+    return phase !== 'stopped' && !this.#lostHosts.has(hostId);
   }
 
   #forward(name: string, client: Client): Resolution | undefined {
@@ -136,13 +150,14 @@ export class NameResolver {
     ];
     const isOfReplica = named.length > 0 || matches.every(({ prefix }) => prefix !== undefined && prefix !== 'tasks');
     if (addresses.length === 0 && isOfReplica) return { kind: 'not-found' };
-    const isStable = addresses.length > 0 && addresses.every((address) => this.#servicesByAddress.has(address));
+    const isStable =
+      addresses.length > 0 && addresses.every((address) => this.#servicesByAddress.get(address).length > 0);
     return { kind: 'found', addresses, ttlS: isStable ? SERVICE_TTL_S : REPLICA_TTL_S };
   }
 
   /** Resolves Docker's form `NAME.NETWORK` for a Compose service. The network `shop--default` is `shop_default` in Docker. */
   #onNetwork(name: string, client: Client): Resolution | undefined {
-    if (client === undefined || this.#services.get(keyOf(client))?.isCompose !== true) return undefined;
+    if (client === undefined || this.#services.get(keyOf(client))?.service?.isCompose !== true) return undefined;
     const at = name.lastIndexOf('.');
     const network = name.slice(at + 1).replaceAll('_', '--');
     if (at < 0 || !client.networks.includes(network)) return undefined;
@@ -165,10 +180,10 @@ export class NameResolver {
 
   /** Lists the names of an address, if the client may know them. */
   #namesAt(address: string, client: Client): readonly string[] {
-    const container = this.#containersByAddress.get(address);
+    const container = this.#containerAt(address);
     if (container !== undefined && canReach(client, container.networks))
       return [...hostnamesOf(container), `${container.replica}.${serviceNamesOf(container).internal}`];
-    const service = this.#servicesByAddress.get(address);
+    const [service] = this.#servicesByAddress.get(address).toSorted((a, b) => compareText(keyOf(a), keyOf(b)));
     const names = service && serviceNamesOf(service);
     return names && this.#bestMatches(names.internal.toLowerCase(), client).some((match) => match.service === service)
       ? [names.short, names.internal]
@@ -178,9 +193,9 @@ export class NameResolver {
   /** Returns the meanings of a name that the client can see and that rank best. Several services may share an alias. */
   #bestMatches(name: string, client: Client): readonly Match[] {
     const [, prefix, rest = ''] = /^(tasks|0|[1-9]\d{0,5})\.(.+)$/.exec(name) ?? [];
-    const ofServices = (this.#entries.get(rest) ?? []).filter(({ form }) => form !== 'hostname');
+    const ofServices = this.#entries.get(rest).filter(({ form }) => form !== 'hostname');
     const matches: readonly Match[] = [
-      ...(this.#entries.get(name) ?? []),
+      ...this.#entries.get(name),
       ...(prefix === undefined ? [] : ofServices.map((entry) => ({ ...entry, prefix }))),
     ];
     // The host reaches every network, so it gets only the unambiguous names.
@@ -201,8 +216,7 @@ export class NameResolver {
 
   /** A replacement takes over a host name when it starts, because it may turn healthy only after its peers have called it back. */
   #newestOf(named: readonly NetworkContainer[]): readonly string[] {
-    const responding = new Set([...new Set(named.map(keyOf))].flatMap((key) => this.#replicas.get(key) ?? []));
-    const sorted = named.filter((container) => responding.has(container)).sort(newestRunningFirst);
+    const sorted = named.filter((container) => this.#isResponding(container)).sort(newestRunningFirst);
     return [...Map.groupBy(sorted, replicaName).values()].flatMap(([newest]) => newest?.address ?? []);
   }
 
@@ -211,7 +225,9 @@ export class NameResolver {
     if (prefix === undefined && service.address !== undefined && !service.isDnsrr && !isOwnName(match, client))
       return [service.address];
     // During a rollout that changes networks, only some replicas share one with the client.
-    const replicas = this.#replicas.get(keyOf(service))?.filter((each) => canReach(client, reachableFrom(each))) ?? [];
+    const replicas = (this.#services.get(keyOf(service))?.containers ?? []).filter(
+      (each) => this.#isResponding(each) && canReach(client, reachableFrom(each)),
+    );
     if (client !== undefined && isOwnName(match, client))
       return [client, ...replicas.filter(({ phase }) => phase === undefined)].map(({ address }) => address);
     if (prefix === undefined || prefix === 'tasks') {
@@ -233,3 +249,6 @@ const isOwnName = ({ service, prefix }: Match, client: Client): boolean =>
 /** Container IDs sort by their time of creation. */
 const newestRunningFirst = (a: NetworkContainer, b: NetworkContainer): number =>
   Number(a.phase !== undefined) - Number(b.phase !== undefined) || compareText(b.id, a.id);
+
+const bestReplicaFirst = (a: NetworkContainer, b: NetworkContainer): number =>
+  compareText(a.cluster, b.cluster) || Number(b.isReady) - Number(a.isReady) || newestRunningFirst(a, b);

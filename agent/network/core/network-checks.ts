@@ -1,7 +1,7 @@
 import { gatewayOf } from '../../../protocol/ipv4.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { NetworkCheck } from '../../../protocol/schemas/network.ts';
-import { type NetworkState, type Peer, TUNNEL } from './network-state.ts';
+import { type HostSettings, type Peer, TUNNEL } from './network-state.ts';
 
 /** WireGuard stops using a session after this long, and renews a working one earlier. */
 const SESSION_LIFETIME_S = 180;
@@ -33,7 +33,7 @@ export function dnsCheck(host: string, subnet: string, { servesDns }: ProbeResul
 }
 
 /** Explains a full probe of a peer. If the tunnel is down, the checks that depend on it are left out. */
-export function peerChecks(state: NetworkState, peer: Peer, host: string, probe: ProbeResult): NetworkCheck[] {
+export function peerChecks(state: HostSettings, peer: Peer, host: string, probe: ProbeResult): NetworkCheck[] {
   if (!probe.isReachable) return [checkOf('tunnel', host, false, whyUnreachable(state, peer, host, probe))];
   return [
     checkOf('tunnel', host, true, msg('network.check-tunnel-ok', { host })),
@@ -50,7 +50,7 @@ function mtuCheck(host: string, mtu: number, { passesFullPackets, pingProblem }:
   return checkOf('mtu', host, passesFullPackets, msg(code, { host, mtu }));
 }
 
-function whyUnreachable({ port }: NetworkState, peer: Peer, host: string, { handshakeAgeS }: ProbeResult): Message {
+function whyUnreachable({ port }: HostSettings, peer: Peer, host: string, { handshakeAgeS }: ProbeResult): Message {
   const { endpoint, isLost } = peer;
   if (isLost) return msg('network.check-host-down', { host });
   if (endpoint === undefined) return msg('network.check-no-endpoint', { host });

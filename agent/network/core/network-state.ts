@@ -41,6 +41,23 @@ export interface NetworkState {
   readonly resolvers?: readonly string[];
 }
 
+/** The part of a state that belongs to no service. */
+export type HostSettings = Omit<NetworkState, 'containers' | 'services'>;
+
+/** The part of a state that belongs to one app. The containers of a deleted app have no service. */
+export interface ServiceState {
+  readonly service?: NetworkService | undefined;
+  readonly containers: readonly NetworkContainer[];
+}
+
+/** The difference between two states with the same subnet. */
+export interface NetworkUpdate {
+  /** The settings that have changed. Null removes one. */
+  readonly settings: { readonly [Name in keyof HostSettings]?: HostSettings[Name] | null };
+  /** The services that have changed, by `group/app`. One without a service and containers is removed. */
+  readonly services: readonly (readonly [string, ServiceState])[];
+}
+
 /** What a container or a build step can reach outside the container network. */
 export interface EgressPolicy {
   readonly canReachMetadata: boolean;

@@ -11,5 +11,3 @@ export const set = (name: string, type: string, list: readonly string[]): string
 /** Renders the commands that replace a table, whether or not it exists. */
 export const replaceTable = (table: string, content: string): string =>
   `table ${table}\ndelete table ${table}\ntable ${table} {\n${content}\n}\n`;
-
-export const REFUSE_CHAIN = chain('refuse', ['meta l4proto tcp reject with tcp reset', 'reject']);

@@ -2,7 +2,7 @@ import { hashHex } from '../../lib/core/hash.ts';
 import { address, cidr, integer, macAddress } from './literals.ts';
 import { BRIDGE, type NetworkContainer, type NetworkState } from './network-state.ts';
 import { chain, replaceTable, set } from './nft-syntax.ts';
-import { ALLOWED_MARK, type Ruleset, TABLE } from './ruleset.ts';
+import { ALLOWED_MARK, TABLE } from './ruleset.ts';
 
 /** The addresses that Docker has given to a running container. */
 export interface ContainerLink {
@@ -33,7 +33,7 @@ const indexOf = ({ index }: BoundPort): string => `${integer(index, 1, 2 ** 31)}
  *
  * @throws ShoalError invalid-request if a value is malformed
  */
-export function renderPortRules(state: NetworkState, bindings: PortBindings): Pick<Ruleset, 'script' | 'stamp'> {
+export function renderPortRules(state: NetworkState, bindings: PortBindings): { script: string; stamp: string } {
   const exempt = new Map(state.containers.filter((each) => each.canUseAnyAddress).map((each) => [each.address, each]));
   const bound = bindings.ports.filter((port) => !exempt.has(port.address));
   const routers = bindings.ports.flatMap((port) => {

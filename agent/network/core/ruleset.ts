@@ -1,5 +1,4 @@
-import { contains, gatewayOf } from '../../../protocol/ipv4.ts';
-import { hashHex } from '../../lib/core/hash.ts';
+import { gatewayOf } from '../../../protocol/ipv4.ts';
 import { egressChains } from './egress-rules.ts';
 import { address, cidr, integer, port, protocol } from './literals.ts';
 import {
@@ -8,10 +7,10 @@ import {
   type NetworkService,
   type NetworkState,
   reachableFrom,
+  type ServiceState,
   TUNNEL,
 } from './network-state.ts';
-import { chain, elements, REFUSE_CHAIN, replaceTable, set } from './nft-syntax.ts';
-import { type HostFirewall, openPortChains } from './open-ports.ts';
+import { chain, element, type NftObject, set } from './nft-table.ts';
 
 export const TABLE = 'shoal';
 /** The packet mark of what the table has allowed. iptables drops container traffic without it, so a missing table blocks everything. */
@@ -19,52 +18,15 @@ export const ALLOWED_MARK = '0x100000';
 /** The conntrack mark of connections that were sent to an endpoint of a service. */
 export const BALANCED_MARK = '0x100000';
 
+/** The comment of the last rule in the chain `forward`. It shows that the table's rules have not been flushed. */
+export const LAST_RULE = 'not allowed';
+
 const OURS = `{ "${BRIDGE}", "${TUNNEL}" }`;
 const OURS_OR_LOOPBACK = `{ "${BRIDGE}", "${TUNNEL}", "lo" }`;
 const IS_BALANCED = `ct mark & ${BALANCED_MARK} != 0`;
 /** The port filter marks what a container that may use any address routes for its networks. */
 const IS_ROUTED = `iifname "${BRIDGE}" meta mark & ${ALLOWED_MARK} != 0`;
 const WEIGHT_MAX = 2 ** 31 - 1;
-const STAMP = 'STAMP';
-
-export interface Ruleset {
-  /** Replaces the tables in one transaction. */
-  readonly script: string;
-  /** A hash of the rules. It is the comment of the last rule in the chain `forward`, which shows what the kernel has loaded. */
-  readonly stamp: string;
-  /** Whether the second table, for IPv4 and IPv6, has rules. */
-  readonly hasOpenPorts: boolean;
-}
-
-/** The nftables set of each network that has a container on this host, by the network's name. */
-type NetworkSets = ReadonlyMap<string, string>;
-
-/**
- * Renders the nftables table of a host. Sets and chains are named by position, so no name from the state appears in the script.
- *
- * @throws ShoalError invalid-request if an address, port or weight is malformed
- */
-export function renderRuleset(state: NetworkState, firewall: HostFirewall = 'iptables'): Ruleset {
-  const subnet = cidr(state.subnet);
-  const containers = state.containers.filter(({ isHostMode }) => !isHostMode);
-  const local = containers.filter((container) => contains(subnet, address(container.address)));
-  const names = new Set(local.flatMap(({ networks }) => networks));
-  const sets: NetworkSets = new Map([...names].map((name, index) => [name, `network_${index}`]));
-  const body = [
-    isolation(state, containers, local, sets),
-    egressChains(local, [gatewayOf(subnet), ...(state.resolvers ?? [])]),
-    balancing(state, sets),
-    addressTranslation(state),
-    filters(state),
-  ].join('\n');
-  const openPorts = openPortChains(state, firewall, ALLOWED_MARK);
-  const stamp = hashHex(body + openPorts);
-  return {
-    script: replaceTable(`ip ${TABLE}`, body.replace(STAMP, stamp)) + replaceTable(`inet ${TABLE}`, openPorts),
-    stamp,
-    hasOpenPorts: openPorts !== '',
-  };
-}
 
 /** Returns the ready endpoints that get new connections. */
 export const activeEndpoints = (service: NetworkService | undefined): NetworkService['endpoints'] =>
@@ -78,47 +40,50 @@ export const namedEndpoints = (service: NetworkService): NetworkService['endpoin
 export const servicesByName = (state: NetworkState): ReadonlyMap<string, NetworkService> =>
   new Map(state.services.map((service) => [`${service.group}/${service.app}`, service]));
 
-/** Renders a verdict map and the chain of each key. A repeated key would fail the whole script, so only its last entry is kept. */
-function dispatch(name: string, keyType: string, entries: readonly (readonly [string, readonly string[]])[]): string {
-  const unique = [...new Map(entries)].filter(([, rules]) => rules.length > 0);
-  const jumps = unique.map(([key], index) => `${key} : jump ${name}_${index}`);
-  return [
-    ...unique.map(([, rules], index) => chain(`${name}_${index}`, rules)),
-    `map ${name} { type ${keyType} : verdict;${elements(jumps)} }`,
-  ].join('\n');
+/** Escapes a name for use in a script. Unlike a hash, it cannot be made to collide with another. */
+const escaped = (name: string): string =>
+  name.replace(/[^a-z0-9]/g, (sign) => `_${sign.charCodeAt(0).toString(36).padStart(2, '0')}`);
+
+const setOf = (network: string): string => `network_${escaped(network)}`;
+
+/** Renders one key of a verdict map, and the chain that it leads to. */
+function dispatch(map: string, key: string, rules: readonly string[]): NftObject[] {
+  const name = `${map}_${key.replace(/\W+/g, '_')}`;
+  return rules.length === 0 ? [] : [chain(name, rules), element(map, key, `jump ${name}`)];
 }
 
 const addressesOf = (list: readonly NetworkContainer[]): string[] => list.map((each) => address(each.address));
 
-function isolation(
-  state: NetworkState,
-  containers: readonly NetworkContainer[],
-  local: readonly NetworkContainer[],
-  sets: NetworkSets,
-): string {
-  // Traffic to this host's own gateway is decided in the chain `input`.
-  const reachable = state.containers.filter((container) => container.address !== gatewayOf(state.subnet));
-  const memberships = reachable.flatMap((container) => reachableFrom(container).map((name) => ({ name, container })));
-  const members = Map.groupBy(memberships, ({ name }) => name);
-  const sharesNetwork = (name: string): string => `ip saddr @${sets.get(name)} ip daddr @${sets.get(name)} goto allow`;
+const onBridge = (list: readonly NetworkContainer[]) => list.filter(({ isHostMode }) => !isHostMode);
+
+/** Returns the networks of some containers. Only those of a host's own containers have a set there. */
+export const networksOf = (containers: readonly NetworkContainer[]): Set<string> =>
+  new Set(onBridge(containers).flatMap(({ networks }) => networks));
+
+/** Renders the part of the table that depends only on the settings and the local containers. The state must have no others. */
+export function hostObjects(state: NetworkState): NftObject[] {
+  const local = onBridge(state.containers);
+  const sharesNetwork = (name: string): string => `ip saddr @${setOf(name)} ip daddr @${setOf(name)} goto allow`;
   const gateways = state.peers.map(({ subnet }) => gatewayOf(cidr(subnet)));
   const toItself = addressesOf(local).map((own) => `${own} . ${own}`);
+  const proxyPorts = state.proxyRedirects.map(({ proxyPort }) => `${port(proxyPort)}`);
+  // While a record still lists the former owner of an address, the newest container counts.
+  const owners = new Map(local.map((container) => [address(container.address), container]));
   return [
     chain('allow', [`meta mark set meta mark | ${ALLOWED_MARK} accept`]),
-    REFUSE_CHAIN,
-    set('known', 'ipv4_addr', addressesOf(containers)),
-    set('gateways', 'ipv4_addr', gateways),
-    set('has_route_out', 'ipv4_addr', addressesOf(local.filter(({ isInternal }) => !isInternal))),
-    set('to_itself', 'ipv4_addr . ipv4_addr', toItself),
-    ...[...sets].map(([name, id]) =>
-      set(id, 'ipv4_addr', addressesOf(members.get(name)?.map(({ container }) => container) ?? [])),
-    ),
-    dispatch(
-      'containers',
-      'ipv4_addr',
-      local.map((container) => [address(container.address), container.networks.map(sharesNetwork)]),
-    ),
-  ].join('\n');
+    ...['known', 'dnsrr', ...[...networksOf(local)].map(setOf)].flatMap((name) => set(name, 'ipv4_addr')),
+    ...set('gateways', 'ipv4_addr', gateways),
+    ...set('has_route_out', 'ipv4_addr', addressesOf(local.filter(({ isInternal }) => !isInternal))),
+    ...set('to_itself', 'ipv4_addr . ipv4_addr', toItself),
+    ...set('proxy_ports', 'inet_service', proxyPorts),
+    ...set('containers', 'ipv4_addr : verdict'),
+    ...set('services', 'ipv4_addr : verdict'),
+    ...set('ports', 'inet_proto . inet_service : verdict'),
+    ...[...owners].flatMap(([own, { networks }]) => dispatch('containers', own, networks.map(sharesNetwork))),
+    ...egressChains(local, [gatewayOf(cidr(state.subnet)), ...(state.resolvers ?? [])]),
+    ...addressTranslation(state),
+    ...filters(state),
+  ];
 }
 
 /** Renders a weighted random choice: each rule takes its share of what the rules before it have left. */
@@ -133,50 +98,39 @@ function chooseEndpoint(endpoints: NetworkService['endpoints'], translate: (endp
   return rules.length === 0 ? [] : [`ct mark set ct mark | ${BALANCED_MARK}`, ...rules];
 }
 
-function balancing(state: NetworkState, sets: NetworkSets): string {
-  const gateway = gatewayOf(state.subnet);
-  const services = servicesByName(state);
-  const redirects = Map.groupBy(state.proxyRedirects, ({ service }) => service);
-  const redirectRules = (name: string, { networks }: NetworkService): string[] =>
-    (redirects.get(name) ?? []).flatMap((redirect) =>
-      networks
-        .flatMap((network) => sets.get(network.name) ?? [])
-        .map((id) => `ip saddr @${id} tcp dport ${port(redirect.port)} dnat to ${gateway}:${port(redirect.proxyPort)}`),
-    );
-  const proxyPorts = state.proxyRedirects.map(({ proxyPort }) => `${port(proxyPort)}`);
-  const dnsrr = state.containers.filter(
-    ({ group, app, isHostMode }) => !isHostMode && services.get(`${group}/${app}`)?.isDnsrr,
+/** What the rules of a service depend on besides its own state. The forwards and redirects are only its own. */
+interface ServiceContext extends Pick<NetworkState, 'portForwards' | 'proxyRedirects'> {
+  readonly gateway: string;
+  readonly localNetworks: ReadonlySet<string>;
+}
+
+/** Renders the elements and chains of one service. */
+export function serviceObjects({ service, containers }: ServiceState, context: ServiceContext): NftObject[] {
+  const { gateway, localNetworks, portForwards, proxyRedirects } = context;
+  const setsOf = (networks: readonly string[]) => networks.filter((name) => localNetworks.has(name)).map(setOf);
+  const members = containers.flatMap((container) => {
+    const sets = container.isHostMode ? [] : service?.isDnsrr ? ['known', 'dnsrr'] : ['known'];
+    // Traffic to this host's own gateway is decided in the chain `input`.
+    if (container.address !== gateway) sets.push(...setsOf(reachableFrom(container)));
+    return sets.map((name) => element(name, address(container.address)));
+  });
+  const forwards = portForwards.flatMap((forward) => {
+    const translate = (to: string) => `meta l4proto ${forward.protocol} dnat to ${to}:${port(forward.targetPort)}`;
+    const key = `${protocol(forward.protocol)} . ${port(forward.port)}`;
+    return dispatch('ports', key, chooseEndpoint(activeEndpoints(service), translate));
+  });
+  if (service?.address === undefined) return [...members, ...forwards];
+  const redirects = proxyRedirects.flatMap((redirect) =>
+    setsOf(service.networks.map(({ name }) => name)).map(
+      (id) => `ip saddr @${id} tcp dport ${port(redirect.port)} dnat to ${gateway}:${port(redirect.proxyPort)}`,
+    ),
   );
-  return [
-    set('proxy_ports', 'inet_service', proxyPorts),
-    set('dnsrr', 'ipv4_addr', addressesOf(dnsrr)),
-    dispatch(
-      'services',
-      'ipv4_addr',
-      [...services].flatMap(([name, service]) => {
-        const rules = [
-          ...redirectRules(name, service),
-          ...chooseEndpoint(namedEndpoints(service), (to) => `dnat to ${to}`),
-        ];
-        return service.address === undefined ? [] : [[address(service.address), rules] as const];
-      }),
-    ),
-    dispatch(
-      'ports',
-      'inet_proto . inet_service',
-      state.portForwards.map((forward) => [
-        `${protocol(forward.protocol)} . ${port(forward.port)}`,
-        chooseEndpoint(
-          activeEndpoints(services.get(forward.service)),
-          (to) => `meta l4proto ${forward.protocol} dnat to ${to}:${port(forward.targetPort)}`,
-        ),
-      ]),
-    ),
-  ].join('\n');
+  const rules = [...redirects, ...chooseEndpoint(namedEndpoints(service), (to) => `dnat to ${to}`)];
+  return [...members, ...forwards, ...dispatch('services', address(service.address), rules)];
 }
 
 /** The priorities put these chains before Docker's. */
-function addressTranslation(state: NetworkState): string {
+function addressTranslation(state: NetworkState): NftObject[] {
   const [range, subnet] = [cidr(state.range), cidr(state.subnet)];
   const toGateway = `snat to ${gatewayOf(subnet)}`;
   const destination = [
@@ -196,13 +150,13 @@ function addressTranslation(state: NetworkState): string {
       `oifname "${TUNNEL}" ip saddr != ${subnet} ${toGateway}`,
       `oifname != ${OURS_OR_LOOPBACK} ip saddr ${subnet} masquerade`,
     ]),
-  ].join('\n');
+  ];
 }
 
 const checkEgress = (exceptRange: string): string =>
   `ct original ip daddr != ${exceptRange} ct direction original iifname "${BRIDGE}" jump egress`;
 
-function filters(state: NetworkState): string {
+function filters(state: NetworkState): NftObject[] {
   const [range, subnet, serviceRange] = [cidr(state.range), cidr(state.subnet), cidr(state.serviceRange)];
   const gateway = gatewayOf(subnet);
   const hasHostMode = state.containers.some((container) => container.isHostMode && container.address === gateway);
@@ -257,7 +211,7 @@ function filters(state: NetworkState): string {
       `iifname != ${OURS} ${IS_BALANCED} goto allow`,
       // A port that Docker has published. Docker's rules and the operator's decide.
       `iifname != ${OURS} ct status dnat accept`,
-      `drop comment "${STAMP}"`,
+      `drop comment "${LAST_RULE}"`,
     ]),
-  ].join('\n');
+  ];
 }

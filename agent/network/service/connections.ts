@@ -3,12 +3,15 @@ import type { StaleFlows } from '../core/stale-flows.ts';
 import { countLines, run } from './run.ts';
 import type { TaskFailures } from './task-failures.ts';
 
+const DELETE_UDP = 'conntrack -D -p udp --dst-nat --reply-src ';
+
+const replySourceOf = (line: string): string => / src=.* src=(\S+)/.exec(line)?.[1] ?? '';
+
 /** Counts the established TCP connections that the table has sent to these endpoints. */
 export function countConnections(addresses: readonly string[]): Promise<number> {
   const wanted = new Set(addresses);
   const filter = ['-p', 'tcp', '--state', 'ESTABLISHED', '--mark', `${BALANCED_MARK}/${BALANCED_MARK}`];
-  // The second `src` of a line is the source of the replies.
-  return countLines('conntrack', ['-L', ...filter], (line) => wanted.has(/ src=.* src=(\S+)/.exec(line)?.[1] ?? ''));
+  return countLines('conntrack', ['-L', ...filter], (line) => wanted.has(replySourceOf(line)));
 }
 
 /** Ends stale connections in the background, so that a large conntrack table does not delay the next state. */
@@ -27,9 +30,21 @@ export class FlowCleaner {
     if (!this.#isRunning) void this.#drain();
   }
 
+  /** An app's first ready replica withdraws all others at once, and few have UDP flows. One listing then saves a program for each. */
+  async #skipUnused(): Promise<void> {
+    const commands = [...this.#commands].filter((command) => command.startsWith(DELETE_UDP));
+    if (commands.length < 2) return;
+    const unused = new Set(commands);
+    for (const command of commands) this.#commands.delete(command);
+    const onFlow = (line: string) => unused.delete(DELETE_UDP + replySourceOf(line));
+    await countLines('conntrack', ['-L', '-p', 'udp', '--dst-nat'], onFlow).catch(() => unused.clear());
+    for (const command of commands) if (!unused.has(command)) this.#commands.add(command);
+  }
+
   /** Iterating over a set also visits what is added meanwhile. */
   async #drain(): Promise<void> {
     this.#isRunning = true;
+    await this.#skipUnused();
     for (const command of this.#commands) {
       this.#commands.delete(command);
       const [program = '', ...args] = command.split(' ');

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Message } from '../../../protocol/messages/message.ts';
 import type { BuildGuard } from '../core/build-rules.ts';
-import type { NetworkState } from '../core/network-state.ts';
+import type { NetworkState, NetworkUpdate } from '../core/network-state.ts';
 import type { ContainerLink } from '../core/port-rules.ts';
 import type { MeshRoute, ResolverRedirect } from '../dataplane.ts';
 
@@ -17,6 +17,7 @@ export const controlSocketIn = (directory: string): string => join(directory, 'c
 export type ControlRequest =
   | { readonly method: 'status' | 'lastState' }
   | { readonly method: 'apply'; readonly state: NetworkState }
+  | { readonly method: 'update'; readonly after: number; readonly update: NetworkUpdate }
   | { readonly method: 'probe'; readonly subnet: string; readonly depth: 'quick' | 'full' }
   | { readonly method: 'expectRoute'; readonly address: string }
   | { readonly method: 'redirectResolver'; readonly redirect: ResolverRedirect }

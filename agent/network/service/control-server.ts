@@ -39,6 +39,8 @@ function call(dataplane: Dataplane, request: ControlRequest, signal: AbortSignal
       return dataplane.lastState(signal);
     case 'apply':
       return dataplane.apply(request.state, signal);
+    case 'update':
+      return dataplane.update(request.after, request.update, signal);
     case 'probe':
       return dataplane.probe(request.subnet, request.depth, signal);
     case 'expectRoute':

@@ -7,7 +7,7 @@ import { formatMessage } from '../../../protocol/messages/message.ts';
 import type { Log } from '../../lib/log.ts';
 import { SharedPool } from '../../lib/shared-pool.ts';
 import { NameResolver } from '../core/name-resolver.ts';
-import type { NetworkState } from '../core/network-state.ts';
+import type { NetworkState, NetworkUpdate } from '../core/network-state.ts';
 import { serversOf } from '../core/resolv-conf.ts';
 import { DnsForwarder, sendQuery } from './dns-forwarder.ts';
 import {
@@ -80,6 +80,12 @@ export class DnsServer {
       await this.stop();
       throw error;
     }
+  }
+
+  /** Follows an update. `local` has the settings and this host's containers after it. */
+  change(update: NetworkUpdate, local: NetworkState): void {
+    this.#state = local;
+    this.#resolver?.update(update);
   }
 
   /** Delays the responses to a client until `release`, because it cannot reach the addresses in them yet. */

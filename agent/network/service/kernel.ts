@@ -1,8 +1,9 @@
 import type { Log } from '../../lib/log.ts';
 import { iptablesRepairs } from '../core/iptables-rules.ts';
+import type { KernelRules } from '../core/kernel-rules.ts';
 import { bridgeChanges, type Interfaces, linkChanges } from '../core/link-changes.ts';
 import type { NetworkState } from '../core/network-state.ts';
-import { type Ruleset, TABLE } from '../core/ruleset.ts';
+import { LAST_RULE, TABLE } from '../core/ruleset.ts';
 import { run } from './run.ts';
 
 // Each function reads what the kernel has and changes only what differs. Applying a new state and repairing damage are the same thing.
@@ -32,7 +33,7 @@ export async function syncBridge(): Promise<void> {
   if (commands.length > 0) await runBatch(commands);
 }
 
-export async function loadTable({ script }: Pick<Ruleset, 'script'>): Promise<void> {
+export async function loadTable({ script }: { readonly script: string }): Promise<void> {
   await run('nft', ['-f', '-'], script);
 }
 
@@ -42,10 +43,11 @@ export const listIfPresent = (...object: string[]): Promise<string> =>
     /No such file|does not exist/.test(String(error)) ? '' : Promise.reject(error),
   );
 
-export async function syncTable(ruleset: Ruleset, log: Log): Promise<void> {
+export async function syncTable(ruleset: KernelRules, log: Log): Promise<void> {
   const loaded = await listIfPresent('chain', 'ip', TABLE, 'forward');
+  const stamp = await listIfPresent('set', 'ip', TABLE, 'stamp');
   const openPorts = ruleset.hasOpenPorts ? await listIfPresent('table', 'inet', TABLE) : undefined;
-  if (loaded.includes(ruleset.stamp) && openPorts?.includes('dport') !== false) return;
+  if (loaded.includes(LAST_RULE) && stamp.includes(ruleset.stamp) && openPorts?.includes('dport') !== false) return;
   log.info({}, 'restoring the nftables table');
   await loadTable(ruleset);
 }

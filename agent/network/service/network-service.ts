@@ -4,27 +4,25 @@ import { gatewayOf } from '../../../protocol/ipv4.ts';
 import { formatMessage, type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { ControllerRuntime } from '../../lib/controllers/controller-runtime.ts';
-import { backoffMs } from '../../lib/core/backoff.ts';
 import { KeyedQueue } from '../../lib/keyed-queue.ts';
-import { readIfPresent, writePrivateFile } from '../../lib/local-files.ts';
 import type { Log } from '../../lib/log.ts';
 import type { BridgePort, BuildGuard } from '../core/build-rules.ts';
+import type { KernelRules } from '../core/kernel-rules.ts';
 import { tunnelMtu } from '../core/link-changes.ts';
 import { cidr } from '../core/literals.ts';
-import { type NetworkState, TUNNEL } from '../core/network-state.ts';
+import { changedSettings, isEmptyUpdate, NetworkModel } from '../core/network-model.ts';
+import { type NetworkState, type NetworkUpdate, TUNNEL } from '../core/network-state.ts';
 import type { ContainerLink } from '../core/port-rules.ts';
-import { type Ruleset, renderRuleset } from '../core/ruleset.ts';
-import { staleFlows } from '../core/stale-flows.ts';
 import { parseEndpoint } from '../core/tunnel-changes.ts';
 import type { Dataplane, DataplaneStatus, MeshRoute, ProbeResult, ResolverRedirect } from '../dataplane.ts';
 import { readHostResolvers } from '../host-resolvers.ts';
-import { countConnections, FlowCleaner } from './connections.ts';
+import { countConnections } from './connections.ts';
 import { ConntrackGuard } from './conntrack-guard.ts';
 import { DefaultBridge } from './default-bridge.ts';
 import { DnsServer } from './dns-server.ts';
 import { checkDockerRules } from './docker-rules.ts';
 import { EndpointResolver } from './endpoint-resolver.ts';
-import { hostFirewall, syncIpv6Firewall } from './host-firewall.ts';
+import { syncIpv6Firewall } from './host-firewall.ts';
 import {
   loadTable,
   readInterfaces,
@@ -34,24 +32,25 @@ import {
   syncTable,
   usesLegacyIptables,
 } from './kernel.ts';
+import { LoadedState } from './loaded-state.ts';
 import { LoopbackRelays } from './loopback-relays.ts';
 import { PortFilter } from './port-filter.ts';
 import { isReachable, probeFully } from './probes.ts';
 import { redirectResolver } from './redirect-resolver.ts';
-import { RETRY_FIRST_MS, RETRY_MAX_MS, RepairSchedule } from './repair-schedule.ts';
+import { RepairSchedule } from './repair-schedule.ts';
 import { writeResolvConfs } from './resolv-conf-files.ts';
 import { run } from './run.ts';
+import { SavedState } from './saved-state.ts';
 import { TaskFailures } from './task-failures.ts';
 import { Tunnel } from './tunnel.ts';
 
 const WAITING_ROUNDS_MAX = 16;
-const LOADING = 'loading the nftables table';
 
 /** How much a round checks. Each scope includes the one before it, and starts more programs. */
 type Scope = 'names' | 'links' | 'all';
 
-const linksOf = ({ range, subnet, port, mtu, peers }: NetworkState): string =>
-  JSON.stringify([range, subnet, port, mtu, peers]);
+const affectsLinks = (changed: NetworkUpdate['settings']): boolean =>
+  ['range', 'subnet', 'port', 'mtu', 'peers'].some((name) => name in changed);
 
 export interface NetworkServiceDeps {
   /** Holds the key, the last state and resolv.conf. It must be emptied by a reboot, and by nothing else. */
@@ -63,41 +62,42 @@ export interface NetworkServiceDeps {
 /** Keeps the kernel and the DNS server in line with the last state that the agent has sent. */
 export class NetworkService implements Dataplane {
   readonly #deps: NetworkServiceDeps;
-  readonly #paths: { readonly state: string; readonly resolvConf: string };
+  readonly #resolvConfPath: string;
+  readonly #saved: SavedState;
   readonly #tunnel: Tunnel;
   readonly #dns: DnsServer;
   readonly #relays: LoopbackRelays;
   readonly #defaultBridge: DefaultBridge;
   readonly #ports: PortFilter;
   readonly #conntrack: ConntrackGuard;
-  readonly #cleaner: FlowCleaner;
+  readonly #loaded: LoadedState;
   readonly #resolver: EndpointResolver;
   readonly #repairs: RepairSchedule;
   readonly #failures: TaskFailures;
   readonly #rounds = new KeyedQueue(WAITING_ROUNDS_MAX);
   readonly #controllers: ControllerRuntime;
-  #current: { readonly state: NetworkState; readonly ruleset: Ruleset } | undefined;
   /** The state that the DNS server has taken. */
-  #served: NetworkState | undefined;
+  #served: NetworkModel | undefined;
+  #sequence = 0;
   #mtu = tunnelMtu({ links: [], routes: [] }, []);
   #problem: Message | undefined;
   /** Present while that problem keeps containers from starting. */
   #blocker: ShoalError | undefined;
-  #rejected: { readonly stamp: string; readonly error: unknown; readonly untilMs: number } | undefined;
   #hasFailedProbe = false;
 
   private constructor(deps: NetworkServiceDeps, tunnel: Tunnel, hasLegacyIptables: boolean) {
     const { directory, clock, log } = deps;
     this.#deps = deps;
-    this.#paths = { state: join(directory, 'state.json'), resolvConf: join(directory, 'resolv.conf') };
+    this.#resolvConfPath = join(directory, 'resolv.conf');
+    this.#saved = new SavedState(directory);
     this.#tunnel = tunnel;
     this.#dns = new DnsServer({ log });
     this.#failures = new TaskFailures(clock, log);
     this.#relays = new LoopbackRelays(directory, this.#failures);
     this.#defaultBridge = new DefaultBridge(directory, clock, this.#failures);
-    this.#ports = new PortFilter(directory, this.#failures, () => this.#current?.state);
-    this.#conntrack = new ConntrackGuard(clock, this.#failures, () => this.#current?.state);
-    this.#cleaner = new FlowCleaner(this.#failures);
+    this.#ports = new PortFilter(directory, this.#failures, () => this.#loaded.current?.model);
+    this.#conntrack = new ConntrackGuard(clock, this.#failures, () => this.#loaded.current?.model.local);
+    this.#loaded = new LoadedState(clock, this.#failures);
     this.#resolver = new EndpointResolver(clock, () => this.#repairs.linksChanged());
     // The service logs its problems itself, once each.
     this.#controllers = new ControllerRuntime({ clock, log: { ...log, warn: log.debug } });
@@ -107,8 +107,8 @@ export class NetworkService implements Dataplane {
         await this.#sync(scope);
         if (this.#problem !== undefined) throw new ShoalError('not-ready', this.#problem);
       });
-    const withState = (part: (ruleset: Ruleset) => Promise<void>) => () =>
-      this.#inTurn(async () => this.#current && part(this.#current.ruleset));
+    const withState = (part: (rules: KernelRules) => Promise<void>) => () =>
+      this.#inTurn(async () => this.#loaded.current && part(this.#loaded.current.rules));
     this.#repairs = new RepairSchedule(
       { clock, failures: this.#failures, controllers: this.#controllers, hasLegacyIptables },
       {
@@ -116,7 +116,9 @@ export class NetworkService implements Dataplane {
         links: () => repair('links'),
         names: withState(() => this.#refresh()),
         bridge: withState(syncBridge),
-        table: withState((ruleset) => this.#syncTables(ruleset)),
+        table: withState((rules) => syncTable(rules, log)),
+        reload: withState(loadTable),
+        ports: withState(() => this.#ports.repair()),
         iptables: withState(() => syncIptables(log)),
       },
     );
@@ -134,7 +136,11 @@ export class NetworkService implements Dataplane {
   /** Stops serving DNS. The kernel keeps its configuration, so traffic continues. */
   async stop(): Promise<void> {
     await this.#controllers.stop();
-    await this.#inTurn(() => this.#dns.stop());
+    await this.#inTurn(async () => {
+      // After a rollback, the older service reads no journal.
+      if (this.#loaded.current !== undefined) await this.#saved.write(this.#loaded.current.model);
+      await this.#dns.stop();
+    });
   }
 
   async status(): Promise<DataplaneStatus> {
@@ -142,36 +148,44 @@ export class NetworkService implements Dataplane {
     return {
       publicKey: this.#tunnel.publicKey,
       mtu: this.#mtu,
-      resolvConfPath: this.#paths.resolvConf,
+      resolvConfPath: this.#resolvConfPath,
       resolvers: await readHostResolvers(),
-      hasState: this.#current !== undefined,
+      sequence: this.#sequence,
+      hasState: this.#loaded.current !== undefined,
       ...(this.#problem === undefined ? {} : { problem: this.#problem }),
       ...(warning === undefined ? {} : { warning }),
     };
   }
 
   async lastState(): Promise<NetworkState | undefined> {
-    return this.#current?.state;
+    return this.#loaded.current?.model.state();
   }
 
-  apply(state: NetworkState): Promise<void> {
+  apply(state: NetworkState): Promise<number> {
     return this.#inTurn(async () => {
-      // A state that the kernel rejects is not kept, so repairs continue with the last good one.
-      const ruleset = renderRuleset(state, hostFirewall());
-      const before = this.#current;
-      // The agent repeats its state while there is a problem, which the repairs already retry.
-      if (this.#problem !== undefined && JSON.stringify(state) === JSON.stringify(before?.state))
-        return this.#blocker && Promise.reject(this.#blocker);
-      if (ruleset.stamp !== before?.ruleset.stamp) await this.#load(ruleset);
-      this.#failures.clear(LOADING);
-      this.#current = { state, ruleset };
-      if (before !== undefined) this.#cleaner.add(staleFlows(before.state, state));
-      await writePrivateFile(this.#paths.state, JSON.stringify(state));
-      await this.#ports.update();
-      const hasSameLinks = before !== undefined && linksOf(before.state) === linksOf(state);
-      await this.#sync(hasSameLinks ? 'names' : 'all').finally(() => {
-        if (this.#problem !== undefined) this.#repairs.retry();
-      });
+      const [before, model] = [this.#loaded.current?.model, new NetworkModel(state)];
+      if (this.#problem !== undefined && JSON.stringify(model.state()) === JSON.stringify(before?.state()))
+        return this.#unchanged();
+      await this.#loaded.replace(model);
+      return this.#finishChange(model, before ? changedSettings(before.local, model.local) : state);
+    });
+  }
+
+  update(after: number, update: NetworkUpdate): Promise<number | undefined> {
+    return this.#inTurn(async () => {
+      const model = this.#loaded.current?.model;
+      if (model === undefined || after !== this.#sequence || update.settings.subnet || update.settings.range)
+        return undefined;
+      if (isEmptyUpdate(update)) return this.#unchanged();
+      try {
+        await this.#loaded.update(update);
+      } catch (error) {
+        this.#deps.log.info({ error }, 'could not update the nftables table, so it will be replaced');
+        return undefined;
+      }
+      if (model === this.#served) this.#dns.change(update, model.local);
+      this.#repairs.tableUpdated();
+      return this.#finishChange(model, update.settings, update);
     });
   }
 
@@ -195,7 +209,7 @@ export class NetworkService implements Dataplane {
 
   async probe(subnet: string, depth: 'quick' | 'full'): Promise<ProbeResult> {
     const gateway = gatewayOf(cidr(subnet));
-    if (depth === 'full') return probeFully(subnet, this.#current?.state.mtu ?? this.#mtu, this.#tunnel);
+    if (depth === 'full') return probeFully(subnet, this.#loaded.current?.model.local.mtu ?? this.#mtu, this.#tunnel);
     const result = { isReachable: await isReachable(gateway) };
     this.#hasFailedProbe ||= !result.isReachable;
     return result;
@@ -217,42 +231,45 @@ export class NetworkService implements Dataplane {
     return this.#defaultBridge.guard(guard);
   }
 
-  /** Loads a new table. The agent keeps sending one that nft has rejected, so it is retried with backoff. */
-  async #load(ruleset: Ruleset): Promise<void> {
-    const nowMs = this.#deps.clock.monotonicMs();
-    if (this.#rejected?.stamp === ruleset.stamp && nowMs < this.#rejected.untilMs) throw this.#rejected.error;
-    await loadTable(ruleset).catch((error: unknown) => {
-      const delayMs = backoffMs(this.#failures.add(LOADING, error), RETRY_FIRST_MS, RETRY_MAX_MS);
-      this.#rejected = { stamp: ruleset.stamp, error, untilMs: nowMs + delayMs };
-      throw error;
+  /** The agent repeats its state while there is a problem, which the repairs already retry. */
+  #unchanged(): number {
+    if (this.#blocker !== undefined) throw this.#blocker;
+    return ++this.#sequence;
+  }
+
+  async #finishChange(
+    model: NetworkModel,
+    changed: NetworkUpdate['settings'],
+    update?: NetworkUpdate,
+  ): Promise<number> {
+    this.#sequence += 1;
+    await this.#saved.write(model, update);
+    await this.#ports.update();
+    if (update !== undefined && this.#problem === undefined && Object.keys(changed).length === 0) return this.#sequence;
+    await this.#sync(affectsLinks(changed) ? 'all' : 'names').finally(() => {
+      if (this.#problem !== undefined) this.#repairs.retry();
     });
+    return this.#sequence;
   }
 
   /** Follows what changes without an event: the host's resolvers, the addresses of peers, and the settings of a tunnel that fails. */
   async #refresh(): Promise<void> {
-    if (this.#current === undefined) return;
-    const { state } = this.#current;
+    if (this.#loaded.current === undefined) return;
+    const state = this.#loaded.current.model.local;
     const endpoints = this.#resolver.resolve(state.peers);
-    await writeResolvConfs(this.#paths.resolvConf, state);
+    await writeResolvConfs(this.#resolvConfPath, state);
     if (!this.#hasFailedProbe) return;
     this.#hasFailedProbe = false;
     await this.#tunnel.sync(state, endpoints);
   }
 
-  async #syncTables(ruleset: Ruleset): Promise<void> {
-    await syncTable(ruleset, this.#deps.log);
-    await this.#ports.repair();
-  }
-
-  #inTurn(task: () => Promise<void>): Promise<void> {
+  #inTurn<T>(task: () => Promise<T>): Promise<T> {
     return this.#rounds.run('network', task);
   }
 
   async #resume(): Promise<void> {
     await this.#ports.resume();
-    const saved = await readIfPresent(this.#paths.state);
-    const state: NetworkState | undefined = saved && JSON.parse(saved.toString());
-    this.#current = state && { state, ruleset: renderRuleset(state, hostFirewall()) };
+    this.#loaded.resume(await this.#saved.read());
     await this.#sync('all');
   }
 
@@ -271,24 +288,25 @@ export class NetworkService implements Dataplane {
 
   async #check(scope: Scope): Promise<Message | undefined> {
     const { log } = this.#deps;
-    if (scope === 'names' && this.#current !== undefined) {
-      await writeResolvConfs(this.#paths.resolvConf, this.#current.state);
-      return (await failuresOf([this.#syncDns(this.#current.state)]))[0];
+    if (scope === 'names' && this.#loaded.current !== undefined) {
+      await writeResolvConfs(this.#resolvConfPath, this.#loaded.current.model.local);
+      return (await failuresOf([this.#syncDns(this.#loaded.current.model)]))[0];
     }
     let interfaces = await readInterfaces();
-    const endpoints = this.#resolver.resolve(this.#current?.state.peers ?? []);
+    const endpoints = this.#resolver.resolve(this.#loaded.current?.model.local.peers ?? []);
     const peerAddresses = [...endpoints.values()].flatMap((endpoint) => parseEndpoint(endpoint)?.host ?? []);
     this.#mtu = tunnelMtu(interfaces, peerAddresses);
-    if (this.#current === undefined) return undefined;
-    const { state, ruleset } = this.#current;
+    if (this.#loaded.current === undefined) return undefined;
+    const { model, rules } = this.#loaded.current;
+    const state = model.local;
     if (!interfaces.links.some(({ ifname }) => ifname === TUNNEL) && (await this.#tunnel.create()))
       interfaces = await readInterfaces();
     const [required] = await failuresOf([
       syncLinks(state, interfaces, log),
-      ...(scope === 'all' ? [this.#syncTables(ruleset), syncIptables(log)] : []),
-      writeResolvConfs(this.#paths.resolvConf, state),
+      ...(scope === 'all' ? [syncTable(rules, log).then(() => this.#ports.repair()), syncIptables(log)] : []),
+      writeResolvConfs(this.#resolvConfPath, state),
     ]);
-    const [optional] = await failuresOf([this.#tunnel.sync(state, endpoints), this.#syncDns(state)]);
+    const [optional] = await failuresOf([this.#tunnel.sync(state, endpoints), this.#syncDns(model)]);
     // Most containers need neither of these, so a failure must not keep them from starting.
     if (scope === 'all' && required === undefined) {
       await this.#failures.attempt('opening ports for IPv6', syncIpv6Firewall);
@@ -298,13 +316,13 @@ export class NetworkService implements Dataplane {
     return optional;
   }
 
-  async #syncDns(state: NetworkState): Promise<void> {
-    if (state === this.#served) return;
+  async #syncDns(model: NetworkModel): Promise<void> {
+    if (model === this.#served) return;
     try {
-      await this.#dns.update(state);
-      this.#served = state;
+      await this.#dns.update(model.state());
+      this.#served = model;
     } catch (error) {
-      const params = { address: gatewayOf(state.subnet), reason: messageOfError(error) };
+      const params = { address: gatewayOf(model.local.subnet), reason: messageOfError(error) };
       throw new ShoalError('not-ready', msg('dataplane.dns-down', params));
     }
   }

@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { KeyedQueue } from '../../lib/keyed-queue.ts';
 import { readIfPresent, writePrivateFile } from '../../lib/local-files.ts';
-import { BRIDGE, type NetworkState } from '../core/network-state.ts';
+import type { NetworkModel } from '../core/network-model.ts';
+import { BRIDGE } from '../core/network-state.ts';
 import { type ContainerLink, type PortBindings, renderPortRules } from '../core/port-rules.ts';
 import { TABLE } from '../core/ruleset.ts';
 import { listIfPresent, loadTable } from './kernel.ts';
@@ -25,12 +26,12 @@ interface Veth {
 export class PortFilter {
   readonly #path: string;
   readonly #failures: TaskFailures;
-  readonly #state: () => NetworkState | undefined;
+  readonly #state: () => NetworkModel | undefined;
   readonly #changes = new KeyedQueue(WAITING_MAX);
   #bindings: PortBindings = { ports: [], starting: [] };
   #loadedStamp: string | undefined;
 
-  constructor(directory: string, failures: TaskFailures, state: () => NetworkState | undefined) {
+  constructor(directory: string, failures: TaskFailures, state: () => NetworkModel | undefined) {
     this.#path = join(directory, 'ports.json');
     this.#failures = failures;
     this.#state = state;
@@ -81,7 +82,9 @@ export class PortFilter {
   }
 
   #render(bindings: PortBindings) {
-    const state = this.#state();
+    const model = this.#state();
+    // Only the rules for a container that routes depend on the containers of other hosts.
+    const state = model?.local.containers.some((each) => each.canUseAnyAddress) ? model.state() : model?.local;
     return state && renderPortRules(state, bindings);
   }
 

@@ -4,14 +4,17 @@ import { type MonitorDeps, monitorKernel } from './kernel-monitor.ts';
 const NAMES_EVERY_MS = 60_000;
 /** The kernel does not announce changes in the legacy backend of iptables. */
 const LEGACY_EVERY_MS = 4_000;
+const RELOAD_AFTER_MS = 600_000;
 const LINKS_SOON_MS = 200;
-/** Every deploy causes a burst of kernel events, because it replaces the table and adds interfaces. */
+/** Every deploy causes a burst of kernel events, because it changes rules and adds interfaces. */
 const REPAIR_SOON_MS = 1_500;
 export const RETRY_FIRST_MS = 1_000;
 export const RETRY_MAX_MS = 30_000;
 
 /** What the service can check and repair. Each function throws ShoalError if its part still has a problem. */
-type Repairs = Readonly<Record<'all' | 'links' | 'names' | 'bridge' | 'table' | 'iptables', () => Promise<void>>>;
+type Repairs = Readonly<
+  Record<'all' | 'links' | 'names' | 'bridge' | 'table' | 'reload' | 'ports' | 'iptables', () => Promise<void>>
+>;
 
 type Part = keyof Repairs;
 
@@ -57,6 +60,11 @@ export class RepairSchedule {
   linksChanged(): void {
     this.#controller.wake('links', LINKS_SOON_MS);
     this.#controller.wake('all', REPAIR_SOON_MS);
+  }
+
+  /** Replaces the table later. Neither updates nor checks notice if another program has changed one of its rules or elements. */
+  tableUpdated(): void {
+    this.#controller.wake('reload', RELOAD_AFTER_MS);
   }
 
   /** Starts a full check, unless failed ones are already being retried. */

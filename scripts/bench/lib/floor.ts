@@ -2,6 +2,9 @@ import type { Container } from 'dockerode';
 import type { RealCluster } from '../../../test/framework/real-cluster.ts';
 import { COMMAND, type Contender, IMAGE, MEMORY_BYTES } from './contender.ts';
 
+/** Like Shoal's containers, these join a user-defined bridge, for which Docker also starts a resolver in each. */
+const NETWORK = 'floor';
+
 /** Creates and starts all containers at once through the Docker API. This is the minimum work for any orchestrator. */
 export class Floor implements Contender {
   readonly name = 'floor';
@@ -13,7 +16,11 @@ export class Floor implements Contender {
     this.#cluster = cluster;
   }
 
-  async prepare(): Promise<void> {}
+  async prepare(): Promise<void> {
+    await Promise.all(
+      this.#cluster.hosts.map(({ docker }) => docker.createNetwork({ Name: NETWORK, Driver: 'bridge' })),
+    );
+  }
 
   async resume(): Promise<void> {}
 
@@ -46,7 +53,7 @@ export class Floor implements Contender {
 
   async #run(name: string, number: number): Promise<Container> {
     const { docker } = this.#cluster.host((number % this.#cluster.hosts.length) + 1);
-    const HostConfig = { Init: true, Memory: MEMORY_BYTES, MemorySwap: MEMORY_BYTES };
+    const HostConfig = { Init: true, NetworkMode: NETWORK, Memory: MEMORY_BYTES, MemorySwap: MEMORY_BYTES };
     const container = await docker.createContainer({ name, Image: IMAGE, Cmd: COMMAND, HostConfig });
     await container.start();
     return container;

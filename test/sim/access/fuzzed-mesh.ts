@@ -3,8 +3,9 @@ import type { Platform } from '../../../agent/daemon/modules.ts';
 import { createOptions } from '../../../agent/docker/dockerode/create-options.ts';
 import type { Api } from '../../../agent/http/typed.ts';
 import { type Log, silentLog } from '../../../agent/lib/log.ts';
+import { KernelRules } from '../../../agent/network/core/kernel-rules.ts';
 import { NameResolver } from '../../../agent/network/core/name-resolver.ts';
-import { renderRuleset } from '../../../agent/network/core/ruleset.ts';
+import { NetworkModel } from '../../../agent/network/core/network-model.ts';
 import { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { addAnn } from '../users/enrol.ts';
 import { createThings, inject, VICTIM } from './api-scenario.ts';
@@ -53,8 +54,10 @@ export class FuzzedMesh {
       this.#attempt(() => createOptions(container));
       return create(container, signal);
     };
+    // Without updates, every state is applied whole.
+    dataplane.update = async () => undefined;
     dataplane.apply = (state) => {
-      this.#attempt(() => [renderRuleset(state), new NameResolver(state)]);
+      this.#attempt(() => [new KernelRules(new NetworkModel(state)), new NameResolver(state)]);
       return apply(state);
     };
     const platform: Platform = {

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { KernelRules } from '../../../agent/network/core/kernel-rules.ts';
+import { NetworkModel } from '../../../agent/network/core/network-model.ts';
 import { LOCAL_IPV6 } from '../../../agent/network/core/open-ports.ts';
-import { renderRuleset } from '../../../agent/network/core/ruleset.ts';
 import { type Host, OUTSIDE, PATIENTLY, Testbed } from './testbed.ts';
 
 const OPEN = [`host1 ${OUTSIDE}`, expect.stringMatching(/fd00:[0:]+fe/)];
@@ -41,8 +42,8 @@ it('opens only the listed ports in iptables, repairs that, and closes them again
 
 it("passes rules like firewalld's, and nothing if the operator has opted out", async () => {
   await host.service.kill();
-  const connectWith = async (firewall: Parameters<typeof renderRuleset>[1]) => {
-    const { script } = renderRuleset(bed.stateOf(host, { openPorts: [80] }), firewall);
+  const connectWith = async (firewall: ConstructorParameters<typeof KernelRules>[1]) => {
+    const { script } = new KernelRules(new NetworkModel(bed.stateOf(host, { openPorts: [80] })), firewall);
     await host.namespace.sh(`nft -f - <<'RULES'\n${script}RULES`);
     return connect();
   };

@@ -1,10 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { vi } from 'vitest';
+import { byId } from '../../../agent/network/core/network-model.ts';
 import type { NetworkContainer, NetworkService, NetworkState } from '../../../agent/network/core/network-state.ts';
 import { SocketDataplane } from '../../../agent/network/socket-dataplane.ts';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
+import { waitFor } from '../../framework/wait.ts';
 import { Namespace } from './namespaces.ts';
 
 const BIN = resolve(import.meta.dirname, '../../../bin');
@@ -54,7 +55,7 @@ export class Host {
   }
 
   status() {
-    return vi.waitFor(() => this.dataplane.status(signal), PATIENTLY);
+    return waitFor('the network service', () => this.dataplane.status(signal));
   }
 }
 
@@ -122,7 +123,7 @@ export class Testbed {
         endpoint: `${address}:7423`,
         isLost: false,
       })),
-      containers: this.#containers.map(({ namespace: _namespace, ...container }) => container),
+      containers: this.#containers.map(({ namespace: _namespace, ...container }) => container).sort(byId),
       services: [],
       portForwards: [],
       proxyRedirects: [],

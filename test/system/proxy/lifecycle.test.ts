@@ -42,6 +42,42 @@ it('loses no POST and never reloads while endpoints are replaced under load', as
   expect(world.workerPids()).toEqual(workers);
 });
 
+it('takes the endpoints of one route alone, and keeps them through a crash', async () => {
+  const [first, second] = await Promise.all([world.backend(), world.backend()]);
+  const [certificates, other] = [[], route('other', backendOf(first))];
+  const address = { isDefault: true, listen: { port: 20_006 } };
+  const apply = (...backends: { address: string }[]) =>
+    world.proxy.apply(
+      { servesNames: true, certificates, routes: [other, route('shop', backendOf(...backends), address)] },
+      NEVER,
+    );
+  const expectServed = async (backend: { address: string }) => {
+    for (const [name, port] of [
+      ['shop.test', 80],
+      ['any', 80],
+      ['any', 20_006],
+    ] as const)
+      expect(await world.tally(10, name, { port })).toEqual({ [backend.address]: 10 });
+    expect(await world.tally(1, 'other.test')).toEqual({ [first.address]: 1 });
+  };
+  await apply(first);
+  await apply(second);
+  expect(readFileSync(join(world.directory, 'updates.jsonl'), 'utf8')).not.toContain('other.test');
+  for (const backend of [second, first, second]) {
+    await apply(backend);
+    await expectServed(backend);
+  }
+  await world.killMaster();
+  await world.start();
+  await expectServed(second);
+
+  await apply(first, { address: 'no address' });
+  expect((await world.proxy.stats(NEVER)).skipped).toHaveLength(1);
+  await apply(first);
+  expect((await world.proxy.stats(NEVER)).skipped).toEqual([]);
+  await expectServed(first);
+});
+
 it('opens and closes the ports of routes, and keeps its counters meanwhile', async () => {
   const backend = await world.backend();
   const routes = [

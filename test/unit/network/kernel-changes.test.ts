@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { iptablesRepairs } from '../../../agent/network/core/iptables-rules.ts';
+import { KernelRules } from '../../../agent/network/core/kernel-rules.ts';
 import { type Interfaces, linkChanges, tunnelMtu } from '../../../agent/network/core/link-changes.ts';
+import { NetworkModel } from '../../../agent/network/core/network-model.ts';
 import type {
   NetworkContainer,
   NetworkService,
@@ -8,7 +10,6 @@ import type {
   Peer,
 } from '../../../agent/network/core/network-state.ts';
 import { renderResolvConf } from '../../../agent/network/core/resolv-conf.ts';
-import { renderRuleset } from '../../../agent/network/core/ruleset.ts';
 import { staleFlows } from '../../../agent/network/core/stale-flows.ts';
 import { parseEndpoint, parseTunnelDump, tunnelChanges } from '../../../agent/network/core/tunnel-changes.ts';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
@@ -35,7 +36,8 @@ const state: NetworkState = {
 };
 const forward = { protocol: 'udp', port: 53, service: 'shop/web', targetPort: 5_353 } as const;
 
-describe('renderRuleset', () => {
+describe('KernelRules', () => {
+  const render = (each: NetworkState) => new KernelRules(new NetworkModel(each)).script;
   const injection = '1 } flush ruleset';
 
   it.each<[string, object]>([
@@ -50,17 +52,19 @@ describe('renderRuleset', () => {
     ['target port', { portForwards: [{ ...forward, targetPort: injection }] }],
     ['proxy port', { proxyRedirects: [{ service: 'shop/web', port: 80, proxyPort: 65_536 }] }],
   ])('rejects a malformed %s', (_name, fields) => {
-    expect(() => renderRuleset({ ...state, ...fields })).toThrow('invalid value');
+    expect(() => render({ ...state, ...fields })).toThrow('invalid value');
   });
 
-  it('does not depend on names, or on readiness', () => {
+  it('escapes names, and does not depend on readiness', () => {
     const containers = state.containers.map((each) => ({ ...each, networks: [injection], isReady: false }));
-    expect(renderRuleset({ ...state, containers })).toEqual(renderRuleset(state));
+    expect(render({ ...state, containers }).replaceAll(/network_\w+|stamp .*/g, '')).toEqual(
+      render(state).replaceAll(/network_\w+|stamp .*/g, ''),
+    );
   });
 
   it('gives each endpoint its share of what is left', () => {
     const services = [web({ '10.208.1.2': 1, '10.208.1.3': 0, '10.208.1.4': 2, '10.208.1.5': 5 })];
-    expect(renderRuleset({ ...state, services }).script.match(/\S.*dnat to .*|dnat to .*/g)).toEqual([
+    expect(render({ ...state, services }).match(/(numgen .*)?dnat to .*/g)).toEqual([
       'numgen random mod 8 < 1 dnat to 10.208.1.2',
       'numgen random mod 7 < 2 dnat to 10.208.1.4',
       'dnat to 10.208.1.5',

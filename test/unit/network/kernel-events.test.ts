@@ -12,6 +12,8 @@ it.each([
   [`5: ${TUNNEL}: <POINTOPOINT,UP> mtu 1200`, 'all'],
   ['Deleted blackhole 10.9.0.0/16 proto 211', 'all'],
   ['delete rule ip shoal forward handle 2', 'table'],
+  ['delete rule ip shoal services_10_9_0_1 handle 2', undefined],
+  ['delete rule bridge shoal prerouting handle 2', 'ports'],
   ['delete rule ip filter FORWARD handle 2', 'all'],
   ['add rule ip shoal forward accept', undefined],
   ['insert rule ip filter FORWARD counter packets 0 bytes 0 jump DOCKER-USER', undefined],

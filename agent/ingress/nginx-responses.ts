@@ -1,0 +1,65 @@
+import Type from 'typebox';
+import { Compile } from 'typebox/compile';
+import type { AccessLogChunk } from './core/proxy-state.ts';
+
+const Count = Type.Integer({ minimum: 0 });
+const Breaker = { routeId: Type.String(), address: Type.String(), state: Type.Enum(['closed', 'open', 'half-open']) };
+const RouteStats = Type.Object({
+  id: Type.String(),
+  requests: Count,
+  errors: Count,
+  failures: Type.Optional(Type.Record(Type.String(), Count)),
+  fallbacks: Count,
+  latencySumMs: Count,
+  latencyBuckets: Type.Array(Count),
+});
+/** The responses of nginx/control.lua. */
+export const responses = {
+  /** `stream` is absent while nginx still runs the code of 0.2.0. */
+  status: Compile(
+    Type.Object({
+      digest: Type.String(),
+      listeners: Type.String(),
+      stream: Type.Optional(Type.String()),
+      isReloading: Type.Optional(Type.Boolean()),
+    }),
+  ),
+  state: Compile(Type.Object({})),
+  stats: Compile(
+    Type.Object({
+      bootId: Type.String(),
+      routes: Type.Array(RouteStats),
+      breakers: Type.Array(Type.Object(Breaker)),
+      transitions: Type.Array(Type.Object({ sequence: Count, ...Breaker })),
+      skipped: Type.Optional(
+        Type.Array(
+          Type.Object({
+            kind: Type.Enum(['route', 'endpoint', 'certificate']),
+            id: Type.String(),
+            address: Type.Optional(Type.String()),
+            reason: Type.String(),
+          }),
+        ),
+      ),
+    }),
+  ),
+  inFlight: Compile(Type.Record(Type.String(), Count)),
+};
+
+/** Parses what `take` in nginx/access-log.lua returns. */
+export function parseAccessLog(body: Buffer): AccessLogChunk {
+  const batches: AccessLogChunk['batches'][number][] = [];
+  const dropped: AccessLogChunk['dropped'][number][] = [];
+  let hasMore = false;
+  for (let start = 0, end = body.indexOf('\n'); end >= 0; end = body.indexOf('\n', start)) {
+    const [first = '', second = '', count] = body.toString('latin1', start, end).split(' ');
+    start = end + 1;
+    if (first === 'more') hasMore = true;
+    else if (first === 'dropped') dropped.push({ routeId: second, count: Number(count) });
+    else {
+      batches.push({ routeId: first, lines: body.subarray(start, start + Number(second)) });
+      start += Number(second);
+    }
+  }
+  return { batches, dropped, hasMore };
+}

@@ -1,0 +1,92 @@
+import type { HostId } from '../../protocol/ids.ts';
+import type { SubnetRecord } from '../../protocol/schemas/network.ts';
+import type { HostChanges } from '../hosts/host-changes.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
+import { type Controllers, watch } from '../lib/controllers/controller.ts';
+import { Emitter } from '../lib/emitter.ts';
+import type { NetworkHost } from './core/desired-state.ts';
+import type { Dataplane } from './dataplane.ts';
+import { PeerProber } from './peer-prober.ts';
+import type { SubnetClaims } from './subnet-claims.ts';
+
+const PROBE_EVERY_MS = 2_000;
+const STARTING_CHECK_MS = 500;
+
+export interface NetworkHostsDeps {
+  readonly dataplane: Dataplane;
+  readonly claims: SubnetClaims;
+  readonly view: Pick<MeshView, 'host' | 'addressesOf'>;
+  readonly hostChanges: HostChanges;
+  readonly controllers: Controllers;
+  readonly isTunnelDown: (hostId: HostId) => boolean;
+}
+
+/** Decides which hosts are in the network, and whether their containers get traffic. */
+export class NetworkHosts {
+  readonly changed = new Emitter();
+  readonly #deps: NetworkHostsDeps;
+  readonly #prober: PeerProber;
+  #hosts: ReadonlyMap<HostId, NetworkHost> = new Map();
+  #isStale = true;
+
+  constructor(deps: NetworkHostsDeps) {
+    this.#deps = deps;
+    this.#prober = new PeerProber(deps.dataplane);
+  }
+
+  /** @param hasTunnel whether this host's tunnel has been configured */
+  start(hasTunnel: () => boolean): void {
+    const { claims, hostChanges, controllers } = this.#deps;
+    const compare = (hostId: HostId): void => {
+      const known = this.#hosts.get(hostId);
+      if (known !== undefined && known !== this.#hostOf(known.claim)) this.invalidate();
+    };
+    hostChanges.record.on(({ hostId }) => compare(hostId));
+    hostChanges.liveness.on(compare);
+    claims.changed.on(() => this.invalidate());
+    controllers.define({
+      name: 'silent-hosts',
+      watches: [watch(hostChanges.liveness), watch(claims.changed)],
+      reconcile: async (_key, signal) => {
+        if (!hasTunnel()) return { requeueAfterMs: STARTING_CHECK_MS };
+        const silent = [...claims.winners().values()].filter(({ hostId }) => this.#isSilent(hostId));
+        if (await this.#prober.probe(silent, signal)) this.invalidate();
+        return { requeueAfterMs: silent.length > 0 ? PROBE_EVERY_MS : undefined };
+      },
+    });
+  }
+
+  invalidate(): void {
+    this.#isStale = true;
+    this.changed.emit();
+  }
+
+  /** Returns all hosts, including this one. The map and each host stay the same object until they may have changed. */
+  all(): ReadonlyMap<HostId, NetworkHost> {
+    if (!this.#isStale) return this.#hosts;
+    const claims = [...this.#deps.claims.winners().values()];
+    this.#hosts = new Map(claims.map((claim) => [claim.hostId, this.#hostOf(claim)]));
+    this.#isStale = false;
+    return this.#hosts;
+  }
+
+  #hostOf(claim: SubnetRecord): NetworkHost {
+    const { view, isTunnelDown } = this.#deps;
+    const { hostId } = claim;
+    const [record, isSilent] = [view.host(hostId)?.record, this.#isSilent(hostId)];
+    const hasReported = record !== undefined;
+    // A host that has not reported since this agent started keeps its traffic for as long as it responds.
+    const isDegraded = hasReported && (isSilent || isTunnelDown(hostId) || record.engine.state !== 'ready');
+    const condition = isSilent && this.#prober.isUnreachable(hostId) ? 'lost' : isDegraded ? 'standby' : 'up';
+    const address = view.addressesOf(hostId)[0]?.split('/')[2];
+    const old = this.#hosts.get(hostId);
+    const isSame =
+      old?.claim === claim && old.address === address && old.condition === condition && old.hasReported === hasReported;
+    return isSame ? old : { claim, address, condition, hasReported };
+  }
+
+  #isSilent(hostId: HostId): boolean {
+    const status = this.#deps.view.host(hostId)?.status;
+    return status !== 'alive' && status !== 'suspect';
+  }
+}
