@@ -2,7 +2,7 @@ import { Decrypter } from 'age-encryption';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { meshKeyLimits } from '../../protocol/schemas/mesh-key.ts';
-import type { BlobStore } from '../images/blob-store/blob-store.ts';
+import type { BlobStore } from '../blobs/blob-store/blob-store.ts';
 import type { MeshKey } from '../keys/key-ring.ts';
 import { validateRecord } from '../mesh/core/records/check-record.ts';
 import { decodeRecord } from '../mesh/core/records/codec.ts';

@@ -39,6 +39,8 @@ export function assemble(adapters: Adapters): Services {
     volumeQuotaBytesOf: (team) => services.volumeQuotaBytesOf(team),
     isCopyChanged: (...request) => services.fileCopies.isChanged(...request),
     claimNamespace: (name, context) => services.ownership.claim('namespace', name, context),
+    blobReferences: () => services.images.catalog,
+    originOf: (repository) => services.images.upstreamConfigs.of(repository),
     images: () => services.images,
     containerNetwork: () => services.containerNetwork,
     containerSecrets: () => services.containerSecrets,

@@ -5,6 +5,7 @@ import { appsModule, createAppsModule } from '../apps/index.ts';
 import { auditModule, createAuditModule } from '../audit/index.ts';
 import { autoscalingModule, createAutoscalingModule } from '../autoscaling/index.ts';
 import { backupsModule, createBackupsModule } from '../backups/index.ts';
+import { type BlobsUpcalls, blobsModule, createBlobsModule } from '../blobs/index.ts';
 import { bootstrapModule, createBootstrapModule } from '../bootstrap/index.ts';
 import type { BuildsAdapters } from '../builds/deps.ts';
 import { buildsModule, createBuildsModule } from '../builds/index.ts';
@@ -63,6 +64,7 @@ export type Adapters = MeshModuleDeps &
 
 /** What earlier modules need from later ones. These functions are called only after all modules exist. */
 export type Upcalls = Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'watchHostLoss' | 'recordEvent'> &
+  BlobsUpcalls &
   Pick<ImagesModuleDeps, 'claimNamespace'> &
   Pick<
     RuntimeModuleDeps,
@@ -106,6 +108,7 @@ export const modules = ModuleList.of<Base>()
   .add('runtime', runtimeModule, (deps) => createRuntimeModule({ ...deps, ...deps.upcalls }))
   .add('apps', appsModule, createAppsModule)
   .add('secrets', secretsModule, createSecretsModule)
+  .add('blobs', blobsModule, (deps) => createBlobsModule({ ...deps, ...deps.upcalls }))
   .add('images', imagesModule, (deps) => createImagesModule({ ...deps, ...deps.upcalls }))
   .add('volumes', volumesModule, createVolumesModule)
   .add('snapshots', snapshotsModule, createSnapshotsModule)

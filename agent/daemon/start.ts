@@ -121,6 +121,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       clock,
       log,
       blobs: thread.blobs,
+      upstream: thread.upstream,
       registryHost: thread.registryAddress && hostOf(thread.registryAddress),
       meshKey: await readMeshKey(config.dataDir),
       openFolder: (folder) => new DiskFolder(join(config.dataDir, folder)),

@@ -6,10 +6,10 @@ import type { CommitRequest, FileAccess } from '../../protocol/schemas/container
 import type { Container } from '../../protocol/schemas/host.ts';
 import type { AccessServices } from '../access/index.ts';
 import type { AuditServices } from '../audit/index.ts';
+import type { Blobs } from '../blobs/blobs.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import { checkHostAvailable } from '../hosts/check-host-available.ts';
 import type { HostsServices } from '../hosts/index.ts';
-import type { Blobs } from '../images/blobs.ts';
 import type { Images } from '../images/images.ts';
 import type { Clock } from '../lib/clock.ts';
 import { SharedPool } from '../lib/shared-pool.ts';

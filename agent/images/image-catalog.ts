@@ -1,31 +1,32 @@
 import type { Digest } from '../../protocol/digest.ts';
 import { upstreamOf } from '../../protocol/image-reference.ts';
 import type { ManifestRecord, RepositoryRecord, TagRecord } from '../../protocol/schemas/image.ts';
+import { hiddenBlobRecords } from '../blobs/records.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import { historyOf, type KeyPrefix, type RecordKey } from '../catalog/core/record-kind.ts';
 import { compareText } from '../lib/core/order.ts';
 import { countedBlobs } from './core/quotas.ts';
 import { manifestsOf, repositoryIn, tagsOf } from './core/repository-contents.ts';
 import { blobsOf, fingerprintOf, type SizedBlob, uniqueSizeBytes } from './core/sizes.ts';
-import { hiddenBlobRecords, manifestRecords, repositoryRecords, tagRecords } from './records.ts';
+import { manifestRecords, repositoryRecords, tagRecords } from './records.ts';
 
 /** The maximum number of repositories whose blob sizes are cached. */
 const SIZES_MAX = 32;
-const NO_BLOBS: ReadonlyMap<Digest, number> = new Map();
 
 type Records = Pick<Catalog, 'get' | 'list' | 'keys' | 'onChange'>;
 
 /** Reads tags, manifests and repository settings from the catalog. Tags and manifests are on disk, so read one repository at a time. */
 export class ImageCatalog {
-  /** Returns the private blobs to keep, with their sizes. `PrivateBlobs.keep` sets it. */
-  privateBlobs: () => ReadonlyMap<Digest, number> = () => NO_BLOBS;
+  /** Returns the private blobs to keep, with their sizes. */
+  readonly privateBlobs: () => ReadonlyMap<Digest, number>;
   readonly #catalog: Records;
   /** Blob sizes by repository. */
   readonly #sizes = new Map<string, ReadonlyMap<Digest, number>>();
   readonly #fingerprints = new Map<string, Float64Array>();
   #repositories: readonly string[] | undefined;
 
-  constructor(catalog: Records) {
+  constructor(catalog: Records, privateBlobs: ImageCatalog['privateBlobs']) {
+    this.privateBlobs = privateBlobs;
     this.#catalog = catalog;
     this.onChange((repository) => {
       this.#sizes.delete(repository);

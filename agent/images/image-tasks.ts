@@ -6,14 +6,14 @@ import { type Message, msg, toDetail } from '../../protocol/messages/message.ts'
 import type { HostTask } from '../../protocol/schemas/host.ts';
 import type { ImageOperationRecord } from '../../protocol/schemas/operation.ts';
 import { isImageOperation } from '../../protocol/schemas/operation.ts';
+import type { Blobs } from '../blobs/blobs.ts';
+import type { Replication } from '../blobs/replication/replication.ts';
+import type { UsageReporter } from '../blobs/replication/usage-reporter.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Controllers } from '../lib/controllers/controller.ts';
 import type { RunningOperations } from '../operations/running-operations.ts';
-import type { Blobs } from './blobs.ts';
+import type { GarbageCollector } from './garbage-collector.ts';
 import type { ImageCatalog } from './image-catalog.ts';
-import type { GarbageCollector } from './replication/garbage-collector.ts';
-import type { Replication } from './replication/replication.ts';
-import type { UsageReporter } from './replication/usage-reporter.ts';
 
 /** The minimum interval between progress reports. Each report is gossiped to the whole mesh. */
 const REPORT_EVERY_MS = 500;

@@ -21,6 +21,9 @@ import type {
 import { parseCachedName } from '../../protocol/upstream-cache.ts';
 import { ownerRecords } from '../access/records.ts';
 import type { ImageUser, ResolvedImage } from '../apps/api.ts';
+import { transfersCall } from '../blobs/blob-calls.ts';
+import { type BlobPeers, COPIES } from '../blobs/blob-peers.ts';
+import type { Replication } from '../blobs/replication/replication.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { SecretCipher } from '../catalog/secret-cipher.ts';
@@ -32,12 +35,9 @@ import type { ImagePlatform } from './api.ts';
 import { mayPull } from './core/image-access.ts';
 import { blobsOf, reachedFrom, uniqueSizeBytes } from './core/sizes.ts';
 import { findLineage } from './find-lineage.ts';
-import { transfersCall } from './image-calls.ts';
 import type { ImageCatalog } from './image-catalog.ts';
-import { COPIES, type ImagePeers } from './image-peers.ts';
 import type { ImageResolver, ImageResolverDeps } from './image-resolver.ts';
 import { imageSettingsRecord, namespaceRecords, repositoryRecords, upstreamRecords } from './records.ts';
-import type { Replication } from './replication/replication.ts';
 
 /** How many hosts are queried in parallel, to avoid a burst of calls in a large mesh. */
 const PARALLEL_CALLS = 32;
@@ -50,7 +50,7 @@ export interface ImageViewsDeps extends Pick<ImageResolverDeps, 'records' | 'own
   readonly replication: Pick<Replication, 'locate'>;
   readonly resolver: ImageResolver;
   readonly cipher: SecretCipher;
-  readonly peers: ImagePeers;
+  readonly peers: BlobPeers;
   readonly calls: Calls;
   readonly view: Pick<MeshView, 'hosts'>;
   readonly log: Log;

@@ -1,24 +1,21 @@
-import type { Liveness } from '../../protocol/schemas/host.ts';
 import { isImageOperation } from '../../protocol/schemas/operation.ts';
 import type { AccessServices } from '../access/index.ts';
 import type { AuditServices } from '../audit/index.ts';
+import type { BlobsServices } from '../blobs/index.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
-import { counter } from '../lib/module.ts';
 import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
 import type { OperationsServices } from '../operations/index.ts';
 import type { RuntimeServices } from '../runtime/index.ts';
 import type { UsersServices } from '../users/index.ts';
 import type { ImagesApi } from './api.ts';
-import type { TransferStats } from './blobs.ts';
 import { imageCommands } from './commands.ts';
 import { composeImageOperation } from './core/image-operation-view.ts';
 import { defineImageOperations } from './image-operations.ts';
 import { Images, type ImagesDeps } from './images.ts';
 import {
-  hiddenBlobRecords,
   imageSettingsRecord,
   manifestRecords,
   namespaceRecords,
@@ -37,15 +34,7 @@ import { upstreamRoutes } from './routes/upstreams.ts';
 import { defineTagConflictResolver } from './tag-conflict-resolver.ts';
 
 export const imagesModule = {
-  records: [
-    repositoryRecords,
-    namespaceRecords,
-    tagRecords,
-    manifestRecords,
-    upstreamRecords,
-    imageSettingsRecord,
-    hiddenBlobRecords,
-  ],
+  records: [repositoryRecords, namespaceRecords, tagRecords, manifestRecords, upstreamRecords, imageSettingsRecord],
   commands: imageCommands,
   routes: [
     repositoryRoutes,
@@ -59,7 +48,7 @@ export const imagesModule = {
 };
 
 /** What the images module needs from the machine and from the agent's configuration. */
-export type ImagesAdapters = Pick<ImagesDeps, 'blobs' | 'engine' | 'registryHost'>;
+export type ImagesAdapters = Pick<ImagesDeps, 'blobs' | 'upstream' | 'engine' | 'registryHost'>;
 
 export type ImagesModuleDeps = ImagesAdapters &
   MeshModuleDeps &
@@ -71,18 +60,12 @@ export type ImagesModuleDeps = ImagesAdapters &
   HostsServices &
   OperationsServices &
   AuditServices &
+  BlobsServices &
   RuntimeServices & { readonly commandTable: CommandTable; readonly claimNamespace: RegistryAccounts['claim'] };
 
-const transferCounters: readonly (readonly [name: string, help: string, field: keyof TransferStats])[] = [
-  ['shoal_images_uploaded_bytes_total', 'Layer bytes sent to other hosts', 'uploadedBytes'],
-  ['shoal_images_downloaded_bytes_total', 'Layer bytes received from other hosts', 'downloadedBytes'],
-  ['shoal_images_origin_bytes_total', 'Layer bytes fetched from upstream registries', 'originBytes'],
-  ['shoal_images_wasted_bytes_total', 'Layer bytes discarded as corrupt, late or duplicate', 'wastedBytes'],
-];
-
-/** Creates the registry's backend, peer-to-peer transfer, replication and garbage collection. */
+/** Creates the registry's backend, the cache of upstream registries, and garbage collection. */
 export function createImagesModule(deps: ImagesModuleDeps) {
-  const { mesh, view, credentials, blobs } = deps;
+  const { mesh, view, credentials } = deps;
   const images = new Images({
     ...deps,
     isInMajority: () => {
@@ -97,7 +80,6 @@ export function createImagesModule(deps: ImagesModuleDeps) {
     },
     changed: deps.hostRecordChanged,
   });
-  subscribe(images, deps);
   defineImageOperations(deps);
   defineTagConflictResolver(deps);
   deps.presentOperations((record, hasSteps) => {
@@ -112,32 +94,9 @@ export function createImagesModule(deps: ImagesModuleDeps) {
   const api: ImagesApi = { images: images.platform };
 
   return {
-    services: { images, privateBlobs: images.privateBlobs },
+    services: { images },
     api,
-    metrics: transferCounters.map(([name, help, field]) =>
-      counter(name, help, async () => (await blobs.stats())[field]),
-    ),
-    // Before the runtime starts, so that the first host record already reports the blob store.
-    init: () => images.start(),
+    init: () => images.registry.start(),
     stop: () => images.stop(),
   };
 }
-
-function subscribe(images: Images, { catalog, hostChanges, meshEvents, view }: ImagesModuleDeps): void {
-  catalog.onChange((keys) => images.catalogChanged(keys));
-  hostChanges.members.on((evicted) => {
-    for (const hostId of evicted) images.lost(hostId);
-    images.membersChanged();
-  });
-  hostChanges.liveness.on((hostId, status, previous) => {
-    if (status === 'dead' || status === 'left') images.lost(hostId);
-    if (status === 'alive') images.alive(hostId, view.host(hostId)?.incarnation ?? 0, previous === 'suspect');
-    if (isUp(status) !== isUp(previous)) images.membersChanged();
-  });
-  meshEvents.misjudged.on((status) => {
-    // Members that only suspected this host still remember which blobs it has.
-    if (status !== 'suspect') images.declaredDead();
-  });
-}
-
-const isUp = (status: Liveness | undefined): boolean => status === 'alive' || status === 'suspect';

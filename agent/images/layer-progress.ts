@@ -1,9 +1,9 @@
 import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
+import type { LocalBlobIndex } from '../blobs/replication/local-blob-index.ts';
+import type { Swarm } from '../blobs/swarm/swarm.ts';
 import { blobsOf, reachedFrom } from './core/sizes.ts';
 import type { ImageCatalog } from './image-catalog.ts';
-import type { LocalBlobIndex } from './replication/local-blob-index.ts';
-import type { Swarm } from './swarm/swarm.ts';
 
 /** Computes the download progress of an image on this host from the progress of its blobs. */
 export class LayerProgress {

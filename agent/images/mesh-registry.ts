@@ -6,6 +6,12 @@ import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { ManifestFacts, ManifestRecord } from '../../protocol/schemas/image.ts';
 import { formatBytesRoundedDown } from '../../protocol/units.ts';
+import { hashLike } from '../blobs/blob-store/hash-like.ts';
+import type { Blobs } from '../blobs/blobs.ts';
+import { tenantOfRepository } from '../blobs/core/tenant-of-repository.ts';
+import type { LocalBlobIndex } from '../blobs/replication/local-blob-index.ts';
+import type { Replication } from '../blobs/replication/replication.ts';
+import type { Swarm } from '../blobs/swarm/swarm.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { CommandService } from '../catalog/command-service.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
@@ -18,15 +24,14 @@ import { compareNames, compareText } from '../lib/core/order.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
 import type { Log } from '../lib/log.ts';
 import type { AuditedGate } from './audited-gate.ts';
-import { hashLike } from './blob-store/hash-like.ts';
-import type { Blobs } from './blobs.ts';
 import { checkTeamStorage } from './check-team-storage.ts';
 import { mayPull } from './core/image-access.ts';
 import { artifactTypeOf, platformText, revisionOfConfig } from './core/manifest-facts.ts';
 import { isImageConfig } from './core/media-types.ts';
 import { blobsOf } from './core/sizes.ts';
-import { tenantOfRepository } from './core/tenant-of-repository.ts';
 import type { ImageCatalog } from './image-catalog.ts';
+import { PENDING_KEPT_MS, PendingBlobs } from './pending-blobs.ts';
+import type { Prefetch } from './prefetch.ts';
 import { readManifest } from './read-manifest.ts';
 import { namespaceRecords } from './records.ts';
 import type {
@@ -39,11 +44,6 @@ import type {
   RegistryClient,
   ResolvedManifest,
 } from './registry-backend.ts';
-import type { LocalBlobIndex } from './replication/local-blob-index.ts';
-import { PENDING_KEPT_MS, PendingBlobs } from './replication/pending-blobs.ts';
-import type { Replication } from './replication/replication.ts';
-import type { Prefetch } from './swarm/prefetch.ts';
-import type { Swarm } from './swarm/swarm.ts';
 import type { ListPath, UpstreamList } from './upstream/upstream.ts';
 import type { UpstreamImages } from './upstream-images.ts';
 

@@ -1,6 +1,5 @@
 import type { Digest } from '../../protocol/digest.ts';
 import {
-  HiddenBlob,
   ImageSettings,
   ManifestRecord,
   NamespaceRecord,
@@ -9,7 +8,6 @@ import {
   UpstreamRecord,
 } from '../../protocol/schemas/image.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
-import type { Write } from '../catalog/core/verdict.ts';
 
 /** Settings of repositories. A repository that has images but no settings has no record. */
 export const repositoryRecords = defineRecordKind({
@@ -63,19 +61,4 @@ export const imageSettingsRecord = defineRecordKind({
   name: 'settings/images',
   schema: ImageSettings,
   topics: ['images'],
-});
-
-/** Hides a private blob from the registry before its owner's record exists, and after that record is deleted. */
-export const hiddenBlobRecords = defineRecordKind({
-  name: 'hiddenblobs',
-  schema: HiddenBlob,
-  path: (digest: Digest) => digest,
-  idOf: ({ digest }) => [digest] as const,
-  retention: { maxAgeMs: 7 * 24 * 3_600_000, maxCount: 10_000 },
-});
-
-/** Returns the write that hides a private blob. With `isDeleted`, every host also removes its copy. */
-export const hideBlob = (digest: Digest, isDeleted: boolean): Write => ({
-  key: hiddenBlobRecords.key(digest),
-  value: { digest, isDeleted },
 });

@@ -1,9 +1,32 @@
+import Type from 'typebox';
 import { isDigest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
+import { ManifestRecord, RepositoryName } from '../../protocol/schemas/image.ts';
 import type { Catalog } from '../catalog/catalog.ts';
+import { CatalogRecordSchema } from '../catalog/record-body.ts';
 import type { Log } from '../lib/log.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
+import { defineCall } from '../mesh/define-call.ts';
 import { manifestRecords, tagRecords } from './records.ts';
+
+/** A tag or a digest. The handler validates the format. */
+const Reference = Type.String({ minLength: 1, maxLength: 160 });
+/** The sender's catalog records of a tag and its manifest, including tombstones. */
+const ReferenceRecords = Type.Optional(Type.Array(CatalogRecordSchema, { maxItems: 2 }));
+
+/** Asks a repository's steward to resolve a tag or digest to a manifest. */
+export const resolveCall = defineCall('images.resolve', {
+  request: Type.Object({
+    repository: RepositoryName,
+    reference: Reference,
+    /** Fetch the manifest from the upstream again, because no member can provide its content. */
+    refetch: Type.Boolean(),
+    known: ReferenceRecords,
+  }),
+  response: Type.Object({ record: Type.Union([ManifestRecord, Type.Null()]), known: ReferenceRecords }),
+  // An upstream reference takes two upstream requests and a catalog write.
+  timeoutMs: 150_000,
+});
 
 export interface ReferenceRecordsDeps {
   readonly catalog: Pick<Catalog, 'get' | 'record' | 'commit'>;

@@ -6,6 +6,10 @@ import { namespaceOf, upstreamOf } from '../../protocol/image-reference.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { ManifestFacts, ManifestRecord } from '../../protocol/schemas/image.ts';
 import { parseCachedName } from '../../protocol/upstream-cache.ts';
+import { locateCall } from '../blobs/blob-calls.ts';
+import type { BlobPeers } from '../blobs/blob-peers.ts';
+import type { Blobs } from '../blobs/blobs.ts';
+import { tenantOfRepository } from '../blobs/core/tenant-of-repository.ts';
 import type { CommandService } from '../catalog/command-service.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import { callAs } from '../lib/calling-team.ts';
@@ -13,18 +17,19 @@ import type { Clock } from '../lib/clock.ts';
 import type { Calls } from '../mesh/calls.ts';
 import { stewardOf } from '../mesh/core/rendezvous.ts';
 import type { RequestOf } from '../mesh/define-call.ts';
-import type { Blobs } from './blobs.ts';
 import { isRenewalDue } from './core/reachable.ts';
 import { blobsOf } from './core/sizes.ts';
-import { tenantOfRepository } from './core/tenant-of-repository.ts';
-import { locateCall, resolveCall } from './image-calls.ts';
 import type { ImageCatalog } from './image-catalog.ts';
-import type { ImagePeers } from './image-peers.ts';
 import { readManifest } from './read-manifest.ts';
 import { repositoryRecords } from './records.ts';
-import { mergeReferenceRecords, type ReferenceRecordsDeps, referenceRecords } from './reference-records.ts';
-import type { UpstreamConfigs } from './swarm/upstream-configs.ts';
-import type { ListPath, UpstreamList, UpstreamManifest } from './upstream/upstream.ts';
+import {
+  mergeReferenceRecords,
+  type ReferenceRecordsDeps,
+  referenceRecords,
+  resolveCall,
+} from './reference-records.ts';
+import type { ListPath, Upstream, UpstreamList, UpstreamManifest } from './upstream/upstream.ts';
+import type { UpstreamConfigs } from './upstream-configs.ts';
 
 /** How long a resolved tag is cached before the upstream is asked again. */
 const TAG_CACHE_MS = 5_000;
@@ -46,10 +51,11 @@ const TRANSIENT_ERRORS: readonly ErrorCode[] = ['upstream-unavailable', 'timeout
 
 export interface UpstreamImagesDeps extends ReferenceRecordsDeps {
   readonly blobs: Blobs;
+  readonly upstream: Upstream;
   readonly records: CatalogView;
   readonly images: ImageCatalog;
   readonly upstreamConfigs: UpstreamConfigs;
-  readonly peers: ImagePeers;
+  readonly peers: BlobPeers;
   readonly calls: Calls;
   readonly commands: Pick<CommandService, 'run'>;
   readonly clock: Clock;
@@ -144,9 +150,9 @@ export class UpstreamImages {
 
   /** Lists tags or referrers directly from the upstream, because the catalog has only what was pulled. This is rare, so it bypasses the steward. */
   async list(repository: string, path: ListPath, query: string, signal: AbortSignal): Promise<UpstreamList> {
-    const { blobs, upstreamConfigs } = this.#deps;
+    const { upstream, upstreamConfigs } = this.#deps;
     const { access, name } = upstreamConfigs.of(repository);
-    return blobs.upstream.list(access, name.repository, path, query, signal);
+    return upstream.list(access, name.repository, path, query, signal);
   }
 
   /**
@@ -254,10 +260,10 @@ export class UpstreamImages {
   }
 
   async #digestOf(repository: string, tag: string): Promise<Digest> {
-    const { blobs, upstreamConfigs, clock } = this.#deps;
+    const { upstream, upstreamConfigs, clock } = this.#deps;
     const { access, name } = upstreamConfigs.of(repository);
     try {
-      return await blobs.upstream.resolve(access, name.repository, tag, new AbortController().signal);
+      return await upstream.resolve(access, name.repository, tag, new AbortController().signal);
     } catch (error) {
       const hasFallback = this.#known(repository, tag) !== undefined;
       if (isTransient(error) && hasFallback)
@@ -267,9 +273,9 @@ export class UpstreamImages {
   }
 
   async #fetch(repository: string, digest: Digest, tag: string | undefined): Promise<ManifestRecord> {
-    const { blobs, upstreamConfigs, peers, clock } = this.#deps;
+    const { upstream, blobs, upstreamConfigs, peers, clock } = this.#deps;
     const { access, name } = upstreamConfigs.of(repository);
-    const manifest = await blobs.upstream.manifest(access, name.repository, digest, new AbortController().signal);
+    const manifest = await upstream.manifest(access, name.repository, digest, new AbortController().signal);
     const { facts, optionalLayers } = contentOf(manifest, repository);
     if (access.isUntrusted) await this.#prove(repository, { ...facts, layers: [...optionalLayers, ...facts.layers] });
     await blobs.write(manifest.bytes, manifest.digest);
@@ -289,7 +295,7 @@ export class UpstreamImages {
    * digest, so a forged manifest would otherwise give access to them.
    */
   async #prove(repository: string, facts: ManifestFacts): Promise<void> {
-    const { blobs, images, upstreamConfigs } = this.#deps;
+    const { upstream, images, upstreamConfigs } = this.#deps;
     const { access, name } = upstreamConfigs.of(repository);
     const isOfOthers = (digest: Digest) => {
       const holders = images.candidatesFor(digest).filter((holder) => images.sizeOf(holder, digest) !== undefined);
@@ -297,7 +303,7 @@ export class UpstreamImages {
     };
     for (const { digest, sizeBytes } of blobsOf(facts)) {
       if (digest !== facts.digest && isOfOthers(digest))
-        await blobs.upstream.proveBlob(access, name.repository, { digest, sizeBytes }, new AbortController().signal);
+        await upstream.proveBlob(access, name.repository, { digest, sizeBytes }, new AbortController().signal);
     }
     for (const { digest } of facts.manifests) if (isOfOthers(digest)) await this.#fetch(repository, digest, undefined);
   }

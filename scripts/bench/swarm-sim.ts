@@ -1,4 +1,4 @@
-import { pieceBytesOf, pieceCountOf } from '../../agent/images/core/pieces.ts';
+import { pieceBytesOf, pieceCountOf } from '../../agent/blobs/core/pieces.ts';
 import { boundMs, fluidBoundMs } from '../../test/sim/images/bound.ts';
 import { type HostPlan, SwarmWorld } from '../../test/sim/images/swarm-world.ts';
 import { isQuick, median, round, runs, writeResults } from './lib/results.ts';

@@ -10,8 +10,8 @@ export const divided = `
   builds/git-program:QUERIES_WAITING_MAX builds/place-build:BUILDS_PER_HOST_MAX builds/trigger-controller:RUNNING_MAX
   builds/uploaded-contexts:PARALLEL_MAX builds/uploaded-contexts:UPLOADS_MAX events/event-recorder:MAX_PER_MINUTE
   files/container-streams:STREAMS_MAX files/mesh-files:SESSIONS_MAX images/listener:CONNECTIONS_MAX images/registry:REQUESTS_MAX
-  images/swarm:DOWNLOADS_MAX images/tracker-service:FETCHES_MAX images/tracker-service:SMALL_FETCHES_MAX images/upload-sessions:SESSIONS_MAX
-  images/uploads:UPLOADS_MAX network/dns-server:dnsLimits network/loopback-relays:RELAYS_MAX placement/ledger:RESERVATIONS_MAX
+  blobs/swarm:DOWNLOADS_MAX blobs/tracker-service:FETCHES_MAX blobs/tracker-service:SMALL_FETCHES_MAX images/upload-sessions:SESSIONS_MAX
+  blobs/uploads:UPLOADS_MAX network/dns-server:dnsLimits network/loopback-relays:RELAYS_MAX placement/ledger:RESERVATIONS_MAX
   runtime/executor:CREATES_AND_STARTS_MAX runtime/executor:STOPS_AND_REMOVALS_MAX runtime/health-checker:CHECKS_MAX
   snapshots/index:IMPORTS_MAX ssh/listen-ssh:CONNECTIONS_MAX ssh/port-forwards:CONNECTIONS_MAX ssh/port-forwards:RELAYS_MAX
   terminal/mesh-shells:CONNECTIONS_MAX terminal/shell-calls:CLOSING_MAX terminal/shell-calls:OPENING_MAX terminal/shell-calls:WAITING_MAX
@@ -30,8 +30,8 @@ export const bounded = `
 /** Pools without a share. Each is named under "Limits" in docs/security.md, with these words. */
 export const undivided = {
   'image transfers between hosts': `
-    images/caller:CALLS_MAX images/limits:peerLimits images/limits:trackerLimits images/piece-client:DOWNLOAD_LIMITS
-    images/piece-server:UPLOAD_LIMITS images/replication:BACKGROUND_MAX`,
+    images/caller:CALLS_MAX blobs/limits:peerLimits blobs/limits:trackerLimits blobs/piece-client:DOWNLOAD_LIMITS
+    blobs/piece-server:UPLOAD_LIMITS blobs/replication:BACKGROUND_MAX`,
 };
 
 /** Limits that need no share, by the reason. */
@@ -39,9 +39,9 @@ export const notShared = {
   'a cache or a list of recent items, which forgets the oldest': `
     apps/tick-claims:GRANTS_MAX catalog/retry-slots:FREE_MAX hosts/mesh-view:STEWARD_CACHE_MAX http/auth:ADDRESSES_MAX
     http/list-changes:CHANGES_MAX http/list-changes:REMOVED_MAX images/audited-gate:RECENT_LOGINS_MAX images/auth-cache:CACHE_MAX
-    images/blob-manager:MISMATCHES_MAX images/image-catalog:SIZES_MAX images/image-peers:CACHED_MAX images/mesh-registry:SERVED_MAX
-    images/open-partials:OPEN_MAX images/origin-fetcher:DOWN_MAX images/peer-connections:IDLE_MAX images/pending-blobs:REMEMBERED_MAX
-    images/piece-signer:BLOBS_MAX images/prefetch:IMAGES_MAX images/registry-gate:SESSIONS_MAX images/sent-blobs:REMEMBERED_MAX
+    blobs/blob-manager:MISMATCHES_MAX images/image-catalog:SIZES_MAX blobs/blob-peers:CACHED_MAX images/mesh-registry:SERVED_MAX
+    blobs/open-partials:OPEN_MAX images/origin-fetcher:DOWN_MAX blobs/peer-connections:IDLE_MAX images/pending-blobs:REMEMBERED_MAX
+    blobs/piece-signer:BLOBS_MAX images/prefetch:IMAGES_MAX images/registry-gate:SESSIONS_MAX images/sent-blobs:REMEMBERED_MAX
     images/upstream-images:RESOLVED_MAX ingress/traffic-monitor:SKIPPED_MAX mesh/stream-pool:IDLE_STREAMS_MAX runtime/record-feed:IMAGES_MAX
     runtime/supervisor:GONE_MAX users/attempt-limit:KEYS_MAX`,
   'applies to one group, team or user': `
@@ -60,7 +60,7 @@ export const notShared = {
   'the size of one batch of work': `
     runtime/disk-pressure:SCANS_MAX
     builds/plan-poll:BUILDS_PER_POLL_MAX images/garbage-collector:WRITES_MAX
-    images/replica-reconciler:HANDED_OFF_MAX images/replica-reconciler:RELEASED_MAX ingress/route-maintenance:WRITES_MAX
+    blobs/replica-reconciler:HANDED_OFF_MAX blobs/replica-reconciler:RELEASED_MAX ingress/route-maintenance:WRITES_MAX
     ingress/traffic-monitor:EVENTS_MAX integrity/next-repair:RESTORED_MAX integrity/versions:ADOPTED_MAX
     users/writes:DELETES_MAX`,
   'applies to one item, request or connection': `
@@ -76,12 +76,12 @@ export const notShared = {
     catalog/command-service:RELAYS_MAX catalog/steward:MAX_WAITING_PER_KEY events/event-recorder:MAX_PER_APP_AND_MINUTE
     events/routes:LATE_EVENTS_MAX files/commit-image:CONFIG_BYTES_MAX files/container-tree:PARTS_MAX files/serve-sftp:PACKET_BYTES_MAX
     files/sftp-session:ENTRIES_MAX files/sftp-session:HANDLES_MAX files/sftp-session:READ_BYTES_MAX http/auth:TOKEN_MAX
-    images/auth-cache:EXPIRES_IN_S_MAX images/certificate:CERTIFICATE_BYTES_MAX images/der:VALUES_MAX images/find-lineage:COMPARED_MAX
-    images/find-lineage:RELATED_MAX images/http-client:REDIRECTS_MAX images/image-calls:ANNOUNCED_MAX images/image-calls:HOLDERS_MAX
-    images/image-calls:LOCATED_MAX images/image-calls:SKIPPED_TRACKERS_MAX images/image-views:BASE_TAGS_MAX images/images:DELETED_MANIFESTS_MAX
-    images/manifest-facts:ANNOTATIONS_MAX images/mesh-registry:CONFIG_BYTES_MAX images/partial-file:UNSYNCED_BYTES_MAX
-    images/peer-connections:ADDRESSES_MAX images/pieces:PIECES_MAX images/pieces:PIECE_BYTES_MAX images/replication:SKIPPED_MAX
-    images/start-image-thread:MISSED_PINGS_MAX images/tracker-client:JOINS_MAX ingress/host-queries:BREAKERS_MAX
+    images/auth-cache:EXPIRES_IN_S_MAX blobs/certificate:CERTIFICATE_BYTES_MAX blobs/der:VALUES_MAX images/find-lineage:COMPARED_MAX
+    images/find-lineage:RELATED_MAX images/http-client:REDIRECTS_MAX blobs/blob-calls:ANNOUNCED_MAX blobs/blob-calls:HOLDERS_MAX
+    blobs/blob-calls:LOCATED_MAX blobs/blob-calls:SKIPPED_TRACKERS_MAX images/image-views:BASE_TAGS_MAX images/images:DELETED_MANIFESTS_MAX
+    images/manifest-facts:ANNOTATIONS_MAX images/mesh-registry:CONFIG_BYTES_MAX blobs/partial-file:UNSYNCED_BYTES_MAX
+    blobs/peer-connections:ADDRESSES_MAX blobs/pieces:PIECES_MAX blobs/pieces:PIECE_BYTES_MAX blobs/replication:SKIPPED_MAX
+    images/start-image-thread:MISSED_PINGS_MAX blobs/tracker-client:JOINS_MAX ingress/host-queries:BREAKERS_MAX
     ingress/ingress-reader:WARNINGS_MAX ingress/nginx-proxy:MAX_STATE_BYTES ingress/password-hasher:PASSWORDS_MAX
     ingress/password-hasher:PASSWORD_BYTES_MAX ingress/route-probes:HOSTS_MAX ingress/route-probes:PORTS_MAX ingress/route-urls:HOSTS_MAX
     lib/token-bucket:TURN_BYTES_MAX logs/last-outputs:FILE_BYTES_MAX logs/last-outputs:HEAD_BYTES_MAX logs/merged-logs:MERGE_ENTRIES_MAX

@@ -1,8 +1,8 @@
+import type { FakeBlobStore } from '../../agent/blobs/blob-store/blob-store-fake.ts';
+import type { FakeBlobs } from '../../agent/blobs/blobs-fake.ts';
 import type { Services } from '../../agent/daemon/assemble.ts';
 import type { Platform } from '../../agent/daemon/modules.ts';
 import type { FakeEngine } from '../../agent/docker/engine-fake.ts';
-import type { FakeBlobStore } from '../../agent/images/blob-store/blob-store-fake.ts';
-import type { FakeBlobs } from '../../agent/images/blobs-fake.ts';
 import { FakeProxy } from '../../agent/ingress/proxy-fake.ts';
 import { canonicalJson } from '../../agent/lib/core/canonical-json.ts';
 import { FakeFolder } from '../../agent/lib/folder-fake.ts';

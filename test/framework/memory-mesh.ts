@@ -1,3 +1,6 @@
+import { FakeBlobStore } from '../../agent/blobs/blob-store/blob-store-fake.ts';
+import { FakeBlobs } from '../../agent/blobs/blobs-fake.ts';
+import { FakePieceNetwork } from '../../agent/blobs/pieces/piece-network-fake.ts';
 import { FakeImageBuilder } from '../../agent/builds/builder/image-builder-fake.ts';
 import { FakeGit } from '../../agent/builds/source/git-fake.ts';
 import type { CommandContext, CommandResult } from '../../agent/catalog/api.ts';
@@ -7,9 +10,6 @@ import { assemble } from '../../agent/daemon/assemble.ts';
 import { retentionRules } from '../../agent/daemon/modules.ts';
 import { FakeEngine } from '../../agent/docker/engine-fake.ts';
 import { memberRecords, networkSettingsRecord } from '../../agent/hosts/records.ts';
-import { FakeBlobStore } from '../../agent/images/blob-store/blob-store-fake.ts';
-import { FakeBlobs } from '../../agent/images/blobs-fake.ts';
-import { FakePieceNetwork } from '../../agent/images/pieces/piece-network-fake.ts';
 import { FakeUpstream } from '../../agent/images/upstream/upstream-fake.ts';
 import { FakeClock } from '../../agent/lib/clock-fake.ts';
 import { type Log, silentLog } from '../../agent/lib/log.ts';
@@ -252,6 +252,7 @@ export class MemoryMesh {
       portRange: { first: 20_000, last: 20_999 },
       api: () => '127.0.0.1:7420',
       blobs: process.wrap(blobs),
+      upstream: this.upstream,
       registryHost: '127.0.0.1:5000',
       meshKey: MESH_KEY,
       openFolder: (name) => host.folder(name),

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Blobs } from '../../images/blobs.ts';
+import type { Blobs } from '../../blobs/blobs.ts';
 import type { RegistryBackend } from '../../images/registry-backend.ts';
 import type { BuildRequest, ImageBuilder } from './image-builder.ts';
 

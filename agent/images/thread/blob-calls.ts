@@ -1,10 +1,10 @@
-import type { BlobStoreEvent } from '../blob-store/blob-store.ts';
-import type { Blobs } from '../blobs.ts';
+import type { BlobStoreEvent } from '../../blobs/blob-store/blob-store.ts';
+import type { Blobs } from '../../blobs/blobs.ts';
 import type { Upstream } from '../upstream/upstream.ts';
 import type { MethodOf } from './caller.ts';
 
 /** The methods of `Blobs` that can be called across threads. */
-export interface BlobCalls extends Omit<Blobs, 'piecePort' | 'upstream' | 'onEvent'> {
+export interface BlobCalls extends Omit<Blobs, 'piecePort' | 'onEvent'> {
   /** Reports store events until the signal is aborted, and then resolves. */
   watch(onEvent: (event: BlobStoreEvent) => void, signal: AbortSignal): Promise<void>;
 }

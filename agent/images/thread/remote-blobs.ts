@@ -1,16 +1,11 @@
 import type { MessagePort } from 'node:worker_threads';
-import type { BlobStoreEvent } from '../blob-store/blob-store.ts';
-import type { Blobs } from '../blobs.ts';
-import type { Upstream } from '../upstream/upstream.ts';
-import { type BlobCalls, blobMethods, upstreamMethods } from './blob-calls.ts';
+import type { BlobStoreEvent } from '../../blobs/blob-store/blob-store.ts';
+import type { Blobs } from '../../blobs/blobs.ts';
+import { type BlobCalls, blobMethods } from './blob-calls.ts';
 import { callerOf } from './caller.ts';
 
 /** Implements `Blobs` in the main thread by calling the image thread over these ports. */
-export function remoteBlobs(ports: {
-  readonly blobs: MessagePort;
-  readonly upstream: MessagePort;
-  readonly piecePort: number;
-}): Blobs {
+export function remoteBlobs(ports: { readonly blobs: MessagePort; readonly piecePort: number }): Blobs {
   const { watch, ...calls } = callerOf<BlobCalls>(ports.blobs, blobMethods);
   const handlers = new Set<(event: BlobStoreEvent) => void>();
   const never = new AbortController().signal;
@@ -22,7 +17,6 @@ export function remoteBlobs(ports: {
   return {
     ...calls,
     piecePort: ports.piecePort,
-    upstream: callerOf<Upstream>(ports.upstream, upstreamMethods),
     onEvent(handler) {
       handlers.add(handler);
       return () => handlers.delete(handler);

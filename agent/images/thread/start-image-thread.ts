@@ -2,10 +2,12 @@ import { existsSync } from 'node:fs';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { Blobs } from '../../blobs/blobs.ts';
 import type { Log } from '../../lib/log.ts';
 import type { TlsSource } from '../../lib/tls-source.ts';
-import type { Blobs } from '../blobs.ts';
 import type { RegistryBackend } from '../registry-backend.ts';
+import type { Upstream } from '../upstream/upstream.ts';
+import { upstreamMethods } from './blob-calls.ts';
 import { callerOf } from './caller.ts';
 import {
   backendMethods,
@@ -46,6 +48,7 @@ export interface ImageThreadOptions extends ImageThreadSettings {
 
 export interface ImageThread {
   readonly blobs: Blobs;
+  readonly upstream: Upstream;
   readonly piecePort: number;
   readonly registryAddress: ImageThreadAddresses['registry'];
   readonly mirrorAddress: ImageThreadAddresses['mirror'];
@@ -100,6 +103,7 @@ export async function startImageThread(options: ImageThreadOptions): Promise<Ima
   stopWatching = watch(control, () => crashed(new Error('the image thread is not responding')));
   return {
     blobs: remoteBlobs({ ...here, piecePort: addresses.piecePort }),
+    upstream: callerOf<Upstream>(here.upstream, upstreamMethods),
     piecePort: addresses.piecePort,
     registryAddress: addresses.registry,
     mirrorAddress: addresses.mirror,

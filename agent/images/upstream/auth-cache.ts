@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { UpstreamAccess } from '../../blobs/blobs.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { type Challenge, parseChallenge } from './challenge.ts';
 import { invalidResponse, statusFailure, tokenFailure } from './failures.ts';
 import { type HttpClient, readBody } from './http-client.ts';
-import type { UpstreamAccess } from './upstream.ts';
 
 const CACHE_MAX = 1_000;
 const TOKEN_BODY_BYTES = 64 * 1_024;

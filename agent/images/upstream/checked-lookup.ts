@@ -4,8 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { addressesOf, isLocalAddress, resolveDestination, serverOf } from '../../access/destination.ts';
+import type { UpstreamAccess } from '../../blobs/blobs.ts';
 import { invalidResponse } from './failures.ts';
-import type { UpstreamAccess } from './upstream.ts';
 
 /** A host behind a proxy may get no DNS response for public names. The proxy then decides alone. */
 const PROXIED_LOOKUP_MS = 2_000;

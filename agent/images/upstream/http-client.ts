@@ -2,10 +2,10 @@ import { type ClientRequest, Agent as HttpAgent, request as httpRequest, type In
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { LookupFunction } from 'node:net';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { UpstreamAccess } from '../../blobs/blobs.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { checkedLookup } from './checked-lookup.ts';
 import { cancelled, connectionFailure, invalidResponse, statusFailure, timedOut } from './failures.ts';
-import type { UpstreamAccess } from './upstream.ts';
 
 const HEADER_BYTES = 32 * 1_024;
 /** More than the 24 blobs that a tracker downloads at once, so that tag lookups never wait behind blob downloads. */

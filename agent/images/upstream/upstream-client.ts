@@ -5,13 +5,14 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { isRepository, isTag } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { hashLike } from '../../blobs/blob-store/hash-like.ts';
+import type { UpstreamAccess } from '../../blobs/blobs.ts';
 import type { Clock } from '../../lib/clock.ts';
-import { hashLike } from '../blob-store/hash-like.ts';
 import type { SizedBlob } from '../core/sizes.ts';
 import { AuthCache } from './auth-cache.ts';
 import { connectionFailure, invalidResponse, statusFailure, timedOut } from './failures.ts';
 import { HttpClient, readBody } from './http-client.ts';
-import type { ListPath, Upstream, UpstreamAccess, UpstreamList, UpstreamManifest } from './upstream.ts';
+import type { ListPath, Upstream, UpstreamList, UpstreamManifest } from './upstream.ts';
 
 /** On a cache miss, a caching proxy responds only after its own download. */
 const HEADERS_MS = 60_000;

@@ -2,10 +2,11 @@ import { createHash } from 'node:crypto';
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { UpstreamAccess } from '../../blobs/blobs.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { pause } from '../../lib/pause.ts';
 import type { SizedBlob } from '../core/sizes.ts';
-import type { ListPath, Upstream, UpstreamAccess, UpstreamList, UpstreamManifest } from './upstream.ts';
+import type { ListPath, Upstream, UpstreamList, UpstreamManifest } from './upstream.ts';
 
 export interface FakeUpstreamOptions {
   readonly clock: Clock;

@@ -1,17 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
-import type { AllowList } from '../../../protocol/egress.ts';
+import type { UpstreamAccess } from '../../blobs/blobs.ts';
 import type { SizedBlob } from '../core/sizes.ts';
-
-/** The address of an upstream registry and the credentials for it. */
-export interface UpstreamAccess {
-  /** The URL that `/v2/` is appended to, such as `https://registry-1.docker.io` or `https://mirror.corp/hub`. */
-  readonly url: string;
-  readonly login: { readonly username: string; readonly password: string } | undefined;
-  /** Set if a mesh admin did not choose the registry. It must have a public address, and its manifests may be forged. */
-  readonly isUntrusted?: boolean;
-  /** The allow-list of the team whose cache is filled. It applies only to an untrusted registry. */
-  readonly allowList?: AllowList | undefined;
-}
 
 export interface UpstreamManifest {
   readonly digest: Digest;

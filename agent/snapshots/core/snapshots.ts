@@ -5,6 +5,7 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Snapshot, SnapshotRecord } from '../../../protocol/schemas/snapshot.ts';
 import type { VolumeRecord } from '../../../protocol/schemas/volume.ts';
 import { putGroup, readGroup } from '../../apps/core/groups.ts';
+import { hideBlob } from '../../blobs/records.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -14,7 +15,6 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
-import { hideBlob } from '../../images/records.ts';
 import { currentCopy, readVolume, runningOperationOf } from '../../volumes/core/copies.ts';
 import { refuseUnknown, startOperation } from '../../volumes/core/start-operation.ts';
 import { volumeRecords } from '../../volumes/records.ts';

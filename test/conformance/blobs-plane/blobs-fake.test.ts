@@ -1,6 +1,6 @@
-import { FakeBlobStore } from '../../../agent/images/blob-store/blob-store-fake.ts';
-import { FakeBlobs } from '../../../agent/images/blobs-fake.ts';
-import { FakePieceNetwork } from '../../../agent/images/pieces/piece-network-fake.ts';
+import { FakeBlobStore } from '../../../agent/blobs/blob-store/blob-store-fake.ts';
+import { FakeBlobs } from '../../../agent/blobs/blobs-fake.ts';
+import { FakePieceNetwork } from '../../../agent/blobs/pieces/piece-network-fake.ts';
 import { FakeUpstream } from '../../../agent/images/upstream/upstream-fake.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import type { HostId } from '../../../protocol/ids.ts';
@@ -18,7 +18,7 @@ blobsSuite('fake', async () => {
     const store = new FakeBlobStore({ clock, quotaBytes: QUOTA_BYTES });
     const blobs = new FakeBlobs({ hostId, store, network, upstream });
     const source = { hostId, addresses: ['127.0.0.1'], port: blobs.piecePort };
-    return { hostId, blobs, source, stop: async () => blobs.stop() };
+    return { hostId, blobs, upstream, source, stop: async () => blobs.stop() };
   };
   const hosts = [host('giver'), host('taker')] as const;
   return {

@@ -1,8 +1,9 @@
 import { randomFillSync } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { BlobStoreEvent } from '../../../agent/images/blob-store/blob-store.ts';
-import type { Blobs, FetchOrigin, FetchPiece, PieceSource } from '../../../agent/images/blobs.ts';
-import { pieceCountOf, pieceRange } from '../../../agent/images/core/pieces.ts';
+import type { BlobStoreEvent } from '../../../agent/blobs/blob-store/blob-store.ts';
+import type { Blobs, FetchOrigin, FetchPiece, PieceSource } from '../../../agent/blobs/blobs.ts';
+import { pieceCountOf, pieceRange } from '../../../agent/blobs/core/pieces.ts';
+import type { Upstream } from '../../../agent/images/upstream/upstream.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { waitFor } from '../../framework/wait.ts';
@@ -16,6 +17,7 @@ const never = new AbortController().signal;
 export interface FixtureHost {
   readonly hostId: HostId;
   readonly blobs: Blobs;
+  readonly upstream: Upstream;
   readonly source: PieceSource;
   /** Stops the host, so that it no longer serves pieces. */
   stop(): Promise<void>;
@@ -172,7 +174,7 @@ export function blobsSuite(name: string, start: () => Promise<Fixture>): void {
     });
 
     it('resolves tags and fetches manifests from upstreams', async () => {
-      const { upstream } = receiver.blobs;
+      const { upstream } = receiver;
       const access = { url: fixture.upstreamUrl, login: undefined };
       const bytes = Buffer.from('{"schemaVersion":2}');
       fixture.addManifest('library/nginx', '1.27', bytes, MANIFEST_TYPE);

@@ -48,7 +48,7 @@ blobsSuite('a thread for each host, on loopback', async () => {
       },
     });
     const source = { hostId, addresses: ['127.0.0.1'], port: thread.piecePort };
-    return { hostId, blobs: thread.blobs, source, stop: () => thread.stop() };
+    return { hostId, blobs: thread.blobs, upstream: thread.upstream, source, stop: () => thread.stop() };
   };
   const hosts = [await host('giver'), await host('taker')] as const;
   return {

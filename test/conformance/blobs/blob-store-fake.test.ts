@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { FakeBlobStore } from '../../../agent/images/blob-store/blob-store-fake.ts';
+import { FakeBlobStore } from '../../../agent/blobs/blob-store/blob-store-fake.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { blobStoreSuite, type OpenedStore } from './blob-store.suite.ts';
 import { MiB } from './content.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { BlobStore, BlobStoreEvent } from '../../../agent/images/blob-store/blob-store.ts';
-import { readWhole } from '../../../agent/images/blob-store/read-whole.ts';
-import { PieceSet } from '../../../agent/images/core/pieces.ts';
+import type { BlobStore, BlobStoreEvent } from '../../../agent/blobs/blob-store/blob-store.ts';
+import { readWhole } from '../../../agent/blobs/blob-store/read-whole.ts';
+import { PieceSet } from '../../../agent/blobs/core/pieces.ts';
 import type { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { waitFor } from '../../framework/wait.ts';

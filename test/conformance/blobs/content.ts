@@ -1,6 +1,6 @@
 import { createHash, randomFillSync } from 'node:crypto';
-import type { BlobStore } from '../../../agent/images/blob-store/blob-store.ts';
-import { pieceCountOf, pieceRange } from '../../../agent/images/core/pieces.ts';
+import type { BlobStore } from '../../../agent/blobs/blob-store/blob-store.ts';
+import { pieceCountOf, pieceRange } from '../../../agent/blobs/core/pieces.ts';
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 
 export const MiB = 1024 * 1024;

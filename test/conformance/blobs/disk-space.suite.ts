@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { BlobStore, BlobStoreEvent } from '../../../agent/images/blob-store/blob-store.ts';
+import type { BlobStore, BlobStoreEvent } from '../../../agent/blobs/blob-store/blob-store.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { waitFor } from '../../framework/wait.ts';
 import type { OpenedStore } from './blob-store.suite.ts';

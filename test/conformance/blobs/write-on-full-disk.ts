@@ -1,6 +1,6 @@
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { DiskStore } from '../../../agent/images/blob-store/disk-store.ts';
+import { DiskStore } from '../../../agent/blobs/blob-store/disk-store.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { systemClock } from '../../../agent/lib/system-clock.ts';
 import { ShoalError } from '../../../protocol/errors.ts';

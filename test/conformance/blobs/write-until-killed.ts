@@ -1,4 +1,4 @@
-import { DiskStore } from '../../../agent/images/blob-store/disk-store.ts';
+import { DiskStore } from '../../../agent/blobs/blob-store/disk-store.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { systemClock } from '../../../agent/lib/system-clock.ts';
 import { bodyOf, cut, digestOf, MiB, randomBytes } from './content.ts';

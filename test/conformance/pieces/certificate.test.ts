@@ -1,7 +1,7 @@
 import { createPrivateKey, generateKeyPairSync, sign, X509Certificate } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { hostOfCertificate, makeCertificate } from '../../../agent/images/pieces/certificate.ts';
-import { encode, encodeObjectId, encodeTime, explicit, tags } from '../../../agent/images/pieces/der.ts';
+import { hostOfCertificate, makeCertificate } from '../../../agent/blobs/pieces/certificate.ts';
+import { encode, encodeObjectId, encodeTime, explicit, tags } from '../../../agent/blobs/pieces/der.ts';
 import { newIdentity } from '../../../agent/mesh/libp2p/identity.ts';
 
 const NOW_MS = Date.UTC(2030, 0, 1);

@@ -1,10 +1,10 @@
 import { createHash, randomBytes } from 'node:crypto';
-import type { FetchPiece } from '../../../agent/images/blobs.ts';
-import { pieceRange } from '../../../agent/images/core/pieces.ts';
-import { BufferPool } from '../../../agent/images/pieces/buffer-pool.ts';
-import { type HostCertificate, makeCertificate } from '../../../agent/images/pieces/certificate.ts';
-import { PieceClient } from '../../../agent/images/pieces/piece-client.ts';
-import { PieceServer } from '../../../agent/images/pieces/piece-server.ts';
+import type { FetchPiece } from '../../../agent/blobs/blobs.ts';
+import { pieceRange } from '../../../agent/blobs/core/pieces.ts';
+import { BufferPool } from '../../../agent/blobs/pieces/buffer-pool.ts';
+import { type HostCertificate, makeCertificate } from '../../../agent/blobs/pieces/certificate.ts';
+import { PieceClient } from '../../../agent/blobs/pieces/piece-client.ts';
+import { PieceServer } from '../../../agent/blobs/pieces/piece-server.ts';
 import type { Clock } from '../../../agent/lib/clock.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import { systemClock } from '../../../agent/lib/system-clock.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { pieceCountOf, pieceRange } from '../../../agent/images/core/pieces.ts';
+import { pieceCountOf, pieceRange } from '../../../agent/blobs/core/pieces.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';

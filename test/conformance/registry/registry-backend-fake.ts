@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
+import type { BlobStore } from '../../../agent/blobs/blob-store/blob-store.ts';
 import type { Actor } from '../../../agent/catalog/core/permission.ts';
-import type { BlobStore } from '../../../agent/images/blob-store/blob-store.ts';
 import type {
   PutManifest,
   Referrer,

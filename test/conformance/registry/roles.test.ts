@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { makeCertificate } from '../../../agent/images/pieces/certificate.ts';
+import { makeCertificate } from '../../../agent/blobs/pieces/certificate.ts';
 import { newIdentity } from '../../../agent/mesh/libp2p/identity.ts';
 import { errorCode, jsonOf, locationOf, newImage, OCI_MANIFEST, RegistryClient, randomBlob } from './client.ts';
 import { type MemoryWorld, memoryWorld } from './world.ts';

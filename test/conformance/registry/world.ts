@@ -1,4 +1,4 @@
-import { FakeBlobStore } from '../../../agent/images/blob-store/blob-store-fake.ts';
+import { FakeBlobStore } from '../../../agent/blobs/blob-store/blob-store-fake.ts';
 import { createRegistry, type ListenOptions, type Registry } from '../../../agent/images/registry/registry.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { type Log, silentLog } from '../../../agent/lib/log.ts';

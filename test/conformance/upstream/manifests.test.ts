@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { UpstreamAccess } from '../../../agent/images/upstream/upstream.ts';
+import type { UpstreamAccess } from '../../../agent/blobs/blobs.ts';
 import { UpstreamClient } from '../../../agent/images/upstream/upstream-client.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { systemClock } from '../../../agent/lib/system-clock.ts';

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { FetchOrigin } from '../../../agent/images/blobs.ts';
-import { pieceCountOf, pieceRange } from '../../../agent/images/core/pieces.ts';
+import type { FetchOrigin } from '../../../agent/blobs/blobs.ts';
+import { pieceCountOf, pieceRange } from '../../../agent/blobs/core/pieces.ts';
 import { OriginFetcher } from '../../../agent/images/upstream/origin-fetcher.ts';
 import { UpstreamClient } from '../../../agent/images/upstream/upstream-client.ts';
 import type { Clock } from '../../../agent/lib/clock.ts';

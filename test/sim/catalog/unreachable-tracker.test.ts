@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { rendezvousKey } from '../../../agent/images/core/holders.ts';
+import { rendezvousKey } from '../../../agent/blobs/core/holders.ts';
 import { repositoryRecords } from '../../../agent/images/records.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { MiB, onMesh, seeds } from '../framework/agent-scenario.ts';

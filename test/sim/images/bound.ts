@@ -1,4 +1,4 @@
-import { pieceCountOf } from '../../../agent/images/core/pieces.ts';
+import { pieceCountOf } from '../../../agent/blobs/core/pieces.ts';
 import type { HostPlan } from './swarm-world.ts';
 
 /**

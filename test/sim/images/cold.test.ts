@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isIdle } from '../../../agent/images/core/swarm/peer.ts';
+import { isIdle } from '../../../agent/blobs/core/swarm/peer.ts';
 import { seedsFor } from '../framework/seeds.ts';
 import { boundMs } from './bound.ts';
 import { equalHosts, expectWhole, MiB, mbit, run, trackerOf, wantAll, worldOf } from './scenario.ts';

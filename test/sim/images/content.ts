@@ -1,4 +1,4 @@
-import { pieceCountOf, pieceRange } from '../../../agent/images/core/pieces.ts';
+import { pieceCountOf, pieceRange } from '../../../agent/blobs/core/pieces.ts';
 import { hashHex } from '../../../agent/lib/core/hash.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
+import { BlobPeers } from '../../../agent/blobs/blob-peers.ts';
 import { LocalCatalog } from '../../../agent/catalog/local-catalog.ts';
-import { ImagePeers } from '../../../agent/images/image-peers.ts';
 import { FakeStore } from '../../../agent/mesh/store-fake.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
@@ -14,7 +14,7 @@ it('idle hosts read no image metadata and compute no holders, and a push reads o
     await push(mesh, 1, testImage('old', 1_000), 'team/old', '1');
     await mesh.advance(SWEEP_MS);
     using reads = vi.spyOn(LocalCatalog.prototype, 'record');
-    using holders = vi.spyOn(ImagePeers.prototype, 'holdersOf');
+    using holders = vi.spyOn(BlobPeers.prototype, 'holdersOf');
     await mesh.advance(SWEEP_MS);
     expect(holders).not.toHaveBeenCalled();
     await push(mesh, 1, testImage('new', 2_000), 'team/new', '1');

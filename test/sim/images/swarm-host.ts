@@ -1,14 +1,14 @@
-import { PieceSet } from '../../../agent/images/core/pieces.ts';
+import { PieceSet } from '../../../agent/blobs/core/pieces.ts';
 import type {
   FetchResult,
   PeerEffect,
   PeerEvent,
   TrackerEffect,
   TrackerEvent,
-} from '../../../agent/images/core/swarm/events.ts';
-import { peerLimits, REJOIN_MS } from '../../../agent/images/core/swarm/limits.ts';
-import { createPeer, type PeerState, stepPeer } from '../../../agent/images/core/swarm/peer.ts';
-import { createTracker, stepTracker, type TrackerState } from '../../../agent/images/core/swarm/tracker.ts';
+} from '../../../agent/blobs/core/swarm/events.ts';
+import { peerLimits, REJOIN_MS } from '../../../agent/blobs/core/swarm/limits.ts';
+import { createPeer, type PeerState, stepPeer } from '../../../agent/blobs/core/swarm/peer.ts';
+import { createTracker, stepTracker, type TrackerState } from '../../../agent/blobs/core/swarm/tracker.ts';
 import { stewardOf } from '../../../agent/mesh/core/rendezvous.ts';
 import type { PieceProof, SwarmMessage } from '../../../agent/mesh/core/swarm-messages.ts';
 import type { HostId } from '../../../protocol/ids.ts';

@@ -1,5 +1,5 @@
-import type { FetchResult } from '../../../agent/images/core/swarm/events.ts';
-import { SWARM_TICK_MS } from '../../../agent/images/core/swarm/limits.ts';
+import type { FetchResult } from '../../../agent/blobs/core/swarm/events.ts';
+import { SWARM_TICK_MS } from '../../../agent/blobs/core/swarm/limits.ts';
 import { DueQueue } from '../../../agent/lib/due-queue.ts';
 import type { SwarmMessage } from '../../../agent/mesh/core/swarm-messages.ts';
 import type { HostId } from '../../../protocol/ids.ts';

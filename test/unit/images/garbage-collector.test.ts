@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { GarbageCollector, type GarbageCollectorDeps } from '../../../agent/images/garbage-collector.ts';
 import { ImageCatalog } from '../../../agent/images/image-catalog.ts';
-import { GarbageCollector, type GarbageCollectorDeps } from '../../../agent/images/replication/garbage-collector.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { ControllerRuntime } from '../../../agent/lib/controllers/controller-runtime.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
@@ -37,7 +37,7 @@ function collecting(nowMs: number) {
   const deps = {
     blobs: { list: async () => [], remove: async () => {} },
     catalog,
-    images: new ImageCatalog(catalog as never),
+    images: new ImageCatalog(catalog as never, () => new Map()),
     hostId: hostA,
     replication: { isLeased: () => false },
     steward: {

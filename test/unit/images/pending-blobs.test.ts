@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { PendingBlobs } from '../../../agent/images/replication/pending-blobs.ts';
+import { PendingBlobs } from '../../../agent/images/pending-blobs.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { digestOf } from './fixtures.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Prefetch } from '../../../agent/images/swarm/prefetch.ts';
+import { Prefetch } from '../../../agent/images/prefetch.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
 import type { Digest } from '../../../protocol/digest.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { holdersOf, isSurplus } from '../../../agent/images/core/holders.ts';
+import { holdersOf, isSurplus } from '../../../agent/blobs/core/holders.ts';
 import { manifestsOf, tagsOf } from '../../../agent/images/core/repository-contents.ts';
 import { matchesGlob, tagsToDelete } from '../../../agent/images/core/retention.ts';
 import { blobsOf, reachedFrom, uniqueSizeBytes } from '../../../agent/images/core/sizes.ts';

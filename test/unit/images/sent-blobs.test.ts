@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { BlobStore } from '../../../agent/images/blob-store/blob-store.ts';
+import type { BlobStore } from '../../../agent/blobs/blob-store/blob-store.ts';
 import { SentBlobs } from '../../../agent/images/registry/sent-blobs.ts';
 import { FakeClock } from '../../../agent/lib/clock-fake.ts';
 import type { Digest } from '../../../protocol/digest.ts';

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
+import { Layout } from '../../../../agent/blobs/blob-store/layout.ts';
+import { encodeMetadata } from '../../../../agent/blobs/blob-store/metadata.ts';
 import { dataFiles } from '../../../../agent/daemon/data-dir.ts';
-import { Layout } from '../../../../agent/images/blob-store/layout.ts';
-import { encodeMetadata } from '../../../../agent/images/blob-store/metadata.ts';
 import { manifestRecords, tagRecords } from '../../../../agent/images/records.ts';
 import { formatHlc } from '../../../../agent/mesh/core/records/hlc.ts';
 import { LevelStore } from '../../../../agent/mesh/level/level-store.ts';
