@@ -37,7 +37,14 @@ import { blobsOf, reachedFrom, uniqueSizeBytes } from './core/sizes.ts';
 import { findLineage } from './find-lineage.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import type { ImageResolver, ImageResolverDeps } from './image-resolver.ts';
-import { imageSettingsRecord, namespaceRecords, repositoryRecords, upstreamRecords } from './records.ts';
+import {
+  imageSettingsRecord,
+  manifestRecords,
+  namespaceRecords,
+  repositoryRecords,
+  tagRecords,
+  upstreamRecords,
+} from './records.ts';
 
 /** How many hosts are queried in parallel, to avoid a burst of calls in a large mesh. */
 const PARALLEL_CALLS = 32;
@@ -77,9 +84,28 @@ export class ImageViews implements ImagePlatform {
 
   repository(name: string): Repository | undefined {
     const { images } = this.#deps;
-    const manifests = images.manifests(name);
-    if (manifests.length === 0 && images.settingsOf(name) === undefined) return undefined;
-    return this.#repository(name, images.tags(name).length, manifests);
+    const settings = images.settingsOf(name);
+    const counted = new Set<Digest>();
+    let [manifests, sizeBytes] = [0, 0];
+    let pushedAt: string | undefined;
+    for (const manifest of images.each(manifestRecords.prefix(name))) {
+      manifests += 1;
+      sizeBytes += uniqueSizeBytes(blobsOf(manifest), counted);
+      if (manifest.pushedAt > (pushedAt ?? '')) pushedAt = manifest.pushedAt;
+    }
+    if (manifests === 0 && settings === undefined) return undefined;
+    return {
+      name,
+      origin: upstreamOf(parseCachedName(name)?.source ?? name)?.host ?? 'mesh',
+      ...(settings?.description === undefined ? {} : { description: settings.description }),
+      ...(settings?.immutableTags && { immutableTags: settings.immutableTags }),
+      ...(settings?.isBase && { isBase: true }),
+      ...(settings?.retention === undefined ? {} : { retention: settings.retention }),
+      tags: images.each(tagRecords.prefix(name)).reduce((count) => count + 1, 0),
+      manifests,
+      sizeBytes,
+      ...(pushedAt === undefined ? {} : { pushedAt }),
+    };
   }
 
   images(repository: string): readonly Image[] {
@@ -237,26 +263,6 @@ export class ImageViews implements ImagePlatform {
       log.debug({ hostId, error }, 'could not get the transfers of a host');
       return [];
     }
-  }
-
-  #repository(name: string, tags: number, manifests: readonly ManifestRecord[]): Repository {
-    const settings = this.#deps.images.settingsOf(name);
-    const pushedAt = manifests
-      .map((manifest) => manifest.pushedAt)
-      .sort(compareText)
-      .at(-1);
-    return {
-      name,
-      origin: upstreamOf(parseCachedName(name)?.source ?? name)?.host ?? 'mesh',
-      ...(settings?.description === undefined ? {} : { description: settings.description }),
-      ...(settings?.immutableTags && { immutableTags: settings.immutableTags }),
-      ...(settings?.isBase && { isBase: true }),
-      ...(settings?.retention === undefined ? {} : { retention: settings.retention }),
-      tags,
-      manifests: manifests.length,
-      sizeBytes: uniqueSizeBytes(manifests.flatMap(blobsOf)),
-      ...(pushedAt === undefined ? {} : { pushedAt }),
-    };
   }
 
   /** The push time is that of the image's newest tag, if it has one. The manifest itself may be older. */
