@@ -11,7 +11,8 @@ import { freeBytes, OPENING_BYTES, releaseReservedSpace, reserveSpace } from './
 const MEMORY = { writeBufferSize: 1024 ** 2, cacheSize: 1024 ** 2 };
 /** LevelDB maps its open tables into memory. Larger blocks compress better, and 74 is the lowest limit on open files. */
 const TABLES = { blockSize: 32 * 1024, maxOpenFiles: 74 };
-const READ_BATCH = 100;
+/** Each batch is a round trip to another thread. */
+const READ_BATCH = { entries: 100, bytes: 64 * 1024 };
 
 /** Implements `Store` on LevelDB. One process owns the directory, and every batch is synced before it resolves. */
 export class LevelStore implements Store {
@@ -69,12 +70,12 @@ export class LevelStore implements Store {
   }
 
   async *entries(prefix: string, afterKey?: string): AsyncIterable<readonly [key: string, value: Uint8Array]> {
-    const iterator = await withShoalError(async () =>
-      this.#level.iterator(afterKey === undefined ? { gte: prefix } : { gt: afterKey }),
-    );
+    const from = afterKey === undefined ? { gte: prefix } : { gt: afterKey };
+    const options = { ...from, highWaterMarkBytes: READ_BATCH.bytes };
+    const iterator = await withShoalError(async () => this.#level.iterator(options));
     try {
       for (;;) {
-        const batch = await withShoalError(() => iterator.nextv(READ_BATCH));
+        const batch = await withShoalError(() => iterator.nextv(READ_BATCH.entries));
         if (batch.length === 0) return;
         for (const [key, stored] of batch) {
           // Verified first, or a corrupt key would look like the end of the range.
