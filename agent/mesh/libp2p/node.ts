@@ -47,7 +47,7 @@ export async function createNode(
     addresses: { listen: [...listen] },
     transports: [tcp({ dialOpts })],
     connectionEncrypters: [noise()],
-    streamMuxers: [droppingLateFrames(muxing)],
+    streamMuxers: [() => droppingLateFrames(muxing())],
     connectionGater: gater,
     connectionMonitor: { enabled: false },
     connectionManager: {
