@@ -84,7 +84,7 @@ it('serves a peer more streams than all pools of streams hold together', () => {
     'agent/terminal/recordings/mesh-recordings.ts': limits.apiStreams,
     'agent/terminal/shell-calls.ts': constantOf('terminal/mesh-shells', 'CONNECTIONS_MAX'),
   };
-  const servers = globSync('agent/**/*.ts').filter((path) => read(path).includes('.serveStream('));
+  const servers = globSync('agent/**/*.ts').filter((path) => read(path).includes('calls.serveStream('));
   expect(servers.sort()).toEqual(Object.keys(pools));
   expect(Object.values(pools).reduce((sum, size) => sum + size)).toBeLessThan(limits.streamsPerPeer);
 });

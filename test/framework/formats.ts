@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { TSchema } from 'typebox';
 import { recordKinds } from '../../agent/daemon/modules.ts';
-import { featureOf } from '../../protocol/features.ts';
+import { featureOf, HARDENING } from '../../protocol/features.ts';
 import { Command } from '../../protocol/schemas/commands.ts';
 
 /** The formats of the last release, written by scripts/record-formats.ts. */
@@ -42,4 +42,16 @@ export function fingerprint(schema: TSchema, features: readonly string[]): strin
   };
   const text = canonical(schema);
   return text && createHash('sha256').update(text).digest('hex').slice(0, 16);
+}
+
+/** Hashes the schema of a call's body without the optional fields of open objects, which other releases ignore or omit. */
+export function bodyFingerprint(schema: TSchema, features: readonly string[]): string | undefined {
+  const essential = JSON.stringify(schema, (_key, node) => {
+    if (node?.type !== 'object' || node.properties === undefined || node.additionalProperties === false) return node;
+    const required = Object.entries(node.properties).filter(([name]) => node.required?.includes(name));
+    return { ...node, properties: Object.fromEntries(required) };
+  });
+  // Part of a pattern cannot carry a mark. Audit files of the surplus chain exist only once all members have the feature.
+  const released = features.includes(HARDENING) ? essential : essential.replaceAll('|refused|surplus)', '|refused)');
+  return fingerprint(JSON.parse(released), features);
 }

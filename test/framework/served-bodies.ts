@@ -1,6 +1,7 @@
 import { mock } from 'node:test';
 import { Calls } from '../../agent/mesh/calls.ts';
 import type { BodyCodec } from '../../agent/mesh/codec/body.ts';
+import { bodyFingerprint } from './formats.ts';
 import { MemoryMesh } from './memory-mesh.ts';
 
 /** Starts a simulated agent, and returns the codecs of all that it serves, by `METHOD request` and `METHOD response`. */
@@ -17,3 +18,7 @@ export async function servedBodies(): Promise<ReadonlyMap<string, BodyCodec<unkn
     mock.reset();
   }
 }
+
+/** Returns the fingerprint of each JSON body. */
+export const fingerprintsOf = (bodies: ReadonlyMap<string, BodyCodec<unknown>>, features: readonly string[]) =>
+  Object.fromEntries([...bodies].map(([name, { schema }]) => [name, schema && bodyFingerprint(schema, features)]));
