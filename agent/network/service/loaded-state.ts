@@ -7,6 +7,7 @@ import { staleFlows } from '../core/stale-flows.ts';
 import { FlowCleaner } from './connections.ts';
 import { hostFirewall } from './host-firewall.ts';
 import { loadTable } from './kernel.ts';
+import { NftSession } from './nft-session.ts';
 import { RETRY_FIRST_MS, RETRY_MAX_MS } from './repair-schedule.ts';
 import type { TaskFailures } from './task-failures.ts';
 
@@ -20,6 +21,7 @@ export class LoadedState {
   readonly #clock: Clock;
   readonly #failures: TaskFailures;
   readonly #cleaner: FlowCleaner;
+  readonly #nft = new NftSession();
   #rejected: { readonly stamp: string; readonly error: unknown; readonly untilMs: number } | undefined;
 
   constructor(clock: Clock, failures: TaskFailures) {
@@ -52,7 +54,7 @@ export class LoadedState {
     const undo = model.apply(update);
     try {
       const script = rules.update(update);
-      if (script !== '') await loadTable({ script });
+      if (script !== '') await this.#nft.run(script);
     } catch (error) {
       model.apply(undo);
       this.resume(model);

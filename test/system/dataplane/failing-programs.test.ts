@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { formatMessage } from '../../../protocol/messages/message.ts';
-import { type Host, PATIENTLY, signal, Testbed } from './testbed.ts';
+import { containerOf, type Host, PATIENTLY, signal, Testbed } from './testbed.ts';
 
 const PATH = `${process.env.PATH}:/usr/sbin:/sbin`;
 let bed: Testbed;
@@ -74,6 +74,19 @@ it.each([
   await expect.poll(() => occurrences(host.service.output(), 'Permission denied'), PATIENTLY).toBe(1);
   broken.repair();
   await expect.poll(outcome, PATIENTLY).toBeUndefined();
+});
+
+it.each(['--interactive', '-f*'])('an update needs only one way to run nft, so "nft %s" may fail', async (pattern) => {
+  const host = await bed.addHost(1);
+  let sequence = (await host.dataplane.apply(bed.stateOf(host), signal)) ?? 0;
+  breakProgram('nft', pattern, 'not supported');
+  for (const address of ['10.208.1.2', '10.208.2.2', '10.208.1.3']) {
+    const services = [
+      ['shop/web', { containers: [{ ...containerOf(host, 'web', address), networks: ['a'] }] }],
+    ] as const;
+    expect(await host.dataplane.update(sequence, { settings: {}, services }, signal)).toBe(++sequence);
+    expect(await host.namespace.sh('nft list set ip shoal known')).toContain(`{ ${address} }`);
+  }
 });
 
 it('a conntrack that fails is reported until it works again', async () => {
