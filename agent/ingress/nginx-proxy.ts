@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { appendFile, readFile, rm } from 'node:fs/promises';
+import { appendFileSync, existsSync } from 'node:fs';
+import { readFile, rm } from 'node:fs/promises';
 import { type IncomingMessage, request } from 'node:http';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -116,7 +116,8 @@ export class NginxProxy implements HttpProxy {
     if (updates.sizeBytes > FOLD_AFTER.sizeBytes) return undefined;
     this.#savedDigest = undefined;
     await this.#call('/routes', responses.state, signal, line);
-    await appendFile(join(this.#directory, 'updates.jsonl'), line, { mode: 0o600 });
+    // The directory is in memory, so the write does not block.
+    appendFileSync(join(this.#directory, 'updates.jsonl'), line, { mode: 0o600 });
     return { ...before, state, digest, updates };
   }
 

@@ -55,7 +55,12 @@ const consoleUrlOf = (api: string | undefined, name: string | undefined): string
 
 type Desired = { readonly input: DesiredProxyInput; readonly state: ProxyState };
 
-const indexOf = (table: RouteTable) => ({ table, kernel: kernelRules(table), routes: routesByService(table) });
+const indexOf = (table: RouteTable) => ({
+  table,
+  kernel: kernelRules(table),
+  routes: routesByService(table),
+  hasSignIn: table.served.some(({ options }) => options?.policies?.some(({ teamOnly }) => teamOnly)),
+});
 
 /** Keeps this host's proxy and port forwards in step with the routes. The network module calls it in each of its rounds. */
 export class ProxyController implements NetworkExtension {
@@ -182,7 +187,7 @@ export class ProxyController implements NetworkExtension {
       tls: certificates.served(),
       isDraining: (self?.drainedBy ?? self?.drainedAt) !== undefined,
       consoleUrl: consoleUrlOf(self?.record?.api, certificates.consoleName()),
-      signInKey: cipher.derive(SIGN_IN_KEY_PURPOSE),
+      signInKey: this.#indexed().hasSignIn ? cipher.derive(SIGN_IN_KEY_PURPOSE) : undefined,
     };
   }
 
