@@ -9,7 +9,7 @@ export type AffectedPart = 'bridge' | 'table' | 'ports' | 'all';
 export const CONTAINER_LINK = /^veth[0-9a-f]{7}$/;
 
 /**
- * Returns what to check after a line of `ip -oneline monitor` or `nft monitor`, or undefined if nothing. Every container start and stop
+ * Returns what to check after a line of `ip -oneline -details monitor` or `nft monitor`, or undefined if nothing. Every container start and stop
  * prints many lines, and a full check runs six programs.
  */
 export function affectedPart(line: string): AffectedPart | undefined {
@@ -24,6 +24,8 @@ export function affectedPart(line: string): AffectedPart | undefined {
   if (table === TABLE) return family === 'inet' || chain === 'forward' ? 'table' : undefined;
   const [, deleted, name = '', flags = ''] = /^(Deleted )?\d+: ([^\s@:]+)\S*: <(.*?)>/.exec(line) ?? [];
   const isUp = deleted === undefined && flags.split(',').includes('UP');
-  if (CONTAINER_LINK.test(name)) return isUp && line.includes(` master ${BRIDGE} `) ? 'bridge' : undefined;
-  return name === BRIDGE && isUp ? 'bridge' : 'all';
+  if (CONTAINER_LINK.test(name))
+    return isUp && line.includes(` master ${BRIDGE} `) && line.includes(' hairpin off') ? 'bridge' : undefined;
+  if (name !== BRIDGE || !isUp) return 'all';
+  return line.includes(' nf_call_iptables 1 nf_call_ip6tables 1') ? undefined : 'bridge';
 }

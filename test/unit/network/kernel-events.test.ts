@@ -3,9 +3,11 @@ import { affectedPart } from '../../../agent/network/core/kernel-events.ts';
 import { BRIDGE, TUNNEL } from '../../../agent/network/core/network-state.ts';
 
 it.each([
-  [`4: veth12ab34c@if3: <BROADCAST,UP,LOWER_UP> mtu 1500 master ${BRIDGE} state UP`, 'bridge'],
+  [`4: veth12ab34c@if3: <BROADCAST,UP,LOWER_UP> mtu 1500 master ${BRIDGE} state UP hairpin off`, 'bridge'],
+  [`4: veth12ab34c@if3: <BROADCAST,UP,LOWER_UP> mtu 1500 master ${BRIDGE} state UP hairpin on`, undefined],
+  [`2: ${BRIDGE}: <BROADCAST,UP> mtu 1500 state UP nf_call_iptables 1 nf_call_ip6tables 1`, undefined],
   [`4: veth12ab34c@NONE: <BROADCAST> mtu 1500 master ${BRIDGE} state DOWN`, undefined],
-  ['4: veth12ab34c@if3: <BROADCAST,UP> mtu 1500 master docker0 state UP', undefined],
+  ['4: veth12ab34c@if3: <BROADCAST,UP> mtu 1500 master docker0 state UP hairpin off', undefined],
   [`2: ${BRIDGE}: <NO-CARRIER,BROADCAST,UP> mtu 1500 state DOWN`, 'bridge'],
   [`2: ${BRIDGE}    inet 10.9.0.1/24 scope global`, 'all'],
   [`Deleted 2: ${BRIDGE}: <BROADCAST,UP> mtu 1500`, 'all'],
