@@ -8,7 +8,7 @@ import { round, table, writeResults } from './lib/results.ts';
 const [hosts = 300, apps = 2_000, replicas = 5] = process.argv.slice(2).map(Number);
 const FAILING = 5;
 const APPS_PER_GROUP = 10;
-const DEPLOYS_AT_ONCE = 500;
+const DEPLOYS_AT_ONCE = 25;
 const MiB = 1024 ** 2;
 const targets = { minutes: 20, memoryGiB: 16, replacedMs: 15_000 };
 
@@ -26,7 +26,7 @@ function running(): number {
 }
 
 async function until(what: string, condition: () => boolean): Promise<number> {
-  const tookMs = await mesh.until(what, condition, 300_000);
+  const tookMs = await mesh.until(what, condition, 60_000);
   console.error(`${what} after ${tookMs} ms`, used());
   return tookMs;
 }
@@ -46,8 +46,9 @@ for (let done = 0; done < apps; ) {
   );
   await mesh.settle(Promise.all(deploys));
   done += batch.length;
-  await until(`${done} apps run`, () => running() === done * replicas);
+  await mesh.advance(10);
 }
+await until('all apps run', () => running() === apps * replicas);
 await mesh.advance(5_000);
 
 for (const { number, engine, dataplane } of mesh.hosts.slice(-FAILING)) {

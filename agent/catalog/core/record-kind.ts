@@ -50,6 +50,7 @@ export function defineRecordKind<S extends TSchema, Id extends readonly unknown[
 ): RecordKind<Static<S>, Id> {
   const { name, schema, path, idOf, topics = [], retention } = options;
   const key = (...id: Id) => (path === undefined ? name : `${name}/${path(...id)}`) as RecordKey<Static<S>>;
+  const start = `${name}/`;
   return {
     name,
     schema,
@@ -57,7 +58,7 @@ export function defineRecordKind<S extends TSchema, Id extends readonly unknown[
     ...(retention === undefined ? {} : { retention }),
     key,
     prefix: (...segments) => `${[name, ...segments].join('/')}/` as KeyPrefix<Static<S>>,
-    owns: (text): text is RecordKey<Static<S>> => (path === undefined ? text === name : text.startsWith(`${name}/`)),
+    owns: (text): text is RecordKey<Static<S>> => (path === undefined ? text === name : text.startsWith(start)),
     belongsAt: (text, value, hash) => idOf === undefined || key(...(idOf(value as Static<S>, hash) as Id)) === text,
   };
 }
