@@ -2,10 +2,10 @@
 export const teamRoles = ['admin', 'developer', 'guest'] as const;
 
 /** The kinds of names that a team can take by being the first to use them. */
-export const claimableKinds = ['group', 'namespace', 'cluster', 'network'] as const;
-export type ClaimableKind = (typeof claimableKinds)[number];
+export const acquirableKinds = ['group', 'namespace', 'cluster', 'network'] as const;
+export type AcquirableKind = (typeof acquirableKinds)[number];
 
-export const ownedKinds = [...claimableKinds, 'domain'] as const;
+export const ownedKinds = [...acquirableKinds, 'domain'] as const;
 
 /** The privileges of 0.2.0. Grants store all others in a field of their own. */
 export const firstPrivileges = [
@@ -37,7 +37,7 @@ const isPartOfHostAccess = (privilege: Privilege): boolean =>
 export const includesPrivilege = (held: readonly Privilege[], needed: Privilege): boolean =>
   held.includes(needed) || (held.includes('host-access') && isPartOfHostAccess(needed));
 
-/** The request header that chooses the team for which new names are claimed. */
+/** The request header that chooses the team for which new names are acquired. */
 export const TEAM_HEADER = 'x-shoal-team';
 
 /** An existing app can keep using these without a grant, as 0.2.0 allowed, until a mesh admin stops it for that. */

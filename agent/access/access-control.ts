@@ -9,12 +9,12 @@ import { tenantOf, tenantOfGroup } from './core/tenants.ts';
 import { teamsOf } from './core/users.ts';
 import { ownerRecords } from './records.ts';
 
-type ClaimRule = (actor: Actor, action: AccessAction, resource: Resource) => boolean;
+type AcquireRule = (actor: Actor, action: AccessAction, resource: Resource) => boolean;
 
 /** Applies the access rules to this member's copy of the catalog. */
 export class AccessControl {
   readonly #records: CatalogView;
-  #canClaim: ClaimRule = () => false;
+  #canAcquire: AcquireRule = () => false;
 
   constructor(records: CatalogView) {
     this.#records = records;
@@ -27,12 +27,12 @@ export class AccessControl {
   /** @throws ShoalError not-found if the actor may not see the resource, forbidden if its role is too low */
   authorize(actor: Actor, action: AccessAction, resource: Resource): void {
     const verdict = may(actor, action, resource, this.#records);
-    if (!verdict.ok && !this.#canClaim(actor, action, resource)) throw new ShoalError(verdict.code, verdict.reason);
+    if (!verdict.ok && !this.#canAcquire(actor, action, resource)) throw new ShoalError(verdict.code, verdict.reason);
   }
 
-  /** Makes `authorize` accept the actions that will claim a free name for the actor's team. */
-  allowClaims(canClaim: ClaimRule): void {
-    this.#canClaim = canClaim;
+  /** Makes `authorize` accept the actions that will acquire a free name for the actor's team. */
+  allowAcquiring(canAcquire: AcquireRule): void {
+    this.#canAcquire = canAcquire;
   }
 
   /** Returns the team that owns something, if any. */

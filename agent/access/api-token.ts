@@ -17,4 +17,4 @@ export function newAccessToken(nowMs: number): ReturnType<typeof newApiToken> {
 }
 
 /** Returns the unverified time at which a token was issued, or NaN. */
-export const claimedIssueTimeMs = (token: string): number => Number.parseInt(token.split('.')[1] ?? '', 36);
+export const unverifiedIssueTimeMs = (token: string): number => Number.parseInt(token.split('.')[1] ?? '', 36);

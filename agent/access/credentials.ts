@@ -8,7 +8,7 @@ import { type Catalog, catalogViewOf, type Stored } from '../catalog/catalog.ts'
 import type { CommandRunner } from '../catalog/command-runner.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { Clock } from '../lib/clock.ts';
-import { claimedIssueTimeMs, hashOf, newApiToken } from './api-token.ts';
+import { hashOf, newApiToken, unverifiedIssueTimeMs } from './api-token.ts';
 import { credentialView } from './core/credentials.ts';
 import { sshKeyActor, sshKeyIdOf } from './core/ssh-key-actor.ts';
 import { accessTokenIdOf, idOfHash, tokenActor } from './core/token-actor.ts';
@@ -62,7 +62,7 @@ export class Credentials {
   /** Works like `authenticate`, but waits up to 3 s for a token that another member has just issued. */
   async authenticateWhenKnown(token: string, address = ''): Promise<Actor | undefined> {
     const { catalog, clock } = this.#deps;
-    const isNew = Math.abs(clock.nowMs() - claimedIssueTimeMs(token)) < NEW_TOKEN_MS;
+    const isNew = Math.abs(clock.nowMs() - unverifiedIssueTimeMs(token)) < NEW_TOKEN_MS;
     if (!isNew || !this.#canWait(address)) return this.authenticate(token);
     const key = accessTokenRecords.key(idOfHash(hashOf(token).toString('hex')));
     this.#waiting.push(address);

@@ -22,7 +22,7 @@ import { readGroupDefaults } from './core/groups.ts';
 import { isPausedByRestore } from './core/restore-pause.ts';
 import { diffVersions } from './core/version-diff.ts';
 import { CronScheduler } from './cron/cron-scheduler.ts';
-import { TickClaims } from './cron/tick-claims.ts';
+import { TickVotes } from './cron/tick-votes.ts';
 import { DeploymentPlanner } from './deployment-planner.ts';
 import { FileContents } from './file-contents.ts';
 import { FileCopies, type FileCopiesDeps } from './file-copies.ts';
@@ -91,7 +91,7 @@ export function createAppsModule(deps: AppsModuleDeps & FileCopiesDeps) {
   const files = new FileContents({ ...deps, aliveIds: () => view.aliveIds() });
   const fileCopies = new FileCopies(deps, files);
   const auctioneer = new Auctioneer({ ...deps, hosts: hostCalls });
-  const tickClaims = new TickClaims(deps);
+  const tickVotes = new TickVotes(deps);
   /** Checks whether controllers must leave `group/app` alone. */
   const isAppPaused = (name: string): boolean =>
     isPausedByRestore(catalogViewOf(deps.catalog), () => {
@@ -102,7 +102,7 @@ export function createAppsModule(deps: AppsModuleDeps & FileCopiesDeps) {
     ...deps,
     isAppPaused,
     hosts: hostCalls,
-    cron: new CronScheduler({ ...deps, claims: tickClaims }),
+    cron: new CronScheduler({ ...deps, votes: tickVotes }),
     stuckByApp: new RecordIndex(deps.catalog, stuckRecords.prefix(), ({ group, app }) => [`${group}/${app}`]),
   };
   const operations = new OperationWriter(deps);
@@ -117,7 +117,7 @@ export function createAppsModule(deps: AppsModuleDeps & FileCopiesDeps) {
 
   return {
     services: {
-      tickClaims,
+      tickVotes,
       isAppPaused,
       files,
       fileCopies,

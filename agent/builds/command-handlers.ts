@@ -16,19 +16,19 @@ import { definitionRecords } from './records.ts';
 type Put = CommandOf<'build-definition.put'>;
 type Named = Pick<Put, 'group' | 'name'>;
 
-/** Registers the work around commands that a pure decision cannot do: claiming namespaces, and managing deploy keys. */
+/** Registers the work around commands that a pure decision cannot do: acquiring namespaces, and managing deploy keys. */
 export function registerCommandHandlers(deps: BuildsDeps): void {
   const { runner, records } = deps;
   const definitionsOf = (group: string) => records.list(definitionRecords.prefix(group)).map(({ value }) => value);
-  const claimNamespace = (group: string, repository: string, { actor, signal }: CommandContext) =>
-    deps.claimNamespace(namespaceOf(repository), {
+  const acquireNamespace = (group: string, repository: string, { actor, signal }: CommandContext) =>
+    deps.acquireNamespace(namespaceOf(repository), {
       actor: buildActor(records, ownedNow(records, group), actor.id),
       signal,
     });
 
   runner.handle('build-definition.put', async (command, context) => {
     const { group, spec } = command;
-    await claimNamespace(group, spec.repository, context);
+    await acquireNamespace(group, spec.repository, context);
     const previous = generatedKeyOf(deps, command);
     const needsKey = spec.git.auth?.type === 'deploy-key' && spec.git.auth.secret === undefined;
     const key = needsKey ? (previous ?? (await createDeployKey(deps, command, context))) : undefined;
@@ -43,7 +43,7 @@ export function registerCommandHandlers(deps: BuildsDeps): void {
     return result;
   });
   runner.handle('build.upload', async (command, context) => {
-    await claimNamespace(command.group, command.repository, context);
+    await acquireNamespace(command.group, command.repository, context);
     return submitWithGroup(deps, command, context);
   });
   runner.check('build-definition.put', ({ spec }) => void parseGitUrl(spec.git.url));

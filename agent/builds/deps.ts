@@ -21,7 +21,7 @@ export type BuildsModuleDeps = BuildsAdapters &
   AccessServices &
   SecretsServices &
   BuildImageDeps &
-  Pick<ImagesModuleDeps, 'claimNamespace'> &
+  Pick<ImagesModuleDeps, 'acquireNamespace'> &
   UploadedContextsDeps & {
     /** Checks for the grant `unconfined-builds`, which belongs to the later `teams` module. */
     readonly mayBuildUnconfined: (view: CatalogView, team: string, cluster: string) => boolean;

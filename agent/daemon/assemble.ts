@@ -38,7 +38,7 @@ export function assemble(adapters: Adapters): Services {
     confinementOf: (...request) => services.confinementOf(...request),
     volumeQuotaBytesOf: (team) => services.volumeQuotaBytesOf(team),
     isCopyChanged: (...request) => services.fileCopies.isChanged(...request),
-    claimNamespace: (name, context) => services.ownership.claim('namespace', name, context),
+    acquireNamespace: (name, context) => services.ownership.acquire('namespace', name, context),
     blobReferences: () => services.images.catalog,
     originOf: (repository) => services.images.upstreamConfigs.of(repository),
     images: () => services.images,

@@ -65,7 +65,7 @@ export type Adapters = MeshModuleDeps &
 /** What earlier modules need from later ones. These functions are called only after all modules exist. */
 export type Upcalls = Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'watchHostLoss' | 'recordEvent'> &
   BlobsUpcalls &
-  Pick<ImagesModuleDeps, 'claimNamespace'> &
+  Pick<ImagesModuleDeps, 'acquireNamespace'> &
   Pick<
     RuntimeModuleDeps,
     | 'contentOf'
@@ -129,7 +129,7 @@ export const modules = ModuleList.of<Base>()
     createStacksModule({ ...deps, platform, isDeployedByBuild }),
   )
   .add('builds', buildsModule, (deps) =>
-    createBuildsModule({ ...deps, claimNamespace: deps.upcalls.claimNamespace, mayBuildUnconfined }),
+    createBuildsModule({ ...deps, acquireNamespace: deps.upcalls.acquireNamespace, mayBuildUnconfined }),
   )
   .add('builds/triggers', buildTriggersModule, (deps, _earlier, platform) =>
     createBuildTriggersModule({ ...deps, platform }),

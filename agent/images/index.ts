@@ -61,7 +61,7 @@ export type ImagesModuleDeps = ImagesAdapters &
   OperationsServices &
   AuditServices &
   BlobsServices &
-  RuntimeServices & { readonly commandTable: CommandTable; readonly claimNamespace: RegistryAccounts['claim'] };
+  RuntimeServices & { readonly commandTable: CommandTable; readonly acquireNamespace: RegistryAccounts['acquire'] };
 
 /** Creates the registry's backend, the cache of upstream registries, and garbage collection. */
 export function createImagesModule(deps: ImagesModuleDeps) {
@@ -76,7 +76,7 @@ export function createImagesModule(deps: ImagesModuleDeps) {
       actorOf: (token) => credentials.authenticate(token),
       signIn: async (...login) => (await deps.signIn.toRegistry(...login)).token,
       isPasswordEnough: (user) => deps.signIn.isPasswordEnough(user),
-      claim: deps.claimNamespace,
+      acquire: deps.acquireNamespace,
     },
     changed: deps.hostRecordChanged,
   });

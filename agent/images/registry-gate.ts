@@ -30,7 +30,7 @@ export interface RegistryAccounts {
   /** Checks that a user neither has nor needs a second factor. */
   isPasswordEnough(user: string): boolean;
   /** Gives a namespace to the actor's team, if the name is free and the actor may push. */
-  claim(namespace: string, context: CommandContext): Promise<void>;
+  acquire(namespace: string, context: CommandContext): Promise<void>;
 }
 
 export interface RegistryGateDeps {
@@ -122,12 +122,12 @@ export class RegistryGate {
     throw new ShoalError('not-found', msg('images.repository-not-found', { repository: name }));
   }
 
-  /** Checks a push or deletion. A push claims a free namespace. @throws ShoalError forbidden */
+  /** Checks a push or deletion. A push acquires a free namespace. @throws ShoalError forbidden */
   async checkWrite(caller: Caller, action: RegistryAction, repository: string): Promise<void> {
     const namespace = namespaceOf(repository);
     const decide = () => may(caller.actor, action, repositoryResource(repository), this.#deps.records);
     if (action === 'image.push' && !decide().ok)
-      await this.#deps.accounts.claim(namespace, { ...caller, signal: deadlineAfter(limits.apiCommandMs) });
+      await this.#deps.accounts.acquire(namespace, { ...caller, signal: deadlineAfter(limits.apiCommandMs) });
     const verdict = decide();
     if (verdict.ok) return;
     const isHidden = verdict.code === 'not-found';

@@ -7,7 +7,7 @@ import { appResource, meshResource } from '../catalog/core/permission.ts';
 import { deleteRoute, putRoute, setIngress } from './core/route-decisions.ts';
 import { ingressSettingsRecord, routeRecords } from './records.ts';
 
-/** One steward decides all routes, so that two apps cannot claim one address at the same time. */
+/** One steward decides all routes, so that two apps cannot bind one address at the same time. */
 const stewardKey = () => ingressSettingsRecord.key();
 
 export const ingressCommands = [

@@ -1,7 +1,7 @@
 import { IngressSettings, RouteRecord } from '../../protocol/schemas/route.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
-/** The routes of apps. Two apps that claim one address in a partition write different keys, so both claims are kept. */
+/** The routes of apps. Two apps that bind one address in a partition write different keys, so both routes are kept. */
 export const routeRecords = defineRecordKind({
   name: 'routes',
   schema: RouteRecord,

@@ -31,8 +31,8 @@ export function signInUrl(
   const team = ownerOf(view, 'group', route.group) ?? '';
   if (actor.role !== 'admin' && !actor.teams?.some((each) => each.team === team))
     throw new ShoalError('forbidden', msg('policies.not-in-team', { host, user: actor.id }));
-  const claims = `${Math.floor((nowMs + TICKET_LIFE_MS) / 1_000)}.${Buffer.from(actor.id).toString('base64url')}.${team}`;
+  const payload = `${Math.floor((nowMs + TICKET_LIFE_MS) / 1_000)}.${Buffer.from(actor.id).toString('base64url')}.${team}`;
   // HMAC-SHA1 is the only MAC in nginx's Lua module. Collisions in SHA-1 do not weaken it (RFC 6194, section 3.3).
-  const signature = createHmac('sha1', key).update(`ticket ${nonce} ${host} ${claims}`).digest('base64url');
-  return `https://${host}/.well-known/shoal/sign-in?${new URLSearchParams({ ticket: `${claims}.${signature}`, path })}`;
+  const signature = createHmac('sha1', key).update(`ticket ${nonce} ${host} ${payload}`).digest('base64url');
+  return `https://${host}/.well-known/shoal/sign-in?${new URLSearchParams({ ticket: `${payload}.${signature}`, path })}`;
 }

@@ -3,7 +3,7 @@ import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Run } from '../../protocol/schemas/run.ts';
 import type { StepContext } from '../apps/controller/define-per-app.ts';
-import type { TickClaims } from '../apps/cron/tick-claims.ts';
+import type { TickVotes } from '../apps/cron/tick-votes.ts';
 import { appRecords } from '../apps/records.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { AuctionCalls } from '../placement/auction-calls.ts';
@@ -16,7 +16,7 @@ import type { RunWriter } from './run-writer.ts';
 export interface PlaceAttemptDeps extends StepContext, AuctioneerDeps {
   readonly view: AuctioneerDeps['view'] & Pick<MeshView, 'nameOf' | 'stewardOf'>;
   readonly writer: RunWriter;
-  readonly tickClaims: Pick<TickClaims, 'storeOnMajority'>;
+  readonly tickVotes: Pick<TickVotes, 'storeOnMajority'>;
 }
 
 /**
@@ -77,7 +77,7 @@ async function record(deps: PlaceAttemptDeps, run: Run, hostId: HostId, { assign
   });
   try {
     if ((await change) === undefined) return false;
-    if (run.scheduledAt === undefined || (await deps.tickClaims.storeOnMajority(run, deps.signal()))) return true;
+    if (run.scheduledAt === undefined || (await deps.tickVotes.storeOnMajority(run, deps.signal()))) return true;
     await forget(writer, run, containerId);
     return false;
   } catch (error) {

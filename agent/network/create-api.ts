@@ -19,12 +19,12 @@ export function createNetworkApi(
   // Only the endpoints come from the controller, so that a host with the network turned off still reports the rest.
   const serviceOf = (app: App): Service => {
     const { group, name } = app;
-    const claim = catalog.get(serviceAddressRecords.key(group, name));
+    const allocation = catalog.get(serviceAddressRecords.key(group, name));
     const routed = network.services().get(`${group}/${name}`);
     return {
       group,
       app: name,
-      ...(claim?.appUid === app.uid ? { address: claim.address } : {}),
+      ...(allocation?.appUid === app.uid ? { address: allocation.address } : {}),
       networks: [...deployedAttachments(catalog, app)],
       ...(routed?.isDnsrr && { endpointMode: 'dnsrr' }),
       endpoints: [...(routed?.endpoints ?? [])],

@@ -51,7 +51,7 @@ export class DesiredServices {
   readonly #hostsByService = new MultiMap<string, HostId>();
   /** The services whose versions have not changed since they were read. */
   readonly #withCurrentSpec = new Set<string>();
-  /** The services whose address another one holds. They get it if that one's claim is deleted. */
+  /** The services whose address another one holds. They get it if that one's allocation is deleted. */
   readonly #displaced = new Set<string>();
   readonly #unsent = new Set<string>();
   #controller: Controller | undefined;
@@ -155,15 +155,16 @@ export class DesiredServices {
     const app = catalog.get(appRecords.key(group, name));
     const before = this.states.get(key) ?? NO_SERVICE;
     const containersOn = (hostId: HostId): readonly NetworkContainer[] => {
-      const [claim, listed] = [this.hosts.get(hostId)?.claim, this.#listedOn(hostId, group, name)];
-      if (listed === undefined ? claim === undefined : listed.length === 0) this.#hostsByService.delete(key, hostId);
-      if (claim === undefined) return [];
+      const [allocation, listed] = [this.hosts.get(hostId)?.allocation, this.#listedOn(hostId, group, name)];
+      if (listed === undefined ? allocation === undefined : listed.length === 0)
+        this.#hostsByService.delete(key, hostId);
+      if (allocation === undefined) return [];
       const context = { isLocal: hostId === this.#deps.hostId, appUid: app?.uid };
       const all =
-        listed?.flatMap((each) => networkContainerOf(each, claim, catalog, context) ?? []) ??
+        listed?.flatMap((each) => networkContainerOf(each, allocation, catalog, context) ?? []) ??
         before.containers.filter((each) => each.hostId === hostId);
       // After a host has lost its subnet to another, its old addresses belong to the other host's containers.
-      return all.filter(({ address }) => contains(claim.subnet, address));
+      return all.filter(({ address }) => contains(allocation.subnet, address));
     };
     const containers = this.#hostsByService.get(key).flatMap(containersOn).toSorted(byId);
     let service: NetworkService | undefined;

@@ -28,7 +28,7 @@ import { PortBinder } from './port-binder.ts';
 import { exceptionRecords, lanLeaseRecords, networkRecords, serviceAddressRecords, subnetRecords } from './records.ts';
 import { networkRoutes, serviceRoutes } from './routes.ts';
 import { ServiceAddresses } from './service-addresses.ts';
-import { SubnetClaims } from './subnet-claims.ts';
+import { SubnetAllocator } from './subnet-allocator.ts';
 import { Withdrawals } from './withdrawals.ts';
 
 export const networkModule = {
@@ -54,20 +54,20 @@ export type NetworkModuleDeps = NetworkAdapters &
 /** Creates the services that connect this host's containers to the container network. */
 export function createNetworkModule(deps: NetworkModuleDeps) {
   const { tunnelPort, catalog, hostChanges } = deps;
-  const claims = new SubnetClaims(deps);
+  const subnets = new SubnetAllocator(deps);
   const attachedLocally = () => local.attached();
-  const hosts = new NetworkHosts({ ...deps, claims, isTunnelDown: (hostId) => health.isTunnelDown(hostId) });
+  const hosts = new NetworkHosts({ ...deps, subnets, isTunnelDown: (hostId) => health.isTunnelDown(hostId) });
   const desired = new DesiredServices({ ...deps, addresses: new ServiceAddresses(deps), attachedLocally });
   const controller: NetworkController = new NetworkController({
     ...deps,
     tunnelPort: tunnelPort ?? 0,
-    claims,
+    subnets,
     hosts,
     desired,
     attachedLocally,
     dnsClients: () => local.dnsClients(),
   });
-  const health: NetworkHealth = new NetworkHealth({ ...deps, tunnelPort: tunnelPort ?? 0, controller, claims, hosts });
+  const health: NetworkHealth = new NetworkHealth({ ...deps, tunnelPort: tunnelPort ?? 0, controller, subnets, hosts });
   const lan = new LanContainers({ ...deps, controller, leases: new LanLeases(deps) });
   const ports = new PortBinder(deps);
   const local: LocalContainers = new LocalContainers({

@@ -10,7 +10,7 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Calls } from '../mesh/calls.ts';
 import { defineCall } from '../mesh/define-call.ts';
-import { winningClaims } from './core/address-plan.ts';
+import { winningAllocations } from './core/address-plan.ts';
 import { chooseLanAddress } from './core/lan-addresses.ts';
 import { lanLeaseRecords, networkRecords } from './records.ts';
 
@@ -79,9 +79,11 @@ export class LanLeases {
   /** Returns this host's leases whose address an older lease also has, because both sides of a partition granted it. */
   lost(): readonly LanLeaseRecord[] {
     const leases = this.#all();
-    const claimed = ({ network, address }: LanLeaseRecord) => `${network} ${address}`;
-    const winners = winningClaims(leases, claimed, ({ containerId }) => containerId);
-    return leases.filter((lease) => lease.hostId === this.#deps.calls.hostId && winners.get(claimed(lease)) !== lease);
+    const allocated = ({ network, address }: LanLeaseRecord) => `${network} ${address}`;
+    const winners = winningAllocations(leases, allocated, ({ containerId }) => containerId);
+    return leases.filter(
+      (lease) => lease.hostId === this.#deps.calls.hostId && winners.get(allocated(lease)) !== lease,
+    );
   }
 
   #all(): readonly LanLeaseRecord[] {

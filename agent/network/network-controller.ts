@@ -31,7 +31,7 @@ import type { DesiredServices } from './desired-services.ts';
 import type { NetworkExtension, NetworkHandle } from './network-extension.ts';
 import type { NetworkHosts } from './network-hosts.ts';
 import { networkRecords } from './records.ts';
-import { rangeOf, type SubnetClaims } from './subnet-claims.ts';
+import { rangeOf, type SubnetAllocator } from './subnet-allocator.ts';
 
 /** How often the network service is asked for its status when nothing changes. */
 const STATUS_EVERY_MS = 5_000;
@@ -43,7 +43,7 @@ export interface NetworkControllerDeps {
   readonly dataplane: Dataplane;
   /** The UDP port of this host's tunnel. */
   readonly tunnelPort: number;
-  readonly claims: SubnetClaims;
+  readonly subnets: SubnetAllocator;
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'recordOf' | 'aliveIds'>;
   readonly hostChanges: HostChanges;
@@ -207,7 +207,7 @@ export class NetworkController implements NetworkHandle {
   }
 
   async #reconcile(signal: AbortSignal): Promise<void> {
-    const { dataplane, claims, tunnelPort, desired } = this.#deps;
+    const { dataplane, subnets, tunnelPort, desired } = this.#deps;
     const reading = this.#readStatus(signal);
     // While the network service is down, the proxy must still follow the endpoints.
     const status = await reading.catch((error: unknown) => this.#applied?.status ?? Promise.reject(error));
@@ -216,7 +216,7 @@ export class NetworkController implements NetworkHandle {
       desired.resume({ containers, services });
       this.#previous = previous;
     }
-    const self = await claims.ensure({ publicKey: status.publicKey, mtu: status.mtu, port: tunnelPort });
+    const self = await subnets.ensure({ publicKey: status.publicKey, mtu: status.mtu, port: tunnelPort });
     const isCurrent =
       self.subnet === this.#settings?.subnet && status.resolvers?.join() === this.#settings.resolvers?.join();
     const settings = (isCurrent && this.#settings) || this.#computeSettings(self, status);
@@ -273,9 +273,9 @@ export class NetworkController implements NetworkHandle {
     const { hostId, catalog, view, hosts, desired } = this.#deps;
     if (hosts.all() !== desired.hosts) {
       desired.setHosts(hosts.all());
-      const others = [...hosts.all().values()].filter(({ claim }) => claim.hostId !== hostId);
+      const others = [...hosts.all().values()].filter(({ allocation }) => allocation.hostId !== hostId);
       const peers = others.map(peerOf).sort((a, b) => compareText(a.hostId, b.hostId));
-      this.#tunnel = { peers, mtu: Math.min(...others.map(({ claim }) => claim.mtu)) };
+      this.#tunnel = { peers, mtu: Math.min(...others.map(({ allocation }) => allocation.mtu)) };
     }
     const rules = this.#extensions.map((extension) => extension.rules(this.#previous?.openPorts ?? []));
     const openPorts = rules.flatMap((each) => each.openPorts ?? []);

@@ -10,7 +10,7 @@ import type { Dataplane } from './dataplane.ts';
 import type { NetworkController } from './network-controller.ts';
 import type { NetworkHosts } from './network-hosts.ts';
 import { PeerProber } from './peer-prober.ts';
-import type { SubnetClaims } from './subnet-claims.ts';
+import type { SubnetAllocator } from './subnet-allocator.ts';
 
 const PROBE_EVERY_MS = 5_000;
 /** While its tunnel works, a host probes only this many peers per round, in turn, so that idle work does not grow with the mesh. */
@@ -22,7 +22,7 @@ export interface NetworkHealthDeps {
   readonly dataplane: Pick<Dataplane, 'probe'>;
   readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing'>;
   readonly hosts: Pick<NetworkHosts, 'invalidate'>;
-  readonly claims: Pick<SubnetClaims, 'winners'>;
+  readonly subnets: Pick<SubnetAllocator, 'winners'>;
   readonly view: Pick<MeshView, 'aliveIds' | 'recordOf' | 'nameOf'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly hostRecordChanged: () => void;
@@ -70,11 +70,11 @@ export class NetworkHealth {
   }
 
   async #round(signal: AbortSignal): Promise<void> {
-    const { hostId, tunnelPort, controller, claims, view } = this.#deps;
+    const { hostId, tunnelPort, controller, subnets, view } = this.#deps;
     const alive = new Set(view.aliveIds());
-    const all = [...claims.winners().values()];
-    const self = all.find((claim) => claim.hostId === hostId);
-    const peers = all.filter((claim) => claim !== self && alive.has(claim.hostId));
+    const all = [...subnets.winners().values()];
+    const self = all.find((allocation) => allocation.hostId === hostId);
+    const peers = all.filter((allocation) => allocation !== self && alive.has(allocation.hostId));
     await this.#probe(peers, signal);
     if (signal.aborted) return;
     const { problem, warning } = controller.applied?.status ?? {};

@@ -7,14 +7,14 @@ import { Emitter } from '../lib/emitter.ts';
 import type { NetworkHost } from './core/desired-state.ts';
 import type { Dataplane } from './dataplane.ts';
 import { PeerProber } from './peer-prober.ts';
-import type { SubnetClaims } from './subnet-claims.ts';
+import type { SubnetAllocator } from './subnet-allocator.ts';
 
 const PROBE_EVERY_MS = 2_000;
 const STARTING_CHECK_MS = 500;
 
 export interface NetworkHostsDeps {
   readonly dataplane: Dataplane;
-  readonly claims: SubnetClaims;
+  readonly subnets: SubnetAllocator;
   readonly view: Pick<MeshView, 'host' | 'addressesOf'>;
   readonly hostChanges: HostChanges;
   readonly controllers: Controllers;
@@ -36,20 +36,20 @@ export class NetworkHosts {
 
   /** @param hasTunnel whether this host's tunnel has been configured */
   start(hasTunnel: () => boolean): void {
-    const { claims, hostChanges, controllers } = this.#deps;
+    const { subnets, hostChanges, controllers } = this.#deps;
     const compare = (hostId: HostId): void => {
       const known = this.#hosts.get(hostId);
-      if (known !== undefined && known !== this.#hostOf(known.claim)) this.invalidate();
+      if (known !== undefined && known !== this.#hostOf(known.allocation)) this.invalidate();
     };
     hostChanges.record.on(({ hostId }) => compare(hostId));
     hostChanges.liveness.on(compare);
-    claims.changed.on(() => this.invalidate());
+    subnets.changed.on(() => this.invalidate());
     controllers.define({
       name: 'silent-hosts',
-      watches: [watch(hostChanges.liveness), watch(claims.changed)],
+      watches: [watch(hostChanges.liveness), watch(subnets.changed)],
       reconcile: async (_key, signal) => {
         if (!hasTunnel()) return { requeueAfterMs: STARTING_CHECK_MS };
-        const silent = [...claims.winners().values()].filter(({ hostId }) => this.#isSilent(hostId));
+        const silent = [...subnets.winners().values()].filter(({ hostId }) => this.#isSilent(hostId));
         if (await this.#prober.probe(silent, signal)) this.invalidate();
         return { requeueAfterMs: silent.length > 0 ? PROBE_EVERY_MS : undefined };
       },
@@ -64,15 +64,15 @@ export class NetworkHosts {
   /** Returns all hosts, including this one. The map and each host stay the same object until they may have changed. */
   all(): ReadonlyMap<HostId, NetworkHost> {
     if (!this.#isStale) return this.#hosts;
-    const claims = [...this.#deps.claims.winners().values()];
-    this.#hosts = new Map(claims.map((claim) => [claim.hostId, this.#hostOf(claim)]));
+    const winners = [...this.#deps.subnets.winners().values()];
+    this.#hosts = new Map(winners.map((allocation) => [allocation.hostId, this.#hostOf(allocation)]));
     this.#isStale = false;
     return this.#hosts;
   }
 
-  #hostOf(claim: SubnetRecord): NetworkHost {
+  #hostOf(allocation: SubnetRecord): NetworkHost {
     const { view, isTunnelDown } = this.#deps;
-    const { hostId } = claim;
+    const { hostId } = allocation;
     const [record, isSilent] = [view.host(hostId)?.record, this.#isSilent(hostId)];
     const hasReported = record !== undefined;
     // A host that has not reported since this agent started keeps its traffic for as long as it responds.
@@ -81,8 +81,11 @@ export class NetworkHosts {
     const address = view.addressesOf(hostId)[0]?.split('/')[2];
     const old = this.#hosts.get(hostId);
     const isSame =
-      old?.claim === claim && old.address === address && old.condition === condition && old.hasReported === hasReported;
-    return isSame ? old : { claim, address, condition, hasReported };
+      old?.allocation === allocation &&
+      old.address === address &&
+      old.condition === condition &&
+      old.hasReported === hasReported;
+    return isSame ? old : { allocation, address, condition, hasReported };
   }
 
   #isSilent(hostId: HostId): boolean {

@@ -27,8 +27,8 @@ export class PeerProber {
     const unreachable = new Set<HostId>();
     const queue = [...hosts];
     const work = async (): Promise<void> => {
-      for (let claim = queue.pop(); claim !== undefined; claim = queue.pop()) {
-        if (!(await this.#isReachable(claim, signal))) unreachable.add(claim.hostId);
+      for (let allocation = queue.pop(); allocation !== undefined; allocation = queue.pop()) {
+        if (!(await this.#isReachable(allocation, signal))) unreachable.add(allocation.hostId);
       }
     };
     await Promise.all(Array.from({ length: Math.min(PROBES_MAX, queue.length) }, work));

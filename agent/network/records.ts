@@ -12,22 +12,22 @@ export const networkRecords = defineRecordKind({
   topics: ['apps'],
 });
 
-/** Each host's claim to a subnet. */
+/** The subnet allocated to each host. */
 export const subnetRecords = defineRecordKind({
   name: 'subnets',
   schema: SubnetRecord,
   path: (hostId: HostId) => hostId,
-  idOf: (claim) => [claim.hostId] as const,
+  idOf: (allocation) => [allocation.hostId] as const,
   retention: { isEssential: true },
   topics: ['hosts'],
 });
 
-/** Each app's claim to a virtual IP address. */
+/** The virtual IP address allocated to each app. */
 export const serviceAddressRecords = defineRecordKind({
   name: 'vips',
   schema: ServiceAddressRecord,
   path: (group: string, app: string) => `${group}/${app}`,
-  idOf: (claim) => [claim.group, claim.app] as const,
+  idOf: (allocation) => [allocation.group, allocation.app] as const,
   topics: ['apps'],
 });
 

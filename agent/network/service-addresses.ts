@@ -9,9 +9,9 @@ import { watchRecords } from '../catalog/watch-records.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Controllers } from '../lib/controllers/controller.ts';
-import { chooseServiceAddress, winningClaims } from './core/address-plan.ts';
+import { chooseServiceAddress, winningAllocations } from './core/address-plan.ts';
 import { exceptionRecords, serviceAddressRecords, serviceOfKey } from './records.ts';
-import { rangeOf } from './subnet-claims.ts';
+import { rangeOf } from './subnet-allocator.ts';
 
 export interface ServiceAddressesDeps {
   readonly catalog: Catalog;
@@ -23,14 +23,14 @@ export interface ServiceAddressesDeps {
 /** Gives each app that this member is the steward of a virtual IP address, and frees it when the app is deleted. */
 export class ServiceAddresses {
   readonly #deps: ServiceAddressesDeps;
-  readonly #claims: RecordIndex<ServiceAddressRecord>;
+  readonly #allocations: RecordIndex<ServiceAddressRecord>;
   /** The apps for which no address was free, so that each is reported once. */
   readonly #waiting = new Set<string>();
 
   constructor(deps: ServiceAddressesDeps) {
     const { catalog, controllers } = deps;
     this.#deps = deps;
-    this.#claims = new RecordIndex(catalog, serviceAddressRecords.prefix(), ({ address }) => [address]);
+    this.#allocations = new RecordIndex(catalog, serviceAddressRecords.prefix(), ({ address }) => [address]);
     const kinds = [appRecords, serviceAddressRecords, exceptionRecords];
     controllers.define({
       name: 'service-addresses',
@@ -50,22 +50,24 @@ export class ServiceAddresses {
     });
   }
 
-  /** Returns the claim that holds the address that an app has claimed. After a partition, it may be another app's. */
+  /** Returns the allocation that holds an app's address. After a partition, it may be another app's. */
   winnerFor({ group, name, uid }: App): ServiceAddressRecord | undefined {
     const own = this.#deps.catalog.get(serviceAddressRecords.key(group, name))?.value;
     if (own?.appUid !== uid) return undefined;
-    const claims = this.#claims.get(own.address).map(({ value }) => value);
-    return winningClaims(
-      claims,
+    const allocations = this.#allocations.get(own.address).map(({ value }) => value);
+    return winningAllocations(
+      allocations,
       ({ address }) => address,
       ({ appUid }) => appUid,
     ).get(own.address);
   }
 
-  /** Returns `group/app` of all apps that claim the same address as the record with this key. */
+  /** Returns `group/app` of all apps that were allocated the same address as the record with this key. */
   rivalsOf(key: string): string[] {
-    const claim = serviceAddressRecords.owns(key) ? this.#deps.catalog.get(key)?.value : undefined;
-    return claim === undefined ? [] : this.#claims.get(claim.address).map((rival) => serviceOfKey(rival.key));
+    const allocation = serviceAddressRecords.owns(key) ? this.#deps.catalog.get(key)?.value : undefined;
+    return allocation === undefined
+      ? []
+      : this.#allocations.get(allocation.address).map((rival) => serviceOfKey(rival.key));
   }
 
   #writesFor(service: string): Write[] {
@@ -73,7 +75,7 @@ export class ServiceAddresses {
     const [group = '', app = ''] = service.split('/');
     const key = serviceAddressRecords.key(group, app);
     const wasWaiting = this.#waiting.delete(service);
-    // A claim can arrive before its app, so only a tombstone proves that the app is gone.
+    // An allocation can arrive before its app, so only a tombstone proves that the app is gone.
     if (catalog.record(appRecords.key(group, app))?.deleted === true)
       return [catalog.get(key), catalog.get(exceptionRecords.key(group, app))].flatMap((stored) =>
         stored ? { key: stored.key, value: undefined } : [],
@@ -82,7 +84,7 @@ export class ServiceAddresses {
     const winner = record && this.winnerFor(record);
     if (record === undefined || winner?.appUid === record.uid) return [];
     const range = rangeOf(catalog);
-    const address = chooseServiceAddress(range, record.uid, { has: (each) => this.#claims.get(each).length > 0 });
+    const address = chooseServiceAddress(range, record.uid, { has: (each) => this.#allocations.get(each).length > 0 });
     if (address === undefined) {
       this.#waiting.add(service);
       const message = msg('network.service-addresses-exhausted', { app: service, range });

@@ -104,7 +104,7 @@ export class HostUpgrader {
     return { state: 'busy' };
   }
 
-  /** Chooses this host's archive. The key may have changed since the plan, or another archive may claim the same release. */
+  /** Chooses this host's archive. The key may have changed since the plan, or another archive may name the same release. */
   #checksumFor({ release, unverified = [] }: MeshUpgradeRecord): string {
     const platform = this.#deps.installation.release?.platform ?? '';
     const archives = this.#store.uploaded().filter((each) => each.id === release && each.platform === platform);

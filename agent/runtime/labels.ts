@@ -34,7 +34,7 @@ export const labelKeys = {
 } as const;
 
 const RESERVED = 'shoal.';
-/** A container inherits each label of its image that it does not set. An image could then claim another container's address. */
+/** A container inherits each label of its image that it does not set. An image could then take another container's address. */
 const UNSET_LABELS = { [labelKeys.address]: '', [labelKeys.lanAddress]: '', [labelKeys.extra]: '' };
 /** The `maxLength` of a container's name in the host record. */
 const NAME_MAX = 200;

@@ -6,7 +6,7 @@ import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource, type Resource } from '../catalog/core/permission.ts';
 import { onCluster, onHost } from '../hosts/commands.ts';
 import { clusterRecords } from '../hosts/records.ts';
-import { claimName } from './core/claims.ts';
+import { acquireName } from './core/acquire-name.ts';
 import { grantOf, setGrant } from './core/grants.ts';
 import { keyOfNamed } from './core/names.ts';
 import { addHost, removeHost, requestHost } from './core/private-clusters.ts';
@@ -106,7 +106,7 @@ export const teamCommands = [
   defineCommand('owner.claim', {
     ...onName,
     action: 'owner.claim',
-    decide: claimName,
+    decide: acquireName,
     event: ({ type: kind, name, team }) => ({
       kind: 'owner.claimed',
       message: msg('teams.event-owner-set', { kind, name, team }),

@@ -8,14 +8,14 @@ import type { HostsServices } from '../hosts/index.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { TeamsApi } from './api.ts';
 import { teamCommands } from './commands.ts';
-import { claimedBy, settleClaim } from './core/claims.ts';
+import { acquiredBy, settleOwnership } from './core/acquire-name.ts';
 import { confinementOf } from './core/confinement.ts';
 import { grantUses } from './core/grant-uses.ts';
 import { listTeams } from './core/list-teams.ts';
 import { recordUsedNames } from './core/names.ts';
 import { pendingInvitations } from './core/team-invitations.ts';
 import { checkAdoption, checkHostIsVacant } from './host-checks.ts';
-import { NameClaims } from './name-claims.ts';
+import { NameOwnership } from './name-ownership.ts';
 import {
   grantRecords,
   hostRequestRecords,
@@ -43,8 +43,8 @@ type TeamsModuleDeps = CatalogServices &
 export function createTeamsModule(deps: TeamsModuleDeps) {
   const { catalog, runner, access, view, commandTable, clock } = deps;
   const records = catalogViewOf(catalog);
-  const ownership = new NameClaims(records, runner);
-  // After a partition, the older claim of a name must win. The catalog would keep the newer one.
+  const ownership = new NameOwnership(records, runner);
+  // After a partition, the first owner of a name must win. The catalog would keep the newer one.
   deps.controllers.define({
     name: 'name-owners',
     watches: [
@@ -57,18 +57,18 @@ export function createTeamsModule(deps: TeamsModuleDeps) {
     reconcile: (key) =>
       deps.steward.change(TEAMS_STEWARD_KEY, () => {
         const ownership = ownerRecords.owns(key) ? records.get(key) : undefined;
-        return ownership === undefined ? [] : settleClaim(records, ownership);
+        return ownership === undefined ? [] : settleOwnership(records, ownership);
       }),
   });
   catalog.extendWrites((writes) => recordUsedNames(records, writes, clock.nowMs()));
-  access.allowClaims((actor, action, resource) => {
-    const named = claimedBy(action, resource);
+  access.allowAcquiring((actor, action, resource) => {
+    const named = acquiredBy(action, resource);
     return named !== undefined && ownership.teamFor(actor, named) !== undefined;
   });
   runner.prepare(async (command, context) => {
     const { action, resource } = commandTable.definitionOf(command);
-    const named = claimedBy(action, resource(command));
-    if (named !== undefined) await ownership.claim(named.kind, named.name, context);
+    const named = acquiredBy(action, resource(command));
+    if (named !== undefined) await ownership.acquire(named.kind, named.name, context);
     if (command.kind === 'volume.create' && context.actor.role !== 'admin') checkAdoption({ records, view }, command);
   });
   for (const kind of ['cluster.add-host', 'cluster.remove-host'] as const)

@@ -10,7 +10,7 @@ import type { CreateContainer } from '../docker/engine.ts';
 import { type ContainerIdentity, runsOnce } from '../runtime/core/container.ts';
 import type { VolumesContext } from './context.ts';
 import type { CopyReconciler } from './copy-reconciler.ts';
-import { decideClaim } from './core/claim.ts';
+import { decideAssignment } from './core/assignment.ts';
 import { copiesOf, copyKey, currentCopy, readVolume, runningOperationOf } from './core/copies.ts';
 import { containerMounts, type Mount, volumeNameOf } from './core/mounts.ts';
 import type { LocalCopies } from './local-copies.ts';
@@ -19,7 +19,7 @@ import { stewardKeyOf } from './records.ts';
 import { serveWithRecords } from './volume-calls.ts';
 
 /** How long a new container waits for its volume: long enough for a lost steward to be replaced. */
-const CLAIM_MS = 30_000;
+const ASSIGN_MS = 30_000;
 
 /** A mount, with the name of the volume that it means for one replica. */
 export type NamedMount = Mount & { readonly volume: string };
@@ -43,20 +43,25 @@ export class VolumeMounter {
   readonly #context: VolumesContext;
   readonly #copies: LocalCopies;
   readonly #reconciler: CopyReconciler;
-  readonly #claim;
+  readonly #assign;
 
   constructor(context: VolumesContext, copies: LocalCopies, reconciler: CopyReconciler) {
     this.#context = context;
     this.#copies = copies;
     this.#reconciler = reconciler;
     const request = Type.Object({ volume: VolumeRecord, copy: VolumeCopy, isJob: Type.Boolean() });
-    this.#claim = serveWithRecords(context, 'volumes.claim', { request, response: Type.Null() }, async (claim) => {
-      if (!context.isReady()) throw new ShoalError('not-ready', msg('catalog.not-synced'));
-      await context.steward.change(stewardKeyOf(claim.volume.group), () =>
-        decideClaim(context.records, claim, context.stateOf),
-      );
-      return null;
-    });
+    this.#assign = serveWithRecords(
+      context,
+      'volumes.claim',
+      { request, response: Type.Null() },
+      async (assignment) => {
+        if (!context.isReady()) throw new ShoalError('not-ready', msg('catalog.not-synced'));
+        await context.steward.change(stewardKeyOf(assignment.volume.group), () =>
+          decideAssignment(context.records, assignment, context.stateOf),
+        );
+        return null;
+      },
+    );
   }
 
   async mounts(
@@ -70,7 +75,7 @@ export class VolumeMounter {
       throw new ShoalError('create-failed', msg('volumes.too-many-in-image', { max: limits.volumes }));
     if (mountsOf(this.#context, identity, imagePaths).length === 0) return [];
     // The names depend on the app's mode, and an award can arrive before the app's record.
-    if (!(await waitUntil(() => readApp(records, group, app)?.uid === appUid, CLAIM_MS, signal)))
+    if (!(await waitUntil(() => readApp(records, group, app)?.uid === appUid, ASSIGN_MS, signal)))
       throw new ShoalError('create-failed', msg('catalog.not-synced'));
     const mounts = [];
     for (const mount of mountsOf(this.#context, identity, imagePaths)) {
@@ -131,7 +136,7 @@ export class VolumeMounter {
     const copy = { ...(await this.#copies.create(group, name, signal)), sizeBytes: 0 };
     const isDecided = async () => {
       const steward = view.stewardOf(stewardKeyOf(group)) ?? hostId;
-      await this.#claim(
+      await this.#assign(
         steward,
         { group, volumes: [name] },
         { volume, copy, isJob: runsOnce({ identity }) },
@@ -144,7 +149,7 @@ export class VolumeMounter {
       const isBusy = runningOperationOf(records, readVolume(records, group, name)) !== undefined;
       return current !== undefined && !isBusy && !(image && current.isDisposable);
     };
-    await waitUntil(isDecided, CLAIM_MS, signal);
+    await waitUntil(isDecided, ASSIGN_MS, signal);
     if (records.get(copyKey(copy)) === undefined) await engine.removeVolume(copy.dockerName, signal);
     else if (image) {
       const message = msg('volumes.event-from-image', { path, volume: `${group}/${name}` });

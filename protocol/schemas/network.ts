@@ -120,11 +120,11 @@ export const NetworkRequest = requestBody('NetworkRequest', { name: Name, ...net
 export const NetworkSettings = Type.Object({ range: Cidr });
 export type NetworkSettings = Type.Static<typeof NetworkSettings>;
 
-/** A host's claim to a subnet, and how to reach its WireGuard tunnel. Only that host writes it. */
+/** The subnet allocated to a host, and how to reach its WireGuard tunnel. Only that host writes it. */
 export const SubnetRecord = Type.Object({
   hostId: HostIdSchema,
   subnet: Cidr,
-  /** If two hosts claim the same subnet, the older claim wins. */
+  /** If two hosts are allocated the same subnet, the older allocation wins. */
   claimedAt: Timestamp,
   publicKey: Type.String({ pattern: '^[A-Za-z0-9+/]{43}=$' }),
   port: Port,
@@ -133,13 +133,13 @@ export const SubnetRecord = Type.Object({
 });
 export type SubnetRecord = Type.Static<typeof SubnetRecord>;
 
-/** An app's claim to a virtual IP address. */
+/** The virtual IP address allocated to an app. */
 export const ServiceAddressRecord = Type.Object({
   group: Name,
   app: AppName,
   appUid: Type.String({ maxLength: 64 }),
   address: Ipv4,
-  /** If two apps claim the same address, the older claim wins. */
+  /** If two apps are allocated the same address, the older allocation wins. */
   claimedAt: Timestamp,
 });
 export type ServiceAddressRecord = Type.Static<typeof ServiceAddressRecord>;

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { HARDENING, requiresFeature } from '../features.ts';
-import { claimableKinds, firstPrivileges, namedPrivilegeKinds, type Privilege, privileges } from '../team-values.ts';
+import { acquirableKinds, firstPrivileges, namedPrivilegeKinds, type Privilege, privileges } from '../team-values.ts';
 import { AppName, Description, HostIdSchema, Name, Timestamp } from './common.ts';
 import { Destinations } from './egress.ts';
 import { command, orNull, PARTIAL_UPDATE, requestBody } from './request.ts';
@@ -17,7 +17,7 @@ export const teamLimits = {
 } as const;
 
 export const OwnedName = Type.String({ pattern: '^[a-z0-9][a-z0-9._-]*$', maxLength: 253 });
-const ClaimableKind = Type.Enum(claimableKinds);
+const AcquirableKind = Type.Enum(acquirableKinds);
 
 export const PrivilegeSchema = Type.Unsafe<Privilege>(
   Type.String({
@@ -97,7 +97,7 @@ export const TeamChange = requestBody(
 );
 export const MembershipChange = requestBody('MembershipChange', { role: TeamRole });
 export const GrantChange = requestBody('GrantChange', { privileges: Privileges });
-export const ClaimRequest = requestBody('ClaimRequest', { kind: ClaimableKind, name: OwnedName });
+export const ClaimRequest = requestBody('ClaimRequest', { kind: AcquirableKind, name: OwnedName });
 export const OwnerChange = requestBody(
   'OwnerChange',
   { team: Name, from: Type.Optional(orNull(Name)) },
@@ -113,7 +113,7 @@ export const teamCommands = [
     additionalProperties: false,
     ...requiresFeature(HARDENING),
   }),
-  command('owner.claim', { type: ClaimableKind, name: OwnedName, team: Name }),
+  command('owner.claim', { type: AcquirableKind, name: OwnedName, team: Name }),
   command('owner.set', { type: OwnedKind, name: OwnedName, team: Name, from: orNull(Name) }),
   command('owner.delete', { type: OwnedKind, name: OwnedName }),
   command('grant.set', GrantRecord.properties),

@@ -62,7 +62,7 @@ function decideByTeams(actor: Actor, action: AccessAction, resource: Resource, r
 
 /** Returns the team that owns something. A cluster without an owner is public. Anything else then belongs to the mesh admins. */
 export function ownerOf(records: Records, kind: OwnedKind, name: string): string | undefined {
-  // A cache of upstream images cannot be claimed or transferred.
+  // A cache of upstream images cannot be acquired or transferred.
   if (kind === 'namespace' && upstreamOf(`${name}/`) !== undefined) return parseCachedName(`${name}/`)?.team;
   return records.get(ownerRecords.key(kind, name))?.team;
 }

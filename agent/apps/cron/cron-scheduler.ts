@@ -7,15 +7,15 @@ import type { EventRecorder } from '../../events/event-recorder.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { planTicks, type TickPlan } from '../core/cron/ticks.ts';
 import { appRecords } from '../records.ts';
-import type { TickClaims } from './tick-claims.ts';
+import type { TickVotes } from './tick-votes.ts';
 
-/** How soon a claim that failed is tried again. */
+/** How soon a vote that was lost is tried again. */
 const RETRY_MS = 2_000;
 
 export interface CronSchedulerDeps {
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly steward: Pick<Steward, 'change' | 'refusalOf'>;
-  readonly claims: Pick<TickClaims, 'claim'>;
+  readonly votes: Pick<TickVotes, 'win'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
 }
@@ -30,19 +30,19 @@ export class CronScheduler {
 
   /** Records the due ticks. Returns how long to wait before the next step, if one is needed. */
   async step(app: App, signal: AbortSignal): Promise<number | undefined> {
-    const { catalog, claims, steward } = this.#deps;
-    const claimed = this.#plan(app);
-    if (claimed.writes.length === 0) return claimed.waitMs;
-    if (!(await claims.claim(app, claimed.startsTickMs, signal)) || signal.aborted) return RETRY_MS;
+    const { catalog, votes, steward } = this.#deps;
+    const proposed = this.#plan(app);
+    if (proposed.writes.length === 0) return proposed.waitMs;
+    if (!(await votes.win(app, proposed.startsTickMs, signal)) || signal.aborted) return RETRY_MS;
     const key = appRecords.key(app.group, app.name);
     let recorded: readonly Run[] = [];
     await steward.change(
       key,
       () => {
-        // The cron job may have been changed, or its run may have ended, during the claim.
+        // The cron job may have been changed, or its run may have ended, during the vote.
         const current = catalog.get(key)?.value;
         const plan = current && this.#plan(current);
-        if (plan === undefined || plan.startsTickMs !== claimed.startsTickMs) return [];
+        if (plan === undefined || plan.startsTickMs !== proposed.startsTickMs) return [];
         recorded = plan.runs;
         return plan.writes;
       },

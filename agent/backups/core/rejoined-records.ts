@@ -23,7 +23,7 @@ const dataKinds = [
   subnetRecords,
   lanLeaseRecords,
 ];
-/** These keep other teams from claiming that data. They only fill gaps. */
+/** These keep other teams from acquiring that data. They only fill gaps. */
 const ownershipKinds = [groupRecords, namespaceRecords, ownerRecords, teamRecords];
 
 /**

@@ -49,7 +49,7 @@ export class DiskSpace {
   }
 
   /**
-   * Reserves `neededBytes` while `action` runs, so that concurrent writes cannot claim the same space. Before it returns,
+   * Reserves `neededBytes` while `action` runs, so that concurrent writes cannot count on the same space. Before it returns,
    * the action must add the bytes to the index or to an upload.
    *
    * @throws ShoalError not-stored, or not-ready if there will be enough space after current reads finish

@@ -11,7 +11,7 @@ import type { GitWorkspace } from './git-workspace.ts';
 export const HISTORY = 'history';
 const SUBMODULES_MAX = 64;
 const SUBJECT_CHARACTERS_MAX = 256;
-/** The end of the year 2099. A commit can claim any time. */
+/** The end of the year 2099. A commit can state any time. */
 const LATEST_SECONDS = 4_102_444_799;
 const TAGS = '+refs/tags/*:refs/tags/*';
 const BRANCHES = '+refs/heads/*:refs/heads/*';

@@ -38,7 +38,7 @@ interface RecordKindOptions<S extends TSchema, Id extends readonly unknown[]> {
   readonly schema: S;
   /** Builds the rest of the key, after `name/`. Omit it for a kind with a single record, whose key is `name`. */
   readonly path?: (...id: Id) => string;
-  /** Returns the identity that a value claims. A value stored under another key is ignored. Omit it to skip that check. */
+  /** Returns the identity that a value states. A value stored under another key is ignored. Omit it to skip that check. */
   readonly idOf?: (value: Static<S>, sha256OfBase64: (base64: string) => string) => Readonly<NoInfer<Id>>;
   readonly topics?: readonly Topic[];
   readonly retention?: Retention;

@@ -1,7 +1,7 @@
 import { Argument, type Command, Option } from 'commander';
 import type { OwnedKind, TeamRole } from '../../../protocol/schemas/team.ts';
 import type { Team } from '../../../protocol/schemas/team-requests.ts';
-import { type ClaimableKind, claimableKinds, ownedKinds, teamRoles } from '../../../protocol/team-values.ts';
+import { type AcquirableKind, acquirableKinds, ownedKinds, teamRoles } from '../../../protocol/team-values.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { parseName } from '../parse/values.ts';
@@ -47,7 +47,7 @@ function addTeam(program: Command, handle: Handle): void {
   handle(onTeam('accept', 'Join a team that has invited you'), acceptInvitation);
   handle(onTeam('decline', 'Decline an invitation to a team'), declineInvitation);
   addEgress(team, handle, 'team');
-  handle(onName('claim', 'Reserve a free name for a team', claimableKinds).argument('<team>'), claim);
+  handle(onName('claim', 'Reserve a free name for a team', acquirableKinds).argument('<team>'), acquire);
   handle(
     onName('transfer', 'Give a group, namespace, cluster, network or domain to a team', ownedKinds)
       .argument('<team>')
@@ -135,10 +135,10 @@ async function removeMember(session: Session, _flags: object, args: Args): Promi
   session.done(`${user} removed from team ${team}`);
 }
 
-async function claim(session: Session, _flags: object, args: Args): Promise<void> {
+async function acquire(session: Session, _flags: object, args: Args): Promise<void> {
   const [kind, name, team] = positionals(args);
   const api = await session.api();
-  const ownership = await api.call('claimName', { params: { team }, body: { kind: kind as ClaimableKind, name } });
+  const ownership = await api.call('claimName', { params: { team }, body: { kind: kind as AcquirableKind, name } });
   session.done(`team ${team} owns ${kind} ${name}`, ownership);
 }
 

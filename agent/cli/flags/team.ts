@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 
 /** The commands that can create a group, cluster or network. */
-const claimingCommands = new Set([
+const acquiringCommands = new Set([
   'deploy',
   'up',
   'build dir',
@@ -13,11 +13,11 @@ const claimingCommands = new Set([
   'volume create',
 ]);
 
-/** Adds --team to the commands that claim names. It is not a global flag, because other commands have a --team of their own. */
+/** Adds --team to the commands that acquire names. It is not a global flag, because other commands have a --team of their own. */
 export function addTeamFlags(parent: Command, prefix = ''): void {
   for (const command of parent.commands) {
     const path = `${prefix}${command.name()}`;
-    if (claimingCommands.has(path))
+    if (acquiringCommands.has(path))
       command.option('--team <name>', 'Team that owns a new group, cluster or network (default: your only team)');
     addTeamFlags(command, `${path} `);
   }

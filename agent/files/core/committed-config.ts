@@ -3,7 +3,7 @@ type Config = Readonly<Record<string, unknown>>;
 /** The environment is the image's, because the container's has its secrets, and passwords that were set as plain variables. */
 const FROM_IMAGE = ['Env', 'ExposedPorts', 'Volumes', 'Healthcheck', 'Shell'];
 const FROM_CONTAINER = ['Entrypoint', 'Cmd', 'User', 'WorkingDir', 'StopSignal'];
-/** Shoal's own labels, and those that would claim that the image was built from a git commit. */
+/** Shoal's own labels, and those that would say that the image was built from a git commit. */
 const DROPPED_LABEL = /^shoal\.|^org\.opencontainers\.image\.(revision|created|base\..*)$/;
 
 const pick = (config: Config, keys: readonly string[]) =>

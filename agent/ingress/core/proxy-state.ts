@@ -63,7 +63,7 @@ export interface ProxyRoute {
   readonly isDefault: boolean;
   /** Redirects HTTP requests for `host` to HTTPS. */
   readonly redirectsToHttps: boolean;
-  /** Also redirects them if the name has a trusted certificate, unless they claim to have used HTTPS. */
+  /** Also redirects them if the name has a trusted certificate, unless they report that they used HTTPS. */
   readonly autoRedirectsToHttps?: boolean;
   /** If set, the route only holds its address, and responds with 503. */
   readonly skipReason?: string;

@@ -12,27 +12,27 @@ import type { PortKey } from '../../placement/core/ports.ts';
 import { ingressSettingsRecord, routeRecords } from '../records.ts';
 
 /** Something that only one route can have: a name with a path, a host port, a subdomain, or the role of the default route. */
-interface Claim {
+interface Binding {
   /** For example `shop.example.com/api` or `tcp/5432`. */
   readonly what: string;
   /** The field of the request that asks for it. */
   readonly field: 'host' | 'port' | 'default';
 }
 
-/** A claim of `route` that the older route `holder` also makes. */
-export interface Conflict extends Claim {
+/** A binding of `route` that the older route `holder` also has. */
+export interface Conflict extends Binding {
   readonly route: RouteRecord;
   readonly holder: RouteRecord;
 }
 
-/** The routes of all existing apps, with conflicting claims settled. Members with the same catalog have the same table. */
+/** The routes of all existing apps, with conflicting bindings settled. Members with the same catalog have the same table. */
 export interface RouteTable {
   readonly settings: IngressSettings;
   /** Sorted by key. */
   readonly all: readonly RouteRecord[];
   /** The routes that hold their address, oldest first. At most one has `default` set. */
   readonly served: readonly RouteRecord[];
-  /** The route that holds each claim, by `what`. */
+  /** The route that holds each binding, by `what`. */
   readonly holders: ReadonlyMap<string, RouteRecord>;
   /** By the id of the route that lost. */
   readonly conflicts: ReadonlyMap<string, Conflict>;
@@ -40,7 +40,7 @@ export interface RouteTable {
   readonly teams: ReadonlyMap<string, string>;
 }
 
-const DEFAULT_CLAIM: Claim = { what: '(default)', field: 'default' };
+const DEFAULT_BINDING: Binding = { what: '(default)', field: 'default' };
 const LABEL_LENGTH_MAX = 63;
 
 /** Returns `group/app`. */
@@ -64,39 +64,39 @@ export const proxyProtocolPortsOf = ({ proxyProtocolPorts = {} }: IngressSetting
 export const isIngressHost = ({ selector }: IngressSettings, labels: Readonly<Record<string, string>>): boolean =>
   selector.every((constraint) => fitsConstraint(labels, constraint));
 
-const subdomainClaim = (subdomain: string, domain = 'DOMAIN'): string => `${subdomain}.${domain}`;
+const subdomainBinding = (subdomain: string, domain = 'DOMAIN'): string => `${subdomain}.${domain}`;
 
-function claimsOf(route: RouteRecord, domain: string | undefined): Claim[] {
+function bindingsOf(route: RouteRecord, domain: string | undefined): Binding[] {
   const { host, path = '', subdomain } = route;
   const port = hostPortOf(route);
-  const claims: Claim[] = [];
+  const bindings: Binding[] = [];
   if (host !== undefined)
-    claims.push({ what: route.protocol === 'tls' ? `tls/${host}` : `${host}${path}`, field: 'host' });
-  if (subdomain !== undefined) claims.push({ what: subdomainClaim(subdomain, domain), field: 'host' });
-  if (port !== undefined) claims.push({ what: port, field: 'port' });
-  if (route.default === true) claims.push(DEFAULT_CLAIM);
-  return claims;
+    bindings.push({ what: route.protocol === 'tls' ? `tls/${host}` : `${host}${path}`, field: 'host' });
+  if (subdomain !== undefined) bindings.push({ what: subdomainBinding(subdomain, domain), field: 'host' });
+  if (port !== undefined) bindings.push({ what: port, field: 'port' });
+  if (route.default === true) bindings.push(DEFAULT_BINDING);
+  return bindings;
 }
 
-/** Returns the first claim of a route that another route holds. */
+/** Returns the first binding of a route that another route holds. */
 export function conflictOf(
   route: RouteRecord,
   { holders, settings }: Pick<RouteTable, 'holders' | 'settings'>,
 ): Conflict | undefined {
-  for (const claim of claimsOf(route, settings.domain)) {
-    const holder = holders.get(claim.what);
-    if (holder !== undefined && holder.id !== route.id) return { ...claim, route, holder };
+  for (const binding of bindingsOf(route, settings.domain)) {
+    const holder = holders.get(binding.what);
+    if (holder !== undefined && holder.id !== route.id) return { ...binding, route, holder };
   }
   return undefined;
 }
 
-/** Says which route holds the claim, and how to free it. */
+/** Says which route holds the binding, and how to free it. */
 export function describeConflict({ what, field, holder }: Conflict): Message {
   const params = { route: formatRoute(holder), app: serviceOf(holder), id: holder.id };
   return field === 'default' ? msg('ingress.default-taken', params) : msg('ingress.address-taken', { ...params, what });
 }
 
-/** Settles conflicting claims, which arise in a partition: the oldest route wins, then the lowest id. */
+/** Settles conflicting bindings, which arise in a partition: the oldest route wins, then the lowest id. */
 export function settle(all: readonly RouteRecord[], settings: IngressSettings): RouteTable {
   const holders = new Map<string, RouteRecord>();
   const conflicts = new Map<string, Conflict>();
@@ -108,7 +108,7 @@ export function settle(all: readonly RouteRecord[], settings: IngressSettings): 
     if (conflict !== undefined && conflict.field !== 'default') continue;
     const winner = conflict === undefined ? route : { ...route, default: false };
     served.push(winner);
-    for (const { what } of claimsOf(winner, settings.domain)) holders.set(what, winner);
+    for (const { what } of bindingsOf(winner, settings.domain)) holders.set(what, winner);
   }
   return { settings, all, served, holders, conflicts, teams: new Map() };
 }
@@ -153,7 +153,7 @@ export function assignAddress(
     assigned.subdomain =
       [route.subdomain ?? [], base, `${base}-${targetPort}`]
         .flat()
-        .find((label) => label.length <= LABEL_LENGTH_MAX && isFree(subdomainClaim(label, domain))) ?? unique;
+        .find((label) => label.length <= LABEL_LENGTH_MAX && isFree(subdomainBinding(label, domain))) ?? unique;
   }
   const { assignedPort } = route;
   if (assignedPort === undefined ? domain !== undefined && route.internal !== true : isFree(`tcp/${assignedPort}`))

@@ -1,4 +1,4 @@
--- Works out who sent a request, and removes what a client must not claim. nginx's realip module is not used, because it takes one
+-- Works out who sent a request, and removes what a client must not set. nginx's realip module is not used, because it takes one
 -- source for each listener, and a request can come through both the PROXY protocol and X-Forwarded-For.
 local addresses = require("addresses")
 local bit = require("bit")
@@ -92,7 +92,7 @@ local function last_untrusted(forwarded_for, trusted, peer)
 end
 
 --- Returns the scheme that X-Forwarded-Proto names, even if the peer is not trusted.
-function client.claimed_scheme(headers)
+function client.reported_scheme(headers)
   local value = client.header(headers, "x-forwarded-proto")
   return value and ({ http = "http", https = "https", ws = "http", wss = "https" })[value:lower():match("^%a*")]
 end
@@ -114,7 +114,7 @@ function client.identify(ctx, listener, trusted)
   if trusted and addresses.contains(trusted, address) then
     local headers = ctx.headers
     address = last_untrusted(client.header(headers, "x-forwarded-for") or "", trusted, address)
-    scheme = client.claimed_scheme(headers) or scheme
+    scheme = client.reported_scheme(headers) or scheme
     request_id = (client.header(headers, "x-request-id") or ""):match("^[%w._=-]+$")
     if request_id and #request_id > 128 then request_id = nil end
     var.shoal_scheme = scheme

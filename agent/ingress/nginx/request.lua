@@ -53,7 +53,7 @@ local function must_use_https(ctx, route)
   return route.autoRedirectsToHttps
     and not ctx.passthrough
     and certificates.is_trusted(ctx.state, ctx.host)
-    and client.claimed_scheme(ctx.headers) ~= "https"
+    and client.reported_scheme(ctx.headers) ~= "https"
 end
 
 local function strip_prefix(route, target, path)

@@ -14,16 +14,16 @@ local PATH_LENGTH_MAX = 2048
 
 local team_sign_in = { CALLBACK_PATH = "/.well-known/shoal/sign-in" }
 
-local function sign(key, context, claims)
-  return base64.encode_base64url(ngx.hmac_sha1(key, context .. " " .. claims))
+local function sign(key, context, payload)
+  return base64.encode_base64url(ngx.hmac_sha1(key, context .. " " .. payload))
 end
 
 --- Returns the encoded user and the team of a ticket or cookie, if it is valid.
 local function verify(key, context, token)
-  local claims, expiry, user, team, signature = (token or ""):match("^((%d+)%.([%w_-]+)%.([%w_-]*))%.([%w_-]+)$")
-  if not claims or tonumber(expiry) < ngx.time() then return nil end
+  local payload, expiry, user, team, signature = (token or ""):match("^((%d+)%.([%w_-]+)%.([%w_-]*))%.([%w_-]+)$")
+  if not payload or tonumber(expiry) < ngx.time() then return nil end
   -- Both sides are hashed again, so that the time of the comparison says nothing about the right signature.
-  if ngx.hmac_sha1(key, signature) ~= ngx.hmac_sha1(key, sign(key, context, claims)) then return nil end
+  if ngx.hmac_sha1(key, signature) ~= ngx.hmac_sha1(key, sign(key, context, payload)) then return nil end
   return user, team
 end
 
@@ -73,9 +73,9 @@ function team_sign_in.finish(ctx)
   if not user then
     return reply.send(403, "403 Forbidden: this sign-in has expired, or began in another browser. Open the site again.\n")
   end
-  local claims = table.concat({ ngx.time() + MEMBER_LIFE_S, user, team }, ".")
+  local payload = table.concat({ ngx.time() + MEMBER_LIFE_S, user, team }, ".")
   local path = ngx.unescape_uri(var.arg_path or ""):match("^/[!-\255]*$") or "/"
-  local cookie = claims .. "." .. sign(settings.key, "cookie " .. ctx.host, claims)
+  local cookie = payload .. "." .. sign(settings.key, "cookie " .. ctx.host, payload)
   return redirect_with_cookie("https://" .. ctx.host .. path, MEMBER_COOKIE, cookie, MEMBER_LIFE_S)
 end
 

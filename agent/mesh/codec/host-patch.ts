@@ -6,7 +6,7 @@ import { compareVersions } from '../core/records/host-records.ts';
 
 /** A smaller record is sent whole, because a patch would save about one packet. */
 const PATCH_FROM_BYTES = 2_048;
-/** A window of 2 MiB covers two records of the maximum size. It limits the memory that a hostile patch can claim. */
+/** A window of 2 MiB covers two records of the maximum size. It limits the memory that a hostile patch can allocate. */
 const WINDOW_LOG = 21;
 
 type DeltaMessage = Extract<GossipMessage, { type: 'delta' }>;

@@ -82,19 +82,19 @@ export function nextContainerAddress(subnet: string, after: string, taken: Reado
   return undefined;
 }
 
-/** Settles conflicting claims, which arise in a partition. Returns the winner of each claimed value: the oldest claim, then the lowest id. */
-export function winningClaims<C extends { readonly claimedAt: string }>(
-  claims: readonly C[],
-  claimed: (claim: C) => string,
-  idOf: (claim: C) => string,
+/** Settles conflicting allocations, which arise in a partition. Returns the winner of each allocated value: the oldest allocation, then the lowest id. */
+export function winningAllocations<C extends { readonly claimedAt: string }>(
+  allocations: readonly C[],
+  allocated: (allocation: C) => string,
+  idOf: (allocation: C) => string,
 ): ReadonlyMap<string, C> {
   const winners = new Map<string, C>();
-  for (const claim of claims) {
-    const other = winners.get(claimed(claim));
+  for (const allocation of allocations) {
+    const other = winners.get(allocated(allocation));
     const isOlder =
       other === undefined ||
-      (compareText(claim.claimedAt, other.claimedAt) || compareText(idOf(claim), idOf(other))) < 0;
-    if (isOlder) winners.set(claimed(claim), claim);
+      (compareText(allocation.claimedAt, other.claimedAt) || compareText(idOf(allocation), idOf(other))) < 0;
+    if (isOlder) winners.set(allocated(allocation), allocation);
   }
   return winners;
 }

@@ -37,9 +37,9 @@ function phaseOf({ phase, wanted, ready }: AttachedContainer): NetworkContainer[
   return isUp || phase === 'stopping' || phase === 'removing' ? 'stopping' : 'stopped';
 }
 
-/** A host that holds its subnet claim. */
+/** A host that holds a subnet. */
 export interface NetworkHost {
-  readonly claim: SubnetRecord;
+  readonly allocation: SubnetRecord;
   /** The address of its underlay interface. */
   readonly address: string | undefined;
   /**
@@ -87,7 +87,7 @@ export function deployedAttachments(catalog: CatalogView, app: App): readonly Ne
     });
 }
 
-export function peerOf({ claim: { hostId, publicKey, subnet, port }, address, condition }: NetworkHost): Peer {
+export function peerOf({ allocation: { hostId, publicKey, subnet, port }, address, condition }: NetworkHost): Peer {
   const endpoint =
     address === undefined ? {} : { endpoint: `${address.includes(':') ? `[${address}]` : address}:${port}` };
   return { hostId, publicKey, ...endpoint, subnet, isLost: condition === 'lost' };

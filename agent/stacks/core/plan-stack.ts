@@ -172,18 +172,18 @@ function draftOrphans(draft: Draft, { group, document, prune }: PlanInput, befor
   const names = orphans.map(({ name }) => name);
   if (prune !== true && names.length > 0) draft.report('warning', msg('stacks.orphans', { names }));
   if (prune !== true) return { pruned: [], blocking: [] };
-  const claimsOf = (spec: VersionSpec) => [
+  const exclusiveResourcesOf = (spec: VersionSpec) => [
     ...volumeNamesOf(spec),
     ...(spec.ports ?? []).flatMap(({ host }) => host ?? []),
     ...(spec.binds ?? []).map((bind) => bind.split(':')[0] ?? '').filter((path) => Object.hasOwn(before.pins, path)),
   ];
-  const needed = new Set(document.services.flatMap(({ spec }) => claimsOf(spec)));
+  const needed = new Set(document.services.flatMap(({ spec }) => exclusiveResourcesOf(spec)));
   const blocking = orphans
     .filter((app) =>
       app.deployments
         .flatMap(({ version }) => readVersion(draft.view, app, version)?.spec ?? [])
-        .flatMap(claimsOf)
-        .some((claim) => needed.has(claim)),
+        .flatMap(exclusiveResourcesOf)
+        .some((resource) => needed.has(resource)),
     )
     .map(({ name }) => name);
   for (const name of blocking) dropApp(draft, group, name);

@@ -6,7 +6,7 @@ import { accessTokenRecords } from '../../access/records.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 
-/** Makes an actor claim a stack's new networks for the team that owns its group. */
+/** Makes an actor acquire a stack's new networks for the team that owns its group. */
 export function actingFor(view: CatalogView, group: string, actor: Actor): Actor {
   const chosenTeam = ownerOf(view, 'group', group);
   return chosenTeam === undefined ? actor : { ...actor, chosenTeam };

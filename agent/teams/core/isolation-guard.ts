@@ -13,11 +13,11 @@ import { mayUseHost } from '../../hosts/core/hosts.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import { networkRecords } from '../../network/records.ts';
 import { grantRecords, hostRequestRecords } from '../records.ts';
+import { candidateTeamsOf, namedBy } from './acquire-name.ts';
 import { refuseExcesses } from './check-ceilings.ts';
 import { refuseRoute } from './check-route.ts';
 import { refuseForeignNames, refuseSpec } from './check-spec.ts';
 import { refuseDuringUndeploy, refuseResume, refuseStart } from './check-start.ts';
-import { claimantsOf, namedBy } from './claims.ts';
 import { confineNewVersion } from './confinement.ts';
 import { refuseUngranted } from './grants.ts';
 import { domainOf, isFree, ownerWrite } from './names.ts';
@@ -54,8 +54,8 @@ export const isolationGuard: CommandGuard = {
   refuse(command, resource, view, actor) {
     const named = namedBy(resource);
     if (named === undefined) return undefined;
-    // In a dry run, a free name has not been claimed.
-    const team = ownerOf(view, named.kind, named.name) ?? claimantsOf(actor, named.kind)[0];
+    // In a dry run, a free name has not been acquired.
+    const team = ownerOf(view, named.kind, named.name) ?? candidateTeamsOf(actor, named.kind)[0];
     const refused = refuseForAnyone(command, view, team, actor);
     return refused !== undefined || actor.role === 'admin' ? refused : refuseForTeam(command, view, team ?? '', actor);
   },
@@ -70,14 +70,14 @@ export const isolationGuard: CommandGuard = {
       );
     }
     if (command.kind === 'group.put' && ownerOf(view, 'group', command.group) === undefined) {
-      // A dry run has not claimed its new group, but the team's quota must apply to it.
-      const [team] = claimantsOf(context.actor, 'group');
+      // A dry run has not acquired its new group, but the team's quota must apply to it.
+      const [team] = candidateTeamsOf(context.actor, 'group');
       if (team !== undefined && isFree(view, 'group', command.group, team))
         return [ownerWrite({ kind: 'group', name: command.group, team, createdAt: timestamp(context) })];
     }
     if (command.kind !== 'network.create' || ownerOf(view, 'network', command.network) !== undefined) return [];
-    // Only the plan of a stack gets here, because a real command has claimed the name. Its services must be able to join.
-    const [team] = claimantsOf(context.actor, 'network');
+    // Only the plan of a stack gets here, because a real command has acquired the name. Its services must be able to join.
+    const [team] = candidateTeamsOf(context.actor, 'network');
     return team === undefined
       ? []
       : [ownerWrite({ kind: 'network', name: command.network, team, createdAt: timestamp(context) })];

@@ -2,7 +2,7 @@ import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { isName } from '../../../protocol/names.ts';
 import { isDnsName } from '../../../protocol/route-syntax.ts';
 import type { OwnedKind, Ownership } from '../../../protocol/schemas/team.ts';
-import type { ClaimableKind } from '../../../protocol/team-values.ts';
+import type { AcquirableKind } from '../../../protocol/team-values.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import { ownerRecords } from '../../access/records.ts';
 import { appRecords, groupRecords } from '../../apps/records.ts';
@@ -22,7 +22,7 @@ import { copyRecords, volumeRecords } from '../../volumes/records.ts';
 import { usedNameRecords } from '../records.ts';
 
 /** Names with a meaning of their own. A group named `google` could answer DNS queries for `metadata.google.internal`. */
-const reservedNames: Readonly<Record<ClaimableKind, readonly string[]>> = {
+const reservedNames: Readonly<Record<AcquirableKind, readonly string[]>> = {
   group: ['default', 'docker', 'google', 'ec2', 'compute'],
   namespace: ['default', 'library'],
   cluster: ['default'],
@@ -36,7 +36,7 @@ const recordsByKind = {
 };
 
 /** Returns the key of the thing that has a name. */
-export const keyOfNamed = (kind: ClaimableKind, name: string): RecordKey<unknown> => recordsByKind[kind].key(name);
+export const keyOfNamed = (kind: AcquirableKind, name: string): RecordKey<unknown> => recordsByKind[kind].key(name);
 
 /** Checks whether a mesh admin may give a name to a team. */
 export function isOwnable(kind: OwnedKind, name: string): boolean {
@@ -59,8 +59,8 @@ export function isInUse(view: CatalogView, kind: OwnedKind, name: string): boole
   );
 }
 
-/** Checks whether a team may claim a name: it has no owner, and nothing that others left behind would come with it. */
-export function isFree(view: CatalogView, kind: ClaimableKind, name: string, team: string | undefined): boolean {
+/** Checks whether a team may acquire a name: it has no owner, and nothing that others left behind would come with it. */
+export function isFree(view: CatalogView, kind: AcquirableKind, name: string, team: string | undefined): boolean {
   const key = keyOfNamed(kind, name);
   if (ownerOf(view, kind, name) !== undefined || view.get(key) !== undefined) return false;
   if (!isOwnable(kind, name) || reservedNames[kind].includes(name) || isInUse(view, kind, name)) return false;
@@ -74,7 +74,7 @@ export function isFree(view: CatalogView, kind: ClaimableKind, name: string, tea
   );
 }
 
-/** Checks for the events and operations of a group whose use was not recorded. It reads them all, so only a claim calls it. */
+/** Checks for the events and operations of a group whose use was not recorded. It reads them all, so only `acquireName` calls it. */
 export const hasUnrecordedHistory = (view: CatalogView, group: string): boolean =>
   view.get(usedNameRecords.key('group', group)) === undefined &&
   (view.list(operationRecords.prefix()).some(({ value }) => 'group' in value && value.group === group) ||
@@ -95,15 +95,15 @@ export const recordUsedNames = (view: CatalogView, writes: readonly Write[], now
     return isUpdate ? [] : usedNameWrite(kind, name, ownerOf(view, kind, name), nowMs);
   });
 
-/** Returns the writes that take a name from its team. If it was ever used, only `claimant` can claim it again. */
+/** Returns the writes that take a name from its team. If it was ever used, only `keptFor` can acquire it again. */
 export const releaseWrites = (
   view: CatalogView,
   { kind, name }: Ownership,
   nowMs: number,
-  claimant?: string,
+  keptFor?: string,
 ): Write[] => [
   { key: ownerRecords.key(kind, name), value: undefined },
-  ...(view.get(usedNameRecords.key(kind, name)) === undefined ? [] : [usedNameWrite(kind, name, claimant, nowMs)]),
+  ...(view.get(usedNameRecords.key(kind, name)) === undefined ? [] : [usedNameWrite(kind, name, keptFor, nowMs)]),
 ];
 
 export const ownerWrite = (ownership: Ownership): Write => ({

@@ -51,7 +51,7 @@ export function setOwner(
     return refuse('quota-exceeded', msg('teams.too-many-names', { team, max: teamLimits.namesPerTeam }));
 
   const createdAt = timestamp(context);
-  // A team cannot escape an older claim from the other side of a partition by passing the name on.
+  // A team cannot escape an earlier owner from the other side of a partition by passing the name on.
   const ownership = { ...(actor.role === 'admin' ? {} : before), kind, name, team, createdAt };
   const cluster = kind === 'cluster' ? view.get(clusterRecords.key(name)) : undefined;
   const writes: [Write, ...Write[]] = [

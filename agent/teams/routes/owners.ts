@@ -12,7 +12,7 @@ const path = '/v1/owners/:kind/:name';
 const params = Type.Object({ kind: OwnedKind, name: OwnedName });
 const tags = ['teams'];
 
-/** Registers the routes that claim, transfer and release names. */
+/** Registers the routes that acquire, transfer and release names. */
 export const ownerRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
   app.post(
     '/v1/teams/:team/claims',

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { OwnedKind, Ownership } from '../../../protocol/schemas/team.ts';
-import { claimableKinds, ownedKinds } from '../../../protocol/team-values.ts';
+import { acquirableKinds, ownedKinds } from '../../../protocol/team-values.ts';
 import { call } from '../../api/client.ts';
 import { teamText } from '../../text/team-text.ts';
 import { t } from '../../text/text.ts';
@@ -73,7 +73,7 @@ function AddDialog({ team: { name: team } }: TeamProps) {
       <ChoiceField
         label={teamText('kind')}
         value={kind}
-        choices={(isMeshAdmin() ? ownedKinds : claimableKinds).map((value) => ({
+        choices={(isMeshAdmin() ? ownedKinds : acquirableKinds).map((value) => ({
           value,
           label: teamText(`kind.${value}`),
         }))}

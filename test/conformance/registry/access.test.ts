@@ -42,7 +42,7 @@ beforeEach(async () => {
       actors.set(`${team}-${role}`, { id: role, role: 'member', teams: [{ team, role }] });
   world.backend.gate = new RegistryGate({
     records: { get: <T>(key: string) => records.get(key) as T | undefined, list: () => [] },
-    accounts: { actorOf: (token) => actors.get(token), signIn, isPasswordEnough: () => true, claim: async () => {} },
+    accounts: { actorOf: (token) => actors.get(token), signIn, isPasswordEnough: () => true, acquire: async () => {} },
   });
 });
 afterEach(() => world.dispose());

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { planTicks } from '../../../agent/apps/core/cron/ticks.ts';
-import { isClaimWon, type Vote, voteOn, votersOf } from '../../../agent/apps/core/cron/votes.ts';
+import { isVoteWon, type Vote, voteOn, votersOf } from '../../../agent/apps/core/cron/votes.ts';
 import { runsOf, runWrite } from '../../../agent/apps/core/runs.ts';
 import { surplusRuns } from '../../../agent/jobs/core/run-progress.ts';
 import type { HostId } from '../../../protocol/ids.ts';
@@ -109,19 +109,19 @@ describe('ticks', () => {
   });
 });
 
-describe('the claim of a tick', () => {
+describe('the vote on a tick', () => {
   const known = { revision: 'b', lastTickMs: 1 };
   it.each([
     [{}, undefined, 'granted'],
-    [{}, { tickMs: 2, claimant: hostA }, 'granted'],
-    [{}, { tickMs: 1, claimant: hostB }, 'granted'],
-    [{}, { tickMs: 2, claimant: hostB }, 'taken'],
-    [{}, { tickMs: 3, claimant: hostA }, 'taken'],
-    [{ tickMs: undefined }, { tickMs: 2, claimant: hostB }, 'granted'],
+    [{}, { tickMs: 2, candidate: hostA }, 'granted'],
+    [{}, { tickMs: 1, candidate: hostB }, 'granted'],
+    [{}, { tickMs: 2, candidate: hostB }, 'taken'],
+    [{}, { tickMs: 3, candidate: hostA }, 'taken'],
+    [{ tickMs: undefined }, { tickMs: 2, candidate: hostB }, 'granted'],
     [{ lastTickMs: 0 }, undefined, 'stale'],
     [{ revision: 'a' }, undefined, 'stale'],
   ])('%j after the vote %j is %s', (change, granted, vote) => {
-    expect(voteOn({ ...known, tickMs: 2, claimant: hostA, ...change }, known, granted)).toBe(vote);
+    expect(voteOn({ ...known, tickMs: 2, candidate: hostA, ...change }, known, granted)).toBe(vote);
   });
 
   const three = [hostA, hostB, hostC];
@@ -150,7 +150,7 @@ describe('the claim of a tick', () => {
     [['granted', 'taken', 'taken'], false],
     [['granted', 'granted', 'stale'], false],
   ])('with the votes %j of three members wins: %s', (votes, isWon) => {
-    expect(isClaimWon(hostA, three, new Map(votes.map((vote, index) => [three[index] ?? hostA, vote])))).toBe(isWon);
+    expect(isVoteWon(hostA, three, new Map(votes.map((vote, index) => [three[index] ?? hostA, vote])))).toBe(isWon);
   });
 });
 

@@ -49,7 +49,7 @@ describe('adding a route', () => {
     for (const { key, value } of world.list('routes/')) expect(validateRecord(key, value)).toBeUndefined();
   });
 
-  it('again changes only what is given, and keeps the age of its claim', () => {
+  it('again changes only what is given, and keeps the age of its binding', () => {
     const world = worldWithApps();
     const first = add(world, 'shop', 'a.test:80', { options: { sticky: true, fallback: { status: 503 } } });
     expect(add(world, 'shop', 'a.test:80')).toEqual(first);
@@ -113,7 +113,7 @@ describe('a route without a name', () => {
   });
 });
 
-it('of conflicting claims the oldest wins, in any order, and losing the default role does not cost a route its name', () => {
+it('of conflicting bindings the oldest wins, in any order, and losing the default role does not cost a route its name', () => {
   const oldest = { ...add(worldWithApps(), 'shop', 'a.test:80', { default: true }), createdAt: '2029' };
   const sameName = add(worldWithApps(), 'blog', 'a.test:80');
   const alsoDefault = add(worldWithApps(), 'blog', 'b.test:80', { default: true });

@@ -5,7 +5,7 @@ import {
   nextContainerAddress,
   serviceRangeOf,
   subnetPrefixLengthOf,
-  winningClaims,
+  winningAllocations,
 } from '../../../agent/network/core/address-plan.ts';
 import { contains, gatewayOf, overlaps } from '../../../protocol/ipv4.ts';
 
@@ -68,15 +68,15 @@ describe('the address plan', () => {
     );
   });
 
-  it('gives a contested value to the oldest claim, then to the lowest id, in any order', () => {
-    const claims = [
+  it('gives a contested value to the oldest allocation, then to the lowest id, in any order', () => {
+    const allocations = [
       { id: 'a', value: 'x', claimedAt: '2030-01-02' },
       { id: 'c', value: 'x', claimedAt: '2030-01-01' },
       { id: 'b', value: 'x', claimedAt: '2030-01-01' },
     ];
-    for (const order of [claims, claims.toReversed()]) {
+    for (const order of [allocations, allocations.toReversed()]) {
       expect(
-        winningClaims(
+        winningAllocations(
           order,
           ({ value }) => value,
           ({ id }) => id,

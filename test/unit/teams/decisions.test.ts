@@ -17,7 +17,7 @@ import type { RouteRequest } from '../../../protocol/schemas/route.ts';
 import type { OwnedKind } from '../../../protocol/schemas/team.ts';
 import { teamLimits } from '../../../protocol/schemas/team-requests.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
-import type { ClaimableKind, Privilege } from '../../../protocol/team-values.ts';
+import type { AcquirableKind, Privilege } from '../../../protocol/team-values.ts';
 import { hostB, newWorld, type World } from '../../framework/model-world.ts';
 
 const web = { group: 'red', app: 'web' };
@@ -37,7 +37,7 @@ const give = (type: OwnedKind, name: string, team: string, from: string | null =
   team,
   from,
 });
-const claim = (type: ClaimableKind, name: string): Command => ({ kind: 'owner.claim', type, name, team: 'red' });
+const claim = (type: AcquirableKind, name: string): Command => ({ kind: 'owner.claim', type, name, team: 'red' });
 const grant = (cluster: string, ...privileges: Privilege[]): Command => ({
   kind: 'grant.set',
   ...grantRecordOf({ team: 'red', cluster, privileges }),

@@ -22,7 +22,7 @@ export interface TickPlan {
   /** The runs that record ticks, oldest first. Only the last one can be pending. */
   readonly runs: readonly Run[];
   readonly writes: readonly Write[];
-  /** The tick that starts a run, which must be claimed before the writes are applied. */
+  /** The tick that starts a run, which needs a majority vote before the writes are applied. */
   readonly startsTickMs?: number;
   /** When to plan again. Absent if there is no next tick. */
   readonly waitMs?: number;

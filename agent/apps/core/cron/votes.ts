@@ -6,13 +6,13 @@ import { rank } from '../../../mesh/core/rendezvous.ts';
 /** In a larger mesh only this many members vote, so that the cost of a tick does not grow with the mesh. */
 const VOTERS_MAX = 32;
 
-/** `taken`: the voter gave the tick to another member. `stale`: the voter has newer records of the cron job than the claimant. */
+/** `taken`: the voter gave the tick to another member. `stale`: the voter has newer records of the cron job than the candidate. */
 export type Vote = 'granted' | 'taken' | 'stale';
 
 /** The tick that a member has voted on, and for whom. */
 export interface GrantedTick {
   readonly tickMs: number;
-  readonly claimant: HostId;
+  readonly candidate: HostId;
 }
 
 /** What a member knows about a cron job: the revision of its app record, and its last recorded tick. */
@@ -21,18 +21,18 @@ export interface CronKnowledge {
   readonly lastTickMs: number;
 }
 
-/** Decides a member's vote. Each tick goes to one claimant only. Without `tickMs`, the claimant only asks whether it is up to date. */
+/** Decides a member's vote. Each tick goes to one candidate only. Without `tickMs`, the candidate only asks whether it is up to date. */
 export function voteOn(
-  claim: CronKnowledge & { readonly tickMs?: number | undefined; readonly claimant: HostId },
+  request: CronKnowledge & { readonly tickMs?: number | undefined; readonly candidate: HostId },
   own: CronKnowledge,
   granted: GrantedTick | undefined,
 ): Vote {
-  if (own.lastTickMs > claim.lastTickMs || own.revision > claim.revision) return 'stale';
-  if (claim.tickMs === undefined || granted === undefined || claim.tickMs > granted.tickMs) return 'granted';
-  return claim.tickMs === granted.tickMs && claim.claimant === granted.claimant ? 'granted' : 'taken';
+  if (own.lastTickMs > request.lastTickMs || own.revision > request.revision) return 'stale';
+  if (request.tickMs === undefined || granted === undefined || request.tickMs > granted.tickMs) return 'granted';
+  return request.tickMs === granted.tickMs && request.candidate === granted.candidate ? 'granted' : 'taken';
 }
 
-/** The mesh as the claimant sees it. */
+/** The mesh as the candidate sees it. */
 export interface Electorate {
   readonly self: HostId;
   readonly members: readonly HostId[];
@@ -56,8 +56,8 @@ export function votersOf(
   return counted.length <= VOTERS_MAX ? counted : rank(key, alive, VOTERS_MAX);
 }
 
-/** Checks whether a claim has won. Members that did not respond have no vote in the map. */
-export function isClaimWon(self: HostId, voters: readonly HostId[], votes: ReadonlyMap<HostId, Vote>): boolean {
+/** Checks whether a candidate has won. Members that did not respond have no vote in the map. */
+export function isVoteWon(self: HostId, voters: readonly HostId[], votes: ReadonlyMap<HostId, Vote>): boolean {
   if (votes.get(self) !== 'granted' || [...votes.values()].includes('stale')) return false;
   return isMajority(self, voters, new Set(voters.filter((hostId) => votes.get(hostId) === 'granted')));
 }

@@ -79,7 +79,7 @@ export function setStatus(
 
 /**
  * Applies a liveness update. `isCurrent` is false if the update is outdated and must not be forwarded. Another member's
- * claim about this member is not forwarded either: a refutation is broadcast instead.
+ * report about this member is not forwarded either: a refutation is broadcast instead.
  */
 export function applyUpdate(
   state: MembershipState,
@@ -102,7 +102,7 @@ export function applyUpdate(
 }
 
 /**
- * Refutes, with a higher incarnation, a claim that this member is suspect or dead or an update from a previous run. A
+ * Refutes, with a higher incarnation, a report that this member is suspect or dead or an update from a previous run. A
  * death is reported to the services even if it is already refuted, because others may have acted on it.
  */
 function refute(state: MembershipState, update: LivenessUpdate): MembershipEffect[] {

@@ -129,7 +129,10 @@ async function growMesh(
   const first = <T>(list: readonly { value: T }[]): T => list[0]?.value ?? assert.fail('a record is missing');
   const { versionIds: _, ...app } = first(catalog.list(appRecords.prefix()));
   const [version, route] = [first(catalog.list(versionRecords.prefix())), first(catalog.list(routeRecords.prefix()))];
-  const [member, claim] = [first(catalog.list(memberRecords.prefix())), first(catalog.list(subnetRecords.prefix()))];
+  const [member, allocation] = [
+    first(catalog.list(memberRecords.prefix())),
+    first(catalog.list(subnetRecords.prefix())),
+  ];
   const { range = '', serviceRange = '' } = dataplane.state ?? {};
 
   // The other hosts count as alive without being probed.
@@ -139,7 +142,7 @@ async function growMesh(
   dataplane.probe = async () => ({ isReachable: true });
 
   const writes: Write[] = [];
-  const taken = new Set([claim.subnet]);
+  const taken = new Set([allocation.subnet]);
   const records = Array.from({ length: HOSTS - 1 }, (_, number) => {
     const { hostId } = new FakeIdentity(`other/${number}`);
     const subnet = chooseSubnet(range, hostId, taken) ?? '';
@@ -147,7 +150,7 @@ async function growMesh(
     const publicKey = randomBytes(32).toString('base64');
     writes.push(
       { key: memberRecords.key(hostId), value: { ...member, hostId, name: `other${number}`, addresses: [] } },
-      { key: subnetRecords.key(hostId), value: { ...claim, hostId, subnet, publicKey } },
+      { key: subnetRecords.key(hostId), value: { ...allocation, hostId, subnet, publicKey } },
     );
     const containers = [];
     for (let index = number; index < APPS * REPLICAS; index += HOSTS - 1) {
@@ -173,7 +176,7 @@ async function growMesh(
     writes.push(
       { key: appRecords.key(group, name), value: { ...app, name, uid: name, deployments } },
       { key: versionRecords.key(group, name, 1), value: { ...version, ...own } },
-      { key: serviceAddressRecords.key(group, name), value: { ...own, address, claimedAt: claim.claimedAt } },
+      { key: serviceAddressRecords.key(group, name), value: { ...own, address, claimedAt: allocation.claimedAt } },
       { key: routeRecords.key(group, name, id), value: { ...route, ...own, id, path: `/${name}` } },
     );
   }

@@ -1,15 +1,15 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import type { ClaimableKind } from '../../protocol/team-values.ts';
+import type { AcquirableKind } from '../../protocol/team-values.ts';
 import type { CommandContext } from '../catalog/api.ts';
 import type { CommandRunner } from '../catalog/command-runner.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
-import { claimantsOf, type NamedThing } from './core/claims.ts';
+import { candidateTeamsOf, type NamedThing } from './core/acquire-name.ts';
 import { isFree } from './core/names.ts';
 
 /** Gives a free name to the team of the first user who creates something under it. */
-export class NameClaims {
+export class NameOwnership {
   readonly #records: CatalogView;
   readonly #runner: Pick<CommandRunner, 'submit'>;
 
@@ -19,12 +19,12 @@ export class NameClaims {
   }
 
   /**
-   * Returns the team that would get a name, or undefined if the actor cannot claim it.
+   * Returns the team that would get a name, or undefined if the actor cannot acquire it.
    *
    * @throws ShoalError invalid-request if the actor must choose a team, forbidden if it chose one that it cannot act for
    */
   teamFor(actor: Actor, { kind, name }: NamedThing): string | undefined {
-    const teams = claimantsOf(actor, kind).filter((team) => isFree(this.#records, kind, name, team));
+    const teams = candidateTeamsOf(actor, kind).filter((team) => isFree(this.#records, kind, name, team));
     if (teams.length > 1) throw new ShoalError('invalid-request', msg('teams.choose-team', { kind, name, teams }));
     const { chosenTeam: team } = actor;
     if (teams.length === 0 && team !== undefined && isFree(this.#records, kind, name, team))
@@ -32,8 +32,8 @@ export class NameClaims {
     return teams[0];
   }
 
-  /** Claims a name if the actor can. Check access afterwards. @throws ShoalError conflict if another team was faster, quota-exceeded */
-  async claim(kind: ClaimableKind, name: string, { actor, signal }: CommandContext): Promise<void> {
+  /** Acquires a name if the actor can. Check access afterwards. @throws ShoalError conflict if another team was faster, quota-exceeded */
+  async acquire(kind: AcquirableKind, name: string, { actor, signal }: CommandContext): Promise<void> {
     const team = this.teamFor(actor, { kind, name });
     if (team !== undefined)
       await this.#runner.submit({ kind: 'owner.claim', type: kind, name, team }, { actor, signal });

@@ -8,10 +8,10 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import { evictionRecords, memberRecords, networkSettingsRecord } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Emitter } from '../lib/emitter.ts';
-import { chooseSubnet, winningClaims } from './core/address-plan.ts';
+import { chooseSubnet, winningAllocations } from './core/address-plan.ts';
 import { subnetRecords } from './records.ts';
 
-export interface SubnetClaimsDeps {
+export interface SubnetAllocatorDeps {
   readonly hostId: HostId;
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'isMember' | 'nameOf'>;
@@ -25,13 +25,13 @@ export interface SubnetClaimsDeps {
 export const rangeOf = (catalog: Pick<Catalog, 'get'>): string =>
   catalog.get(networkSettingsRecord.key())?.value.range ?? DEFAULT_NETWORK_RANGE;
 
-/** Reads the subnets of all hosts, and maintains the claim of this one. */
-export class SubnetClaims {
+/** Reads the subnets of all hosts, and maintains the allocation of this one. */
+export class SubnetAllocator {
   readonly changed = new Emitter();
-  readonly #deps: SubnetClaimsDeps;
+  readonly #deps: SubnetAllocatorDeps;
   #winners: ReadonlyMap<string, SubnetRecord> | undefined;
 
-  constructor(deps: SubnetClaimsDeps) {
+  constructor(deps: SubnetAllocatorDeps) {
     this.#deps = deps;
     deps.catalog.onChange((keys) => {
       if (!keys.some((key) => subnetRecords.owns(key) || memberRecords.owns(key) || evictionRecords.owns(key))) return;
@@ -40,10 +40,10 @@ export class SubnetClaims {
     });
   }
 
-  /** Returns the claim that holds each subnet. The subnet of an evicted host is free again. */
+  /** Returns the allocation that holds each subnet. The subnet of an evicted host is free again. */
   winners(): ReadonlyMap<string, SubnetRecord> {
     const { catalog, view } = this.#deps;
-    this.#winners ??= winningClaims(
+    this.#winners ??= winningAllocations(
       catalog.list(subnetRecords.prefix()).flatMap(({ value }) => (view.isMember(value.hostId) ? value : [])),
       ({ subnet }) => subnet,
       ({ hostId }) => hostId,
@@ -52,7 +52,7 @@ export class SubnetClaims {
   }
 
   /**
-   * Makes sure that this host holds a subnet, and that its claim has the current tunnel settings.
+   * Makes sure that this host holds a subnet, and that its allocation has the current tunnel settings.
    *
    * @throws ShoalError not-ready, or quota-exceeded if no subnet is free
    */
@@ -67,12 +67,12 @@ export class SubnetClaims {
     }
     if (!isReady()) throw new ShoalError('not-ready', msg('network.no-subnet-yet'));
     const range = rangeOf(catalog);
-    // After a restore, hosts that are not members yet have claims too. Their subnets are used last.
-    const claimed = catalog
+    // After a restore, hosts that are not members yet have allocations too. Their subnets are used last.
+    const allocated = catalog
       .list(subnetRecords.prefix())
       .flatMap(({ value }) => (catalog.get(evictionRecords.key(value.hostId)) ? [] : value.subnet));
     const subnet =
-      chooseSubnet(range, hostId, new Set(claimed)) ?? chooseSubnet(range, hostId, new Set(winners.keys()));
+      chooseSubnet(range, hostId, new Set(allocated)) ?? chooseSubnet(range, hostId, new Set(winners.keys()));
     if (subnet === undefined) throw new ShoalError('quota-exceeded', msg('network.subnets-exhausted', { range }));
     if (winner !== undefined) {
       const names = { host: view.nameOf(hostId), winner: view.nameOf(winner.hostId) };
@@ -85,10 +85,10 @@ export class SubnetClaims {
     return this.#write({ hostId, subnet, claimedAt: new Date(clock.nowMs()).toISOString(), ...tunnel });
   }
 
-  /** Only this host writes its claim, so the write needs no steward. */
-  async #write(claim: SubnetRecord): Promise<SubnetRecord> {
+  /** Only this host writes its allocation, so the write needs no steward. */
+  async #write(allocation: SubnetRecord): Promise<SubnetRecord> {
     const { catalog } = this.#deps;
-    await catalog.commit(catalog.draft([{ key: subnetRecords.key(claim.hostId), value: claim }]));
-    return claim;
+    await catalog.commit(catalog.draft([{ key: subnetRecords.key(allocation.hostId), value: allocation }]));
+    return allocation;
   }
 }

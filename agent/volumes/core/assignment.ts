@@ -5,7 +5,7 @@ import { mustRestore } from './deletions.ts';
 import type { HostStates } from './locations.ts';
 
 /** A host's offer of an empty Docker volume as the first copy of a volume. */
-export interface Claim {
+export interface VolumeAssignment {
   /** The record to write if the volume does not exist yet. */
   readonly volume: VolumeRecord;
   readonly copy: VolumeCopy;
@@ -14,10 +14,14 @@ export interface Claim {
 }
 
 /**
- * Grants a claim if the volume has no data anywhere, and otherwise returns no writes. An empty copy for an image's `VOLUME` is
+ * Assigns a volume to a host if it has no data anywhere, and otherwise returns no writes. An empty copy for an image's `VOLUME` is
  * given up only if its host is lost: a live host deletes it after its container has stopped, unless that left data in it.
  */
-export function decideClaim(view: CatalogView, { volume, copy, isJob }: Claim, stateOf: HostStates): Write[] {
+export function decideAssignment(
+  view: CatalogView,
+  { volume, copy, isJob }: VolumeAssignment,
+  stateOf: HostStates,
+): Write[] {
   const { group, name } = volume;
   const record = readVolume(view, group, name) ?? volume;
   if (record.nfs !== undefined || runningOperationOf(view, record) !== undefined) return [];

@@ -3,7 +3,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Ownership } from '../../../protocol/schemas/team.ts';
 import { teamLimits } from '../../../protocol/schemas/team-requests.ts';
-import type { ClaimableKind } from '../../../protocol/team-values.ts';
+import type { AcquirableKind } from '../../../protocol/team-values.ts';
 import { may } from '../../access/core/access.ts';
 import { roleAllows } from '../../access/core/roles.ts';
 import { ownerRecords, teamRecords } from '../../access/records.ts';
@@ -22,10 +22,10 @@ import { usedNameRecords } from '../records.ts';
 import { hasUnrecordedHistory, isFree, isInUse, ownedBy, ownerWrite, releaseWrites } from './names.ts';
 import { accept, noSuchTeam } from './teams.ts';
 
-/** At a team's limit, a new claim replaces an unused one that is at least this old. */
-const UNUSED_CLAIM_MS = 86_400_000;
+/** At a team's limit, a new name replaces an unused one that is at least this old. */
+const UNUSED_NAME_MS = 86_400_000;
 
-/** The action that a role must allow in order to claim a name. */
+/** The action that a role must allow in order to acquire a name. */
 const creatingActions = {
   group: 'group.put',
   namespace: 'image.push',
@@ -34,7 +34,7 @@ const creatingActions = {
 } as const;
 
 /** The actions that create a name, and those that a deploy or its dry run performs before the group exists. */
-const claimingActions = new Set<AccessAction>([
+const acquiringActions = new Set<AccessAction>([
   'group.put',
   'cluster.put',
   'network.create',
@@ -50,7 +50,7 @@ const claimingActions = new Set<AccessAction>([
 ]);
 
 export interface NamedThing {
-  readonly kind: ClaimableKind;
+  readonly kind: AcquirableKind;
   readonly name: string;
 }
 
@@ -62,12 +62,12 @@ export function namedBy(resource: Resource): NamedThing | undefined {
   return name === undefined ? undefined : { kind, name };
 }
 
-/** Returns the name that an action claims if it is free. */
-export const claimedBy = (action: AccessAction, resource: Resource): NamedThing | undefined =>
-  claimingActions.has(action) ? namedBy(resource) : undefined;
+/** Returns the name that an action acquires if it is free. */
+export const acquiredBy = (action: AccessAction, resource: Resource): NamedThing | undefined =>
+  acquiringActions.has(action) ? namedBy(resource) : undefined;
 
-/** Returns the teams for which an actor could claim a name. A mesh admin claims only for a team that it has chosen. */
-export function claimantsOf({ role, scope, teams = [], chosenTeam }: Actor, kind: ClaimableKind): string[] {
+/** Returns the teams for which an actor could acquire a name. A mesh admin acquires names only for a team that it has chosen. */
+export function candidateTeamsOf({ role, scope, teams = [], chosenTeam }: Actor, kind: AcquirableKind): string[] {
   if (scope === 'registry' && kind !== 'namespace') return [];
   if (role === 'admin') return chosenTeam === undefined ? [] : [chosenTeam];
   return teams.flatMap((each) =>
@@ -75,8 +75,8 @@ export function claimantsOf({ role, scope, teams = [], chosenTeam }: Actor, kind
   );
 }
 
-/** Gives a free name to a team. Claiming a name that the team already owns changes nothing. */
-export function claimName(
+/** Gives a free name to a team. Acquiring a name that the team already owns changes nothing. */
+export function acquireName(
   { type: kind, name, team }: CommandOf<'owner.claim'>,
   view: CatalogView,
   context: DecideContext,
@@ -98,7 +98,7 @@ export function claimName(
     (each) =>
       each.name !== team &&
       each.claimedAt !== undefined &&
-      Date.parse(each.claimedAt) + UNUSED_CLAIM_MS <= context.nowMs &&
+      Date.parse(each.claimedAt) + UNUSED_NAME_MS <= context.nowMs &&
       !isInUse(view, kind, each.name),
   );
   if (unused === undefined) return refuse('quota-exceeded', msg('teams.too-many-names', { team, max }));
@@ -106,7 +106,7 @@ export function claimName(
 }
 
 /** Returns the write that gives a name back to its first owner, if both sides of a partition took it. */
-export function settleClaim(view: CatalogView, { kind, name, team, claimedAt }: Ownership): Write[] {
+export function settleOwnership(view: CatalogView, { kind, name, team, claimedAt }: Ownership): Write[] {
   if (claimedAt === undefined) return [];
   const key = ownerRecords.key(kind, name);
   const usedKey = usedNameRecords.key(kind, name);

@@ -11,27 +11,27 @@ import type { MeshView } from '../../hosts/mesh-view.ts';
 import type { Calls } from '../../mesh/calls.ts';
 import { defineCall } from '../../mesh/define-call.ts';
 import { lastTickMs } from '../core/cron/ticks.ts';
-import { type CronKnowledge, type GrantedTick, isClaimWon, type Vote, voteOn, votersOf } from '../core/cron/votes.ts';
+import { type CronKnowledge, type GrantedTick, isVoteWon, type Vote, voteOn, votersOf } from '../core/cron/votes.ts';
 import { appRecords, runRecords } from '../records.ts';
 
 /** Above this number of cron jobs, the vote that was cast longest ago is forgotten. */
 const GRANTS_MAX = 20_000;
 
-const Claim = Type.Object({
+const VoteRequest = Type.Object({
   group: Name,
   app: AppName,
   revision: Type.String({ maxLength: 128 }),
   lastTickMs: LastTick.properties.tickMs,
   tickMs: Type.Optional(LastTick.properties.tickMs),
 });
-type Claim = Type.Static<typeof Claim>;
+type VoteRequest = Type.Static<typeof VoteRequest>;
 const voteCall = defineCall('cron.claim', {
-  request: Claim,
+  request: VoteRequest,
   response: Type.Enum(['granted', 'taken', 'stale']),
   timeoutMs: 1_500,
 });
 
-export interface TickClaimsDeps {
+export interface TickVotesDeps {
   readonly calls: Calls;
   readonly catalog: Pick<Catalog, 'get' | 'list' | 'record'>;
   readonly view: Pick<MeshView, 'memberIds' | 'aliveIds' | 'conditions'>;
@@ -41,23 +41,23 @@ export interface TickClaimsDeps {
  * Lets only one member fire a tick. The catalog alone cannot ensure that: a steward may be cut off without knowing it yet, or be
  * back from a partition with old records. So the steward first asks the members, and each of them grants a tick only once.
  */
-export class TickClaims {
-  readonly #deps: TickClaimsDeps;
+export class TickVotes {
+  readonly #deps: TickVotesDeps;
   /** This member's last vote for each cron job, oldest first. */
   readonly #granted = new Map<string, GrantedTick>();
 
-  constructor(deps: TickClaimsDeps) {
+  constructor(deps: TickVotesDeps) {
     this.#deps = deps;
-    deps.calls.serve(voteCall, (claim, { from }) => this.#vote(from, claim));
+    deps.calls.serve(voteCall, (request, { from }) => this.#vote(from, request));
   }
 
   /** Returns whether a majority confirms that this member is up to date, and grants it the tick if one is given. */
-  async claim(app: App, tickMs: number | undefined, signal: AbortSignal): Promise<boolean> {
+  async win(app: App, tickMs: number | undefined, signal: AbortSignal): Promise<boolean> {
     const { calls } = this.#deps;
     const names = { group: app.group, app: app.name };
-    const claim: Claim = { ...names, ...this.#knowledgeOf(names), ...(tickMs === undefined ? {} : { tickMs }) };
-    const ownVote = () => this.#vote(calls.hostId, claim);
-    return this.#poll(app, ownVote, (hostId) => calls.call(hostId, voteCall, claim, { signal }));
+    const request: VoteRequest = { ...names, ...this.#knowledgeOf(names), ...(tickMs === undefined ? {} : { tickMs }) };
+    const ownVote = () => this.#vote(calls.hostId, request);
+    return this.#poll(app, ownVote, (hostId) => calls.call(hostId, voteCall, request, { signal }));
   }
 
   /**
@@ -95,21 +95,21 @@ export class TickClaims {
       }
     };
     await Promise.all(voters.filter((hostId) => hostId !== self && alive.includes(hostId)).map(collect));
-    return isClaimWon(self, voters, votes);
+    return isVoteWon(self, voters, votes);
   }
 
-  #vote(claimant: HostId, claim: Claim): Vote {
-    const key = appRecords.key(claim.group, claim.app);
-    const vote = voteOn({ ...claim, claimant }, this.#knowledgeOf(claim), this.#granted.get(key));
-    if (vote !== 'granted' || claim.tickMs === undefined) return vote;
+  #vote(candidate: HostId, request: VoteRequest): Vote {
+    const key = appRecords.key(request.group, request.app);
+    const vote = voteOn({ ...request, candidate }, this.#knowledgeOf(request), this.#granted.get(key));
+    if (vote !== 'granted' || request.tickMs === undefined) return vote;
     this.#granted.delete(key);
-    this.#granted.set(key, { tickMs: claim.tickMs, claimant });
+    this.#granted.set(key, { tickMs: request.tickMs, candidate });
     const [oldest] = this.#granted.keys();
     if (oldest !== undefined && this.#granted.size > GRANTS_MAX) this.#granted.delete(oldest);
     return vote;
   }
 
-  #knowledgeOf({ group, app }: Pick<Claim, 'group' | 'app'>): CronKnowledge {
+  #knowledgeOf({ group, app }: Pick<VoteRequest, 'group' | 'app'>): CronKnowledge {
     const { catalog } = this.#deps;
     const revision = catalog.record(appRecords.key(group, app))?.hlc ?? '';
     return { revision, lastTickMs: lastTickMs(catalogViewOf(catalog), group, app) };
