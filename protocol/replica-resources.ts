@@ -17,8 +17,8 @@ export function peakOf(spec: ReplicaResources, amountOf: (container: Resources) 
 }
 
 /** Returns the memory and CPU that a host reserves for a replica, given its resolved spec. */
-export const replicaReservationOf = (spec: ReplicaResources): { memoryBytes: number; cpuMilli: number } => ({
-  memoryBytes: peakOf(spec, reservationOf),
+export const replicaReservationOf = (spec: ReplicaResources): { memoryReservationBytes: number; cpuMilli: number } => ({
+  memoryReservationBytes: peakOf(spec, reservationOf),
   cpuMilli: peakOf(spec, ({ cpuMilli = 0 }) => cpuMilli),
 });
 

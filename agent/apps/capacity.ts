@@ -53,7 +53,7 @@ export function capacityOf(deps: CapacityDeps, request: CapacityRequest, version
     limits.containersPerHost,
   );
   return {
-    memoryBytes: requirement.memoryBytes,
+    memoryBytes: requirement.memoryReservationBytes,
     cpuMilli: requirement.cpuMilli,
     cluster,
     total: capacities.reduce((sum, { replicas }) => sum + replicas, 0),
@@ -83,7 +83,7 @@ function requirementFor(
   }
   const { memoryBytes, cpuMilli = 0 } = request;
   const anonymous = { group: '', app: '', appUid: '', image: '', ports: [] };
-  return { ...anonymous, cluster, memoryBytes, cpuMilli, constraints: [...selector] };
+  return { ...anonymous, cluster, memoryReservationBytes: memoryBytes, cpuMilli, constraints: [...selector] };
 }
 
 const notFound = (message: Message, pointer: string): ShoalError =>

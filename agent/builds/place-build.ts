@@ -54,7 +54,7 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
     maxPerHost: BUILDS_PER_HOST_MAX + Number(isDivided && build.team === undefined),
     cluster,
     image: `shoal-build:${build.id}`,
-    memoryBytes: limits.memoryBytes,
+    memoryReservationBytes: limits.memoryBytes,
     cpuMilli: limits.cpuMilli,
     ports: [],
     constraints,

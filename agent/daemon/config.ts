@@ -66,7 +66,11 @@ export interface AgentConfig {
   /** Whether the first admin token outlives the eviction of its host. It is used only when a mesh is created. */
   readonly isAdminTokenShared: boolean;
   /** Overrides of the detected capacity. `cpuMilli` is in thousandths of a core. */
-  readonly capacity: { readonly memoryBytes?: number; readonly cpuMilli?: number; readonly reserveBytes?: number };
+  readonly capacity: {
+    readonly memoryCapacityBytes?: number;
+    readonly cpuMilli?: number;
+    readonly reserveBytes?: number;
+  };
   readonly labels: Readonly<Record<string, string>>;
   readonly zone: string;
   /** The range from which host ports are assigned automatically. */
@@ -132,7 +136,7 @@ export function readConfig(
     releaseKey: flags.releaseKey,
     isAdminTokenShared: env.SHOAL_SHARED_ADMIN_TOKEN === 'on',
     capacity: {
-      ...present('memoryBytes', readSize(env, 'SHOAL_MEMORY')),
+      ...present('memoryCapacityBytes', readSize(env, 'SHOAL_MEMORY')),
       ...present('cpuMilli', readCpu(env, 'SHOAL_CPU')),
       ...present('reserveBytes', readSize(env, 'SHOAL_RESERVE_MEMORY')),
     },

@@ -126,9 +126,9 @@ export class FakeEngine implements Engine {
   }
 
   /** Simulates `docker update --memory`. */
-  limit(engineId: string, memoryBytes: number): void {
+  limit(engineId: string, memoryLimitBytes: number): void {
     const entry = this.#get(engineId);
-    entry.container = { ...entry.container, memoryBytes };
+    entry.container = { ...entry.container, memoryLimitBytes };
     this.#emit(entry, 'update');
   }
 
@@ -328,7 +328,7 @@ export class FakeEngine implements Engine {
 
   create(request: CreateContainer, signal: AbortSignal): Promise<string> {
     return this.#call('create', this.#options.createMs ?? 0, signal, () => {
-      const { name, image, labels, memoryBytes, cpuMilli, ports } = request;
+      const { name, image, labels, memoryLimitBytes, cpuMilli, ports } = request;
       if (!this.#images.has(image)) throw new ShoalError('image-not-found', verbatim(`No such image: ${image}`));
       const isTaken = [...this.#entries.values()].some((entry) => entry.container.name === name);
       if (isTaken) throw new ShoalError('conflict', verbatim(`The container name "/${name}" is already in use`));
@@ -349,7 +349,7 @@ export class FakeEngine implements Engine {
         exitCode: 0,
         error: '',
         isOomKilled: false,
-        memoryBytes,
+        memoryLimitBytes,
         cpuMilli,
         ports: [...ports].sort((a, b) => a.host - b.host),
         createdAt: this.#now(),

@@ -31,7 +31,7 @@ export interface EngineContainer {
   readonly error: string;
   readonly isOomKilled: boolean;
   /** 0 when it has no limit. */
-  readonly memoryBytes: number;
+  readonly memoryLimitBytes: number;
   readonly cpuMilli: number;
   readonly ports: readonly EnginePort[];
   readonly createdAt: string;
@@ -161,7 +161,7 @@ export interface CreateContainer {
   readonly unsetEnv?: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   /** 0 for no limit. When the host runs out of memory, the kernel kills containers without a limit first. */
-  readonly memoryBytes: number;
+  readonly memoryLimitBytes: number;
   /** Docker's soft limit: under memory pressure, the kernel first reclaims memory from containers that use more than this. */
   readonly memoryReservationBytes?: number;
   readonly cpuMilli: number;

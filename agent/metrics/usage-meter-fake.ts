@@ -4,7 +4,7 @@ import type { UsageCounters, UsageMeter } from './usage-meter.ts';
 /** A meter for tests. All containers of a host have the same usage. Network and disk counters grow by 1,000 with each reading. */
 export class FakeUsageMeter implements UsageMeter {
   /** The memory use that every reading reports. */
-  memoryBytes = 1_000_000;
+  memoryUsedBytes = 1_000_000;
   /** Returns the CPU usage since the previous reading. */
   cpuMilli = (): number => 1;
   /** Makes containers unreadable. */
@@ -35,7 +35,7 @@ export class FakeUsageMeter implements UsageMeter {
     const total = this.#reads * 1_000;
     return {
       cpuMicros: this.#cpuMicros,
-      memoryBytes: this.memoryBytes,
+      memoryUsedBytes: this.memoryUsedBytes,
       receivedBytes: total,
       sentBytes: total,
       readBytes: total,

@@ -2,7 +2,7 @@
 export interface UsageCounters {
   readonly cpuMicros: number;
   /** Excludes the page cache that the kernel can reclaim. */
-  readonly memoryBytes: number;
+  readonly memoryUsedBytes: number;
   readonly receivedBytes: number;
   readonly sentBytes: number;
   readonly readBytes: number;

@@ -185,7 +185,7 @@ export class UsageSampler {
     const running = this.#deps.containers().filter(({ phase }) => phase === 'running');
     const usedBy = ({ id, extras }: ContainerState): number => {
       const track = this.#containers.get(id);
-      return (extras === undefined ? track?.counters?.memoryBytes : track?.latest?.sample[1]) ?? 0;
+      return (extras === undefined ? track?.counters?.memoryUsedBytes : track?.latest?.sample[1]) ?? 0;
     };
     return new Map(running.map((container) => [container.id, usedBy(container)]));
   }

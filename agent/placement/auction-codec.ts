@@ -118,12 +118,22 @@ const readAsk = sameShape(
   }),
 );
 
+/** On the wire, the memory reservation is named `memoryBytes`. */
+function toWire<T extends { memoryReservationBytes: number }>({ memoryReservationBytes, ...rest }: T) {
+  return { ...rest, memoryBytes: memoryReservationBytes };
+}
+
+function fromWire<T extends { memoryBytes: number }>({ memoryBytes, ...rest }: T) {
+  return { ...rest, memoryReservationBytes: memoryBytes };
+}
+
 /** Encodes and decodes an ask. Protobuf cannot omit a list or a map, so an empty one is decoded as absent. */
 export const askCodec: BodyCodec<Ask> = {
-  encode: (ask) => readAsk.encode(ask as Parameters<typeof readAsk.encode>[0]),
+  encode: (ask) =>
+    readAsk.encode({ ...ask, requirement: toWire(ask.requirement) } as Parameters<typeof readAsk.encode>[0]),
   decode(body) {
     const { requirement, leaving = [], given = [], stopped = [], ...ask } = readAsk.decode(body);
-    const { affinity = [], spread = [], ...needs } = requirement;
+    const { affinity = [], spread = [], ...needs } = fromWire(requirement);
     const targets = spread.map(({ label, weights = {} }) =>
       Object.keys(weights).length === 0 ? { label } : { label, weights },
     );
@@ -187,6 +197,6 @@ export const awardCodec: BodyCodec<Award> = {
 /** Encodes and decodes a host's response to an award, which has one claim for each assignment. */
 export const claimsCodec: BodyCodec<{ readonly claims: readonly Claim[] }> = {
   encode: ({ claims }) =>
-    wire.Claims.encode({ claims: claims.map((claim) => ({ ...claim, ports: [...claim.ports] })) }).finish(),
-  decode: (body) => required(readClaims(parse(wire.Claims, body))),
+    wire.Claims.encode({ claims: claims.map((claim) => ({ ...toWire(claim), ports: [...claim.ports] })) }).finish(),
+  decode: (body) => ({ claims: required(readClaims(parse(wire.Claims, body))).claims.map(fromWire) }),
 };

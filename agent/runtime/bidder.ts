@@ -36,8 +36,8 @@ const UNLIMITED_BYTES = 256 * 1024 ** 2;
 const EXPIRE_EVERY_MS = 1_000;
 
 /** Returns the memory to keep for the system, Docker and the agent: 5 % of the total, between 256 MiB and 1 GiB. */
-export const defaultReserveBytes = (memoryBytes: number): number =>
-  Math.round(Math.min(1024 ** 3, Math.max(256 * 1024 ** 2, memoryBytes / 20)));
+export const defaultReserveBytes = (memoryCapacityBytes: number): number =>
+  Math.round(Math.min(1024 ** 3, Math.max(256 * 1024 ** 2, memoryCapacityBytes / 20)));
 
 export interface BidderDeps {
   readonly clock: Clock;
@@ -65,7 +65,7 @@ export class Bidder {
   readonly #deps: BidderDeps;
   readonly #shares = new TeamShares(this.ledger, () => (this.#deps.isEngineReady() ? this.#deps.teams() : undefined));
   readonly #failures: RecentFailures = new Map();
-  #capacity: CapacityOptions = { memoryBytes: 0, reserveBytes: 0, cpuMilli: 0 };
+  #capacity: CapacityOptions = { memoryCapacityBytes: 0, reserveBytes: 0, cpuMilli: 0 };
   #unmanagedBytes = 0;
   #unmanagedCount = 0;
   #unmanagedPorts: ReadonlySet<PortKey> = new Set();
@@ -88,8 +88,8 @@ export class Bidder {
   }
 
   get memory(): Pick<Capacity, 'memoryBytes' | 'reserveBytes' | 'unmanagedBytes'> {
-    const { memoryBytes, reserveBytes } = this.#capacity;
-    return { memoryBytes, reserveBytes, unmanagedBytes: this.#unmanagedBytes };
+    const { memoryCapacityBytes, reserveBytes } = this.#capacity;
+    return { memoryBytes: memoryCapacityBytes, reserveBytes, unmanagedBytes: this.#unmanagedBytes };
   }
 
   /** Bids and reserves the offered resources. A request that cannot be met returns a refusal rather than throwing. */
@@ -203,7 +203,7 @@ export class Bidder {
 
   /** Updates the unmanaged containers and their host ports, and recalculates the allocatable memory. */
   setUnmanaged(unmanaged: readonly UnmanagedContainer[], ports: ReadonlySet<PortKey>): void {
-    const { memoryBytes: totalBytes, reserveBytes, cpuMilli } = this.#capacity;
+    const { memoryCapacityBytes: totalBytes, reserveBytes, cpuMilli } = this.#capacity;
     const capacity = memoryCapacity({ totalBytes, reserveBytes, unmanaged, unlimitedBytes: UNLIMITED_BYTES });
     this.#unmanagedBytes = capacity.unmanagedBytes;
     this.#unmanagedCount = unmanaged.length;

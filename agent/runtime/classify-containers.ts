@@ -57,8 +57,8 @@ export function classifyContainers(
       continue;
     }
     const running = observedStateOf(container).state === 'up';
-    const { engineId, name, image, memoryBytes } = container;
-    unmanaged.push({ engineId, name, image, running, memoryBytes });
+    const { engineId, name, image, memoryLimitBytes } = container;
+    unmanaged.push({ engineId, name, image, running, memoryBytes: memoryLimitBytes });
     if (running) for (const port of container.ports) unmanagedPorts.add(portKey(port));
   }
   for (const [id, main] of own) {

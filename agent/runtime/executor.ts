@@ -330,7 +330,7 @@ function createRequest(
     ...(spec.unsetEnv && { unsetEnv: spec.unsetEnv }),
     labels: {},
     ...(spec.networkMode === undefined ? {} : { network: spec.networkMode }),
-    memoryBytes: spec.memoryBytes ?? 0,
+    memoryLimitBytes: spec.memoryBytes ?? 0,
     ...(spec.memoryReservationBytes === undefined ? {} : { memoryReservationBytes: spec.memoryReservationBytes }),
     cpuMilli: spec.cpuMilli ?? 0,
     ports: identity.ports,

@@ -124,7 +124,7 @@ const pauseRequest = (main: CreateContainer, scratchCount: number): Omit<CreateC
   ...(main.network === undefined ? {} : { network: main.network }),
   ...(main.resolver === undefined ? {} : { resolver: main.resolver }),
   ports: main.ports,
-  memoryBytes: PAUSE_MEMORY_BYTES,
+  memoryLimitBytes: PAUSE_MEMORY_BYTES,
   cpuMilli: 0,
   volumes: Array.from({ length: scratchCount }, (_, at) => ({ name: '', target: scratchPath(at), readOnly: false })),
   files: [],

@@ -214,10 +214,10 @@ export class HostAgent implements HostService {
     ]);
     this.#facts = facts;
     this.#previousContainers = previous;
-    const memoryBytes = capacity.memoryBytes ?? facts.memoryBytes;
+    const memoryCapacityBytes = capacity.memoryCapacityBytes ?? facts.memoryCapacityBytes;
     this.#bidder.start({
-      memoryBytes,
-      reserveBytes: capacity.reserveBytes ?? defaultReserveBytes(memoryBytes),
+      memoryCapacityBytes,
+      reserveBytes: capacity.reserveBytes ?? defaultReserveBytes(memoryCapacityBytes),
       cpuMilli: capacity.cpuMilli ?? facts.cores * 1_000,
     });
     await this.#watcher.start();

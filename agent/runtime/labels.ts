@@ -223,8 +223,8 @@ export function decodeLabels(
 }
 
 /** Applies the limits that Docker enforces, which differ from the label after `docker update`. Without a limit, the reservation stays. */
-function withEngineLimits(spec: ResolvedSpec, { memoryBytes, cpuMilli }: EngineContainer): ResolvedSpec {
-  if (memoryBytes > 0) return { ...spec, memoryBytes, cpuMilli };
+function withEngineLimits(spec: ResolvedSpec, { memoryLimitBytes, cpuMilli }: EngineContainer): ResolvedSpec {
+  if (memoryLimitBytes > 0) return { ...spec, memoryBytes: memoryLimitBytes, cpuMilli };
   const { memoryBytes: _removed, ...unlimited } = spec;
   return { ...unlimited, memoryReservationBytes: reservationOf(spec), cpuMilli };
 }

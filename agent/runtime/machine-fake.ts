@@ -15,7 +15,7 @@ export class FakeMachine implements Machine {
 
   constructor(facts: Partial<MachineFacts> = {}) {
     this.#facts = {
-      memoryBytes: 4 * 1024 ** 3,
+      memoryCapacityBytes: 4 * 1024 ** 3,
       cores: 4,
       arch: 'amd64',
       os: 'linux',

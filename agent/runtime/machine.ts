@@ -5,7 +5,7 @@ import type { PortKey } from '../placement/core/ports.ts';
 
 /** The machine properties that capacity and built-in labels are based on. They are read once, at startup. */
 export interface MachineFacts {
-  readonly memoryBytes: number;
+  readonly memoryCapacityBytes: number;
   readonly cores: number;
   /** The CPU architecture by Docker's name, such as amd64 or arm64. */
   readonly arch: string;

@@ -47,7 +47,7 @@ export interface HostIdentity {
 
 /** The capacity of the host, before unmanaged containers are subtracted. */
 export interface CapacityOptions {
-  readonly memoryBytes: number;
+  readonly memoryCapacityBytes: number;
   readonly reserveBytes: number;
   readonly cpuMilli: number;
 }
@@ -136,7 +136,7 @@ export const hostLabels = (
   kernel: facts.kernel,
   cores: String(facts.cores),
   /** Whole GiB. */
-  memory: String(Math.floor(facts.memoryBytes / 1024 ** 3)),
+  memory: String(Math.floor(facts.memoryCapacityBytes / 1024 ** 3)),
   virtual: String(facts.isVirtual),
   engine: engineVersion,
   ...identity.labels,

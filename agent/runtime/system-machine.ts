@@ -36,7 +36,7 @@ async function facts(): Promise<MachineFacts> {
     ['/etc/os-release', '/proc/cpuinfo'].map(async (file) => (await readIfPresent(file))?.toString()),
   );
   return {
-    memoryBytes: totalmem(),
+    memoryCapacityBytes: totalmem(),
     cores: cpus().length,
     arch: dockerArch(process.arch),
     os: 'linux',

@@ -65,7 +65,7 @@ export function run(): AuctionSimResults {
     if (plan === undefined || host === undefined) return;
     const requirement = {
       ...{ group: 'bench', app: `app-${index}`, appUid: `a${index}`, cluster: 'default', image: 'web' },
-      ...{ memoryBytes: 64 * MiB, cpuMilli: 100, ports: [{ container: 80 }], constraints: [] },
+      ...{ memoryReservationBytes: 64 * MiB, cpuMilli: 100, ports: [{ container: 80 }], constraints: [] },
     };
     const context = world.contextOf(plan.id);
     const auctionId = newId<string>('operation', context.nowMs, context.rng);

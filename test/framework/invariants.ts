@@ -8,7 +8,7 @@ export function violations({ name, engine, memoryBytes }: MemoryHost): string[] 
   const holders = engine.containers.filter(
     ({ state, labels }) => state !== 'exited' || !labels[labelKeys.spec]?.includes('"restart":"never"'),
   );
-  const usedBytes = holders.reduce((sum, container) => sum + container.memoryBytes, 0);
+  const usedBytes = holders.reduce((sum, container) => sum + container.memoryLimitBytes, 0);
   if (usedBytes > memoryBytes) found.push(`${name} promised ${usedBytes} bytes of ${memoryBytes}`);
   const ports = holders.flatMap((container) => container.ports.map((p) => `${p.host}/${p.protocol}`));
   const twice = ports.filter((port, index) => ports.indexOf(port) !== index);

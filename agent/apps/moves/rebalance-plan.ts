@@ -67,7 +67,7 @@ export function rebalancePlan(
         hostId: container.hostId,
         spreadKey: `${container.group}/${container.app}`,
         hasOwnSpread: (rules.spread ?? []).length > 0,
-        memoryBytes: container.memoryBytes,
+        memoryReservationBytes: container.memoryBytes,
         fits: (hostId) => mayMove(rules, from, labels.get(hostId) ?? {}, countOn(hostId)),
       },
     ];

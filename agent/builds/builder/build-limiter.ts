@@ -45,8 +45,8 @@ export async function diskOf(path: string) {
   return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
 }
 
-export const outOfMemory = (memoryBytes: number) =>
-  new ShoalError('container-exited', msg('builder.out-of-memory', { limit: formatBytes(memoryBytes) }));
+export const outOfMemory = (memoryLimitBytes: number) =>
+  new ShoalError('container-exited', msg('builder.out-of-memory', { limit: formatBytes(memoryLimitBytes) }));
 
 /**
  * Enforces a build's limits. BuildKit ignores those in the request, and with the systemd cgroup driver its steps have no parent

@@ -23,14 +23,14 @@ export class StepCgroup {
   }
 
   /** Sets the limits. Only the CPU limit can be changed by a later call. */
-  async limit(memoryBytes: number, cpuMilli: number): Promise<void> {
+  async limit(memoryLimitBytes: number, cpuMilli: number): Promise<void> {
     const quotaUs = Math.max(CPU_QUOTA_US_MIN, Math.round((cpuMilli * CPU_PERIOD_US) / 1_000));
     if (this.#quotaUs === undefined) {
-      await this.#write(this.#isV2 ? 'memory.max' : 'memory.limit_in_bytes', memoryBytes);
+      await this.#write(this.#isV2 ? 'memory.max' : 'memory.limit_in_bytes', memoryLimitBytes);
       // Swap accounting is optional in the kernel.
       await (this.#isV2
         ? this.#write('memory.swap.max', 0)
-        : this.#write('memory.memsw.limit_in_bytes', memoryBytes)
+        : this.#write('memory.memsw.limit_in_bytes', memoryLimitBytes)
       ).catch(ignoreMissing);
       await this.#write('pids.max', PROCESSES_MAX);
     }

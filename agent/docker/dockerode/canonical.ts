@@ -34,7 +34,7 @@ export function canonical(container: Docker.ContainerInspectInfo): EngineContain
     exitCode: state.ExitCode,
     error: state.Error,
     isOomKilled: state.OOMKilled,
-    memoryBytes: host.Memory ?? 0,
+    memoryLimitBytes: host.Memory ?? 0,
     cpuMilli: cpuMilliOf(host),
     // Fixed ports are in the configuration, even while the container is stopped. Ports chosen by Docker are in the network settings.
     ports: portsOf([
@@ -81,7 +81,7 @@ export function canonicalFromList(line: Docker.ContainerInfo, seen: EngineContai
     hasHealthcheck: now.health !== 'none',
     error: '',
     isOomKilled: false,
-    memoryBytes: 0,
+    memoryLimitBytes: 0,
     cpuMilli: 0,
     ports: portsOf(published),
     createdAt,

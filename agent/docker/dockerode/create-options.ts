@@ -17,7 +17,7 @@ const OOM_SCORE_UNLIMITED = 1_000;
 
 /** Builds the request for `POST /containers/create`. Docker's restart policy is off because the agent restarts containers. */
 export function createOptions(container: CreateContainer): Docker.ContainerCreateOptions {
-  const { memoryBytes, cpuMilli, ports, volumes, files, logMaxBytes, network, resolver, options = {} } = container;
+  const { memoryLimitBytes, cpuMilli, ports, volumes, files, logMaxBytes, network, resolver, options = {} } = container;
   const attachment = typeof network === 'object' && 'address' in network ? network : undefined;
   const shared = typeof network === 'object' && 'container' in network ? network : undefined;
   // Such a container can forge its address anyway, and iptables needs NET_RAW.
@@ -56,10 +56,10 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
       ...((attachment || shared?.isAttached) && !isNetAdmin && { CapDrop: [...(options.capDrop ?? []), 'NET_RAW'] }),
       // `Dns` serves images that use Docker's resolver address, 127.0.0.11, directly.
       ...(resolver && !shared && { Dns: [resolver.address] }),
-      Memory: memoryBytes,
-      MemorySwap: memorySwapOf(memoryBytes, options.memorySwap),
+      Memory: memoryLimitBytes,
+      MemorySwap: memorySwapOf(memoryLimitBytes, options.memorySwap),
       MemoryReservation: container.memoryReservationBytes ?? 0,
-      OomScoreAdj: memoryBytes === 0 ? OOM_SCORE_UNLIMITED : 0,
+      OomScoreAdj: memoryLimitBytes === 0 ? OOM_SCORE_UNLIMITED : 0,
       NanoCpus: cpuMilli * NANOS_PER_MS,
       PortBindings: portBindings(ports),
       Mounts: [
@@ -91,9 +91,9 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
 }
 
 /** A value equal to the memory limit disables swap. Docker refuses a lower one, and any value without a memory limit. */
-function memorySwapOf(memoryBytes: number, memorySwap = '0'): number {
-  if (memoryBytes === 0) return 0;
-  return memorySwap === '-1' ? -1 : Math.max(memoryBytes, parseBytes(memorySwap) ?? 0);
+function memorySwapOf(memoryLimitBytes: number, memorySwap = '0'): number {
+  if (memoryLimitBytes === 0) return 0;
+  return memorySwap === '-1' ? -1 : Math.max(memoryLimitBytes, parseBytes(memorySwap) ?? 0);
 }
 
 /** Checks whether a program is an init system. s6 and systemd refuse to run unless they are PID 1. */

@@ -3,7 +3,7 @@ import type { UsageSample } from './history.ts';
 /** Cumulative usage counters, and the current memory usage. */
 export interface Counters {
   readonly cpuMicros: number;
-  readonly memoryBytes: number;
+  readonly memoryUsedBytes: number;
   readonly receivedBytes: number;
   readonly sentBytes: number;
   readonly readBytes: number;
@@ -18,7 +18,7 @@ export function sampleOf(before: Counters, now: Counters, elapsedMs: number): Us
   };
   return [
     perS('cpuMicros') / 1_000,
-    now.memoryBytes,
+    now.memoryUsedBytes,
     perS('receivedBytes'),
     perS('sentBytes'),
     perS('readBytes'),

@@ -25,7 +25,7 @@ async function host(): Promise<UsageCounters> {
   const memory = read('/proc/meminfo');
   return {
     cpuMicros: busyTicks(read('/proc/stat')) * MICROS_PER_TICK,
-    memoryBytes: Math.max(0, keyed(memory, 'MemTotal') - keyed(memory, 'MemAvailable')) * KiB,
+    memoryUsedBytes: Math.max(0, keyed(memory, 'MemTotal') - keyed(memory, 'MemAvailable')) * KiB,
     ...networkBytes(read('/proc/net/dev'), externalInterfaces()),
     ...diskBytes(read('/proc/diskstats')),
   };
@@ -58,7 +58,7 @@ function fromControllers(directories: ReadonlyMap<string, string>): CgroupUsage 
   const inactive = keyed(file('memory', 'memory.stat'), 'total_inactive_file');
   return {
     cpuMicros: numberOf(file('cpuacct', 'cpuacct.usage')) / NANOS_PER_MICRO,
-    memoryBytes: Math.max(0, numberOf(file('memory', 'memory.usage_in_bytes')) - inactive),
+    memoryUsedBytes: Math.max(0, numberOf(file('memory', 'memory.usage_in_bytes')) - inactive),
     ...blkioBytes(file('blkio', 'blkio.throttle.io_service_bytes')),
   };
 }
@@ -68,7 +68,7 @@ function fromUnified(directory: string): CgroupUsage {
   const file = (name: string) => read(`${directory}/${name}`);
   return {
     cpuMicros: keyed(file('cpu.stat'), 'usage_usec'),
-    memoryBytes: Math.max(0, numberOf(file('memory.current')) - keyed(file('memory.stat'), 'inactive_file')),
+    memoryUsedBytes: Math.max(0, numberOf(file('memory.current')) - keyed(file('memory.stat'), 'inactive_file')),
     ...ioStatBytes(file('io.stat')),
   };
 }

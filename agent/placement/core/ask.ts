@@ -79,13 +79,13 @@ export function ask(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context
 
   const before = totals(ledger);
   const reservationId = held?.id ?? newId<ReservationId>('reservation', ctx.nowMs, ctx.rng);
-  const { appUid, memoryBytes, cpuMilli, entryBytes } = requirement;
+  const { appUid, memoryReservationBytes, cpuMilli, entryBytes } = requirement;
   ledger.reservations.set(reservationId, {
     id: reservationId,
     auctionId,
     app: `${requirement.group}/${requirement.app}`,
     appUid,
-    memoryBytes,
+    memoryReservationBytes,
     cpuMilli,
     entryBytes,
     slots,
@@ -122,8 +122,8 @@ export function quote(ledger: Ledger, request: Ask, current: HostFacts, ctx: Con
   for (const id of stopped) copy.claims.delete(id);
   const before = given.length === 0 ? undefined : ask(copy, { ...request, replicas: given.length }, facts, ctx);
   if (before?.ok === true) {
-    const { appUid, image, memoryBytes, cpuMilli, ports } = requirement;
-    const spec = { image, memoryBytes, cpuMilli, ports: [...ports] };
+    const { appUid, image, memoryReservationBytes, cpuMilli, ports } = requirement;
+    const spec = { image, memoryBytes: memoryReservationBytes, cpuMilli, ports: [...ports] };
     const assignments = given.map((containerId, replica) => ({ containerId, replica }));
     award(copy, { reservationId: before.offer.reservationId, appUid, spec, assignments }, ctx.nowMs);
   }
@@ -147,7 +147,7 @@ function removeOwnReservation(ledger: Ledger, auctionId: string, requirement: Re
   ledger.reservations.delete(own.id);
   const isSame =
     own.appUid === requirement.appUid &&
-    own.memoryBytes === requirement.memoryBytes &&
+    own.memoryReservationBytes === requirement.memoryReservationBytes &&
     own.cpuMilli === requirement.cpuMilli &&
     own.slots.every((ports) => fitsSpecs(ports, requirement.ports));
   return isSame ? own : undefined;

@@ -235,9 +235,9 @@ export class Auction {
     const { requirement, spread } = this.#setup;
     const offers = [...this.#held.values()].map(({ offer }) => offer);
     const wanted = this.#missing.length;
-    const { memoryBytes } = requirement;
+    const { memoryReservationBytes } = requirement;
     const { hosts, lost } = fill({
-      ...{ offers, replicas: wanted, memoryBytes, zoneReplicas: this.#zones(), rng: ctx.rng },
+      ...{ offers, replicas: wanted, memoryReservationBytes, zoneReplicas: this.#zones(), rng: ctx.rng },
       ...(spread === undefined ? {} : { spread }),
     });
     const assignments = new Map<HostId, Assignment[]>();

@@ -11,7 +11,7 @@ export interface FillInput {
   /** The number of replicas to place. */
   readonly replicas: number;
   /** The memory limit of one replica. */
-  readonly memoryBytes: number;
+  readonly memoryReservationBytes: number;
   /** The app's replicas in each zone according to gossip. This also counts replicas on hosts that made no offer. */
   readonly zoneReplicas: ReadonlyMap<string, number>;
   /** The labels to spread over instead of zones. */
@@ -61,14 +61,14 @@ const HEADROOM_STEP = 0.05;
  *
  * The greedy choice is optimal, because slots are interchangeable and each pick raises only its own counts.
  */
-export function fill({ offers, replicas, memoryBytes, zoneReplicas, spread, rng }: FillInput): Filling {
+export function fill({ offers, replicas, memoryReservationBytes, zoneReplicas, spread, rng }: FillInput): Filling {
   const contenders = [...offers]
     .sort((a, b) => compareText(a.hostId, b.hostId))
     .map((offer): Contender => ({ offer, random: rng(), assigned: 0 }));
   const places = (spread ?? [{ label: 'zone', known: zoneReplicas }]).map((target, index) =>
     placesOf(contenders, target, spread === undefined ? undefined : index),
   );
-  const order = criteria(places, memoryBytes);
+  const order = criteria(places, memoryReservationBytes);
 
   const hosts: HostId[] = [];
   const lost = new Map<HostId, Message>();
@@ -108,9 +108,9 @@ function placesOf(
   return { label, of, counts, weightOf };
 }
 
-function criteria(places: readonly Places[], memoryBytes: number): Criterion[] {
+function criteria(places: readonly Places[], memoryReservationBytes: number): Criterion[] {
   const headroom = ({ offer, assigned }: Contender) =>
-    (offer.memoryFreeBytes - memoryBytes * (assigned + 1)) / Math.max(1, offer.memoryAllocatableBytes);
+    (offer.memoryFreeBytes - memoryReservationBytes * (assigned + 1)) / Math.max(1, offer.memoryAllocatableBytes);
   const failures = ({ offer }: Contender) => offer.recentFailures;
   const describeFailures = (s: Contender) => msg('placement.score-failures', { count: failures(s) });
   const replicas = ({ offer, assigned }: Contender) => offer.appReplicas + assigned;

@@ -123,10 +123,10 @@ export function refuseAsUnsuitable(
 }
 
 /** Counts claims only, because other auctions may release their reservations at any moment. */
-function refuseAsFull(host: HostView, { memoryBytes, cpuMilli }: Requirement): Refusal | undefined {
+function refuseAsFull(host: HostView, { memoryReservationBytes, cpuMilli }: Requirement): Refusal | undefined {
   const { allocatableBytes, promisedBytes, cpuMilli: totalCpuMilli, promisedCpuMilli } = host.capacity;
-  if (allocatableBytes - promisedBytes < memoryBytes) {
-    const numbers = { neededBytes: memoryBytes, allocatableBytes, promisedBytes, heldBytes: 0 };
+  if (allocatableBytes - promisedBytes < memoryReservationBytes) {
+    const numbers = { neededBytes: memoryReservationBytes, allocatableBytes, promisedBytes, heldBytes: 0 };
     return refusal(host, 'insufficient-memory', memoryMessage(numbers), numbers);
   }
   if (cpuMilli > 0 && totalCpuMilli - promisedCpuMilli < cpuMilli) {

@@ -67,7 +67,7 @@ export const freeCapacity = (
 
 function limitsOf(
   { capacity, containers }: HostView,
-  { memoryBytes, cpuMilli, maxPerHost, ports, affinity = [] }: Requirement,
+  { memoryReservationBytes, cpuMilli, maxPerHost, ports, affinity = [] }: Requirement,
   { appReplicas, countOf, ports: taken }: HostContents,
   containersMax: number,
 ): readonly [RuleLimit, ...RuleLimit[]] {
@@ -75,7 +75,7 @@ function limitsOf(
   const freeMilli = Math.max(0, capacity.cpuMilli - capacity.promisedCpuMilli);
   const memory: RuleLimit = {
     rule: 'insufficient-memory',
-    replicas: Math.floor(freeBytes / memoryBytes),
+    replicas: Math.floor(freeBytes / memoryReservationBytes),
     message: msg('placement.memory-free', {
       free: formatBytesRoundedDown(freeBytes),
       total: formatBytesRoundedDown(capacity.allocatableBytes),

@@ -24,7 +24,7 @@ export interface Reservation {
   readonly app: string;
   readonly appUid: string;
   /** Per replica. */
-  readonly memoryBytes: number;
+  readonly memoryReservationBytes: number;
   /** Per replica. */
   readonly cpuMilli: number;
   /** Per replica. */
@@ -75,11 +75,11 @@ export const createLedger = (capacity: LedgerCapacity): Ledger => ({
 export function totals(ledger: Ledger): Totals {
   const sum = { promisedBytes: 0, promisedCpuMilli: 0, heldBytes: 0, heldCpuMilli: 0 };
   for (const claim of ledger.claims.values()) {
-    sum.promisedBytes += Math.max(claim.memoryBytes, ledger.overuse.get(claim.containerId) ?? 0);
+    sum.promisedBytes += Math.max(claim.memoryReservationBytes, ledger.overuse.get(claim.containerId) ?? 0);
     sum.promisedCpuMilli += claim.cpuMilli;
   }
-  for (const { memoryBytes, cpuMilli, slots } of ledger.reservations.values()) {
-    sum.heldBytes += memoryBytes * slots.length;
+  for (const { memoryReservationBytes, cpuMilli, slots } of ledger.reservations.values()) {
+    sum.heldBytes += memoryReservationBytes * slots.length;
     sum.heldCpuMilli += cpuMilli * slots.length;
   }
   return sum;
@@ -104,7 +104,7 @@ export function award(
   if (reservation === undefined || hasExpired(reservation, nowMs)) return { ok: false, reason: 'reservation-expired' };
   const isAsReserved =
     reservation.appUid === appUid &&
-    reservation.memoryBytes === replicaReservationOf(spec).memoryBytes &&
+    reservation.memoryReservationBytes === replicaReservationOf(spec).memoryReservationBytes &&
     reservation.cpuMilli === replicaReservationOf(spec).cpuMilli &&
     reservation.slots.every((ports) => fitsSpecs(ports, spec.ports ?? []));
   const ids = new Set(assignments.map((assignment) => assignment.containerId));
@@ -113,9 +113,17 @@ export function award(
   }
 
   ledger.reservations.delete(reservationId);
-  const { memoryBytes, cpuMilli, entryBytes, app } = reservation;
+  const { memoryReservationBytes, cpuMilli, entryBytes, app } = reservation;
   const claims = [...ids].map((containerId, index): Claim => {
-    return { containerId, app, appUid, memoryBytes, cpuMilli, entryBytes, ports: reservation.slots[index] ?? [] };
+    return {
+      containerId,
+      app,
+      appUid,
+      memoryReservationBytes,
+      cpuMilli,
+      entryBytes,
+      ports: reservation.slots[index] ?? [],
+    };
   });
   for (const claim of claims) ledger.claims.set(claim.containerId, claim);
   return { ok: true, claims };
@@ -125,9 +133,9 @@ export function award(
 export function claimReservation(ledger: Ledger, id: ReservationId, claimId: ContainerId, nowMs: number): boolean {
   const reservation = ledger.reservations.get(id);
   if (reservation === undefined || hasExpired(reservation, nowMs) || ledger.claims.has(claimId)) return false;
-  const { app, appUid, memoryBytes, cpuMilli } = reservation;
+  const { app, appUid, memoryReservationBytes, cpuMilli } = reservation;
   ledger.reservations.delete(id);
-  ledger.claims.set(claimId, { containerId: claimId, app, appUid, memoryBytes, cpuMilli, ports: [] });
+  ledger.claims.set(claimId, { containerId: claimId, app, appUid, memoryReservationBytes, cpuMilli, ports: [] });
   return true;
 }
 
@@ -177,10 +185,10 @@ export function setCapacity(ledger: Ledger, capacity: LedgerCapacity): void {
 export function setMemoryUse(ledger: Ledger, usedBytes: ReadonlyMap<ContainerId, number>): boolean {
   const before = totals(ledger).promisedBytes;
   const overuse = new Map<ContainerId, number>();
-  for (const { containerId: id, memoryBytes } of ledger.claims.values()) {
+  for (const { containerId: id, memoryReservationBytes } of ledger.claims.values()) {
     const used = usedBytes.get(id);
-    const counted = used === undefined ? 0 : countedBytes(memoryBytes, used, ledger.overuse.get(id));
-    if (counted > memoryBytes) overuse.set(id, counted);
+    const counted = used === undefined ? 0 : countedBytes(memoryReservationBytes, used, ledger.overuse.get(id));
+    if (counted > memoryReservationBytes) overuse.set(id, counted);
   }
   ledger.overuse = overuse;
   dropExcessReservations(ledger);

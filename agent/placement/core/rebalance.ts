@@ -20,7 +20,7 @@ export interface RebalanceContainer {
   readonly spreadKey: string;
   /** True if the app has its own `spread` rule, in which case zones are ignored. */
   readonly hasOwnSpread: boolean;
-  readonly memoryBytes: number;
+  readonly memoryReservationBytes: number;
   /** Checks whether the container's placement rules allow the host. */
   readonly fits: (hostId: HostId) => boolean;
 }
@@ -121,13 +121,13 @@ class Layout {
 
   mayTake(host: RebalanceHost, container: RebalanceContainer): boolean {
     const isElsewhere = this.#at.get(container.containerId) !== host;
-    return isElsewhere && this.shareOf(host, container.memoryBytes) <= 1 && container.fits(host.hostId);
+    return isElsewhere && this.shareOf(host, container.memoryReservationBytes) <= 1 && container.fits(host.hostId);
   }
 
   apply({ container, to }: Candidate): void {
     const from = this.#at.get(container.containerId);
-    if (from !== undefined) this.#add(from, -container.memoryBytes);
-    this.#add(to, container.memoryBytes);
+    if (from !== undefined) this.#add(from, -container.memoryReservationBytes);
+    this.#add(to, container.memoryReservationBytes);
     this.#at.set(container.containerId, to);
     this.#moved.add(container.containerId);
     this.#spreads.delete(container.spreadKey);
@@ -206,7 +206,8 @@ function byMemory(layout: Layout): Candidate | undefined {
         (layout.mayTake(host, container) && !worsensSpread(layout, container, from, host)),
     );
     if (to === undefined || difference(to) < UNEVEN_SHARE) continue;
-    const after = layout.shareOf(from, -container.memoryBytes) - layout.shareOf(to, container.memoryBytes);
+    const after =
+      layout.shareOf(from, -container.memoryReservationBytes) - layout.shareOf(to, container.memoryReservationBytes);
     const gain = difference(to) - Math.abs(after);
     if (gain <= 0 || (best !== undefined && best.gain >= gain)) continue;
     const percent = (host: RebalanceHost) => Math.round(layout.shareOf(host) * 100);

@@ -19,15 +19,15 @@ export interface Limit {
 export const slotLimits = (ledger: Ledger, requirement: Requirement): Limit[] =>
   [memoryLimit, cpuLimit, perHostLimit, containersLimit, reservationsLimit].map((rule) => rule(ledger, requirement));
 
-function memoryLimit(ledger: Ledger, { memoryBytes }: Requirement): Limit {
+function memoryLimit(ledger: Ledger, { memoryReservationBytes }: Requirement): Limit {
   const { promisedBytes, heldBytes } = totals(ledger);
   const { allocatableBytes } = ledger.capacity;
   const freeBytes = allocatableBytes - promisedBytes - heldBytes;
-  const numbers = { neededBytes: memoryBytes, allocatableBytes, promisedBytes, heldBytes };
+  const numbers = { neededBytes: memoryReservationBytes, allocatableBytes, promisedBytes, heldBytes };
   return {
     rule: 'insufficient-memory',
-    slots: fitting(freeBytes, memoryBytes),
-    slotsUnheld: fitting(freeBytes + heldBytes, memoryBytes),
+    slots: fitting(freeBytes, memoryReservationBytes),
+    slotsUnheld: fitting(freeBytes + heldBytes, memoryReservationBytes),
     message: memoryMessage(numbers),
     numbers,
   };

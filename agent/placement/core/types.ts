@@ -19,7 +19,7 @@ export interface Requirement {
   readonly platforms?: readonly string[];
   /** The same for the image of each sidecar and init container, by its name. */
   readonly extraPlatforms?: Readonly<Record<string, readonly string[]>>;
-  readonly memoryBytes: number;
+  readonly memoryReservationBytes: number;
   readonly cpuMilli: number;
   readonly ports: readonly PortSpec[];
   /** The cluster's selector and the version's constraints. A host must match all of them. */
@@ -103,7 +103,7 @@ export interface Claim {
   /** The app, as `group/name`. */
   readonly app: string;
   readonly appUid: string;
-  readonly memoryBytes: number;
+  readonly memoryReservationBytes: number;
   readonly cpuMilli: number;
   readonly ports: readonly PublishedPort[];
   /** The size of one replica in the host record. See `entryBytesOf`. */

@@ -64,9 +64,11 @@ const described = (identity: ContainerIdentity) => ({
 });
 
 function held({ spec, ports }: ContainerIdentity) {
+  const { memoryReservationBytes, cpuMilli } = replicaReservationOf(spec);
   const memoryLimitBytes = replicaLimitOf(spec);
   return {
-    ...replicaReservationOf(spec),
+    memoryBytes: memoryReservationBytes,
+    cpuMilli,
     ...(memoryLimitBytes === undefined ? {} : { memoryLimitBytes }),
     ports: [...ports],
   };

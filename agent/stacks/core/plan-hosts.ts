@@ -33,7 +33,7 @@ interface Replica extends ReplicaVolumes {
 /** What is left on a host. */
 interface Free {
   readonly host: Host;
-  readonly memoryBytes: number;
+  readonly freeBytes: number;
   readonly cpuMilli: number;
   readonly usedPorts: readonly string[];
   readonly apps: readonly string[];
@@ -86,18 +86,18 @@ function take(free: Free, unit: readonly Replica[]): Free | { readonly reason: M
         : refuseHost(free.host, requirement, { selector, volumeHost });
     if (refusal !== undefined) return { reason: fromDetail(refusal) };
     if (of.change === 'unchanged' || of.deploy.replicas === 0) continue;
-    const { app, memoryBytes, cpuMilli, maxPerHost = Number.POSITIVE_INFINITY } = requirement;
+    const { app, memoryReservationBytes, cpuMilli, maxPerHost = Number.POSITIVE_INFINITY } = requirement;
     const ports = requirement.ports.flatMap(({ host, protocol = 'tcp' }) =>
       host === undefined ? [] : `${protocol}/${host}`,
     );
     const port = ports.find((each) => left.usedPorts.includes(each));
     if (port !== undefined) return { reason: msg('stacks.no-port', { port }) };
-    if (memoryBytes > left.memoryBytes)
+    if (memoryReservationBytes > left.freeBytes)
       return {
         reason: msg('stacks.no-memory', {
           app,
-          needed: formatBytesRoundedDown(memoryBytes),
-          left: formatBytesRoundedDown(Math.max(0, left.memoryBytes)),
+          needed: formatBytesRoundedDown(memoryReservationBytes),
+          left: formatBytesRoundedDown(Math.max(0, left.freeBytes)),
         }),
       };
     if (cpuMilli > Math.max(0, left.cpuMilli))
@@ -107,7 +107,7 @@ function take(free: Free, unit: readonly Replica[]): Free | { readonly reason: M
     if (isJob(of.app)) continue;
     left = {
       host: free.host,
-      memoryBytes: left.memoryBytes - memoryBytes,
+      freeBytes: left.freeBytes - memoryReservationBytes,
       cpuMilli: left.cpuMilli - cpuMilli,
       usedPorts: [...left.usedPorts, ...ports],
       apps: [...left.apps, app],
@@ -123,7 +123,7 @@ function freeOn(host: Host, containers: readonly Container[], isLeaving: (contai
   );
   return {
     host,
-    memoryBytes: leaving.reduce((sum, container) => sum + container.memoryBytes, allocatableBytes - promisedBytes),
+    freeBytes: leaving.reduce((sum, container) => sum + container.memoryBytes, allocatableBytes - promisedBytes),
     cpuMilli: leaving.reduce((sum, container) => sum + container.cpuMilli, cpuMilli - promisedCpuMilli),
     usedPorts: staying.flatMap(({ ports }) => ports.map(portKey)),
     apps: [],
@@ -147,7 +147,8 @@ export function planHosts(
   const free = new Map<HostId, Free>(
     fleet.hosts.map((host) => [host.id, freeOn(host, byHost.get(host.id) ?? [], isLeaving)]),
   );
-  const sizeOf = (unit: Replica[]) => unit.reduce((sum, { requirement }) => sum + requirement.memoryBytes, 0);
+  const sizeOf = (unit: Replica[]) =>
+    unit.reduce((sum, { requirement }) => sum + requirement.memoryReservationBytes, 0);
   const isRestricted = (unit: Replica[]) =>
     Number(unit.some(({ volumeHost, requirement }) => volumeHost !== undefined || requirement.constraints.length > 0));
   const chosen = new Map<string, Host>();
@@ -160,7 +161,7 @@ export function planHosts(
     const results = [...free.values()].map((each) => ({ name: each.host.name, ...take(each, unit) }));
     const fits = results
       .flatMap((result) => ('reason' in result ? [] : result))
-      .sort((a, b) => b.memoryBytes - a.memoryBytes);
+      .sort((a, b) => b.freeBytes - a.freeBytes);
     for (const fit of changed?.app.mode === 'global' ? fits : fits.slice(0, 1)) {
       free.set(fit.host.id, fit);
       for (const { of } of unit) chosen.set(of.app.name, fit.host);

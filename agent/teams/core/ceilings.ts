@@ -50,12 +50,12 @@ export const excessesOf = (spec: VersionSpec, defaultMemoryBytes: number | undef
   ),
 ];
 
-function containerExcesses(options: ContainerOptions, pointer: string, memoryBytes = 0): Excess[] {
-  const tmpfsBytes = Math.max(memoryBytes, TMPFS_BYTES_MAX);
+function containerExcesses(options: ContainerOptions, pointer: string, memoryLimitBytes = 0): Excess[] {
+  const tmpfsBytes = Math.max(memoryLimitBytes, TMPFS_BYTES_MAX);
   const checks = {
     pidsLimit: (value: string) => above(value, [Number(value)], PIDS_MAX),
     cpuShares: (value: string) => above(value, [Number(value)], CPU_SHARES_MAX),
-    memorySwap: (value: string) => checkSwap(value, memoryBytes),
+    memorySwap: (value: string) => checkSwap(value, memoryLimitBytes),
     shmSizeBytes: (value: string) => above(formatBytes(Number(value)), [Number(value)], tmpfsBytes, formatBytes),
     tmpfs: (entry: string) => above(entry, tmpfsSizesOf(entry), tmpfsBytes, formatBytes),
     ulimits: checkUlimit,
@@ -76,8 +76,8 @@ const above = (value: string, numbers: readonly number[], max: number, format: (
     : msg('teams.field-ceiling', { value, max: format(max) });
 
 /** Allows as much swap as memory, which is Docker's default. */
-const checkSwap = (value: string, memoryBytes: number): Message | undefined =>
-  value !== '-1' && (parseBytes(value) ?? UNLIMITED) <= 2 * memoryBytes ? undefined : msg('teams.field-swap');
+const checkSwap = (value: string, memoryLimitBytes: number): Message | undefined =>
+  value !== '-1' && (parseBytes(value) ?? UNLIMITED) <= 2 * memoryLimitBytes ? undefined : msg('teams.field-swap');
 
 /** A size of 0 means no limit. */
 const tmpfsSizesOf = (entry: string): number[] =>

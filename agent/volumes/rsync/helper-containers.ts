@@ -158,7 +158,7 @@ function helperRequest(
     labels: {},
     ...(verb !== 'connect' && { network: 'none' }),
     ports: [],
-    memoryBytes: MEMORY_BYTES,
+    memoryLimitBytes: MEMORY_BYTES,
     cpuMilli: 0,
     init: false,
     stopGraceMs: 0,

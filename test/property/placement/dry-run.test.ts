@@ -19,7 +19,7 @@ interface Site {
 }
 
 const needs = fc.record({
-  memoryBytes: fc.integer({ min: 1, max: 60 }),
+  memoryReservationBytes: fc.integer({ min: 1, max: 60 }),
   cpuMilli: fc.constantFrom(0, 500),
   ports: fc.constantFrom([], [{ container: 80 }], [{ container: 80, host: 20_001 }]),
   maxPerHost: fc.constantFrom(1, 2, 1_000),
@@ -40,7 +40,7 @@ type Drawn = typeof site extends fc.Arbitrary<infer T> ? T : never;
 function siteOf(index: number, { bytes, zone, own, others, takesPort, isSilent }: Drawn): Site {
   const ledger = createLedger({ allocatableBytes: bytes, cpuMilli: 2_000 });
   const claim = (name: string, app: string, appUid: string, ports: Requirement['ports'] = []) => ({
-    ...{ containerId: container(`${index}-${name}`), app, appUid, memoryBytes: 5, cpuMilli: 100 },
+    ...{ containerId: container(`${index}-${name}`), app, appUid, memoryReservationBytes: 5, cpuMilli: 100 },
     ports: ports.map((port) => ({ container: port.container, host: port.host ?? 0, protocol: 'tcp' as const })),
   });
   adopt(ledger, [
@@ -79,8 +79,8 @@ function run(sites: readonly Site[], wanted: Requirement, replicas: number, allO
         return auction.bid(hostId, bid, context(auctionRng));
       }
       case 'award': {
-        const { memoryBytes, cpuMilli, ports, image, appUid } = wanted;
-        const spec = { image, memoryBytes, cpuMilli, ports: [...ports] };
+        const { memoryReservationBytes, cpuMilli, ports, image, appUid } = wanted;
+        const spec = { image, memoryBytes: memoryReservationBytes, cpuMilli, ports: [...ports] };
         const reply: AwardReply = isReal
           ? award(ledger, { ...effect, appUid, spec }, nowMs)
           : { ok: true, claims: effect.assignments };

@@ -22,7 +22,7 @@ const offers = offersOf(offerFields);
 const calmOffers = offersOf(offerFields.map((fields) => ({ ...fields, appReplicas: 0, recentFailures: 0 })));
 
 const run = (list: readonly Offer[], replicas: number, seed: number) =>
-  fill({ offers: list, replicas, memoryBytes: 10, zoneReplicas: new Map(), rng: makeRng(seed) });
+  fill({ offers: list, replicas, memoryReservationBytes: 10, zoneReplicas: new Map(), rng: makeRng(seed) });
 const count = (hosts: readonly string[], host: string) => hosts.filter((each) => each === host).length;
 const slotsOf = (list: readonly Offer[]) => list.reduce((sum, { slots }) => sum + slots, 0);
 

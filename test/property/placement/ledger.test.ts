@@ -19,11 +19,16 @@ import { makeRng } from '../../sim/framework/rng.ts';
 import { awardOf, container, facts, requirement } from '../../unit/placement/fixtures.ts';
 
 const apps: readonly Requirement[] = [
-  requirement({ appUid: 'plain', memoryBytes: 100 }),
-  requirement({ appUid: 'greedy', memoryBytes: 700, cpuMilli: 1_500 }),
-  requirement({ appUid: 'fixed', memoryBytes: 50, ports: [{ container: 80, host: 20_001 }], maxPerHost: 2 }),
-  requirement({ appUid: 'auto', memoryBytes: 10, cpuMilli: 100, ports: [{ container: 80 }, { container: 81 }] }),
-  requirement({ appUid: 'single', memoryBytes: 10, maxPerHost: 1 }),
+  requirement({ appUid: 'plain', memoryReservationBytes: 100 }),
+  requirement({ appUid: 'greedy', memoryReservationBytes: 700, cpuMilli: 1_500 }),
+  requirement({ appUid: 'fixed', memoryReservationBytes: 50, ports: [{ container: 80, host: 20_001 }], maxPerHost: 2 }),
+  requirement({
+    appUid: 'auto',
+    memoryReservationBytes: 10,
+    cpuMilli: 100,
+    ports: [{ container: 80 }, { container: 81 }],
+  }),
+  requirement({ appUid: 'single', memoryReservationBytes: 10, maxPerHost: 1 }),
 ];
 
 const index = fc.nat({ max: 999 });
@@ -118,13 +123,13 @@ class Desk {
     return false;
   }
 
-  #adopt(memoryBytes: number, host: number): void {
+  #adopt(memoryReservationBytes: number, host: number): void {
     const port = { container: 80, host, protocol: 'tcp' as const };
     const claims = [...this.ledger.claims.values()];
     const isFree = !claims.some((claim) => claim.ports.some((taken) => portKey(taken) === portKey(port)));
     const containerId = container(`${this.#containers++}`);
     adopt(this.ledger, [
-      { containerId, app: 'shop/old', appUid: 'old', memoryBytes, cpuMilli: 0, ports: isFree ? [port] : [] },
+      { containerId, app: 'shop/old', appUid: 'old', memoryReservationBytes, cpuMilli: 0, ports: isFree ? [port] : [] },
     ]);
   }
 }

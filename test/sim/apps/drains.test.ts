@@ -208,7 +208,7 @@ describe('a drain', () => {
       await deployed(mesh, 1, deployOf('other', 2, { memoryBytes: 8 * MiB }));
       await deployed(mesh, 1, deployOf('big', 1, { memoryBytes: 200 * MiB }));
       const source = mesh.hosts.find(({ engine }) =>
-        engine.containers.some(({ memoryBytes }) => memoryBytes > 100 * MiB),
+        engine.containers.some(({ memoryLimitBytes }) => memoryLimitBytes > 100 * MiB),
       );
       await drain(mesh, 1, source?.number ?? 2);
       await deployed(mesh, 1, scaleOf('other', 3));

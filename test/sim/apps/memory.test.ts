@@ -31,7 +31,7 @@ describe('a container without a memory limit', () => {
         ['c', 32, undefined],
         ['d', 16, 512 * MiB],
       ]);
-      expect(engine.containers.map(({ memoryBytes }) => memoryBytes)).toEqual([0, 0, 0, 512 * MiB]);
+      expect(engine.containers.map(({ memoryLimitBytes }) => memoryLimitBytes)).toEqual([0, 0, 0, 512 * MiB]);
       expect(countedMiB(mesh)).toBe(212);
     });
   });
@@ -39,12 +39,12 @@ describe('a container without a memory limit', () => {
   it('counts at its measured use in bids, until the use falls', async () => {
     await onMesh({ hosts: 1, memoryBytes: 1024 * MiB }, async (mesh) => {
       await deployed(mesh, 1, bare('greedy'));
-      mesh.host(1).meter.memoryBytes = 890 * MiB;
+      mesh.host(1).meter.memoryUsedBytes = 890 * MiB;
       await mesh.until('the use to be counted', () => countedMiB(mesh) === 896);
       const next = deployOf('next', 1, { memoryBytes: 256 * MiB });
       const refused = await mesh.finished(1, await begin(mesh, 1, next));
       expect(refused).toMatchObject({ state: 'failed', problem: { code: 'unplaceable' } });
-      mesh.host(1).meter.memoryBytes = 10 * MiB;
+      mesh.host(1).meter.memoryUsedBytes = 10 * MiB;
       await mesh.until('the reservation to be counted', () => countedMiB(mesh) === 64);
       await deployed(mesh, 1, next);
     });
@@ -54,13 +54,13 @@ describe('a container without a memory limit', () => {
     await onMesh({ hosts: 1 }, async (mesh) => {
       await deployed(mesh, 1, bare('idle'));
       const host = mesh.host(1);
-      host.meter.memoryBytes = 129 * MiB;
+      host.meter.memoryUsedBytes = 129 * MiB;
       await mesh.until('the use to be counted', () => countedMiB(mesh) === 144);
       // The events of the deploy are stored in batches.
       await mesh.advance(5_000);
       const before = host.meshView;
       for (const usedMiB of [127, 140, 110, 129]) {
-        host.meter.memoryBytes = usedMiB * MiB;
+        host.meter.memoryUsedBytes = usedMiB * MiB;
         await mesh.advance(5_000);
         expect(host.meshView).toBe(before);
       }

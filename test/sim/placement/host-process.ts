@@ -90,7 +90,7 @@ export class HostProcess implements Process<Message> {
 
   #carryOut(setup: AuctionSetup, effects: readonly AuctionEffect[]): void {
     const { auctionId, requirement } = setup;
-    const { appUid, image, memoryBytes, cpuMilli, ports } = requirement;
+    const { appUid, image, memoryReservationBytes, cpuMilli, ports } = requirement;
     for (const effect of effects) {
       switch (effect.type) {
         case 'ask':
@@ -98,7 +98,7 @@ export class HostProcess implements Process<Message> {
           break;
         case 'award': {
           const { reservationId, assignments } = effect;
-          const spec = { image, memoryBytes, cpuMilli, ports: [...ports] };
+          const spec = { image, memoryBytes: memoryReservationBytes, cpuMilli, ports: [...ports] };
           const call = { reservationId, appUid, spec, assignments };
           this.#hooks.send(effect.hostId, { type: 'award', auctionId, award: call });
           break;

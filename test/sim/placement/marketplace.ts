@@ -109,9 +109,9 @@ export class Marketplace {
   }
 
   /** Returns how many more replicas fit on the hosts. */
-  slotsLeft(memoryBytes: number): number {
+  slotsLeft(memoryReservationBytes: number): number {
     const free = (ledger: Ledger) => ledger.capacity.allocatableBytes - totals(ledger).promisedBytes;
-    return this.ledgers.reduce((sum, ledger) => sum + Math.floor(free(ledger) / memoryBytes), 0);
+    return this.ledgers.reduce((sum, ledger) => sum + Math.floor(free(ledger) / memoryReservationBytes), 0);
   }
 
   /** Returns the numbers of the replicas that no host has claimed, as a steward would read them from host records. */

@@ -23,7 +23,7 @@ const appOf = (index: number, rest: Partial<Requirement> = {}): Requirement => (
   appUid: `a${String(index).padStart(3, '0')}`,
   cluster: 'default',
   image: 'web',
-  memoryBytes: 64 * MiB,
+  memoryReservationBytes: 64 * MiB,
   cpuMilli: 0,
   ports: [],
   constraints: [],
@@ -129,7 +129,7 @@ describe('many auctioneers at once', () => {
     runSeed(seed, file, market.world.trace, () => {
       const demands = Array.from({ length: 12 }, (_, index): Demand => {
         const requirement = appOf(index, {
-          memoryBytes: intBetween(rng, 6, 300) * MiB,
+          memoryReservationBytes: intBetween(rng, 6, 300) * MiB,
           cpuMilli: rng() < 0.5 ? 0 : intBetween(rng, 1, 40) * 100,
           ports: [
             ...(rng() < 0.5 ? [{ container: 80, host: intBetween(rng, 20_000, 20_003) }] : []),

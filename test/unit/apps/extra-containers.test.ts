@@ -41,7 +41,7 @@ describe('a spec with extra containers', () => {
     [{ sidecars: [{ memoryBytes: 10 * MiB }], initContainers: [{ memoryBytes: 500 * MiB }, {}] }, 500, 110],
   ])('reserves memory for %j', (change, reservedMiB, limitMiB) => {
     const spec = { memoryBytes: 100 * MiB, ...change };
-    expect([replicaReservationOf(spec).memoryBytes, replicaLimitOf(spec)]).toEqual([
+    expect([replicaReservationOf(spec).memoryReservationBytes, replicaLimitOf(spec)]).toEqual([
       reservedMiB * MiB,
       limitMiB && limitMiB * MiB,
     ]);

@@ -81,7 +81,7 @@ describe('readConfig', () => {
     ['64kb', 64 * 1024],
   ])('reads %s of memory', (text, bytes) => {
     expect(read({ SHOAL_MEMORY: text, SHOAL_RESERVE_MEMORY: text }).capacity).toEqual({
-      memoryBytes: bytes,
+      memoryCapacityBytes: bytes,
       reserveBytes: bytes,
     });
   });

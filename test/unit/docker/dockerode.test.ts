@@ -143,7 +143,7 @@ describe('the create request', () => {
       image: 'app:1',
       env: { A: 'b=c' },
       labels: {},
-      memoryBytes: 64,
+      memoryLimitBytes: 64,
       cpuMilli: 250,
       ports: [
         { container: 80, host: 8080, protocol: 'tcp' },

@@ -14,7 +14,7 @@ const CONTAINER: CreateContainer = {
   env: {},
   labels: {},
   ports: [],
-  memoryBytes: 0,
+  memoryLimitBytes: 0,
   cpuMilli: 0,
   init: true,
   stopGraceMs: 0,

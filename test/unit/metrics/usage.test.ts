@@ -11,7 +11,7 @@ import {
 
 const counters = (n: number) => ({
   cpuMicros: n,
-  memoryBytes: n,
+  memoryUsedBytes: n,
   receivedBytes: n,
   sentBytes: n,
   readBytes: n,

@@ -10,7 +10,13 @@ const ctx = { nowMs: 0, rng: makeRng(1) };
 /** A host that runs one container of `shop/db`. */
 function withDb(): Ledger {
   const ledger = createLedger({ allocatableBytes: 4_096 * MiB, cpuMilli: 4_000 });
-  const db = { containerId: container('db'), app: 'shop/db', appUid: 'ap_db', memoryBytes: 64 * MiB, cpuMilli: 0 };
+  const db = {
+    containerId: container('db'),
+    app: 'shop/db',
+    appUid: 'ap_db',
+    memoryReservationBytes: 64 * MiB,
+    cpuMilli: 0,
+  };
   adopt(ledger, [{ ...db, ports: [] }]);
   return ledger;
 }

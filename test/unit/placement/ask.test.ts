@@ -28,7 +28,7 @@ interface Case {
 const cases: Case[] = [
   {
     name: 'memory that is reserved by containers',
-    needs: { memoryBytes: 1_800 * MiB },
+    needs: { memoryReservationBytes: 1_800 * MiB },
     refusal: {
       rule: 'insufficient-memory',
       detail: 'needs 1.7 GiB, 1 GiB free of 2 GiB: 512 MiB reserved, 512 MiB held by other auctions',
@@ -37,7 +37,7 @@ const cases: Case[] = [
   },
   {
     name: 'memory that other auctions hold',
-    needs: { memoryBytes: 1_200 * MiB },
+    needs: { memoryReservationBytes: 1_200 * MiB },
     refusal: {
       rule: 'insufficient-memory',
       detail: 'needs 1.1 GiB, 1 GiB free of 2 GiB: 512 MiB reserved, 512 MiB held by other auctions',
@@ -148,7 +148,7 @@ describe('a host refuses', () => {
   });
 
   it('and reports how many of the competing auctions are older', () => {
-    const large = { requirement: requirement({ memoryBytes: 1_200 * MiB }), replicas: 1 };
+    const large = { requirement: requirement({ memoryReservationBytes: 1_200 * MiB }), replicas: 1 };
     const numbersOf = (auctionId: string) => {
       const bid = ask(busyLedger(), { auctionId, ...large }, facts(), context);
       return bid.ok ? {} : bid.refusal.numbers;
@@ -194,7 +194,7 @@ describe('a host offers', () => {
   it('no more published ports than fit in a host record', () => {
     const ports = Array.from({ length: 256 }, (_, index) => ({ container: 8_000 + index }));
     const [needs, host] = [
-      requirement({ ports, memoryBytes: 8 * MiB }),
+      requirement({ ports, memoryReservationBytes: 8 * MiB }),
       facts({ portRange: { first: 20_000, last: 29_999 } }),
     ];
     const offer = offered(newLedger(), { replicas: 20, needs, host });

@@ -9,7 +9,7 @@ const fillAll = (offers: readonly Offer[], replicas: number, zones: Record<strin
   fill({
     offers,
     replicas,
-    memoryBytes: 512 * MiB,
+    memoryReservationBytes: 512 * MiB,
     zoneReplicas: new Map(Object.entries(zones)),
     rng: makeRng(1),
   });
@@ -90,7 +90,9 @@ describe('a replica goes to the best offer', () => {
     const offers = [offer('a'), offer('b'), offer('c')];
     const seeds = Array.from({ length: 60 }, (_, seed) => seed);
     const picked = seeds.map(
-      (seed) => fill({ offers, replicas: 1, memoryBytes: MiB, zoneReplicas: new Map(), rng: makeRng(seed) }).hosts[0],
+      (seed) =>
+        fill({ offers, replicas: 1, memoryReservationBytes: MiB, zoneReplicas: new Map(), rng: makeRng(seed) })
+          .hosts[0],
     );
     expect(new Set(picked)).toEqual(new Set(['a', 'b', 'c']));
   });

@@ -13,7 +13,7 @@ export const requirement = (rest: Partial<Requirement> = {}): Requirement => ({
   appUid: 'ap_web',
   cluster: 'default',
   image: 'nginx',
-  memoryBytes: 512 * MiB,
+  memoryReservationBytes: 512 * MiB,
   cpuMilli: 0,
   ports: [],
   constraints: [],
@@ -59,7 +59,12 @@ export const awardOf = (reservationId: ReservationId, needs: Requirement, names:
   ({
     reservationId,
     appUid: needs.appUid,
-    spec: { image: needs.image, memoryBytes: needs.memoryBytes, cpuMilli: needs.cpuMilli, ports: [...needs.ports] },
+    spec: {
+      image: needs.image,
+      memoryBytes: needs.memoryReservationBytes,
+      cpuMilli: needs.cpuMilli,
+      ports: [...needs.ports],
+    },
     assignments: names.map((name, replica) => ({ containerId: container(name), replica })),
   }) satisfies Pick<Award, 'reservationId' | 'appUid' | 'spec' | 'assignments'>;
 

@@ -72,7 +72,7 @@ describe('award', () => {
   });
 
   it.each([
-    { name: 'more memory', needs: requirement({ memoryBytes: 1_024 * MiB }), containers: ['one'] },
+    { name: 'more memory', needs: requirement({ memoryReservationBytes: 1_024 * MiB }), containers: ['one'] },
     { name: 'more CPU', needs: requirement({ cpuMilli: 1_000 }), containers: ['one'] },
     { name: 'a port', needs: requirement({ ports: [{ container: 80 }] }), containers: ['one'] },
     { name: 'another app', needs: requirement({ appUid: 'ap_other' }), containers: ['one'] },
@@ -123,7 +123,14 @@ describe('reserved capacity', () => {
     offered(ledger, { auction: 'a', needs: requirement({ ports: [{ container: 80, host: 8_080 }] }) });
     const other = offered(ledger, { auction: 'b' });
     adopt(ledger, [
-      { containerId: container('one'), app: 'shop/old', appUid: 'ap_old', memoryBytes: 64 * MiB, cpuMilli: 0, ports },
+      {
+        containerId: container('one'),
+        app: 'shop/old',
+        appUid: 'ap_old',
+        memoryReservationBytes: 64 * MiB,
+        cpuMilli: 0,
+        ports,
+      },
     ]);
     expect([...ledger.reservations.keys()]).toEqual([other.reservationId]);
     expect(usage(ledger)).toEqual({ claimedMiB: 64, heldMiB: 512 });

@@ -12,7 +12,7 @@ function shares(values: readonly string[], replicas: number, target: Partial<Spr
   const offers = values.map((value, index) => offer(`h${index}`, { slots: 100, spreadValues: [value] }));
   const spread = [{ label: 'class', known: new Map(), ...target }];
   const zoneReplicas = new Map();
-  const { hosts } = fill({ offers, replicas, memoryBytes: MiB, zoneReplicas, spread, rng: makeRng(1) });
+  const { hosts } = fill({ offers, replicas, memoryReservationBytes: MiB, zoneReplicas, spread, rng: makeRng(1) });
   const counts: Record<string, number> = {};
   for (const host of hosts) {
     const value = values[Number(host.slice(1))] ?? '';
@@ -61,12 +61,12 @@ describe('planRebalance', () => {
     allocatableBytes: 1_000,
     promisedBytes: promised,
   });
-  const of = (id: string, at: string, app: string, memoryBytes: number): RebalanceContainer => ({
+  const of = (id: string, at: string, app: string, memoryReservationBytes: number): RebalanceContainer => ({
     containerId: id as ContainerId,
     hostId: at as HostId,
     spreadKey: app,
     hasOwnSpread: false,
-    memoryBytes,
+    memoryReservationBytes,
     fits: () => true,
   });
   const ids = (moves: readonly { containerId: ContainerId }[]) => moves.map(({ containerId }) => containerId);

@@ -63,10 +63,10 @@ describe('the container list', () => {
 
   it('includes a container that the engine cannot inspect', async () => {
     const [damaged, whole] = await engine.list(signal);
-    expect(whole).toMatchObject({ engineId: 'whole', memoryBytes: 1_024 });
+    expect(whole).toMatchObject({ engineId: 'whole', memoryLimitBytes: 1_024 });
     expect(damaged).toMatchObject({
       ...{ engineId: 'damaged', name: 'damaged', state: 'running', health: 'healthy', labels: { a: 'b' } },
-      ...{ memoryBytes: 0, address: '172.17.0.2', ports: [{ container: 80, host: 8_080, protocol: 'tcp' }] },
+      ...{ memoryLimitBytes: 0, address: '172.17.0.2', ports: [{ container: 80, host: 8_080, protocol: 'tcp' }] },
     });
   });
 });

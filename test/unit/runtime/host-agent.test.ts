@@ -212,7 +212,7 @@ describe('power operations', () => {
     await world.agent.power(id, 'stop');
     await world.clock.advance(500);
     const [ours] = await world.list();
-    const other = { name: 'other', image: 'app:1', env: {}, labels: {}, memoryBytes: 32 * MiB, cpuMilli: 0 };
+    const other = { name: 'other', image: 'app:1', env: {}, labels: {}, memoryLimitBytes: 32 * MiB, cpuMilli: 0 };
     const rest = { ports: ours?.ports ?? [], volumes: [], files: [], stopGraceMs: 0, logMaxBytes: 1 };
     const made = world.engine.create({ ...other, ...rest }, neverAborted);
     await world.clock.advance(500);
@@ -406,7 +406,14 @@ describe('engine outages and changes made outside Shoal', () => {
     await world.clock.advance(2_000);
     const [ours] = await world.list();
     if (ours === undefined) throw new Error('no container');
-    const copy = { name: 'copy', image: 'app:1', env: {}, labels: ours.labels, memoryBytes: 32 * MiB, cpuMilli: 0 };
+    const copy = {
+      name: 'copy',
+      image: 'app:1',
+      env: {},
+      labels: ours.labels,
+      memoryLimitBytes: 32 * MiB,
+      cpuMilli: 0,
+    };
     const made = world.engine.create(
       { ...copy, ports: [], volumes: [], files: [], stopGraceMs: 0, logMaxBytes: 1 },
       neverAborted,

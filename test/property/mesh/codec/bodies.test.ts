@@ -41,7 +41,7 @@ const requirement = fc.record(
   {
     ...app,
     image: fc.constantFrom('nginx', 'registry.local:5000/team/app@sha256:00'),
-    memoryBytes: any.count,
+    memoryReservationBytes: any.count,
     cpuMilli,
     ports: fc.array(portSpec, { maxLength: 3 }),
     constraints: fc.array(constraint, { maxLength: 3 }),
@@ -49,7 +49,19 @@ const requirement = fc.record(
     affinity: fc.array(affinity, { minLength: 1, maxLength: 2 }),
     spread: fc.array(spread, { minLength: 1, maxLength: 2 }),
   },
-  { requiredKeys: ['group', 'app', 'appUid', 'cluster', 'image', 'memoryBytes', 'cpuMilli', 'ports', 'constraints'] },
+  {
+    requiredKeys: [
+      'group',
+      'app',
+      'appUid',
+      'cluster',
+      'image',
+      'memoryReservationBytes',
+      'cpuMilli',
+      'ports',
+      'constraints',
+    ],
+  },
 );
 const offer = fc
   .record({
@@ -97,7 +109,7 @@ const claim = fc.record({
   containerId: any.containerId,
   app: any.text,
   appUid: any.text,
-  memoryBytes: any.count,
+  memoryReservationBytes: any.count,
   cpuMilli,
   ports: fc.array(fc.record({ container: port, host: port, protocol }), { maxLength: 3 }),
 });
