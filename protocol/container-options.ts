@@ -19,7 +19,9 @@ export type OptionFormat = { readonly flag: string } & (
 );
 
 const format = (kind: 'text' | 'list') => (flag: string, syntax: string, pattern: string) => ({
-  ...{ kind, flag, syntax },
+  kind,
+  flag,
+  syntax,
   pattern: new RegExp(`^(?:${pattern})$`),
 });
 const text = format('text');

@@ -86,7 +86,9 @@ export class DeploymentPlanner {
       ...predicted,
       ...this.#runningBefore(command, before, verdict),
       removals: removals.map(({ containerId, hostId, why }) => ({
-        ...{ containerId, hostId, why },
+        containerId,
+        hostId,
+        why,
         replica: containers.find(({ id }) => id === containerId)?.replica ?? 0,
         hostName: this.#deps.view.host(hostId)?.name ?? hostId,
       })),
@@ -132,7 +134,11 @@ export class DeploymentPlanner {
     const done = new Set(containers.filter((c) => c.version === version && !isGone(c)).map((c) => c.replica));
     const wanted = [...hosts].filter(([replica]) => !done.has(replica)).sort(([a], [b]) => a - b);
     const action: PlaceAction = {
-      ...{ type: 'place', version, avoid: [], leaving: [], isReplacement: false },
+      type: 'place',
+      version,
+      avoid: [],
+      leaving: [],
+      isReplacement: false,
       replicas: wanted.map(([replica]) => replica),
       hosts: wanted.map(([, hostId]) => hostId),
     };
@@ -141,7 +147,8 @@ export class DeploymentPlanner {
     const auction = await this.#dryRun(state, action, after, signal, removed);
     const rollout = rolloutOf(state, this.#next(state, after), []);
     return {
-      ...{ replicas, isGlobal: true },
+      replicas,
+      isGlobal: true,
       fits: done.size + auction.placed.length > 0 && rollout?.canProceed !== false,
       auctions: [{ ...auction, refusals: [...auction.refusals, ...roster.refusals] }],
       removals: strays.map(({ hostId, id }) => ({ type: 'remove', hostId, containerId: id, why: 'surplus' })),
@@ -158,7 +165,9 @@ export class DeploymentPlanner {
     const isRunning = operation !== undefined && isAppOperation(operation) && operation.state === 'running';
     const version = after.get(versionRecords.key(group, name, deployment.version));
     return {
-      ...{ app, deployment, version },
+      app,
+      deployment,
+      version,
       hasExclusiveVolumes: this.#deps.volumePlacement().ofVersion(app, cluster, version).isExclusive,
       operation: isRunning ? operation : undefined,
       containers: view.containersOf(group, name).filter((c) => c.appUid === app.uid && c.cluster === cluster),

@@ -87,14 +87,20 @@ export class DeploymentScaler {
     const conditions = view.conditions();
     this.#readyTimes.observe(containers);
     const measurements = measure({
-      ...{ policy, deployment, containers },
+      policy,
+      deployment,
+      containers,
       usageOf: (id) => (this.#readyTimes.hasBeenReady(id, WARM_UP_MS) ? load.usage.get(id) : undefined),
       traffic: load.trafficOf(this.#params.app),
       hasUnseenHosts: conditions.unseenMs !== undefined,
     });
     const isBusy = runningOperation(catalogViewOf(catalog), deployment) !== undefined;
     const evaluation = evaluate({
-      ...{ policy, measurements, current: deployment.replicas, history: this.#history, nowMs: clock.monotonicMs() },
+      policy,
+      measurements,
+      current: deployment.replicas,
+      history: this.#history,
+      nowMs: clock.monotonicMs(),
       isWarmingUp: this.#readyTimes.nextMs(WARM_UP_MS) !== undefined,
       schedule: activeSchedule(policy, clock.nowMs()),
       restriction: restrictionOf(app, deployment, isBusy, conditions),

@@ -37,7 +37,16 @@ export async function executeBuild(
   const team = ownerOf(records, 'group', group);
   const push = async (context: AsyncIterable<Uint8Array>, tag: string, annotations: Record<string, string> = {}) => {
     const image = await buildImage(deps, {
-      ...{ group, recipe, repository, limits, secrets, context, tag, annotations, onLog, signal },
+      group,
+      recipe,
+      repository,
+      limits,
+      secrets,
+      context,
+      tag,
+      annotations,
+      onLog,
+      signal,
       actor: buildActor(records, build),
       cacheScope: `${team ?? ''}/${group}`,
       allowList: () => allowListOf(records, 'team', team),

@@ -115,7 +115,8 @@ export class LocalCatalog implements Catalog {
       if (violation !== undefined) throw unstorable('invalid-request', key, violation);
     }
     const texts = writes.map(({ key, value, isFollowUp = false }) => ({
-      ...{ key, isFollowUp },
+      key,
+      isFollowUp,
       value: value === undefined ? undefined : JSON.stringify(value),
     }));
     const drafted = draft(this.#state, texts, this.#deps.mesh.state.self, this.#deps.clock.nowMs());

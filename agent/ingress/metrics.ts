@@ -19,7 +19,10 @@ export function routeMetrics(monitor: Pick<TrafficMonitor, 'read'>, table: () =>
     labels: readonly string[],
     samplesOf: (stats: ProxyStats) => readonly RouteSample[],
   ): MetricDefinition => ({
-    ...{ type, name, help, labels: ['group', 'app', 'route', 'id', ...labels] },
+    type,
+    name,
+    help,
+    labels: ['group', 'app', 'route', 'id', ...labels],
     async read() {
       const stats = (await monitor.read()).at(-1)?.stats;
       const routes = new Map(table().served.map((route) => [route.id, route]));

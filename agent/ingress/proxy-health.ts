@@ -90,7 +90,8 @@ export class ProxyHealth {
       }),
       ...(skipped.length > 0 && {
         skipped: fairShare(skipped, teamOf, skippedItems).map(({ kind, id, message }) => ({
-          ...{ kind, id },
+          kind,
+          id,
           ...toDetail(message, detailLength),
         })),
       }),

@@ -128,7 +128,12 @@ export class LogReader {
       const kept = await calls.call(hostId, lastOutputsCall, filter);
       return kept.map(({ containerId, container, replica, extra }) => ({
         ...(extra === undefined ? {} : { extra }),
-        ...{ id: containerId, name: container, replica, hostId, hostName, hostStatus: 'alive' as const },
+        id: containerId,
+        name: container,
+        replica,
+        hostId,
+        hostName,
+        hostStatus: 'alive' as const,
       }));
     });
     const found = responses.flatMap(({ response }) => response).filter(isNamed(name));

@@ -111,7 +111,9 @@ const readSpec = shape(ResolvedSpec);
 const readAsk = sameShape(
   wire.Ask,
   Type.Object({
-    ...{ auctionId: shortText, requirement: Requirement, replicas },
+    auctionId: shortText,
+    requirement: Requirement,
+    replicas,
     leaving: Type.Optional(Type.Array(ContainerIdSchema, { maxItems: limits.leavingContainers })),
     stopped: Type.Optional(Type.Array(ContainerIdSchema, { maxItems: limits.containersPerHost })),
     given: Type.Optional(Type.Array(ContainerIdSchema, { maxItems: limits.replicas })),

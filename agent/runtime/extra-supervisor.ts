@@ -80,15 +80,15 @@ export class ExtraSupervisor {
     const { identity, lifecycle, wanted, hasBeenReady } = main;
     if (extrasOf(identity.spec).length === 0) return;
     const replica = this.#replicas.get(identity.containerId) ?? {
-      ...{
-        main,
-        extras: newExtras(main, this.#listed?.get(identity.containerId)),
-        mainState: '',
-        gate: undefined,
-        culprit: MAIN,
-        refusals: new Map(),
-      },
-      ...{ isDirty: false, running: undefined, cancelTimer: () => {} },
+      main,
+      extras: newExtras(main, this.#listed?.get(identity.containerId)),
+      mainState: '',
+      gate: undefined,
+      culprit: MAIN,
+      refusals: new Map(),
+      isDirty: false,
+      running: undefined,
+      cancelTimer: () => {},
     };
     this.#replicas.set(identity.containerId, replica);
     if (lifecycle.phase !== 'starting') this.#settleGate(replica, new ShoalError('cancelled', CANCELLED));

@@ -134,7 +134,11 @@ export class HostAgent implements HostService {
     const beforeRemove: Required<HostAgentOptions>['beforeRemove'] = async (...args) => options.beforeRemove?.(...args);
     this.#extraRemover = new ExtraRemover({ engine, log, beforeRemove });
     this.#extras = new ExtraSupervisor({
-      ...{ engine, clock, log, changed, remover: this.#extraRemover },
+      engine,
+      clock,
+      log,
+      changed,
+      remover: this.#extraRemover,
       start: (replica, name) => this.#executor.startExtra(replica, name),
       apply: (containerId, event) => this.#supervisor.apply(containerId, event),
       timelineEvent: (container, kind, message) => this.#emitTimelineEvent(container, kind, message),
@@ -173,7 +177,10 @@ export class HostAgent implements HostService {
       apply: (containerId, event) => this.#supervisor.apply(containerId, event),
     });
     this.#ports = new PortWaiter({
-      ...{ engine, clock, changed, prober: options.prober },
+      engine,
+      clock,
+      changed,
+      prober: options.prober,
       awaitedPorts: (container) => options.awaitedPorts?.(container),
       fail: (containerId, reason) => this.#supervisor.apply(containerId, { type: 'fail', reason }),
     });

@@ -134,7 +134,11 @@ export class Shells {
     // Start the recording first, so that a shell that must be recorded never runs without one.
     const recorder = isRecorded ? await recordings.begin(user === undefined ? shell : { ...shell, user }) : undefined;
     const execRequest = {
-      ...{ command, tty, cols, rows, ...(user === undefined ? {} : { user }) },
+      command,
+      tty,
+      cols,
+      rows,
+      ...(user === undefined ? {} : { user }),
       onCreated: (execId: string) => execTracker.track(execId),
     };
     const exec = await this.#starting

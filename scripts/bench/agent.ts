@@ -76,7 +76,11 @@ try {
   const readyzMs = starts.map((start) => start.readyzMs);
   const targets = { rssMiB: 160, cpuPercent: 2 };
   writeResults('agent', {
-    ...{ hosts: HOSTS, containers: CONTAINERS, targets, idle, eventLoopLagMs },
+    hosts: HOSTS,
+    containers: CONTAINERS,
+    targets,
+    idle,
+    eventLoopLagMs,
     ps: { ...ps, all: psMs },
     start: { livezMs: median(livezMs), readyzMs: median(readyzMs), all: starts },
   });

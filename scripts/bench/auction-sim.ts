@@ -64,8 +64,15 @@ export function run(): AuctionSimResults {
     const host = hosts.get(plan?.id ?? '');
     if (plan === undefined || host === undefined) return;
     const requirement = {
-      ...{ group: 'bench', app: `app-${index}`, appUid: `a${index}`, cluster: 'default', image: 'web' },
-      ...{ memoryReservationBytes: 64 * MiB, cpuMilli: 100, ports: [{ container: 80 }], constraints: [] },
+      group: 'bench',
+      app: `app-${index}`,
+      appUid: `a${index}`,
+      cluster: 'default',
+      image: 'web',
+      memoryReservationBytes: 64 * MiB,
+      cpuMilli: 100,
+      ports: [{ container: 80 }],
+      constraints: [],
     };
     const context = world.contextOf(plan.id);
     const auctionId = newId<string>('operation', context.nowMs, context.rng);

@@ -147,8 +147,14 @@ try {
     duringTransfer: spread(all.flatMap((each) => each.gossipMs)),
   };
   writeResults(isAged ? 'images-cost-aged' : 'images-cost', {
-    ...{ hosts: HOSTS, layerBytes: LAYER_BYTES, runs: RUNS, targets: TARGETS },
-    ...{ medians: middle, gossipMs, manyPulls: many, all },
+    hosts: HOSTS,
+    layerBytes: LAYER_BYTES,
+    runs: RUNS,
+    targets: TARGETS,
+    medians: middle,
+    gossipMs,
+    manyPulls: many,
+    all,
   });
   table('between two hosts', { [`median of ${RUNS}`]: middle });
   table('a write is seen by all, ms', gossipMs);

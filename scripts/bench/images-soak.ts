@@ -94,7 +94,10 @@ function drift(samples: readonly Sample[], valuesOf: (sample: Sample) => readonl
   const count = values.length / 4;
   const quarter = (index: number) => round(median(values.slice(index * count, (index + 1) * count)), 1);
   return {
-    ...{ firstQuarter: quarter(0), second: quarter(1), third: quarter(2), lastQuarter: quarter(3) },
+    firstQuarter: quarter(0),
+    second: quarter(1),
+    third: quarter(2),
+    lastQuarter: quarter(3),
     max: round(Math.max(...values), 1),
   };
 }
@@ -153,8 +156,17 @@ try {
   const times = { push: spread(push), pull: spread(pull), fromUpstream: spread(fromUpstream) };
   const blobs = stores.map((store) => store.blobs);
   writeResults(isAged ? 'images-soak-aged' : 'images-soak', {
-    ...{ hosts: HOSTS, minutes: MINUTES, quota: QUOTA, done: churn.done, failed, times, ...results },
-    ...{ records, grown, atEnd: { blobs, wrong, verified }, samples },
+    hosts: HOSTS,
+    minutes: MINUTES,
+    quota: QUOTA,
+    done: churn.done,
+    failed,
+    times,
+    ...results,
+    records,
+    grown,
+    atEnd: { blobs, wrong, verified },
+    samples,
   });
   table('the worst host, MiB', results);
   table('the worst host', { records });

@@ -38,7 +38,10 @@ async function turn(testbed: Testbed, scenario: Scenario, mbit: number, run: num
     if (known !== undefined) await testbed.pullEverywhere(`${references[0]}:1`);
     if (contestant.isUnlimited === true) await testbed.unlimit();
     const played = await playRound(testbed, contestant, {
-      ...{ links, repository, image, newBytes },
+      links,
+      repository,
+      image,
+      newBytes,
       apartMs: scenario.apartMs,
     });
     rounds.set(contestant.name, played);
@@ -89,10 +92,13 @@ async function measure({ hosts, mbit }: { hosts: number; mbit: number }) {
       const title = `${hosts} hosts, ${mbit} Mbit/s, ${scenario.name}`;
       table(title, shown(middle));
       measured.push({
-        ...{ scenario: scenario.name, hosts, mbit },
+        scenario: scenario.name,
+        hosts,
+        mbit,
         directOverShoal: round((middle.direct?.lastBytesMs ?? Number.NaN) / shoalMs, 2),
         shoalOverFloor: round(shoalMs / floorMs, 2),
-        ...{ medians: middle, all },
+        medians: middle,
+        all,
       });
     }
     return measured;

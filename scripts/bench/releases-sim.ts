@@ -50,7 +50,11 @@ const deploy = await measured(
       const spec = { image: 'test:1', memoryBytes: 64 * MiB };
       return mesh.begin((index % hosts) + 1, {
         kind: 'app.deploy',
-        ...{ group: 'team', app: `app${index}`, cluster: 'default', replicas, spec },
+        group: 'team',
+        app: `app${index}`,
+        cluster: 'default',
+        replicas,
+        spec,
       });
     });
     await mesh.settle(Promise.all(deploys));

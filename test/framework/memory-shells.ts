@@ -40,13 +40,11 @@ export function shellsOfHost() {
     execTracker: { track: async () => {}, untrack: async () => {} },
     recordings: { begin: () => Promise.reject(new Error('nothing is recorded')) },
     isRecorded: () => false,
-    ...{
-      clock,
-      log: silentLog,
-      events: { record: ({ kind, actor }: NewEvent) => events.push(`${kind} ${actor}`) },
-      hostId,
-      hostName: 'h1',
-    },
+    clock,
+    log: silentLog,
+    events: { record: ({ kind, actor }: NewEvent) => events.push(`${kind} ${actor}`) },
+    hostId,
+    hostName: 'h1',
     find: () => container as ContainerState,
     isRevoked: ({ id }) => revoked.has(id),
   });

@@ -284,7 +284,9 @@ export class FakePlatform implements Platform {
     ],
     statusOf: async (teams) =>
       teams.map((team) => ({
-        ...{ team, memoryBytes: 2 ** 30, containers: 10 },
+        team,
+        memoryBytes: 2 ** 30,
+        containers: 10,
         used: {
           memoryBytes: 2 ** 29,
           cpuMilli: 500,

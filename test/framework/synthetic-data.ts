@@ -27,17 +27,32 @@ const layer = (number: number, sizeBytes: number): Descriptor => ({
 function forwardsOf(mesh: SyntheticMesh): readonly LogForward[] {
   const [silent, ...others] = mesh.allHosts.slice(0, 5);
   const hosts = others.map(({ id: hostId, name: hostName }, index): LogForward['hosts'][number] => ({
-    ...{ hostId, hostName, state: 'connected', sentLines: 48_112 * (index + 1), droppedLines: 0 },
-    ...{ waitingBytes: 0, detail: '' },
+    hostId,
+    hostName,
+    state: 'connected',
+    sentLines: 48_112 * (index + 1),
+    droppedLines: 0,
+    waitingBytes: 0,
+    detail: '',
   }));
   const changed = { updatedAt: new Date(Date.now() - 7_200_000).toISOString(), updatedBy: 'admin', verify: true };
   return [
     {
-      ...{ name: 'shop', url: 'https://logs.example.com/ingest', scope: { group: 'shop' }, ...changed },
-      ...{ headerName: 'Authorization', hasSecret: true, hosts, missing: [] },
+      name: 'shop',
+      url: 'https://logs.example.com/ingest',
+      scope: { group: 'shop' },
+      ...changed,
+      headerName: 'Authorization',
+      hasSecret: true,
+      hosts,
+      missing: [],
     },
     {
-      ...{ name: 'siem', url: 'syslog+tls://siem.example.com:6514', scope: {}, ...changed, hasSecret: false },
+      name: 'siem',
+      url: 'syslog+tls://siem.example.com:6514',
+      scope: {},
+      ...changed,
+      hasSecret: false,
       hosts: hosts.map((host, index) =>
         index === 1
           ? { ...host, state: 'behind', waitingBytes: 3 * MiB, detail: 'connect ECONNREFUSED 10.0.4.9:6514' }

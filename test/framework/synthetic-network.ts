@@ -33,7 +33,10 @@ export function syntheticIngress(mesh: SyntheticMesh): IngressReader {
   });
   const traffic = () => ({
     rates: table().served.map(({ id, app }) => ({
-      ...{ id, requests: 25, errors: app === 'web' ? 0.05 : 0, latencySumMs: 300 },
+      id,
+      requests: 25,
+      errors: app === 'web' ? 0.05 : 0,
+      latencySumMs: 300,
       latencyBuckets: [0, ...LATENCY_BUCKETS_MS].map((_, bucket) => [10, 8, 4, 2, 1][bucket] ?? 0),
     })),
     breakers: table().served.flatMap(({ id: routeId, group, app }) => {
@@ -140,8 +143,11 @@ export function addSampleNetwork(mesh: SyntheticMesh): void {
   world.do({ ...put, group: 'data', protocol: 'tcp', port: 5432, targetPort: 5432 });
 
   const stored = (issuer: string, days: number) => ({
-    ...{ certPem: SYNTHETIC_CA_PEM, encryptedKey: account.encryptedKey },
-    ...{ issuer, notBefore: inDays(days - 90), notAfter: inDays(days) },
+    certPem: SYNTHETIC_CA_PEM,
+    encryptedKey: account.encryptedKey,
+    issuer,
+    notBefore: inDays(days - 90),
+    notAfter: inDays(days),
   });
   const names = ['*.media.example.com', 'media.example.com'];
   world.do({ kind: 'certificate.put', certificate: 'media', names, stored: stored('Example CA', 9.5) });

@@ -106,7 +106,12 @@ export class DeploymentDriver {
         ? observeRoster(view, { app, deployment, containers, version, origin, selector })
         : undefined;
     return {
-      ...{ app, deployment, operation, version, selector, roster },
+      app,
+      deployment,
+      operation,
+      version,
+      selector,
+      roster,
       containers: roster?.containers ?? containers,
       allContainers: containers,
       activeRollout: operation !== undefined && isRolling(deployment) ? { app, deployment, operation } : undefined,

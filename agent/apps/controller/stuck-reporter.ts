@@ -61,8 +61,12 @@ export class StuckReporter {
       writes.push({ key: stuckRecords.key(containerId), value: record satisfies StuckRecord });
       if (before?.rule === rule) continue;
       events.record({
-        ...{ kind: 'container.stuck', message: msg('apps.event-stuck', { name: container.name, reason }) },
-        ...{ host: hostId, group, app, container: containerId },
+        kind: 'container.stuck',
+        message: msg('apps.event-stuck', { name: container.name, reason }),
+        host: hostId,
+        group,
+        app,
+        container: containerId,
       });
     }
     for (const id of known.keys()) if (!isStillStuck(id)) writes.push({ key: stuckRecords.key(id), value: undefined });

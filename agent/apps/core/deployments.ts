@@ -69,7 +69,12 @@ export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, cont
   const replicas = autoscale ? replicasUnder(autoscale, requested, current?.replicas ?? 0, context.nowMs) : requested;
   const target = { cluster: command.cluster, version: chosen.version.number, replicas };
   const change: DesiredChange = {
-    ...{ kind: 'deploy', target, app: chosen.app, createsApp: isNew, versionWrites: chosen.writes, options: command },
+    kind: 'deploy',
+    target,
+    app: chosen.app,
+    createsApp: isNew,
+    versionWrites: chosen.writes,
+    options: command,
   };
   return alsoSetAutoscale(applyChange(change, view, context), chosen.app, command.cluster, autoscale);
 }

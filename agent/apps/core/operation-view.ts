@@ -38,7 +38,9 @@ export function composeOperation(
     ...record,
     ...(steward === undefined ? {} : { steward }),
     ...(rolling === undefined ? {} : { rollout: viewOf(rolling) }),
-    ...{ steps, done, total },
+    steps,
+    done,
+    total,
   };
 }
 
@@ -217,7 +219,10 @@ function stepOf(container: LocatedContainer): OperationStep {
 
 /** All replicas were ready when the operation succeeded, even if the latest report of their host has not arrived here yet. */
 const reached = ({ replica, id, hostId, hostName }: LocatedContainer): OperationStep => ({
-  ...{ replica, containerId: id, hostId, hostName },
+  replica,
+  containerId: id,
+  hostId,
+  hostName,
   step: 'healthy',
 });
 

@@ -29,7 +29,11 @@ export interface NewRun extends Pick<Deployment, 'cluster' | 'version'>, Pick<Ru
 export function newRun(app: App, { id, cluster, version, createdBy, scheduledAt }: NewRun, context: Context): Run {
   return {
     id: id ?? newId<string>('run', context.nowMs, context.rng),
-    ...{ group: app.group, app: app.name, appUid: app.uid, cluster, version },
+    group: app.group,
+    app: app.name,
+    appUid: app.uid,
+    cluster,
+    version,
     operationId: newId<OperationId>('operation', context.nowMs, context.rng),
     state: 'pending',
     attempts: [],

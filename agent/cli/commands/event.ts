@@ -92,9 +92,17 @@ async function listEvents(session: Session, flags: EventFlags): Promise<void> {
   // Send durations rather than timestamps, because the local clock may be wrong.
   const ago = (ms: number | undefined) => (ms === undefined ? undefined : inSeconds(ms));
   const filter: Filter = {
-    ...{ group: app?.group ?? flags.group, app: app?.app, host, container },
-    ...{ kind: flags.kind, operation: flags.operation, actor: flags.actor, text: flags.grep },
-    ...{ severity: flags.severity, since: ago(flags.since), until: ago(flags.until) },
+    group: app?.group ?? flags.group,
+    app: app?.app,
+    host,
+    container,
+    kind: flags.kind,
+    operation: flags.operation,
+    actor: flags.actor,
+    text: flags.grep,
+    severity: flags.severity,
+    since: ago(flags.since),
+    until: ago(flags.until),
   };
   const isFollowing = flags.follow === true;
   const { items } = await api.call('listEvents', { query: { ...filter, limit: flags.limit } });

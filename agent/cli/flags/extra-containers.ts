@@ -19,8 +19,19 @@ const SYNTAX = 'NAME [FLAGS] IMAGE [COMMAND...]';
 
 /** The flags of the main container that an extra container accepts too. */
 const OWN_FLAGS = new Set([
-  ...['memory', 'memoryReservation', 'cpu', 'env', 'envFile', 'volume', 'scratch', 'configFile', 'secret'],
-  ...['init', 'stopSignal', 'stopGrace', 'entrypoint'],
+  'memory',
+  'memoryReservation',
+  'cpu',
+  'env',
+  'envFile',
+  'volume',
+  'scratch',
+  'configFile',
+  'secret',
+  'init',
+  'stopSignal',
+  'stopGrace',
+  'entrypoint',
   ...optionNames.filter((name) => name in ExtraSpec.properties).map(flagNameOf),
 ]);
 

@@ -99,7 +99,11 @@ function decideRoute(
     );
   const address = normalizeAddress(request);
   const wanted: RouteRecord = {
-    ...{ id, group, app, appUid, createdAt: timestamp(context) },
+    id,
+    group,
+    app,
+    appUid,
+    createdAt: timestamp(context),
     ...before,
     ...address,
     ...(request.default === undefined ? {} : { default: request.default }),
@@ -153,7 +157,10 @@ export function planRoutes(
 ): { readonly ok: true; readonly routes: readonly RouteRecord[] } | Refused {
   const existing = readApp(view, group, app);
   const target = {
-    ...{ group, app, appUid: existing?.uid ?? '', usedPorts },
+    group,
+    app,
+    appUid: existing?.uid ?? '',
+    usedPorts,
     hasNetwork: spec === undefined ? existing === undefined || hasNetwork(view, existing) : spec.networkMode !== 'none',
   };
   const published = new Set(spec?.ports?.map(({ protocol = 'tcp', host }) => `${protocol}/${host}`));

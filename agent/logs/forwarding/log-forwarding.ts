@@ -257,7 +257,16 @@ export class LogForwarding {
     if (at === undefined || stream === undefined || text === undefined) return undefined;
     const { id: containerId, name, group, app, replica, version } = container;
     return {
-      ...{ at, host: this.#deps.hostName, group, app, replica, version, container: name, containerId, stream, text },
+      at,
+      host: this.#deps.hostName,
+      group,
+      app,
+      replica,
+      version,
+      container: name,
+      containerId,
+      stream,
+      text,
       ...(isCut === true ? { isCut } : {}),
     };
   }

@@ -40,7 +40,8 @@ export class LevelStore implements Store {
    */
   static async open(directory: string): Promise<LevelStore> {
     const level = new Level<string, Uint8Array>(directory, {
-      ...{ keyEncoding: 'utf8', valueEncoding: 'view' },
+      keyEncoding: 'utf8',
+      valueEncoding: 'view',
       ...MEMORY,
       ...TABLES,
     });

@@ -237,7 +237,11 @@ export class Auction {
     const wanted = this.#missing.length;
     const { memoryReservationBytes } = requirement;
     const { hosts, lost } = fill({
-      ...{ offers, replicas: wanted, memoryReservationBytes, zoneReplicas: this.#zones(), rng: ctx.rng },
+      offers,
+      replicas: wanted,
+      memoryReservationBytes,
+      zoneReplicas: this.#zones(),
+      rng: ctx.rng,
       ...(spread === undefined ? {} : { spread }),
     });
     const assignments = new Map<HostId, Assignment[]>();

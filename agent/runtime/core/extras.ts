@@ -70,8 +70,12 @@ export function newExtras({ identity: { spec }, hasBeenReady }: Main, seen: Seen
   return {
     inits: (spec.initContainers ?? []).map(({ name }) => ({ name, progress: progressOf(name) })),
     sidecars: (spec.sidecars ?? []).map(({ name }) => ({
-      ...{ name, hasStarted: hasRun(name), retryAtMs: undefined },
-      ...{ restarts: 0, backoffSteps: 0, failures: 0 },
+      name,
+      hasStarted: hasRun(name),
+      retryAtMs: undefined,
+      restarts: 0,
+      backoffSteps: 0,
+      failures: 0,
     })),
     seen,
     isNetworkLost: false,

@@ -157,10 +157,20 @@ export class Recordings {
     const { hostId, hostName, clock } = this.#deps;
     const { group, app } = container;
     return {
-      ...{ id, containerId: container.id, container: container.name, group, app, hostId, hostName },
+      id,
+      containerId: container.id,
+      container: container.name,
+      group,
+      app,
+      hostId,
+      hostName,
       command: [...command],
       ...(user === undefined ? {} : { user }),
-      ...{ tty, openedBy, openedAt: new Date(clock.nowMs()).toISOString(), state: 'running', sizeBytes: 0 },
+      tty,
+      openedBy,
+      openedAt: new Date(clock.nowMs()).toISOString(),
+      state: 'running',
+      sizeBytes: 0,
     };
   }
 

@@ -16,8 +16,14 @@ import { TextField } from '../../ui/text-field.tsx';
 export type DeploymentName = Pick<Autoscaler, 'group' | 'app' | 'cluster'>;
 
 const placeholders: Readonly<Record<AutoscaleSetting, string>> = {
-  ...{ min: '1', max: '', cpu: '', memory: '', rps: '' },
-  ...{ scaleUpWindow: '0s', scaleDownWindow: '5m', schedules: autoscaleExamples.schedules },
+  min: '1',
+  max: '',
+  cpu: '',
+  memory: '',
+  rps: '',
+  scaleUpWindow: '0s',
+  scaleDownWindow: '5m',
+  schedules: autoscaleExamples.schedules,
 };
 const settings = Object.keys(placeholders) as AutoscaleSetting[];
 

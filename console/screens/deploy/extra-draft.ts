@@ -13,7 +13,11 @@ export interface ExtraDraft extends Readonly<Record<ExtraField, string>> {
 }
 
 export const extraDraftOf = (list: ExtraDraft['list'], key: string, before: ExtraSpec): ExtraDraft => ({
-  ...{ key, list, before, name: before.name, image: before.image },
+  key,
+  list,
+  before,
+  name: before.name,
+  image: before.image,
   command: (before.command ?? []).join('\n'),
   env: Object.entries(before.env ?? {})
     .map((pair) => pair.join('='))

@@ -55,7 +55,15 @@ export function useDraft({ draftKey, group, app, request: given }: DraftOptions)
   }, [typed]);
 
   return {
-    ...{ typed, request, unparsed, yamlError, errors, view, yaml, setYaml, canShowForm },
+    typed,
+    request,
+    unparsed,
+    yamlError,
+    errors,
+    view,
+    yaml,
+    setYaml,
+    canShowForm,
     isValid: errors.size === 0 && unparsed.size === 0 && yamlError === undefined,
     /** True if the form was restored from a saved draft. */
     wasRestored: saved !== undefined,

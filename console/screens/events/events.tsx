@@ -10,10 +10,34 @@ import { SearchChoice, SearchField } from '../../ui/search-field.tsx';
 
 /** Prefixes of event kinds. Shells and images have several top-level names, so their patterns have no dot. */
 const kinds = [
-  ...['app.*', 'version.*', 'group.*', 'cluster.*', 'container.*', 'shell*', 'recording.*', 'log-forward.*'],
-  ...['host.*', 'engine.*', 'rebalance.*', 'member.*', 'token.*', 'credential.*', 'operation.*'],
-  ...['build*', 'run.*', 'cron.*', 'autoscale.*', 'route.*', 'certificate.*', 'volume.*', 'snapshot.*'],
-  ...['image*', 'repository.*', 'namespace.*', 'upstream.*', 'catalog.*'],
+  'app.*',
+  'version.*',
+  'group.*',
+  'cluster.*',
+  'container.*',
+  'shell*',
+  'recording.*',
+  'log-forward.*',
+  'host.*',
+  'engine.*',
+  'rebalance.*',
+  'member.*',
+  'token.*',
+  'credential.*',
+  'operation.*',
+  'build*',
+  'run.*',
+  'cron.*',
+  'autoscale.*',
+  'route.*',
+  'certificate.*',
+  'volume.*',
+  'snapshot.*',
+  'image*',
+  'repository.*',
+  'namespace.*',
+  'upstream.*',
+  'catalog.*',
 ];
 const severities = ['warning', 'error'] as const;
 const spans = ['1h', '6h', '24h'];

@@ -84,7 +84,9 @@ function AcmeDialog({ acme }: { readonly acme: AcmeSettings }) {
       canSubmit={isEmail && isDirectory}
       onSubmit={() =>
         save({
-          ...{ isEnabled: true, email: email.trim(), directory: directory.trim() },
+          isEnabled: true,
+          email: email.trim(),
+          directory: directory.trim(),
           ...(caPem.trim() === '' ? {} : { caPem }),
         })
       }

@@ -110,7 +110,8 @@ function readForwardAuth(draft: PolicyDraft, ownGroup: string, reader: FieldRead
   if (!copyHeaders.every((name) => HEADER_NAME.test(name))) reader.refuse('authHeaders', 'headerName');
   return {
     ...(group !== ownGroup && { group }),
-    ...{ app, port: reader.integer('authPort', draft.authPort, PORT_MAX) },
+    app,
+    port: reader.integer('authPort', draft.authPort, PORT_MAX),
     ...(path !== '' && { path }),
     ...(copyHeaders.length > 0 && { copyHeaders }),
   };

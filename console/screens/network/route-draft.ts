@@ -25,7 +25,8 @@ export function draftOf(route?: ShownRoute) {
   const kind: (typeof routeKinds)[number] = route?.internal ? 'internal' : (route?.protocol ?? 'http');
   const fallbackKind: (typeof fallbackKinds)[number] = response ? 'response' : other ? 'app' : 'none';
   return {
-    ...{ kind, fallbackKind },
+    kind,
+    fallbackKind,
     host: route?.host ?? '',
     path: route?.path ?? '',
     port: String(route?.port ?? ''),

@@ -56,7 +56,9 @@ export function useForm<D extends object>(initial: D): Form<D> {
     return STAY_OPEN;
   };
   return {
-    ...{ draft, errors, change },
+    draft,
+    errors,
+    change,
     bind: (field) => ({
       value: String(draft[field]),
       error: errors.get(field),

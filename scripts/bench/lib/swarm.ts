@@ -24,7 +24,10 @@ export class Swarm implements Contender {
       const JoinToken = index + 1 < MANAGERS ? JoinTokens.Manager : JoinTokens.Worker;
       const ListenAddr = `${host.ip}:2377`;
       await host.docker.swarmJoin({
-        ...{ ListenAddr, AdvertiseAddr: host.ip, RemoteAddrs: [`${first.ip}:2377`], JoinToken },
+        ListenAddr,
+        AdvertiseAddr: host.ip,
+        RemoteAddrs: [`${first.ip}:2377`],
+        JoinToken,
       });
     }
   }

@@ -91,7 +91,14 @@ describe('a container', () => {
 
   const deployWith = (name: string, flags: string, ...command: string[]) =>
     runInCluster(cluster, 'h1', [
-      ...['shoal', 'deploy', name, '--image', 'shoal-test:1', '--memory', '32m', ...flags.split(' ')],
+      'shoal',
+      'deploy',
+      name,
+      '--image',
+      'shoal-test:1',
+      '--memory',
+      '32m',
+      ...flags.split(' '),
       ...(command.length === 0 ? [] : ['--', ...command]),
     ]);
   const inside = (container: Container, script: string) =>

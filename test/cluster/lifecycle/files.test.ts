@@ -162,11 +162,28 @@ describe('configuration files on real hosts', () => {
     const { image } = await onHost(2);
     await cluster.host(1).api('PUT', '/v1/groups/team/secrets/key', { body: { value: 'hunter2' } });
     const result = await shoal(
-      ...['deploy', 'team/side', '--image', image, '--constraint', 'host==h2', '--user', '1000'],
-      ...['--scratch', 'www:/site:ro', '--scratch', 'logs:/var/log/app', '--health-http', '8080/'],
-      ...['--init-container', `page --scratch www:/out ${image} sh -c 'echo run >>/out/index.html'`],
-      ...['--sidecar', `applog --scratch logs:/logs:ro --secret key ${image} tail -F /logs/app.log`],
-      ...['--', 'sh', '-c', 'exec httpd -f -vv -p 8080 -h /site 2>>/var/log/app/app.log'],
+      'deploy',
+      'team/side',
+      '--image',
+      image,
+      '--constraint',
+      'host==h2',
+      '--user',
+      '1000',
+      '--scratch',
+      'www:/site:ro',
+      '--scratch',
+      'logs:/var/log/app',
+      '--health-http',
+      '8080/',
+      '--init-container',
+      `page --scratch www:/out ${image} sh -c 'echo run >>/out/index.html'`,
+      '--sidecar',
+      `applog --scratch logs:/logs:ro --secret key ${image} tail -F /logs/app.log`,
+      '--',
+      'sh',
+      '-c',
+      'exec httpd -f -vv -p 8080 -h /site 2>>/var/log/app/app.log',
     );
     expect(result).toMatchObject({ exitCode: 0 });
     expect((await inSidecar(fromSidecar)).out).toBe('run\nhunter2');

@@ -13,8 +13,16 @@ import { waitFor } from '../../framework/wait.ts';
 
 const signal = new AbortController().signal;
 const line = (text: string): ForwardedLine => ({
-  ...{ at: '2026-01-31T12:00:00.123456789Z', host: 'h1', group: 'team', app: 'web', replica: 0, version: 1 },
-  ...{ container: 'team-web-0-abcd', containerId: 'ct_1', stream: 'stdout', text },
+  at: '2026-01-31T12:00:00.123456789Z',
+  host: 'h1',
+  group: 'team',
+  app: 'web',
+  replica: 0,
+  version: 1,
+  container: 'team-web-0-abcd',
+  containerId: 'ct_1',
+  stream: 'stdout',
+  text,
 });
 const servers: Server[] = [];
 afterEach(() => {

@@ -36,7 +36,9 @@ it('a host whose routes overlap the range cannot create a mesh, unless it choose
 
 it('a host whose routes overlap the range is refused before it presents its token', () => {
   const token = encodeJoinToken({
-    ...{ meshId: 'mesh' as MeshId, tokenId: `tk_${'0'.repeat(26)}`, secret: new Uint8Array(32) },
+    meshId: 'mesh' as MeshId,
+    tokenId: `tk_${'0'.repeat(26)}`,
+    secret: new Uint8Array(32),
     addresses: [`/ip4/127.0.0.1/tcp/7421/p2p/${'1'.repeat(40)}`],
     expiresAtMs: Date.parse('2100-01-01'),
     networkRange: '10.208.0.0/12',

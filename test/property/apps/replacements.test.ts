@@ -47,16 +47,14 @@ const arrange = ({
   leavingHost,
 }: typeof world extends fc.Arbitrary<infer T> ? T : never) =>
   arrangeSlots({
-    ...{
-      counted,
-      replicas,
-      open,
-      first,
-      leaving: [],
-      ended: new Set<number>(),
-      opensUnreadyFirst: false,
-      pending: new Set<number>(),
-    },
+    counted,
+    replicas,
+    open,
+    first,
+    leaving: [],
+    ended: new Set<number>(),
+    opensUnreadyFirst: false,
+    pending: new Set<number>(),
     isNew: ({ version }) => version === 3,
     mustMove: ({ hostId }) => hostId === leavingHost,
   });

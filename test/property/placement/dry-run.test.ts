@@ -40,7 +40,11 @@ type Drawn = typeof site extends fc.Arbitrary<infer T> ? T : never;
 function siteOf(index: number, { bytes, zone, own, others, takesPort, isSilent }: Drawn): Site {
   const ledger = createLedger({ allocatableBytes: bytes, cpuMilli: 2_000 });
   const claim = (name: string, app: string, appUid: string, ports: Requirement['ports'] = []) => ({
-    ...{ containerId: container(`${index}-${name}`), app, appUid, memoryReservationBytes: 5, cpuMilli: 100 },
+    containerId: container(`${index}-${name}`),
+    app,
+    appUid,
+    memoryReservationBytes: 5,
+    cpuMilli: 100,
     ports: ports.map((port) => ({ container: port.container, host: port.host ?? 0, protocol: 'tcp' as const })),
   });
   adopt(ledger, [
@@ -59,7 +63,11 @@ function run(sites: readonly Site[], wanted: Requirement, replicas: number, allO
   let outcome: AuctionOutcome | undefined;
   const context = (rng: () => number) => ({ nowMs, rng });
   const auction = new Auction({
-    ...{ auctionId: 'a', auctioneer: 'me' as HostId, requirement: wanted, allOrNothing, refusals: [] },
+    auctionId: 'a',
+    auctioneer: 'me' as HostId,
+    requirement: wanted,
+    allOrNothing,
+    refusals: [],
     replicas: Array.from({ length: replicas }, (_, replica) => replica),
     candidates: sites.map(({ hostId, zone }) => ({ hostId, hostName: hostId, zone })),
     zoneReplicas: new Map(),

@@ -66,8 +66,17 @@ export async function createThings(
   const build = await create('POST', 'groups/*/build-definitions/*/builds');
   const { platform } = mesh.host(1);
   return {
-    ...{ operation, route, build, host: 'h1', member: platform.hostId, kind: 'group', action: 'pause' },
-    ...{ number: '1', from: '1', to: '1', repository: `${VICTIM}%2Fapp` },
+    operation,
+    route,
+    build,
+    host: 'h1',
+    member: platform.hostId,
+    kind: 'group',
+    action: 'pause',
+    number: '1',
+    from: '1',
+    to: '1',
+    repository: `${VICTIM}%2Fapp`,
     container: platform.containers({ app: VICTIM })[0]?.id,
     snapshot: platform.snapshots.list(VICTIM, undefined)[0]?.id,
   };

@@ -109,7 +109,8 @@ describe('a global app', () => {
       const larger = globalOf({ memoryBytes: 200 * MiB });
       const refusals = [{ hostName: 'h1', rule: 'insufficient-memory' }];
       expect(await planOf(mesh, 2, larger)).toMatchObject({
-        ...{ fits: true, replicas: 3 },
+        fits: true,
+        replicas: 3,
         auctions: [{ placed: [{ hostName: 'h2' }, { hostName: 'h3' }], refusals }],
       });
       await deployed(mesh, 1, larger);

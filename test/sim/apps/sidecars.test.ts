@@ -14,11 +14,9 @@ const usual: Partial<VersionSpec> = {
   sidecars: [
     {
       ...extra('tail', 'cat /etc/tail.conf; sleep 100000'),
-      ...{
-        memoryBytes: 16 * MiB,
-        env: { TOKEN: 'hunter2' },
-        files: [{ path: '/etc/tail.conf', content: 'shipped\n' }],
-      },
+      memoryBytes: 16 * MiB,
+      env: { TOKEN: 'hunter2' },
+      files: [{ path: '/etc/tail.conf', content: 'shipped\n' }],
     },
   ],
 };

@@ -40,7 +40,13 @@ function projectOn(mesh: MemoryMesh, pullable: string[]) {
     return (await mesh.settle(platform.webhooks.receive('team', 'web', request, asAdmin.signal))).status;
   }
   return {
-    ...{ mesh, steward, via, platform, repository, builds, deliver },
+    mesh,
+    steward,
+    via,
+    platform,
+    repository,
+    builds,
+    deliver,
     first: repository.commit({ Dockerfile: 'FROM scratch' }),
     webhook: () => platform.webhooks.get('team', 'web'),
     commits: () => builds().map(({ source }) => source.type === 'git' && source.commit),

@@ -141,7 +141,9 @@ describe('a deploy', () => {
     withApp(async (mesh) => {
       const up = async (version: string, targetPort: number) => {
         const web: StackService = {
-          ...{ name: 'web', spec: { image: 'test:1', env: { version } }, rollout },
+          name: 'web',
+          spec: { image: 'test:1', env: { version } },
+          rollout,
           routes: [{ host: 'stack.test', targetPort }],
           ports: [{ published: 80, target: 99, protocol: 'tcp' }],
         };

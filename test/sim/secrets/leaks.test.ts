@@ -77,8 +77,17 @@ it('never returns a secret, and shows environment values and file contents only 
 
     const { platform } = mesh.host(1);
     const values: Record<string, string | number | undefined> = {
-      ...{ group: 'team', app: 'web', secret: 'db', number: 1, from: 1, to: 2, host: 'h1', cluster: 'default' },
-      ...{ sha256: sha256(CONTENT), operation: operation.id, container: platform.containers()[0]?.id },
+      group: 'team',
+      app: 'web',
+      secret: 'db',
+      number: 1,
+      from: 1,
+      to: 2,
+      host: 'h1',
+      cluster: 'default',
+      sha256: sha256(CONTENT),
+      operation: operation.id,
+      container: platform.containers()[0]?.id,
     };
     const readEverything = async (role: string) => {
       const texts: string[] = [];

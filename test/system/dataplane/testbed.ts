@@ -117,9 +117,15 @@ export class Testbed {
   stateOf(host: Host, fields: Partial<NetworkState> = {}): NetworkState {
     const peers = this.#hosts.filter((other) => other !== host);
     return {
-      ...{ range: '10.208.0.0/12', serviceRange: '10.216.0.0/13', subnet: host.subnet, port: 7423, mtu: 1_420 },
+      range: '10.208.0.0/12',
+      serviceRange: '10.216.0.0/13',
+      subnet: host.subnet,
+      port: 7423,
+      mtu: 1_420,
       peers: peers.map(({ id, publicKey, address, subnet }) => ({
-        ...{ hostId: id, publicKey, subnet },
+        hostId: id,
+        publicKey,
+        subnet,
         endpoint: `${address}:7423`,
         isLost: false,
       })),
@@ -149,8 +155,18 @@ export class Testbed {
 }
 
 export const containerOf = (host: Host, name: string, address: string): NetworkContainer => ({
-  ...{ id: name as ContainerId, hostId: host.id, address, networks: [], isInternal: false, isHostMode: false },
-  ...{ group: 'shop', app: name, cluster: 'main', replica: 0, version: 1, isReady: true },
+  id: name as ContainerId,
+  hostId: host.id,
+  address,
+  networks: [],
+  isInternal: false,
+  isHostMode: false,
+  group: 'shop',
+  app: name,
+  cluster: 'main',
+  replica: 0,
+  version: 1,
+  isReady: true,
 });
 
 /** Returns the service `shop/APP` on the network `a`. */
@@ -159,9 +175,17 @@ export const serviceOf = (
   address: string,
   endpoints: readonly (NetworkContainer & { readonly weight?: number })[],
 ): NetworkService => ({
-  ...{ group: 'shop', app, address, networks: [{ name: 'a' }] },
+  group: 'shop',
+  app,
+  address,
+  networks: [{ name: 'a' }],
   endpoints: endpoints.map(({ id, hostId, address, weight = 1 }) => ({
-    ...{ containerId: id, hostId, address, weight },
-    ...{ replica: 0, version: 1, isCanary: false },
+    containerId: id,
+    hostId,
+    address,
+    weight,
+    replica: 0,
+    version: 1,
+    isCanary: false,
   })),
 });

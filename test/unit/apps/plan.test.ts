@@ -36,8 +36,13 @@ const calm = {
   volumesOf: () => NO_VOLUMES,
   isProven: (c: PlacedContainer) => c.ready,
   pace: {
-    ...{ batch: 1, maxUnavailable: 0, stopFirst: false, isPaused: false, mustKeepOld: false },
-    ...{ isReverting: false, areMovesStuck: false },
+    batch: 1,
+    maxUnavailable: 0,
+    stopFirst: false,
+    isPaused: false,
+    mustKeepOld: false,
+    isReverting: false,
+    areMovesStuck: false,
   },
 };
 

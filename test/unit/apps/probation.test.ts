@@ -6,7 +6,10 @@ import type { Deployment } from '../../../protocol/schemas/app.ts';
 
 const at = (seconds: number) => new Date(seconds * 1_000).toISOString();
 const deployment: Deployment = {
-  ...{ cluster: 'default', version: 2, replicas: 1, operationId: 'op' },
+  cluster: 'default',
+  version: 2,
+  replicas: 1,
+  operationId: 'op',
   probation: { version: 2, previous: 1, until: at(30), earlierCrashes: [`c1 ${at(-40)}`] },
 };
 const failure = (nowSeconds: number, crashSeconds: number, change: Partial<Deployment> = {}, version = 2) => {

@@ -8,8 +8,11 @@ import { verbatim } from '../../../protocol/messages/message.ts';
 import type { Rollout } from '../../../protocol/schemas/rollout.ts';
 
 const cpu = (total: number, count: number, isComplete = true): Measurement => ({
-  ...{ metric: 'cpuMilli', target: 100 },
-  ...{ total, count, isComplete },
+  metric: 'cpuMilli',
+  target: 100,
+  total,
+  count,
+  isComplete,
 });
 
 describe('recommend', () => {
@@ -33,19 +36,15 @@ describe('evaluate', () => {
     const results = totals.map((total, index) => {
       const replicas = history?.replicas ?? current;
       const result = evaluate({
-        ...{
-          policy: { max: 20, scaleDownWindowMs: 10_000 },
-          schedule: undefined,
-          restriction: undefined,
-          isWarmingUp: false,
-        },
-        ...{
-          current: replicas,
-          measurements: [cpu(total, replicas)],
-          capacity: () => 99,
-          history,
-          nowMs: index * 5_000,
-        },
+        policy: { max: 20, scaleDownWindowMs: 10_000 },
+        schedule: undefined,
+        restriction: undefined,
+        isWarmingUp: false,
+        current: replicas,
+        measurements: [cpu(total, replicas)],
+        capacity: () => 99,
+        history,
+        nowMs: index * 5_000,
         ...more,
       });
       history = result.history;
@@ -117,8 +116,11 @@ describe('measure', () => {
     ["a cluster's share of the requests", [container(0), container(0, { cluster: 'us' })], byRequests, [30, 1, true]],
   ])('counts %s', (_, containers, more, [total, count, isComplete]) => {
     const measurements = measure({
-      ...{ policy: { max: 9, cpuPercent: 1 }, deployment: { cluster: 'eu', replicas: 2 }, containers },
-      ...{ traffic: { perSecond: 60, isComplete: true }, hasUnseenHosts: false },
+      policy: { max: 9, cpuPercent: 1 },
+      deployment: { cluster: 'eu', replicas: 2 },
+      containers,
+      traffic: { perSecond: 60, isComplete: true },
+      hasUnseenHosts: false,
       usageOf: () => ({ cpuMilli: 250, memoryBytes: 50 }),
       ...more,
     });

@@ -54,7 +54,9 @@ function world() {
     calls: callsOver({ hostId: asker.hostId, call }),
     isCutOff: () => false,
     view: { aliveIds: () => alive, stewardOf: () => state.steward.hostId },
-    ...{ catalog: asker.catalog, steward: stewardOn(asker), clock },
+    catalog: asker.catalog,
+    steward: stewardOn(asker),
+    clock,
   });
   const run = (command: Command) =>
     service.run(command, { actor: { id: 'admin', role: 'admin' }, signal: new AbortController().signal });

@@ -57,7 +57,10 @@ test('app show tells how other containers reach the app', async () => {
     .json('GET /v1/groups/shop/apps/db', { group: 'shop', name: 'db', deployments: [] })
     .list('GET /v1/containers', []);
   api.list('GET /v1/routes', []).json('GET /v1/groups/shop/apps/db/service', {
-    ...{ group: 'shop', app: 'db', address: '10.216.0.7', networks: [{ name: 'default', aliases: ['postgres'] }] },
+    group: 'shop',
+    app: 'db',
+    address: '10.216.0.7',
+    networks: [{ name: 'default', aliases: ['postgres'] }],
     endpoints: [{ address: '10.208.0.2' }, { address: '10.208.2.2', isCanary: true }],
   });
   const { stdout } = await run('app show shop/db');

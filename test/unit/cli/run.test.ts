@@ -27,10 +27,18 @@ const refusal = {
   numbers: { port: 80 },
 };
 const aPlan = {
-  ...{ cluster: 'default', version: 2, isNewVersion: true, replicas: 4, fits: true, removals: [] },
+  cluster: 'default',
+  version: 2,
+  isNewVersion: true,
+  replicas: 4,
+  fits: true,
+  removals: [],
   auctions: [
     {
-      ...{ version: 2, wanted: [0, 1], offers: [], refusals: [{ ...refusal, transient: false }] },
+      version: 2,
+      wanted: [0, 1],
+      offers: [],
+      refusals: [{ ...refusal, transient: false }],
       placed: [0, 1].map((replica) => ({ replica, hostId: HOST, hostName: 'h1' })),
     },
   ],

@@ -95,8 +95,14 @@ test('host usage prints one line per sample, or JSON', async () => {
   ];
   platform.allHosts.push({ id: platform.hostId, name: 'h1' } as Host);
   platform.usageHistory = async () => ({
-    ...{ stepMs: 300_000, atMs: [0, 300_000], cpuMilli, memoryBytes },
-    ...{ receivedBytesPerS: rate, sentBytesPerS: rate, readBytesPerS: rate, writtenBytesPerS: rate },
+    stepMs: 300_000,
+    atMs: [0, 300_000],
+    cpuMilli,
+    memoryBytes,
+    receivedBytesPerS: rate,
+    sentBytesPerS: rate,
+    readBytesPerS: rate,
+    writtenBytesPerS: rate,
   });
   const { exit, io } = shoal('host', 'usage', 'h1', '--since', '10m');
   expect(await exit).toBe(0);

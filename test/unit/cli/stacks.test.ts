@@ -18,7 +18,12 @@ const web = { name: 'web', mode: 'replicated', image: 'nginx', replicas: 2, urls
 const plan = { services: [{ ...web, change: 'create' }], seeds: [], notices: [] };
 const stack = { name: 'shop', status: 'running', revisions: [{ number: 3 }], services: [{ ...web, ready: 1 }] };
 const operation = (state: string, step: object) => ({
-  ...{ id: 'op_1', kind: 'stack-deploy', group: 'shop', state, done: 0, total: 1 },
+  id: 'op_1',
+  kind: 'stack-deploy',
+  group: 'shop',
+  state,
+  done: 0,
+  total: 1,
   services: [{ name: 'web', change: 'create', ...step }],
 });
 

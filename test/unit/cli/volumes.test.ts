@@ -18,13 +18,26 @@ const CREATE = 'POST /v1/groups/shop/volumes';
 const DEPLOY = 'POST /v1/groups/shop/apps/db/deployments';
 const accepted = { location: '/v1/operations/op_1' };
 const data = {
-  ...{ group: 'shop', name: 'data', sharing: 'shared', status: 'ready', hostName: 'h1', sizeBytes: 2 ** 30 },
+  group: 'shop',
+  name: 'data',
+  sharing: 'shared',
+  status: 'ready',
+  hostName: 'h1',
+  sizeBytes: 2 ** 30,
   users: [{ app: 'db', target: '/data', readOnly: false }],
   oldCopies: [{ hostName: 'h3', dockerName: 'old' }],
 };
 const move = {
-  ...{ id: 'op_1', kind: 'volume-move', group: 'shop', volumes: ['data'], hostName: 'h1', toHostName: 'h2' },
-  ...{ state: 'running', phase: 'copying', bytes: 30e6, totalBytes: 100e6 },
+  id: 'op_1',
+  kind: 'volume-move',
+  group: 'shop',
+  volumes: ['data'],
+  hostName: 'h1',
+  toHostName: 'h2',
+  state: 'running',
+  phase: 'copying',
+  bytes: 30e6,
+  totalBytes: 100e6,
 };
 
 test('volume ls and show print the host, size, users and last snapshot', async () => {

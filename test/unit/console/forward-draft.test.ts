@@ -93,8 +93,13 @@ it.each<{ states: LogForward['hosts'][number]['state'][]; missing: number; expec
   { states: ['connected'], missing: 1, expected: 'forward.unknown' },
 ])('hosts $states, $missing missing: $expected', ({ states, missing, expected }) => {
   const hosts = states.map((state, index) => ({
-    ...{ hostId: `h${index}` as HostId, hostName: `h${index}`, state },
-    ...{ sentLines: 0, droppedLines: 0, waitingBytes: 0, detail: '' },
+    hostId: `h${index}` as HostId,
+    hostName: `h${index}`,
+    state,
+    sentLines: 0,
+    droppedLines: 0,
+    waitingBytes: 0,
+    detail: '',
   }));
   const lost = Array.from({ length: missing }, () => ({ hostId: 'x' as HostId, hostName: 'x', code: 'timeout' }));
   expect(forwardState({ hosts, missing: lost }).label).toBe(expected);

@@ -48,7 +48,11 @@ describe('combined histories', () => {
     stepMs: 5_000,
     atMs: points.map(([atMs]) => atMs),
     cpuMilli: points.map(([, cpuMilli]) => cpuMilli),
-    ...{ memoryBytes: [], receivedBytesPerS: [], sentBytesPerS: [], readBytesPerS: [], writtenBytesPerS: [] },
+    memoryBytes: [],
+    receivedBytesPerS: [],
+    sentBytesPerS: [],
+    readBytesPerS: [],
+    writtenBytesPerS: [],
   });
   const even = history([0, 1], [5_000, 2], [10_000, 3], [15_000, 4], [20_000, 5]);
   it.each<{ name: string; histories: UsageHistory[]; lines: object; sum: object }>([
@@ -128,7 +132,10 @@ it('backfill puts the history before the polled samples, keeping the gaps of bot
     atMs: [0, 15_000, 20_100, 24_900, 30_000],
     cpuMilli: [1, 2, 3, 4, 5],
     memoryBytes: [10, 20, 30, 40, 50],
-    ...{ receivedBytesPerS: [], sentBytesPerS: [], readBytesPerS: [], writtenBytesPerS: [] },
+    receivedBytesPerS: [],
+    sentBytesPerS: [],
+    readBytesPerS: [],
+    writtenBytesPerS: [],
   };
   const whole = backfill({ cpuMilli: [undefined, 9], memoryBytes: [undefined, 90] }, history);
   expect(whole.cpuMilli).toHaveLength(RECENT_SAMPLES);

@@ -11,7 +11,10 @@ import { add, worldWithApps } from './fixtures.ts';
 const tls = { certificates: [{ names: ['a.test'], certPem: 'cert', keyPem: 'key' }], acmeThumbprint: 'print' };
 const endpoint = { address: '10.208.0.2', weight: 3, isCanary: true };
 const blog: NetworkService = {
-  ...{ group: 'web', app: 'blog', networks: [], canaryMatch: { header: { name: 'x-canary' } } },
+  group: 'web',
+  app: 'blog',
+  networks: [],
+  canaryMatch: { header: { name: 'x-canary' } },
   endpoints: [{ ...endpoint, containerId: 'ct_1' as ContainerId, hostId: hostA, replica: 0, version: 1 }],
 };
 const proxyOf = (world: World, isSelected = true) =>
@@ -44,13 +47,11 @@ it('passes the options on, and resolves a fallback app to its endpoints', () => 
   add(world, 'shop', 'a.test/api:80', { options });
   expect(proxyOf(world).routes).toMatchObject([
     {
-      ...{
-        host: 'a.test',
-        pathPrefix: '/api',
-        stripsPrefix: true,
-        stickyKey: expect.any(String),
-        redirectsToHttps: false,
-      },
+      host: 'a.test',
+      pathPrefix: '/api',
+      stripsPrefix: true,
+      stickyKey: expect.any(String),
+      redirectsToHttps: false,
       breaker: { failures: 2, openMs: 10_000 },
       backend: { port: 80, endpoints: [] },
       fallback: { backend: { port: 81, endpoints: [endpoint], canaryMatch: blog.canaryMatch } },

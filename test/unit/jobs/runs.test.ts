@@ -18,8 +18,17 @@ const attempt: Attempt = {
   startedAt: at,
 };
 const running: Run = {
-  ...{ id: 'rn_1', group: 'shop', app: 'job', appUid: 'ap_1', cluster: 'default', version: 1 },
-  ...{ operationId: 'op_1' as OperationId, state: 'running', attempts: [attempt], createdAt: at, createdBy: 'ann' },
+  id: 'rn_1',
+  group: 'shop',
+  app: 'job',
+  appUid: 'ap_1',
+  cluster: 'default',
+  version: 1,
+  operationId: 'op_1' as OperationId,
+  state: 'running',
+  attempts: [attempt],
+  createdAt: at,
+  createdBy: 'ann',
 };
 const reported = (state: Partial<ContainerState>): Observed => ({
   kind: 'reported',
@@ -53,12 +62,18 @@ describe('a running run', () => {
 
 it("a run borrows neither an app's aliases nor its ports", () => {
   const web = {
-    ...{ image: 'web:1', env: { A: '1', B: '1' }, secrets: [{ name: 'db' }], command: ['serve'] },
-    ...{ networks: [{ name: 'back', aliases: ['api'] }], ports: [{ container: 80 }] },
+    image: 'web:1',
+    env: { A: '1', B: '1' },
+    secrets: [{ name: 'db' }],
+    command: ['serve'],
+    networks: [{ name: 'back', aliases: ['api'] }],
+    ports: [{ container: 80 }],
   };
   expect(borrowSpec(web, { env: { B: '2' } })).toEqual({
-    ...{ image: 'web:1', env: { A: '1', B: '2' } },
-    ...{ secrets: [{ name: 'db' }], networks: [{ name: 'back' }] },
+    image: 'web:1',
+    env: { A: '1', B: '2' },
+    secrets: [{ name: 'db' }],
+    networks: [{ name: 'back' }],
   });
 });
 

@@ -8,8 +8,16 @@ import { Forwarder } from '../../../agent/logs/forwarding/forwarder.ts';
 import { FakeStore } from '../../../agent/mesh/store-fake.ts';
 
 const line = (text: string, change: Partial<ContainerLine> = {}): ContainerLine => ({
-  ...{ at: '2026-01-31T12:00:00.123456789Z', host: 'h1', group: 'team', app: 'web', replica: 2, version: 3 },
-  ...{ container: 'team-web-2-abcd', containerId: 'ct_1', stream: 'stdout', text },
+  at: '2026-01-31T12:00:00.123456789Z',
+  host: 'h1',
+  group: 'team',
+  app: 'web',
+  replica: 2,
+  version: 3,
+  container: 'team-web-2-abcd',
+  containerId: 'ct_1',
+  stream: 'stdout',
+  text,
   ...change,
 });
 
@@ -68,7 +76,12 @@ describe('a forwarder', () => {
     const clock = new FakeClock();
     const start = (maxBytes = 64 * 1024 ** 2, teamCount = 1) =>
       new Forwarder({
-        ...{ name: 'main', hostName: 'h1', folder, store, clock, maxBytes },
+        name: 'main',
+        hostName: 'h1',
+        folder,
+        store,
+        clock,
+        maxBytes,
         teamOf: (group) => group,
         teamCount: () => teamCount,
         open: () => collectors.open({ url: URL, verify: true }),

@@ -8,8 +8,14 @@ import type { LogLine } from '../../../protocol/schemas/logs.ts';
 /** Tests that merging logs uses constant memory, however long it runs. */
 
 const line: LogLine = {
-  ...{ type: 'line', containerId: 'ct_1' as ContainerId, container: 'shop-web-0', hostName: 'h1', replica: 0 },
-  ...{ at: '2030-01-01T00:00:00.5Z', stream: 'stdout', text: 'hello' },
+  type: 'line',
+  containerId: 'ct_1' as ContainerId,
+  container: 'shop-web-0',
+  hostName: 'h1',
+  replica: 0,
+  at: '2030-01-01T00:00:00.5Z',
+  stream: 'stdout',
+  text: 'hello',
 };
 
 async function* endless(isLive: boolean): AsyncGenerator<LogBatch> {

@@ -18,7 +18,9 @@ async function readTail(
   wanted: Partial<LogRequest> = {},
 ) {
   const messages = log.map(({ text, isLineEnd, stream = 'stdout' }, n) => ({
-    ...{ stream, at: `2030-01-01T00:00:00.${String(n).padStart(9, '0')}Z`, isLineEnd },
+    stream,
+    at: `2030-01-01T00:00:00.${String(n).padStart(9, '0')}Z`,
+    isLineEnd,
     bytes: Buffer.from(text),
   }));
   let requests = 0;

@@ -9,8 +9,18 @@ export function containerAt(
 ): NetworkContainer {
   const [group = '', app = ''] = service.split('/');
   return {
-    ...{ id: address as ContainerId, hostId: 'h1' as HostId, address, group, app, networks: [`${group}/default`] },
-    ...{ cluster: 'default', replica: 0, version: 1, isReady: true, isInternal: false, isHostMode: false },
+    id: address as ContainerId,
+    hostId: 'h1' as HostId,
+    address,
+    group,
+    app,
+    networks: [`${group}/default`],
+    cluster: 'default',
+    replica: 0,
+    version: 1,
+    isReady: true,
+    isInternal: false,
+    isHostMode: false,
     ...fields,
   };
 }
@@ -33,7 +43,15 @@ export function serviceOf(
 }
 
 export const stateOf = (subnet: string, fields: Partial<NetworkState>): NetworkState => ({
-  ...{ range: '10.0.0.0/15', serviceRange: '10.1.0.0/16', subnet, port: 7_423, mtu: 1_420 },
-  ...{ peers: [], containers: [], services: [], portForwards: [], proxyRedirects: [] },
+  range: '10.0.0.0/15',
+  serviceRange: '10.1.0.0/16',
+  subnet,
+  port: 7_423,
+  mtu: 1_420,
+  peers: [],
+  containers: [],
+  services: [],
+  portForwards: [],
+  proxyRedirects: [],
   ...fields,
 });

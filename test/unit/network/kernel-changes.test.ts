@@ -18,21 +18,46 @@ const hostId = 'host' as HostId;
 const keyOf = (letter: string): string => `${letter.repeat(42)}E=`;
 const peer: Peer = { hostId, publicKey: keyOf('B'), subnet: '10.208.2.0/24', isLost: false };
 const containerAt = (address: string, id = address): NetworkContainer => ({
-  ...{ id: id as ContainerId, hostId, address, networks: ['a'], isInternal: false, isHostMode: false },
-  ...{ group: 'shop', app: 'web', cluster: 'main', replica: 0, version: 1, isReady: true },
+  id: id as ContainerId,
+  hostId,
+  address,
+  networks: ['a'],
+  isInternal: false,
+  isHostMode: false,
+  group: 'shop',
+  app: 'web',
+  cluster: 'main',
+  replica: 0,
+  version: 1,
+  isReady: true,
 });
 const [local, remote] = [containerAt('10.208.1.2'), containerAt('10.208.2.2')];
 const web = (weights: Record<string, number>): NetworkService => ({
-  ...{ group: 'shop', app: 'web', address: '10.216.0.1', networks: [{ name: 'a' }] },
+  group: 'shop',
+  app: 'web',
+  address: '10.216.0.1',
+  networks: [{ name: 'a' }],
   endpoints: Object.entries(weights).map(([address, weight]) => ({
-    ...{ containerId: local.id, hostId, address, weight },
-    ...{ replica: 0, version: 1, isCanary: false },
+    containerId: local.id,
+    hostId,
+    address,
+    weight,
+    replica: 0,
+    version: 1,
+    isCanary: false,
   })),
 });
 const state: NetworkState = {
-  ...{ range: '10.208.0.0/12', serviceRange: '10.216.0.0/13', subnet: '10.208.1.0/24', port: 7423, mtu: 1_420 },
-  ...{ peers: [peer], containers: [local, remote], services: [web({ [remote.address]: 1 })] },
-  ...{ portForwards: [], proxyRedirects: [] },
+  range: '10.208.0.0/12',
+  serviceRange: '10.216.0.0/13',
+  subnet: '10.208.1.0/24',
+  port: 7423,
+  mtu: 1_420,
+  peers: [peer],
+  containers: [local, remote],
+  services: [web({ [remote.address]: 1 })],
+  portForwards: [],
+  proxyRedirects: [],
 };
 const forward = { protocol: 'udp', port: 53, service: 'shop/web', targetPort: 5_353 } as const;
 

@@ -9,8 +9,11 @@ import { stateOf } from './dns-fixture.ts';
 
 const healthy = { isReachable: true, passesFullPackets: true, servesDns: true };
 const peerAt = (number: number): Peer => ({
-  ...{ hostId: `h${number}` as HostId, publicKey: '', isLost: false },
-  ...{ subnet: `10.0.${number}.0/24`, endpoint: `192.0.2.${number}:7423` },
+  hostId: `h${number}` as HostId,
+  publicKey: '',
+  isLost: false,
+  subnet: `10.0.${number}.0/24`,
+  endpoint: `192.0.2.${number}:7423`,
 });
 
 /** Creates the diagnostics of h1, in a mesh whose other members are h2 and the peers. */
@@ -39,8 +42,12 @@ describe('network diagnostics', () => {
   it('check the local service, then the tunnel, MTU and DNS of each peer', async () => {
     const { diagnostics } = await diagnose([peerAt(3)], async () => healthy);
     expect((await diagnostics.run()).map(({ hostName, kind, ok }) => `${hostName} ${kind} ${ok}`)).toEqual([
-      ...['h1 service true', 'h1 dns true', 'h2 service true'],
-      ...['h3 tunnel true', 'h3 mtu true', 'h3 dns true'],
+      'h1 service true',
+      'h1 dns true',
+      'h2 service true',
+      'h3 tunnel true',
+      'h3 mtu true',
+      'h3 dns true',
     ]);
   });
 

@@ -7,7 +7,10 @@ import { newWorld } from '../../framework/model-world.ts';
 
 const lan: Macvlan = { parent: 'eth0', subnet: '192.168.1.0/24', gateway: '192.168.1.1', range: '192.168.1.192/27' };
 const deployOn = (...names: string[]): CommandOf<'app.deploy'> => ({
-  ...{ kind: 'app.deploy', group: 'web', app: 'shop', cluster: 'default' },
+  kind: 'app.deploy',
+  group: 'web',
+  app: 'shop',
+  cluster: 'default',
   spec: { image: 'nginx:1', networks: names.map((name) => ({ name })) },
 });
 

@@ -15,16 +15,28 @@ const canary = (traffic: NonNullable<Rollout['traffic']>) => ({ holdAt: 1, traff
 
 /** Builds a deployment of version 2. */
 const deployment = (cluster: string, rollout?: Partial<Rollout>): Deployment => ({
-  ...{ cluster, version: 2, replicas: 4, operationId: 'op' },
+  cluster,
+  version: 2,
+  replicas: 4,
+  operationId: 'op',
   ...(rollout && { rollout: { ...started, ...rollout } }),
 });
 
 /** Builds one ready container for each digit, which is its version. */
 const ready = (cluster: string, versions: string): NetworkContainer[] =>
   [...versions].map((version, replica) => ({
-    ...{ id: `${cluster}${replica}` as ContainerId, hostId: 'h' as HostId, address: '10.0.0.2', networks: [] },
-    ...{ group: 'shop', app: 'web', cluster, replica, version: Number(version) },
-    ...{ isInternal: false, isHostMode: false, isReady: true },
+    id: `${cluster}${replica}` as ContainerId,
+    hostId: 'h' as HostId,
+    address: '10.0.0.2',
+    networks: [],
+    group: 'shop',
+    app: 'web',
+    cluster,
+    replica,
+    version: Number(version),
+    isInternal: false,
+    isHostMode: false,
+    isReady: true,
   }));
 
 /** Returns each container's weight, with `*` for a canary and `-` if it is no endpoint. */

@@ -4,8 +4,14 @@ import { LogPosition, timestampKey } from '../../../protocol/log-position.ts';
 import type { LogLine } from '../../../protocol/schemas/logs.ts';
 
 const lineOf = (hostName: string, time: string, change: Partial<LogLine> = {}): LogLine => ({
-  ...{ type: 'line', containerId: `ct_${hostName}` as ContainerId, container: 'web', hostName, replica: 0 },
-  ...{ at: `2030-01-01T${time}Z`, stream: 'stdout', text: '' },
+  type: 'line',
+  containerId: `ct_${hostName}` as ContainerId,
+  container: 'web',
+  hostName,
+  replica: 0,
+  at: `2030-01-01T${time}Z`,
+  stream: 'stdout',
+  text: '',
   ...change,
 });
 

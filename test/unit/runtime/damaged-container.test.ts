@@ -8,13 +8,21 @@ import { DockerEngine } from '../../../agent/docker/dockerode/docker-engine.ts';
 
 const { signal } = new AbortController();
 const line = (Id: string) => ({
-  ...{ Id, Names: [`/${Id}`], Image: 'app:1', Labels: { a: 'b' }, State: 'running', Created: 1_700_000_000 },
+  Id,
+  Names: [`/${Id}`],
+  Image: 'app:1',
+  Labels: { a: 'b' },
+  State: 'running',
+  Created: 1_700_000_000,
   Status: 'Up 3 hours (healthy)',
   Ports: [{ IP: '0.0.0.0', PrivatePort: 80, PublicPort: 8_080, Type: 'tcp' }],
   NetworkSettings: { Networks: { bridge: { IPAddress: '172.17.0.2' } } },
 });
 const inspected = {
-  ...{ Id: 'whole', Name: '/whole', Created: '2026-01-01T00:00:00Z', HostConfig: { Memory: 1_024 } },
+  Id: 'whole',
+  Name: '/whole',
+  Created: '2026-01-01T00:00:00Z',
+  HostConfig: { Memory: 1_024 },
   State: {
     Status: 'running',
     ExitCode: 0,
@@ -65,8 +73,14 @@ describe('the container list', () => {
     const [damaged, whole] = await engine.list(signal);
     expect(whole).toMatchObject({ engineId: 'whole', memoryLimitBytes: 1_024 });
     expect(damaged).toMatchObject({
-      ...{ engineId: 'damaged', name: 'damaged', state: 'running', health: 'healthy', labels: { a: 'b' } },
-      ...{ memoryLimitBytes: 0, address: '172.17.0.2', ports: [{ container: 80, host: 8_080, protocol: 'tcp' }] },
+      engineId: 'damaged',
+      name: 'damaged',
+      state: 'running',
+      health: 'healthy',
+      labels: { a: 'b' },
+      memoryLimitBytes: 0,
+      address: '172.17.0.2',
+      ports: [{ container: 80, host: 8_080, protocol: 'tcp' }],
     });
   });
 });

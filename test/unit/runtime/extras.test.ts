@@ -7,7 +7,9 @@ import { HostWorld } from './host-world.ts';
 
 const signal = new AbortController().signal;
 const extra = (name: string, script?: string) => ({
-  ...{ name, image: 'app:1', memoryBytes: 16 * MiB },
+  name,
+  image: 'app:1',
+  memoryBytes: 16 * MiB,
   ...(script === undefined ? {} : { command: ['sh', '-c', script] }),
 });
 const scratch = [{ name: 'logs', target: '/logs' }];
@@ -26,7 +28,10 @@ async function replica(spec: Partial<ResolvedSpec> = usual, afterMs = 10_000) {
   const nameOf = (name: string) => `${world.state(id)?.name}${name === 'main' ? '' : `.${name}`}`;
   const find = (name: string) => world.engine.containers.find((each) => each.name === nameOf(name));
   return {
-    ...{ world, id, nameOf, find },
+    world,
+    id,
+    nameOf,
+    find,
     state: () => world.state(id),
     phases: () => world.state(id)?.extras?.map(({ phase }) => phase),
     runsOf: async (name: string) => (await world.engine.logsTail(nameOf(name), 100, signal)).split('\n').length,

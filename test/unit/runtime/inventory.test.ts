@@ -100,7 +100,10 @@ describe('the inventory of a real machine', () => {
   it("omits loopback, Docker's interfaces, unused virtual interfaces and Wi-Fi speeds", () => {
     const base = { mac: '', ip4: '10.0.0.1', mtu: 1_500, speed: 1_000, type: 'wired' };
     const nic = (iface: string, change = {}) => ({
-      ...{ iface, internal: false, virtual: true, default: false },
+      iface,
+      internal: false,
+      virtual: true,
+      default: false,
       ...base,
       ...change,
     });

@@ -20,13 +20,22 @@ function host(folder = new FakeFolder()) {
   const start = () =>
     new Recordings({
       teamOf: (group) => group,
-      ...{ folder, clock, log: silentLog, hostId, hostName: 'h1' },
+      folder,
+      clock,
+      log: silentLog,
+      hostId,
+      hostName: 'h1',
       events: { record: ({ kind }) => eventKinds.push(kind) },
     });
   return { folder, clock, eventKinds, start };
 }
 const shell = (number: number): RecordedShell => ({
-  ...{ id: `sh_${ULID}${String(number).padStart(2, '0')}`, container, command: ['sh'], tty: true, cols: 80, rows: 24 },
+  id: `sh_${ULID}${String(number).padStart(2, '0')}`,
+  container,
+  command: ['sh'],
+  tty: true,
+  cols: 80,
+  rows: 24,
   openedBy: 'admin',
 });
 const read = async (recordings: Recordings, id: string): Promise<string> => {

@@ -97,7 +97,13 @@ function leavingStep(container: ObservedContainer, observed: ObservedMoves): Mov
   const { id: containerId, name, group, app, hostId, hostName } = container;
   const step = container.phase === 'removing' ? 'removing' : replacement ? 'replacing' : stuck ? 'blocked' : 'waiting';
   return {
-    ...{ containerId, name, group, app, hostId, hostName, step },
+    containerId,
+    name,
+    group,
+    app,
+    hostId,
+    hostName,
+    step,
     ...(replacement === undefined ? {} : { toHostName: replacement.hostName }),
     ...(step === 'waiting' && container.isGlobal === true ? toDetail(msg('apps.move-global')) : {}),
     ...(step === 'blocked' && stuck ? copyDetail(stuck) : {}),

@@ -42,7 +42,9 @@ export function probationFailure(
     if (probation.earlierCrashes.some((key) => key === crashKey(container))) continue;
     if (Math.max(0, agoMs(Date.parse(lastCrash.at))) < endedAgoMs) continue;
     return msg('apps.crashed-after-rollout', {
-      ...{ version, name, seconds: PROBATION_MS / 1_000 },
+      version,
+      name,
+      seconds: PROBATION_MS / 1_000,
       reason: fromDetail(lastCrash),
     });
   }

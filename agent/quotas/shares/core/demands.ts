@@ -18,8 +18,17 @@ const ALWAYS_ACCEPTED =
 const SENT_FOR_TEAMS = /^(image\.push|snapshot\.)/;
 /** The kinds of records that a team adds while it only operates what it already has. */
 const ROUTINE_KINDS = new Set([
-  ...['runs', 'ticks', 'stackchunks', 'builds', 'buildtriggers', 'snapshots', 'snapshotticks', 'volumecopies'],
-  ...['accesstokens', 'memberships', 'repositories'],
+  'runs',
+  'ticks',
+  'stackchunks',
+  'builds',
+  'buildtriggers',
+  'snapshots',
+  'snapshotticks',
+  'volumecopies',
+  'accesstokens',
+  'memberships',
+  'repositories',
 ]);
 const ROUTINE_TOLERANCE = 1.25;
 /** A scale or a rollback adds less than this, besides its operation. */

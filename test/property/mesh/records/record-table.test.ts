@@ -17,7 +17,11 @@ const anyRecord = fc
   .tuple(anyKey, anyMs, anyAuthor, fc.boolean(), anyAncestors)
   .map(([key, ms, author, deleted, ancestors]) =>
     record({
-      ...{ key, author, deleted, hlc: stamp(ms, author), value: deleted ? '' : '{}' },
+      key,
+      author,
+      deleted,
+      hlc: stamp(ms, author),
+      value: deleted ? '' : '{}',
       ancestors: ancestors.map((parts) => stamp(...parts)),
     }),
   );
