@@ -5,13 +5,13 @@ import { type Message, msg } from '../../protocol/messages/message.ts';
 import type { CapacityRequest, CapacityResponse } from '../../protocol/schemas/capacity.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Catalog } from '../catalog/catalog.ts';
-import { countByHost } from '../hosts/count-by-host.ts';
 import { hostItem } from '../hosts/host-item.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { clusterRecords } from '../hosts/records.ts';
 import { freeCapacity } from '../placement/core/free-capacity.ts';
 import { requirementOf } from '../placement/core/requirement.ts';
 import type { Requirement } from '../placement/core/types.ts';
+import { countByHost } from './core/count-by-host.ts';
 import { appRecords, versionRecords } from './records.ts';
 
 export interface CapacityDeps {

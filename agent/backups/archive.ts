@@ -7,7 +7,7 @@ import { msg } from '../../protocol/messages/message.ts';
 import { Timestamp } from '../../protocol/schemas/common.ts';
 import { DigestSchema } from '../../protocol/schemas/image.ts';
 import { MeshKey } from '../keys/key-ring.ts';
-import type { ByteReader } from '../snapshots/byte-reader.ts';
+import type { ByteReader } from '../lib/byte-reader.ts';
 
 export const FORMAT_VERSION = 1;
 /** A record's JSON value is escaped twice. */

@@ -4,10 +4,10 @@ import { msg } from '../../protocol/messages/message.ts';
 import { meshKeyLimits } from '../../protocol/schemas/mesh-key.ts';
 import type { BlobStore } from '../blobs/blob-store/blob-store.ts';
 import type { MeshKey } from '../keys/key-ring.ts';
+import { ByteReader } from '../lib/byte-reader.ts';
 import { validateRecord } from '../mesh/core/records/check-record.ts';
 import { decodeRecord } from '../mesh/core/records/codec.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
-import { ByteReader } from '../snapshots/byte-reader.ts';
 import { damaged, entryReader, FORMAT_VERSION } from './archive.ts';
 
 const CHUNK_BYTES = 1024 ** 2;

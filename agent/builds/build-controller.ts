@@ -1,3 +1,4 @@
+import { queueName } from '../../protocol/build-summary.ts';
 import type { ReservationId } from '../../protocol/ids.ts';
 import { fromDetail, msg } from '../../protocol/messages/message.ts';
 import type { Build } from '../../protocol/schemas/build.ts';
@@ -5,15 +6,7 @@ import { RecordIndex } from '../catalog/record-index.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import type { Result } from '../lib/controllers/controller.ts';
 import { type AttemptStatus, followCall } from './build-runner.ts';
-import {
-  type Attempt,
-  afterInterruption,
-  currentAttempt,
-  isActive,
-  queueName,
-  withResult,
-  withState,
-} from './core/progress.ts';
+import { type Attempt, afterInterruption, currentAttempt, isActive, withResult, withState } from './core/progress.ts';
 import { buildWrite, dueBuilds } from './core/queue.ts';
 import { matchesRef } from './core/refs.ts';
 import type { BuildsDeps } from './deps.ts';

@@ -32,7 +32,7 @@ import { createNotificationsModule, type NotificationsAdapters, notificationsMod
 import { createOperationsModule, operationsModule } from '../operations/index.ts';
 import { createQuotasModule, quotasModule } from '../quotas/index.ts';
 import { createReleasesModule, type ReleasesAdapters, releasesModule } from '../releases/index.ts';
-import { createRuntimeModule, type RuntimeAdapters, type RuntimeModuleDeps, runtimeModule } from '../runtime/index.ts';
+import { createRuntimeModule, type RuntimeAdapters, type RuntimeUpcalls, runtimeModule } from '../runtime/index.ts';
 import { createSecretsModule, type SecretsAdapters, secretsModule } from '../secrets/index.ts';
 import { createSnapshotsModule, snapshotsModule } from '../snapshots/index.ts';
 import { createSshModule, type SshAdapters, sshModule } from '../ssh/index.ts';
@@ -66,22 +66,7 @@ export type Adapters = MeshModuleDeps &
 export type Upcalls = Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'watchHostLoss' | 'recordEvent'> &
   BlobsUpcalls &
   Pick<ImagesModuleDeps, 'acquireNamespace'> &
-  Pick<
-    RuntimeModuleDeps,
-    | 'contentOf'
-    | 'copyOf'
-    | 'confinementOf'
-    | 'volumeQuotaBytesOf'
-    | 'isCopyChanged'
-    | 'images'
-    | 'containerNetwork'
-    | 'containerSecrets'
-    | 'containerVolumes'
-    | 'routePorts'
-    | 'awaitedPorts'
-    | 'proxyReport'
-    | 'networkReport'
-  >;
+  RuntimeUpcalls;
 
 type Base = Adapters &
   Pick<CatalogModuleDeps, 'recordKinds' | 'commandTable'> & {

@@ -1,4 +1,5 @@
 import type { Readable } from 'node:stream';
+import type { ShoalError } from '../../protocol/errors.ts';
 import type { ContainerOptions } from '../../protocol/schemas/container-options.ts';
 
 /** A published port. */
@@ -358,3 +359,10 @@ export interface RegistryLogin {
   readonly username: string;
   readonly password: string;
 }
+
+/** Converts Node's architecture name to Docker's. */
+export const dockerArch = (arch: NodeJS.Architecture): string =>
+  arch === 'x64' ? 'amd64' : arch === 'ia32' ? '386' : arch;
+
+/** Checks whether a call got no response, so that its outcome is unknown. */
+export const isLost = (error: ShoalError): boolean => error.code === 'engine-unavailable' || error.code === 'timeout';

@@ -8,11 +8,11 @@ import type { CommitResult } from '../../protocol/schemas/container-files.ts';
 import type { Blobs } from '../blobs/blobs.ts';
 import type { ContainerExport } from '../docker/engine.ts';
 import type { Permit, RegistryBackend } from '../images/registry-backend.ts';
+import { toArchiveFile } from '../lib/archive-file.ts';
+import { ByteReader } from '../lib/byte-reader.ts';
 import type { Clock } from '../lib/clock.ts';
 import { decodeJson, encodeJson } from '../mesh/codec/json.ts';
-import { toArchiveFile } from '../snapshots/archive-file.ts';
-import { ByteReader } from '../snapshots/byte-reader.ts';
-import { framed } from '../terminal/frame-stream.ts';
+import { framed } from '../mesh/frame-stream.ts';
 import { committedConfig } from './core/committed-config.ts';
 
 const CHUNK_BYTES = 256 * 1024;

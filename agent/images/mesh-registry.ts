@@ -6,7 +6,7 @@ import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { ManifestFacts, ManifestRecord } from '../../protocol/schemas/image.ts';
 import { formatBytesRoundedDown } from '../../protocol/units.ts';
-import { hashLike } from '../blobs/blob-store/hash-like.ts';
+import { hashLike } from '../blobs/blob-store/digests.ts';
 import type { Blobs } from '../blobs/blobs.ts';
 import { tenantOfRepository } from '../blobs/core/tenant-of-repository.ts';
 import type { LocalBlobIndex } from '../blobs/replication/local-blob-index.ts';

@@ -1,13 +1,11 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { isLost } from '../docker/engine.ts';
 
 /** The forced removal kills a container that did not stop. Give up only if the engine is unreachable. */
 export function unlessLost(error: unknown): void {
   if (!(error instanceof ShoalError) || isLost(error)) throw error;
 }
-
-/** Checks whether a call got no response, so that its outcome is unknown. */
-export const isLost = (error: ShoalError): boolean => error.code === 'engine-unavailable' || error.code === 'timeout';
 
 /** Names an extra container in Docker's error. `not-found` would be taken for a removal of the main container. */
 export function labelled(name: string, error: unknown): never {

@@ -3,10 +3,10 @@ import { extraName, extrasOf, MAIN, PAUSE } from '../../protocol/extra-container
 import type { ContainerId } from '../../protocol/ids.ts';
 import { type Message, msg, toDetail } from '../../protocol/messages/message.ts';
 import type { ContainerState } from '../../protocol/schemas/host.ts';
-import type { Engine } from '../docker/engine.ts';
+import { type Engine, isLost } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
-import { isLost, labelled } from './call-errors.ts';
+import { labelled } from './call-errors.ts';
 import { type ContainerIdentity, engineIdOf, type ManagedContainer } from './core/container.ts';
 import { type Extras, type ExtrasStep, newExtras, nextStep, reportExtras, type Seen } from './core/extras.ts';
 import type { ContainerEvent, ObservedState, TimelineKind } from './core/messages.ts';

@@ -33,19 +33,7 @@ export interface RuntimeAdapters
     | 'teams'
     | 'teamOf'
     | 'onEvent'
-    | 'images'
-    | 'contentOf'
-    | 'copyOf'
-    | 'confinementOf'
-    | 'volumeQuotaBytesOf'
-    | 'isCopyChanged'
-    | 'containerNetwork'
-    | 'containerSecrets'
-    | 'containerVolumes'
-    | 'routePorts'
-    | 'awaitedPorts'
-    | 'proxyReport'
-    | 'networkReport'
+    | keyof RuntimeUpcalls
     | 'beforeRemove'
   > {
   readonly name: string;
@@ -59,7 +47,7 @@ export interface RuntimeAdapters
 }
 
 /** Functions of the `apps`, `secrets`, `images`, `volumes`, `network` and `ingress` modules. They are created later, so none of these is called before the agent starts. */
-type FromLaterModules = Required<
+export type RuntimeUpcalls = Required<
   Pick<
     HostAgentOptions,
     | 'contentOf'
@@ -80,7 +68,7 @@ type FromLaterModules = Required<
 };
 
 export type RuntimeModuleDeps = RuntimeAdapters &
-  FromLaterModules &
+  RuntimeUpcalls &
   MeshServices &
   CatalogServices &
   AccessServices &

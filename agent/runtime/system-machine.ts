@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { cpus, networkInterfaces, release, totalmem } from 'node:os';
+import { dockerArch } from '../docker/engine.ts';
 import { readIfPresent } from '../lib/local-files.ts';
 import { distroOf, isVirtual } from '../lib/machine-files.ts';
 import type { PortKey } from '../placement/core/ports.ts';
@@ -45,10 +46,6 @@ async function facts(): Promise<MachineFacts> {
     isVirtual: isVirtual(cpuInfo),
   };
 }
-
-/** Converts Node's architecture name to Docker's. */
-export const dockerArch = (arch: NodeJS.Architecture): string =>
-  arch === 'x64' ? 'amd64' : arch === 'ia32' ? '386' : arch;
 
 /** Reads the kernel's socket tables. That is cheaper than binding each candidate port, and never occupies one. */
 async function takenPorts(): Promise<ReadonlySet<PortKey>> {

@@ -1,7 +1,7 @@
 import type { Snapshot, SnapshotSchedule } from '../../protocol/schemas/snapshot.ts';
 import type { Actor } from '../catalog/core/permission.ts';
+import type { Archive } from '../lib/archive-file.ts';
 import type { VolumesPlatform } from '../volumes/api.ts';
-import type { Archive } from './snapshot-store.ts';
 
 /** What routes use of the snapshots module. */
 export interface SnapshotsApi {

@@ -2,7 +2,7 @@ import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { ByteReader } from './byte-reader.ts';
+import { ByteReader } from '../lib/byte-reader.ts';
 
 /*
  * A stored snapshot is a sequence of frames: a 32-bit length, a compressed and encrypted chunk, and its tag. As in the STREAM

@@ -7,6 +7,7 @@ import { type SeedEntry, SeedListing } from '../../protocol/schemas/seed.ts';
 import { hashSeed, packSeed, type SeedItem, unpackSeed } from '../../protocol/seed-archive.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import { counted } from '../lib/archive-file.ts';
 import { Limiter } from '../lib/limiter.ts';
 import type { Calls } from '../mesh/calls.ts';
 import { defineCall } from '../mesh/define-call.ts';
@@ -16,7 +17,7 @@ import type { TaskContext } from '../volumes/volume-task.ts';
 import { mergeSeed, namesOf, pathsToInspect } from './core/merge-seed.ts';
 import { seedsOf } from './core/snapshots.ts';
 import { snapshotRecords } from './records.ts';
-import { counted, type SnapshotStore } from './snapshot-store.ts';
+import type { SnapshotStore } from './snapshot-store.ts';
 
 /** A plan must respond before the CLI gives up, which is after 30 s. */
 export const COMPARE_MS = 20_000;

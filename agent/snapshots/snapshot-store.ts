@@ -8,11 +8,11 @@ import type { PrivateBlobs } from '../blobs/private-blobs.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import { type Archive, counted } from '../lib/archive-file.ts';
 import { describeSnapshot, expiredBy } from './core/snapshots.ts';
 import { decrypt, encrypt, KEY_BYTES } from './encryption.ts';
 import { snapshotRecords } from './records.ts';
 
-export type Archive = AsyncIterable<Uint8Array>;
 type NewSnapshot = Omit<Snapshot, 'sizeBytes' | 'storedBytes'>;
 
 export interface SnapshotStoreDeps extends Pick<CatalogServices, 'catalog' | 'cipher' | 'runner' | 'steward'> {
@@ -23,16 +23,6 @@ const QUOTA_CHECK_BYTES = 16 * 1024 ** 2;
 
 /** Binds a data key to its snapshot, so that it is useless in another record. */
 const purposeOf = ({ group, id }: NewSnapshot): string => snapshotRecords.key(group, id);
-
-/** Passes an archive on, and reports how many bytes have been read so far. */
-export async function* counted(archive: Archive, onProgress: (bytes: number) => void): Archive {
-  let bytes = 0;
-  for await (const chunk of archive) {
-    bytes += chunk.length;
-    onProgress(bytes);
-    yield chunk;
-  }
-}
 
 /** Stores tar archives as encrypted, replicated blobs, and reads them back. */
 export class SnapshotStore {

@@ -1,12 +1,13 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Engine, Exec } from '../docker/engine.ts';
+import { counted } from '../lib/archive-file.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
 import type { VolumeFiles } from '../volumes/volume-files.ts';
 import type { TaskContext } from '../volumes/volume-task.ts';
 import type { Seeds } from './seeds.ts';
-import { counted, type SnapshotStore } from './snapshot-store.ts';
+import type { SnapshotStore } from './snapshot-store.ts';
 
 const EXEC_MINUTES = 30;
 /** How much of a failed command's standard error is reported. */

@@ -2,7 +2,7 @@ import { msg } from '../../protocol/messages/message.ts';
 import { credentialRecords, sshKeyRecords } from '../access/records.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource, type Resource } from '../catalog/core/permission.ts';
-import { accept } from '../users/core/writes.ts';
+import { accept } from '../catalog/core/verdict.ts';
 import { addKey, setHostKey } from './core/keys.ts';
 import { hostKeyRecord } from './records.ts';
 

@@ -6,8 +6,8 @@ import { problemOfError } from '../../protocol/problem.ts';
 import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../protocol/shell-frames.ts';
 import type { Exec } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
+import { FrameSplitter, framed } from '../mesh/frame-stream.ts';
 import { ReplayBuffer } from './core/replay-buffer.ts';
-import { FrameSplitter, framed } from './frame-stream.ts';
 
 /** The most output in one frame. */
 const OUTPUT_BYTES = 32 * 1024;

@@ -9,13 +9,13 @@ import {
 } from '../access/records.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource, type Resource } from '../catalog/core/permission.ts';
+import { accept } from '../catalog/core/verdict.ts';
 import { createPersonalToken, createRobot } from './core/access-tokens.ts';
 import { acceptInvitation, createInvitation, invitationResource, resetPassword } from './core/invitations.ts';
 import { disableFactor, enableFactor, renewCodes, resetFactor, spendCode } from './core/second-factors.ts';
 import { changePassword, createOidcSession, createSession } from './core/sessions.ts';
 import { setSignInPolicy } from './core/sign-in-policy.ts';
 import { deleteUser, updateUser } from './core/users.ts';
-import { accept } from './core/writes.ts';
 import {
   codeAttemptRecords,
   invitationRecords,

@@ -7,9 +7,9 @@ import { adoptionRecords } from '../apps/records.ts';
 import { timestamp } from '../catalog/core/verdict.ts';
 import { RecordIndex } from '../catalog/record-index.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
+import { isLost } from '../docker/engine.ts';
 import { type Result, watch } from '../lib/controllers/controller.ts';
 import { elapsedMs } from '../lib/elapsed.ts';
-import { isLost } from '../runtime/call-errors.ts';
 import type { VolumesContext } from './context.ts';
 import { POLL } from './context.ts';
 import {

@@ -6,7 +6,7 @@ import { msg } from '../../protocol/messages/message.ts';
 import { Bytes, OperationIdSchema, VolumeName } from '../../protocol/schemas/common.ts';
 import type { VolumeOperationRecord } from '../../protocol/schemas/operation.ts';
 import type { VolumeCopy } from '../../protocol/schemas/volume.ts';
-import { isLost } from '../runtime/call-errors.ts';
+import { isLost } from '../docker/engine.ts';
 import type { VolumesContext } from './context.ts';
 import { copiesMadeBy, expiry, hasTakenEffect, readVolumeOperation } from './core/copies.ts';
 import { usesOfAll } from './core/mounts.ts';

@@ -62,7 +62,7 @@ export const notShared = {
     builds/plan-poll:BUILDS_PER_POLL_MAX images/garbage-collector:WRITES_MAX
     blobs/replica-reconciler:HANDED_OFF_MAX blobs/replica-reconciler:RELEASED_MAX ingress/route-maintenance:WRITES_MAX
     ingress/traffic-monitor:EVENTS_MAX integrity/next-repair:RESTORED_MAX integrity/versions:ADOPTED_MAX
-    users/writes:DELETES_MAX`,
+    catalog/values-under:DELETES_MAX`,
   'applies to one item, request or connection': `
     builds/build-limiter:MISSES_MAX runtime/measure-files:SEEN_MAX teams/ceilings:CPU_SHARES_MAX
     teams/ceilings:PIDS_MAX teams/ceilings:TMPFS_BYTES_MAX teams/ceilings:TMPFS_PERCENT_MAX teams/ceilings:ULIMITS_MAX

@@ -4,7 +4,6 @@ import { isJob } from '../../../protocol/run-state.ts';
 import type { Move } from '../../../protocol/schemas/operation.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import { match } from '../../hosts/core/constraints.ts';
-import { countByHost } from '../../hosts/count-by-host.ts';
 import type { HostView, MeshView } from '../../hosts/mesh-view.ts';
 import { clusterRecords } from '../../hosts/records.ts';
 import { affinityLimits } from '../../placement/core/affinity.ts';
@@ -12,6 +11,7 @@ import { platformMismatch } from '../../placement/core/platforms.ts';
 import { planRebalance, type RebalanceContainer, type RebalanceHost } from '../../placement/core/rebalance.ts';
 import { requirementOf } from '../../placement/core/requirement.ts';
 import type { Requirement } from '../../placement/core/types.ts';
+import { countByHost } from '../core/count-by-host.ts';
 import type { WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import { appRecords, versionRecords } from '../records.ts';
 

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type Digest, isDigest } from '../../../protocol/digest.ts';
+import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
@@ -9,8 +9,7 @@ import { chooseEvictions, type Evictable, quotaShortage, type Shortage, willBeFr
 import { PieceSet, pieceCountOf, pieceRange } from '../core/pieces.ts';
 import { BlobProgress } from './blob-progress.ts';
 import type { BlobPieces, BlobStore, BlobStoreEvent, PutPiece, StoredBlob, StoreUsage, Upload } from './blob-store.ts';
-import { hasDigest } from './has-digest.ts';
-import { hashLike } from './hash-like.ts';
+import { checkedDigest, hasDigest, hashLike } from './digests.ts';
 
 const CHUNK_BYTES = 512 * 1024;
 const UPLOADS_MAX = 256;
@@ -361,11 +360,6 @@ function isIntact({ digest, bytes, sha256, progress }: FakeBlob): boolean {
     const { start, end } = pieceRange(bytes.length, piece);
     return hexOf('sha256', bytes.subarray(start, end)) === sha256[piece];
   });
-}
-
-function checkedDigest(text: string): Digest {
-  if (!isDigest(text)) throw new ShoalError('invalid-request', msg('registry.invalid-digest'));
-  return text;
 }
 
 function storedOf({ digest, progress, isPinned, usedAtMs, addedAtMs }: FakeBlob): StoredBlob {

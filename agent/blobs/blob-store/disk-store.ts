@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { open, rm } from 'node:fs/promises';
-import { type Digest, isDigest } from '../../../protocol/digest.ts';
+import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
@@ -10,11 +10,11 @@ import { pieceCountOf, pieceRange } from '../core/pieces.ts';
 import { BlobManager } from './blob-manager.ts';
 import { BlobReader } from './blob-reader.ts';
 import type { BlobPieces, BlobStore, BlobStoreEvent, PutPiece, StoredBlob, StoreUsage, Upload } from './blob-store.ts';
+import { checkedDigest, hashLike } from './digests.ts';
 import type { DiskBlob } from './disk-blob.ts';
 import { writing } from './disk-errors.ts';
 import { DiskSpace } from './disk-space.ts';
 import { sha256Of } from './file-bytes.ts';
-import { hashLike } from './hash-like.ts';
 import { Layout } from './layout.ts';
 import { loadBlobs } from './load-blobs.ts';
 import { Uploads } from './uploads.ts';
@@ -229,12 +229,6 @@ export class DiskStore implements BlobStore {
   #assertOpen(): void {
     if (this.#isClosed) throw new ShoalError('not-ready', msg('registry.store-closed'));
   }
-}
-
-/** Digests are used as file names, so anything else must be rejected first. */
-function checkedDigest(text: string): Digest {
-  if (!isDigest(text)) throw new ShoalError('invalid-request', msg('registry.invalid-digest'));
-  return text;
 }
 
 function checkSize(sizeBytes: number): void {

@@ -2,7 +2,7 @@ import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { BlobStore } from './blob-store.ts';
-import { hasDigest } from './has-digest.ts';
+import { hasDigest } from './digests.ts';
 
 /** Reads a complete blob into memory for `Blobs.readAll`, and removes it if it is damaged. @throws ShoalError not-found, too-large */
 export async function readWhole(

@@ -13,10 +13,6 @@ export const isActive = ({ state }: Build): boolean => state === 'queued' || sta
 export const currentAttempt = (build: Build | undefined): Attempt | undefined =>
   build?.state === 'running' ? build.attempts.at(-1) : undefined;
 
-/** Names a queue in messages. */
-export const queueName = ({ group, definition }: Pick<Build, 'group' | 'definition'>): string =>
-  definition === undefined ? group : `${group}/${definition}`;
-
 /** Changes the state of a build, and replaces the reason for its previous state. */
 export function withState(build: Build, state: BuildState, nowMs: number, reason?: Message): Build {
   const { detail: _detail, codedDetail: _codedDetail, ...rest } = build;

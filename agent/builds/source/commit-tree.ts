@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { TreeEntry } from '../../../protocol/build-context/file-tree.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { ByteReader } from '../../snapshots/byte-reader.ts';
+import { ByteReader } from '../../lib/byte-reader.ts';
 import type { GitWorkspace } from './git-workspace.ts';
 import { IndexedTree } from './indexed-tree.ts';
 

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { formatBytes } from '../../../protocol/units.ts';
-import { measureDirectory } from '../../volumes/rsync/measure-directory.ts';
+import { measureDirectory } from '../../lib/measure-directory.ts';
 import type { GitConnection } from './git-connection.ts';
 
 /** For each process. git runs inside the agent's memory limit, and a small pack can expand to gigabytes. */

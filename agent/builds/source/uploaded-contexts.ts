@@ -9,10 +9,9 @@ import { formatBytes } from '../../../protocol/units.ts';
 import type { PrivateBlobs } from '../../blobs/private-blobs.ts';
 import type { SizedBlob } from '../../blobs/replication/replication.ts';
 import type { CatalogServices } from '../../catalog/index.ts';
+import { type Archive, counted, fromArchiveFile } from '../../lib/archive-file.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { SharedPool } from '../../lib/shared-pool.ts';
-import { fromArchiveFile } from '../../snapshots/archive-file.ts';
-import { type Archive, counted } from '../../snapshots/snapshot-store.ts';
 import { buildRecords } from '../records.ts';
 
 /** A random prefix. Without it, uploading a copy of an image layer would hide that layer from the registry. */

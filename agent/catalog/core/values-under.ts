@@ -1,5 +1,7 @@
 import type { KeyPrefix, RecordKey } from './record-kind.ts';
-import type { CatalogView } from './verdict.ts';
+import type { CatalogView, Write } from './verdict.ts';
+
+const DELETES_MAX = 1_000;
 
 /** Returns the sorted keys under a prefix, without reading their values if the view allows that. */
 export const keysUnder = (view: CatalogView, prefix: KeyPrefix<unknown>): readonly string[] =>
@@ -12,3 +14,15 @@ export function* valuesUnder<T>(view: CatalogView, prefix: KeyPrefix<T>): Genera
     if (value !== undefined) yield value;
   }
 }
+
+/** Returns the writes that delete the matching records, up to `DELETES_MAX`. */
+export const deleteWhere = <T>(
+  view: CatalogView,
+  prefix: KeyPrefix<T>,
+  matches: (value: T) => boolean,
+): readonly Write[] =>
+  view
+    .list(prefix)
+    .filter(({ value }) => matches(value))
+    .slice(0, DELETES_MAX)
+    .map(({ key }) => ({ key, value: undefined }));

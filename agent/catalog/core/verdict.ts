@@ -89,3 +89,15 @@ export function refuseOversizedWrites(verdict: Verdict): Verdict {
   }
   return verdict;
 }
+
+/** Refuses a request because of one field. */
+export const refuseField = (code: ErrorCode, pointer: string, message: Message): Refused =>
+  refuse(code, message, [{ pointer, detail: message }]);
+
+/** Accepts a command whose first write is its primary record. */
+export const accept = (body: object, primary: Write, ...others: readonly Write[]): Accepted => ({
+  ok: true,
+  writes: [primary, ...others],
+  body,
+  primaryKey: primary.key,
+});

@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { ByteReader } from '../../snapshots/byte-reader.ts';
+import { ByteReader } from '../../lib/byte-reader.ts';
 import { encodePacket, PacketReader, type Reply, replies, requests, statuses, VERSION_PACKET } from './packets.ts';
 import type { SftpSession } from './sftp-session.ts';
 

@@ -3,6 +3,7 @@ import type { FieldError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Descriptor, ManifestFacts, PlatformDescriptor } from '../../../protocol/schemas/image.ts';
+import { isMapping } from '../../../protocol/setting-reader.ts';
 import { isImageConfig, isOptionalLayer, kindOfManifest } from './media-types.ts';
 
 /** The digest, size and content type of a manifest's raw bytes. */
@@ -62,16 +63,13 @@ export const artifactTypeOf = (facts: Pick<ManifestFacts, 'artifactType' | 'conf
 
 /** Returns the git commit from the labels of a parsed image config. It is used when the manifest has no revision annotation. */
 export function revisionOfConfig(config: unknown): string | undefined {
-  const { config: inner } = isObject(config) ? config : {};
-  const { Labels: labels } = isObject(inner) ? inner : {};
-  return isObject(labels) ? revisionOf(labels[REVISION_KEY]) : undefined;
+  const { config: inner } = isMapping(config) ? config : {};
+  const { Labels: labels } = isMapping(inner) ? inner : {};
+  return isMapping(labels) ? revisionOf(labels[REVISION_KEY]) : undefined;
 }
 
 const revisionOf = (text: unknown): string | undefined =>
   typeof text === 'string' && text !== '' && text.length <= REVISION_LENGTH_MAX ? text : undefined;
-
-const isObject = (value: unknown): value is Json =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Reads a manifest field by field. It continues after a validation error, so that all errors are reported together. */
 class Reader {
@@ -79,7 +77,7 @@ class Reader {
   readonly optionalLayers: Descriptor[] = [];
 
   manifest(value: unknown, sentType: string | undefined): Omit<ManifestFacts, 'digest' | 'sizeBytes'> | undefined {
-    if (!isObject(value)) return this.#invalid('', msg('images.field-not-object'));
+    if (!isMapping(value)) return this.#invalid('', msg('images.field-not-object'));
     const mediaType = this.#mediaType(value, sentType);
     if (mediaType === undefined) return undefined;
     const isIndex = kindOfManifest(mediaType) === 'index';
@@ -95,7 +93,7 @@ class Reader {
     const all = annotationsOf(value);
     const annotations = limitAnnotations(all);
     const hasMoreAnnotations = Object.keys(all).length > Object.keys(annotations ?? {}).length;
-    const revision = isObject(value.annotations) ? revisionOf(value.annotations[REVISION_KEY]) : undefined;
+    const revision = isMapping(value.annotations) ? revisionOf(value.annotations[REVISION_KEY]) : undefined;
     return {
       mediaType,
       ...(config === undefined ? {} : { config }),
@@ -163,7 +161,7 @@ class Reader {
 
   #layer(value: unknown, pointer: string): Descriptor | undefined {
     const layer = this.#descriptor(value, pointer);
-    const urls = isObject(value) && Array.isArray(value.urls) ? value.urls : [];
+    const urls = isMapping(value) && Array.isArray(value.urls) ? value.urls : [];
     if (layer === undefined || !isOptionalLayer(layer.mediaType, urls.length > 0)) return layer;
     this.optionalLayers.push(layer);
     return undefined;
@@ -171,14 +169,14 @@ class Reader {
 
   #platformDescriptor(value: unknown, pointer: string): PlatformDescriptor | undefined {
     const descriptor = this.#descriptor(value, pointer);
-    const platform = isObject(value) ? platformText(value.platform) : undefined;
+    const platform = isMapping(value) ? platformText(value.platform) : undefined;
     if (descriptor === undefined || platform === undefined) return descriptor;
     return { ...descriptor, platform };
   }
 
   #descriptor(value: unknown, pointer: string): Descriptor | undefined {
     if (!isSet(value)) return this.#invalid(pointer, msg('images.field-required'));
-    if (!isObject(value)) return this.#invalid(pointer, msg('images.field-not-descriptor'));
+    if (!isMapping(value)) return this.#invalid(pointer, msg('images.field-not-descriptor'));
     const { digest, size, mediaType } = value;
     if (typeof digest !== 'string' || !isDigest(digest)) {
       return this.#invalid(`${pointer}/digest`, msg('images.field-not-digest'));
@@ -220,7 +218,7 @@ const guessed = (value: Json): string =>
 
 /** Formats a platform, such as `linux/arm/v7`. Returns undefined for `unknown/unknown`, which builders use for attestations. */
 export function platformText(value: unknown): string | undefined {
-  if (!isObject(value)) return undefined;
+  if (!isMapping(value)) return undefined;
   const { os, architecture, variant } = value;
   const isNamed = typeof os === 'string' && typeof architecture === 'string' && os !== 'unknown';
   if (!isNamed || os === '' || architecture === '') return undefined;
@@ -230,7 +228,7 @@ export function platformText(value: unknown): string | undefined {
 
 /** Returns all annotations of a parsed manifest. Values that are not strings are not annotations. */
 export function annotationsOf(manifest: unknown): Record<string, string> {
-  const entries = isObject(manifest) && isObject(manifest.annotations) ? Object.entries(manifest.annotations) : [];
+  const entries = isMapping(manifest) && isMapping(manifest.annotations) ? Object.entries(manifest.annotations) : [];
   return Object.fromEntries(entries.filter((entry): entry is [string, string] => typeof entry[1] === 'string'));
 }
 

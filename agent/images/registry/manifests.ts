@@ -1,7 +1,7 @@
 import { isDigest } from '../../../protocol/digest.ts';
 import { isTag } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
-import { hasDigest } from '../../blobs/blob-store/has-digest.ts';
+import { hasDigest } from '../../blobs/blob-store/digests.ts';
 import type { Caller } from '../registry-backend.ts';
 import { checkDocument } from './engine-content.ts';
 import type { HandlerDeps } from './handler-deps.ts';

@@ -5,7 +5,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { isRepository, isTag } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { hashLike } from '../../blobs/blob-store/hash-like.ts';
+import { hashLike } from '../../blobs/blob-store/digests.ts';
 import type { UpstreamAccess } from '../../blobs/blobs.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { SizedBlob } from '../core/sizes.ts';

@@ -13,8 +13,7 @@ import { type BasicAuthUser, policyLimits, type RoutePolicy } from '../../../pro
 import { ownerOf } from '../../access/core/access.ts';
 import { HIDDEN } from '../../access/core/hide-config.ts';
 import { readApp } from '../../apps/core/apps.ts';
-import type { CatalogView, Refused } from '../../catalog/core/verdict.ts';
-import { refuseField } from './route-validation.ts';
+import { type CatalogView, type Refused, refuseField } from '../../catalog/core/verdict.ts';
 
 /** A field of a policy, and what is wrong with it. */
 type Fault = readonly [field: string, message: Message];

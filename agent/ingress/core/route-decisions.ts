@@ -13,7 +13,14 @@ import {
 } from '../../../protocol/schemas/route.ts';
 import { activeApp, readApp } from '../../apps/core/apps.ts';
 import { versionRecords } from '../../apps/records.ts';
-import { type CatalogView, type Refused, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
+import {
+  type CatalogView,
+  type Refused,
+  refuse,
+  refuseField,
+  timestamp,
+  type Verdict,
+} from '../../catalog/core/verdict.ts';
 import { isFeatureUsable } from '../../hosts/core/usable-feature.ts';
 import type { Context } from '../../lib/core/context.ts';
 import { hashHex } from '../../lib/core/hash.ts';
@@ -32,7 +39,7 @@ import {
   serviceOf,
   settle,
 } from './route-table.ts';
-import { normalizeAddress, normalizeName, refuseField, validateRoute, whyReserved } from './route-validation.ts';
+import { normalizeAddress, normalizeName, validateRoute, whyReserved } from './route-validation.ts';
 
 /** Maps a port such as `tcp/5432` to the name of a host on which it is in use. */
 export type UsedPorts = Readonly<Record<string, string>>;

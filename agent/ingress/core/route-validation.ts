@@ -1,14 +1,10 @@
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { isDnsName, isPathPrefix } from '../../../protocol/route-syntax.ts';
 import type { RouteRequest } from '../../../protocol/schemas/route.ts';
-import { type Refused, refuse } from '../../catalog/core/verdict.ts';
+import { type Refused, refuseField } from '../../catalog/core/verdict.ts';
 
 /** The default ports of the registry, the mirror, the API, the mesh, image transfers and the tunnel. */
 export const SHOAL_PORTS = [5000, 5001, 5443, 7420, 7421, 7422, 7423, 7424, 7443];
-
-/** Refuses a request because of one field. */
-export const refuseField = (code: Refused['code'], pointer: string, message: Message): Refused =>
-  refuse(code, message, [{ pointer, detail: message }]);
 
 /** Returns a DNS name in lowercase and without a trailing dot. */
 export const normalizeName = (name: string): string => name.toLowerCase().replace(/\.$/, '');

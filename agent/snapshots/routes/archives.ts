@@ -5,8 +5,8 @@ import { requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
 import { ref, responses } from '../../http/schemas.ts';
 import { UPLOAD_TYPE, untilClosed, uploadOf } from '../../http/upload.ts';
+import { fromArchiveFile, toArchiveFile } from '../../lib/archive-file.ts';
 import type { SnapshotsPlatform } from '../api.ts';
-import { fromArchiveFile, toArchiveFile } from '../archive-file.ts';
 
 const tags = ['snapshots'];
 

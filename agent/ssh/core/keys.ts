@@ -4,8 +4,15 @@ import type { SshKey, SshKeyRecord } from '../../../protocol/schemas/ssh.ts';
 import { findKeyOwner, ownerOfKey } from '../../access/core/ssh-key-actor.ts';
 import { sshKeyRecords } from '../../access/records.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
-import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
-import { accept, deleteWhere } from '../../users/core/writes.ts';
+import { deleteWhere } from '../../catalog/core/values-under.ts';
+import {
+  accept,
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  timestamp,
+  type Verdict,
+} from '../../catalog/core/verdict.ts';
 import { hostKeyRecord } from '../records.ts';
 
 const KEYS_PER_OWNER_MAX = 16;

@@ -7,7 +7,7 @@ import { formatMessage, fromDetail, msg } from '../../../protocol/messages/messa
 import { ShellRequest } from '../../../protocol/schemas/shell.ts';
 import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../../protocol/shell-frames.ts';
 import { detailsOf } from '../../audit/core/attempt.ts';
-import { FrameSplitter, framed } from '../../terminal/frame-stream.ts';
+import { FrameSplitter, framed } from '../../mesh/frame-stream.ts';
 import type { Caller } from '../container-gate.ts';
 import type { Target } from '../core/target.ts';
 import type { ChannelWriter } from './channel-writer.ts';

@@ -6,10 +6,10 @@ import { may } from '../../access/core/access.ts';
 import { accessTokenIdOf, isInEffect } from '../../access/core/token-actor.ts';
 import { accessTokenRecords } from '../../access/records.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
-import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../catalog/core/verdict.ts';
+import { accept, type CatalogView, type DecideContext, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { sessionOriginRecords } from '../records.ts';
 import { expiredTokens } from './sessions.ts';
-import { accept, issuedFields, teamFields } from './writes.ts';
+import { issuedFields, teamFields } from './writes.ts';
 
 const DEFAULT_LIFETIME_MS = 90 * 86_400_000;
 

@@ -7,11 +7,19 @@ import { isInEffect } from '../../access/core/token-actor.ts';
 import { findUser, userActor } from '../../access/core/users.ts';
 import { accessTokenRecords, membershipRecords, sshKeyRecords } from '../../access/records.ts';
 import type { Actor, Resource } from '../../catalog/core/permission.ts';
-import { type CatalogView, type DecideContext, refuse, type Verdict, type Write } from '../../catalog/core/verdict.ts';
+import { deleteWhere } from '../../catalog/core/values-under.ts';
+import {
+  accept,
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  type Verdict,
+  type Write,
+} from '../../catalog/core/verdict.ts';
 import { invitationRecords, invitedUserRecords, passwordRecords } from '../records.ts';
 import { startSession } from './sessions.ts';
 import { isNameTaken, newUser } from './users.ts';
-import { accept, deleteWhere, issuedFields, teamFields } from './writes.ts';
+import { issuedFields, teamFields } from './writes.ts';
 
 const DAY_MS = 86_400_000;
 

@@ -3,7 +3,9 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { SecondFactorStatus } from '../../../protocol/schemas/second-factor.ts';
 import { formatDuration } from '../../../protocol/units.ts';
 import { accessTokenRecords, secondFactorRecords } from '../../access/records.ts';
+import { deleteWhere } from '../../catalog/core/values-under.ts';
 import {
+  accept,
   type CatalogView,
   type DecideContext,
   refuse,
@@ -14,7 +16,6 @@ import {
 import { backoffMs } from '../../lib/core/backoff.ts';
 import { codeAttemptRecords, usedRecoveryCodeRecords } from '../records.ts';
 import { signInPolicyOf } from './sign-in-policy.ts';
-import { accept, deleteWhere } from './writes.ts';
 
 const FAILURES_BEFORE_LOCK = 5;
 const FIRST_LOCK_MS = 60_000;

@@ -5,12 +5,20 @@ import type { AccessTokenRecord, User } from '../../../protocol/schemas/user.ts'
 import { isSetupRequired } from '../../access/core/suspension.ts';
 import { findUser, listUsers } from '../../access/core/users.ts';
 import { accessTokenRecords, lastSignInRecords, secondFactorRecords } from '../../access/records.ts';
-import { type CatalogView, type DecideContext, refuse, type Verdict, type Write } from '../../catalog/core/verdict.ts';
+import { deleteWhere } from '../../catalog/core/values-under.ts';
+import {
+  accept,
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  type Verdict,
+  type Write,
+} from '../../catalog/core/verdict.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { invitationRecords, passwordRecords, sessionOriginRecords } from '../records.ts';
 import { signInPolicyOf } from './sign-in-policy.ts';
 import { isNameTaken, newUser } from './users.ts';
-import { accept, deleteWhere, issuedFields } from './writes.ts';
+import { issuedFields } from './writes.ts';
 
 /**
  * Stores a new session together with `writes`. Deletes expired tokens, and the user's oldest session if there are too many.

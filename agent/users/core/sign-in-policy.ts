@@ -1,8 +1,7 @@
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { SignInPolicy } from '../../../protocol/schemas/second-factor.ts';
 import { signInPolicyRecord } from '../../access/records.ts';
-import { type CatalogView, type DecideContext, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
-import { accept } from './writes.ts';
+import { accept, type CatalogView, type DecideContext, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 
 /** Returns the sign-in policy as the API shows it. */
 export function signInPolicyOf(view: CatalogView): SignInPolicy {

@@ -13,7 +13,9 @@ import {
   userRecords,
   userRemovalRecords,
 } from '../../access/records.ts';
+import { deleteWhere } from '../../catalog/core/values-under.ts';
 import {
+  accept,
   type CatalogView,
   type DecideContext,
   type Refused,
@@ -24,7 +26,6 @@ import {
 } from '../../catalog/core/verdict.ts';
 import { invitedUserRecords, passwordRecords, sessionOriginRecords } from '../records.ts';
 import { deleteFactor } from './second-factors.ts';
-import { accept, deleteWhere } from './writes.ts';
 
 /** The actor ids that the agents use for their own changes. Each host also has a credential `root-HOST`. */
 const reservedNames = ['root', 'shoal', 'system', 'anonymous', 'autoscaler', 'registry', 'schedule'];

@@ -1,35 +1,6 @@
 import { idOfHash } from '../../access/core/token-actor.ts';
 import { teamRecords } from '../../access/records.ts';
-import type { KeyPrefix } from '../../catalog/core/record-kind.ts';
-import {
-  type Accepted,
-  type CatalogView,
-  type DecideContext,
-  timestamp,
-  type Write,
-} from '../../catalog/core/verdict.ts';
-
-const DELETES_MAX = 1_000;
-
-/** Accepts a command whose first write is its primary record. */
-export const accept = (body: object, primary: Write, ...others: readonly Write[]): Accepted => ({
-  ok: true,
-  writes: [primary, ...others],
-  body,
-  primaryKey: primary.key,
-});
-
-/** Returns the writes that delete the matching records. */
-export const deleteWhere = <T>(
-  view: CatalogView,
-  prefix: KeyPrefix<T>,
-  matches: (value: T) => boolean,
-): readonly Write[] =>
-  view
-    .list(prefix)
-    .filter(({ value }) => matches(value))
-    .slice(0, DELETES_MAX)
-    .map(({ key }) => ({ key, value: undefined }));
+import { type CatalogView, type DecideContext, timestamp } from '../../catalog/core/verdict.ts';
 
 /** Returns the fields that every new token and invitation has. */
 export const issuedFields = (secretHash: string, lifetimeMs: number, context: DecideContext) => ({

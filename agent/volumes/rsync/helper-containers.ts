@@ -6,11 +6,10 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg, verbatim } from '../../../protocol/messages/message.ts';
 import type { DockerEngine } from '../../docker/dockerode/docker-engine.ts';
 import { isDiskFull } from '../../docker/dockerode/errors.ts';
-import { type CreateContainer, HELPER_PREFIX } from '../../docker/engine.ts';
+import { type CreateContainer, dockerArch, HELPER_PREFIX } from '../../docker/engine.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import { makePrivateDirectory } from '../../lib/local-files.ts';
 import { PAUSE_IMAGE, pauseArchive } from '../../runtime/pause-image.ts';
-import { dockerArch } from '../../runtime/system-machine.ts';
 import { findHostPrograms, type HostPrograms } from './host-programs.ts';
 
 /** rsync and tar need a few MiB, and more for each hard link. */

@@ -4,8 +4,8 @@ import { buffer } from 'node:stream/consumers';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
 import { createApi } from '../../../agent/daemon/api.ts';
+import { fromArchiveFile } from '../../../agent/lib/archive-file.ts';
 import { silentLog } from '../../../agent/lib/log.ts';
-import { fromArchiveFile } from '../../../agent/snapshots/archive-file.ts';
 import { MemoryMesh } from '../../framework/memory-mesh.ts';
 
 const tar = execFileSync('tar', ['-c', '-C', import.meta.dirname, '.']);

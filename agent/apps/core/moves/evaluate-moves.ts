@@ -6,6 +6,7 @@ import type { ContainerState, Liveness } from '../../../../protocol/schemas/host
 import type { StuckRecord } from '../../../../protocol/schemas/move.ts';
 import type { MoveOperationRecord } from '../../../../protocol/schemas/operation.ts';
 import { formatBytesRoundedDown } from '../../../../protocol/units.ts';
+import { isDown } from '../../../hosts/core/placed-container.ts';
 import { endOperation } from '../../../operations/core/lifecycle.ts';
 import type { DrainVolumes } from '../deploy/version-volumes.ts';
 
@@ -166,7 +167,7 @@ export const remainingOnHost = (
     (c) =>
       c.hostId === hostId &&
       c.phase !== 'failed' &&
-      !(isHostGone(c.hostStatus) && (c.phase === 'completed' || isReplaced(c, observed))),
+      !(isDown(c.hostStatus) && (c.phase === 'completed' || isReplaced(c, observed))),
   );
 
 /** Returns the containers of a rebalance that have not moved yet and have not been given up. */
@@ -181,7 +182,7 @@ export function remainingMoves(
 
 function whyUnreachable(host: ObservedMoves['host']): Message | undefined {
   if (host === undefined) return msg('apps.host-not-member');
-  if (isHostGone(host.status))
+  if (isDown(host.status))
     return msg(host.status === 'dead' ? 'apps.host-dead' : 'apps.host-left', { host: host.name });
   return host.isEngineUnreachable ? msg('apps.host-engine-unreachable', { host: host.name }) : undefined;
 }
@@ -190,8 +191,6 @@ function whyStuck({ id }: ObservedContainer, { stuck }: ObservedMoves): Message 
   const record = stuck.get(id);
   return record && fromDetail(record);
 }
-
-const isHostGone = (status: Liveness): boolean => status === 'dead' || status === 'left';
 
 /** Finds the same replica on another host. Prefers the same version, because blue-green runs two versions side by side. */
 export function replacementOf(
@@ -205,7 +204,7 @@ export function replacementOf(
       c.cluster === container.cluster &&
       c.replica === container.replica &&
       c.hostId !== container.hostId &&
-      !isHostGone(c.hostStatus) &&
+      !isDown(c.hostStatus) &&
       c.phase !== 'failed' &&
       c.phase !== 'removing',
   );

@@ -1,4 +1,4 @@
-import type { Container } from '../../protocol/schemas/host.ts';
+import type { Container } from '../../../protocol/schemas/host.ts';
 
 type Counted = Pick<Container, 'hostId' | 'group' | 'app'>;
 

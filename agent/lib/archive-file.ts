@@ -4,6 +4,8 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { ByteReader } from './byte-reader.ts';
 
+export type Archive = AsyncIterable<Uint8Array>;
+
 const chunkSize = 256 * 1024;
 /** The position of `ustar` in a tar header (POSIX.1-1988). */
 const MAGIC_AT = 257;
@@ -24,3 +26,13 @@ export async function* fromArchiveFile(file: AsyncIterable<Uint8Array>): AsyncGe
 }
 
 const invalid = (cause?: unknown) => new ShoalError('invalid-request', msg('snapshots.invalid-file'), { cause });
+
+/** Passes an archive on, and reports how many bytes have been read so far. */
+export async function* counted(archive: Archive, onProgress: (bytes: number) => void): Archive {
+  let bytes = 0;
+  for await (const chunk of archive) {
+    bytes += chunk.length;
+    onProgress(bytes);
+    yield chunk;
+  }
+}

@@ -2,13 +2,15 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { opendir } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
-import type { VolumeUsage } from '../volume-files.ts';
 
 const REASON_LENGTH_MAX = 300;
 const BLOCK_BYTES = 512;
 
 /** Measures a directory tree. Unlike a walk by path, `find` does not follow a symlink that replaces a directory meanwhile. */
-export async function measureDirectory(path: string, signal: AbortSignal): Promise<VolumeUsage> {
+export async function measureDirectory(
+  path: string,
+  signal: AbortSignal,
+): Promise<{ sizeBytes: number; isEmpty: boolean }> {
   if (!(await hasEntries(path))) return { sizeBytes: 0, isEmpty: true };
   const find = spawn('find', [path, '-xdev', '-ignore_readdir_race', '-printf', '%y %b %n\\n'], {
     stdio: ['ignore', 'pipe', 'pipe'],
