@@ -1,0 +1,79 @@
+/**
+ * Lists the files of each module that other modules may import, besides `index.ts`, `api.ts` and `records.ts`.
+ * Names omit `.ts`, and one that ends in `/` is a whole folder. Before you add a helper, check that this module owns it.
+ */
+export const publicFiles: Readonly<Record<string, string>> = {
+  access: `access-control api-token credentials destination core/access core/allow-lists core/hide-config core/roles
+    core/root-tokens core/ssh-key-actor core/suspension core/tenants core/token-actor core/users`,
+  apps: `capacity commands local-decisions submit-with-group controller/define-per-app controller/observe-roster
+    controller/operation-writer controller/ready-times core/apps core/autoscale-policy core/capabilities
+    core/command-spec core/delete-versions core/deploy/lifecycle core/deploy/version-volumes core/deployments
+    core/drains core/file-paths core/files core/groups core/messages core/modes core/operations
+    core/restore-pause core/rollout/rollout core/rollouts core/runs core/team-quota core/versions
+    cron/tick-votes routes/resolve-image`,
+  audit: 'audit-log core/attempt',
+  blobs: `blob-calls blob-peers blobs private-blobs blob-store/append-bytes blob-store/blob-store blob-store/digests
+    blob-store/disk-store blob-store/read-whole core/pieces core/tenant-of-repository pieces/buffer-pool
+    pieces/certificate pieces/piece-client pieces/piece-server replication/local-blob-index
+    replication/replication replication/usage-reporter swarm/swarm`,
+  catalog: `catalog command-runner command-service record-body record-index record-validator replicator secret-cipher
+    steward watch-records watchers core/`,
+  certificates: 'certificate-source core/names',
+  daemon: 'main',
+  docker: `engine engine-fake dockerode/docker-engine dockerode/errors dockerode/json-lines dockerode/pull-progress
+    dockerode/subpaths`,
+  events: 'event-recorder',
+  hosts: `check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
+    token-issuer core/admission core/clusters core/constraints core/hosts core/members core/placed-container
+    core/usable-feature`,
+  http: 'auth command event-stream list-changes pages permission resolve-time route-context schemas typed upload',
+  images: 'engine-pushes images registry-backend core/image-access core/quotas core/repository-contents core/sizes',
+  ingress: `proxy core/awaited-ports core/bypasses core/proxy-state core/route-decisions core/route-table
+    core/route-validation`,
+  keys: 'key-ring',
+  logs: 'log-reader routes/logs',
+  mesh: `calls define-call frame-stream identity mesh-disk mesh-service store transport codec/body codec/join
+    codec/json codec/shape core/host-in-address core/membership/isolation core/membership/liveness
+    core/records/capacity core/records/catalog core/records/check-record core/records/codec core/records/draft
+    core/records/footprint core/records/hlc core/records/key-index core/records/keys core/records/record
+    core/records/record-table core/records/retention core/rendezvous core/swarm-messages core/sync/respond`,
+  network: `dataplane host-resolvers network-extension core/address-plan core/build-rules core/check-attachments
+    core/desired-state core/network-checks core/network-state core/networks core/ruleset`,
+  operations: 'change-operation run-operation running-operations core/lifecycle core/messages',
+  placement: `auction-calls auction-codec auctioneer core/affinity core/ask core/auction-types core/capacity
+    core/entry-bytes core/filter core/free-capacity core/ledger core/planned-auction core/platforms
+    core/ports core/rebalance core/recent-failures core/requirement core/resolved-spec core/share-limits
+    core/types`,
+  runtime: `container-network container-secrets container-volumes host-calls image-fetcher labels machine options
+    pause-image prober require-container core/changed-files core/container core/describe-listening
+    core/engine-name core/hostname core/image-digests core/startup`,
+  secrets: 'core/usage',
+  snapshots: 'seeds core/schedules core/snapshots',
+  stacks: 'stored-changes core/stacks',
+  volumes: `volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
+    core/start-operation`,
+};
+
+/** Lists the files that only the daemon may import: adapters, and what it needs to connect modules and restore a backup. */
+export const daemonOnlyFiles: Readonly<Record<string, string>> = {
+  backups: 'read-backup core/rejoined-records core/restored-records',
+  builds: `deps builder/docker-image-builder source/git-program source/resolve-through-firewall
+    triggers/core/deploy-target`,
+  certificates: 'http-acme x509-signer',
+  hosts: 'recovery-service',
+  http: 'console-routes https-listener server socket-listener',
+  images: 'thread/image-thread-contract thread/start-image-thread',
+  ingress: 'nginx-proxy',
+  logs: 'forwarding/net-collectors',
+  mesh: 'codec/gossip level/ libp2p/',
+  metrics: 'proc/usage-meter',
+  network: 'host-routes socket-dataplane core/address-range service/control-protocol',
+  notifications: 'post-webhook',
+  operations: 'resource-of-operation',
+  releases: 'disk-installation',
+  runtime: 'disk-mount-files net-prober system-machine disk-guard/system-disk-meter',
+  secrets: 'tmpfs-secret-files',
+  ssh: 'ports/net-port-dialer server/listen-ssh server/ssh-backend',
+  teams: 'core/grants core/isolation-guard',
+  volumes: 'rsync/helper-containers rsync/rsync-volume-files',
+};
