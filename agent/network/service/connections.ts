@@ -1,8 +1,11 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { BALANCED_MARK } from '../core/ruleset.ts';
 import type { StaleFlows } from '../core/stale-flows.ts';
 import { countLines, run } from './run.ts';
 import type { TaskFailures } from './task-failures.ts';
 
+/** Starting a program blocks this process for milliseconds, so the response to the agent goes first. */
+const START_DELAY_MS = 10;
 const DELETE_UDP = 'conntrack -D -p udp --dst-nat --reply-src ';
 
 const replySourceOf = (line: string): string => / src=.* src=(\S+)/.exec(line)?.[1] ?? '';
@@ -44,6 +47,7 @@ export class FlowCleaner {
   /** Iterating over a set also visits what is added meanwhile. */
   async #drain(): Promise<void> {
     this.#isRunning = true;
+    await delay(START_DELAY_MS);
     await this.#skipUnused();
     for (const command of this.#commands) {
       this.#commands.delete(command);

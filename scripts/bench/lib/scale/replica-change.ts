@@ -25,14 +25,14 @@ import { median, round } from '../results.ts';
 import { hostRecordOf, randomContainer } from './host-records.ts';
 
 const [HOSTS, APPS, REPLICAS, LOCAL_REPLICAS] = [300, 2_000, 5, 33];
-const [WARM_UP_CHANGES, CHANGES, CHANGE_EVERY_MS] = [100, 400, 100];
+const [WARM_UP_CHANGES, CHANGES, CHANGE_EVERY_MS] = [200, 400, 100];
 const INGRESS = join(import.meta.dirname, '../../../../bin/shoal-ingress');
 const group = 'team';
 
 /**
  * Measures one host of a mesh with 300 hosts, 2,000 routed apps and 10,000 containers, while other hosts' replicas turn ready and unready.
  * A whole agent in this process drives a real `shoal-network`, nftables and nginx. Its Docker engine is simulated, and it is handed the
- * other hosts' records, so its CPU time does not include gossip.
+ * other hosts' records, so its CPU time includes the simulator but not gossip.
  */
 export async function measureReplicaChange() {
   const starts = mock.method(MeshService.prototype, 'start').mock;
@@ -46,30 +46,36 @@ export async function measureReplicaChange() {
     const deliver = (record: HostRecord) => start.arguments[0]?.onHostRecord(record, 1);
     const records = await growMesh(mesh, start.this, deliver);
     const { sent, idle } = await connectServices(mesh, host);
-    const change = async (count: number): Promise<void> => {
-      for (let index = 0; index < count; index++) {
-        const [record, paced] = [records.shift(), delay(CHANGE_EVERY_MS)];
-        const [first, ...others] = record?.containers ?? [];
-        assert(record && first);
-        const next = { ...record, containers: [{ ...first, ready: !first.ready }, ...others] };
-        records.push(next);
-        deliver(next);
+    const changeOne = (): void => {
+      const record = records.shift();
+      const [first, ...others] = record?.containers ?? [];
+      assert(record && first);
+      const next = { ...record, containers: [{ ...first, ready: !first.ready }, ...others] };
+      records.push(next);
+      deliver(next);
+    };
+    const cpuPercentOf = async (steps: number, act?: () => void): Promise<number> => {
+      const before = process.cpuUsage();
+      for (let step = 0; step < steps; step++) {
+        const paced = delay(CHANGE_EVERY_MS);
+        act?.();
         await mesh.clock.advance(CHANGE_EVERY_MS);
         await Promise.all([idle(), paced]);
       }
+      const { user, system } = process.cpuUsage(before);
+      return round((100 * (user + system)) / 1_000 / (steps * CHANGE_EVERY_MS), 2);
     };
-    await change(WARM_UP_CHANGES);
+    await cpuPercentOf(WARM_UP_CHANGES, changeOne);
     const [fullLoad] = sent.splice(0);
-    const cpuBefore = process.cpuUsage();
-    await change(CHANGES);
-    const { user, system } = process.cpuUsage(cpuBefore);
+    const agentCpuPercent = await cpuPercentOf(CHANGES, changeOne);
     assert(fullLoad && sent.length >= CHANGES, 'every change must reach the network service');
     const timesMs = sent.map(({ appliedMs }) => appliedMs).sort((a, b) => a - b);
     return {
       sentBytes: Math.max(...sent.map(({ sentBytes }) => sentBytes)),
       appliedMs: round(median(timesMs), 1),
       appliedP95Ms: timesMs[Math.floor(0.95 * timesMs.length)] ?? 0,
-      agentCpuPercent: round((100 * (user + system)) / 1_000 / (CHANGES * CHANGE_EVERY_MS), 2),
+      agentCpuPercent,
+      idleCpuPercent: await cpuPercentOf(CHANGES / 2),
       fullLoadBytes: fullLoad.sentBytes,
       fullLoadMs: fullLoad.appliedMs,
     };
