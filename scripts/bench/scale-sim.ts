@@ -1,19 +1,20 @@
 import { MemoryMesh } from '../../test/framework/memory-mesh.ts';
 import { round, table, writeResults } from './lib/results.ts';
+import { seedApps } from './lib/scale/seed-apps.ts';
 
 /**
- * Simulates whole agents at the documented size: deploys all apps, cuts the power of five hosts, and measures the virtual time until
- * their replicas run elsewhere. It needs `node --max-old-space-size=15000`.
+ * Simulates whole agents at the documented size: starts them with all apps running, cuts the power of five hosts, and measures
+ * the virtual time until their replicas run elsewhere. It needs `node --max-old-space-size=15000`.
  */
 const [hosts = 300, apps = 2_000, replicas = 5] = process.argv.slice(2).map(Number);
 const FAILING = 5;
-const APPS_PER_GROUP = 10;
-const DEPLOYS_AT_ONCE = 25;
 const MiB = 1024 ** 2;
 const targets = { minutes: 20, memoryGiB: 16, replacedMs: 15_000 };
 
-const mesh = await MemoryMesh.start({ hosts, latencyMs: 1, memoryBytes: 16_384 * MiB });
-mesh.checksInvariants = false;
+const mesh = await MemoryMesh.start({ hosts, latencyMs: 1, memoryBytes: 16_384 * MiB }, (created) => {
+  created.checksInvariants = false;
+  return seedApps(created, apps, replicas);
+});
 const used = () => ({
   minutes: round(process.uptime() / 60, 1),
   memoryGiB: round(process.resourceUsage().maxRSS / MiB, 1),
@@ -32,23 +33,13 @@ async function until(what: string, condition: () => boolean): Promise<number> {
 }
 
 await until('all hosts are ready', () => mesh.hosts.every(({ platform }) => platform.readiness().ready));
-for (let done = 0; done < apps; ) {
-  const batch = Array.from({ length: Math.min(DEPLOYS_AT_ONCE, apps - done) }, (_, index) => done + index);
-  const deploys = batch.map((index) =>
-    mesh.begin((index % hosts) + 1, {
-      kind: 'app.deploy',
-      group: `group${Math.floor(index / APPS_PER_GROUP)}`,
-      app: `app${index}`,
-      cluster: 'default',
-      replicas,
-      spec: { image: 'test:1', memoryBytes: 64 * MiB },
-    }),
-  );
-  await mesh.settle(Promise.all(deploys));
-  done += batch.length;
-  await mesh.advance(10);
-}
-await until('all apps run', () => running() === apps * replicas);
+await until('all hosts route to all replicas', () =>
+  mesh.hosts.every(
+    ({ dataplane }) =>
+      dataplane.model?.services.values().reduce((sum, { service }) => sum + (service?.endpoints.length ?? 0), 0) ===
+      apps * replicas,
+  ),
+);
 await mesh.advance(5_000);
 
 for (const { number, engine, dataplane } of mesh.hosts.slice(-FAILING)) {

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { FakeBlobStore } from '../../agent/blobs/blob-store/blob-store-fake.ts';
 import { FakeBlobs } from '../../agent/blobs/blobs-fake.ts';
 import { FakePieceNetwork } from '../../agent/blobs/pieces/piece-network-fake.ts';
@@ -100,9 +101,8 @@ export class MemoryMesh {
   readonly #options: MemoryMeshOptions &
     Required<Omit<MemoryMeshOptions, 'networkRange' | 'startsPartitioned' | 'log'>>;
   readonly #integrity = new ReferentialIntegrity();
-  readonly #decoded = new WeakMap<Uint8Array, ReturnType<DecodeHostRecord>>();
-  /** The latest payload of each length. Every host restores its own copy from a patch, and decoding all copies is slow. */
-  readonly #payloads = new Map<number, Uint8Array>();
+  /** Recent host records by hash, oldest first. */
+  readonly #decoded = new Map<string, ReturnType<DecodeHostRecord>>();
 
   private constructor(options: MemoryMeshOptions) {
     this.#options = {
@@ -156,13 +156,23 @@ export class MemoryMesh {
     });
   }
 
-  /** Starts a mesh and advances time until its members have converged. */
-  static async start(options: MemoryMeshOptions): Promise<MemoryMesh> {
+  /**
+   * Starts a mesh and advances time until its members have converged.
+   *
+   * @param prepare runs before the agents start, and returns records that all of them have on disk
+   */
+  static async start(
+    options: MemoryMeshOptions,
+    prepare?: (mesh: MemoryMesh) => Promise<CatalogWrite[]>,
+  ): Promise<MemoryMesh> {
     const mesh = new MemoryMesh(options);
-    const admission = mesh.#admission();
+    const admission = mesh.#admission((await prepare?.(mesh)) ?? []);
     if (options.startsPartitioned !== undefined) mesh.partition(...options.startsPartitioned);
     for (const { disk } of mesh.hosts) await storeRecords(disk, admission);
-    for (const host of mesh.hosts) await mesh.restart(host.number);
+    // One after another, hundreds of hosts would take so long that the first replace the containers of the last.
+    if (prepare !== undefined)
+      await mesh.settle(Promise.all(mesh.hosts.map(async ({ number }) => (await mesh.#assemble(number)).start())));
+    else for (const host of mesh.hosts) await mesh.restart(host.number);
     await mesh.advance(SETTLED_MS);
     return mesh;
   }
@@ -218,6 +228,10 @@ export class MemoryMesh {
 
   /** Starts the agent of a host again. */
   async restart(number: number, build = assemble): Promise<void> {
+    await this.settle((await this.#assemble(number, build)).start());
+  }
+
+  async #assemble(number: number, build = assemble) {
     const host = this.host(number);
     const { latencyMs } = this.#options;
     const process = new AgentProcess(this.clock);
@@ -268,7 +282,7 @@ export class MemoryMesh {
       tunnelPort: 7423,
     });
     host.agent = { process, services, transport, blobs };
-    await this.settle(services.start());
+    return services;
   }
 
   /** Advances virtual time. @throws Error if an invariant is violated */
@@ -336,19 +350,18 @@ export class MemoryMesh {
     for (const { number } of this.running) this.kill(number);
   }
 
-  /** Decodes each record once for all hosts. Otherwise a mesh of 300 hosts would decode and store it 300 times. */
   /** A host responds through the tunnel while it has power and is not cut off, even if its agent is dead. */
   #canReach(from: HostId, subnet: string): boolean {
     const host = this.hosts.find(({ dataplane }) => dataplane.model?.local.subnet === subnet);
     return host !== undefined && !host.dataplane.isDown && !this.network.isCut(from, host.id);
   }
 
-  readonly #decode: DecodeHostRecord = (copy) => {
-    const latest = this.#payloads.get(copy.length);
-    const payload = latest !== undefined && Buffer.compare(latest, copy) === 0 ? latest : copy;
-    this.#payloads.set(payload.length, payload);
-    const decoded = this.#decoded.get(payload) ?? decodeHostRecord(payload);
-    this.#decoded.set(payload, decoded);
+  /** Decodes each record once for all hosts. Otherwise a mesh of 300 hosts would decode and store it 300 times. */
+  readonly #decode: DecodeHostRecord = (payload) => {
+    const key = hash('sha1', payload);
+    const decoded = this.#decoded.get(key) ?? decodeHostRecord(payload);
+    this.#decoded.set(key, decoded);
+    if (this.#decoded.size > 4 * this.hosts.length) this.#decoded.delete(this.#decoded.keys().next().value ?? '');
     return decoded;
   };
 
@@ -356,7 +369,7 @@ export class MemoryMesh {
     return `${(this.clock.monotonicMs() / 1_000).toFixed(2)} s after the start`;
   }
 
-  #admission(): readonly CatalogRecord[] {
+  #admission(others: readonly CatalogWrite[]): readonly CatalogRecord[] {
     const joinedAt = new Date(this.clock.nowMs()).toISOString();
     const author: HostId = this.host(1).id;
     const writes: CatalogWrite[] = this.hosts.map(({ id, name }) => ({
@@ -365,7 +378,7 @@ export class MemoryMesh {
     }));
     const { networkRange: range } = this.#options;
     if (range !== undefined) writes.push({ key: networkSettingsRecord.key(), value: JSON.stringify({ range }) });
-    const drafted = draft(newCatalog(), writes, author, this.clock.nowMs());
+    const drafted = draft(newCatalog(), [...writes, ...others], author, this.clock.nowMs());
     if (!drafted.ok) throw new Error(`the first records are not valid: ${drafted.reason}`);
     return drafted.records;
   }

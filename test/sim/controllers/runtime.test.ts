@@ -60,7 +60,11 @@ it('does the same idle work with 10 apps and with many', () =>
       await mesh.advance(180_000);
       const [reads, before] = [vi.spyOn(LocalCatalog.prototype, 'get'), runs()];
       await mesh.clock.advance(240_000);
-      const work = { reads: reads.mock.calls.length, runs: runs() - before };
+      // Every gossip frame is checked against the members, and the number of probes varies.
+      const work = {
+        reads: reads.mock.calls.filter(([key]) => !/^(members|evictions)\//.test(key)).length,
+        runs: runs() - before,
+      };
       reads.mockRestore();
       return work;
     }

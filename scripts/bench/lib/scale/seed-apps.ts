@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { mock } from 'node:test';
+import { appRecords, groupRecords, versionRecords } from '../../../../agent/apps/records.ts';
+import type { CreateContainer } from '../../../../agent/docker/engine.ts';
+import type { CatalogWrite } from '../../../../agent/mesh/core/records/draft.ts';
+import { chooseSubnet } from '../../../../agent/network/core/address-plan.ts';
+import { serviceAddressRecords, subnetRecords } from '../../../../agent/network/records.ts';
+import { engineName } from '../../../../agent/runtime/core/engine-name.ts';
+import { labelKeys } from '../../../../agent/runtime/labels.ts';
+import { type ContainerId, newId } from '../../../../protocol/ids.ts';
+import { numberToAddress, parseCidr } from '../../../../protocol/ipv4.ts';
+import { MemoryMesh } from '../../../../test/framework/memory-mesh.ts';
+import { deployed, deployOf } from '../../../../test/sim/framework/agent-scenario.ts';
+
+const APPS_PER_GROUP = 10;
+const { signal } = new AbortController();
+const first = <T>(list: readonly { value: T }[]): T => list[0]?.value ?? assert.fail('a record is missing');
+
+/** Deploys one app on a mesh of its own, and returns what that has left in the catalog and the engine. */
+async function template(replicas: number) {
+  const mesh = await MemoryMesh.start({ hosts: 1 });
+  const { engine, services, dataplane } = mesh.host(1);
+  const creates = mock.method(engine, 'create').mock;
+  await deployed(mesh, 1, deployOf('web', replicas));
+  const { catalog } = services;
+  mesh.stop();
+  return {
+    state: dataplane.state ?? assert.fail('the network has no state'),
+    container: creates.calls[0]?.arguments[0] as CreateContainer,
+    group: first(catalog.list(groupRecords.prefix())),
+    app: first(catalog.list(appRecords.prefix())),
+    version: first(catalog.list(versionRecords.prefix())),
+    service: first(catalog.list(serviceAddressRecords.prefix())),
+    subnet: first(catalog.list(subnetRecords.prefix())),
+  };
+}
+
+/** Starts the containers of many apps on the engines of a mesh whose agents do not run yet. Returns the records of these apps. */
+export async function seedApps(mesh: MemoryMesh, apps: number, replicas: number): Promise<CatalogWrite[]> {
+  const from = await template(replicas);
+  const records = new Map<string, object>();
+  const subnets: string[] = [];
+  for (const { id: hostId, dataplane } of mesh.hosts) {
+    const subnet = chooseSubnet(from.state.range, hostId, new Set(subnets)) ?? '';
+    subnets.push(subnet);
+    records.set(subnetRecords.key(hostId), {
+      ...from.subnet,
+      hostId,
+      subnet,
+      publicKey: (await dataplane.status()).publicKey,
+    });
+  }
+  const starts: Promise<unknown>[] = [];
+  for (let index = 0; index < apps; index++) {
+    const [group, app] = [`group${Math.floor(index / APPS_PER_GROUP)}`, `app${index}`];
+    const owner = { group, app, appUid: app };
+    const serviceAddress = numberToAddress(parseCidr(from.state.serviceRange).first + 1 + index);
+    records.set(groupRecords.key(group), { ...from.group, name: group });
+    records.set(appRecords.key(group, app), { ...from.app, group, name: app, uid: app, versionIds: undefined });
+    records.set(versionRecords.key(group, app, 1), { ...from.version, ...owner });
+    records.set(serviceAddressRecords.key(group, app), { ...from.service, ...owner, address: serviceAddress });
+    for (let replica = 0; replica < replicas; replica++) {
+      const [host, slot] = [starts.length % subnets.length, Math.floor(starts.length / subnets.length)];
+      const id = newId<ContainerId>('container', mesh.clock.nowMs(), () => mesh.clock.random());
+      const address = numberToAddress(parseCidr(subnets[host] ?? '').first + 2 + slot);
+      const labels = {
+        ...from.container.labels,
+        [labelKeys.container]: id,
+        [labelKeys.group]: group,
+        [labelKeys.app]: app,
+        [labelKeys.appUid]: app,
+        [labelKeys.replica]: `${replica}`,
+        [labelKeys.address]: address,
+      };
+      const { network: _network, ...request } = {
+        ...from.container,
+        name: engineName(group, app, replica, id),
+        labels,
+      };
+      const { engine } = mesh.host(host + 1);
+      starts.push(engine.create(request, signal).then((engineId) => engine.start(engineId, signal)));
+    }
+  }
+  await mesh.settle(Promise.all(starts));
+  return [...records].map(([key, value]) => ({ key, value: JSON.stringify(value) }));
+}
