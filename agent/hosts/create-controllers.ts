@@ -37,9 +37,9 @@ export function createControllers(deps: ControllersDeps): ControllerRuntime {
     isSteward: (key) => view.isSteward(hostId, key),
     holds: (condition) => conditions[condition](),
     onLasting(failure, hasEnded) {
-      const outcome = hasEnded ? 'recovered' : 'failed';
-      const message = msg(`hosts.controller-${outcome}`, describeFailure(failure, view.nameOf(hostId)));
-      deps.events.record({ kind: `controller.${outcome}`, host: hostId, message });
+      const code = hasEnded ? 'hosts.controller-recovered' : 'hosts.controller-failed';
+      const message = msg(code, describeFailure(failure, view.nameOf(hostId)));
+      deps.events.record({ kind: hasEnded ? 'controller.recovered' : 'controller.failed', host: hostId, message });
     },
   });
   // The view returns the same list until its members change.

@@ -7,7 +7,8 @@ import type { Emitter } from '../emitter.ts';
  * - `synced`: its catalog has caught up, and it has not been evicted.
  * - `host-records`: it has the record of every running member. Until then, their containers would look missing.
  * - `connected`: it has not just lost contact with most hosts.
- * - `majority`: it sees most members alive. Require this for what must not happen twice.
+ * - `majority`: it sees most members alive. Require this for what must not happen twice. It holds as soon as a partition heals, before
+ *   the other side's records have arrived, so it is not enough for deleting what they may use.
  */
 export type Condition = 'synced' | 'host-records' | 'connected' | 'majority';
 
