@@ -33,6 +33,9 @@ describe('the successor finishes a deploy when its steward dies', () => {
       it(`${when}; ${fate}`, async () => {
         for (const seed of seeds(3)) {
           await onMesh({ hosts: 5, seed, latencyMs: LATENCY_MS }, async (mesh) => {
+            await mesh.until('all have caught up', () =>
+              mesh.hosts.every(({ platform }) => platform.readiness().ready),
+            );
             const steward = mesh.stewardOf(key);
             const via = (steward % 5) + 1;
             const operationId = await begin(mesh, via, deployOf('web', 5));
