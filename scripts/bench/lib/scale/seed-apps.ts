@@ -82,5 +82,7 @@ export async function seedApps(mesh: MemoryMesh, apps: number, replicas: number)
     }
   }
   await mesh.settle(Promise.all(starts));
+  // Agents then adopt the containers as ready.
+  await mesh.clock.advance(60_000);
   return [...records].map(([key, value]) => ({ key, value: JSON.stringify(value) }));
 }
