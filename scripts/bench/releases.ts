@@ -2,6 +2,7 @@ import { RealCluster } from '../../test/framework/real-cluster.ts';
 import { waitFor } from '../../test/framework/wait.ts';
 import { Clients, failedOf } from './lib/releases/clients.ts';
 import { IMAGES, type Orchestrator } from './lib/releases/orchestrator.ts';
+import { measurePowerLoss } from './lib/releases/power-loss.ts';
 import { ShoalOrchestrator } from './lib/releases/shoal-orchestrator.ts';
 import { SwarmOrchestrator } from './lib/releases/swarm-orchestrator.ts';
 import { median, round, runs, table, waitForIdle, writeResults } from './lib/results.ts';
@@ -9,6 +10,7 @@ import { median, round, runs, table, waitForIdle, writeResults } from './lib/res
 /**
  * Measures how updates, drains and host failures affect running apps. Shoal and Docker Swarm take turns on the same 5 engines with
  * their default settings. The `...Failed` values count failed client requests (see `lib/releases/poller.ts`).
+ * BENCH_PARTS=power measures only a power loss, as clients of Shoal's ingress see it.
  */
 const RUNS = runs(3);
 const HOSTS = 5;
@@ -103,8 +105,7 @@ async function turn(orchestrator: Orchestrator, app: string, note: Note): Promis
   for (const fault of FAULTS) await measureRecovery(orchestrator, `${app}${fault.what.toLowerCase()}`, fault, note);
 }
 
-const cluster = await RealCluster.up({ purpose: 'l', hosts: HOSTS, memory: '4g', cpu: '8' });
-try {
+async function compareWithSwarm() {
   const orchestrators: readonly Orchestrator[] = [new ShoalOrchestrator(cluster), new SwarmOrchestrator(cluster)];
   for (const orchestrator of orchestrators) {
     await orchestrator.prepare();
@@ -130,8 +131,18 @@ try {
     ]),
   );
   const raw = Object.fromEntries([...all].map(([name, values]) => [name, Object.fromEntries(values)]));
-  writeResults('releases', { hosts: HOSTS, replicas: REPLICAS, runs: RUNS, medians, all: raw });
   table('median of runs', medians);
+  return { medians, all: raw };
+}
+
+const cluster = await RealCluster.up({ purpose: 'l', hosts: HOSTS, memory: '4g', cpu: '8' });
+try {
+  await cluster.script('images', 'nginx');
+  const powerLoss: Record<string, Record<string, number>> = {};
+  for (let run = 1; run <= RUNS; run++) powerLoss[`run ${run}`] = await measurePowerLoss(cluster, `power${run}`);
+  table('power loss, seen through the ingress', { target: { servedMs: 7_000, failed: 0 }, ...powerLoss });
+  const compared = process.env.BENCH_PARTS === 'power' ? {} : await compareWithSwarm();
+  writeResults('releases', { hosts: HOSTS, replicas: REPLICAS, runs: RUNS, powerLoss, ...compared });
 } finally {
   await cluster.down();
 }

@@ -1,4 +1,6 @@
-import { table, writeResults } from './lib/results.ts';
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { isQuick, table, writeResults } from './lib/results.ts';
 import { measureGossip } from './lib/scale/gossip.ts';
 import { measureLargeCatalog } from './lib/scale/large-catalog.ts';
 import { measureReplicaChange } from './lib/scale/replica-change.ts';
@@ -20,3 +22,7 @@ table('gossip', {
   measured: { visibleP99Ms: gossip.visibleMs.p99, kBPerSecond: gossip.kBPerSecond.total.worst },
 });
 writeResults('scale', { targets, catalog, replicaChange, gossip });
+
+// This part needs a larger heap, and writes its own results.
+const simulation = [join(import.meta.dirname, 'scale-sim.ts'), ...(isQuick ? ['60', '400'] : [])];
+execFileSync(process.execPath, ['--max-old-space-size=15000', ...simulation], { stdio: 'inherit' });

@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto';
 import { FakeBlobStore } from '../../agent/blobs/blob-store/blob-store-fake.ts';
 import { FakeBlobs } from '../../agent/blobs/blobs-fake.ts';
 import { FakePieceNetwork } from '../../agent/blobs/pieces/piece-network-fake.ts';
@@ -19,10 +18,11 @@ import { messageBytes } from '../../agent/mesh/codec/gossip.ts';
 import { newCatalog } from '../../agent/mesh/core/records/catalog.ts';
 import { type CatalogWrite, draft } from '../../agent/mesh/core/records/draft.ts';
 import { type DecodeHostRecord, HostRecordStore } from '../../agent/mesh/core/records/host-records.ts';
+import { merge } from '../../agent/mesh/core/records/merge.ts';
 import type { CatalogRecord } from '../../agent/mesh/core/records/record.ts';
 import { stewardOf } from '../../agent/mesh/core/rendezvous.ts';
 import { FakeIdentity } from '../../agent/mesh/identity-fake.ts';
-import { decodeHostRecord, loadMesh, storeRecords } from '../../agent/mesh/mesh-disk.ts';
+import { loadMesh, storeRecords } from '../../agent/mesh/mesh-disk.ts';
 import { FakeNetwork } from '../../agent/mesh/transport-fake.ts';
 import { FakeUsageMeter } from '../../agent/metrics/usage-meter-fake.ts';
 import { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
@@ -40,6 +40,7 @@ import { AgentProcess } from './agent-process.ts';
 import { FakeDisk } from './disk-fake.ts';
 import { ReferentialIntegrity, violations } from './invariants.ts';
 import { MemoryHost } from './memory-host.ts';
+import { sharedDecoder, withWholeRecord } from './shared-records.ts';
 
 const MiB = 1024 ** 2;
 const meshId = 'memory' as MeshId;
@@ -101,8 +102,9 @@ export class MemoryMesh {
   readonly #options: MemoryMeshOptions &
     Required<Omit<MemoryMeshOptions, 'networkRange' | 'startsPartitioned' | 'log'>>;
   readonly #integrity = new ReferentialIntegrity();
-  /** Recent host records by hash, oldest first. */
-  readonly #decoded = new Map<string, ReturnType<DecodeHostRecord>>();
+  readonly #decode: DecodeHostRecord;
+  /** The records that a prepared mesh starts with. */
+  #prepared: readonly CatalogRecord[] | undefined;
 
   private constructor(options: MemoryMeshOptions) {
     this.#options = {
@@ -119,6 +121,7 @@ export class MemoryMesh {
     this.pieces = new FakePieceNetwork({ clock: this.clock, bytesPerS });
     this.upstream = new FakeUpstream({ clock: this.clock, bytesPerS });
     this.acme = new FakeAcme(this.clock);
+    this.#decode = sharedDecoder(4 * hosts);
     const contents = new Map<string, Uint8Array>();
     this.hosts = Array.from({ length: hosts }, (_, index) => {
       const files = new FakeMountFiles();
@@ -159,7 +162,8 @@ export class MemoryMesh {
   /**
    * Starts a mesh and advances time until its members have converged.
    *
-   * @param prepare runs before the agents start, and returns records that all of them have on disk
+   * @param prepare runs before the agents start, and returns records that all of them start with. To fit hundreds of agents
+   *   in one process, they then share one copy of these records and of each host record, which is sent whole instead of as a patch
    */
   static async start(
     options: MemoryMeshOptions,
@@ -168,7 +172,8 @@ export class MemoryMesh {
     const mesh = new MemoryMesh(options);
     const admission = mesh.#admission((await prepare?.(mesh)) ?? []);
     if (options.startsPartitioned !== undefined) mesh.partition(...options.startsPartitioned);
-    for (const { disk } of mesh.hosts) await storeRecords(disk, admission);
+    if (prepare !== undefined) mesh.#prepared = admission;
+    else for (const { disk } of mesh.hosts) await storeRecords(disk, admission);
     // One after another, hundreds of hosts would take so long that the first replace the containers of the last.
     if (prepare !== undefined)
       await mesh.settle(Promise.all(mesh.hosts.map(async ({ number }) => (await mesh.#assemble(number)).start())));
@@ -242,13 +247,20 @@ export class MemoryMesh {
     const blobs = new FakeBlobs({ hostId, store: layerStore, network: this.pieces, upstream: this.upstream });
     const imageBuilder = new FakeImageBuilder(process.wrap(blobs), () => host.services.registry);
     imageBuilder.steps = (request) => process.wrap(this).buildSteps(request);
+    const disk = {
+      ...(await loadMesh(store, clock, silentLog, retentionRules)),
+      hosts: new HostRecordStore(this.#decode),
+    };
+    merge(disk.catalog, this.#prepared ?? [], clock.nowMs(), 'disk');
+    const links = process.transport(transport, latencyMs, host.traffic);
+    const send: typeof links.send = (to, message) => links.send(to, withWholeRecord(message, disk.hosts));
     const services = build({
       meshId,
       name: host.name,
       agentVersion: 'test',
       identity: host.identity,
       store,
-      transport: process.transport(transport, latencyMs, host.traffic),
+      transport: this.#prepared === undefined ? links : process.wrap(links, { send }, ['addresses']),
       engine: process.wrap(host.engine),
       machine: host.machine,
       prober: this.prober,
@@ -257,7 +269,7 @@ export class MemoryMesh {
       volumeFiles: process.wrap(host.volumeFiles),
       meter: host.meter,
       installation: host.installation,
-      disk: { ...(await loadMesh(store, clock, silentLog, retentionRules)), hosts: new HostRecordStore(this.#decode) },
+      disk,
       clock,
       log: this.#options.log ?? silentLog,
       zone: '',
@@ -355,15 +367,6 @@ export class MemoryMesh {
     const host = this.hosts.find(({ dataplane }) => dataplane.model?.local.subnet === subnet);
     return host !== undefined && !host.dataplane.isDown && !this.network.isCut(from, host.id);
   }
-
-  /** Decodes each record once for all hosts. Otherwise a mesh of 300 hosts would decode and store it 300 times. */
-  readonly #decode: DecodeHostRecord = (payload) => {
-    const key = hash('sha1', payload);
-    const decoded = this.#decoded.get(key) ?? decodeHostRecord(payload);
-    this.#decoded.set(key, decoded);
-    if (this.#decoded.size > 4 * this.hosts.length) this.#decoded.delete(this.#decoded.keys().next().value ?? '');
-    return decoded;
-  };
 
   #at(): string {
     return `${(this.clock.monotonicMs() / 1_000).toFixed(2)} s after the start`;

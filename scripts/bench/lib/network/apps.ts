@@ -1,4 +1,5 @@
-import { Agent, get } from 'node:http';
+import { Agent, get, type IncomingMessage } from 'node:http';
+import { text } from 'node:stream/consumers';
 import type { Operation } from '../../../../protocol/schemas/operation.ts';
 import type { RealCluster } from '../../../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../../../test/framework/real-host.ts';
@@ -65,14 +66,14 @@ export class Apps {
 /** Keeps connections open, because the tunnel to a host starts a process for each one. */
 const agent = new Agent({ keepAlive: true });
 
-/** Returns the status of a GET for `APP.test` from a host's ingress. */
-export async function statusOf(host: RealHost, app: string): Promise<number | undefined> {
-  const socketPath = await host.tunnel(80);
-  return new Promise((resolve, reject) => {
-    const options = { socketPath, agent, headers: { host: `${app}.test` } };
-    get(options, (response) => response.resume().on('end', () => resolve(response.statusCode))).on('error', reject);
-  });
+/** Sends a GET for `APP.test` to a host's ingress. */
+export async function responseOf(host: RealHost, app: string, path = '/') {
+  const options = { socketPath: await host.tunnel(80), agent, path, headers: { host: `${app}.test` } };
+  const response = await new Promise<IncomingMessage>((resolve, reject) => get(options, resolve).on('error', reject));
+  return { status: response.statusCode, body: await text(response) };
 }
+
+export const statusOf = async (host: RealHost, app: string) => (await responseOf(host, app)).status;
 
 export async function waitForStatus(cluster: RealCluster, app: string, status: number): Promise<void> {
   for (const host of cluster.hosts)
