@@ -7,9 +7,20 @@ export interface Range {
   readonly prefixLength: number;
 }
 
-/** Converts `10.0.0.1` to an unsigned integer. */
-export const addressToNumber = (address: string): number =>
-  address.split('.').reduce((sum, octet) => sum * 256 + Number(octet), 0);
+const [DOT, ZERO] = ['.'.charCodeAt(0), '0'.charCodeAt(0)];
+
+/** Converts `10.0.0.1` to an unsigned integer. It allocates nothing, because every host calls it for every container in the mesh. */
+export function addressToNumber(address: string): number {
+  let sum = 0;
+  let octet = 0;
+  for (let index = 0; index < address.length; index++) {
+    const code = address.charCodeAt(index);
+    if (code === DOT) sum = (sum + octet) * 256;
+    else if (code < ZERO || code > ZERO + 9) return Number.NaN;
+    octet = code === DOT ? 0 : octet * 10 + code - ZERO;
+  }
+  return sum + octet;
+}
 
 /** Converts an unsigned integer to `10.0.0.1`. */
 export const numberToAddress = (value: number): string =>
@@ -17,9 +28,11 @@ export const numberToAddress = (value: number): string =>
 
 /** Parses `10.0.0.0/24`. Host bits are cleared. */
 export function parseCidr(cidr: string): Range {
-  const [address = '', length = '32'] = cidr.split('/');
-  const size = 2 ** (32 - Number(length));
-  return { first: Math.floor(addressToNumber(address) / size) * size, size, prefixLength: Number(length) };
+  const slash = cidr.indexOf('/');
+  if (slash < 0) return { first: addressToNumber(cidr), size: 1, prefixLength: 32 };
+  const prefixLength = Number(cidr.slice(slash + 1));
+  const size = 2 ** (32 - prefixLength);
+  return { first: Math.floor(addressToNumber(cidr.slice(0, slash)) / size) * size, size, prefixLength };
 }
 
 /** Formats a range as `10.0.0.0/24`. */

@@ -4,6 +4,7 @@ import { contains } from '../../protocol/ipv4.ts';
 import { allowListRecords, ownerRecords, teamRecords } from '../access/records.ts';
 import { appRecords, versionRecords } from '../apps/records.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
+import type { AnyRecordKind } from '../catalog/core/record-kind.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import type { HostChanges } from '../hosts/host-changes.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
@@ -15,6 +16,7 @@ import {
   type NetworkHost,
   networkContainerOf,
   networkServiceOf,
+  type ServiceSpec,
   serviceSpecOf,
 } from './core/desired-state.ts';
 import { byId, keyOf, NO_SERVICE, setService, splitState } from './core/network-model.ts';
@@ -47,10 +49,13 @@ export class DesiredServices {
   /** Empty until this host has a subnet. Nothing is computed before that. */
   hosts: ReadonlyMap<HostId, NetworkHost> = new Map();
   readonly #deps: DesiredServicesDeps;
-  /** The hosts that may have containers of each service. */
-  readonly #hostsByService = new MultiMap<string, HostId>();
-  /** The services whose versions have not changed since they were read. */
-  readonly #withCurrentSpec = new Set<string>();
+  /** The services that may have containers on each host. */
+  readonly #servicesByHost = new MultiMap<HostId, string>();
+  /** The hosts whose containers of each service must be read again. */
+  readonly #staleHosts = new Map<string, Set<HostId>>();
+  /** The services for which the catalog has not changed since it was read. */
+  readonly #current = new Set<string>();
+  readonly #reported = new Set<HostId>();
   /** The services whose address another one holds. They get it if that one's allocation is deleted. */
   readonly #displaced = new Set<string>();
   readonly #unsent = new Set<string>();
@@ -62,31 +67,35 @@ export class DesiredServices {
 
   start(): void {
     const { hostId, catalog, hostChanges, controllers, addresses } = this.#deps;
+    const watchCatalog = (kinds: readonly AnyRecordKind[], keysOf: (key: string) => string[]) =>
+      watchRecords(catalog, kinds, (key) => {
+        const services = keysOf(key);
+        for (const service of services) this.#current.delete(service);
+        return services;
+      });
     this.#controller = controllers.define({
       name: 'network-services',
       watches: [
-        watch(hostChanges.record, (record, apps) => this.#index(record.hostId, [...apps])),
-        watchRecords(catalog, [appRecords, versionRecords, exceptionRecords], (key) => {
-          this.#withCurrentSpec.delete(serviceOfKey(key));
-          return [serviceOfKey(key)];
+        watch(hostChanges.record, (record, apps) => {
+          // The first record also ends the containers that only the previous agent knew.
+          const keys = this.#reported.has(record.hostId) ? [...apps] : this.#keysOn(record.hostId);
+          this.#reported.add(record.hostId);
+          return this.#markStale(record.hostId, keys);
         }),
-        watchRecords(catalog, [serviceAddressRecords], (key) => [
+        watchCatalog([appRecords, versionRecords, exceptionRecords], (key) => [serviceOfKey(key)]),
+        watchCatalog([serviceAddressRecords], (key) => [
           serviceOfKey(key),
           ...addresses.rivalsOf(key),
           ...this.#displaced,
         ]),
-        watchRecords(catalog, [networkRecords], (key) => {
+        watchCatalog([networkRecords], (key) => {
           const name = key.slice(networkRecords.prefix().length);
-          return this.#keysWith(({ networks }) => networks.includes(name));
+          const isAttached = ({ networks }: NetworkContainer) => networks.includes(name);
+          return [...this.states].flatMap(([service, { containers }]) => (containers.some(isAttached) ? service : []));
         }),
-        watchRecords(catalog, [ownerRecords, teamRecords, allowListRecords], () =>
-          this.#keysWith((each) => each.hostId === hostId),
-        ),
+        watchCatalog([ownerRecords, teamRecords, allowListRecords], () => this.#keysOn(hostId)),
       ],
-      keys: () => {
-        this.#withCurrentSpec.clear();
-        return this.#allKeys();
-      },
+      keys: () => this.#markAllStale(),
       // Runs do not wait for anything, so this only limits how long they block the event loop.
       concurrency: 256,
       reconcile: (key) => this.#compute(key),
@@ -96,12 +105,12 @@ export class DesiredServices {
   /** Starts from the state of the previous agent, which stands in for the hosts that have not reported yet. */
   resume(previous: Pick<NetworkState, 'containers' | 'services'>): void {
     for (const [key, state] of splitState(previous)) this.#store(key, state);
-    for (const container of previous.containers) this.#index(container.hostId, [keyOf(container)]);
+    for (const container of previous.containers) this.#markStale(container.hostId, [keyOf(container)]);
   }
 
   /** Call this when a local container has got or lost its address. */
   leaseChanged(key: string): void {
-    this.#index(this.#deps.hostId, [key]);
+    this.#markStale(this.#deps.hostId, [key]);
     this.#controller?.wake(key);
   }
 
@@ -109,10 +118,9 @@ export class DesiredServices {
   setHosts(hosts: ReadonlyMap<HostId, NetworkHost>): void {
     const before = this.hosts;
     this.hosts = hosts;
-    const changed = new Set([...before.keys(), ...hosts.keys()].filter((id) => before.get(id) !== hosts.get(id)));
-    for (const id of changed) this.#index(id, this.#deps.view.appsOn(id));
-    const isAffected = (key: string) => this.#hostsByService.get(key).some((id) => changed.has(id));
-    for (const key of before.size === 0 ? this.#allKeys() : this.#hostsByService.keys().filter(isAffected)) {
+    const changed = [...new Set([...before.keys(), ...hosts.keys()])].filter((id) => before.get(id) !== hosts.get(id));
+    const keys = before.size === 0 ? this.#markAllStale() : new Set(changed.flatMap((id) => this.#markStale(id)));
+    for (const key of keys) {
       try {
         this.#compute(key);
       } catch {
@@ -134,50 +142,58 @@ export class DesiredServices {
     for (const key of keys) this.#unsent.add(key);
   }
 
-  #keysWith(isWanted: (container: NetworkContainer) => boolean): string[] {
-    return [...this.states].flatMap(([key, { containers }]) => (containers.some(isWanted) ? key : []));
+  #keysOn(hostId: HostId): string[] {
+    return [...this.#servicesByHost.get(hostId), ...this.#deps.view.appsOn(hostId)];
   }
 
-  #allKeys(): Set<string> {
+  #markAllStale(): Set<string> {
+    this.#current.clear();
+    for (const hostId of this.hosts.keys()) this.#markStale(hostId);
     const apps = this.#deps.catalog.keys(appRecords.prefix()).map(serviceOfKey);
-    return new Set([...this.states.keys(), ...apps, ...this.#hostsByService.keys()]);
+    return new Set([...this.states.keys(), ...apps, ...this.#staleHosts.keys()]);
   }
 
-  #index(hostId: HostId, keys: readonly string[]): readonly string[] {
-    for (const key of keys) if (!this.#hostsByService.get(key).includes(hostId)) this.#hostsByService.add(key, hostId);
+  #markStale(hostId: HostId, keys = this.#keysOn(hostId)): readonly string[] {
+    for (const key of keys) {
+      if (!this.#servicesByHost.get(hostId).includes(key)) this.#servicesByHost.add(hostId, key);
+      this.#staleHosts.set(key, (this.#staleHosts.get(key) ?? new Set<HostId>()).add(hostId));
+    }
     return keys;
   }
 
   #compute(key: string): void {
-    if (this.hosts.size === 0) return;
+    const [isCurrent, stale] = [this.#current.has(key), this.#staleHosts.get(key) ?? new Set<HostId>()];
+    if (this.hosts.size === 0 || (isCurrent && stale.size === 0)) return;
     const [group = '', name = ''] = key.split('/');
     const catalog = catalogViewOf(this.#deps.catalog);
     const app = catalog.get(appRecords.key(group, name));
     const before = this.states.get(key) ?? NO_SERVICE;
-    const containersOn = (hostId: HostId): readonly NetworkContainer[] => {
+    if (!isCurrent) for (const { hostId } of before.containers) stale.add(hostId);
+    const found = before.containers.filter(({ hostId }) => !stale.has(hostId));
+    for (const hostId of stale) {
       const [allocation, listed] = [this.hosts.get(hostId)?.allocation, this.#listedOn(hostId, group, name)];
       if (listed === undefined ? allocation === undefined : listed.length === 0)
-        this.#hostsByService.delete(key, hostId);
-      if (allocation === undefined) return [];
-      const context = { isLocal: hostId === this.#deps.hostId, appUid: app?.uid };
+        this.#servicesByHost.delete(hostId, key);
+      if (allocation === undefined) continue;
+      const context = { isLocal: hostId === this.#deps.hostId, appUid: app?.uid, sibling: found[0] };
       const all =
         listed?.flatMap((each) => networkContainerOf(each, allocation, catalog, context) ?? []) ??
         before.containers.filter((each) => each.hostId === hostId);
       // After a host has lost its subnet to another, its old addresses belong to the other host's containers.
-      return all.filter(({ address }) => contains(allocation.subnet, address));
-    };
-    const containers = this.#hostsByService.get(key).flatMap(containersOn).toSorted(byId);
-    let service: NetworkService | undefined;
-    this.#displaced.delete(key);
-    if (app !== undefined) {
-      const winner = this.#deps.addresses.winnerFor(app);
-      const address = winner?.appUid === app.uid ? winner.address : undefined;
-      if (address !== winner?.address) this.#displaced.add(key);
-      const spec = (this.#withCurrentSpec.has(key) && before.service) || serviceSpecOf(catalog, app);
-      service = networkServiceOf({ app, address, spec }, containers, this.hosts);
-      this.#withCurrentSpec.add(key);
+      found.push(...all.filter(({ address }) => contains(allocation.subnet, address)));
     }
-    if (!isDeepStrictEqual([containers, service], [before.containers, before.service]))
+    if (!isCurrent) this.#displaced.delete(key);
+    let spec: ServiceSpec | undefined = isCurrent ? before.service : undefined;
+    if (app !== undefined && spec === undefined) {
+      const winner = this.#deps.addresses.winnerFor(app);
+      spec = serviceSpecOf(catalog, app, winner?.appUid === app.uid ? winner.address : undefined);
+      if (spec.address !== winner?.address) this.#displaced.add(key);
+    }
+    const containers = found.toSorted(byId);
+    const service = app && spec && networkServiceOf(app, spec, containers, this.hosts);
+    this.#current.add(key);
+    this.#staleHosts.delete(key);
+    if (!isDeepStrictEqual(containers, before.containers) || !isDeepStrictEqual(service, before.service))
       this.#store(key, { service, containers });
   }
 

@@ -74,18 +74,13 @@ export class NetworkHosts {
     const { view, isTunnelDown } = this.#deps;
     const { hostId } = allocation;
     const [record, isSilent] = [view.host(hostId)?.record, this.#isSilent(hostId)];
-    const hasReported = record !== undefined;
     // A host that has not reported since this agent started keeps its traffic for as long as it responds.
-    const isDegraded = hasReported && (isSilent || isTunnelDown(hostId) || record.engine.state !== 'ready');
+    const isDegraded = record !== undefined && (isSilent || isTunnelDown(hostId) || record.engine.state !== 'ready');
     const condition = isSilent && this.#prober.isUnreachable(hostId) ? 'lost' : isDegraded ? 'standby' : 'up';
     const address = view.addressesOf(hostId)[0]?.split('/')[2];
     const old = this.#hosts.get(hostId);
-    const isSame =
-      old?.allocation === allocation &&
-      old.address === address &&
-      old.condition === condition &&
-      old.hasReported === hasReported;
-    return isSame ? old : { allocation, address, condition, hasReported };
+    const isSame = old?.allocation === allocation && old.address === address && old.condition === condition;
+    return isSame ? old : { allocation, address, condition };
   }
 
   #isSilent(hostId: HostId): boolean {

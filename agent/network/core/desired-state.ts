@@ -48,8 +48,6 @@ export interface NetworkHost {
    * - `lost`: it does not respond, and its containers get no traffic.
    */
   readonly condition: 'up' | 'standby' | 'lost';
-  /** Whether its record has arrived since this agent started. */
-  readonly hasReported: boolean;
 }
 
 /** Returns the name of a network that is unique in the mesh. */
@@ -93,18 +91,23 @@ export function peerOf({ allocation: { hostId, publicKey, subnet, port }, addres
   return { hostId, publicKey, ...endpoint, subnet, isLost: condition === 'lost' };
 }
 
-/** Converts a container of a host record. Returns undefined if it has no address. */
+/** Converts a container of a host record, if it has an address. To save memory, it shares an equal list of networks with `sibling`. */
 export function networkContainerOf(
   container: AttachedContainer,
   { hostId, subnet }: SubnetRecord,
   catalog: CatalogView,
-  { isLocal, appUid }: { readonly isLocal: boolean; readonly appUid: string | undefined },
+  {
+    isLocal,
+    appUid,
+    sibling,
+  }: { isLocal: boolean; appUid: string | undefined; sibling?: NetworkContainer | undefined },
 ): NetworkContainer | undefined {
   const { id, group, app, cluster, replica, version, hostname } = container;
   const isHostMode = container.networkMode === 'host';
   const address = isHostMode ? gatewayOf(subnet) : container.address;
   if (address === undefined) return undefined;
   const names = attachmentsOf(container).map(({ name }) => name);
+  const networks = names.map((name) => qualifiedName(group, name)).sort();
   // A network whose record has not arrived counts as internal, which is the safer mistake.
   const hasRouteOut = (name: string): boolean => {
     const network = name === DEFAULT_NETWORK ? { internal: false } : catalog.get(networkRecords.key(name));
@@ -123,7 +126,7 @@ export function networkContainerOf(
     replica,
     version,
     isHostMode,
-    networks: names.map((name) => qualifiedName(group, name)).sort(),
+    networks: sibling?.networks.join() === networks.join() ? sibling.networks : networks,
     isInternal: !isHostMode && !names.some(hasRouteOut),
     isReady: container.ready && container.phase === 'running' && isOfApp,
     ...(isLocal && !isHostMode && policyOf(catalog, container, names)),
@@ -132,28 +135,31 @@ export function networkContainerOf(
   };
 }
 
-/** The fields of a service that come from its app's versions. */
-type ServiceSpec = Pick<NetworkService, 'networks' | 'isDnsrr' | 'isCompose'>;
+/** The fields of a service that come from the catalog. */
+export type ServiceSpec = Pick<NetworkService, 'address' | 'networks' | 'isDnsrr' | 'isCompose'>;
 
 /** Reads the deployed versions of an app, which may be on disk. */
-export function serviceSpecOf(catalog: CatalogView, app: App): ServiceSpec {
+export function serviceSpecOf(catalog: CatalogView, app: App, address: string | undefined): ServiceSpec {
   const specs = app.deployments.flatMap(({ version }) => readVersion(catalog, app, version)?.spec ?? []);
   return {
     networks: deployedAttachments(catalog, app).map((each) => ({ ...each, name: qualifiedName(app.group, each.name) })),
     isDnsrr: specs.some(({ endpointMode }) => endpointMode === 'dnsrr'),
     isCompose: specs.some(({ compose }) => compose),
+    ...(address && { address }),
   };
 }
 
 /** Decides which of an app's containers get its traffic. */
 export function networkServiceOf(
-  { app, address, spec }: { readonly app: App; readonly address: string | undefined; readonly spec: ServiceSpec },
+  app: App,
+  spec: ServiceSpec,
   containers: readonly NetworkContainer[],
   hosts: ReadonlyMap<string, NetworkHost>,
 ): NetworkService {
   const onBestHosts = (candidates: readonly NetworkContainer[]) => {
-    const byCondition = Map.groupBy(candidates, ({ hostId }) => hosts.get(hostId)?.condition);
-    return byCondition.get('up') ?? byCondition.get('standby') ?? [];
+    const on = (condition: string) => candidates.filter(({ hostId }) => hosts.get(hostId)?.condition === condition);
+    const up = on('up');
+    return up.length > 0 ? up : on('standby');
   };
   const running = containers.filter(({ phase }) => phase === undefined);
   const ready = onBestHosts(running.filter(({ isReady }) => isReady));
@@ -162,7 +168,7 @@ export function networkServiceOf(
     group: app.group,
     app: app.name,
     networks: spec.networks,
-    ...(address && { address }),
+    ...(spec.address && { address: spec.address }),
     ...splitTraffic(app.deployments, ready),
     ...(unready.length > 0 && { unreadyEndpoints: splitTraffic([], unready).endpoints }),
     ...(spec.isDnsrr && { isDnsrr: true }),

@@ -32,9 +32,10 @@ export function splitTraffic(
   );
   const isServed = shares.some(({ share }) => share > 0);
   const scale = isServed ? scaleOf(shares.map(({ share }) => share)) : 1;
-  const endpoints = shares.flatMap(({ container: { id, hostId, address, replica, version }, share, isCanary }) => {
+  const used = shares.filter(({ share, isCanary }) => !isServed || share > 0 || isCanary);
+  const endpoints = used.map(({ container: { id, hostId, address, replica, version }, share, isCanary }) => {
     const weight = isServed && share === 0 ? 0 : Math.max(1, Math.round(share * scale));
-    return weight > 0 || isCanary ? { containerId: id, hostId, address, replica, version, weight, isCanary } : [];
+    return { containerId: id, hostId, address, replica, version, weight, isCanary };
   });
   return canaryMatch !== undefined && endpoints.some(({ isCanary }) => isCanary)
     ? { endpoints, canaryMatch }

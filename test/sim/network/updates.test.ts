@@ -36,6 +36,20 @@ it("a replica's change sends only its own service, and computes only its own rou
   });
 });
 
+it("a host's failure converts only its own containers again", async () => {
+  await onMesh({ hosts: 3, latencyMs: 2 }, async (mesh) => {
+    await deployed(mesh, 1, deployOf('web', 3));
+    await mesh.advance(10_000);
+    const containers = () => mesh.host(2).dataplane.state?.containers ?? [];
+    const isOn3 = ({ hostId }: { hostId: string }) => hostId === mesh.host(3).id;
+    const others = containers().filter((each) => !isOn3(each));
+    expect(others).toHaveLength(2);
+    mesh.kill(3);
+    await mesh.until('its endpoint to go', () => !endpointsOn2(mesh).some(isOn3));
+    expect(containers()).toContain(others.find(({ hostId }) => hostId === mesh.host(1).id));
+  });
+});
+
 it('the network service gets everything after a gap, a rollback to 0.2.0 and an upgrade', async () => {
   await onMesh(two, async (mesh) => {
     await deployed(mesh, 1, deployOf('web', 1));
