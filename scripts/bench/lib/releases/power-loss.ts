@@ -14,7 +14,8 @@ const EVERY_MS = 20;
 export async function measurePowerLoss(cluster: RealCluster, app: string) {
   const victim = cluster.host(cluster.hosts.length);
   const apps = await Apps.create(cluster);
-  await apps.deploy(app, REPLICAS, { image: 'test/nginx:1' });
+  // By default, a replacement has the hostname of the lost replica.
+  await apps.deploy(app, REPLICAS, { image: 'test/nginx:1', hostname: '{{.Node.Hostname}}-{{.Task.Slot}}' });
   await apps.route(app);
   await waitForStatus(cluster, app, 200);
   const lost = (await victim.docker.listContainers()).length;
