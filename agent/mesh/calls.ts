@@ -119,10 +119,15 @@ export class Calls {
     }
   }
 
-  /** Adds the host and the call to the transport's timeout. A timeout that the host reports is about something else. */
+  /** Names the host and the call if the host itself failed, or in the transport's timeout. A timeout that the host reports is about something else. */
   #explain(error: unknown, to: HostId, method: Method, timeoutMs: number): unknown {
-    const message = error instanceof ShoalError ? error.codedMessage : undefined;
-    const isOwn = message?.code === 'mesh.call-timed-out' && message.params.timeoutMs === timeoutMs;
+    if (!(error instanceof ShoalError)) return error;
+    const reason = error.codedMessage;
+    if (error.code === 'internal' || error.code === 'not-stored') {
+      const [host, activity] = [this.#deps.hostName(to), msg(`calls.${method}`)];
+      return new ShoalError(error.code, msg('mesh.host-failed', { host, activity, reason }));
+    }
+    const isOwn = reason.code === 'mesh.call-timed-out' && reason.params.timeoutMs === timeoutMs;
     return isOwn ? this.#timeout(to, method, timeoutMs) : error;
   }
 

@@ -22,6 +22,7 @@ export const mesh = {
   'mesh.connection-closed': 'The connection closed before the host responded.',
   'mesh.too-many-calls': 'Too many concurrent requests from one host. Try again later.',
   'mesh.too-many-streams': 'Too many concurrent streams from one host. Try again later.',
+  'mesh.host-failed': '{host} failed while {activity}: {reason}',
   'mesh.handler-failed': "The host failed to handle the request. See its agent's log.",
   'mesh.no-address': 'The host has no known address.',
   'mesh.dial-failed': "Cannot connect to any of the host's addresses.",

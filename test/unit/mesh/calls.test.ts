@@ -61,6 +61,14 @@ it('passes on a timeout that the host reports', async () => {
   expect(await failureOf(h1.call(h2.hostId, call, ''))).toBe('timeout: Docker is slow');
 });
 
+it('names the host whose disk fails', async () => {
+  const { h1, h2, failureOf } = await world();
+  h2.serve(call, () => Promise.reject(new ShoalError('not-stored', verbatim('The disk is full.'))));
+  expect(await failureOf(h1.call(h2.hostId, call, ''))).toBe(
+    'not-stored: h2 failed while preparing the volume: The disk is full.',
+  );
+});
+
 it('waits longer for a large request', async () => {
   const { h1, h2, failureOf } = await world();
   h2.serve(call, hang);

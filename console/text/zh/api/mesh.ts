@@ -22,6 +22,7 @@ export const mesh: Record<keyof typeof english, string> = {
   'mesh.connection-closed': '连接在收到响应之前已断开。',
   'mesh.too-many-calls': '来自同一主机的并发请求过多。请稍后重试。',
   'mesh.too-many-streams': '来自同一主机的并发数据流过多。请稍后重试。',
+  'mesh.host-failed': '{host} 在{activity}时失败：{reason}',
   'mesh.handler-failed': '该主机处理请求失败。请查看其代理日志。',
   'mesh.no-address': '该主机没有已知地址。',
   'mesh.dial-failed': '无法连接到该主机的任何地址。',
