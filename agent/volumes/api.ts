@@ -11,9 +11,16 @@ export interface VolumesApi {
      * Returns the host that should get a volume's data. The volume need not exist.
      *
      * @param wanted the name or id of a host. Default: the volume's host if it is alive, otherwise a host that can run its apps
+     * @param options `canBeSlow` accepts a live host that has not bid yet, for an operation that waits for the bid itself
      * @throws ShoalError not-found, host-unreachable, or unplaceable if its apps cannot run there
      */
-    chooseHost(group: string, name: string, wanted: string | undefined, signal: AbortSignal): Promise<HostId>;
+    chooseHost(
+      group: string,
+      name: string,
+      wanted: string | undefined,
+      signal: AbortSignal,
+      options?: { readonly canBeSlow?: boolean },
+    ): Promise<HostId>;
   };
 }
 

@@ -19,7 +19,7 @@ async function whyUnfit(
   names: readonly string[],
   hostId: HostId,
   signal: AbortSignal,
-  bidWaitMs = 0,
+  { waitMs = 0, canBeSlow = false } = {},
 ): Promise<Message | undefined> {
   const { view, records, auctioneer, stateOf, waitUntil } = context;
   const host = view.nameOf(hostId);
@@ -39,9 +39,9 @@ async function whyUnfit(
       const { missing, refusals } = await auctioneer.dryRun(request, signal, leaving);
       const refusal = refusals.find((each) => each.hostId === hostId);
       reason = missing.length === 0 ? undefined : refusal ? fromDetail(refusal) : msg('volumes.timed-out');
-      return reason === undefined || refusal?.rule !== 'no-answer';
+      return reason === undefined || (refusal?.rule !== 'no-answer' && refusal?.rule !== 'engine-unreachable');
     };
-    await waitUntil(hasResponded, bidWaitMs, signal);
+    if (!(await waitUntil(hasResponded, waitMs, signal)) && canBeSlow) return undefined;
     if (reason !== undefined) return msg('volumes.unfit', { app: `${group}/${app.name}`, host, reason });
   }
   return undefined;
@@ -94,6 +94,7 @@ export async function chooseHost(
   name: string,
   wanted: string | undefined,
   signal: AbortSignal,
+  { canBeSlow = false } = {},
 ): Promise<HostId> {
   const candidates = rankHosts(context, group, name).filter((hostId) =>
     [undefined, hostId, context.view.nameOf(hostId)].includes(wanted),
@@ -101,7 +102,8 @@ export async function chooseHost(
   const [best] = candidates;
   if (best === undefined) throw new ShoalError('not-found', msg('volumes.no-host', { host: wanted ?? '' }));
   const fit = await firstFit(context, group, name, candidates, signal);
+  const patience = canBeSlow ? { canBeSlow } : { waitMs: REQUEST_BID_WAIT_MS };
   if (fit === undefined)
-    await checkTarget(context, group, linkedVolumes(context.records, group, name), best, signal, REQUEST_BID_WAIT_MS);
+    await checkTarget(context, group, linkedVolumes(context.records, group, name), best, signal, patience);
   return fit ?? best;
 }

@@ -12,6 +12,7 @@ import { labelKeys } from '../runtime/labels.ts';
 import type { VolumesContext } from './context.ts';
 import { copyKey, copyWrite, currentCopy } from './core/copies.ts';
 import { problemOfCopy } from './core/locations.ts';
+import { retryTimeouts } from './retry-timeouts.ts';
 
 const COPY_LABEL = 'shoal.volume-copy';
 /** The longest stop grace period, plus time to leave routing. */
@@ -128,7 +129,8 @@ export class LocalCopies {
     const { waitUntil, setSuspended, stopped } = this.#context;
     const suspended = new Set<ContainerId>();
     const running = async () => {
-      const users = (await this.users(copies, signal)).filter(({ isRunning }) => isRunning);
+      const all = await retryTimeouts(this.#context, signal, () => this.users(copies, signal));
+      const users = all.filter(({ isRunning }) => isRunning);
       const foreign = users.find(({ replica, isWriter }) => replica === undefined && isWriter);
       if (foreign !== undefined)
         throw new ShoalError('conflict', msg('volumes.unmanaged-writer', { container: foreign.name }));

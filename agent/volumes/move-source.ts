@@ -97,9 +97,11 @@ export class MoveSource {
     const { signal, report } = task;
     const { id, group, toHostId } = move;
     const retrying = <T>(step: () => Promise<T>) => retryTimeouts(this.#context, signal, step);
-    const hasImages = () => retrying(() => this.#target().hasImages(toHostId, move, id, signal));
+    const isTargetReady = () =>
+      view.recordOf(toHostId)?.engine.state === 'ready' &&
+      retrying(() => this.#target().hasImages(toHostId, move, id, signal));
     this.#checkFirstStarts(move);
-    await checkTarget(this.#context, group, move.volumes, toHostId, signal, SLOW_HOST_MS);
+    await checkTarget(this.#context, group, move.volumes, toHostId, signal, { waitMs: SLOW_HOST_MS });
     const transfers: { copy: VolumeCopy; ticket: string }[] = [];
     let [bytes, totalBytes] = [0, 0];
     for (const volume of move.volumes) {
@@ -114,30 +116,53 @@ export class MoveSource {
     }
     report({ totalBytes });
     const addresses = view.addressesOf(toHostId).flatMap((address) => hostInAddress(address) ?? []);
-    const pass = async (isFinal: boolean) => {
+    const pass = async (isFinal: boolean, passSignal = signal, onSent = () => {}) => {
       for (const { copy, ticket } of transfers) {
         const before = bytes;
         const onProgress = (sent: number) => {
+          onSent();
           bytes = before + sent;
           report({ bytes, totalBytes: Math.max(bytes, totalBytes) });
         };
-        await retrying(() => volumeFiles.send(copy.dockerName, { addresses, ticket, isFinal, onProgress }, signal));
+        await retrying(() => volumeFiles.send(copy.dockerName, { addresses, ticket, isFinal, onProgress }, passSignal));
       }
     };
+    const liveStartMs = clock.monotonicMs();
     for (let passes = 0; passes < LIVE_PASSES_MAX; passes++) {
       const startMs = clock.monotonicMs();
       await pass(false);
-      if (!(await waitUntil(hasImages, PULL_MS, signal))) throw this.#notStarted(move, msg('volumes.timed-out'));
+      if (!(await waitUntil(isTargetReady, PULL_MS, signal))) throw this.#notStarted(move, msg('volumes.timed-out'));
       if (clock.monotonicMs() - startMs < SHORT_PASS_MS) break;
     }
+    // rsync sends nothing while it compares files, which can take as long as copying them did.
+    const stallMs = SLOW_HOST_MS + clock.monotonicMs() - liveStartMs;
     report({ phase: 'stopping' });
     const sources = transfers.map(({ copy }) => copy);
     await this.#copies.whileStopped(sources, signal, async () => {
       report({ phase: 'finalizing' });
-      await pass(true);
+      await this.#unlessStalled(move, stallMs, (stalled, onSent) =>
+        pass(true, AbortSignal.any([signal, stalled]), onSent),
+      );
       report({ totalBytes: bytes });
       await this.#awaitSwitch(move, sources, task);
     });
+  }
+
+  /** Gives up a final pass that hangs although both hosts are alive, so that the app does not stay down. */
+  async #unlessStalled(move: Move, stallMs: number, pass: (stalled: AbortSignal, onSent: () => void) => Promise<void>) {
+    const stall = new AbortController();
+    const startTimer = () => this.#context.clock.after(stallMs, () => stall.abort());
+    let cancel = startTimer();
+    try {
+      await pass(stall.signal, () => {
+        cancel();
+        cancel = startTimer();
+      });
+    } catch (error) {
+      throw stall.signal.aborted ? this.#notStarted(move, msg('volumes.timed-out')) : error;
+    } finally {
+      cancel();
+    }
   }
 
   /** In the phase `starting`, the stewards of the apps replace the containers. The target asks for the switch at the first start. */

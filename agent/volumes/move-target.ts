@@ -127,7 +127,11 @@ export class MoveTarget {
     const signal = AbortSignal.any([incoming.ended.signal, stopped]);
     const images = usesOfAll(records, group, volumes).flatMap(({ version }) => imagesOf(version));
     Promise.all(
-      images.map(({ image, resolvedImage }) => fetchImage({ image, ...(resolvedImage && { resolvedImage }) }, signal)),
+      images.map(({ image, resolvedImage }) =>
+        retryTimeouts(this.#context, signal, () =>
+          fetchImage({ image, ...(resolvedImage && { resolvedImage }) }, signal),
+        ),
+      ),
     ).then(
       () => {
         incoming.images = 'present';

@@ -31,8 +31,8 @@ export const volumeRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
     if (found !== undefined) return found;
     throw new ShoalError('not-found', msg('volumes.not-found', { volume: `${group}/${volume}` }));
   };
-  const chooseHost = ({ group, volume }: Params, wanted: string | undefined) =>
-    platform.volumes.chooseHost(group, volume, wanted, deadlineAfter(CHOOSE_HOST_MS));
+  const chooseHost = ({ group, volume }: Params, wanted: string | undefined, { canBeSlow = false } = {}) =>
+    platform.volumes.chooseHost(group, volume, wanted, deadlineAfter(CHOOSE_HOST_MS), { canBeSlow });
 
   app.get(
     '/v1/volumes',
@@ -143,7 +143,7 @@ export const volumeRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
       },
     },
     async (request, reply) => {
-      const toHostId = await chooseHost(request.params, request.body.to);
+      const toHostId = await chooseHost(request.params, request.body.to, { canBeSlow: true });
       return runOperation(platform, request, reply, { kind: 'volume.move', ...request.params, toHostId });
     },
   );

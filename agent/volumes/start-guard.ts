@@ -86,7 +86,7 @@ export class StartGuard {
         if (subpaths.length > 0)
           held.use(await this.#context.volumeFiles.holdSubpaths(dockerName, engineId, subpaths, signal));
       } catch (cause) {
-        if (!(cause instanceof ShoalError)) throw cause;
+        if (!(cause instanceof ShoalError) || cause.code === 'timeout') throw cause;
         const params = { volume: `${group}/${all[0]?.mount.volume}`, reason: cause.codedMessage };
         throw new ShoalError('create-failed', msg('volumes.subpath-failed', params), { cause });
       }

@@ -4,6 +4,7 @@ import type { SeedEntry } from '../../protocol/schemas/seed.ts';
 import { hashSeed, itemsOfTexts, unpackSeed } from '../../protocol/seed-archive.ts';
 import type { FakeEngine } from '../docker/engine-fake.ts';
 import type { Clock } from '../lib/clock.ts';
+import { pause } from '../lib/pause.ts';
 import type { Removals, SendOptions, VolumeFiles, VolumeUsage } from './volume-files.ts';
 
 type Files = ReadonlyMap<string, string>;
@@ -53,7 +54,7 @@ export class FakeVolumeFiles implements VolumeFiles {
     const files = new Map(this.#files(volume, signal));
     const kills = this.#kills;
     for (const share of [0.5, 1]) {
-      await new Promise<void>((resolve) => this.#clock.after(this.passMs / 2, resolve));
+      await pause(this.#clock, this.passMs / 2, signal);
       if (signal.aborted || kills !== this.#kills) throw failure('cancelled', 'cancelled');
       const receiver = this.#reachable().find((host) => host.#tickets.has(ticket));
       const target = receiver === undefined ? undefined : receiver.#tickets.get(ticket);

@@ -38,7 +38,7 @@ export interface SendOptions {
  * sparse files and extended attributes are preserved. The files belong to containers, so they are treated as hostile.
  *
  * Errors are ShoalErrors: `not-found`, `disk-full`, `host-unreachable`, `invalid-request` for a bad archive, `cancelled` if the
- * caller aborted, and `not-ready` for anything else.
+ * caller aborted, `timeout` if Docker or the receiver is slow, and `not-ready` for anything else.
  */
 export interface VolumeFiles {
   measure(volume: string, signal: AbortSignal): Promise<VolumeUsage>;

@@ -142,7 +142,8 @@ case $1 in
     cat >&4 2>/dev/null || :
     kill -KILL $! 2>/dev/null || :
     ;;
-  serve) serve || : ;;
+  # In a subshell, so that the SIGPIPE of a broken pass does not end the receiver.
+  serve) (serve) || : ;;
   # Status 1 means that files changed while tar read them.
   write-tar) run_tar --create --format=posix --sparse . || [ $? = 1 ] ;;
   read-tar)

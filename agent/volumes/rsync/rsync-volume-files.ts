@@ -16,7 +16,7 @@ import { formatTicket, parseTicket } from './ticket.ts';
 import { TransferClient } from './transfer-client.ts';
 import { type TransferAddress, TransferServer } from './transfer-server.ts';
 
-const PORT_ERRORS = ['not-found', 'disk-full', 'host-unreachable', 'invalid-request', 'not-ready'];
+const PORT_ERRORS = ['not-found', 'disk-full', 'host-unreachable', 'timeout', 'invalid-request', 'not-ready'];
 
 /** Runs the host's rsync and GNU tar in helper containers, and carries their streams. See docs/decisions/0015-volume-helpers.md. */
 export class RsyncVolumeFiles implements VolumeFiles {

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { connect } from 'node:tls';
-import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import { type ErrorCode, messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { type Channel, HEARTBEAT_MS, type Ticket, TLS_OPTIONS } from './ticket.ts';
 
@@ -23,12 +23,12 @@ export class TransferClient implements Disposable {
     this.lost.catch(() => {});
   }
 
-  /** Rejects with `host-unreachable` when the receiver's heartbeats stop. */
+  /** Rejects with `timeout` when the receiver's heartbeats stop, and with `host-unreachable` when their connection ends. */
   get lost(): Promise<never> {
     return this.#lost.promise;
   }
 
-  /** Connects to the first address that accepts the ticket. @throws ShoalError host-unreachable */
+  /** Connects to the first address that accepts the ticket. @throws ShoalError host-unreachable, timeout */
   async start(addresses: readonly string[]): Promise<void> {
     const errors: unknown[] = [];
     for (const address of addresses.slice(0, ADDRESSES_MAX)) {
@@ -36,13 +36,14 @@ export class TransferClient implements Disposable {
       try {
         const socket = await this.#connect('heartbeat', CONNECT_MS);
         const lose = () => this.#lost.reject(connectionLost());
-        socket.setTimeout(SILENCE_MS, lose).on('end', lose).on('close', lose).resume();
+        socket.setTimeout(SILENCE_MS, () => this.#lost.reject(connectionLost('timeout')));
+        socket.on('end', lose).on('close', lose).resume();
         return;
       } catch (error) {
         errors.push(error);
       }
     }
-    throw errors[0] ?? connectionLost();
+    throw errors.find(isTimeout) ?? errors[0] ?? connectionLost();
   }
 
   /** Opens a connection to the receiver's helper. */
@@ -68,11 +69,16 @@ export class TransferClient implements Disposable {
     });
     this.#sockets.push(socket);
     socket.on('error', () => socket.destroy());
-    const timer = setTimeout(() => socket.destroy(new Error('ETIMEDOUT')), timeoutMs);
+    // The kernel accepts a connection even if the agent is busy, so a late handshake is not caused by a firewall.
+    const timer = setTimeout(
+      () => socket.destroy(socket.connecting ? new Error('ETIMEDOUT') : connectionLost('timeout')),
+      timeoutMs,
+    );
     try {
       await once(socket, 'secureConnect', { signal: this.#signal });
       return socket.setNoDelay();
     } catch (cause) {
+      if (isTimeout(cause)) throw cause;
       const reason = messageOfError(cause);
       throw new ShoalError(
         'host-unreachable',
@@ -85,4 +91,6 @@ export class TransferClient implements Disposable {
   }
 }
 
-const connectionLost = () => new ShoalError('host-unreachable', msg('volume-files.connection-lost'));
+const isTimeout = (error: unknown) => error instanceof ShoalError && error.code === 'timeout';
+const connectionLost = (code: ErrorCode = 'host-unreachable') =>
+  new ShoalError(code, msg('volume-files.connection-lost'));

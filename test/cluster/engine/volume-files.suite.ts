@@ -1,11 +1,14 @@
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { DockerEngine } from '../../../agent/docker/dockerode/docker-engine.ts';
 import { RsyncVolumeFiles } from '../../../agent/volumes/rsync/rsync-volume-files.ts';
+import { formatTicket, newTicket } from '../../../agent/volumes/rsync/ticket.ts';
 import type { RealHost } from './real-host.ts';
 
 const MiB = 1024 ** 2;
@@ -102,6 +105,13 @@ export function volumeFilesSuite(host: RealHost): void {
       await expect(send(ticket, true, () => receiver.abort())).rejects.toMatchObject(unreachable);
       await expect(send(ticket, true)).rejects.toMatchObject(unreachable);
       expect(readdirSync(target)).toEqual([]);
+    });
+
+    it('reports a receiver that accepts but does not respond as slow', async () => {
+      await using silent = createServer((socket) => socket.on('error', () => {}).resume());
+      await once(silent.listen(0, '127.0.0.1'), 'listening');
+      const ticket = formatTicket(newTicket((silent.address() as AddressInfo).port));
+      await expect(send(ticket, false)).rejects.toMatchObject({ code: 'timeout' });
     });
 
     it('keeps all attributes in an archive', async () => {

@@ -88,6 +88,10 @@ describe('moving a volume', () => {
     'measure the volume': (mesh, source) => timeOut(mesh, source.volumeFiles, 'measure'),
     'create its copy': (mesh, _source, target) => timeOut(mesh, target.engine, 'findVolume'),
     'prepare its copy': (_mesh, _source, target) => Object.assign(target.volumeFiles, { prepareMs: 120_000 }),
+    'look up an image': (mesh, _source, target) => timeOut(mesh, target.engine, 'findImage'),
+    'accept the data': (mesh, source) => timeOut(mesh, source.volumeFiles, 'send'),
+    'list the containers': (mesh, source) => timeOut(mesh, source.engine, 'volumeUsers'),
+    'stop the app': (mesh, source) => timeOut(mesh, source.engine, 'stop'),
     'report its images': slowCall('volumes.has-images'),
     'confirm the switch': (mesh, _source, target) => slowCall('volumes.switch')(mesh, target),
   };
@@ -116,6 +120,64 @@ describe('moving a volume', () => {
   });
 
   const phases = ['copying', 'stopping', 'finalizing', 'starting', 'switched'];
+  it.each(
+    (['source', 'target'] as const).flatMap((side) => ['requested', ...phases].map((phase) => [side, phase] as const)),
+  )('waits for Docker on the %s, which freezes when the move is %s', async (side, phase) => {
+    await onMesh(three, async (mesh) => {
+      const { checkRows, move, ...hosts } = await database(mesh);
+      const { engine } = hosts[side];
+      const id = phase === 'requested' ? undefined : await move();
+      if (id !== undefined) await reach(mesh, hosts.source, id, phase);
+      engine.freeze();
+      mesh.clock.after(55_000, () => engine.recover());
+      await mesh.advance(45_000);
+      expect(await mesh.finished(1, id ?? (await move()), 120_000)).toMatchObject({ state: 'succeeded' });
+      expect(onlyReplica(mesh).host.name).toBe(hosts.target.name);
+      checkRows();
+    });
+  });
+
+  it('accepts a target that has not bid only if the operation will wait for it', async () => {
+    await onMesh(three, async (mesh) => {
+      const { source, target } = await database(mesh);
+      slowCall('host.quote')(mesh, source);
+      const { signal } = new AbortController();
+      const choose = (canBeSlow: boolean) =>
+        mesh.settle(source.platform.volumes.chooseHost('team', 'data', target.name, signal, { canBeSlow }));
+      expect(await choose(true)).toBe(target.id);
+      await expect(choose(false)).rejects.toMatchObject({ code: 'unplaceable' });
+    });
+  });
+
+  it.each([
+    [2, 'succeeded'],
+    [1_000, 'failed'],
+  ])('after %i refused connections, has soon %s', async (count, state) => {
+    await onMesh(three, async (mesh) => {
+      const { source, checkRows, move } = await database(mesh);
+      const send = source.volumeFiles.send.bind(source.volumeFiles);
+      let attempts = 0;
+      source.volumeFiles.send = (...args) =>
+        ++attempts > count ? send(...args) : Promise.reject(new ShoalError('host-unreachable', verbatim('refused')));
+      expect(await mesh.finished(1, await move(), 15_000)).toMatchObject({ state });
+      checkRows();
+    });
+  });
+
+  it('restarts the app on the source if the final pass hangs', async () => {
+    await onMesh(three, async (mesh) => {
+      const { source, checkRows, move } = await database(mesh);
+      const id = await move();
+      await reach(mesh, source, id, 'stopping');
+      source.volumeFiles.passMs = 24 * 3_600_000;
+      expect((await mesh.finished(1, id, 11 * 60_000)).problem?.detail).toContain('timed out');
+      await settledAt(mesh, 'db', 1);
+      await mesh.advance(100);
+      expect(onlyReplica(mesh).host.name).toBe(source.name);
+      checkRows();
+    });
+  });
+
   const faults = ['source agent', 'target host', 'stewards', 'network of the source'] as const;
   it.each(faults.flatMap((fault) => phases.map((phase) => [fault, phase] as const)))(
     'loses no row if the %s fails while it is %s',
