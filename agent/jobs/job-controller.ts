@@ -11,10 +11,10 @@ import { catalogViewOf } from '../catalog/catalog.ts';
 import { isReachable, type PlacedContainer } from '../hosts/core/placed-container.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { elapsedMs } from '../lib/elapsed.ts';
-import type { HostCalls } from '../runtime/host-calls.ts';
 import { AttemptObserver } from './attempt-observer.ts';
 import { hasEnded } from './core/attempts.ts';
 import { advanceRun, nextAttemptAtMs, type RunSettings, surplusRuns, withAttempt } from './core/run-progress.ts';
+import { revokeAttempt } from './place-attempt.ts';
 import { RunStarter, type RunStarterDeps } from './run-starter.ts';
 
 /** How long an ended container without a run is kept. The record of its run may not have reached this member yet. */
@@ -24,7 +24,6 @@ const RESULT_MS = 60_000;
 
 export interface JobControllerDeps extends RunStarterDeps {
   readonly view: MeshView;
-  readonly hosts: HostCalls;
 }
 
 /** Executes the runs of one job. All durable state is in the run records, so a new steward can continue at any point. */
@@ -75,7 +74,13 @@ export class JobController {
   }
 
   async #advance(app: App, seen: Run): Promise<void> {
-    const { writer, operations, view } = this.#deps;
+    const { writer, operations, view, ownership } = this.#deps;
+    const last = seen.attempts.at(-1);
+    // The steward of a cron tick also withdraws attempts without asking the host, so the host's word is not enough for those.
+    const isRevocable =
+      seen.state === 'pending' && seen.scheduledAt === undefined && last !== undefined && !last.outcome;
+    const isGone = isRevocable && this.#observer.observe(app, seen, last, this.#containersOf(app)).kind === 'gone';
+    if (isGone && ownership.canTakeOver()) await revokeAttempt(this.#deps, seen, last);
     await writer.change(seen, (stored, context) => {
       const containers = this.#containersOf(app);
       let run = operations.running(stored.operationId)?.cancelRequested === true ? cancelRun(stored) : stored;

@@ -1,7 +1,7 @@
 import { ShoalError } from '../../protocol/errors.ts';
-import type { HostId } from '../../protocol/ids.ts';
+import { type ContainerId, type HostId, idPrefix, type ReservationId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import type { Run } from '../../protocol/schemas/run.ts';
+import type { Attempt, Run } from '../../protocol/schemas/run.ts';
 import type { StepContext } from '../apps/controller/define-per-app.ts';
 import type { TickVotes } from '../apps/cron/tick-votes.ts';
 import { appRecords } from '../apps/records.ts';
@@ -9,15 +9,19 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import type { AuctionCalls } from '../placement/auction-calls.ts';
 import { Auctioneer, type AuctioneerDeps, type PlacementRequest } from '../placement/auctioneer.ts';
 import type { AuctionOutcome } from '../placement/core/auction-types.ts';
-import type { Award } from '../placement/core/types.ts';
+import type { HostCalls } from '../runtime/host-calls.ts';
 import { nextAttemptAtMs, withAttempt } from './core/run-progress.ts';
 import type { RunWriter } from './run-writer.ts';
 
 export interface PlaceAttemptDeps extends StepContext, AuctioneerDeps {
   readonly view: AuctioneerDeps['view'] & Pick<MeshView, 'nameOf' | 'stewardOf'>;
+  readonly hosts: HostCalls;
   readonly writer: RunWriter;
   readonly tickVotes: Pick<TickVotes, 'storeOnMajority'>;
 }
+
+/** The id of an attempt's container tells the next steward which reservation to revoke. */
+const containerIdOf = (id: ReservationId) => id.replace(idPrefix.reservation, idPrefix.container) as ContainerId;
 
 /**
  * Auctions the next attempt of a run. The attempt is on the disks of two members before its host gets the award, so a steward that
@@ -32,7 +36,8 @@ export async function placeAttempt(
   /** The auction repeats an award that gets no response. */
   const awards = new Map<string, { readonly isRecorded: Promise<boolean>; sent: number }>();
   const award: AuctionCalls['award'] = async (hostId, original) => {
-    const state = awards.get(original.reservationId) ?? { isRecorded: record(deps, run, hostId, original), sent: 0 };
+    const containerId = containerIdOf(original.reservationId);
+    const state = awards.get(original.reservationId) ?? { isRecorded: record(deps, run, hostId, containerId), sent: 0 };
     awards.set(original.reservationId, state);
     if (!(await state.isRecorded)) {
       auctioneer.stop();
@@ -47,31 +52,37 @@ export async function placeAttempt(
     // A repeated award is also refused if the first one was accepted and its container has ended, so that proves nothing.
     if (state.sent > 1) throw new ShoalError(result.reason, msg('runtime.award-mismatch'));
     state.sent = Number.POSITIVE_INFINITY;
-    await forget(writer, run, original.assignments[0]?.containerId);
+    // Another steward may have revoked the reservation, and then only that one may try again.
+    if ((await hosts.revoke(hostId, original.reservationId)) !== false) await forget(writer, run, containerId);
     return result;
   };
   const auctioneer = new Auctioneer({
     ...deps,
     hosts: { ask: hosts.ask.bind(hosts), quote: hosts.quote.bind(hosts), release: hosts.release.bind(hosts), award },
   });
-  return auctioneer.place(request, signal());
+  return auctioneer.place({ ...request, containerIdOf }, signal());
+}
+
+/** Removes an attempt if its host confirms that it never got the award. The run then waits for a host again. */
+export async function revokeAttempt({ hosts, writer }: PlaceAttemptDeps, run: Run, attempt: Attempt): Promise<void> {
+  const reservationId = attempt.containerId.replace(idPrefix.container, idPrefix.reservation) as ReservationId;
+  if ((await hosts.revoke(attempt.hostId, reservationId)) === true) await forget(writer, run, attempt.containerId);
 }
 
 /** Removes an attempt whose container is certain not to start. */
-const forget = (writer: RunWriter, run: Run, id: string | undefined) =>
+const forget = (writer: RunWriter, run: Run, id: ContainerId) =>
   writer.change(run, (current) => ({
     ...current,
     attempts: current.attempts.filter(({ containerId }) => containerId !== id),
   }));
 
 /** Records an attempt. Resolves to false if the run no longer needs it, this member is no longer its steward, or the write fails. */
-async function record(deps: PlaceAttemptDeps, run: Run, hostId: HostId, { assignments }: Award): Promise<boolean> {
+async function record(deps: PlaceAttemptDeps, run: Run, hostId: HostId, containerId: ContainerId): Promise<boolean> {
   const { writer, view, log } = deps;
-  const containerId = assignments[0]?.containerId;
   const change = writer.change(run, (current, { nowMs }) => {
     const isWaiting = nextAttemptAtMs(current) !== undefined && current.attempts.length === run.attempts.length;
     const isSteward = view.stewardOf(appRecords.key(run.group, run.app)) === deps.hostId;
-    if (containerId === undefined || !isWaiting || !isSteward) return current;
+    if (!isWaiting || !isSteward) return current;
     const awardedAt = new Date(nowMs).toISOString();
     return withAttempt(current, { containerId, hostId, hostName: view.nameOf(hostId), awardedAt });
   });

@@ -52,7 +52,12 @@ export class RunOwnership {
   /** @param waitingSinceMs when this steward first saw the run waiting, on the monotonic clock */
   canStart({ group, app, id }: Run, waitingSinceMs: number): boolean {
     this.membersChanged();
-    if (this.#own.has(runRecords.key(group, app, id))) return true;
+    return this.#own.has(runRecords.key(group, app, id)) || this.canTakeOver(waitingSinceMs);
+  }
+
+  /** Checks that this member has had the majority for long enough to know of other stewards' attempts. */
+  canTakeOver(waitingSinceMs = 0): boolean {
+    this.membersChanged();
     const waitedMs = this.#deps.clock.monotonicMs() - Math.max(this.#sinceMs, waitingSinceMs);
     return this.#hasMajority === true && waitedMs >= TAKEOVER_MS;
   }

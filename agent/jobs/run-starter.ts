@@ -20,7 +20,7 @@ const HOSTS_NAMED_MAX = 8;
 
 export interface RunStarterDeps extends PlaceAttemptDeps, WithVolumePlacement {
   readonly catalog: Catalog;
-  readonly ownership: Pick<RunOwnership, 'canStart'>;
+  readonly ownership: Pick<RunOwnership, 'canStart' | 'canTakeOver'>;
   readonly operations: Pick<OperationWriter, 'running' | 'addDecisions'>;
 }
 

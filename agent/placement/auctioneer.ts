@@ -13,7 +13,7 @@ import { Limiter } from '../lib/limiter.ts';
 import type { Log } from '../lib/log.ts';
 import type { AuctionCalls } from './auction-calls.ts';
 import { Auction } from './core/auction.ts';
-import type { AuctionEffect, AuctionOutcome, AwardReply, Placement } from './core/auction-types.ts';
+import type { AuctionEffect, AuctionOutcome, AuctionSetup, AwardReply, Placement } from './core/auction-types.ts';
 import { chooseCandidates } from './core/filter.ts';
 import { mergeOutcomes } from './core/merge-outcomes.ts';
 import { requirementOf } from './core/requirement.ts';
@@ -47,6 +47,7 @@ export interface PlacementRequest {
   readonly leaving?: readonly ContainerId[];
   /** If true, nothing is awarded unless every replica fits. */
   readonly allOrNothing: boolean;
+  readonly containerIdOf?: AuctionSetup['containerIdOf'];
 }
 
 /** The result of an auction for work that is not a container. */
@@ -173,6 +174,7 @@ export class Auctioneer {
       spread,
       leaving: request.leaving,
       allOrNothing: request.allOrNothing,
+      containerIdOf: request.containerIdOf,
     });
   }
 

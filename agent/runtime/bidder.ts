@@ -5,6 +5,7 @@ import { replicaReservationOf } from '../../protocol/replica-resources.ts';
 import type { Capacity, UnmanagedContainer } from '../../protocol/schemas/host.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Context } from '../lib/core/context.ts';
+import { dropOldest } from '../lib/core/drop-oldest.ts';
 import { ask, type HostFacts, quote } from '../placement/core/ask.ts';
 import { memoryCapacity } from '../placement/core/capacity.ts';
 import { entryBytesOf } from '../placement/core/entry-bytes.ts';
@@ -34,6 +35,7 @@ export const defaultPortRange: PortRange = { first: 20_000, last: 29_999 };
 /** The memory assumed for a running unmanaged container that has no memory limit. */
 const UNLIMITED_BYTES = 256 * 1024 ** 2;
 const EXPIRE_EVERY_MS = 1_000;
+const UNAWARDED_MAX = 4_096;
 
 /** Returns the memory to keep for the system, Docker and the agent: 5 % of the total, between 256 MiB and 1 GiB. */
 export const defaultReserveBytes = (memoryCapacityBytes: number): number =>
@@ -65,6 +67,8 @@ export class Bidder {
   readonly #deps: BidderDeps;
   readonly #shares = new TeamShares(this.ledger, () => (this.#deps.isEngineReady() ? this.#deps.teams() : undefined));
   readonly #failures: RecentFailures = new Map();
+  /** The latest reservations that were neither awarded nor revoked, including those that have ended. */
+  readonly #unawarded = new Set<ReservationId>();
   #capacity: CapacityOptions = { memoryCapacityBytes: 0, reserveBytes: 0, cpuMilli: 0 };
   #unmanagedBytes = 0;
   #unmanagedCount = 0;
@@ -95,7 +99,10 @@ export class Bidder {
   /** Bids and reserves the offered resources. A request that cannot be met returns a refusal rather than throwing. */
   async ask(request: Ask): Promise<Bid> {
     const facts = await this.#factsFor(request);
-    return ask(this.ledger, request, facts, this.#context());
+    const bid = ask(this.ledger, request, facts, this.#context());
+    if ('offer' in bid) this.#unawarded.add(bid.offer.reservationId);
+    dropOldest(this.#unawarded, UNAWARDED_MAX);
+    return bid;
   }
 
   /** Returns the bid that `ask` would make, without reserving anything. */
@@ -145,7 +152,14 @@ export class Bidder {
   award(request: Award): AwardResult {
     // The auction then continues as it does after an expired reservation.
     if (this.#deps.isShuttingDown()) this.release(request.reservationId);
-    return award(this.ledger, request, this.#deps.clock.nowMs());
+    const result = award(this.ledger, request, this.#deps.clock.nowMs());
+    if (result.ok) this.#unawarded.delete(request.reservationId);
+    return result;
+  }
+
+  revoke(reservationId: ReservationId): boolean {
+    this.release(reservationId);
+    return this.#unawarded.delete(reservationId);
   }
 
   claimReservation(reservationId: ReservationId, claimId: ContainerId): (() => void) | undefined {

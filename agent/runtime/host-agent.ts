@@ -303,6 +303,10 @@ export class HostAgent implements HostService {
     this.#bidder.release(reservationId);
   }
 
+  revoke(reservationId: ReservationId): boolean {
+    return this.#bidder.revoke(reservationId);
+  }
+
   /** Begins to stop and remove a container, without waiting for that. Succeeds if the container does not exist. */
   async remove(containerId: ContainerId, why: string): Promise<void> {
     this.#supervisor.apply(containerId, { type: 'remove', why });

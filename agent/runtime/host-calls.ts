@@ -25,6 +25,8 @@ export interface HostService {
   quote(ask: Ask): Promise<Bid>;
   award(award: Award): AwardResult;
   release(reservationId: ReservationId): void;
+  /** Releases a reservation. Returns true, to one caller only, if it is certain that no container was awarded with it. */
+  revoke(reservationId: ReservationId): boolean;
   /** @throws ShoalError not-found, conflict, engine-unavailable. Removing a container that does not exist succeeds. */
   power(containerId: ContainerId, action: PowerAction, powerOptions?: PowerOptions): Promise<void>;
 }
@@ -43,6 +45,7 @@ const askCall = defineCall('host.ask', { request: askCodec, response: bidCodec, 
 const quoteCall = defineCall('host.quote', { request: askCodec, response: bidCodec, timeoutMs: 2_000 });
 const awardCall = defineCall('host.award', { request: awardCodec, response: claimsCodec, timeoutMs: 1_500 });
 const releaseCall = defineCall('host.release', { request: releaseCodec, response: noBody, timeoutMs: 2_000 });
+const revokeCall = defineCall('host.revoke', { request: releaseCodec, response: Type.Boolean(), timeoutMs: 5_000 });
 /** The host responds once it has accepted the request, so the timeout excludes the stop grace period. */
 const powerCall = defineCall('host.power', {
   request: Type.Unsafe<PowerRequest>(PowerBody),
@@ -64,6 +67,7 @@ export class HostCalls {
       return result;
     });
     calls.serve(releaseCall, ({ reservationId }) => own.release(reservationId));
+    calls.serve(revokeCall, ({ reservationId }) => own.revoke(reservationId));
     calls.serve(powerCall, ({ containerId, action, ...options }) => own.power(containerId, action, options));
   }
 
@@ -89,6 +93,14 @@ export class HostCalls {
 
   release(hostId: HostId, reservationId: ReservationId): Promise<void> {
     return this.#calls.call(hostId, releaseCall, { reservationId });
+  }
+
+  /** Resolves to false if the host does not respond, and to `unsupported` if it runs 0.2.0. */
+  revoke(hostId: HostId, reservationId: ReservationId): Promise<boolean | 'unsupported'> {
+    return this.#calls.call(hostId, revokeCall, { reservationId }).catch((error: unknown) => {
+      if (!(error instanceof ShoalError)) throw error;
+      return error.codedMessage.code === 'mesh.unknown-method' && 'unsupported';
+    });
   }
 
   power(

@@ -24,6 +24,7 @@ export const calls = {
   'calls.host.power': 'changing the state of the container',
   'calls.host.quote': 'checking its capacity',
   'calls.host.release': 'releasing a reservation',
+  'calls.host.revoke': 'revoking a reservation',
   'calls.images.announce': 'recording which hosts have a blob',
   'calls.images.join': 'finding peers for a download',
   'calls.images.keep': 'storing a copy of a blob',

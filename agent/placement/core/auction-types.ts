@@ -23,6 +23,8 @@ export interface AuctionSetup {
   readonly leaving?: readonly ContainerId[] | undefined;
   /** If true, nothing is awarded unless every replica fits, as in a first deploy. If false, whatever fits is placed, as in healing. */
   readonly allOrNothing: boolean;
+  /** Derives the container's id from its reservation, in an auction of one replica. By default, ids are random. */
+  readonly containerIdOf?: ((reservationId: ReservationId) => ContainerId) | undefined;
 }
 
 /** An action for the auctioneer service to perform. A call may fail silently, because the auction has its own deadlines. */

@@ -246,7 +246,10 @@ export class Auction {
     });
     const assignments = new Map<HostId, Assignment[]>();
     for (const [index, hostId] of hosts.entries()) {
-      const containerId = newId<ContainerId>('container', ctx.nowMs, ctx.rng);
+      const offer = this.#held.get(hostId)?.offer;
+      const containerId =
+        (offer && this.#setup.containerIdOf?.(offer.reservationId)) ??
+        newId<ContainerId>('container', ctx.nowMs, ctx.rng);
       const replica = this.#missing[index];
       if (replica === undefined) break;
       assignments.set(hostId, [...(assignments.get(hostId) ?? []), { containerId, replica }]);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { awardCodec, releaseCodec } from '../../../agent/placement/auction-codec.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { onEngines, onMesh } from '../framework/agent-scenario.ts';
 import { onHost, powerOff, reached, roles, runOf, runsOn, starts } from './job-scenario.ts';
@@ -12,7 +13,6 @@ const stepsMs = [...Array.from({ length: 10 }, (_, step) => 10 + step * LATENCY_
 
 describe('a job runs at most once', () => {
   it('whenever its steward is killed', async () => {
-    const states = new Set<string>();
     for (const atMs of stepsMs) {
       await onMesh(three, async (mesh) => {
         const { steward, worker, other } = roles(mesh);
@@ -25,13 +25,36 @@ describe('a job runs at most once', () => {
         await mesh.advance(12_000);
         const runs = runsOn(mesh, steward);
         expect(runs, `killed after ${atMs} ms`).toMatchObject([{ attempts: { length: 1 } }]);
-        // Only a steward that is killed between the record and the award leaves a job that did not run.
-        expect(runs[0]?.state, `killed after ${atMs} ms`).toBe(starts(mesh) === 0 ? 'unknown' : 'succeeded');
-        expect(starts(mesh), `killed after ${atMs} ms`).toBeLessThanOrEqual(1);
-        states.add(runs[0]?.state ?? '');
+        expect([runs[0]?.state, starts(mesh)], `killed after ${atMs} ms`).toEqual(['succeeded', 1]);
       });
     }
-    expect(states).toContain('succeeded');
+  });
+
+  it.for([
+    ['is still running', 'succeeded', 1],
+    ['has restarted', 'unknown', 0],
+    ['has already answered another steward', 'unknown', 0],
+  ] as const)('if its steward dies before the award, and the host %s, it ends as %s', async ([host, state, count]) => {
+    await onMesh(three, async (mesh) => {
+      const { steward, worker, other } = roles(mesh);
+      const transport = mesh.host(steward).agent?.transport ?? expect.unreachable();
+      const call = transport.call.bind(transport);
+      const awarding = Promise.withResolvers<unknown>();
+      transport.call = (to, method, body, options) => {
+        if (method !== 'host.award') return call(to, method, body, options);
+        const revoke = () => call(to, 'host.revoke', releaseCodec.encode(awardCodec.decode(body)), options);
+        awarding.resolve(host === 'has already answered another steward' && revoke());
+        return new Promise(() => {});
+      };
+      await mesh.run(other, runOf('sleep 1; exit 0', onHost(worker)));
+      await mesh.settle(awarding.promise);
+      mesh.kill(steward);
+      if (host === 'has restarted') {
+        mesh.kill(worker);
+        await mesh.restart(worker);
+      }
+      expect([(await reached(mesh, other)).state, starts(mesh)]).toEqual([state, count]);
+    });
   });
 
   it.for([50, 90, 130, 170])('if its steward is cut off after %i ms', async (atMs) => {

@@ -121,8 +121,8 @@ describe('a stack', () => {
     }),
   );
 
-  // At about 40 ms, the job is recorded but not yet awarded. A job starts at most once, so a death at that moment fails it.
-  it.each([0, 30, 50, 2_000, 6_000])('is finished by another host if its steward dies after %i ms', (delayMs) =>
+  // At about 40 ms, the job is recorded but not yet awarded.
+  it.each([0, 37, 40, 43, 2_000, 6_000])('is finished by another host if its steward dies after %i ms', (delayMs) =>
     scenario(async (mesh) => {
       const steward = mesh.stewardOf('stacks/shop');
       const via = (steward % 3) + 1;

@@ -25,6 +25,7 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.host.power': '更改容器状态',
   'calls.host.quote': '检查容量',
   'calls.host.release': '释放预留',
+  'calls.host.revoke': '撤销预留',
   'calls.images.announce': '记录哪些主机持有数据块',
   'calls.images.join': '为下载查找对等主机',
   'calls.images.keep': '保存数据块副本',
