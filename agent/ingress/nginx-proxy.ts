@@ -51,6 +51,8 @@ export class NginxProxy implements HttpProxy {
   #loaded: Loaded | undefined;
   /** The listeners of that state. nginx drops those that it cannot bind when it restarts. */
   #listeners: string | undefined;
+  /** The last counters. nginx sends them again only if they have changed. */
+  #counters: Pick<ProxyStats, 'routes'> & { readonly version: string } = { version: '', routes: [] };
   #hasIpv6: boolean | undefined;
   #lastApply: Promise<unknown> = Promise.resolve();
 
@@ -80,7 +82,13 @@ export class NginxProxy implements HttpProxy {
   }
 
   stats(signal: AbortSignal): Promise<ProxyStats> {
-    return this.#attempt(signal, (deadline) => this.#call('/stats', responses.stats, deadline));
+    return this.#attempt(signal, async (deadline) => {
+      const known = this.#counters;
+      const { version, ...stats } = await this.#call(`/stats?version=${known.version}`, responses.stats, deadline);
+      if (version === known.version) return { ...stats, routes: known.routes };
+      this.#counters = { version: version ?? '', routes: stats.routes };
+      return stats;
+    });
   }
 
   takeAccessLog(signal: AbortSignal): Promise<AccessLogChunk> {

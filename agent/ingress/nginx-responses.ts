@@ -28,6 +28,7 @@ export const responses = {
   stats: Compile(
     Type.Object({
       bootId: Type.String(),
+      version: Type.Optional(Type.String()),
       routes: Type.Array(RouteStats),
       breakers: Type.Array(Type.Object(Breaker)),
       transitions: Type.Array(Type.Object({ sequence: Count, ...Breaker })),

@@ -1,14 +1,20 @@
+import { imagesOf } from '../../protocol/extra-containers.ts';
+import { parseResolvedImage } from '../../protocol/image-reference.ts';
 import { appOfKey } from '../apps/controller/define-per-app.ts';
 import { appRecords, fileRecords, groupRecords, versionRecords } from '../apps/records.ts';
 import { keyBeforeDeletion } from '../catalog/core/deleted-records.ts';
 import type { RecordKey } from '../catalog/core/record-kind.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import { RecordIndex } from '../catalog/record-index.ts';
 import type { EventsServices } from '../events/index.ts';
 import { isGone } from '../hosts/core/placed-container.ts';
 import type { HostsServices } from '../hosts/index.ts';
+import { clusterRecords } from '../hosts/records.ts';
+import { manifestRecords } from '../images/records.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Affected, Watch } from '../lib/controllers/controller.ts';
 import { parseHistoryKey } from '../mesh/core/records/keys.ts';
+import { networkRecords } from '../network/records.ts';
 import { stackRecords } from '../stacks/records.ts';
 import { deletionRecords } from '../volumes/records.ts';
 import { nextRepair } from './core/next-repair.ts';
@@ -26,12 +32,22 @@ export const runningVersions = ({ view }: HostsServices, group: string, app: str
 /** Repairs the references and prunes the versions of each app. A version that a container still runs is pruned by a later resync. */
 export function defineRepairs(deps: RepairsDeps, records: RepairView): void {
   const { controllers, catalog, steward, events, clock } = deps;
+  const apps = new RecordIndex(catalog, appRecords.prefix(), ({ deployments }) =>
+    deployments.map(({ cluster }) => clusterRecords.key(cluster)),
+  );
+  // Any manifest of a repository may be a platform of the image that a version names.
+  const versions = new RecordIndex(catalog, versionRecords.prefix(), (version) => [
+    ...(version.spec.networks ?? []).map(({ name }) => networkRecords.key(name)),
+    ...imagesOf(version).flatMap(({ resolvedImage = '' }) => parseResolvedImage(resolvedImage)?.repository ?? []),
+  ]);
   const affectedBy = (storedKey: string): Affected => {
     const key = keyBeforeDeletion(storedKey) ?? parseHistoryKey(storedKey)?.of ?? storedKey;
     if ([appRecords, versionRecords, fileRecords].some((kind) => kind.owns(key))) return [appOfKey(key)];
     if ([deletionRecords, stackRecords, groupRecords].some((kind) => kind.owns(key)))
       return catalog.keys(appRecords.prefix(key.split('/')[1] ?? '')).map(appOfKey);
-    return deletedValue(records, key as RecordKey<unknown>) === undefined ? [] : 'all';
+    if (deletedValue(records, key as RecordKey<unknown>) === undefined) return [];
+    const term = (manifestRecords.owns(key) && deletedValue(records, key)?.repository) || key;
+    return [...apps.get(term), ...versions.get(term)].map((user) => appOfKey(user.key));
   };
   const watchCatalog: Watch = (onChange) =>
     catalog.onChange((keys) => {

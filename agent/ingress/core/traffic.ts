@@ -36,7 +36,7 @@ export function addSample(window: readonly Sample[], sample: Sample): readonly S
 /** Returns the rates of the routes that had requests within the window. */
 export function ratesOf(window: readonly Sample[]): RouteRates[] {
   const [first, last] = [window[0], window.at(-1)];
-  if (first === undefined || last === undefined) return [];
+  if (first === undefined || last === undefined || first.stats.routes === last.stats.routes) return [];
   const seconds = Math.max(INTERVAL_MIN_MS, last.atMs - first.atMs) / 1_000;
   const rate = (now: number, then = 0): number => Math.max(0, now - then) / seconds;
   const earlier = new Map(first.stats.routes.map((route) => [route.id, route]));

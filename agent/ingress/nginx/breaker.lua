@@ -122,8 +122,12 @@ end
 
 --- Lists the breakers that are not closed.
 function breaker.list(routes)
-  local report = {}
-  for _, self in pairs(all_of(routes)) do
+  local report, affected = {}, {}
+  for _, key in ipairs(shared:get_keys(0)) do
+    local id = key:match("^open_until %S+ (.*)")
+    if id then affected[id] = routes[id] end
+  end
+  for _, self in pairs(all_of(affected)) do
     if shared:get(self.open_until) then
       local state = shared:get(self.probe) and "half-open" or "open"
       table.insert(report, { routeId = self.route.id, address = self.address, state = state })

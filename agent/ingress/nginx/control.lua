@@ -43,16 +43,21 @@ handlers["PUT /routes"] = function()
   return "{}"
 end
 
+--- Leaves out the routes if the client already has this `version` of them, so that polling an idle proxy is cheap.
 handlers["GET /stats"] = function()
   local current = state.current()
   local skipped = certificates.skipped(current)
   for _, item in ipairs(current.skipped) do
     table.insert(skipped, item)
   end
+  local version = ngx.md5(state.boot_id() .. current.digest .. counters.version())
+  local routes = ngx.var.arg_version == version and {}
+    or counters.report(current.routes, current.latency_buckets_ms, current.failure_reasons)
   return string.format(
-    '{"bootId":"%s","routes":%s,"breakers":%s,"transitions":%s,"skipped":%s}',
+    '{"bootId":"%s","version":"%s","routes":%s,"breakers":%s,"transitions":%s,"skipped":%s}',
     state.boot_id(),
-    encode_list(counters.report(current.routes, current.latency_buckets_ms, current.failure_reasons)),
+    version,
+    encode_list(routes),
     encode_list(breaker.list(current.routes)),
     encode_list(breaker.transitions()),
     encode_list(skipped)

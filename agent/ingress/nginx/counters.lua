@@ -3,6 +3,9 @@ local shared = ngx.shared.counters
 
 local counters = {}
 
+--- The key that counts the changes of all other keys.
+local VERSION = "version"
+
 local function add(name, route, amount)
   shared:incr(name .. " " .. route.id, amount, 0)
 end
@@ -20,13 +23,19 @@ function counters.record(route, buckets_ms, failure, latency_ms, is_fallback)
     add(failure, route, 1)
   end
   if is_fallback then add("fallbacks", route, 1) end
+  shared:incr(VERSION, 1, 0)
 end
 
 --- Forgets the counters of routes that no longer exist.
 function counters.prune(routes)
   for _, key in ipairs(shared:get_keys(0)) do
-    if not routes[key:match(" (.*)")] then shared:delete(key) end
+    if key ~= VERSION and not routes[key:match(" (.*)")] then shared:delete(key) end
   end
+  shared:incr(VERSION, 1, 0)
+end
+
+function counters.version()
+  return shared:get(VERSION) or 0
 end
 
 function counters.report(routes, buckets_ms, failure_reasons)

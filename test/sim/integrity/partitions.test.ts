@@ -73,6 +73,23 @@ describe.each(seeds(2))('after a partition heals (seed %i)', (seed) => {
       await mesh.settle(pulling(mesh.host(3), 'team/app', image.digest));
     }));
 
+  it.each(['network', 'image'])('an app that has not changed gets back its deleted %s', (kind) =>
+    onMesh(options, async (mesh) => {
+      const image = testImage('one', MiB);
+      await push(mesh, 1, image, 'team/app', '1');
+      await mesh.run(1, { kind: 'network.create', network: 'lan' });
+      const steward = mesh.stewardOf('apps/team/web');
+      const other = (steward % 3) + 1;
+      await cut(mesh, other);
+      const deploy = deployOf('web', 1, { image: 'team/app:1', networks: attached.networks });
+      await deployed(mesh, steward, { ...deploy, resolvedImage: `team/app@${image.digest}` } as Command);
+      await mesh.advance(60_000);
+      if (kind === 'network') await mesh.run(other, { kind: 'network.delete', network: 'lan' });
+      else await mesh.run(other, { kind: 'image.delete', repository: 'team/app', digest: image.digest });
+      await heal(mesh);
+    }),
+  );
+
   it('a later deletion also deletes the versions of the other side', () =>
     onMesh(options, async (mesh) => {
       await deployAttached(mesh);

@@ -89,6 +89,7 @@ it('opens and closes the ports of routes, and keeps its counters meanwhile', asy
   expect(await world.tally(1, 'any', { port: 20_002 })).toEqual({ [backend.address]: 1 });
   await expect(world.fetch('any', { address: '127.0.0.2', port: 20_002 })).rejects.toThrow('ECONNREFUSED');
   const stats = await world.proxy.stats(NEVER);
+  expect((await world.proxy.stats(NEVER)).routes, 'unchanged counters are not sent again').toBe(stats.routes);
 
   await world.apply(routes, { servesNames: false });
   await expect(world.fetch('open.test')).rejects.toThrow('ECONNREFUSED');
