@@ -2,6 +2,7 @@ import { hash as digest } from 'node:crypto';
 import { Compile } from 'typebox/compile';
 import { AuditEntry } from '../../protocol/schemas/audit.ts';
 import type { Inspection } from '../../protocol/schemas/audit-calls.ts';
+import { tryJson } from '../lib/core/try-json.ts';
 
 const entrySchema = Compile(AuditEntry);
 const suffixOf = (hash: string): string => `,"hash":"${hash}"}`;
@@ -15,12 +16,7 @@ export function toLine(entry: object): { readonly line: Buffer; readonly hash: s
 
 /** Parses a line. Returns undefined if it is not an entry or does not match its hash. */
 export function parseLine(line: string): AuditEntry | undefined {
-  let entry: unknown;
-  try {
-    entry = JSON.parse(line);
-  } catch {
-    return undefined;
-  }
+  const entry = tryJson(line);
   if (!entrySchema.Check(entry)) return undefined;
   return digest('sha256', `${line.slice(0, -suffixOf(entry.hash).length)}}`) === entry.hash ? entry : undefined;
 }

@@ -3,6 +3,7 @@ import { Check } from 'typebox/value';
 import { HostIdSchema } from '../../protocol/schemas/common.ts';
 import type { RecoveryService } from '../hosts/recovery-service.ts';
 import { Addresses } from '../hosts/recovery-service.ts';
+import { tryJson } from '../lib/core/try-json.ts';
 import { readIfPresent, writePrivateFile } from '../lib/local-files.ts';
 import type { Log } from '../lib/log.ts';
 import { systemClock } from '../lib/system-clock.ts';
@@ -32,12 +33,8 @@ export async function readKnownPeers({ dataDir, peers }: AgentConfig): Promise<P
 }
 
 function parsePeers(bytes: Buffer | undefined): readonly PeerAddresses[] {
-  try {
-    const value: unknown = JSON.parse(bytes?.toString() ?? '[]');
-    return Check(PeersFile, value) ? value : [];
-  } catch {
-    return [];
-  }
+  const value = tryJson(bytes?.toString() ?? '[]');
+  return Check(PeersFile, value) ? value : [];
 }
 
 /** Writes `peers.json`. It is outside the database, so that a host with a damaged database can still find its peers. */

@@ -20,6 +20,7 @@ import type { CatalogView } from '../catalog/core/verdict.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import { callAs } from '../lib/calling-team.ts';
 import type { Clock } from '../lib/clock.ts';
+import { dropOldest } from '../lib/core/drop-oldest.ts';
 import { compareNames, compareText } from '../lib/core/order.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
 import type { Log } from '../lib/log.ts';
@@ -411,8 +412,7 @@ export class MeshRegistry implements RegistryBackend {
     const key = `${record.repository} ${record.digest}`;
     this.#served.delete(key);
     this.#served.set(key, record);
-    const [oldest] = this.#served.size > SERVED_MAX ? this.#served.keys() : [];
-    if (oldest !== undefined) this.#served.delete(oldest);
+    dropOldest(this.#served, SERVED_MAX);
   }
 
   #refuseUpstream(repository: string): void {

@@ -2,6 +2,7 @@ import type { Digest } from '../../protocol/digest.ts';
 import { namespaceOf } from '../../protocol/image-reference.ts';
 import type { SizedBlob } from '../blobs/replication/replication.ts';
 import type { Clock } from '../lib/clock.ts';
+import { dropOldest } from '../lib/core/drop-oldest.ts';
 
 /** How long an unreferenced blob is kept after its last use, so that an interrupted push can resume. */
 export const PENDING_KEPT_MS = 10 * 60_000;
@@ -86,8 +87,7 @@ export class PendingBlobs {
     const key = keyOf(blob.repository, blob.digest);
     this.#blobs.delete(key);
     this.#blobs.set(key, blob);
-    const [oldest] = this.#blobs.size > REMEMBERED_MAX ? this.#blobs.keys() : [];
-    if (oldest !== undefined) this.#blobs.delete(oldest);
+    dropOldest(this.#blobs, REMEMBERED_MAX);
   }
 }
 

@@ -10,6 +10,7 @@ import { tenantOf } from '../access/core/tenants.ts';
 import type { CommandContext } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
+import { dropOldest } from '../lib/core/drop-oldest.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
 import { anonymous, mayPull, repositoryForClient, repositoryResource } from './core/image-access.ts';
 import type { Caller, Permit, RegistryAction, RegistryClient } from './registry-backend.ts';
@@ -85,8 +86,7 @@ export class RegistryGate {
     // A wrong password replaces the entry too. Otherwise guesses could be tested against it without a rate limit.
     const token = accounts.signIn(username, password, address);
     this.#sessions.set(key, { passwordHash, token });
-    const [oldest] = this.#sessions.size > SESSIONS_MAX ? this.#sessions.keys() : [];
-    if (oldest !== undefined) this.#sessions.delete(oldest);
+    dropOldest(this.#sessions, SESSIONS_MAX);
     return token;
   }
 

@@ -5,6 +5,7 @@ import { formatRoute } from '../../protocol/route-syntax.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Controller, Controllers } from '../lib/controllers/controller.ts';
+import { dropOldest } from '../lib/core/drop-oldest.ts';
 import type { NetworkHandle } from '../network/network-extension.ts';
 import { describeSkipped } from './core/proxy-reports.ts';
 import type { BreakerState, ProxyStats, SkippedItem } from './core/proxy-state.ts';
@@ -124,10 +125,7 @@ export class TrafficMonitor {
       const app = route && { group: route.group, app: route.app };
       if (message !== undefined) events.record({ kind: `ingress.${item.kind}-skipped`, message, host: hostId, ...app });
     }
-    for (const oldest of this.#skipped) {
-      if (this.#skipped.size <= SKIPPED_MAX) break;
-      this.#skipped.delete(oldest);
-    }
+    dropOldest(this.#skipped, SKIPPED_MAX);
   }
 
   #record({ routeId, address, state }: ProxyStats['transitions'][number]): void {

@@ -1,15 +1,13 @@
 import { mkdir, open, readFile, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-/** Reads a file. Returns undefined if it does not exist. */
-export async function readIfPresent(path: string): Promise<Buffer | undefined> {
-  try {
-    return await readFile(path);
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
-    throw error;
-  }
+/** Handles the error of a file operation: returns undefined if the file does not exist, and throws any other error. */
+export function undefinedIfMissing(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== 'ENOENT') throw error;
 }
+
+/** Reads a file. Returns undefined if it does not exist. */
+export const readIfPresent = (path: string): Promise<Buffer | undefined> => readFile(path).catch(undefinedIfMissing);
 
 /** Creates a directory that only its owner can access (mode 0700). */
 export async function makePrivateDirectory(path: string): Promise<void> {

@@ -8,6 +8,7 @@ import type { Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Controller, Controllers, Result } from '../lib/controllers/controller.ts';
 import { fairEvictions } from '../lib/core/fair-evictions.ts';
+import { tryJson } from '../lib/core/try-json.ts';
 import { elapsedMs } from '../lib/elapsed.ts';
 import type { Folder } from '../lib/folder.ts';
 import type { Log } from '../lib/log.ts';
@@ -161,10 +162,6 @@ export class LastOutputs {
 }
 
 function parse<T>(line: string, check: (value: unknown) => boolean): T | undefined {
-  try {
-    const value: unknown = JSON.parse(line);
-    return check(value) ? (value as T) : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = tryJson(line);
+  return check(value) ? (value as T) : undefined;
 }

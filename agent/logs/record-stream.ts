@@ -4,6 +4,7 @@ import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
+import { tryJson } from '../lib/core/try-json.ts';
 import { pause } from '../lib/pause.ts';
 import { readSlices } from '../lib/read-slices.ts';
 import type { Calls } from '../mesh/calls.ts';
@@ -65,12 +66,7 @@ export async function* receiveRecords<Q, T>(
 }
 
 function parseRecord<T>(line: string, isRecord: (value: unknown) => value is T): T {
-  let value: unknown;
-  try {
-    value = JSON.parse(line);
-  } catch {
-    throw invalidStream();
-  }
+  const value = tryJson(line);
   if (!isRecord(value)) throw invalidStream();
   return value;
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { makePrivateDirectory } from '../lib/local-files.ts';
+import { makePrivateDirectory, undefinedIfMissing } from '../lib/local-files.ts';
 import {
   type FileAccess,
   type FileCopy,
@@ -86,7 +86,7 @@ export class DiskMountFiles implements MountFiles {
   findCopy(name: string): Promise<FileCopy | undefined> {
     return translated(async () => {
       const path = join(this.#directory, COPIES, name);
-      const seen = await lstat(path).catch((error) => (error.code === 'ENOENT' ? undefined : Promise.reject(error)));
+      const seen = await lstat(path).catch(undefinedIfMissing);
       if (!seen?.isFile()) return undefined;
       const access = { mode: (seen.mode & 0o777).toString(8).padStart(4, '0'), uid: seen.uid, gid: seen.gid };
       return { path, sizeBytes: seen.size, changedAtMs: seen.ctimeMs, access };
@@ -165,12 +165,7 @@ export class DiskMountFiles implements MountFiles {
   }
 
   async #names(below = ''): Promise<readonly string[]> {
-    try {
-      return await readdir(join(this.#directory, below));
-    } catch (error) {
-      if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return [];
-      throw error;
-    }
+    return (await readdir(join(this.#directory, below)).catch(undefinedIfMissing)) ?? [];
   }
 
   #pathOf(file: MountFile): string {

@@ -7,6 +7,7 @@ import { AppName, ContainerIdSchema, Name } from '../../protocol/schemas/common.
 import { Ipv4 } from '../../protocol/schemas/network.ts';
 import { ResolvedSpec } from '../../protocol/schemas/version.ts';
 import type { EngineContainer } from '../docker/engine.ts';
+import { tryJson } from '../lib/core/try-json.ts';
 import type { Award, Claim } from '../placement/core/types.ts';
 import type { ContainerAddresses, ContainerIdentity } from './core/container.ts';
 import { engineName } from './core/engine-name.ts';
@@ -236,10 +237,6 @@ export function decodeAddresses({ labels }: EngineContainer): ContainerAddresses
 }
 
 function parseSpec(text: string): ResolvedSpec | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    return Check(StoredSpec, value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = tryJson(text);
+  return Check(StoredSpec, value) ? value : undefined;
 }

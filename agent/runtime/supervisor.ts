@@ -2,6 +2,7 @@ import type { ContainerId } from '../../protocol/ids.ts';
 import type { Message } from '../../protocol/messages/message.ts';
 import type { ContainerState } from '../../protocol/schemas/host.ts';
 import type { Clock } from '../lib/clock.ts';
+import { dropOldest } from '../lib/core/drop-oldest.ts';
 import { fairEvictions } from '../lib/core/fair-evictions.ts';
 import { adopt } from './core/adopt.ts';
 import {
@@ -192,10 +193,7 @@ export class Supervisor {
     const id = entry.container.identity.containerId;
     this.#entries.delete(id);
     this.#gone.set(id, this.#changes);
-    for (const oldest of this.#gone.keys()) {
-      if (this.#gone.size <= GONE_MAX) break;
-      this.#gone.delete(oldest);
-    }
+    dropOldest(this.#gone, GONE_MAX);
   }
 
   #forgetOldestFailed(): void {

@@ -1,5 +1,6 @@
 import type { ContainerId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
+import { dropOldest } from '../lib/core/drop-oldest.ts';
 import type { Ledger } from '../placement/core/ledger.ts';
 import type { ShareFacts } from '../placement/core/share-limits.ts';
 import type { Claim } from '../placement/core/types.ts';
@@ -40,7 +41,6 @@ export class TeamShares {
     if (appUid === undefined || this.factsFor(appUid, nowMs) === undefined) return;
     this.#freedAtMs.delete(appUid);
     this.#freedAtMs.set(appUid, nowMs);
-    const [oldest] = this.#freedAtMs.size > limits.containersPerHost ? this.#freedAtMs.keys() : [];
-    if (oldest !== undefined) this.#freedAtMs.delete(oldest);
+    dropOldest(this.#freedAtMs, limits.containersPerHost);
   }
 }

@@ -7,6 +7,7 @@ import type { ShellRequest, ShellSession, ShellTicket } from '../../protocol/sch
 import type { AccessControl } from '../access/access-control.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import { checkHostAvailable } from '../hosts/check-host-available.ts';
+import { dropOldest } from '../lib/core/drop-oldest.ts';
 import { SharedPool } from '../lib/shared-pool.ts';
 import type { ShellAttach, ShellContext, ShellPlatform } from './api.ts';
 import type { ShellCalls } from './shell-calls.ts';
@@ -84,8 +85,7 @@ export class MeshShells implements ShellPlatform {
     const tenant = this.#access.tenantOf(actor, group);
     const issued = await this.#calls.ticket(hostId, sessionId, pathOf(id), actor, tenant);
     if (tenant.isAdmin) this.#adminTickets.add(issued.ticket);
-    const [oldest] = this.#adminTickets.size > limits.shells ? this.#adminTickets : [];
-    if (oldest !== undefined) this.#adminTickets.delete(oldest);
+    dropOldest(this.#adminTickets, limits.shells);
     return issued;
   }
 

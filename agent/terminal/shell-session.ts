@@ -6,6 +6,7 @@ import { problemOfError } from '../../protocol/problem.ts';
 import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../protocol/shell-frames.ts';
 import type { Exec } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
+import { dropOldest } from '../lib/core/drop-oldest.ts';
 import { FrameSplitter, framed } from '../mesh/frame-stream.ts';
 import { ReplayBuffer } from './core/replay-buffer.ts';
 
@@ -194,8 +195,7 @@ export class ShellSession {
     const known = client === undefined ? undefined : this.#inputs.get(client);
     const input = known ?? { received: 0, consumed: 0 };
     if (client === undefined || known !== undefined) return input;
-    const [oldest] = this.#inputs.keys();
-    if (oldest !== undefined && this.#inputs.size >= INPUTS_MAX) this.#inputs.delete(oldest);
+    dropOldest(this.#inputs, INPUTS_MAX - 1);
     this.#inputs.set(client, input);
     return input;
   }

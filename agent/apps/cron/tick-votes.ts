@@ -8,6 +8,7 @@ import type { Run } from '../../../protocol/schemas/run.ts';
 import { type Catalog, catalogViewOf } from '../../catalog/catalog.ts';
 import { storeCall } from '../../catalog/replicator.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
+import { dropOldest } from '../../lib/core/drop-oldest.ts';
 import type { Calls } from '../../mesh/calls.ts';
 import { defineCall } from '../../mesh/define-call.ts';
 import { lastTickMs } from '../core/cron/ticks.ts';
@@ -104,8 +105,7 @@ export class TickVotes {
     if (vote !== 'granted' || request.tickMs === undefined) return vote;
     this.#granted.delete(key);
     this.#granted.set(key, { tickMs: request.tickMs, candidate });
-    const [oldest] = this.#granted.keys();
-    if (oldest !== undefined && this.#granted.size > GRANTS_MAX) this.#granted.delete(oldest);
+    dropOldest(this.#granted, GRANTS_MAX);
     return vote;
   }
 

@@ -2,6 +2,7 @@ import { type Digest, digestParts } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { dropOldest } from '../../lib/core/drop-oldest.ts';
 import type { Log } from '../../lib/log.ts';
 import type { Evictable } from '../core/eviction.ts';
 import { BlobFiles } from './blob-files.ts';
@@ -174,8 +175,7 @@ export class BlobManager {
     const whole = await this.#unlessBroken(blob, partial, () => partial.whole());
     if (whole !== undefined && whole !== digestParts(digest).hex) {
       const error = mismatchError ?? new ShoalError('not-found', msg('registry.blob-digest-mismatch'));
-      const [oldest] = this.#mismatches.size >= MISMATCHES_MAX ? this.#mismatches.keys() : [];
-      if (oldest !== undefined) this.#mismatches.delete(oldest);
+      dropOldest(this.#mismatches, MISMATCHES_MAX - 1);
       this.#mismatches.set(digest, error);
       await this.lock.run(digest, () => this.#drop(blob, error));
       return { ok: false };

@@ -1,3 +1,4 @@
+import { tryJson } from '../../lib/core/try-json.ts';
 import { pieceCountOf } from '../core/pieces.ts';
 import { HASH_BYTES } from './file-bytes.ts';
 
@@ -16,7 +17,7 @@ export function encodeMetadata({ sizeBytes, addedAtMs, isPinned, pieces }: Metad
 
 /** Parses a `.meta` file. Returns undefined if it is invalid. */
 export function decodeMetadata(text: string): Metadata | undefined {
-  const value = parsed(text);
+  const value = tryJson(text);
   if (typeof value !== 'object' || value === null || !('version' in value) || value.version !== 1) return undefined;
   if (!('sizeBytes' in value && 'addedAtMs' in value && 'isPinned' in value && 'pieces' in value)) return undefined;
   const { sizeBytes, addedAtMs, isPinned, pieces } = value;
@@ -25,12 +26,4 @@ export function decodeMetadata(text: string): Metadata | undefined {
   const table = Buffer.from(pieces, 'base64');
   if (table.length !== pieceCountOf(sizeBytes) * HASH_BYTES) return undefined;
   return { sizeBytes, addedAtMs, isPinned, pieces: table };
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

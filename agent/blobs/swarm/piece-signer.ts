@@ -1,4 +1,5 @@
 import type { Digest } from '../../../protocol/digest.ts';
+import { dropOldest } from '../../lib/core/drop-oldest.ts';
 import { type PieceProof, pieceStatement } from '../../mesh/core/swarm-messages.ts';
 import type { Identity } from '../../mesh/identity.ts';
 
@@ -38,8 +39,7 @@ export class PieceSigner {
   }
 
   #begin(digest: Digest): Map<number, Signed> {
-    const oldest = this.#signed.size >= BLOBS_MAX ? this.#signed.keys().next().value : undefined;
-    if (oldest !== undefined) this.#signed.delete(oldest);
+    dropOldest(this.#signed, BLOBS_MAX - 1);
     const ofBlob = new Map<number, Signed>();
     this.#signed.set(digest, ofBlob);
     return ofBlob;

@@ -1,5 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { tryJson } from '../../lib/core/try-json.ts';
 
 // Docker never sees the original text, only what `renderDockerfile` writes: one line for each instruction, without comments.
 // Syntax that two parsers could read differently is refused, because it could hide an instruction from the checks.
@@ -35,12 +36,8 @@ export const wordsOf = (text: string): string[] => text.match(WORD) ?? [];
 
 /** Returns the arguments of an instruction in exec form, or undefined for the shell form. */
 export function execForm(text: string): string[] | undefined {
-  try {
-    const value: unknown = text.startsWith('[') ? JSON.parse(text) : undefined;
-    return Array.isArray(value) && value.every((each) => typeof each === 'string') ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = text.startsWith('[') ? tryJson(text) : undefined;
+  return Array.isArray(value) && value.every((each) => typeof each === 'string') ? value : undefined;
 }
 
 /** Parses a Dockerfile. @throws ShoalError invalid-request */

@@ -1,4 +1,5 @@
 import type { Readable } from 'node:stream';
+import { tryJson } from '../../lib/core/try-json.ts';
 
 /** Limit on one line of a stream. Docker never sends a valid line this long. */
 const LINE_MAX_BYTES = 1024 * 1024;
@@ -21,10 +22,6 @@ export async function* jsonLines(stream: Readable): AsyncGenerator<Record<string
 }
 
 function parse(line: string): Record<string, unknown> | undefined {
-  try {
-    const value: unknown = JSON.parse(line);
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = tryJson(line);
+  return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined;
 }

@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { DEFAULT_PIDS_LIMIT } from '../../../protocol/container-options.ts';
 import type { ContainerOptions } from '../../../protocol/schemas/container-options.ts';
+import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 
 /** Translates container options to the fields of a create request outside `HostConfig`. */
 export const configOf = ({ user, workdir, hostname, domainname, tty, interactive }: ContainerOptions) =>
@@ -66,8 +67,3 @@ function splitAt(separator: string, text: string): readonly [string, string] {
   const [first = '', ...rest] = text.split(separator);
   return [first, rest.join(separator)];
 }
-
-const withoutUndefined = <T extends object>(fields: T) =>
-  Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as {
-    [K in keyof T]?: Exclude<T[K], undefined>;
-  };

@@ -51,7 +51,6 @@ export interface ImageThread {
   readonly upstream: Upstream;
   readonly piecePort: number;
   readonly registryAddress: ImageThreadAddresses['registry'];
-  readonly mirrorAddress: ImageThreadAddresses['mirror'];
   /** Connects the registry to its backend. Registry requests wait until then. Call it only once. */
   serveBackend(backend: RegistryBackend): void;
   /** Supplies the certificates of the TLS listener. Handshakes wait until then. Call it only once. */
@@ -106,7 +105,6 @@ export async function startImageThread(options: ImageThreadOptions): Promise<Ima
     upstream: callerOf<Upstream>(here.upstream, upstreamMethods),
     piecePort: addresses.piecePort,
     registryAddress: addresses.registry,
-    mirrorAddress: addresses.mirror,
     serveBackend: (backend) => serve(here.backend, backend, backendMethods, log),
     serveTls: (source) => serve(here.tls, source, ['certificates'], log),
     stopServing: () => control.stopServing(),

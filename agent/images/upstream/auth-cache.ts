@@ -2,6 +2,8 @@ import { createHash } from 'node:crypto';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { UpstreamAccess } from '../../blobs/blobs.ts';
 import type { Clock } from '../../lib/clock.ts';
+import { dropOldest } from '../../lib/core/drop-oldest.ts';
+import { tryJson } from '../../lib/core/try-json.ts';
 import { type Challenge, parseChallenge } from './challenge.ts';
 import { invalidResponse, statusFailure, tokenFailure } from './failures.ts';
 import { type HttpClient, readBody } from './http-client.ts';
@@ -65,10 +67,7 @@ export class AuthCache {
         ? { header: basicOf(access, resource), untilMs: this.#clock.monotonicMs() + EXPIRES_IN_S_MAX * 1_000 }
         : await this.#token(access, scope, challenge, resource, signal);
     this.#cached.set(key, cached);
-    for (const oldest of this.#cached.keys()) {
-      if (this.#cached.size <= CACHE_MAX) break;
-      this.#cached.delete(oldest);
-    }
+    dropOldest(this.#cached, CACHE_MAX);
     return cached.header;
   }
 
@@ -120,19 +119,15 @@ function basicOf({ login }: UpstreamAccess, resource: string): string {
 }
 
 function tokenIn(body: Buffer): { readonly text: string; readonly expiresInS: number } | undefined {
-  try {
-    const json: unknown = JSON.parse(body.toString('utf8'));
-    if (typeof json !== 'object' || json === null) return undefined;
-    // As in Docker, field names are case-insensitive, and `access_token` wins unless it is empty.
-    const fields = new Map<string, unknown>(Object.entries(json).map(([name, value]) => [name.toLowerCase(), value]));
-    const text = fields.get('access_token') || fields.get('token');
-    if (typeof text !== 'string' || !TOKEN.test(text)) return undefined;
-    const expiresIn = fields.get('expires_in');
-    const declared = typeof expiresIn === 'number' ? expiresIn : EXPIRES_IN_S;
-    return { text, expiresInS: Math.min(EXPIRES_IN_S_MAX, Math.max(EXPIRES_IN_S, declared)) };
-  } catch {
-    return undefined;
-  }
+  const json = tryJson(body.toString('utf8'));
+  if (typeof json !== 'object' || json === null) return undefined;
+  // As in Docker, field names are case-insensitive, and `access_token` wins unless it is empty.
+  const fields = new Map<string, unknown>(Object.entries(json).map(([name, value]) => [name.toLowerCase(), value]));
+  const text = fields.get('access_token') || fields.get('token');
+  if (typeof text !== 'string' || !TOKEN.test(text)) return undefined;
+  const expiresIn = fields.get('expires_in');
+  const declared = typeof expiresIn === 'number' ? expiresIn : EXPIRES_IN_S;
+  return { text, expiresInS: Math.min(EXPIRES_IN_S_MAX, Math.max(EXPIRES_IN_S, declared)) };
 }
 
 /** The cache key contains only a hash of the credentials. */

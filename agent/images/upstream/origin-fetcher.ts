@@ -7,6 +7,7 @@ import type { FetchOrigin } from '../../blobs/blobs.ts';
 import { pieceRange } from '../../blobs/core/pieces.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { backoffMs } from '../../lib/core/backoff.ts';
+import { dropOldest } from '../../lib/core/drop-oldest.ts';
 import type { TokenBucket } from '../../lib/token-bucket.ts';
 import { cancelled, connectionFailure, invalidResponse, timedOut } from './failures.ts';
 import { StallWatch } from './stall-watch.ts';
@@ -91,8 +92,7 @@ export class OriginFetcher {
   }
 
   #failed(url: string): void {
-    const [oldest] = this.#down.size >= DOWN_MAX ? this.#down.keys() : [];
-    if (oldest !== undefined) this.#down.delete(oldest);
+    dropOldest(this.#down, DOWN_MAX - 1);
     this.#down.set(url, this.#options.clock.monotonicMs());
   }
 

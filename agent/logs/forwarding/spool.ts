@@ -1,6 +1,7 @@
 import type { Clock } from '../../lib/clock.ts';
 import { addTo } from '../../lib/core/add-to.ts';
 import { shareWithMinimum } from '../../lib/core/share.ts';
+import { tryJson } from '../../lib/core/try-json.ts';
 import type { Folder } from '../../lib/folder.ts';
 import { decodeJson, encodeJson } from '../../mesh/codec/json.ts';
 import type { Store } from '../../mesh/store.ts';
@@ -218,20 +219,11 @@ function batchOf(segment: number, bytes: Uint8Array): Batch {
   while (count < BATCH_LINES) {
     const end = bytes.indexOf(10, at);
     if (end < 0) break;
-    const line = parseLine(Buffer.from(bytes.subarray(at, end)).toString());
+    const line = tryJson(Buffer.from(bytes.subarray(at, end)).toString()) as ForwardedLine | undefined;
     if (line !== undefined) lines.push(line);
     [at, count] = [end + 1, count + 1];
   }
   return { lines, segment, bytes: at, count };
-}
-
-/** Only the agent writes spool files, so valid JSON needs no further validation. */
-function parseLine(text: string): ForwardedLine | undefined {
-  try {
-    return JSON.parse(text) as ForwardedLine;
-  } catch {
-    return undefined;
-  }
 }
 
 function readCheckpoint(bytes: Uint8Array | undefined): Checkpoint {

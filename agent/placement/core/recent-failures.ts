@@ -1,3 +1,5 @@
+import { dropOldest } from '../../lib/core/drop-oldest.ts';
+
 /** A failure counts against a host for this long. */
 export const FAILURE_WINDOW_MS = 5 * 60_000;
 /** A host with this many recent failures of an app ranks below every other host. */
@@ -14,10 +16,7 @@ export function recordFailure(failures: RecentFailures, appUid: string, nowMs: n
   const times = [...recent(failures.get(appUid) ?? [], nowMs), nowMs].slice(-FAILURES_KEPT);
   failures.delete(appUid);
   failures.set(appUid, times);
-  for (const oldest of failures.keys()) {
-    if (failures.size <= APPS_KEPT) break;
-    failures.delete(oldest);
-  }
+  dropOldest(failures, APPS_KEPT);
 }
 
 /** Counts the app's failures on this host in the last {@link FAILURE_WINDOW_MS}. */

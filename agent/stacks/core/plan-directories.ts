@@ -1,5 +1,6 @@
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import { pathParts } from '../../apps/core/file-paths.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { seedsOf } from '../../snapshots/core/snapshots.ts';
 import { currentCopy, readVolume } from '../../volumes/core/copies.ts';
@@ -24,11 +25,7 @@ export interface DirectoriesInput {
   readonly comparisons: ReadonlyMap<string, Comparison>;
 }
 
-const plain = (path: string): string =>
-  path
-    .split('/')
-    .filter((part) => part !== '' && part !== '.')
-    .join('/');
+const plain = (path: string): string => pathParts(path).join('/');
 
 const storedSeed = (view: CatalogView, group: string, { name, source }: Volume): string | undefined =>
   seedsOf(view, group, name).find(({ digest }) => digest === source?.listing?.digest)?.id;

@@ -8,6 +8,7 @@ import { Recording } from '../../../protocol/schemas/recording.ts';
 import type { EventRecorder } from '../../events/event-recorder.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { fairEvictions } from '../../lib/core/fair-evictions.ts';
+import { tryJson } from '../../lib/core/try-json.ts';
 import type { Folder } from '../../lib/folder.ts';
 import type { Log } from '../../lib/log.ts';
 import { encodeJson } from '../../mesh/codec/json.ts';
@@ -232,10 +233,6 @@ export class Recordings {
 }
 
 function parse(bytes: Uint8Array): Recording | undefined {
-  try {
-    const value: unknown = JSON.parse(new TextDecoder().decode(bytes));
-    return recording.Check(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = tryJson(new TextDecoder().decode(bytes));
+  return recording.Check(value) ? value : undefined;
 }

@@ -2,7 +2,7 @@ import { extrasOf } from '../../../protocol/extra-containers.ts';
 import { isActive, isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Version, VersionSpec, VolumeSpec } from '../../../protocol/schemas/version.ts';
-import { mountPointsOf } from '../../apps/core/file-paths.ts';
+import { mountPointsOf, pathParts } from '../../apps/core/file-paths.ts';
 import { runsOf } from '../../apps/core/runs.ts';
 import { readVersion } from '../../apps/core/versions.ts';
 import { appRecords } from '../../apps/records.ts';
@@ -40,11 +40,7 @@ function imageVolumeName(app: string, extra: string | undefined, path: string): 
   return isPlain ? name : `${name.slice(0, 54)}-${hashHex(`${app} ${extra ?? ''} ${path}`).slice(0, 8)}`;
 }
 
-export const normalPath = (path: string): string =>
-  `/${path
-    .split('/')
-    .filter((part) => part !== '' && part !== '.')
-    .join('/')}`;
+export const normalPath = (path: string): string => `/${pathParts(path).join('/')}`;
 
 /**
  * Lists the mounts of one container. A volume for an image's `VOLUME` stays mounted while it exists, even if a later image drops

@@ -3,6 +3,7 @@ import { open, readlink, realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { SeedEntry } from '../../../protocol/schemas/seed.ts';
 import { sha256Of } from '../../../protocol/seed-archive.ts';
+import { undefinedIfMissing } from '../../lib/local-files.ts';
 
 /** Refers to a file without opening it, which could have effects on a device (open(2)). Node.js has no constant for it. */
 const O_PATH = 0o10000000;
@@ -18,11 +19,8 @@ export async function inspectDirectory(
   for (const [path, sizes] of sizesByPath) {
     signal.throwIfAborted();
     if (path !== '.' && found.get(dirname(path))?.kind !== 'directory') continue;
-    try {
-      found.set(path, await inspect(root, path, sizes, signal));
-    } catch (error) {
-      if (!(error instanceof Error && 'code' in error && error.code === 'ENOENT')) throw error;
-    }
+    const entry = await inspect(root, path, sizes, signal).catch(undefinedIfMissing);
+    if (entry !== undefined) found.set(path, entry);
   }
   return [...found.values()];
 }

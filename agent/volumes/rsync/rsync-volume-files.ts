@@ -7,6 +7,7 @@ import type { SeedEntry } from '../../../protocol/schemas/seed.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import type { DockerEngine } from '../../docker/dockerode/docker-engine.ts';
 import { linkNameOf } from '../../docker/dockerode/subpaths.ts';
+import { undefinedIfMissing } from '../../lib/local-files.ts';
 import { measureDirectory } from '../../lib/measure-directory.ts';
 import type { Removals, SendOptions, SubpathMount, VolumeFiles, VolumeUsage } from '../volume-files.ts';
 import { type Helper, HelperContainers } from './helper-containers.ts';
@@ -148,14 +149,9 @@ export class RsyncVolumeFiles implements VolumeFiles {
   async #pathOf(volume: string, signal: AbortSignal): Promise<string> {
     const path = await this.#engine.volumePath(volume, signal);
     // Docker would create a missing directory for the helper, and the volume would look empty.
-    if (path !== undefined && (await stat(path).then(() => true, falseIfMissing))) return path;
+    if (path !== undefined && (await stat(path).catch(undefinedIfMissing))) return path;
     throw new ShoalError('not-found', msg('volume-files.not-found', { volume }));
   }
-}
-
-function falseIfMissing(error: NodeJS.ErrnoException): false {
-  if (error.code === 'ENOENT') return false;
-  throw error;
 }
 
 async function requireSpace(path: string, sizeBytes: number): Promise<void> {
