@@ -245,6 +245,7 @@ export class Executor {
       return { hasHealthcheck };
     } catch (error) {
       if (!(error instanceof ShoalError) || error.code === 'engine-unavailable') throw error;
+      if (error.codedMessage.code === 'docker.timeout') throw error;
       // Report a stalled pull as an image problem rather than an engine outage, so that another host can try.
       const code = error.code === 'timeout' ? 'image-not-found' : error.code;
       throw new ShoalError(code, msg('runtime.pull-failed', { image, reason: error.codedMessage }));
