@@ -88,6 +88,10 @@ export class JobController {
       const unlisted = containers.find(
         ({ id, operationId }) => operationId === run.operationId && !run.attempts.some((a) => a.containerId === id),
       );
+      // That steward may have revoked the last attempt, which an isolated one then recorded as unknown.
+      const { startedAt, containerId: lastId } = run.attempts.at(-1) ?? {};
+      if (unlisted && run.state === 'unknown' && !startedAt && !containers.some(({ id }) => id === lastId))
+        run = { ...run, state: 'pending', attempts: run.attempts.slice(0, -1) };
       if (unlisted !== undefined && nextAttemptAtMs({ ...run, cancelRequested: false }) !== undefined) {
         const { id: containerId, hostId, createdAt: awardedAt } = unlisted;
         run = withAttempt(run, { containerId, hostId, hostName: view.nameOf(hostId), awardedAt });
