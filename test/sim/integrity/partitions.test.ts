@@ -81,12 +81,14 @@ describe.each(seeds(2))('after a partition heals (seed %i)', (seed) => {
       const steward = mesh.stewardOf('apps/team/web');
       const other = (steward % 3) + 1;
       await cut(mesh, other);
-      const deploy = deployOf('web', 1, { image: 'team/app:1', networks: attached.networks });
-      await deployed(mesh, steward, { ...deploy, resolvedImage: `team/app@${image.digest}` } as Command);
+      await deployed(mesh, steward, deployOf('web', 1, { networks: attached.networks }));
+      const resolvedImage = `team/app@${image.digest}`;
+      await mesh.run(steward, { kind: 'version.create', ...web, spec: { image: 'team/app:1' }, resolvedImage });
       await mesh.advance(60_000);
       if (kind === 'network') await mesh.run(other, { kind: 'network.delete', network: 'lan' });
       else await mesh.run(other, { kind: 'image.delete', repository: 'team/app', digest: image.digest });
       await heal(mesh);
+      expect(mesh.host(other).platform.events({ kind: 'app.restored' })).not.toEqual([]);
     }),
   );
 
