@@ -84,7 +84,6 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
       containerVolumes,
       volumeLocations: placementOf(context),
       volumeTasks: tasks,
-      volumesApi: api.volumes,
       setLastSnapshotLookup(lookup: LastSnapshotLookup): void {
         lastSnapshotOf = lookup;
       },

@@ -88,10 +88,6 @@ export class Auction {
     this.#refusals = new Map(setup.refusals.map((refusal) => [refusal.hostId, refusal]));
   }
 
-  get hasEnded(): boolean {
-    return this.#phase.kind === 'ended';
-  }
-
   /** Starts the auction. Transition: new -> asking, or ended if there is nothing to place or no host to ask. */
   start(ctx: Context): AuctionEffect[] {
     if (this.#phase.kind !== 'new') throw new Error('an auction starts once');
