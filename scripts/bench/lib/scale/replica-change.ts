@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { mock } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { appRecords, versionRecords } from '../../../../agent/apps/records.ts';
+import { announceCall } from '../../../../agent/blobs/blob-calls.ts';
 import type { Write } from '../../../../agent/catalog/core/verdict.ts';
 import { routeRequest } from '../../../../agent/cli/parse/route.ts';
 import { memberRecords } from '../../../../agent/hosts/records.ts';
@@ -146,6 +147,11 @@ async function growMesh(
   membership.step = (event) => (event.type === 'members' ? undefined : step(event));
   membership.status = () => alive;
   dataplane.probe = async () => ({ isReachable: true });
+  // The agent repeats its list of blobs every second to each live host that has not confirmed it.
+  const transport = mesh.host(1).agent?.transport ?? assert.fail('the agent must run');
+  const call = transport.call.bind(transport);
+  transport.call = async (to, method, ...rest) =>
+    method === announceCall.method ? announceCall.response.encode({}) : call(to, method, ...rest);
 
   const writes: Write[] = [];
   const taken = new Set([allocation.subnet]);
@@ -168,6 +174,7 @@ async function growMesh(
         app: name,
         appUid: name,
         version: 1,
+        specHash: version.specHash,
         replica: index % REPLICAS,
         address,
       });
