@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { appendFileSync, existsSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
-import { type IncomingMessage, request } from 'node:http';
+import { Agent, type IncomingMessage, request } from 'node:http';
 import { join } from 'node:path';
-import { buffer } from 'node:stream/consumers';
+import { buffer, text as readText } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
@@ -47,6 +47,8 @@ const digestOf = (text: string): string => createHash('sha256').update(text).dig
 /** Controls the nginx that bin/shoal-ingress runs, through the socket and the files in its runtime directory. */
 export class NginxProxy implements HttpProxy {
   readonly #directory: string;
+  /** Keeps a connection for updates, which are frequent. Other calls must reach a current worker after a reload. */
+  readonly #updates = new Agent({ keepAlive: true, timeout: 1_000 });
   #savedDigest: string | undefined;
   #loaded: Loaded | undefined;
   /** The listeners of that state. nginx drops those that it cannot bind when it restarts. */
@@ -234,17 +236,18 @@ export class NginxProxy implements HttpProxy {
     body?: string,
   ): Promise<T> {
     const response = await this.#send(body === undefined ? 'GET' : 'PUT', path, signal, body);
-    const text = (await buffer(response)).toString();
+    const text = await readText(response);
     const value: unknown = response.statusCode === 200 ? JSON.parse(text) : undefined;
     if (!schema.Check(value)) throw new Error(`unexpected response to ${path} (status ${response.statusCode})`);
     return value;
   }
 
   #send(method: string, path: string, signal: AbortSignal, body?: string): Promise<IncomingMessage> {
+    const agent = path === '/routes' && this.#updates;
     const send = () =>
       new Promise<IncomingMessage>((resolve, reject) => {
         const socketPath = join(this.#directory, 'control.sock');
-        request({ socketPath, path, method, signal, agent: false }, resolve).on('error', reject).end(body);
+        request({ socketPath, path, method, signal, agent }, resolve).on('error', reject).end(body);
       });
     // During a reload, an old worker closes the connections on which no request has arrived yet.
     return send().catch(send);
