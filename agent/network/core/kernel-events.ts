@@ -8,6 +8,12 @@ export type AffectedPart = 'bridge' | 'table' | 'ports' | 'all';
 /** The name that Docker gives to both ends of a container's link. */
 export const CONTAINER_LINK = /^veth[0-9a-f]{7}$/;
 
+/** Parses a line of `nft monitor` about a chain that ordinary updates refill or delete. */
+export function updatedChainOf(line: string): { readonly name: string; readonly isDeletion: boolean } | undefined {
+  const [, verb, table, name] = /^(\w+) rule ip (\S+) ((?:services_|ports_|containers_|egress)\S*)/.exec(line) ?? [];
+  return table === TABLE && name !== undefined ? { name, isDeletion: verb === 'delete' } : undefined;
+}
+
 /**
  * Returns what to check after a line of `ip -oneline -details monitor` or `nft monitor`, or undefined if nothing. Every container start and stop
  * prints many lines, and a full check runs six programs.
@@ -17,11 +23,10 @@ export function affectedPart(line: string): AffectedPart | undefined {
   if (line.includes(` ${BUILDS_TABLE} `)) return undefined;
   // Docker adds this rule when it starts.
   if (line.startsWith('add rule ip nat PREROUTING ')) return 'all';
+  if (line.includes(` rule ip ${TABLE} `)) return updatedChainOf(line) ? undefined : 'table';
   if (/^(add|insert|replace|create) rule |^# new generation/.test(line)) return undefined;
-  const [, family, table, chain] = /^delete rule (\S+) (\S+) (\S+)/.exec(line) ?? [];
-  if (table === TABLE && (family === 'bridge' || family === 'ip6')) return 'ports';
-  // Updates flush the other chains, and the check would not see their damage.
-  if (table === TABLE) return family === 'inet' || chain === 'forward' ? 'table' : undefined;
+  const [, family, table] = /^delete rule (\S+) (\S+)/.exec(line) ?? [];
+  if (table === TABLE) return family === 'inet' ? 'table' : 'ports';
   const [, deleted, name = '', flags = ''] = /^(Deleted )?\d+: ([^\s@:]+)\S*: <(.*?)>/.exec(line) ?? [];
   const isUp = deleted === undefined && flags.split(',').includes('UP');
   if (CONTAINER_LINK.test(name))

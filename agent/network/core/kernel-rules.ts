@@ -14,7 +14,7 @@ import { ALLOWED_MARK, hostObjects, networksOf, serviceObjects, TABLE } from './
 export class KernelRules {
   readonly #model: NetworkModel;
   readonly #firewall: HostFirewall;
-  readonly #table = new NftTable(`ip ${TABLE}`);
+  readonly table = new NftTable(`ip ${TABLE}`);
   #local: NetworkState | undefined;
   #localNetworks = new Set<string>();
   #forwards = new Map<string, NetworkState['portForwards']>();
@@ -29,7 +29,7 @@ export class KernelRules {
 
   /** A hash of the rules. It is the only element of the set `stamp`, which shows what the kernel has loaded. */
   get stamp(): string {
-    return toHex(xor64(this.#table.hash, hash64(this.#openPorts))).replace(/(.{8})(.{8})/, '0x$1 . 0x$2');
+    return toHex(xor64(this.table.hash, hash64(this.#openPorts))).replace(/(.{8})(.{8})/, '0x$1 . 0x$2');
   }
 
   /** Whether the second table, for IPv4 and IPv6, has rules. */
@@ -43,7 +43,7 @@ export class KernelRules {
       replaceTable(`ip ${TABLE}`, ''),
       `add set ip ${TABLE} stamp { type mark . mark; }`,
       `add element ip ${TABLE} stamp { ${this.stamp} }`,
-      ...this.#table.render(),
+      ...this.table.render(),
       replaceTable(`inet ${TABLE}`, this.#openPorts),
     ].join('\n');
   }
@@ -77,7 +77,7 @@ export class KernelRules {
       };
       owners.set(key, serviceObjects(this.#model.services.get(key) ?? NO_SERVICE, context));
     }
-    const commands = this.#table.replace(owners);
+    const commands = this.table.replace(owners);
     if (openPorts !== this.#openPorts) commands.push(replaceTable(`inet ${TABLE}`, this.#openPorts));
     if (commands.length === 0) return '';
     const restamp = `delete element ip ${TABLE} stamp { ${stamp} }\nadd element ip ${TABLE} stamp { ${this.stamp} }\n`;

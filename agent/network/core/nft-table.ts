@@ -53,12 +53,27 @@ export class NftTable {
     return this.#hash;
   }
 
+  hasChain(name: string): boolean {
+    return this.#byId.get(idOf(chain(name, []))).length > 0;
+  }
+
+  /** Checks whether each chain, set and map has the right size in the output of `nft list table`. nft rewords rules, so their text differs. */
+  hasSizeOf(listing: string): boolean {
+    const missing = new Map<string, number>();
+    for (const { kind, name, content } of this.#objects()) {
+      const size = kind === 'chain' ? content.split('\n').length : Number(kind === 'element');
+      missing.set(name, (missing.get(name) ?? 0) + size);
+    }
+    for (const [, kind, name = '', body = ''] of listing.matchAll(/^\t(\w+) (\S+) \{(.*?)^\t\}/gms)) {
+      const items = kind === 'chain' ? body.match(/^\t\t\w/gm) : /elements = \{[^}]*/.exec(body)?.[0].split(',');
+      if (missing.has(name)) missing.set(name, (missing.get(name) ?? 0) - (items?.length ?? 0));
+    }
+    return missing.values().every((count) => count === 0);
+  }
+
   /** Returns the commands that fill an empty table. */
   render(): string[] {
-    return this.#commands(
-      [],
-      this.#byId.keys().flatMap((id) => this.#winnerOf(id) ?? []),
-    );
+    return this.#commands([], this.#objects());
   }
 
   /** Replaces the objects of some owners. Returns the commands that do the same in the kernel, in one transaction. */
@@ -82,6 +97,10 @@ export class NftTable {
     ];
     for (const each of [...removed, ...added]) this.#hash = xor64(this.#hash, hash64(`${idOf(each)} ${each.content}`));
     return this.#commands(removed, added);
+  }
+
+  #objects(): NftObject[] {
+    return this.#byId.keys().flatMap((id) => this.#winnerOf(id) ?? []);
   }
 
   #winnerOf(id: string): NftObject | undefined {

@@ -1,7 +1,6 @@
 import type { Clock } from '../../lib/clock.ts';
 import type { Result } from '../../lib/controllers/controller.ts';
 import { backoffMs } from '../../lib/core/backoff.ts';
-import { type AffectedPart, affectedPart } from '../core/kernel-events.ts';
 import { followLines } from './run.ts';
 import type { TaskFailures } from './task-failures.ts';
 
@@ -25,23 +24,20 @@ export interface MonitorDeps {
   readonly failures: TaskFailures;
 }
 
-/** Calls `onChange` whenever firewall rules are deleted (`nft`), or interfaces, addresses or routes change (`ip`), until the monitor ends. */
+/** Calls `onLine` whenever firewall rules change (`nft`), or interfaces, addresses or routes change (`ip`), until the monitor ends. */
 export async function monitorKernel(
   program: keyof typeof MONITORS,
   { clock, failures }: MonitorDeps,
   signal: AbortSignal,
-  onChange: (part: AffectedPart) => void,
+  onLine: (line: string) => void,
 ): Promise<Result> {
   const task = `${program} monitor`;
   const renewal = new AbortController();
   let lines = 0;
   const ended = followLines(program, MONITORS[program], AbortSignal.any([signal, renewal.signal]), (line) => {
-    const part = affectedPart(line);
-    if (part !== undefined) onChange(part);
+    onLine(line);
     if (++lines >= LINES_MAX) renewal.abort();
   });
-  // Changes may have been missed while no monitor was running. If it cannot run at all, this amounts to polling.
-  onChange('all');
   const cancel = clock.after(STABLE_AFTER_MS, () => failures.clear(task));
   const error = await ended;
   cancel();

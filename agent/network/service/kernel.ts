@@ -43,11 +43,14 @@ export const listIfPresent = (...object: string[]): Promise<string> =>
     /No such file|does not exist/.test(String(error)) ? '' : Promise.reject(error),
   );
 
-export async function syncTable(ruleset: KernelRules, log: Log): Promise<void> {
-  const loaded = await listIfPresent('chain', 'ip', TABLE, 'forward');
+/** A thorough check lists the whole table, which is slow in a large mesh. */
+export async function syncTable(ruleset: KernelRules, log: Log, { isThorough = false } = {}): Promise<void> {
+  const isComplete = isThorough
+    ? ruleset.table.hasSizeOf(await listIfPresent('table', 'ip', TABLE))
+    : (await listIfPresent('chain', 'ip', TABLE, 'forward')).includes(LAST_RULE);
   const stamp = await listIfPresent('set', 'ip', TABLE, 'stamp');
   const openPorts = ruleset.hasOpenPorts ? await listIfPresent('table', 'inet', TABLE) : undefined;
-  if (loaded.includes(LAST_RULE) && stamp.includes(ruleset.stamp) && openPorts?.includes('dport') !== false) return;
+  if (isComplete && stamp.includes(ruleset.stamp) && openPorts?.includes('dport') !== false) return;
   log.info({}, 'restoring the nftables table');
   await loadTable(ruleset);
 }

@@ -109,14 +109,15 @@ export class NetworkService implements Dataplane {
       });
     const withState = (part: (rules: KernelRules) => Promise<void>) => () =>
       this.#inTurn(async () => this.#loaded.current && part(this.#loaded.current.rules));
+    const hasChain = (name: string) => this.#loaded.current?.rules.table.hasChain(name) ?? false;
     this.#repairs = new RepairSchedule(
-      { clock, failures: this.#failures, controllers: this.#controllers, hasLegacyIptables },
+      { clock, failures: this.#failures, controllers: this.#controllers, hasLegacyIptables, hasChain },
       {
         all: () => repair('all'),
         links: () => repair('links'),
         names: withState(() => this.#refresh()),
         bridge: withState(syncBridge),
-        table: withState((rules) => syncTable(rules, log)),
+        table: withState((rules) => syncTable(rules, log, { isThorough: true })),
         reload: withState(loadTable),
         ports: withState(() => this.#ports.repair()),
         iptables: withState(() => syncIptables(log)),

@@ -1,4 +1,5 @@
 import type { Controller, Controllers } from '../../lib/controllers/controller.ts';
+import { type AffectedPart, affectedPart, updatedChainOf } from '../core/kernel-events.ts';
 import { type MonitorDeps, monitorKernel } from './kernel-monitor.ts';
 
 const NAMES_EVERY_MS = 60_000;
@@ -16,25 +17,35 @@ type Repairs = Readonly<
   Record<'all' | 'links' | 'names' | 'bridge' | 'table' | 'reload' | 'ports' | 'iptables', () => Promise<void>>
 >;
 
-type Part = keyof Repairs;
+type Part = keyof Repairs | 'chains';
+
+interface RepairScheduleDeps extends MonitorDeps {
+  readonly controllers: Controllers;
+  readonly hasLegacyIptables: boolean;
+  /** Checks whether the table should have a chain. */
+  readonly hasChain: (name: string) => boolean;
+}
 
 const INTERVALS_MS: Partial<Record<Part, number>> = { names: NAMES_EVERY_MS, iptables: LEGACY_EVERY_MS };
 
 /** Decides when each part of the network is checked: after an event of the kernel, after a failure, and at the runtime's resync. */
 export class RepairSchedule {
   readonly #controller: Controller;
+  /** The chains that have lost a rule, and got none since. An update leaves only those that it has deleted. */
+  readonly #shortened = new Set<string>();
   #isRetrying = false;
 
-  constructor(
-    deps: MonitorDeps & { readonly controllers: Controllers; readonly hasLegacyIptables: boolean },
-    repairs: Repairs,
-  ) {
+  constructor(deps: RepairScheduleDeps, repairs: Repairs) {
     const { controllers, hasLegacyIptables } = deps;
     this.#controller = controllers.define({
       name: 'network-repair',
-      keys: (): Part[] => (hasLegacyIptables ? ['all', 'names', 'iptables'] : ['all', 'names']),
+      keys: (): Part[] => (hasLegacyIptables ? ['all', 'table', 'names', 'iptables'] : ['all', 'table', 'names']),
       retry: { firstMs: RETRY_FIRST_MS, maxMs: RETRY_MAX_MS },
       reconcile: async (part: Part) => {
+        if (part === 'chains') {
+          if (this.#shortened.values().some(deps.hasChain)) this.#controller.wake('table');
+          return this.#shortened.clear();
+        }
         if (part === 'all') this.#isRetrying = false;
         await repairs[part]().catch((error: unknown) => {
           // After a failure in one part, the full check retries and reports the problem.
@@ -48,11 +59,21 @@ export class RepairSchedule {
     controllers.define({
       name: 'kernel-monitors',
       keys: () => ['nft', 'ip'],
-      reconcile: (program: 'nft' | 'ip', signal) =>
-        monitorKernel(program, deps, signal, (part) => {
+      reconcile: (program: 'nft' | 'ip', signal) => {
+        const check = (part: AffectedPart | 'chains') => {
           if (program === 'ip' && part !== 'bridge') this.linksChanged();
           else this.#controller.wake(part, part === 'bridge' ? LINKS_SOON_MS : REPAIR_SOON_MS);
-        }),
+        };
+        // Changes may have been missed while no monitor was running. If it cannot run at all, this amounts to polling.
+        check('all');
+        if (program === 'nft') check('table');
+        return monitorKernel(program, deps, signal, (line) => {
+          const chain = updatedChainOf(line);
+          if (chain) this.#shortened[chain.isDeletion ? 'add' : 'delete'](chain.name);
+          const part = chain ? 'chains' : affectedPart(line);
+          if (part !== undefined) check(part);
+        });
+      },
     });
   }
 
@@ -62,7 +83,7 @@ export class RepairSchedule {
     this.#controller.wake('all', REPAIR_SOON_MS);
   }
 
-  /** Replaces the table later. Neither updates nor checks notice if another program has changed one of its rules or elements. */
+  /** Replaces the table later. Checks count its rules and elements, so they miss one that another program has replaced. */
   tableUpdated(): void {
     this.#controller.wake('reload', RELOAD_AFTER_MS);
   }

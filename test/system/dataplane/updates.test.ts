@@ -45,6 +45,7 @@ it('leaves nftables as a full load does, and state.json untouched', async () => 
     model.apply(update);
     await bed.outside.sh(`nft -f - <<'END'\n${new KernelRules(new NetworkModel(model.state())).script}END`);
     expect(await listed(host.namespace)).toEqual(await listed(bed.outside));
+    expect(new KernelRules(model).table.hasSizeOf(await host.namespace.sh('nft list table ip shoal'))).toBe(true);
   }
   expect(host.service.output()).not.toContain('restoring');
   expect(JSON.parse(readFileSync(join(host.directory, 'state.json'), 'utf8'))).toEqual(bed.stateOf(host));
@@ -69,6 +70,21 @@ it('asks for everything after a gap, a malformed update or a foreign table, and 
     .toBeUndefined();
   expect(await host.dataplane.lastState(signal)).toEqual(bed.stateOf(host));
   await bed.apply({ openPorts: [80] });
+});
+
+it.each([
+  ['flush chain ip shoal nat_prerouting', 'runs'],
+  ['insert rule ip shoal from_container accept', 'runs'],
+  ['flush chain ip shoal services_10_216_0_1', 'runs'],
+  ['flush map ip shoal services', 'is down'],
+])('repairs the table after "nft %s" while it %s', async (command, when) => {
+  await host.dataplane.update(await reset(), webAt('10.208.2.2'), signal);
+  const intact = await listed(host.namespace);
+  if (when === 'is down') await host.service.kill();
+  await host.namespace.sh(`nft ${command}`);
+  if (when === 'is down') host.startService();
+  await expect.poll(() => listed(host.namespace), PATIENTLY).toEqual(intact);
+  await host.status();
 });
 
 it('resumes its updates after a crash, unless an older release has saved a state since', async () => {
