@@ -44,7 +44,13 @@ export default defineConfig({
       level('cluster', { ...REAL_HOST_TIMEOUTS, ...SHARED_WORKERS, maxWorkers: 2, sequence: { groupOrder: 2 } }),
       level('apps', { testTimeout: 1_200_000, hookTimeout: 1_200_000, maxConcurrency: 4, sequence: { groupOrder: 3 } }),
       // In these two, each test builds on the one before it.
-      level('upgrade', { ...REAL_HOST_TIMEOUTS, testTimeout: 900_000, hookTimeout: 1_800_000, bail: 1 }),
+      level('upgrade', {
+        ...REAL_HOST_TIMEOUTS,
+        ...NATIVE_IMPORTS,
+        testTimeout: 900_000,
+        hookTimeout: 1_800_000,
+        bail: 1,
+      }),
       level('vm', { ...GUEST_TIMEOUTS, bail: 1 }),
     ],
   },

@@ -6,8 +6,8 @@ import { FakeGit } from '../../agent/builds/source/git-fake.ts';
 import type { CommandContext, CommandResult } from '../../agent/catalog/api.ts';
 import { FakeAcme } from '../../agent/certificates/acme-fake.ts';
 import { fakeSigner } from '../../agent/certificates/signer-fake.ts';
-import { assemble } from '../../agent/daemon/assemble.ts';
-import { retentionRules } from '../../agent/daemon/modules.ts';
+import { assemble, type Services } from '../../agent/daemon/assemble.ts';
+import { type Adapters, retentionRules } from '../../agent/daemon/modules.ts';
 import { FakeEngine } from '../../agent/docker/engine-fake.ts';
 import { memberRecords, networkSettingsRecord } from '../../agent/hosts/records.ts';
 import { FakeUpstream } from '../../agent/images/upstream/upstream-fake.ts';
@@ -55,7 +55,12 @@ const SETTLED_MS = 3_000;
 // Packing loads a library on first use. That takes real time, during which the virtual clock would run on.
 await Array.fromAsync(packContext(new Map()));
 
+/** Creates the agent of this or another version. */
+export type AgentBuild = (adapters: Adapters) => Services | Promise<Services>;
+
 export interface MemoryMeshOptions {
+  /** The agent that the hosts run until their first restart. */
+  readonly build?: AgentBuild;
   /** Receives the log of every agent. */
   readonly log?: Log;
   readonly hosts: number;
@@ -100,7 +105,7 @@ export class MemoryMesh {
   /** Turn this off only to write records that break the invariants, or in a benchmark. */
   checksInvariants = true;
   readonly #options: MemoryMeshOptions &
-    Required<Omit<MemoryMeshOptions, 'networkRange' | 'startsPartitioned' | 'log'>>;
+    Required<Omit<MemoryMeshOptions, 'networkRange' | 'startsPartitioned' | 'log' | 'build'>>;
   readonly #integrity = new ReferentialIntegrity();
   readonly #decode: DecodeHostRecord;
   /** The records that a prepared mesh starts with. */
@@ -176,8 +181,10 @@ export class MemoryMesh {
     else for (const { disk } of mesh.hosts) await storeRecords(disk, admission);
     // One after another, hundreds of hosts would take so long that the first replace the containers of the last.
     if (prepare !== undefined)
-      await mesh.settle(Promise.all(mesh.hosts.map(async ({ number }) => (await mesh.#assemble(number)).start())));
-    else for (const host of mesh.hosts) await mesh.restart(host.number);
+      await mesh.settle(
+        Promise.all(mesh.hosts.map(async ({ number }) => (await mesh.#assemble(number, options.build)).start())),
+      );
+    else for (const host of mesh.hosts) await mesh.restart(host.number, options.build);
     await mesh.advance(SETTLED_MS);
     return mesh;
   }
@@ -232,11 +239,11 @@ export class MemoryMesh {
   }
 
   /** Starts the agent of a host again. */
-  async restart(number: number, build = assemble): Promise<void> {
+  async restart(number: number, build: AgentBuild = assemble): Promise<void> {
     await this.settle((await this.#assemble(number, build)).start());
   }
 
-  async #assemble(number: number, build = assemble) {
+  async #assemble(number: number, build: AgentBuild = assemble) {
     const host = this.host(number);
     const { latencyMs } = this.#options;
     const process = new AgentProcess(this.clock);
@@ -254,7 +261,7 @@ export class MemoryMesh {
     merge(disk.catalog, this.#prepared ?? [], clock.nowMs(), 'disk');
     const links = process.transport(transport, latencyMs, host.traffic);
     const send: typeof links.send = (to, message) => links.send(to, withWholeRecord(message, disk.hosts));
-    const services = build({
+    const services = await build({
       meshId,
       name: host.name,
       agentVersion: 'test',

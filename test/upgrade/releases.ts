@@ -16,19 +16,25 @@ export const CURRENT_VERSION = '999.0.0';
 const pack = (checkout: string, version: string, out: string) =>
   run(join(checkout, 'scripts/package'), ['--fast', '--target', 'linux-x64', '--version', version, '--out', out]);
 
+/** Writes the sources of the last release into an empty folder. */
+export async function checkOutReleased(checkout: string): Promise<void> {
+  const { version, commit } = RELEASED;
+  await run('git', ['-C', ROOT, 'cat-file', '-e', commit]).catch((cause: unknown) => {
+    throw new Error(`this checkout lacks commit ${commit} (${version}). Run "git fetch --unshallow"`, { cause });
+  });
+  await run('git', ['clone', '--quiet', '--shared', '--no-checkout', ROOT, checkout]);
+  await run('git', ['-C', checkout, 'checkout', '--quiet', commit]);
+}
+
 /** Builds the last release from its commit, with its own dependencies and scripts. The result is cached. */
 async function buildReleased(): Promise<string> {
   const { version, commit } = RELEASED;
   const cached = join(CACHE, `release-${commit}`);
   if (existsSync(cached)) return cached;
-  await run('git', ['-C', ROOT, 'cat-file', '-e', commit]).catch((cause: unknown) => {
-    throw new Error(`this checkout lacks commit ${commit} (${version}). Run "git fetch --unshallow"`, { cause });
-  });
   await mkdir(CACHE, { recursive: true });
   await using work = await mkdtempDisposable(join(CACHE, 'work-release-'));
   const [checkout, out] = [join(work.path, 'checkout'), join(work.path, 'out')];
-  await run('git', ['clone', '--quiet', '--shared', '--no-checkout', ROOT, checkout]);
-  await run('git', ['-C', checkout, 'checkout', '--quiet', commit]);
+  await checkOutReleased(checkout);
   await run(join(checkout, 'scripts/install.d/npm-ci'), [checkout]);
   await pack(checkout, version, out);
   await rename(out, cached);
