@@ -46,7 +46,7 @@ export interface CatalogModuleDeps extends MeshServices, Pick<CommandRunnerDeps,
 /** Creates the typed catalog and the path that commands take to their stewards. */
 export function createCatalogModule(deps: CatalogModuleDeps) {
   const { mesh, meshEvents, transport, clock, log, membership } = deps;
-  const catalog = new LocalCatalog(deps);
+  const catalog = new LocalCatalog({ ...deps, clock: mesh.catalogClock });
   const watchers = new Watchers(clock, log);
   const isEvicted = () => membership().isEvicted(transport.hostId);
   /** Whether this member's catalog is recent enough to make decisions. */

@@ -19,7 +19,7 @@ import { createRecordValidator, type RecordValidator } from './record-validator.
 export interface LocalCatalogDeps {
   readonly mesh: Pick<MeshService, 'state' | 'commit'>;
   readonly recordKinds: readonly AnyRecordKind[];
-  readonly clock: Clock;
+  readonly clock: Pick<Clock, 'nowMs'>;
   readonly log: Log;
 }
 

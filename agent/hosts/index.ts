@@ -15,6 +15,7 @@ import { hostCommands } from './commands.ts';
 import { controllerMetrics, serveControllerChecks } from './controller-health.ts';
 import { createHostsApi, type HostsApiDeps } from './create-api.ts';
 import { createControllers } from './create-controllers.ts';
+import { defineClockCheck } from './define-clock-check.ts';
 import { FeatureGate } from './feature-gate.ts';
 import { HostChanges } from './host-changes.ts';
 import { HostLoss } from './host-loss.ts';
@@ -81,6 +82,7 @@ export function createHostsModule(base: HostsModuleDeps) {
   const tokens = new TokenIssuer({ ...deps, addresses: () => transport.addresses() });
   const controllers = createControllers({ ...deps, hostChanges });
   const api = createHostsApi(deps, serveControllerChecks(controllers, deps.calls, view));
+  const checkClock = defineClockCheck(controllers, deps);
   recordMeshTimeline({ ...deps, hostChanges });
 
   runner.handle('token.create', (command, context) => tokens.create(command, context));
@@ -120,7 +122,7 @@ export function createHostsModule(base: HostsModuleDeps) {
       ...controllerMetrics(controllers),
       gauge('shoal_members', 'Members by status, as seen by this member', membersByStatus, ['status']),
     ],
-    start: () => features.publish(),
+    start: () => checkClock().then(() => features.publish()),
     async init() {
       features.checkAgent(base.name, FEATURES);
       hostChanges.applyMembers();

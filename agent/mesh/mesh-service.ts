@@ -3,6 +3,7 @@ import type { HostRecord, Liveness } from '../../protocol/schemas/host.ts';
 import type { Clock } from '../lib/clock.ts';
 import { assertNever } from '../lib/core/context.ts';
 import type { Log } from '../lib/log.ts';
+import { CatalogClock } from './catalog-clock.ts';
 import { applyPatch, createPatch } from './codec/host-patch.ts';
 import type { MeshEffect, MeshEvent } from './core/events.ts';
 import { hostRecordsIn, withoutInvalid } from './core/host-records-in.ts';
@@ -77,6 +78,7 @@ const DUPLICATE_REPORT_MS = 3_600_000;
 /** Feeds the pure mesh core with messages, link changes and ticks, and applies its effects. */
 export class MeshService implements LivenessView {
   readonly state: MeshState;
+  readonly catalogClock: CatalogClock;
   /** The number of received records that were rejected since startup. */
   readonly refused = { quarantined: 0, forged: 0 };
   readonly #deps: MeshServiceDeps;
@@ -109,6 +111,7 @@ export class MeshService implements LivenessView {
     this.#deps = deps;
     this.#log = deps.log.child({ part: 'mesh' });
     this.#version = { incarnation: disk.startIncarnation, sequence: 0 };
+    this.catalogClock = new CatalogClock(deps.clock, disk.catalog.clock);
     this.state = createMesh({
       self: identity.hostId,
       startIncarnation: disk.startIncarnation,
@@ -222,7 +225,7 @@ export class MeshService implements LivenessView {
 
   step(event: MeshEvent): void {
     const { clock } = this.#deps;
-    const effects = meshStep(this.state, event, { nowMs: clock.nowMs(), rng: () => clock.random() });
+    const effects = meshStep(this.state, event, { nowMs: this.catalogClock.nowMs(), rng: () => clock.random() });
     for (const effect of effects) this.#apply(effect);
   }
 

@@ -6,8 +6,7 @@ import { RecordIndex } from '../catalog/record-index.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import type { Result } from '../lib/controllers/controller.ts';
 import { nowSinceMs } from '../lib/elapsed.ts';
-import { readOperation } from '../operations/core/lifecycle.ts';
-import { runningOperationOf, superseding } from './core/stacks.ts';
+import { runningOperationOf, superseding, timeToLiveMs } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { Execution, Interrupted } from './execution.ts';
 import { performPhase } from './phases.ts';
@@ -82,9 +81,7 @@ async function cleanUp(deps: StacksDeps, group: string, signal: AbortSignal): Pr
   }
   const stack = records.get(key);
   if (stack?.expiresAt === undefined) return;
-  // The command checks the wall clock too, so a step back postpones the removal.
-  const setAt = readOperation(records, stack.operationId)?.createdAt ?? stack.createdAt;
-  const leftMs = Date.parse(stack.expiresAt) - Math.min(clock.nowMs(), nowSinceMs(clock, setAt));
+  const leftMs = timeToLiveMs(records, stack, (start) => nowSinceMs(clock, start));
   if (leftMs > 0 || !hasHalf(deps)) return { requeueAfterMs: Math.max(leftMs, RETRY_MS) };
   await runner.run({ kind: 'stack.delete', group, isExpiry: true }, { actor: { id: 'shoal', role: 'admin' }, signal });
 }

@@ -10,6 +10,7 @@ export const calls = {
   'calls.builds.read-log': 'reading the build log',
   'calls.builds.store-log': 'storing the build log',
   'calls.catalog.store': 'storing a copy of the change',
+  'calls.clock.compare': 'reading its clock',
   'calls.command': 'applying the change',
   'calls.command.relay': 'forwarding the change',
   'calls.controllers.failures': 'listing its failing controllers',

@@ -6,6 +6,8 @@ export const hosts = {
   'hosts.no-longer-member': 'Host {host} is no longer a member of the mesh.',
   'hosts.engine-unreachable': 'The Docker engine on {host} is not responding.',
   'hosts.view-incomplete': '{host} has not yet received the container lists of all hosts. Try again shortly.',
+  'hosts.clock-skewed':
+    'Its clock differs from the other hosts by {minutes} minutes, so schedules and expiry times can be wrong. Synchronize the clocks, for example with "timedatectl set-ntp true".',
   'hosts.controller-failed': 'The controller {controller} keeps failing on {host}: {reason}',
   'hosts.controller-recovered': 'The controller {controller} no longer fails on {host}',
   'hosts.not-ready-evicted': 'This host was evicted from the mesh.',

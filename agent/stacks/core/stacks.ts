@@ -16,6 +16,7 @@ import {
   beginOperation,
   endOperation,
   operationWrite,
+  readOperation,
   requestCancel,
   supersedeOperation,
 } from '../../operations/core/lifecycle.ts';
@@ -100,7 +101,8 @@ export function deleteStack(
   const stack = view.get(key);
   if (stack === undefined || (stack.isRemoved && !volumes && !isExpiry))
     return refuse('not-found', msg('stacks.not-found', { stack: group }));
-  if (isExpiry && !isExpired(stack, context.nowMs)) return refuse('conflict', msg('stacks.changed', { stack: group }));
+  if (isExpiry && !(timeToLiveMs(view, stack, context.nowSinceMs ?? (() => context.nowMs)) <= 0))
+    return refuse('conflict', msg('stacks.changed', { stack: group }));
   const { expiresAt: _expiry, temporarySince, ...kept } = stack;
   const volumesSince = isExpiry ? temporarySince : volumes ? EPOCH : undefined;
   const running = runningOperationOf(view, stack);
@@ -123,7 +125,9 @@ export function deleteStack(
 export const superseding = (running: StackOperationRecord, nowMs: number): Write =>
   supersedeOperation(running, msg('stacks.superseded'), nowMs);
 
-const isExpired = ({ expiresAt = '' }: StackRecord, nowMs: number): boolean => Date.parse(expiresAt) <= nowMs;
+/** Returns the time until a stack expires, or NaN if it never does. Steps of the clock since its last operation do not count. */
+export const timeToLiveMs = (view: CatalogView, stack: StackRecord, nowSinceMs: (start: string) => number): number =>
+  Date.parse(stack.expiresAt ?? '') - nowSinceMs((readOperation(view, stack.operationId) ?? stack).createdAt);
 
 export function cancelOperation(
   { group, operationId: id }: CommandOf<'stack-operation.cancel'>,

@@ -1,9 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { hostIntentRecords, restartRecords } from '../../../agent/hosts/records.ts';
+import { stackRecords } from '../../../agent/stacks/records.ts';
 import { releaseLimits } from '../../../protocol/schemas/release.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, drain, onEngines, onMesh } from '../framework/agent-scenario.ts';
 import { onHost, powerOff, reached, roles, runOf } from '../jobs/job-scenario.ts';
+
+// A deploy loads these on first use. That takes real time, during which the virtual clock would run on.
+for (const name of ['load-project', 'map-project', 'memory-files'])
+  await import(`../../../protocol/compose/${name}.ts`);
 
 const three = { hosts: 3, latencyMs: 2 };
 const LIMIT_MS = 30_000;
@@ -76,8 +81,18 @@ describe.each([
     });
   });
 
-  // The others reject the writes of a steward whose clock is that far ahead, so it cannot record the outcomes below.
-  if (where === 'the steward' && hours > 0) return;
+  it('does not move the expiry of a stack', async () => {
+    await onMesh(three, async (mesh) => {
+      const { number, platform } = mesh.host(mesh.stewardOf(stackRecords.key('shop')));
+      const compose = { files: { 'compose.yaml': 'services: { web: { image: "test:1" } }' } };
+      const context = { actor: { id: 'admin', role: 'admin' as const }, signal: new AbortController().signal };
+      await mesh.run(
+        1,
+        await mesh.settle(platform.stacks.deployCommand('shop', { compose, ttlMs: LIMIT_MS }, context)),
+      );
+      await expectFullWait(mesh, number, () => onEngines(mesh, 'web').length === 0);
+    });
+  });
 
   it('does not move the deadline of a rollout', async () => {
     await onMesh(three, async (mesh) => {

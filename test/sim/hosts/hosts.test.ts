@@ -326,11 +326,17 @@ describe('a skewed clock', () => {
     });
   });
 
-  it('that is too far ahead fails writes with a clear error, because other members reject them', async () => {
+  it('that is too far ahead fails writes with a clear error, for the records that its host wrote before it reached a member', async () => {
     await onMesh(three, async (mesh) => {
-      mesh.host(2).skewMs = 20 * 60_000;
       const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
       const group = names.find((name) => mesh.stewardOf(`groups/${name}`) === 2) ?? '';
+      mesh.kill(2);
+      mesh.partition([2], [1, 3]);
+      mesh.host(2).skewMs = 20 * 60_000;
+      await mesh.restart(2);
+      await mesh.run(2, { kind: 'group.put', group });
+      mesh.heal();
+      await mesh.advance(5_000);
       const refusal = { code: 'not-replicated', message: expect.stringMatching(/clock/) };
       await expect(mesh.run(1, { kind: 'group.put', group })).rejects.toMatchObject(refusal);
     });

@@ -49,9 +49,11 @@ export function draft(
     if (!canWrite(state, write.key, write.value)) {
       return { ok: false, reason: 'full', key: write.key, actual };
     }
+    const hlc = (write.isFollowUp ? followUp(actual, author) : undefined) ?? tick(state.clock, nowMs, author);
     const record: CatalogRecord = {
       key: write.key,
-      hlc: followUp(write, actual, author) ?? tick(state.clock, nowMs, author),
+      // If the logical clock was set back, the write must still not lose against the version that it replaces.
+      hlc: before === undefined || hlc > before.hlc ? hlc : (followUp(before.hlc, author) ?? hlc),
       author,
       deleted: write.value === undefined,
       value: write.value ?? '',
@@ -64,7 +66,7 @@ export function draft(
   return { ok: true, records: [...drafted.values()] };
 }
 
-function followUp({ isFollowUp = false }: CatalogWrite, live: Hlc | undefined, author: HostId): Hlc | undefined {
-  const stamp = isFollowUp && live !== undefined ? parseHlc(live) : undefined;
+function followUp(hlc: Hlc | undefined, author: HostId): Hlc | undefined {
+  const stamp = parseHlc(hlc ?? '');
   return stamp && following(stamp, author);
 }

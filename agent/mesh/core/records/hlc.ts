@@ -3,11 +3,13 @@ import { limits } from '../../../../protocol/limits.ts';
 import { compareText } from '../../../lib/core/order.ts';
 import type { Hlc } from './record.ts';
 
-/** A hybrid logical clock: the latest timestamp that this member issued or saw. It never goes backwards. */
+/** A hybrid logical clock: the latest timestamp that this member issued or saw. Only `CatalogClock` ever sets it back. */
 export interface HlcClock {
   /** Milliseconds since the Unix epoch. */
   ms: number;
   counter: number;
+  /** The time before the wall clock was set back. Other members keep writing with it until they are set back too. */
+  latestWallMs?: number;
 }
 
 export interface HlcParts {
@@ -76,7 +78,8 @@ export function receive(
   nowMs: number,
 ): { readonly ok: true } | { readonly ok: false; readonly reason: 'from-the-future' } {
   if (!isAfter(stamp, clock)) return { ok: true };
-  if (stamp.ms > Math.max(nowMs + limits.clockAheadMs, clock.ms)) return { ok: false, reason: 'from-the-future' };
+  const limitMs = Math.max(nowMs, clock.latestWallMs ?? nowMs) + limits.clockAheadMs;
+  if (stamp.ms > Math.max(limitMs, clock.ms)) return { ok: false, reason: 'from-the-future' };
   advance(clock, stamp);
   return { ok: true };
 }

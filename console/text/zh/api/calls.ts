@@ -11,6 +11,7 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.builds.read-log': '读取构建日志',
   'calls.builds.store-log': '保存构建日志',
   'calls.catalog.store': '保存变更副本',
+  'calls.clock.compare': '读取时钟',
   'calls.command': '应用变更',
   'calls.command.relay': '转发变更',
   'calls.controllers.failures': '列出失败的控制器',

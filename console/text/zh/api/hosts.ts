@@ -7,6 +7,8 @@ export const hosts: Record<keyof typeof english, string> = {
   'hosts.no-longer-member': '主机 {host} 已不再是网格成员。',
   'hosts.engine-unreachable': '{host} 上的 Docker 引擎无响应。',
   'hosts.view-incomplete': '{host} 尚未收到所有主机的容器列表。请稍后重试。',
+  'hosts.clock-skewed':
+    '它的时钟与其他主机相差 {minutes} 分钟，定时任务和过期时间可能不准确。请同步时钟，例如运行 "timedatectl set-ntp true"。',
   'hosts.controller-failed': '{host} 上的控制器 {controller} 持续失败：{reason}',
   'hosts.controller-recovered': '{host} 上的控制器 {controller} 已不再失败',
   'hosts.not-ready-evicted': '此主机已被逐出网格。',
