@@ -63,12 +63,12 @@ export class PortBinder {
     this.#stopped.abort();
   }
 
-  /** Registers a container that may be running already. */
+  /** Registers a container. It is bound after its start, or after `observe` has seen that it runs already. */
   add(identity: ContainerIdentity, address: string): void {
+    if (!this.#hasHadPorts) this.#controller.wake();
     this.#hasHadPorts = true;
     if (!this.#ports.has(identity.containerId))
       this.#ports.set(identity.containerId, { identity, address, phase: 'pending' });
-    this.#controller.wake();
   }
 
   remove(containerId: ContainerId): void {

@@ -31,6 +31,8 @@ export function affectedPart(line: string): AffectedPart | undefined {
   const isUp = deleted === undefined && flags.split(',').includes('UP');
   if (CONTAINER_LINK.test(name))
     return isUp && line.includes(` master ${BRIDGE} `) && line.includes(' hairpin off') ? 'bridge' : undefined;
+  // Docker's other bridges gain and lose their carrier with their containers. A new one also announces its address.
+  if (/^(docker0|br-[0-9a-f]{12})$/.test(name)) return undefined;
   if (name !== BRIDGE || !isUp) return 'all';
   return line.includes(' nf_call_iptables 1 nf_call_ip6tables 1') ? undefined : 'bridge';
 }

@@ -12,6 +12,8 @@ it.each([
   [`2: ${BRIDGE}    inet 10.9.0.1/24 scope global`, 'all'],
   [`Deleted 2: ${BRIDGE}: <BROADCAST,UP> mtu 1500`, 'all'],
   [`5: ${TUNNEL}: <POINTOPOINT,UP> mtu 1200`, 'all'],
+  ['3: br-0123456789ab: <BROADCAST,UP,LOWER_UP> mtu 1500 state UP', undefined],
+  ['3: br-0123456789ab    inet 172.18.0.1/16 scope global', 'all'],
   ['Deleted blackhole 10.9.0.0/16 proto 211', 'all'],
   ['delete rule ip shoal forward handle 2', 'table'],
   ['delete rule ip shoal services_10_9_0_1 handle 2', undefined],
