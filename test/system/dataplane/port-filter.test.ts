@@ -131,7 +131,7 @@ it('the filter is restored without the agent, also after a restart of the servic
   expect(await breaches(hostile)).toEqual([]);
 });
 
-it('a container that has exited before it is bound holds nobody up', async () => {
+it('a container that has exited before it is bound delays no other container', async () => {
   await host.dataplane.bindPorts([{ ...peer.link, address: '10.208.1.9', namespacePath: '/run/gone' }], [], signal);
   const late = await attach('late', 5, 'a');
   await bed.apply();
