@@ -8,7 +8,7 @@ export const logs = {
   'logs.container-gone': 'The container is no longer on this host.',
   'logs.request-cancelled': 'The log request was cancelled.',
   'logs.read-failed': 'Cannot read the log because of an unexpected error.',
-  'logs.connection-lost': 'The connection to the host was lost.',
+  'logs.connection-lost': 'The connection to the host or to its Docker engine was lost. Check it with `shoal doctor`.',
   'logs.invalid-stream': 'Cannot read the log because the host sent invalid data.',
   'logs.last-output-expired': 'The last output of the container is no longer available.',
   'logs.no-last-output': 'No logs of removed containers were found. They are kept for at most one hour.',

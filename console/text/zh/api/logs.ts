@@ -7,7 +7,7 @@ export const logs: Record<keyof typeof english, string> = {
   'logs.container-gone': '该容器已不在此主机上。',
   'logs.request-cancelled': '日志请求已取消。',
   'logs.read-failed': '发生意外错误，无法读取日志。',
-  'logs.connection-lost': '与该主机的连接已断开。',
+  'logs.connection-lost': '与该主机或其 Docker 引擎的连接已断开。请用 `shoal doctor` 检查。',
   'logs.invalid-stream': '主机发送了无效数据，无法读取日志。',
   'logs.last-output-expired': '该容器最后的输出已不再保留。',
   'logs.no-last-output': '未找到已移除容器的日志。这些日志最多保留一小时。',
