@@ -22,7 +22,7 @@ type ClockCheckDeps = MeshServices & { readonly calls: Calls; readonly view: Mes
 export function defineClockCheck(controllers: Controllers, { mesh, calls, view }: ClockCheckDeps) {
   const read = () => mesh.catalogClock.read();
 
-  /** Returns false if it could reach nobody. */
+  /** Returns false if no peer could be reached. */
   async function compare(hostIds: readonly HostId[], signal?: AbortSignal): Promise<boolean> {
     const peers = hostIds.filter((id) => id !== calls.hostId).slice(0, PEERS_ASKED);
     const results = await Promise.allSettled(peers.map((id) => calls.call(id, compareCall, read(), { signal })));

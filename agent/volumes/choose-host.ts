@@ -102,8 +102,8 @@ export async function chooseHost(
   const [best] = candidates;
   if (best === undefined) throw new ShoalError('not-found', msg('volumes.no-host', { host: wanted ?? '' }));
   const fit = await firstFit(context, group, name, candidates, signal);
-  const patience = canBeSlow ? { canBeSlow } : { waitMs: REQUEST_BID_WAIT_MS };
+  const bidWait = canBeSlow ? { canBeSlow } : { waitMs: REQUEST_BID_WAIT_MS };
   if (fit === undefined)
-    await checkTarget(context, group, linkedVolumes(context.records, group, name), best, signal, patience);
+    await checkTarget(context, group, linkedVolumes(context.records, group, name), best, signal, bidWait);
   return fit ?? best;
 }
