@@ -9,11 +9,20 @@ export const GRACEFUL_SHUTDOWN = 'graceful-shutdown';
 /** The feature of the controls between teams: allow-lists, narrow grants, second factors, immutable tags and the release key. */
 export const HARDENING = 'hardening';
 
+/** The feature of stored stack sources, overrides, git stacks, previews, release commands and generated Dockerfiles. */
+export const STACK_SOURCES = 'stack-sources';
+
 /**
  * The features of this build: additions to commands and records since the first release that an older agent would misread.
  * Never remove or rename one. See "Change a format" in CONTRIBUTING.md.
  */
-export const FEATURES: readonly string[] = ['route-policies', COMPOSE_PARITY, GRACEFUL_SHUTDOWN, HARDENING];
+export const FEATURES: readonly string[] = [
+  'route-policies',
+  COMPOSE_PARITY,
+  GRACEFUL_SHUTDOWN,
+  HARDENING,
+  STACK_SOURCES,
+];
 
 const PREFIX = 'Requires the feature ';
 
