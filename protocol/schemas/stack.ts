@@ -6,6 +6,7 @@ import { ServiceChange } from './operation.ts';
 import { command, requestBody } from './request.ts';
 import { RolloutPolicy } from './rollout.ts';
 import { ComposeSource, StackDocument, StackNotice } from './stack-document.ts';
+import { acceptedRisks, StackReview } from './stack-review.ts';
 
 const ttlMs = Type.Optional(
   Type.Integer({
@@ -39,6 +40,7 @@ export const StackRequest = requestBody(
     ),
     ttlMs,
     healthyDeadlineMs,
+    acceptedRisks,
   },
   'Give either `compose`, or the `document` that `shoal stack config --json` prints.',
 );
@@ -67,6 +69,7 @@ export const StackPlan = Type.Object(
     /** The volumes whose `seed` needs a snapshot, because they are new or their directory has changed. */
     seeds: Type.Array(AppName),
     notices: Type.Array(StackNotice),
+    ...StackReview.properties,
   },
   { $id: 'StackPlan' },
 );
