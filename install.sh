@@ -110,11 +110,20 @@ change() { # WHAT
   say "- $1"
 }
 
+once() { # NAME VALUE
+  case $GIVEN in
+    *"<$1=$2>"*) ;;
+    *"<$1="*) usage_error "$1 is given twice, with different values" ;;
+  esac
+  GIVEN="$GIVEN<$1=$2>"
+}
+
 parse() {
-  ACTION=install JOIN=no REJOIN=no RESTORE='' RELEASE_KEY='' ALLOW_UNVERIFIED=no PURGE=no YES=no DRY_RUN=no
+  ACTION=install JOIN=no REJOIN=no RESTORE='' RELEASE_KEY='' ALLOW_UNVERIFIED=no PURGE=no YES=no DRY_RUN=no GIVEN=''
   while [ $# -gt 0 ]; do
+    case $1 in --*=*) once "${1%%=*}" "${1#*=}" ;; esac
     case $1 in
-      install | upgrade | uninstall) ACTION=$1 ;;
+      install | upgrade | uninstall) once 'the action' "$1" && ACTION=$1 ;;
       --join) JOIN=yes ;;
       --rejoin) REJOIN=yes ;;
       --restore=*) RESTORE=${1#*=} ;;
@@ -128,6 +137,7 @@ parse() {
       --network-range=*) SHOAL_NETWORK_RANGE=${1#*=} ;;
       --advertise | --name | --network-range | --restore | --release-key)
         [ $# -gt 1 ] || usage_error "$1 needs a value"
+        once "$1" "$2"
         case $1 in
           --advertise) SHOAL_ADVERTISE=$2 ;;
           --restore) RESTORE=$2 ;;

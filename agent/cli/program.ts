@@ -3,6 +3,7 @@ import { exitCodes } from '../../protocol/errors.ts';
 import type { Handle } from './command-module.ts';
 import { commandModules } from './commands/index.ts';
 import { option } from './flags/option.ts';
+import { refuseRepeatedFlags } from './flags/repeated-flags.ts';
 import { addTeamFlags } from './flags/team.ts';
 import { commandsByTask, shortHelp } from './help.ts';
 import type { Io } from './io.ts';
@@ -57,6 +58,7 @@ export function buildProgram(io: Pick<Io, 'out' | 'err'>, handle: Handle): Comma
   addTeamFlags(program);
   addVerbAliases(program);
   addHelp(program, io.out);
+  refuseRepeatedFlags(program);
   return program;
 }
 

@@ -15,6 +15,7 @@ export async function cliReference(): Promise<readonly Generated[]> {
     'Commands print data to stdout and status messages to stderr. Every command supports `--json`.',
     '`node` is an alias of `host`, `list` of `ls`, `remove` and `delete` of `rm`, and `inspect` of `show`.',
     'Sizes are binary and can be written as `64m`, `64Mi` or `64MiB`. Durations are written as `90s`, `1h30m` or `7d`.',
+    'A flag can have several values only if it is marked as repeatable. Two values for any other flag, or for one key, are an error.',
     '',
     '## Global options',
     '',

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { errors, exitCodes, ShoalError } from '../../../protocol/errors.ts';
 import { CliError, nextStep, usageError } from '../cli-error.ts';
 import type { CommandModule, Handle } from '../command-module.ts';
+import { repetitionCheck } from '../flags/repeated-flags.ts';
 import type { Io } from '../io.ts';
 import { readText } from '../local-file.ts';
 import { readReleaseKey } from '../release-signature.ts';
@@ -81,7 +82,14 @@ export async function runAgentCommand(args: readonly string[], io: Io): Promise<
   // one, for example after a peer has closed its only connection.
   using _keepAlive = setInterval(() => {}, 3_600_000);
   try {
-    const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true });
+    const { values, positionals, tokens } = parseArgs({
+      args: [...args],
+      options,
+      allowPositionals: true,
+      tokens: true,
+    });
+    const checkRepetition = repetitionCheck();
+    for (const token of tokens) if (token.kind === 'option') checkRepetition(`--${token.name}`, token.value);
     const [subcommand, ...rest] = positionals;
     if (values.help === true || subcommand === undefined || rest.length > 0) {
       io.out.write(`${HELP}\n`);

@@ -4,6 +4,7 @@ import type { Host } from '../../../protocol/schemas/host.ts';
 import { usageError, withNext } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
+import { repetitionCheck } from '../flags/repeated-flags.ts';
 import { parsePair } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { count, formatAge, formatBytes, formatCpu } from '../view/format.ts';
@@ -122,7 +123,10 @@ async function labelHost(session: Session, _flags: object, args: readonly string
   const [name, ...changes] = args;
   const api = await session.api();
   const host = await getHost(api, name ?? '');
-  const labels = Object.fromEntries(changes.map((change) => labelChange(host, change)));
+  const pairs = changes.map((change) => labelChange(host, change));
+  const checkRepetition = repetitionCheck();
+  for (const [key, value] of pairs) checkRepetition(`the label ${key}`, value);
+  const labels = Object.fromEntries(pairs);
   const body = await api.call('changeHost', { params: { host: host.id }, body: { labels } });
   session.done(`labels of ${host.name} updated`, body);
 }

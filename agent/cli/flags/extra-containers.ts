@@ -7,6 +7,7 @@ import { forFlag, usageError } from '../cli-error.ts';
 import { flagNameOf } from '../parse/container-options.ts';
 import { type DraftSpec, type SpecFlags, type SpecSources, specFromFlags } from '../parse/spec.ts';
 import { repeatable } from './option.ts';
+import { refuseRepeatedFlags } from './repeated-flags.ts';
 
 /** The flags that add and remove sidecars and init containers. */
 export interface ExtraFlags {
@@ -89,6 +90,7 @@ function parseExtra(text: string, mainFlags: readonly Option[], sources: SpecSou
   const parser = new Command().argument('[words...]').passThroughOptions().helpOption(false).exitOverride();
   parser.configureOutput({ writeErr: () => {} });
   for (const flag of mainFlags) if (OWN_FLAGS.has(flag.attributeName())) parser.addOption(flag);
+  refuseRepeatedFlags(parser);
   try {
     parser.parse(args, { from: 'user' });
   } catch (error) {

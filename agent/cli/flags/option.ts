@@ -4,7 +4,10 @@ import type { Io } from '../io.ts';
 
 /** Throws a usage error if a flag's text is invalid. */
 type Check = (text: string, env: Io['env']) => unknown;
-const checks = new WeakMap<Option, Check>();
+/** Has an entry for every repeatable flag. */
+const checks = new WeakMap<Option, Check | undefined>();
+
+export const isRepeatable = (flag: Option): boolean => checks.has(flag);
 
 /** Creates a flag whose value is converted by `parse`. Errors name the flag. */
 export function option<T>(flags: string, description: string, parse: (text: string) => T): Option {
@@ -38,6 +41,6 @@ export function deferFlagErrors(command: Command, env: Io['env']): () => void {
 /** Creates a flag that can be given several times. Its value is the list of texts. {@link deferFlagErrors} runs `check` on each. */
 export function repeatable(flags: string, description: string, check?: Check): Option {
   const flag = new Option(flags, `${description} (repeatable)`);
-  if (check !== undefined) checks.set(flag, check);
+  checks.set(flag, check);
   return flag.argParser((value, previous: readonly string[] = []) => [...previous, value]);
 }

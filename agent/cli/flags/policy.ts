@@ -1,4 +1,4 @@
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { formatMessage } from '../../../protocol/messages/message.ts';
 import { readUser } from '../../../protocol/policy-settings.ts';
 import type { BasicAuthUser, RoutePolicy } from '../../../protocol/schemas/route-policy.ts';
@@ -9,6 +9,7 @@ import { readText } from '../local-file.ts';
 import { applyPolicyFlags, type ListFlag, type RuleFlags, ruleFlagNames } from '../parse/policy.ts';
 import type { Session } from '../session.ts';
 import { repeatable } from './option.ts';
+import { repetitionCheck } from './repeated-flags.ts';
 
 export interface PolicyFlags extends RuleFlags {
   readonly passwordStdin?: boolean;
@@ -20,7 +21,7 @@ const FILE_MAX_BYTES = 16 * 1024;
 
 /** Adds a flag that appends to a list, and its `--no-` form. Given both in this order, the list is replaced. */
 function addListFlag(command: Command, name: string, value: string, adds: string, clears: string): void {
-  const flag = new Option(`--${name} <${value}>`, `${adds} (repeatable)`);
+  const flag = repeatable(`--${name} <${value}>`, adds);
   command
     .addOption(flag.argParser((text, previous: ListFlag = []) => [...(previous || [false]), text]))
     .option(`--no-${name}`, clears);
@@ -99,9 +100,11 @@ async function readPasswords(session: Session, { basicAuth, passwordStdin }: Pol
   if (lines !== undefined && lines.length !== names.length)
     throw usageError(`--password-stdin needs one line for each --basic-auth: ${names.length}, not ${lines.length}`);
   const users: BasicAuthUser[] = [];
+  const checkRepetition = repetitionCheck();
   for (const [index, name] of names.entries()) {
     const password = lines?.[index] ?? (await askPassword(session, name));
     if (password === '') throw usageError(`the password of ${name} is empty`);
+    checkRepetition(`--basic-auth ${name}`, password);
     users.push({ name, password });
   }
   return users;

@@ -39,6 +39,15 @@ function machineWith(fakes: readonly string[], files: Record<string, string> = {
 const SILENT = { status: 0, output: '' };
 const failure = (text: string) => ({ status: 1, output: expect.stringContaining(text) });
 
+it.for([
+  ['--name a --name=b', 2],
+  ['--advertise=10.0.0.1 --advertise 10.0.0.2', 2],
+  ['upgrade install', 2],
+  ['--name a --name=a -y --yes', 0],
+] as const)('refuses an argument only if it would discard another: %s', ([line, status]) => {
+  expect(machineWith([]).run('true', {}, ...line.split(' '))).toMatchObject({ status });
+});
+
 describe('packages', () => {
   it.for(['docker-ce', 'moby-engine'])('installs what is missing with dnf, including %s', (engine) => {
     const machine = machineWith(['dnf', 'modprobe', 'curl', 'openssl', 'useradd'], { repository: engine });
