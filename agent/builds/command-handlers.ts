@@ -42,10 +42,11 @@ export function registerCommandHandlers(deps: BuildsDeps): void {
     await deleteUnusedKey(deps, command.group, key, context);
     return result;
   });
-  runner.handle('build.upload', async (command, context) => {
-    await acquireNamespace(command.group, command.repository, context);
-    return submitWithGroup(deps, command, context);
-  });
+  for (const kind of ['build.upload', 'build.commit'] as const)
+    runner.handle(kind, async (command, context) => {
+      await acquireNamespace(command.group, command.repository, context);
+      return submitWithGroup(deps, command, context);
+    });
   runner.check('build-definition.put', ({ spec }) => void parseGitUrl(spec.git.url));
   runner.check('secret.delete', ({ group, secret }) => {
     const name = definitionsOf(group).find(({ spec }) => secretsOf(spec).includes(secret))?.name;

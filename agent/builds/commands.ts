@@ -7,7 +7,7 @@ import type { Resource } from '../catalog/core/permission.ts';
 import { clusterRecords } from '../hosts/records.ts';
 import { secretRecords } from '../secrets/records.ts';
 import { deleteDefinition, putDefinition, secretsOf } from './core/definitions.ts';
-import { cancelBuild, rerunBuild, startBuild, uploadBuild } from './core/queue.ts';
+import { buildCommit, cancelBuild, rerunBuild, startBuild, uploadBuild } from './core/queue.ts';
 import type { BuildSettings } from './core/rights.ts';
 import { buildRecords, definitionRecords, type QueueId, queueKey } from './records.ts';
 
@@ -75,6 +75,17 @@ export const buildCommands = [
     event: ({ group, repository }) => ({
       kind: 'build.queued',
       message: msg('builds.event-upload', { repository }),
+      group,
+    }),
+  }),
+  defineCommand('build.commit', {
+    ...onQueue,
+    action: 'build.upload',
+    references: (command) => settingKeys(command.group, command, command.recipe.secrets),
+    decide: buildCommit,
+    event: ({ group, repository, source }) => ({
+      kind: 'build.queued',
+      message: msg('builds.event-commit', { repository, commit: source.commit.slice(0, 7) }),
       group,
     }),
   }),

@@ -1,14 +1,20 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { STACK_SOURCES } from '../../protocol/features.ts';
 import type { Build, BuildResult } from '../../protocol/schemas/build.ts';
 import { ownerOf } from '../access/core/access.ts';
 import { allowListOf } from '../access/core/allow-lists.ts';
+import { isFeatureUsable } from '../hosts/core/usable-feature.ts';
 import { pause } from '../lib/pause.ts';
-import { buildImage } from './builder/build-image.ts';
+import { baseResolver, buildImage, type ImageJob } from './builder/build-image.ts';
+import { COMMIT_VARIABLE } from './core/confine-dockerfile.ts';
 import { imageTag } from './core/image-tag.ts';
 import { cacheSourceOf } from './core/queue.ts';
-import { buildActor, refuseSettings } from './core/rights.ts';
+import { buildActor, refuseLogin, refuseSettings } from './core/rights.ts';
 import type { BuildsDeps } from './deps.ts';
 import { readSecrets, remoteOf } from './git-remote.ts';
+import { hashSource } from './input-hashes.ts';
+import { selectSource } from './source/select-source.ts';
+import type { GitBuild } from './triggers/core/build-history.ts';
 
 const CHECKS_MAX = 10;
 const CHECK_EVERY_MS = 500;
@@ -16,12 +22,26 @@ const CHECK_EVERY_MS = 500;
 /** Rights may have changed while the build was queued. The check is repeated, because a new group may still be replicating. */
 async function checkRights({ records, clock }: BuildsDeps, build: Build, signal: AbortSignal): Promise<void> {
   for (let count = 1; ; count++) {
-    const refused = refuseSettings(records, build, build);
+    const refused = refuseSettings(records, build, build) ?? refuseLogin(records, build);
     if (refused === undefined) return;
     if (count === CHECKS_MAX) throw new ShoalError(refused.code, refused.codedDetail);
     await pause(clock, CHECK_EVERY_MS, signal);
   }
 }
+
+/** A preview uses no grants. Whoever pushes to a stack's repository is no mesh admin, even if the stack has no team. */
+function isUnconfined(
+  { records, mayBuildUnconfined }: BuildsDeps,
+  { group, cluster, definition, source }: Build,
+): boolean {
+  const team = ownerOf(records, 'group', group);
+  if (source.type === 'git' && source.parentGroup !== undefined) return false;
+  if (team === undefined) return source.type === 'upload' || definition !== undefined;
+  return mayBuildUnconfined(records, team, cluster);
+}
+
+/** The parts of a job that do not depend on its source. */
+type Job = Omit<ImageJob, 'context' | 'tag' | 'annotations'> & { readonly secretIds: readonly (string | undefined)[] };
 
 /** Fetches the source of a build, builds it and pushes the image. @throws ShoalError that says why the build failed */
 export async function executeBuild(
@@ -31,40 +51,60 @@ export async function executeBuild(
   signal: AbortSignal,
 ): Promise<BuildResult> {
   const { records } = deps;
-  const { group, source, recipe, repository, limits } = build;
+  const { group, source, recipe, repository, limits, noCache } = build;
   const secrets = await readSecrets(deps, group, recipe.secrets ?? [], signal);
   await checkRights(deps, build, signal);
   const team = ownerOf(records, 'group', group);
-  const push = async (context: AsyncIterable<Uint8Array>, tag: string, annotations: Record<string, string> = {}) => {
-    const image = await buildImage(deps, {
-      group,
-      recipe,
-      repository,
-      limits,
-      secrets,
-      context,
-      tag,
-      annotations,
-      onLog,
-      signal,
-      actor: buildActor(records, build),
-      cacheScope: `${team ?? ''}/${group}`,
-      allowList: () => allowListOf(records, 'team', team),
-      cacheDigest: cacheSourceOf(records, build)?.result?.digest,
-      isUnconfined: team === undefined || deps.mayBuildUnconfined(records, team, build.cluster),
-    });
-    onLog(`Pushed ${repository}:${tag} (${image.digest})\n`);
-    return { tag, ...image };
+  const actor = buildActor(records, build);
+  const job: Job = {
+    recipe,
+    repository,
+    limits,
+    noCache,
+    onLog,
+    signal,
+    actor,
+    secrets: new Map([...secrets].map(([name, { value }]) => [name, value])),
+    secretIds: (recipe.secrets ?? []).map((name) => secrets.get(name)?.id),
+    resolveBase: baseResolver(deps.images, { actor, group, signal }),
+    cacheScope: `${team ?? ''}/${group}`,
+    allowList: () => allowListOf(records, 'team', team),
+    cacheDigest: cacheSourceOf(records, build)?.result?.digest,
+    isUnconfined: isUnconfined(deps, build),
   };
-  if (source.type === 'upload') return push(deps.uploads.open(source, signal), build.tag ?? `upload-${build.number}`);
+  if (source.type === 'git') return buildCommit(deps, { ...build, source }, job);
+  const tag = build.tag ?? `upload-${build.number}`;
+  return push(deps, { ...job, tag, context: deps.uploads.open(source, signal), annotations: {} });
+}
 
+async function buildCommit(deps: BuildsDeps, build: GitBuild, job: Job): Promise<BuildResult> {
+  const { group, source, limits } = build;
+  const { onLog, signal } = job;
   onLog(`Fetching ${source.ref} (${source.commit.slice(0, 7)}) from ${source.url}\n`);
-  const remote = await remoteOf(deps, group, source, signal);
-  await using checkout = await deps.git.checkout(remote, { ...source, recipe, maxBytes: limits.diskBytes }, signal);
+  const remote = await remoteOf(deps, source.parentGroup ?? group, source, signal);
+  await using checkout = await deps.git.checkout(remote, { ...source, maxBytes: limits.diskBytes }, signal);
   const { commit, subject, committedAt, nearestTag } = checkout;
-  const image = await push(checkout.archive(), imageTag({ ref: source.ref, commit, nearestTag }, build.revision ?? 1), {
-    'org.opencontainers.image.source': source.url,
-    'org.opencontainers.image.revision': commit,
+  const { entries, recipe } = await selectSource(checkout.tree, build.recipe, limits.diskBytes);
+  const canStoreHash = isFeatureUsable(deps.records, STACK_SOURCES);
+  const hashes = canStoreHash ? await hashSource(deps, { ...job, entries, recipe, commit }, signal) : [];
+  const tag = build.tag ?? imageTag({ ref: source.ref, commit, nearestTag }, build.revision ?? build.number);
+  let [inputHash] = hashes;
+  const image = await push(deps, {
+    ...job,
+    tag,
+    commit,
+    recipe: { ...recipe, args: { ...recipe.args, [COMMIT_VARIABLE]: commit } },
+    context: checkout.archive(entries),
+    annotations: { 'org.opencontainers.image.source': source.url, 'org.opencontainers.image.revision': commit },
+    onBaseTrigger: () => {
+      inputHash = hashes.at(-1);
+    },
   });
-  return { ...image, commit, subject, committedAt };
+  return { ...image, commit, subject, committedAt, ...(inputHash && { inputHash }) };
+}
+
+async function push(deps: BuildsDeps, job: ImageJob): Promise<BuildResult> {
+  const image = await buildImage(deps, job);
+  job.onLog(`Pushed ${job.repository}:${job.tag} (${image.digest})\n`);
+  return { tag: job.tag, ...image };
 }

@@ -9,15 +9,17 @@ import type { GitRef, GitRemote } from './source/git.ts';
 
 type WithSecrets = Pick<BuildsDeps, 'secretValues'>;
 
-/** Decrypts secrets of a group. @throws ShoalError if one is missing */
+/** Decrypts secrets of a group. `id` identifies the version. @throws ShoalError if one is missing */
 export async function readSecrets(
   { secretValues }: WithSecrets,
   group: string,
   names: readonly string[],
   signal: AbortSignal,
-): Promise<Map<string, Buffer>> {
+): Promise<Map<string, { readonly id: string; readonly value: Buffer }>> {
   const versions = names.length === 0 ? [] : await secretValues.current(group, names, signal);
-  return new Map([...versions].map(([name, version]) => [name, secretValues.decrypt(version)]));
+  return new Map(
+    [...versions].map(([name, version]) => [name, { id: version.id, value: secretValues.decrypt(version) }]),
+  );
 }
 
 /** Returns a git repository with its decrypted login. */
@@ -30,7 +32,7 @@ export async function remoteOf(
   const team = ownerOf(deps.records, 'group', group);
   const remote = { url, team, allowList: allowListOf(deps.records, 'team', team) };
   if (auth?.secret === undefined) return remote;
-  const value = String((await readSecrets(deps, group, [auth.secret], signal)).get(auth.secret));
+  const value = String((await readSecrets(deps, group, [auth.secret], signal)).get(auth.secret)?.value);
   if (auth.type === 'deploy-key') return { ...remote, login: { type: 'deploy-key', privateKey: value } };
   return { ...remote, login: { type: 'token', token: value.trim(), username: auth.username } };
 }

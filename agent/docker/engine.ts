@@ -60,6 +60,8 @@ export interface EngineHealthcheck {
 
 /** The properties of a local image that affect its containers. */
 export interface EngineImage {
+  /** Changes with the content of the image. */
+  readonly id?: string | undefined;
   /** True if the image defines a HEALTHCHECK. */
   readonly hasHealthcheck: boolean;
   /** The paths that the image declares as `VOLUME`: absolute, normalized and sorted. Absent if there are none. */

@@ -12,6 +12,8 @@ export interface TreeEntry {
   readonly mode: number;
   readonly sizeBytes: number;
   readonly modifiedAt: Date;
+  /** The id of a git blob. Equal ids mean equal content. */
+  readonly id?: string;
   /** Streams a file's content, or a link's target. Read one entry at a time, to its end. */
   read(): AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 }

@@ -14,6 +14,8 @@ export interface ContextOptions {
   readonly context?: string | undefined;
   /** Relative to the context. It is always packed, as a regular file. */
   readonly dockerfile?: string | undefined;
+  /** Relative to the tree. It replaces `.dockerignore` if it exists. Default: that of the Dockerfile. */
+  readonly ignoreFile?: string | undefined;
   readonly maxBytes: number;
 }
 
@@ -26,14 +28,15 @@ export async function selectContext(tree: FileTree, options: ContextOptions): Pr
   const root = await resolvePath(tree, context);
   if (root?.entry.type !== 'directory')
     throw new ShoalError('not-found', msg('build-source.no-context', { path: context }));
-  const findFile = async (path: string) => {
-    const found = await resolvePath(tree, posix.join(root.path, path));
+  const findFile = async (path: string, directory = root.path) => {
+    const found = await resolvePath(tree, posix.join(directory, path));
     return found?.entry.type === 'file' ? found.entry : undefined;
   };
   const recipe = dockerfile && (await findFile(dockerfile));
   if (dockerfile && !recipe)
     throw new ShoalError('not-found', msg('build-source.no-dockerfile', { path: posix.join(context, dockerfile) }));
-  const ignoreFile = (await findFile(`${dockerfile ?? ''}.dockerignore`)) ?? (await findFile('.dockerignore'));
+  const ownIgnoreFile = options.ignoreFile ?? posix.join(root.path, `${dockerfile ?? ''}.dockerignore`);
+  const ignoreFile = (await findFile(ownIgnoreFile, '.')) ?? (await findFile('.dockerignore'));
   const rules = IgnoreRules.parse(ignoreFile ? await readText('.dockerignore', ignoreFile, IGNORE_FILE_BYTES_MAX) : '');
 
   const entries = await walk(tree, root.path, rules);

@@ -41,4 +41,12 @@ export const buildSource = {
   'build-source.too-many-uploads': 'Group "{group}" has too many uploads in progress. Try again when one has finished.',
   'build-source.upload-gone': 'The uploaded build context is no longer available. Upload it again.',
   'build-source.upload-invalid': 'The uploaded build context is not a complete .tar.gz file. Upload it again.',
+  'build-source.project-too-large':
+    'The Compose project reads too many files of the repository, or more than {max}. Copy large files into an image instead.',
+  'build-source.outside-repository':
+    'Service "{service}": {field} is outside the repository. Use a relative path inside it, or a submodule.',
+  'build-source.unsupported-setting':
+    'Service "{service}": builds from git do not support {field}. Remove it, or push the image yourself and set "image".',
+  'build-source.invalid-setting':
+    'Service "{service}": {field} is too long, or contains a name that is not valid. Correct it in the Compose file.',
 } as const;

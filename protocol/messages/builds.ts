@@ -36,4 +36,6 @@ export const builds = {
   'builds.event-rerun': 'Rerun of build {id} requested',
   'builds.event-succeeded': 'Build #{number} of {name} pushed {image}',
   'builds.event-failed': 'Build #{number} of {name} failed: {reason}',
+  'builds.not-a-preview': 'Group {group} cannot use the git login of {parent}. Only a preview with the same owner can.',
+  'builds.event-commit': 'Build of commit {commit} for {repository} requested',
 } as const;

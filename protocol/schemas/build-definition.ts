@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { requiresFeature, STACK_SOURCES } from '../features.ts';
 import { AppName, memoryLimit, Name, Timestamp } from './common.ts';
 import { RepositoryName } from './image.ts';
 import { command, requestBody } from './request.ts';
@@ -15,8 +16,8 @@ const flag = (description: string) => Type.Optional(Type.Boolean({ description }
 export const gitRefName = (description: string) =>
   Type.String({ pattern: GIT_REF_PATTERN, maxLength: 255, description });
 
-const relativePath = (description: string) =>
-  Type.Optional(Type.String({ pattern: RELATIVE_PATH_PATTERN, maxLength: 512, description }));
+const relativePath = (description: string, options = {}) =>
+  Type.Optional(Type.String({ pattern: RELATIVE_PATH_PATTERN, maxLength: 512, description, ...options }));
 
 /** The login for a private repository. `secret` names a secret of the group. */
 export const GitAuth = Type.Union([
@@ -78,6 +79,17 @@ export const BuildRecipe = Type.Union(
       {
         type: Type.Literal('dockerfile'),
         dockerfile: relativePath('Relative to the context. Default: `Dockerfile`.'),
+        repositoryDockerfile: relativePath(
+          'Replaces `dockerfile`. Relative to the repository, so it can be outside the context.',
+          requiresFeature(STACK_SOURCES),
+        ),
+        dockerfileInline: Type.Optional(
+          Type.String({
+            maxLength: 16_384,
+            description: 'The text of the Dockerfile. It replaces any file.',
+            ...requiresFeature(STACK_SOURCES),
+          }),
+        ),
         target: Type.Optional(Type.String({ pattern: '^\\w[\\w.-]*$', maxLength: 128, description: 'A stage.' })),
         ...recipeFields,
       },

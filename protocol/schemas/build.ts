@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { requiresFeature, STACK_SOURCES } from '../features.ts';
 import { BuildLimits, BuildRecipe, buildSettingFields, gitRefName, gitRemoteFields } from './build-definition.ts';
 import { AppName, Bytes, ContainerIdSchema, HostIdSchema, id, Name, OperationIdSchema, Timestamp } from './common.ts';
 import { DigestSchema, RepositoryName, ResolvedImageName, TagName } from './image.ts';
@@ -34,8 +35,27 @@ export const contextHash = Type.Optional(
 );
 const uploadFields = { digest: DigestSchema, sizeBytes: Bytes, contextHash };
 
+const gitSourceFields = {
+  ...gitRemoteFields,
+  ref: GitRef,
+  commit: GitCommit,
+  parentGroup: Type.Optional(
+    Type.String({
+      ...Name,
+      description: 'For a preview, the group that has the secret of `auth`.',
+      ...requiresFeature(STACK_SOURCES),
+    }),
+  ),
+};
+const noCache = Type.Optional(
+  Type.Boolean({
+    description: 'Run every step again, even if no input has changed.',
+    ...requiresFeature(STACK_SOURCES),
+  }),
+);
+
 const BuildSource = Type.Union([
-  Type.Object({ type: Type.Literal('git'), ...gitRemoteFields, ref: GitRef, commit: GitCommit }),
+  Type.Object({ type: Type.Literal('git'), ...gitSourceFields }),
   Type.Object({ type: Type.Literal('upload'), ...uploadFields }),
 ]);
 
@@ -50,6 +70,13 @@ export const BuildResult = Type.Object({
     maxItems: 64,
     description: 'The images that the recipe names, and the digests that were used.',
   }),
+  inputHash: Type.Optional(
+    Type.String({
+      pattern: '^[0-9a-f]{64}$',
+      description: 'Identifies the files, settings, secrets and base images that the build could read.',
+      ...requiresFeature(STACK_SOURCES),
+    }),
+  ),
 });
 export type BuildResult = Type.Static<typeof BuildResult>;
 
@@ -73,7 +100,7 @@ export const Build = Type.Object(
     id: BuildIdSchema,
     group: Name,
     team: Type.Optional(Type.String({ ...Name, description: 'The owner of the group when the settings were saved.' })),
-    definition: Type.Optional(Type.String({ ...Name, description: 'Absent for a build of an uploaded directory.' })),
+    definition: Type.Optional(Type.String({ ...Name, description: 'Absent for a build of an upload or a stack.' })),
     revision: Type.Optional(Type.Integer({ minimum: 1, description: 'The revision of the definition.' })),
     number: Type.Integer({ minimum: 1, description: "Counts the builds of the definition, or the group's uploads." }),
     trigger: BuildTrigger,
@@ -81,6 +108,7 @@ export const Build = Type.Object(
     recipe: BuildRecipe,
     repository: RepositoryName,
     tag: Type.Optional(Type.String({ ...TagName, description: 'The tag that was requested for an upload.' })),
+    noCache,
     limits: BuildLimits,
     hasDefaultMemory: Type.Optional(
       Type.Boolean({ description: 'No memory limit was requested, so it is lowered on small hosts.' }),
@@ -123,6 +151,17 @@ const onBuild = { group: Name, definition: Type.Optional(Name), id: BuildIdSchem
 export const buildCommands = [
   command('build.start', { group: Name, definition: Name, trigger: BuildTrigger, ref: GitRef, commit: GitCommit }),
   command('build.upload', { group: Name, ...uploadFields, ...buildSettingFields, tag: Type.Optional(TagName) }),
+  Object.assign(
+    command('build.commit', {
+      group: Name,
+      trigger: BuildTrigger,
+      source: Type.Object(gitSourceFields, { additionalProperties: false }),
+      ...buildSettingFields,
+      tag: Type.Optional(TagName),
+      noCache,
+    }),
+    requiresFeature(STACK_SOURCES),
+  ),
   command('build.cancel', onBuild),
   command('build.rerun', onBuild),
 ] as const;

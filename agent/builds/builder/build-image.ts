@@ -1,7 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { resolvedImage } from '../../../protocol/image-reference.ts';
 import type { BuildResult } from '../../../protocol/schemas/build.ts';
-import type { ImageUser } from '../../apps/api.ts';
+import type { ImageUser, ResolvedImage } from '../../apps/api.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { anonymous } from '../../images/core/image-access.ts';
@@ -17,10 +17,22 @@ export interface BuildImageDeps {
   readonly clock: Clock;
 }
 
+export type ResolveBase = (image: string) => Promise<ResolvedImage | undefined>;
+
+/** Resolves each image once, so that a build uses the digests that were hashed even if a tag moves. */
+export function baseResolver(images: Images, user: ImageUser): ResolveBase {
+  const known = new Map<string, ReturnType<ResolveBase>>();
+  return (image) => {
+    const found = known.get(image) ?? images.platform.resolve(image, user);
+    known.set(image, found);
+    return found;
+  };
+}
+
 export interface ImageJob extends BuildInput {
-  /** Pulls the base images and pushes the result. */
+  /** Pushes the result. */
   readonly actor: Actor;
-  readonly group: string;
+  readonly resolveBase: ResolveBase;
   readonly repository: string;
   readonly tag: string;
   /** They are set on the manifest, and as labels. */
@@ -39,11 +51,11 @@ export async function buildImage(
   job: ImageJob,
 ): Promise<Pick<BuildResult, 'digest' | 'baseImages'>> {
   const { imageBuilder, images, engine, clock } = deps;
-  const { actor, group, signal, cacheDigest } = job;
+  const { signal, cacheDigest } = job;
   const fetcher = new ImageFetcher(engine, clock, images);
   const baseImages: BuildResult['baseImages'] = [];
-  const fetch = async (image: string, user: ImageUser) => {
-    const found = await images.platform.resolve(image, user);
+  const fetch = async (image: string, resolve: ResolveBase) => {
+    const found = await resolve(image);
     const wanted = { image, ...(found && { resolvedImage: resolvedImage(found.repository, found.digest) }) };
     job.onLog(`Using ${image}${found === undefined ? '' : ` (${found.digest})`}\n`);
     await fetcher.ensure(wanted, () => {}, signal);
@@ -56,11 +68,12 @@ export async function buildImage(
       labels: job.annotations,
       cacheFrom: cacheDigest && resolvedImage(target.name, cacheDigest),
       pinImage: async (image) => {
-        const wanted = await fetch(image, { actor, group, signal });
+        const wanted = await fetch(image, job.resolveBase);
         if (wanted.resolvedImage !== undefined) baseImages.push({ image, resolvedImage: wanted.resolvedImage });
         return fetcher.engineName(wanted);
       },
-      pinFrontend: async (image) => fetcher.engineName(await fetch(image, { actor: anonymous, signal })),
+      pinFrontend: async (image) =>
+        fetcher.engineName(await fetch(image, baseResolver(images, { actor: anonymous, signal }))),
     });
     signal.throwIfAborted();
   });

@@ -96,7 +96,8 @@ async function solve(
 ): Promise<void> {
   const { recipe, target, cacheFrom } = request;
   const host = await hostOf(docker, request.cacheScope);
-  const path = recipe.type === 'script' ? undefined : (recipe.dockerfile ?? 'Dockerfile');
+  const hasFile = recipe.type === 'dockerfile' && recipe.dockerfileInline === undefined;
+  const path = hasFile ? (recipe.repositoryDockerfile ?? recipe.dockerfile ?? 'Dockerfile') : undefined;
   const printer = new ProgressPrinter(request.secrets.values(), request.onLog);
   const session = await openSession(docker, request);
   const context = Readable.from(
@@ -111,6 +112,7 @@ async function solve(
     buildargs: JSON.stringify(argsOf(request)),
     labels: JSON.stringify(request.labels),
     cachefrom: JSON.stringify(cacheFrom === undefined ? [] : [cacheFrom]),
+    nocache: String(request.noCache === true),
     extrahosts: `${marker.name}:${marker.address}`,
   };
   try {

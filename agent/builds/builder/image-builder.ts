@@ -7,8 +7,13 @@ export interface BuildInput {
   /** Builds share cached steps and cache mounts only within a scope. */
   readonly cacheScope: string;
   readonly recipe: BuildRecipe;
-  /** An uncompressed tar of the recipe's context directory. It includes the Dockerfile. */
+  /** An uncompressed tar of the recipe's context directory. It includes the Dockerfile, unless that is inline. */
   readonly context: AsyncIterable<Uint8Array>;
+  /** The git commit, which becomes a variable of the image. */
+  readonly commit?: string;
+  readonly noCache?: boolean | undefined;
+  /** Called if a base image has `ONBUILD` triggers. */
+  readonly onBaseTrigger?: () => void;
   /** The values of the recipe's secrets, by name. */
   readonly secrets: ReadonlyMap<string, Uint8Array>;
   /** The caller enforces the timeout, through `signal`. */

@@ -6,7 +6,7 @@ import { scriptDockerfile } from '../core/script-dockerfile.ts';
 import type { BuildRequest } from './image-builder.ts';
 
 const FRONTEND = 'docker.io/docker/dockerfile:1';
-const IMAGES_MAX = 64;
+export const IMAGES_MAX = 64;
 
 export interface BuildHost {
   readonly platform: string;
@@ -22,27 +22,31 @@ export interface BuildHost {
  */
 export async function prepareDockerfile(
   source: string,
-  request: Pick<BuildRequest, 'recipe' | 'isUnconfined' | 'pinImage' | 'pinFrontend'>,
+  request: Pick<BuildRequest, 'recipe' | 'isUnconfined' | 'pinImage' | 'pinFrontend' | 'commit' | 'onBaseTrigger'>,
   host: BuildHost,
 ): Promise<string> {
-  const { recipe, isUnconfined } = request;
+  const { recipe, isUnconfined, commit } = request;
   const pinned = new Map<string, string>();
   const fetch = async (image: string) => {
     const name = pinned.get(image) ?? (await request.pinImage(image));
     pinned.set(image, name);
     const { user, triggers } = await host.inspect(name);
+    if (triggers.length > 0) request.onBaseTrigger?.();
     const trigger = triggers.find((each) => !isUnconfined && !isConfinedTrigger(each))?.slice(0, 200);
     if (trigger !== undefined) throw new ShoalError('forbidden', msg('builder.base-trigger', { image, trigger }));
     return user;
   };
   const file = parseDockerfile(
-    recipe.type === 'script' ? scriptDockerfile(recipe, await fetch(recipe.baseImage)) : source,
+    recipe.type === 'script'
+      ? scriptDockerfile(recipe, await fetch(recipe.baseImage))
+      : (recipe.dockerfileInline ?? source),
   );
   const images = new Set<string>();
   const confine = () =>
     confineDockerfile(file, {
       ...host,
       isUnconfined,
+      commit,
       args: recipe.args ?? {},
       target: recipe.type === 'script' ? undefined : recipe.target,
       pin: (image) => {

@@ -4,11 +4,16 @@ import { type Stage, stagesOf } from './dockerfile-stages.ts';
 import { type Dockerfile, execForm, type Instruction, parseInstruction, unreadable } from './parse-dockerfile.ts';
 
 const STABLE_FRONTEND = /^(docker\.io\/)?docker\/dockerfile(:(latest|experimental|1[\d.]*))?(@sha256:\w+)?$/;
-const REMOTE_SOURCE = /:\/\/|^[\w.-]+@[\w.-]+:/;
+export const REMOTE_SOURCE = /:\/\/|^[\w.-]+@[\w.-]+:/;
 /** The flags that Docker 20.10 does not know. */
 const NEWER_FLAG = /^--(link|checksum|keep-git-dir|parents|exclude|start-interval|network)\b|^--mount=.*\benv=/;
 
+/** The build argument, and the variable of the image, that names the commit. */
+export const COMMIT_VARIABLE = 'SHOAL_GIT_COMMIT';
+
 export interface Confinement {
+  /** Becomes a variable of the image. It is set last, so that it invalidates no cached step. */
+  readonly commit?: string | undefined;
   readonly args: Readonly<Record<string, string>>;
   readonly target: string | undefined;
   /** The host's, such as `linux/amd64`. */
@@ -57,6 +62,8 @@ export function confineDockerfile(file: Dockerfile, rules: Confinement): Dockerf
       ...stage.steps.map((step) => confineStep(step, rules, (name) => source(name, stages, step.keyword === 'COPY'))),
     ]);
   }
+  if (rules.commit !== undefined)
+    confined.get(last)?.push(parseInstruction(`ENV ${COMMIT_VARIABLE}=${rules.commit}`, 0));
   const instructions = [...globals, ...stages.flatMap((stage) => confined.get(stage) ?? fromOf(stage, 'scratch'))];
   return { ...file, syntax: syntax && rules.pin(syntax), instructions };
 }
@@ -81,12 +88,18 @@ function confineStep(step: Instruction, rules: Confinement, source: (name: strin
   return { ...(step.keyword === 'ADD' ? confineAdd(step) : step), flags };
 }
 
-function confineMount(text: string, line: number, cachePrefix: string, source: (name: string) => string): string {
+/** Parses the value of `--mount`. */
+export function mountOptions(text: string): Map<string, string | undefined> {
   const options = new Map<string, string | undefined>();
   for (const option of text.split(',')) {
     const [key = '', value] = option.split(/=(.*)/);
     options.set(key.toLowerCase(), value);
   }
+  return options;
+}
+
+function confineMount(text: string, line: number, cachePrefix: string, source: (name: string) => string): string {
+  const options = mountOptions(text);
   const [type = 'bind', from] = [options.get('type'), options.get('from')];
   if (![type, ...options.keys()].every((word) => /^[a-z]+$/.test(word))) throw unreadable({ line, text });
   if (from !== undefined) options.set('from', source(from));
@@ -97,7 +110,8 @@ function confineMount(text: string, line: number, cachePrefix: string, source: (
   return [...options].map(([key, value]) => (value === undefined ? key : `${key}=${value}`)).join(',');
 }
 
-const pathsOf = ({ text }: Instruction): string[] => execForm(text) ?? text.split(/\s+/);
+/** Returns the sources of a `COPY` or `ADD`, followed by its destination. */
+export const pathsOf = ({ text }: Instruction): string[] => execForm(text) ?? text.split(/\s+/);
 
 /** A source that starts with `./` is never a URL, whatever its variables contain. */
 function confineAdd(step: Instruction): Instruction {

@@ -17,7 +17,7 @@ import {
 import { shareOf } from '../../lib/core/share.ts';
 import { buildRecords, definitionRecords, type QueueId, queuePrefix } from '../records.ts';
 import { isActive, withState } from './progress.ts';
-import { type BuildSettings, ownedNow, refuseSettings } from './rights.ts';
+import { type BuildSettings, ownedNow, refuseLogin, refuseSettings } from './rights.ts';
 
 /** Limits of one queue. */
 const queueLimits = { active: 32, kept: 30, parallelUploads: 4 } as const;
@@ -72,7 +72,7 @@ function expiredBuilds(queue: readonly Build[]): Build[] {
   return queue.slice(0, -queueLimits.kept).filter((build) => !isActive(build) && !needed.includes(build));
 }
 
-type Origin = Pick<Build, 'group' | 'team' | 'definition' | 'revision' | 'trigger' | 'source' | 'tag'>;
+type Origin = Pick<Build, 'group' | 'team' | 'definition' | 'revision' | 'trigger' | 'source' | 'tag' | 'noCache'>;
 
 /** Refuses a build if the queue is full, or if a user who starts it by hand has used their share of the queue. */
 function refuseFull(
@@ -93,13 +93,13 @@ function refuseFull(
 }
 
 function enqueue(origin: Origin, settings: BuildSettings, view: CatalogView, context: DecideContext): Verdict {
-  const refused = refuseSettings(view, origin, settings);
+  const refused = refuseSettings(view, origin, settings) ?? refuseLogin(view, origin);
   if (refused !== undefined) return refused;
   const quota = quotaOfOwner(view, 'group', origin.group);
   if (quota?.builds === 0) return refuse('quota-exceeded', msg('quotas.no-builds', { team: quota.team }));
   const queue = buildsOf(view, origin);
   // A rerun may be of an old commit, so it replaces nothing.
-  const canSupersede = origin.source.type === 'git' && origin.trigger !== 'rerun';
+  const canSupersede = origin.definition !== undefined && origin.trigger !== 'rerun';
   const superseded = queue.filter((each) => canSupersede && each.state === 'queued' && refOf(each) === refOf(origin));
   const active = queue.filter((each) => isActive(each) && !superseded.includes(each));
   const full = refuseFull(active, origin, view, context);
@@ -159,6 +159,13 @@ export function uploadBuild(command: CommandOf<'build.upload'>, view: CatalogVie
   const { group, digest, sizeBytes, contextHash, tag } = command;
   const source = { type: 'upload', digest, sizeBytes, ...(contextHash && { contextHash }) } as const;
   return enqueue({ ...ownedNow(view, group), trigger: 'manual', source, ...(tag && { tag }) }, command, view, context);
+}
+
+/** Queues a build of a commit that has no definition, such as that of a stack's service. */
+export function buildCommit(command: CommandOf<'build.commit'>, view: CatalogView, context: DecideContext): Verdict {
+  const { group, trigger, tag, noCache } = command;
+  const origin = { ...ownedNow(view, group), trigger, ...(tag && { tag }), ...(noCache && { noCache }) };
+  return enqueue({ ...origin, source: { type: 'git', ...command.source } }, command, view, context);
 }
 
 const notFound = ({ group, id }: Pick<Build, 'group' | 'id'>) =>

@@ -3,7 +3,7 @@ import type { BuildDefinitionSpec } from '../../../protocol/schemas/build-defini
 type RefPatterns = Pick<BuildDefinitionSpec['git'], 'branch' | 'tag'>;
 
 /** Matches a pattern in which `*` stands for any text. A regular expression could take exponential time. */
-function matches(pattern: string, text: string): boolean {
+export function matches(pattern: string, text: string): boolean {
   const [first = '', ...parts] = pattern.split('*');
   const last = parts.pop();
   if (last === undefined) return text === first;

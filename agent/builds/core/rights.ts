@@ -1,5 +1,6 @@
 import { namespaceOf } from '../../../protocol/image-reference.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
+import type { Build } from '../../../protocol/schemas/build.ts';
 import type { BuildDefinitionSpec } from '../../../protocol/schemas/build-definition.ts';
 import { may, ownerOf } from '../../access/core/access.ts';
 import { noSuchGroup, readGroup } from '../../apps/core/groups.ts';
@@ -65,4 +66,15 @@ export function refuseSettings(view: CatalogView, owned: Owned, settings: BuildS
   if (JSON.stringify(recipe).length > RECIPE_LENGTH_MAX)
     return refuseField('/recipe', msg('builds.recipe-too-large', { max: RECIPE_LENGTH_MAX }));
   return refuseSecrets(view, group, recipe.secrets ?? [], '/recipe/secrets');
+}
+
+/** Checks that a build may log in with a secret of another group. */
+export function refuseLogin(
+  view: CatalogView,
+  { group, source }: Pick<Build, 'group' | 'source'>,
+): Refused | undefined {
+  const parent = source.type === 'git' ? source.parentGroup : undefined;
+  if (parent === undefined) return undefined;
+  const isAllowed = ownerOf(view, 'group', parent) === ownerOf(view, 'group', group);
+  return isAllowed ? undefined : refuse('forbidden', msg('builds.not-a-preview', { group, parent }));
 }

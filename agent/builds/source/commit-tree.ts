@@ -54,6 +54,7 @@ export class CommitTree extends IndexedTree {
     return {
       type: mode === MODES.symlink ? 'symlink' : 'file',
       mode: mode === MODES.executable ? 0o755 : 0o644,
+      id,
       sizeBytes,
       modifiedAt: this.directory.modifiedAt,
       read: () => this.#read(id, sizeBytes),

@@ -3,7 +3,7 @@ import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { formatGitUrl, type GitUrl, resolveSubmoduleUrl } from '../core/git-url.ts';
 import { CommitTree, FILES } from './commit-tree.ts';
-import type { Checkout, CheckoutRequest, GitLogin } from './git.ts';
+import type { Checkout, CommitRequest, GitLogin } from './git.ts';
 import type { GitConnection } from './git-connection.ts';
 import type { GitWorkspace } from './git-workspace.ts';
 
@@ -26,11 +26,22 @@ export interface Origin {
   open(url: GitUrl, login: GitLogin | undefined): Promise<Origin>;
 }
 
-/** Fetches a commit. The result owns the workspace. */
-export async function fetchCommit(origin: Origin, request: CheckoutRequest): Promise<Checkout> {
+/** Fetches a commit, and finds its nearest tag. The result owns the workspace. */
+export async function checkOut(origin: Origin, request: CommitRequest): Promise<Checkout> {
+  const [nearestTag, commit] = await Promise.all([findNearestTag(origin, request), fetchCommit(origin, request)]);
+  return {
+    ...commit,
+    nearestTag,
+    archive: packContext,
+    [Symbol.asyncDispose]: () => origin.workspace[Symbol.asyncDispose](),
+  };
+}
+
+/** Fetches the files of a commit. */
+export async function fetchCommit(origin: Origin, request: CommitRequest) {
   const { workspace } = origin;
   await workspace.init(FILES, request.commit);
-  const [nearestTag] = await Promise.all([findNearestTag(origin, request), fetchFiles(origin, request.commit)]);
+  await fetchFiles(origin, request.commit);
   const description = await workspace.run(FILES, [
     'log',
     '-1',
@@ -43,7 +54,6 @@ export async function fetchCommit(origin: Origin, request: CheckoutRequest): Pro
   const tree = new CommitTree(workspace, committedAt);
   if (request.submodules) await addWithSubmodules(tree, origin, commit);
   else await tree.addCommit(commit, '');
-  const entries = await tree.select(request);
   return {
     commit,
     subject: subject
@@ -51,9 +61,7 @@ export async function fetchCommit(origin: Origin, request: CheckoutRequest): Pro
       .replace(/\p{Cc}/gu, ' ')
       .toWellFormed(),
     committedAt: committedAt.toISOString(),
-    nearestTag,
-    archive: () => packContext(entries),
-    [Symbol.asyncDispose]: () => workspace[Symbol.asyncDispose](),
+    tree,
   };
 }
 
@@ -86,10 +94,10 @@ async function fetchById(
   }
 }
 
-async function findNearestTag(origin: Origin, { ref, commit }: CheckoutRequest): Promise<string | undefined> {
+async function findNearestTag(origin: Origin, { ref, commit }: CommitRequest): Promise<string | undefined> {
   if (ref.startsWith('refs/tags/')) return ref.slice('refs/tags/'.length);
   const { workspace, connection } = origin;
-  if ((await workspace.run(FILES, ['ls-remote', '--tags', 'origin'], connection)) === '') return undefined;
+  if ((await workspace.run(HISTORY, ['ls-remote', '--tags', 'origin'], connection)) === '') return undefined;
   await fetchHistory(origin, commit, [TAGS]);
   return workspace.query(HISTORY, ['describe', '--tags', '--abbrev=0', commit]);
 }

@@ -1,13 +1,26 @@
 import { hash } from 'node:crypto';
-import { memoryFile } from '../../../protocol/build-context/file-tree.ts';
+import { memoryFile, type TreeEntry } from '../../../protocol/build-context/file-tree.ts';
 import { packContext } from '../../../protocol/build-context/pack-context.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { parseGitUrl } from '../core/git-url.ts';
-import type { Checkout, CheckoutRequest, Git, GitLogin, GitRef, GitRemote } from './git.ts';
+import type { Checkout, Commit, CommitRequest, Git, GitLogin, GitRef, GitRemote } from './git.ts';
 import { IndexedTree } from './indexed-tree.ts';
 
-type Files = Readonly<Record<string, string>>;
+/** Content, or content with the git mode of an executable or a symlink. */
+type File = string | { readonly mode: '100755' | '120000'; readonly content: string };
+/** Null deletes a file. */
+type Files = Readonly<Record<string, File | null>>;
+
+function entryOf(file: File): TreeEntry {
+  const { mode, content } = typeof file === 'string' ? { mode: '100644', content: file } : file;
+  return {
+    ...memoryFile(content),
+    id: hash('sha1', `blob ${Buffer.byteLength(content)}\0${content}`),
+    type: mode === '120000' ? 'symlink' : 'file',
+    mode: mode === '100755' ? 0o755 : 0o644,
+  };
+}
 
 interface FakeCommit {
   /** This commit and its ancestors, newest first. */
@@ -22,6 +35,7 @@ export class FakeRepository {
   /** Commits by full ref name. Change it to delete a branch or to force-push. */
   readonly refs = new Map<string, string>();
   readonly commits = new Map<string, FakeCommit>();
+  defaultBranch = 'main';
   /** Replace it to make the repository private. */
   accepts: (login: GitLogin | undefined) => boolean = () => true;
 
@@ -61,17 +75,35 @@ export class FakeGit implements Git {
 
   async listRefs(remote: GitRemote, signal: AbortSignal): Promise<GitRef[]> {
     const refs = [...this.#open(remote, signal).refs].map(([ref, commit]) => ({ ref, commit }));
-    return refs.sort((a, b) => a.ref.localeCompare(b.ref, 'en', { numeric: true }));
+    return refs
+      .filter(({ ref }) => /^refs\/(heads|tags)\//.test(ref))
+      .sort((a, b) => a.ref.localeCompare(b.ref, 'en', { numeric: true }));
   }
 
-  async checkout(remote: GitRemote, request: CheckoutRequest, signal: AbortSignal): Promise<Checkout> {
+  async findRef(remote: GitRemote, name: string, signal: AbortSignal): Promise<GitRef | undefined> {
+    const { refs, defaultBranch } = this.#open(remote, signal);
+    const ref = name === 'HEAD' ? `refs/heads/${defaultBranch}` : name;
+    const commit = refs.get(ref);
+    return commit === undefined ? undefined : { ref, commit };
+  }
+
+  async readCommit<T>(
+    remote: GitRemote,
+    request: CommitRequest,
+    signal: AbortSignal,
+    task: (commit: Commit) => Promise<T>,
+  ): Promise<T> {
+    await using checkout = await this.checkout(remote, request, signal);
+    return await task(checkout);
+  }
+
+  async checkout(remote: GitRemote, request: CommitRequest, signal: AbortSignal): Promise<Checkout> {
     const { refs, commits } = this.#open(remote, signal);
     const found = commits.get(request.commit);
     if (found === undefined) throw new ShoalError('not-found', msg('build-source.commit-gone', { url: remote.url }));
     const { files, history, subject, committedAt } = found;
     const tree = new IndexedTree(new Date(committedAt));
-    for (const [path, content] of Object.entries(files)) tree.add(path, memoryFile(content));
-    const entries = await tree.select(request);
+    for (const [path, file] of Object.entries(files)) if (file !== null) tree.add(path, entryOf(file));
     const names = [request.ref, ...history.flatMap((id) => [...refs.keys()].filter((ref) => refs.get(ref) === id))];
     this.openCheckouts += 1;
     return {
@@ -79,7 +111,8 @@ export class FakeGit implements Git {
       subject,
       committedAt,
       nearestTag: names.find((ref) => ref.startsWith('refs/tags/'))?.slice('refs/tags/'.length),
-      archive: () => packContext(entries),
+      tree,
+      archive: packContext,
       [Symbol.asyncDispose]: async () => {
         this.openCheckouts -= 1;
       },

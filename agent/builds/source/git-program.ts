@@ -6,8 +6,8 @@ import { resolveDestination } from '../../access/destination.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import { Limiter } from '../../lib/limiter.ts';
 import { parseGitUrl } from '../core/git-url.ts';
-import { fetchCommit, fetchHistory, HISTORY, type Origin } from './fetch-commit.ts';
-import type { Checkout, CheckoutRequest, Git, GitRef, GitRemote } from './git.ts';
+import { checkOut, fetchCommit, fetchHistory, HISTORY, type Origin } from './fetch-commit.ts';
+import type { Checkout, CheckoutRequest, Commit, CommitRequest, Git, GitRef, GitRemote } from './git.ts';
 import { type ConnectionOptions, connect } from './git-connection.ts';
 import { GitWorkspace } from './git-workspace.ts';
 
@@ -18,8 +18,7 @@ const QUERIES_MAX = 8;
 /** Keeps a forge that is down from delaying the others. */
 const QUERIES_PER_FORGE_MAX = 3;
 const QUERIES_WAITING_MAX = 256;
-const LISTED_REF =
-  /^([0-9a-f]{40}|[0-9a-f]{64})\t(refs\/(?:heads|tags)\/(?!.{0,244}\.\.)[^\p{Cc} ~^:?*[\\]{1,244})(?:\^\{\})?$/gmu;
+const LISTED_REF = /^([0-9a-f]{40}|[0-9a-f]{64})\t(refs\/(?!.{0,250}\.\.)[^\p{Cc} ~^:?*[\\]{1,250})(?:\^\{\})?$/gmu;
 
 export interface GitProgramOptions extends Partial<Pick<ConnectionOptions, 'resolve' | 'proxies'>> {
   /** Holds the SSH host keys of forges, and temporary repositories. */
@@ -56,17 +55,36 @@ export class GitProgram implements Git {
         ['ls-remote', '--heads', '--tags', '--sort=version:refname', 'origin'],
         connection,
       );
-      // The commit of an annotated tag is listed after the tag object, and replaces it.
-      const commits = new Map(listing.matchAll(LISTED_REF).map(([, commit = '', ref = '']) => [ref, commit]));
-      return [...commits].map(([ref, commit]) => ({ ref, commit }));
+      return parseRefs(listing);
     });
+  }
+
+  findRef(remote: GitRemote, ref: string, signal: AbortSignal): Promise<GitRef | undefined> {
+    return this.#query(remote, LIST_TIMEOUT_MS, signal, async ({ workspace, connection }) => {
+      // Otherwise the server also sends the refs of all pull requests.
+      const scope = ref.startsWith('refs/heads/') ? '--heads' : '--symref';
+      const listing = await workspace.run(HISTORY, ['ls-remote', scope, '--', 'origin', ref, `${ref}^{}`], connection);
+      if (ref !== 'HEAD') return parseRefs(listing).find((each) => each.ref === ref);
+      const [, branch, commit] = /^ref: (refs\/heads\/\S+)\tHEAD\n(\w+)\tHEAD$/m.exec(listing) ?? [];
+      return parseRefs(`${commit}\t${branch}`)[0];
+    });
+  }
+
+  readCommit<T>(
+    remote: GitRemote,
+    request: CommitRequest,
+    signal: AbortSignal,
+    task: (commit: Commit) => Promise<T>,
+  ): Promise<T> {
+    assertCommit(request.commit);
+    return this.#query(remote, HISTORY_TIMEOUT_MS, signal, async (origin) => task(await fetchCommit(origin, request)));
   }
 
   async checkout(remote: GitRemote, request: CheckoutRequest, signal: AbortSignal): Promise<Checkout> {
     assertCommit(request.commit);
     await using onFailure = new AsyncDisposableStack();
     const workspace = onFailure.use(await this.#createWorkspace(request.maxBytes, signal));
-    const checkout = await fetchCommit(await this.#connect(workspace, remote), request);
+    const checkout = await checkOut(await this.#connect(workspace, remote), request);
     onFailure.move();
     return checkout;
   }
@@ -135,7 +153,13 @@ export class GitProgram implements Git {
   }
 }
 
-/** Commit ids are the only input that becomes an argument of git. */
+function parseRefs(listing: string): GitRef[] {
+  // The commit of an annotated tag is listed after the tag object, and replaces it.
+  const commits = new Map(listing.matchAll(LISTED_REF).map(([, commit = '', ref = '']) => [ref, commit]));
+  return [...commits].map(([ref, commit]) => ({ ref, commit }));
+}
+
+/** A commit id becomes an argument of git, so it must not look like an option. */
 function assertCommit(commit: string): void {
   if (!/^[0-9a-f]{40,64}$/.test(commit)) throw new Error('expected a full commit id');
 }

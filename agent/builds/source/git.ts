@@ -1,5 +1,6 @@
+import type { FileTree } from '../../../protocol/build-context/file-tree.ts';
+import type { ContextEntries } from '../../../protocol/build-context/pack-context.ts';
 import type { AllowList } from '../../../protocol/egress.ts';
-import type { BuildRecipe } from '../../../protocol/schemas/build-definition.ts';
 
 /** A decrypted login. `privateKey` is in a format that OpenSSH reads, without a passphrase. */
 export type GitLogin =
@@ -22,33 +23,45 @@ export interface GitRef {
   readonly commit: string;
 }
 
-export interface CheckoutRequest extends GitRef {
-  /** Selects the context directory and the Dockerfile. */
-  readonly recipe: BuildRecipe;
+export interface CommitRequest extends GitRef {
   readonly submodules?: boolean | undefined;
-  /** Limits the download, and the size of the context. */
+}
+
+export interface CheckoutRequest extends CommitRequest {
+  /** Limits the download. */
   readonly maxBytes: number;
 }
 
-/** A fetched commit. Disposing of it deletes its files. */
-export interface Checkout extends AsyncDisposable {
+export interface Commit {
   readonly commit: string;
   /** The first line of the commit message, at most 256 characters. */
   readonly subject: string;
   readonly committedAt: string;
+  readonly tree: FileTree;
+}
+
+/** A fetched commit. Disposing of it deletes its files. */
+export interface Checkout extends Commit, AsyncDisposable {
   /** The tag that was requested, or else the nearest tag in the commit's history. */
   readonly nearestTag: string | undefined;
-  /**
-   * Streams the context directory as a tar archive, without the files that `.dockerignore` excludes. The recipe's Dockerfile is always
-   * included as a regular file. It may be called again.
-   */
-  archive(): AsyncIterable<Uint8Array>;
+  /** Streams entries of the tree as a tar archive. */
+  archive(entries: ContextEntries): AsyncIterable<Uint8Array>;
 }
 
 /** Reads untrusted git repositories. Every method throws a ShoalError that can be shown to the user, or the signal's reason. */
 export interface Git {
   /** Lists branches and tags in version order, so that `v10` follows `v9`. */
   listRefs(remote: GitRemote, signal: AbortSignal): Promise<GitRef[]>;
+  /** Looks up a full name, such as `refs/pull/7/head`. For `HEAD`, it returns the default branch. */
+  findRef(remote: GitRemote, ref: string, signal: AbortSignal): Promise<GitRef | undefined>;
+  /** Fetches a commit without its history. Its files can be read until `task` ends, for at most two minutes. */
+  readCommit<T>(
+    remote: GitRemote,
+    request: CommitRequest,
+    signal: AbortSignal,
+    task: (commit: Commit) => Promise<T>,
+  ): Promise<T>;
+  /** Fetches a commit for a build, whose own limits apply. */
   checkout(remote: GitRemote, request: CheckoutRequest, signal: AbortSignal): Promise<Checkout>;
   /** Whether `ancestor` is `descendant` or in its history. It is false if the repository no longer has `descendant`. */
   isAncestor(remote: GitRemote, ancestor: string, descendant: string, signal: AbortSignal): Promise<boolean>;

@@ -1,10 +1,8 @@
 import { posix } from 'node:path';
 import type { FileTree, TreeEntry } from '../../../protocol/build-context/file-tree.ts';
-import { type ContextEntries, selectContext } from '../../../protocol/build-context/pack-context.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { CheckoutRequest } from './git.ts';
 
 const NAME_CHARACTERS_MAX = 255;
 const DEPTH_MAX = 128;
@@ -47,11 +45,5 @@ export class IndexedTree implements FileTree {
 
   async stat(path: string): Promise<TreeEntry | undefined> {
     return this.#entries.get(path);
-  }
-
-  /** Selects the build context of a recipe. */
-  select({ recipe, maxBytes }: CheckoutRequest): Promise<ContextEntries> {
-    const dockerfile = recipe.type === 'dockerfile' ? (recipe.dockerfile ?? 'Dockerfile') : undefined;
-    return selectContext(this, { context: recipe.context, dockerfile, maxBytes });
   }
 }

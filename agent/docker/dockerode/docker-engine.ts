@@ -194,9 +194,15 @@ export class DockerEngine implements Engine {
     // The reference becomes part of a URL path. Docker redirects a path like `x//y`, and docker-modem would follow that over the network.
     if (!isImageReference(reference)) return undefined;
     try {
-      const { Config: config } = await this.#read(signal, (abortSignal) => this.#inspectImage(reference, abortSignal));
+      const { Id: id, Config: config } = await this.#read(signal, (abortSignal) =>
+        this.#inspectImage(reference, abortSignal),
+      );
       const volumes = declaredPaths(config?.Volumes);
-      return { hasHealthcheck: hasHealthcheck(config?.Healthcheck?.Test), ...(volumes.length > 0 ? { volumes } : {}) };
+      return {
+        id,
+        hasHealthcheck: hasHealthcheck(config?.Healthcheck?.Test),
+        ...(volumes.length > 0 ? { volumes } : {}),
+      };
     } catch (error) {
       return undefinedIf('not-found', error);
     }

@@ -270,7 +270,7 @@ export function engineSuite(name: string, open: () => Promise<EngineUnderTest>):
     });
 
     it('lists its images, and reports why a pull failed', async () => {
-      expect(await subject.engine.findImage(subject.image, signal)).toEqual({ hasHealthcheck: false });
+      expect(await subject.engine.findImage(subject.image, signal)).toMatchObject({ hasHealthcheck: false });
       expect(await subject.engine.findImage('no-such-image:9', signal)).toBeUndefined();
       expect(await subject.engine.images(signal)).toContain(subject.image);
       const pull = act(subject.engine.pull('no-such-image:9', () => {}, signal));

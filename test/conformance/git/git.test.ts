@@ -11,6 +11,10 @@ import { resolveDestination } from '../../../agent/access/destination.ts';
 import type { CheckoutRequest, Git, GitRemote } from '../../../agent/builds/source/git.ts';
 import { FakeGit } from '../../../agent/builds/source/git-fake.ts';
 import { GitProgram } from '../../../agent/builds/source/git-program.ts';
+import { selectSource } from '../../../agent/builds/source/select-source.ts';
+import { withProjectFiles } from '../../../agent/builds/source/with-project-files.ts';
+import type { ProjectFiles } from '../../../protocol/compose/project.ts';
+import type { BuildRecipe } from '../../../protocol/schemas/build-definition.ts';
 import { Forge, type ForgeFile } from '../../framework/forge.ts';
 import { readTar } from '../../framework/read-tar.ts';
 
@@ -26,21 +30,23 @@ const { signal } = new AbortController();
 const Dockerfile = 'FROM scratch';
 const login = { type: 'token', token: 'the-token' } as const;
 const urlOf = (name: string, host = 'forge.test') => `http://${host}:${forge.port}/${name}.git`;
-const link = (content: string): ForgeFile => ({ mode: '120000', content });
+const link = (content: string) => ({ mode: '120000', content }) as const;
 const requestFor = (commit: string): CheckoutRequest => ({
   commit,
   ref: 'refs/heads/main',
-  recipe: { type: 'dockerfile' },
   maxBytes: 2 ** 20,
 });
 
-async function read(git: Git, remote: GitRemote, commit: string, options: Partial<CheckoutRequest> = {}) {
+type Options = Partial<CheckoutRequest & { recipe: BuildRecipe }>;
+
+async function read(git: Git, remote: GitRemote, commit: string, options: Options = {}) {
   await using checkout = await git.checkout(remote, { ...requestFor(commit), ...options }, signal);
-  return { ...checkout, files: await readTar(checkout.archive()) };
+  const { entries, recipe } = await selectSource(checkout.tree, options.recipe ?? { type: 'dockerfile' }, 2 ** 20);
+  return { ...checkout, recipe, files: await readTar(checkout.archive(entries)) };
 }
 
 let repositories = 0;
-async function filesOf(files: Record<string, ForgeFile>, options: Partial<CheckoutRequest> = {}) {
+async function filesOf(files: Record<string, ForgeFile>, options: Options = {}) {
   const name = `repository-${repositories++}`;
   return (
     await read(real, { url: urlOf(name), login }, forge.repository(name).commit({ Dockerfile, ...files }), options)
@@ -70,7 +76,21 @@ describe.each([
   const [first, second] = [repository.commit({ Dockerfile }), repository.commit()];
   const web = { 'web/Dockerfile': Dockerfile, 'web/.dockerignore': '*\n!src', 'web/src/页.js': 'js', 'web/.env': 'x' };
   const third = repository.commit(web, { subject: 'Add the site' });
-  const side = repository.commit({}, { branch: 'side' });
+  const side = repository.commit(
+    {
+      site: link('web'),
+      out: link('../x'),
+      run: { mode: '100755', content: '' },
+      next: 'site/.env',
+      'Dockerfile.dockerignore': '*\n!.env',
+    },
+    { branch: 'side' },
+  );
+  const pull = { ref: 'refs/pull/7/head', commit: repository.commit({ fork: 'yes' }, { branch: 'fork' }) };
+  if ('refs' in repository) repository.refs.set(pull.ref, pull.commit).delete('refs/heads/fork');
+  else repository.git(['update-ref', '--stdin'], `create ${pull.ref} ${pull.commit}\ndelete refs/heads/fork\n`);
+  const inProject = <T>(commit: string, reader: (files: ProjectFiles) => T) =>
+    git.readCommit(remote, requestFor(commit), signal, ({ tree }) => withProjectFiles(tree, '/repo', reader));
   const missing = 'f'.repeat(40);
   repository.tag('v9', second);
   repository.tag('v10', side);
@@ -82,6 +102,33 @@ describe.each([
       { ref: 'refs/tags/v9', commit: second },
       { ref: 'refs/tags/v10', commit: side },
     ]);
+  });
+
+  it('finds the default branch, a tag and a pull request', async () => {
+    expect(await git.findRef(remote, 'HEAD', signal)).toEqual({ ref: 'refs/heads/main', commit: third });
+    expect(await git.findRef(remote, 'refs/tags/v9', signal)).toMatchObject({ commit: second });
+    expect(await git.findRef(remote, 'refs/heads/*', signal)).toBeUndefined();
+    expect(await git.findRef(remote, pull.ref, signal)).toEqual(pull);
+    expect(await inProject(pull.commit, (files) => String(files.read('/repo/fork')))).toBe('yes');
+  });
+
+  it('gives a synchronous reader the files of a commit, and no others', async () => {
+    const seen = await inProject(side, (files) => [
+      String(files.read(`/repo/${files.read('/repo/next')}`)),
+      files.list('/repo/site/src'),
+      files.stat('/repo/run'),
+      files.read('/repo/../etc/passwd'),
+    ]);
+    expect(seen).toEqual(['x', ['页.js'], { kind: 'file', mode: 0o755, sizeBytes: 0 }, undefined]);
+    await expect(inProject(side, (files) => files.read('/repo/out'))).rejects.toThrow('symbolic link');
+  });
+
+  it('reads a Dockerfile outside the context, with its own ignore file', async () => {
+    const { files, recipe } = await read(git, remote, side, {
+      recipe: { type: 'dockerfile', context: 'web', repositoryDockerfile: 'Dockerfile' },
+    });
+    expect(files).toEqual({ '.env': 'x' });
+    expect(recipe).toMatchObject({ dockerfileInline: Dockerfile });
   });
 
   it('describes a commit and packs its context', async () => {

@@ -32,4 +32,6 @@ export const builds: Record<keyof typeof english, string> = {
   'builds.event-rerun': '已请求重新运行构建 {id}',
   'builds.event-succeeded': '{name} 的构建 #{number} 已推送 {image}',
   'builds.event-failed': '{name} 的构建 #{number} 失败：{reason}',
+  'builds.not-a-preview': '组 {group} 不能使用 {parent} 的 git 登录信息。只有所有者相同的预览才可以使用。',
+  'builds.event-commit': '已请求为 {repository} 构建提交 {commit}',
 };
