@@ -1,5 +1,4 @@
 import { ShoalError } from '../../protocol/errors.ts';
-import { ulid } from '../../protocol/ids.ts';
 import { namespaceOf } from '../../protocol/image-reference.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { BuildDefinitionSpec, GitAuth } from '../../protocol/schemas/build-definition.ts';
@@ -10,6 +9,7 @@ import type { CommandContext } from '../catalog/api.ts';
 import { secretsOf } from './core/definitions.ts';
 import { parseGitUrl } from './core/git-url.ts';
 import { buildActor, ownedNow } from './core/rights.ts';
+import { createDeployKey, deleteUnusedKey, needsDeployKey } from './deploy-keys.ts';
 import type { BuildsDeps } from './deps.ts';
 import { definitionRecords } from './records.ts';
 
@@ -30,8 +30,7 @@ export function registerCommandHandlers(deps: BuildsDeps): void {
     const { group, spec } = command;
     await acquireNamespace(group, spec.repository, context);
     const previous = generatedKeyOf(deps, command);
-    const needsKey = spec.git.auth?.type === 'deploy-key' && spec.git.auth.secret === undefined;
-    const key = needsKey ? (previous ?? (await createDeployKey(deps, command, context))) : undefined;
+    const key = needsDeployKey(spec.git.auth) ? (previous ?? (await createKey(deps, command, context))) : undefined;
     const result = await submitWithGroup(deps, key ? { ...command, spec: withAuth(spec, key) } : command, context);
     await deleteUnusedKey(deps, group, previous, context);
     return result;
@@ -67,34 +66,9 @@ function generatedKeyOf({ records }: BuildsDeps, { group, name }: Named): GitAut
   return auth?.type === 'deploy-key' && auth.publicKey && auth.secret?.startsWith(keyPrefix(name)) ? auth : undefined;
 }
 
-/** Stores a new key under a random name, so that it replaces no other secret. An invalid definition gets no key. */
-async function createDeployKey(deps: BuildsDeps, command: Put, { actor, signal }: CommandContext): Promise<GitAuth> {
-  const { runner, secretValues, clock } = deps;
+/** An invalid definition gets no key. */
+function createKey(deps: BuildsDeps, command: Put, context: CommandContext): Promise<GitAuth> {
   const { group, name } = command;
-  decideLocally(deps, command, actor);
-  const { default: ssh2 } = await import('ssh2');
-  const pair = ssh2.utils.generateKeyPairSync('ed25519', { comment: `shoal:${group}/${name}` });
-  const secret = `${keyPrefix(name)}${ulid(0, () => clock.random())
-    .slice(-6)
-    .toLowerCase()}`;
-  const encrypted = secretValues.encrypt(group, secret, Buffer.from(pair.private));
-  await runner.run({ kind: 'secret.set', group, secret, encrypted }, { actor, signal });
-  return { type: 'deploy-key', secret, publicKey: pair.public };
-}
-
-async function deleteUnusedKey(
-  { runner, log }: BuildsDeps,
-  group: string,
-  key: GitAuth | undefined,
-  { actor, signal }: CommandContext,
-): Promise<void> {
-  if (key?.secret === undefined) return;
-  const command = { kind: 'secret.delete', group, secret: key.secret } as const;
-  try {
-    runner.validate(command);
-    await runner.submit(command, { actor, signal });
-  } catch (error) {
-    if (!(error instanceof ShoalError)) throw error;
-    if (error.code !== 'conflict') log.warn({ error, ...command }, 'cannot delete an unused deploy key');
-  }
+  decideLocally(deps, command, context.actor);
+  return createDeployKey(deps, { group, prefix: keyPrefix(name), label: `${group}/${name}` }, context);
 }

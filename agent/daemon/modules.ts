@@ -8,6 +8,7 @@ import { backupsModule, createBackupsModule } from '../backups/index.ts';
 import { type BlobsUpcalls, blobsModule, createBlobsModule } from '../blobs/index.ts';
 import { bootstrapModule, createBootstrapModule } from '../bootstrap/index.ts';
 import type { BuildsAdapters } from '../builds/deps.ts';
+import { createGitStacksModule, gitStacksModule } from '../builds/git-stacks/index.ts';
 import { buildsModule, createBuildsModule } from '../builds/index.ts';
 import { isDeployedByBuild } from '../builds/triggers/core/deploy-target.ts';
 import { buildTriggersModule, createBuildTriggersModule } from '../builds/triggers/index.ts';
@@ -118,6 +119,9 @@ export const modules = ModuleList.of<Base>()
   )
   .add('builds/triggers', buildTriggersModule, (deps, _earlier, platform) =>
     createBuildTriggersModule({ ...deps, platform }),
+  )
+  .add('builds/git-stacks', gitStacksModule, (deps, _earlier, platform) =>
+    createGitStacksModule({ ...deps, platform, isDeployedByBuild }),
   )
   .add('quotas', quotasModule, createQuotasModule)
   .add('integrity', integrityModule, createIntegrityModule)

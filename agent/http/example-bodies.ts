@@ -91,6 +91,9 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
     repository: 'shop/web',
     deploy: { app: 'web' },
   },
+  connectStack: { url: 'https://git.example.com/acme/shop.git', routes: ['web=shop.example.com:8000'] },
+  planGitStack: { url: 'https://git.example.com/acme/shop.git', branch: 'main' },
+  confirmPush: { planDigest: 'DIGEST' },
   startBuild: { ref: 'main' },
   buildUpload: { ticket: 'TICKET', recipe: { type: 'dockerfile' }, repository: 'shop/web', tag: '1' },
 

@@ -2,6 +2,7 @@ import { isStackOperation } from '../../protocol/schemas/operation.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { StacksApi } from './api.ts';
 import { stackCommands } from './commands.ts';
+import { withGitStacks } from './core/push-states.ts';
 import type { StacksModuleDeps } from './deps.ts';
 import { dependenciesOf, presentOperation, presentStack } from './present.ts';
 import { chunkRecords, stackRecords } from './records.ts';
@@ -20,9 +21,12 @@ export function createStacksModule(base: StacksModuleDeps) {
   const api: StacksApi = {
     stacks: {
       list: () =>
-        deps.records
-          .list(stackRecords.prefix())
-          .flatMap(({ value }) => (value.isRemoved ? [] : presentStack(deps, value))),
+        withGitStacks(
+          deps.records,
+          deps.records
+            .list(stackRecords.prefix())
+            .flatMap(({ value }) => (value.isRemoved ? [] : presentStack(deps, value))),
+        ),
       plan: (...args) => planner.plan(...args),
       deployCommand: (...args) => planner.deployCommand(...args),
       rollbackCommand: (...args) => planner.rollbackCommand(...args),

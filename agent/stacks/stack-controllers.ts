@@ -63,7 +63,8 @@ export function defineStackControllers(deps: StacksDeps): void {
   });
 }
 
-const hasHalf = ({ view }: StacksDeps): boolean => view.aliveIds().length * 2 >= view.memberIds().length;
+export const hasHalf = ({ view }: Pick<StacksDeps, 'view'>): boolean =>
+  view.aliveIds().length * 2 >= view.memberIds().length;
 
 /** A minority would see services fail, and undo what the majority has deployed. It performs only what began after it lost contact. */
 const mayPerform = (deps: StacksDeps, { createdAt }: StackOperationRecord): boolean =>

@@ -35,6 +35,7 @@ interface Schemas {
   CollectRequest: Static<typeof import('../schemas/image-requests.ts').CollectRequest>;
   CommitRequest: Static<typeof import('../schemas/container-files.ts').CommitRequest>;
   CommitResult: Static<typeof import('../schemas/container-files.ts').CommitResult>;
+  ConfirmPushRequest: Static<typeof import('../schemas/git-stack-requests.ts').ConfirmPushRequest>;
   ConsoleSettings: Static<typeof import('../schemas/certificate.ts').ConsoleSettings>;
   Container: Static<typeof import('../schemas/host.ts').Container>;
   CopyResult: Static<typeof import('../schemas/container-files.ts').CopyResult>;
@@ -52,6 +53,9 @@ interface Schemas {
   EgressSettings: Static<typeof import('../schemas/egress.ts').EgressSettings>;
   Event: Static<typeof import('../schemas/event.ts').Event>;
   EvictRequest: Static<typeof import('../schemas/member.ts').EvictRequest>;
+  GitStack: Static<typeof import('../schemas/git-stack.ts').GitStack>;
+  GitStackPlan: Static<typeof import('../schemas/git-stack-requests.ts').GitStackPlan>;
+  GitStackRequest: Static<typeof import('../schemas/git-stack-requests.ts').GitStackRequest>;
   GrantChange: Static<typeof import('../schemas/team-requests.ts').GrantChange>;
   GrantUse: Static<typeof import('../schemas/team-requests.ts').GrantUse>;
   Group: Static<typeof import('../schemas/group.ts').Group>;
@@ -292,6 +296,14 @@ export interface RouteTypes {
     request: { params: { container: string | number }; query?: never; body: Schemas['CommitRequest'] };
     event: { event: 'progress'; data: { sizeBytes: number } } | { event: 'done'; data: Schemas['CommitResult'] } | { event: 'failed'; data: Schemas['Problem'] };
   };
+  confirmPush: {
+    request: { params: { group: string | number; push: string | number }; query?: never; body: Schemas['ConfirmPushRequest'] };
+    response: Schemas['GitStack'];
+  };
+  connectStack: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['GitStackRequest'] };
+    response: Schemas['GitStack'];
+  };
   createAccessToken: {
     request: { params?: never; query?: never; body: Schemas['PersonalTokenRequest'] };
     response: Schemas['CreatedAccessToken'];
@@ -432,6 +444,10 @@ export interface RouteTypes {
     request: { params: { group: string | number }; query?: { volumes?: boolean }; body?: never };
     response: Schemas['Operation'];
   };
+  deleteStackWebhook: {
+    request: { params: { group: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
   deleteTeam: {
     request: { params: { team: string | number }; query?: never; body?: never };
     response: undefined;
@@ -460,6 +476,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; definition: string | number }; query?: never; body?: never };
     response: { status: 'accepted' | 'duplicate' | 'ignored' };
   };
+  deliverStackWebhook: {
+    request: { params: { group: string | number }; query?: never; body?: never };
+    response: { status: 'accepted' | 'duplicate' | 'ignored' };
+  };
   deploy: {
     request: { params: { group: string | number; app: string | number }; query?: { keepImageOf?: string }; body?: Schemas['DeployRequest'] };
     response: Schemas['Operation'];
@@ -474,6 +494,10 @@ export interface RouteTypes {
   };
   disableSecondFactor: {
     request: { params?: never; query?: never; body: Schemas['CodeRequest'] };
+    response: undefined;
+  };
+  disconnectStack: {
+    request: { params: { group: string | number }; query?: never; body?: never };
     response: undefined;
   };
   downloadContainerFiles: {
@@ -578,6 +602,10 @@ export interface RouteTypes {
   getFile: {
     request: { params: { group: string | number; app: string | number; sha256: string | number }; query?: never; body?: never };
   };
+  getGitStack: {
+    request: { params: { group: string | number }; query?: never; body?: never };
+    response: Schemas['GitStack'];
+  };
   getGrantUses: {
     request: { params: { team: string | number; cluster: string | number }; query: { privilege: string }; body?: never };
     response: { uses: Array<Schemas['GrantUse']> };
@@ -666,6 +694,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['Prices'];
   };
+  getPushPlan: {
+    request: { params: { group: string | number; push: string | number }; query?: never; body?: never };
+    response: Schemas['GitStackPlan'];
+  };
   getQuota: {
     request: { params: { team: string | number }; query?: never; body?: never };
     response: Schemas['QuotaStatus'];
@@ -721,6 +753,10 @@ export interface RouteTypes {
   getStack: {
     request: { params: { group: string | number }; query?: never; body?: never };
     response: Schemas['Stack'];
+  };
+  getStackWebhook: {
+    request: { params: { group: string | number }; query?: never; body?: never };
+    response: Schemas['BuildWebhook'];
   };
   getTeam: {
     request: { params: { team: string | number }; query?: never; body?: never };
@@ -1009,6 +1045,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number }; query?: { keepImageOf?: string; withGroup?: boolean }; body?: Schemas['DeployRequest'] };
     response: Schemas['DeploymentPlan'];
   };
+  planGitStack: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['GitStackRequest'] };
+    response: Schemas['GitStackPlan'];
+  };
   planRebalance: {
     request: { params?: never; query?: { maxMoves?: number }; body?: never };
     response: { moves: Array<Schemas['Move']> };
@@ -1260,6 +1300,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; volume: string | number }; query?: never; body: Schemas['SnapshotScheduleRequest'] };
     response: Schemas['SnapshotSchedule'];
   };
+  setStackWebhook: {
+    request: { params: { group: string | number }; query?: never; body?: never };
+    response: Schemas['BuildWebhook'];
+  };
   setTeamEgress: {
     request: { params: { team: string | number }; query?: never; body: Schemas['EgressSettings'] };
     response: Schemas['EgressSettings'];
@@ -1384,6 +1428,8 @@ export const routes = {
   closeShell: { method: 'DELETE', path: '/v1/containers/{container}/shells/{session}' },
   collectImages: { method: 'POST', path: '/v1/images/collect', hasBody: true, hasIdempotencyKey: true },
   commitContainer: { method: 'POST', path: '/v1/containers/{container}/commit', hasBody: true },
+  confirmPush: { method: 'POST', path: '/v1/stacks/{group}/git/pushes/{push}/confirm', hasBody: true, hasIdempotencyKey: true },
+  connectStack: { method: 'PUT', path: '/v1/stacks/{group}/git', hasBody: true },
   createAccessToken: { method: 'POST', path: '/v1/access-tokens', hasBody: true },
   createCredential: { method: 'POST', path: '/v1/credentials', hasBody: true, hasIdempotencyKey: true },
   createInvitation: { method: 'POST', path: '/v1/invitations', hasBody: true },
@@ -1419,6 +1465,7 @@ export const routes = {
   deleteSnapshot: { method: 'DELETE', path: '/v1/groups/{group}/snapshots/{snapshot}' },
   deleteSnapshotSchedule: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}/schedule' },
   deleteStack: { method: 'DELETE', path: '/v1/stacks/{group}' },
+  deleteStackWebhook: { method: 'DELETE', path: '/v1/stacks/{group}/git/webhook' },
   deleteTeam: { method: 'DELETE', path: '/v1/teams/{team}' },
   deleteTeamMember: { method: 'DELETE', path: '/v1/teams/{team}/members/{user}' },
   deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{host}' },
@@ -1426,10 +1473,12 @@ export const routes = {
   deleteVersion: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
   deleteVolume: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}' },
   deliverBuildWebhook: { method: 'POST', path: '/v1/webhooks/{group}/{definition}' },
+  deliverStackWebhook: { method: 'POST', path: '/v1/webhooks/{group}' },
   deploy: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
   deployStack: { method: 'PUT', path: '/v1/stacks/{group}', hasBody: true },
   diffVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{from}/diff/{to}' },
   disableSecondFactor: { method: 'POST', path: '/v1/me/second-factor/disable', hasBody: true },
+  disconnectStack: { method: 'DELETE', path: '/v1/stacks/{group}/git' },
   downloadContainerFiles: { method: 'GET', path: '/v1/containers/{container}/files' },
   drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
   enableSecondFactor: { method: 'PUT', path: '/v1/me/second-factor', hasBody: true },
@@ -1457,6 +1506,7 @@ export const routes = {
   getContainer: { method: 'GET', path: '/v1/containers/{container}' },
   getContainerMetrics: { method: 'GET', path: '/v1/containers/{container}/metrics' },
   getFile: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/files/{sha256}' },
+  getGitStack: { method: 'GET', path: '/v1/stacks/{group}/git' },
   getGrantUses: { method: 'GET', path: '/v1/teams/{team}/grants/{cluster}/uses' },
   getGroup: { method: 'GET', path: '/v1/groups/{group}' },
   getGroupDefaults: { method: 'GET', path: '/v1/group-defaults' },
@@ -1480,6 +1530,7 @@ export const routes = {
   getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
   getPools: { method: 'GET', path: '/v1/pools' },
   getPrices: { method: 'GET', path: '/v1/prices' },
+  getPushPlan: { method: 'GET', path: '/v1/stacks/{group}/git/pushes/{push}/plan' },
   getQuota: { method: 'GET', path: '/v1/teams/{team}/quota' },
   getReleaseKey: { method: 'GET', path: '/v1/release-key' },
   getRepository: { method: 'GET', path: '/v1/repositories/{repository}' },
@@ -1494,6 +1545,7 @@ export const routes = {
   getSignInPolicy: { method: 'GET', path: '/v1/sign-in-policy' },
   getSshHostKey: { method: 'GET', path: '/v1/ssh-host-key' },
   getStack: { method: 'GET', path: '/v1/stacks/{group}' },
+  getStackWebhook: { method: 'GET', path: '/v1/stacks/{group}/git/webhook' },
   getTeam: { method: 'GET', path: '/v1/teams/{team}' },
   getUsage: { method: 'GET', path: '/v1/usage' },
   getUsageReport: { method: 'GET', path: '/v1/usage-report' },
@@ -1554,6 +1606,7 @@ export const routes = {
   openShell: { method: 'POST', path: '/v1/containers/{container}/shells', hasBody: true },
   pauseMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operation}/pause', hasBody: true, hasIdempotencyKey: true },
   planDeployment: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments/plan', hasBody: true },
+  planGitStack: { method: 'POST', path: '/v1/stacks/{group}/git/plan', hasBody: true },
   planRebalance: { method: 'GET', path: '/v1/rebalance' },
   planRoutes: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes/plan', hasBody: true, hasIdempotencyKey: true },
   planStack: { method: 'POST', path: '/v1/stacks/{group}/plan', hasBody: true },
@@ -1616,6 +1669,7 @@ export const routes = {
   setRolloutTraffic: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/rollout/traffic', hasBody: true },
   setSecret: { method: 'PUT', path: '/v1/groups/{group}/secrets/{secret}', hasBody: true },
   setSnapshotSchedule: { method: 'PUT', path: '/v1/groups/{group}/volumes/{volume}/schedule', hasBody: true },
+  setStackWebhook: { method: 'PUT', path: '/v1/stacks/{group}/git/webhook' },
   setTeamEgress: { method: 'PUT', path: '/v1/teams/{team}/egress', hasBody: true },
   signInToRoute: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes/{route}/sign-in', hasBody: true, hasIdempotencyKey: true },
   startBuild: { method: 'POST', path: '/v1/groups/{group}/build-definitions/{definition}/builds', hasBody: true, hasIdempotencyKey: true },

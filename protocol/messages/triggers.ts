@@ -6,7 +6,7 @@ export const triggers = {
   'triggers.too-many-deliveries':
     'Too many deliveries are waiting for the repository to respond. Send this one again later.',
   'triggers.not-a-push': 'The signature is valid. The event is not a push.',
-  'triggers.other-ref': 'The definition does not build this branch or tag.',
+  'triggers.other-ref': 'The push is for another branch or tag.',
   'triggers.ref-deleted': 'The branch or tag was deleted, or belongs to another repository.',
   'triggers.already-built': 'The latest commit already has a build.',
   'triggers.too-many-refs':

@@ -6,7 +6,7 @@ import { command } from './request.ts';
 
 export const REFS_PER_DELIVERY_MAX = 8;
 
-const deliveryFields = {
+export const deliveryFields = {
   id: Type.String({ maxLength: 64, description: "The forge's delivery ID, or a hash of the payload." }),
   refs: Type.Array(gitRefName('A full name, such as `refs/heads/main`.'), { maxItems: REFS_PER_DELIVERY_MAX }),
 };

@@ -11,6 +11,7 @@ import { certificateCommands } from './certificate.ts';
 import { clusterCommands } from './cluster.ts';
 import { credentialCommands } from './credential.ts';
 import { egressCommands } from './egress.ts';
+import { gitStackCommands } from './git-stack.ts';
 import { groupCommands } from './group.ts';
 import { hostCommands } from './host.ts';
 import { imageCommands } from './image-requests.ts';
@@ -48,6 +49,7 @@ export const Command = Type.Union([
   ...clusterCommands,
   ...credentialCommands,
   ...egressCommands,
+  ...gitStackCommands,
   ...groupCommands,
   ...hostCommands,
   ...imageCommands,

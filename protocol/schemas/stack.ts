@@ -1,7 +1,9 @@
 import Type from 'typebox';
+import { requiresFeature, STACK_SOURCES } from '../features.ts';
 import { limits } from '../limits.ts';
 import { AppMode } from './app.ts';
 import { AppName, Name, OperationIdSchema, Timestamp } from './common.ts';
+import { GitSummary, PushIdSchema } from './git-stack.ts';
 import { ServiceChange } from './operation.ts';
 import { command, requestBody } from './request.ts';
 import { RolloutPolicy } from './rollout.ts';
@@ -97,7 +99,10 @@ const stackFields = {
 export const Stack = Type.Object(
   {
     ...stackFields,
-    /** `failed`: the latest operation failed and was not undone. `degraded`: a service lacks ready replicas, or has a failing route. */
+    /** Absent if the stack follows a repository, and has nothing deployed. */
+    operationId: Type.Optional(OperationIdSchema),
+    git: Type.Optional(GitSummary),
+    /** `failed`: the latest operation failed and was not undone. `degraded`: a service lacks ready replicas or has a failing route, or a commit cannot be deployed. */
     status: Type.Union([
       Type.Literal('deploying'),
       Type.Literal('removing'),
@@ -165,6 +170,8 @@ export const stackCommands = [
     services: Type.Array(Type.Object({ name: AppName, change: ServiceChange })),
     inventory: StackInventory,
     isRollback: Type.Boolean(),
+    /** The push that this deploys. */
+    pushId: Type.Optional(Type.String({ ...PushIdSchema, ...requiresFeature(STACK_SOURCES) })),
     ttlMs,
   }),
   command('stack.delete', {

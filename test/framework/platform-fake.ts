@@ -141,6 +141,23 @@ export class FakePlatform implements Platform {
     pendingRecords: 0,
     pendingHosts: [],
   });
+  gitStacks: Platform['gitStacks'] = {
+    get: (name) => ({ name, settings: { url: 'https://git.test/shop.git' }, pushes: [], allowed: [] }),
+    connectCommands: async (group) => [{ kind: 'git-stack.put', group, settings: this.gitStacks.get(group).settings }],
+    plan: async () => ({
+      ref: 'refs/heads/main',
+      commit: 'a'.repeat(40),
+      plan: { services: [], seeds: [], notices: [] },
+      builds: [],
+      missingVariables: [],
+    }),
+    planPush: (group, _id, context) => this.gitStacks.plan(group, {}, context),
+  };
+  stackWebhooks: Platform['stackWebhooks'] = {
+    get: (group) => ({ path: `/v1/webhooks/${group}`, isEnabled: false, deliveries: [] }),
+    generate: () => ({ secret: 'secret', encrypted: '' }),
+    receive: async () => ({ status: 'accepted' }),
+  };
   buildContexts: Platform['buildContexts'] = {
     add: async () => 'ticket',
     redeem: () => ({ digest: `sha256:${'a'.repeat(64)}` as Digest, sizeBytes: 1 }),

@@ -10,6 +10,7 @@ import { ref, responses } from '../../http/schemas.ts';
 import type { Api } from '../../http/typed.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import type { BuildTriggersApi } from './api.ts';
+import type { WebhookRequest } from './webhook-request.ts';
 
 const tags = ['builds'];
 const path = '/v1/groups/:group/build-definitions/:definition/webhook';
@@ -73,33 +74,41 @@ export const webhookRoutes: Routes<BuildTriggersApi & CatalogApi> = (app, { plat
   );
 };
 
-/** Registers the route that forges call. It has its own scope, in which bodies are not parsed. */
-export const deliveryRoutes: Routes<BuildTriggersApi> = (app, { platform }) => {
+export const deliveryRoutes: Routes<BuildTriggersApi> = (app, { platform }) =>
+  addDeliveryRoute(app, { operationId: 'deliverBuildWebhook', tags }, ['group', 'definition'], (names, ...delivery) =>
+    platform.webhooks.receive(names.group, names.definition, ...delivery),
+  );
+
+/** Registers a route that forges call. It has its own scope, in which bodies are not parsed. */
+export function addDeliveryRoute<Param extends string>(
+  app: Api,
+  schema: { readonly operationId: string; readonly tags: string[] },
+  names: readonly Param[],
+  receive: (names: Record<Param, string>, request: WebhookRequest, signal: AbortSignal) => Promise<WebhookReceipt>,
+): void {
   app.register(async (scope: Api) => {
     scope.removeAllContentTypeParsers();
     scope.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
     scope.post(
-      '/v1/webhooks/:group/:definition',
+      `/v1/webhooks/:${names.join('/:')}`,
       {
         config: { ...publicRoute, isNoCommand: true },
         schema: {
-          operationId: 'deliverBuildWebhook',
+          ...schema,
           summary: 'Report a git push',
           description:
             "GitHub, GitLab, Gitea, Gitee and Bitbucket call this. The webhook's secret authenticates the request.",
-          tags,
           security: [],
-          params,
+          params: Type.Object(Object.fromEntries(names.map((name) => [name, Name]))),
           response: responses({ 200: WebhookReceipt }),
         },
       },
-      ({ params: { group, definition }, headers, body }) =>
-        platform.webhooks.receive(
-          group,
-          definition,
+      ({ params: given, headers, body }) =>
+        receive(
+          given as Record<Param, string>,
           { headers, body: Buffer.isBuffer(body) ? body : Buffer.alloc(0) },
           deadlineAfter(limits.apiCommandMs),
         ),
     );
   });
-};
+}

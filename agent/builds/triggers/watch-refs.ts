@@ -5,7 +5,7 @@ import { elapsedMs } from '../../lib/elapsed.ts';
 import { matchesRef } from '../core/refs.ts';
 import type { GitRef } from '../source/git.ts';
 import { isBuilt } from './core/build-history.ts';
-import { isPending } from './core/deliveries.ts';
+import { isPending, settled } from './core/deliveries.ts';
 import { planPoll } from './core/plan-poll.ts';
 import { DETAIL_MAX, type TriggerTask } from './trigger-task.ts';
 
@@ -73,14 +73,15 @@ async function buildNew(task: TriggerTask, trigger: 'webhook' | 'poll', heads: r
 
 function settle(
   task: TriggerTask,
-  { id, refs, receivedAt }: WebhookDelivery,
+  { id }: WebhookDelivery,
   state: WebhookDelivery['state'],
   reason?: Message,
 ): Promise<void> {
-  const settled = { id, refs, receivedAt, state, ...(reason && toDetail(reason, DETAIL_MAX)) };
   return task.update((current) => ({
     ...current,
-    deliveries: current.deliveries.map((each) => (each.id === id && isPending(each) ? settled : each)),
+    deliveries: current.deliveries.map((each) =>
+      each.id === id && isPending(each) ? settled(each, state, reason) : each,
+    ),
   }));
 }
 

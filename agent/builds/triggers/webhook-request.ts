@@ -1,9 +1,9 @@
-import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
+import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { Check } from 'typebox/value';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { WebhookDelivery } from '../../../protocol/schemas/build-trigger.ts';
+import { REFS_PER_DELIVERY_MAX, WebhookDelivery } from '../../../protocol/schemas/build-trigger.ts';
 
 /** A request from a forge. Signatures cover the exact bytes of its body. */
 export interface WebhookRequest {
@@ -17,6 +17,8 @@ const GITEE_VALID_MS = 3_600_000;
 const DELIVERY_HEADERS = ['x-github-delivery', 'x-gitea-delivery', 'idempotency-key', 'x-request-uuid'];
 
 const sha256 = (content: string | Buffer) => createHash('sha256').update(content).digest();
+
+export const newWebhookSecret = (): string => randomBytes(24).toString('hex');
 
 /** Checks that a request proves knowledge of the secret in the way of any supported forge. */
 export function isSigned({ headers, body }: WebhookRequest, secret: string, nowMs: number): boolean {
@@ -35,6 +37,13 @@ export function isSigned({ headers, body }: WebhookRequest, secret: string, nowM
     (Math.abs(nowMs - Number(signedAt)) <= GITEE_VALID_MS &&
       (has('x-gitee-token', giteeSignature) || has('x-gitee-token', encodeURIComponent(giteeSignature))))
   );
+}
+
+/** Returns what is stored of a request. If it names too many refs, those that are followed are kept. */
+export function deliveryOf(request: WebhookRequest, isFollowed: (ref: string) => boolean) {
+  const pushed = pushedRefs(request);
+  const matching = pushed.filter(isFollowed);
+  return { id: deliveryIdOf(request), refs: (matching.length > 0 ? matching : pushed).slice(-REFS_PER_DELIVERY_MAX) };
 }
 
 /** Returns a text that is the same when a forge repeats a request. */

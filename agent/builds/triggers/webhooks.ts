@@ -1,7 +1,6 @@
-import { randomBytes } from 'node:crypto';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { REFS_PER_DELIVERY_MAX, type WebhookReceipt } from '../../../protocol/schemas/build-trigger.ts';
+import type { WebhookReceipt } from '../../../protocol/schemas/build-trigger.ts';
 import { definitionNotFound } from '../core/queue.ts';
 import { matchesRef } from '../core/refs.ts';
 import { buildActor } from '../core/rights.ts';
@@ -9,7 +8,7 @@ import { definitionRecords } from '../records.ts';
 import type { BuildTriggersApi } from './api.ts';
 import type { TriggersDeps } from './deps.ts';
 import { readOwned, readState, webhookRecords } from './records.ts';
-import { deliveryIdOf, isSigned, pushedRefs } from './webhook-request.ts';
+import { deliveryOf, isSigned, newWebhookSecret } from './webhook-request.ts';
 
 const purposeOf = (group: string, name: string) => `webhook ${group}/${name}`;
 
@@ -28,7 +27,7 @@ export const createWebhooks = ({ records, cipher, runner, clock }: TriggersDeps)
   },
 
   generate(group, name) {
-    const secret = randomBytes(24).toString('hex');
+    const secret = newWebhookSecret();
     const encrypted = cipher.encrypt(secret, purposeOf(group, name));
     return { secret, command: { kind: 'build-webhook.set', group, name, encrypted } };
   },
@@ -43,11 +42,9 @@ export const createWebhooks = ({ records, cipher, runner, clock }: TriggersDeps)
       !isSigned(request, cipher.decrypt(webhook.encrypted, purposeOf(group, name)), clock.nowMs())
     )
       throw new ShoalError('unauthenticated', msg('triggers.wrong-signature', { definition: `${group}/${name}` }));
-    const pushed = pushedRefs(request);
-    const matching = pushed.filter((ref) => matchesRef(definition.spec.git, ref));
-    const refs = (matching.length > 0 ? matching : pushed).slice(-REFS_PER_DELIVERY_MAX);
+    const delivery = deliveryOf(request, (ref) => matchesRef(definition.spec.git, ref));
     const { body } = await runner.submit(
-      { kind: 'build-webhook.deliver', group, name, id: deliveryIdOf(request), refs },
+      { kind: 'build-webhook.deliver', group, name, ...delivery },
       { actor: buildActor(records, definition), signal },
     );
     return body as WebhookReceipt;

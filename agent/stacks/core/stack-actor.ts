@@ -6,6 +6,9 @@ import { accessTokenRecords } from '../../access/records.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 
+/** Names the actor of the pushes to a team's stacks. No user or token can have such a name. */
+export const pushActorId = (team: string | undefined): string => (team === undefined ? 'git:push' : `git:${team}/push`);
+
 /** Makes an actor acquire a stack's new networks for the team that owns its group. */
 export function actingFor(view: CatalogView, group: string, actor: Actor): Actor {
   const chosenTeam = ownerOf(view, 'group', group);
@@ -23,6 +26,8 @@ export function operationActor(
 ): Actor {
   if (actorRole === 'admin') return actingFor(view, group, { id, role: 'admin' });
   const team = ownerOf(view, 'group', group);
+  if (team !== undefined && id === pushActorId(team))
+    return { id, role: 'member', teams: [{ team, role: 'developer' }] };
   const user = findUser(view, id);
   const current = user
     ? userActor(view, user)

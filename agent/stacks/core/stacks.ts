@@ -20,8 +20,10 @@ import {
   requestCancel,
   supersedeOperation,
 } from '../../operations/core/lifecycle.ts';
+import { type GitStackRecord, gitStackRecords } from '../git-records.ts';
 import { chunkRecords, stackRecords } from '../records.ts';
-import { remainingOf } from './inventory.ts';
+import { inventoryOf, remainingOf, union } from './inventory.ts';
+import { generatedKeyOf, startPush } from './push-states.ts';
 
 const CHUNK_LENGTH = limits.recordBytes / 2;
 const EPOCH = timestamp({ nowMs: 0 });
@@ -61,7 +63,7 @@ export function deployStack(command: CommandOf<'stack.deploy'>, view: CatalogVie
   const key = stackRecords.key(group);
   const before = view.get(key);
   const running = runningOperationOf(view, before);
-  if (running?.digest === digest) return accepted(running, []);
+  if (running?.digest === digest && command.pushId === undefined) return accepted(running, []);
   if (running !== undefined) return refuse('in-progress', msg('stacks.in-progress', { stack: group, id: running.id }));
   if (before?.operationId !== command.basedOn || content === '')
     return refuse('conflict', msg('stacks.changed', { stack: group }));
@@ -70,6 +72,8 @@ export function deployStack(command: CommandOf<'stack.deploy'>, view: CatalogVie
     command.services,
     context,
   );
+  const pushed = command.pushId === undefined ? [] : startPush(view, command.pushId, operation);
+  if ('ok' in pushed) return pushed;
   const expiresAt =
     ttlMs === undefined
       ? !before?.isRemoved && before?.expiresAt
@@ -88,18 +92,19 @@ export function deployStack(command: CommandOf<'stack.deploy'>, view: CatalogVie
     key: chunkRecords.key(group, operation.id, index),
     value: { text: content.slice(index * CHUNK_LENGTH, (index + 1) * CHUNK_LENGTH), count },
   }));
-  return accepted(operation, [...chunks, { key, value: stack }, operationWrite(operation)]);
+  return accepted(operation, [...chunks, ...pushed, { key, value: stack }, operationWrite(operation)]);
 }
 
-/** Starts removing a stack. That supersedes any running operation. */
+/** Starts removing a stack. That supersedes any running operation, and disconnects its repository. */
 export function deleteStack(
   { group, volumes, isExpiry }: CommandOf<'stack.delete'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
   const key = stackRecords.key(group);
-  const stack = view.get(key);
-  if (stack === undefined || (stack.isRemoved && !volumes && !isExpiry))
+  const git = view.get(gitStackRecords.key(group));
+  const stack = git ? withConnection(view, git, context) : view.get(key);
+  if (stack === undefined || (stack.isRemoved && !git && !volumes && !isExpiry))
     return refuse('not-found', msg('stacks.not-found', { stack: group }));
   if (isExpiry && !(timeToLiveMs(view, stack, context.nowSinceMs ?? (() => context.nowMs)) <= 0))
     return refuse('conflict', msg('stacks.changed', { stack: group }));
@@ -118,7 +123,22 @@ export function deleteStack(
     { key, value: { ...kept, operationId: operation.id } },
     operationWrite(operation),
     ...superseded,
+    ...(git ? [{ key: gitStackRecords.key(group), value: undefined }] : []),
   ]);
+}
+
+/** Returns what to remove of a stack that follows a repository. That includes its deploy key, and it may have no record yet. */
+function withConnection(view: CatalogView, git: GitStackRecord, context: DecideContext): StackRecord {
+  const { group: name, createdAt } = git;
+  const stack = view.get(stackRecords.key(name)) ?? {
+    name,
+    createdAt,
+    revisions: [],
+    operationId: beginOperation(context).id,
+  };
+  const inventory = inventoryOf(view, name);
+  const secrets = union(inventory.secrets, [generatedKeyOf(git)?.secret ?? []].flat());
+  return { ...stack, inventory: { ...inventory, secrets } };
 }
 
 /** Returns the write that ends an operation because another one on its stack has replaced it. */

@@ -43,6 +43,7 @@ const acquiringActions = new Set<AccessAction>([
   'stack.deploy',
   'volume.create',
   'snapshot.add',
+  'git-stack.put',
   'secret.set',
   'route.put',
   'build-definition.put',

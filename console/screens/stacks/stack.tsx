@@ -55,7 +55,10 @@ function StackView({ stack }: { readonly stack: Stack }) {
           >
             <Facts
               facts={[
-                [stackText('latestOperation'), <OperationLink key="operation" id={stack.operationId} />],
+                [
+                  stackText('latestOperation'),
+                  stack.operationId && <OperationLink key="operation" id={stack.operationId} />,
+                ],
                 [stackText('expires'), formatExpiry(stack)],
                 [t('column.created'), <Age key="created" at={stack.createdAt} />],
               ]}

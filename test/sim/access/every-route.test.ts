@@ -106,7 +106,7 @@ it("responds with 404 to another team's ids, or with 403 if the owner is refused
     ({ route, status }) => direct.test(route) && status !== 404 && !(status === 403 && refusedToOwner.includes(route)),
   );
   // A webhook ignores tokens, and responds with 401 whether or not its definition exists.
-  expect(routesOf(wrong)).toEqual(['POST /v1/webhooks/{group}/{definition}']);
+  expect(routesOf(wrong).toSorted()).toEqual(['POST /v1/webhooks/{group}', 'POST /v1/webhooks/{group}/{definition}']);
 });
 
 it('shows the things of a team to its members and to no other team', () => {

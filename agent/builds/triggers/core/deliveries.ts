@@ -1,4 +1,4 @@
-import { msg, toDetail } from '../../../../protocol/messages/message.ts';
+import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { BuildDefinition } from '../../../../protocol/schemas/build-definition.ts';
 import type { WebhookDelivery, WebhookReceipt } from '../../../../protocol/schemas/build-trigger.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
@@ -10,28 +10,44 @@ import {
   type Verdict,
 } from '../../../catalog/core/verdict.ts';
 import { matchesRef } from '../../core/refs.ts';
-import { readState, stateWrite, triggerRecords } from '../records.ts';
+import { readState, type TriggerState, triggerRecords } from '../records.ts';
 
 const PENDING_MAX = 32;
 /** An older delivery can be repeated, but has no effect: a trigger never builds the same head twice. */
 const HISTORY_MAX = 20;
+export const REASON_LENGTH = 512;
 
 export const isPending = ({ state }: WebhookDelivery): boolean => state === 'pending';
 
-/** Stores a delivery, unless it repeats one that has not failed. */
+/** Returns a delivery with its outcome. */
+export const settled = (
+  { id, refs, receivedAt }: WebhookDelivery,
+  state: WebhookDelivery['state'],
+  reason?: Message,
+): WebhookDelivery => ({ id, refs, receivedAt, state, ...(reason && toDetail(reason, REASON_LENGTH)) });
+
 export function acceptDelivery(
   definition: BuildDefinition,
-  { id, refs }: CommandOf<'build-webhook.deliver'>,
+  command: CommandOf<'build-webhook.deliver'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const state = readState(view, definition);
-  const primaryKey = triggerRecords.key(definition.group, definition.name);
+  const log = { key: triggerRecords.key(definition.group, definition.name), value: readState(view, definition) };
+  return decideDelivery(log, command, (ref) => matchesRef(definition.spec.git, ref), context);
+}
+
+/** Adds a delivery to the record of a definition or a stack, unless it repeats one that has not failed. */
+export function decideDelivery(
+  { key: primaryKey, value: state }: { readonly key: string; readonly value: Pick<TriggerState, 'deliveries'> },
+  { id, refs }: Pick<WebhookDelivery, 'id' | 'refs'>,
+  isFollowed: (ref: string) => boolean,
+  context: DecideContext,
+): Verdict {
   if (state.deliveries.some((each) => each.id === id && each.state !== 'failed'))
     return { ok: true, writes: [], primaryKey, body: { status: 'duplicate' } satisfies WebhookReceipt };
   if (state.deliveries.filter(isPending).length >= PENDING_MAX)
     return refuse('rate-limited', msg('triggers.too-many-deliveries'));
-  const isWanted = refs.some((ref) => matchesRef(definition.spec.git, ref));
+  const isWanted = refs.some(isFollowed);
   const reason = refs.length === 0 ? msg('triggers.not-a-push') : msg('triggers.other-ref');
   const delivery: WebhookDelivery = {
     id,
@@ -43,5 +59,5 @@ export function acceptDelivery(
     (each, index, all) => isPending(each) || index >= all.length - HISTORY_MAX,
   );
   const body: WebhookReceipt = { status: isWanted ? 'accepted' : 'ignored' };
-  return { ok: true, writes: [stateWrite({ ...state, deliveries })], primaryKey, body };
+  return { ok: true, writes: [{ key: primaryKey, value: { ...state, deliveries } }], primaryKey, body };
 }

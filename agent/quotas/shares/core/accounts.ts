@@ -47,7 +47,7 @@ export const keysIn = ({ keys }: Fields): string[] =>
 /** The account of every record kind, by the first segment of its keys. Kinds that stay on disk must not read their fields. */
 export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('groups apps versions files runs ticks routes vips secrets secretversions stacks stackchunks', byGroup),
-  ...each('builddefs builds buildhooks buildtriggers', byGroup),
+  ...each('builddefs builds buildhooks buildtriggers gitstacks stackpushes', byGroup),
   ...each('volumes volumecopies volumedeletions snapshots snapshotschedules snapshotticks', byGroup),
   ...each('namespaces', ([name]) => account('namespace', name)),
   ...each('repositories', (path) => ofRepository(path.join('/'))),
@@ -95,7 +95,7 @@ export function holderOf(view: CatalogView, id: Account): Holder | undefined {
 
 /** A team admin can create robots and users at will, so those that belong to no other team use that team's share. */
 function holderOfActor(view: CatalogView, id: string): Holder | undefined {
-  const robotTeam = /^robot:([^/]+)\//.exec(id)?.[1];
+  const robotTeam = /^(?:robot|git):([^/]+)\//.exec(id)?.[1];
   if (robotTeam !== undefined) return `team/${robotTeam}`;
   const user = findUser(view, id);
   const role = (user ?? view.get(credentialRecords.key(id)))?.role;

@@ -23,6 +23,7 @@ const ROUTINE_KINDS = new Set([
   'stackchunks',
   'builds',
   'buildtriggers',
+  'stackpushes',
   'snapshots',
   'snapshotticks',
   'volumecopies',

@@ -44,6 +44,7 @@ import { placement } from './placement.ts';
 import { policies } from './policies.ts';
 import { policySettings } from './policy-settings.ts';
 import { proxy } from './proxy.ts';
+import { pushes } from './pushes.ts';
 import { quotas } from './quotas.ts';
 import { recovery } from './recovery.ts';
 import { registry } from './registry.ts';
@@ -108,6 +109,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...policies,
   ...policySettings,
   ...proxy,
+  ...pushes,
   ...quotas,
   ...recovery,
   ...registry,

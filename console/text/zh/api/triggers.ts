@@ -4,7 +4,7 @@ export const triggers = {
     '签名错误，或“{definition}”没有 Webhook。请检查代码托管平台中的 URL 和密钥。参见：shoal build webhook {definition}',
   'triggers.too-many-deliveries': '等待仓库响应的投递过多。请稍后重新发送。',
   'triggers.not-a-push': '签名有效。该事件不是推送。',
-  'triggers.other-ref': '该构建定义不构建此分支或标签。',
+  'triggers.other-ref': '此次推送属于其他分支或标签。',
   'triggers.ref-deleted': '该分支或标签已被删除，或属于其他仓库。',
   'triggers.already-built': '最新的提交已有构建。',
   'triggers.too-many-refs': '轮询最多支持 {max} 个匹配的分支和标签。请缩小匹配范围，或使用 Webhook。',

@@ -1,0 +1,91 @@
+import { newId } from '../../../../protocol/ids.ts';
+import { type Message, msg } from '../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { GitHead, Push } from '../../../../protocol/schemas/git-stack.ts';
+import {
+  accept,
+  type CatalogView,
+  type DecideContext,
+  refuse,
+  timestamp,
+  type Verdict,
+} from '../../../catalog/core/verdict.ts';
+import type { Context } from '../../../lib/core/context.ts';
+import { isOpen, withPush } from '../../../stacks/core/push-states.ts';
+import {
+  type GitStackRecord,
+  gitStackRecords,
+  type PushState,
+  pushStateWrite,
+  readPushState,
+} from '../../../stacks/git-records.ts';
+
+const PUSHES_KEPT = 10;
+
+export const shortCommit = ({ commit }: Pick<Push, 'commit'>): string => commit.slice(0, 7);
+
+export const isSameHead = (a: GitHead | undefined, b: GitHead): boolean => a?.ref === b.ref && a.commit === b.commit;
+
+export const endPush = (
+  pushes: PushState,
+  id: string,
+  state: 'succeeded' | 'failed' | 'superseded',
+  nowMs: number,
+  reason?: Message,
+): PushState => withPush(pushes, id, { state, finishedAt: timestamp({ nowMs }) }, reason);
+
+/** Queues a push. It supersedes an open one, and waits for one that is being deployed. */
+export function addPush(
+  state: PushState,
+  { ref, commit }: GitHead,
+  origin: Pick<Push, 'trigger' | 'createdBy'>,
+  context: Context,
+): PushState {
+  const id = newId('push', context.nowMs, context.rng);
+  const push: Push = {
+    id,
+    ref,
+    commit,
+    ...origin,
+    state: 'queued',
+    notices: [],
+    builds: [],
+    createdAt: timestamp(context),
+  };
+  const open = state.pushes.find(isOpen);
+  const reason = msg('pushes.superseded', { commit: shortCommit(push) });
+  const older = (open ? endPush(state, open.id, 'superseded', context.nowMs, reason) : state).pushes
+    .filter((each, index) => index < PUSHES_KEPT - 1 || each.state === 'deploying')
+    .map((each) => ({ ...each, notices: [] }));
+  // New variables apply to the commit that runs, which after a rollback is not the head.
+  return { ...state, ...(origin.trigger !== 'variables' && { head: { ref, commit } }), pushes: [push, ...older] };
+}
+
+export function queuePush(
+  stack: GitStackRecord,
+  command: CommandOf<'git-stack.push'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const origin = { trigger: command.trigger, createdBy: context.actor.id };
+  const state = addPush(readPushState(view, stack), command, origin, context);
+  return accept({ ...state.pushes[0] }, pushStateWrite(state));
+}
+
+/** Lets a waiting push go on. It is planned again, and waits again if that plan differs from the confirmed one. */
+export function confirmPush(
+  stack: GitStackRecord,
+  { group, id, planDigest }: CommandOf<'git-stack.confirm'>,
+  view: CatalogView,
+  { actor }: DecideContext,
+): Verdict {
+  const state = readPushState(view, stack);
+  const push = state.pushes.find((each) => each.id === id);
+  if (push?.state !== 'waiting') return refuse('conflict', msg('pushes.not-waiting', { stack: group }));
+  const confirmed = withPush(state, id, { state: 'queued', planDigest, confirmedBy: actor.id });
+  const write = pushStateWrite(confirmed);
+  if (push.planDigest !== planDigest) return refuse('conflict', msg('pushes.plan-changed', { stack: group }));
+  if (!push.needs?.length) return accept({}, write);
+  const allowed = [...new Set([...stack.allowed, ...push.needs])];
+  return accept({}, write, { key: gitStackRecords.key(group), value: { ...stack, allowed } });
+}

@@ -1,0 +1,15 @@
+import type { CatalogView } from '../../catalog/core/verdict.ts';
+import type { StacksModuleDeps } from '../../stacks/deps.ts';
+import type { GitStackRecord } from '../../stacks/git-records.ts';
+import type { BuildsModuleDeps } from '../deps.ts';
+import type { WebhookRequest } from '../triggers/webhook-request.ts';
+
+/** What a later module adds to the stacks that follow a repository. */
+export interface GitStackHooks {
+  /** Gets each webhook request with a valid signature, and returns whether it has handled it. */
+  onDelivery?: (stack: GitStackRecord, request: WebhookRequest, signal: AbortSignal) => Promise<boolean>;
+}
+
+export type GitStacksModuleDeps = StacksModuleDeps & Pick<BuildsModuleDeps, 'git' | 'images' | 'engine'>;
+
+export type GitStacksDeps = GitStacksModuleDeps & { readonly records: CatalogView; readonly hooks: GitStackHooks };

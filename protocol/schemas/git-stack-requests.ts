@@ -1,0 +1,53 @@
+import Type from 'typebox';
+import { BuildRecipe } from './build-definition.ts';
+import { GitSettings, PlanDigest, Push } from './git-stack.ts';
+import { NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
+import { StackPlan } from './stack.ts';
+import { ComposeSource } from './stack-document.ts';
+
+const settings = GitSettings.properties;
+const resettable = <S extends Type.TSchema>(schema: S) => Type.Optional(orNull(schema));
+
+export const GitStackRequest = requestBody(
+  'GitStackRequest',
+  {
+    url: Type.Optional(settings.url),
+    auth: resettable(settings.auth),
+    submodules: resettable(settings.submodules),
+    branch: resettable(settings.branch),
+    composeFiles: resettable(settings.composeFiles),
+    compose: resettable(settings.compose),
+    dockerfiles: resettable(settings.dockerfiles),
+    pollIntervalMs: resettable(settings.pollIntervalMs),
+    buildLimits: resettable(settings.buildLimits),
+    buildCluster: resettable(settings.buildCluster),
+    ...Type.Pick(ComposeSource, ['variables', 'profiles', 'routes']).properties,
+    deploy: Type.Optional(
+      Type.Boolean({ description: 'False only saves the settings, without reading the repository. Default: true.' }),
+    ),
+  },
+  NULLABLE_UPDATE,
+);
+export type GitStackRequest = Type.Static<typeof GitStackRequest>;
+
+export const ConfirmPushRequest = requestBody('ConfirmPushRequest', { planDigest: PlanDigest });
+
+/** What the deploy of a commit would do. */
+export const GitStackPlan = Type.Object(
+  {
+    ...Type.Pick(Push, ['ref', 'commit', 'subject', 'planDigest']).properties,
+    plan: StackPlan,
+    builds: Type.Array(
+      Type.Object({
+        services: Type.Array(Type.String()),
+        recipe: BuildRecipe,
+        isNeeded: Type.Boolean({ description: 'False if an image with the same inputs exists.' }),
+        hasDockerfile: Type.Boolean({ description: 'False if the repository has none for it.' }),
+      }),
+    ),
+    missingVariables: Type.Array(Type.String()),
+    generatedCompose: Type.Optional(Type.String({ description: 'Present if the repository has no Compose file.' })),
+  },
+  { $id: 'GitStackPlan' },
+);
+export type GitStackPlan = Type.Static<typeof GitStackPlan>;
