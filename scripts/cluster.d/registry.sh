@@ -31,7 +31,7 @@ command_registry() { # [off | push NAME:TAG... | --login USER:PASSWORD]
   host_address registry
 }
 
-# Publishes images of real programs under their public names, without the name of the registry.
+# Publishes images of real programs under their public names, without the name of the registry. NAME:TAG=IMAGE selects another recipe.
 registry_push() { # REFERENCE...
   local reference path
   local -A images
@@ -40,7 +40,7 @@ registry_push() { # REFERENCE...
   # shellcheck disable=SC2046 # one word per image
   parallel debian_image_build $(printf '%s\n' "${images[@]}" | sort -u)
   for reference in "$@"; do
-    path=$reference
+    path=${reference%=*}
     [[ $path != *.*/* ]] || path=${path#*/}
     [[ $path == */* ]] || path=library/$path
     debian_image_copy "${images[$reference]}" registry "$path" || die "cannot push $reference" "$(self registry)"
@@ -48,8 +48,8 @@ registry_push() { # REFERENCE...
 }
 
 registry_image_for() { # REFERENCE
-  [[ $1 =~ ^([a-z0-9.-]+/)*([a-z0-9-]+):[A-Za-z0-9._-]+$ ]] || usage_error "'$1' is not NAME:TAG"
-  local name=${BASH_REMATCH[2]}
+  [[ $1 =~ ^([a-z0-9.-]+/)*([a-z0-9-]+):[A-Za-z0-9._-]+(=([a-z0-9-]+))?$ ]] || usage_error "'$1' is not NAME:TAG"
+  local name=${BASH_REMATCH[4]:-${BASH_REMATCH[2]}}
   if [[ -d $PARTS/official/$name ]]; then
     echo "official/$name"
   else

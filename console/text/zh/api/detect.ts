@@ -1,0 +1,16 @@
+import type { detect as english } from '../../../../protocol/messages/detect.ts';
+
+export const detect: Record<keyof typeof english, string> = {
+  'detect.nothing':
+    '源代码中没有 Dockerfile，也未能识别其语言。请添加 Dockerfile，或 package.json、requirements.txt、pyproject.toml、go.mod、composer.json、index.php、pom.xml、build.gradle、index.html 之一。',
+  'detect.elsewhere':
+    '源代码根目录中没有 Dockerfile，也未能识别其语言。如需构建 {paths}，请设置构建的上下文目录或 Dockerfile。对于堆栈，请在 compose.yaml 的“build”下设置。',
+  'detect.other-language': '源代码中没有 Dockerfile，Shoal 无法为包含 {path} 的项目生成。请添加 Dockerfile。',
+  'detect.no-start':
+    '已识别为 {language}，但找不到应用的启动命令。请添加名为 Procfile 的文件，内容例如“web: {example}”。',
+  'detect.invalid-file': '{path} 不是有效的 {format}，或超过 {maxKib} KiB。请修正该文件，或添加 Dockerfile。',
+  'detect.invalid-version': '无法解析 {path} 中的版本“{version}”。请填写类似 {example} 的版本。',
+  'detect.invalid-procfile': '无法解析 Procfile 第 {line} 行。最多可写 {max} 行，格式为“名称: 命令”，名称不能重复。',
+  'detect.link': '{path} 是符号链接。请将其替换为目标文件的副本，或添加 Dockerfile。',
+  'detect.too-long': '生成的 Dockerfile 将超过 {max} 个字符。请将较长的命令移到脚本中，或添加 Dockerfile。',
+};
