@@ -50,7 +50,15 @@ const deploySettings = ({ app = '', cluster = '', canary, traffic }: Partial<Dep
 });
 
 function recipeSettings(recipe: BuildRecipe = { type: 'dockerfile' }) {
-  const empty = { dockerfile: '', target: '', baseImage: '', buildScript: '', startScript: '' };
+  const empty = {
+    dockerfile: '',
+    repositoryDockerfile: '',
+    dockerfileInline: '',
+    target: '',
+    baseImage: '',
+    buildScript: '',
+    startScript: '',
+  };
   const { type, context = '', args = {}, secrets = [], ...texts } = { ...empty, ...recipe };
   const buildArg = Object.entries(args).map(([name, value]) => `${name}=${value}`);
   return { ...texts, recipe: type, contextDir: context, buildArg, secret: secrets };
@@ -136,7 +144,16 @@ function deployOf({ deploy: app, deployCluster: cluster, ...settings }: BuildSet
 }
 
 function recipeOf(settings: BuildSettings): BuildRecipe {
-  const { recipe: type, dockerfile, target, baseImage, buildScript, startScript } = settings;
+  const {
+    recipe: type,
+    dockerfile,
+    repositoryDockerfile,
+    dockerfileInline,
+    target,
+    baseImage,
+    buildScript,
+    startScript,
+  } = settings;
   const args = settings.buildArg.filter((pair) => pair !== '').map((pair) => pair.split(/=(.*)/s, 2));
   const secrets = settings.secret.filter((name) => name !== '');
   const shared = {
@@ -144,9 +161,10 @@ function recipeOf(settings: BuildSettings): BuildRecipe {
     ...(args.length > 0 && { args: Object.fromEntries(args) }),
     ...(secrets.length > 0 && { secrets }),
   };
-  return type === 'script'
-    ? { type, baseImage, ...filled({ buildScript, startScript }), ...shared }
-    : { type, ...filled({ dockerfile, target }), ...shared };
+  if (type === 'script') return { type, baseImage, ...filled({ buildScript, startScript }), ...shared };
+  if (dockerfileInline !== '') return { type: 'dockerfile', dockerfileInline, ...filled({ target }), ...shared };
+  if (type === 'detect') return { type, ...filled({ baseImage, buildScript, startScript }), ...shared };
+  return { type, ...filled(dockerfile ? { dockerfile, target } : { repositoryDockerfile, target }), ...shared };
 }
 
 const SETTINGS_BY_POINTER: Readonly<Record<string, keyof BuildSettings>> = {
@@ -156,6 +174,7 @@ const SETTINGS_BY_POINTER: Readonly<Record<string, keyof BuildSettings>> = {
   '/git/auth/secret': 'authSecret',
   '/git/auth/username': 'authUser',
   '/recipe/dockerfile': 'dockerfile',
+  '/recipe/dockerfileInline': 'dockerfileInline',
   '/recipe/target': 'target',
   '/recipe/baseImage': 'baseImage',
   '/recipe/buildScript': 'buildScript',

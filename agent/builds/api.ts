@@ -1,6 +1,8 @@
 import type { Build, BuildLog } from '../../protocol/schemas/build.ts';
 import type { BuildDefinition } from '../../protocol/schemas/build-definition.ts';
+import type { DetectBuildRequest, Detection } from '../../protocol/schemas/build-detection.ts';
 import type { CatalogApi, Revisioned } from '../catalog/api.ts';
+import type { Actor } from '../catalog/core/permission.ts';
 import type { GitRef } from './source/git.ts';
 import type { UploadedContexts } from './source/uploaded-contexts.ts';
 
@@ -14,6 +16,8 @@ export interface BuildsApi {
     list(group?: string): readonly Build[];
     /** Looks up the commit of a branch or tag in the repository. @throws ShoalError not-found, or the error of git */
     resolveRef(definition: BuildDefinition, name: string | undefined, signal: AbortSignal): Promise<GitRef>;
+    /** Returns the Dockerfile that a build of a repository would generate. @throws ShoalError */
+    detect(group: string, request: DetectBuildRequest, actor: Actor, signal: AbortSignal): Promise<Detection>;
     /** Reads a log. With a cursor, it waits a few seconds for new output. */
     log(build: Build, after: string | undefined, signal: AbortSignal): Promise<BuildLog>;
   };

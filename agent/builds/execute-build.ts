@@ -1,6 +1,7 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { STACK_SOURCES } from '../../protocol/features.ts';
 import type { Build, BuildResult } from '../../protocol/schemas/build.ts';
+import type { Detection } from '../../protocol/schemas/build-detection.ts';
 import { ownerOf } from '../access/core/access.ts';
 import { allowListOf } from '../access/core/allow-lists.ts';
 import { isFeatureUsable } from '../hosts/core/usable-feature.ts';
@@ -13,6 +14,7 @@ import { buildActor, refuseLogin, refuseSettings } from './core/rights.ts';
 import type { BuildsDeps } from './deps.ts';
 import { readSecrets, remoteOf } from './git-remote.ts';
 import { hashSource } from './input-hashes.ts';
+import { detectUpload } from './source/detect-upload.ts';
 import { selectSource } from './source/select-source.ts';
 import type { GitBuild } from './triggers/core/build-history.ts';
 
@@ -41,7 +43,9 @@ function isUnconfined(
 }
 
 /** The parts of a job that do not depend on its source. */
-type Job = Omit<ImageJob, 'context' | 'tag' | 'annotations'> & { readonly secretIds: readonly (string | undefined)[] };
+type Job = Omit<ImageJob, 'recipe' | 'context' | 'tag' | 'annotations'> & {
+  readonly secretIds: readonly (string | undefined)[];
+};
 
 /** Fetches the source of a build, builds it and pushes the image. @throws ShoalError that says why the build failed */
 export async function executeBuild(
@@ -57,7 +61,6 @@ export async function executeBuild(
   const team = ownerOf(records, 'group', group);
   const actor = buildActor(records, build);
   const job: Job = {
-    recipe,
     repository,
     limits,
     noCache,
@@ -74,7 +77,17 @@ export async function executeBuild(
   };
   if (source.type === 'git') return buildCommit(deps, { ...build, source }, job);
   const tag = build.tag ?? `upload-${build.number}`;
-  return push(deps, { ...job, tag, context: deps.uploads.open(source, signal), annotations: {} });
+  const open = () => deps.uploads.open(source, signal);
+  const selected = await detectUpload(open, recipe);
+  if (selected.detection) onLog(describe(selected.detection, true));
+  return push(deps, { ...job, recipe: selected.recipe, tag, context: open(), annotations: {} });
+}
+
+/** @param isAlone whether the build may have no stack that runs the Procfile's other processes */
+function describe({ dockerfile, processes, release }: Detection, isAlone: boolean): string {
+  const others = [...processes.slice(1).map(({ name }) => name), ...(release === undefined ? [] : ['release'])];
+  const note = `The Procfile also has ${others.join(', ')}. The image does not start them. For a Compose file that does, run: shoal build detect --compose\n`;
+  return `Building with this generated Dockerfile:\n\n${dockerfile}\n${isAlone && others.length > 0 ? note : ''}`;
 }
 
 async function buildCommit(deps: BuildsDeps, build: GitBuild, job: Job): Promise<BuildResult> {
@@ -84,7 +97,8 @@ async function buildCommit(deps: BuildsDeps, build: GitBuild, job: Job): Promise
   const remote = await remoteOf(deps, source.parentGroup ?? group, source, signal);
   await using checkout = await deps.git.checkout(remote, { ...source, maxBytes: limits.diskBytes }, signal);
   const { commit, subject, committedAt, nearestTag } = checkout;
-  const { entries, recipe } = await selectSource(checkout.tree, build.recipe, limits.diskBytes);
+  const { entries, recipe, detection } = await selectSource(checkout.tree, build.recipe, limits.diskBytes);
+  if (detection) onLog(describe(detection, build.definition !== undefined));
   const canStoreHash = isFeatureUsable(deps.records, STACK_SOURCES);
   const hashes = canStoreHash ? await hashSource(deps, { ...job, entries, recipe, commit }, signal) : [];
   const tag = build.tag ?? imageTag({ ref: source.ref, commit, nearestTag }, build.revision ?? build.number);

@@ -1,6 +1,6 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import type { BuildDefinition, BuildDefinitionSpec } from '../../protocol/schemas/build-definition.ts';
+import type { BuildDefinitionSpec } from '../../protocol/schemas/build-definition.ts';
 import { ownerOf } from '../access/core/access.ts';
 import { allowListOf } from '../access/core/allow-lists.ts';
 import { selectRef } from './core/refs.ts';
@@ -40,7 +40,7 @@ export async function remoteOf(
 /** Looks up the commit of a branch or tag. @throws ShoalError not-found, or the error of git */
 export async function resolveRef(
   deps: BuildsDeps,
-  { group, spec: { git } }: BuildDefinition,
+  { group, spec: { git } }: { readonly group: string; readonly spec: Pick<BuildDefinitionSpec, 'git'> },
   name: string | undefined,
   signal: AbortSignal,
 ): Promise<GitRef> {

@@ -9,6 +9,7 @@ import { BuildRunner } from './build-runner.ts';
 import { registerCommandHandlers } from './command-handlers.ts';
 import { buildCommands } from './commands.ts';
 import type { BuildsDeps, BuildsModuleDeps } from './deps.ts';
+import { detectBuild } from './detect-build.ts';
 import { resolveRef } from './git-remote.ts';
 import { buildRecords, definitionRecords, type QueueId, queueIn, queueKey, queuePrefix } from './records.ts';
 import { buildRoutes } from './routes/builds.ts';
@@ -56,6 +57,7 @@ export function createBuildsModule(base: BuildsModuleDeps) {
       definitions: (group) => catalog.list(definitionRecords.prefix(...within(group))).map(revisioned),
       list: (group) => records.list(buildRecords.prefix(...within(group))).map(({ value }) => value),
       resolveRef: (...args) => resolveRef(deps, ...args),
+      detect: (...args) => detectBuild(deps, ...args),
       log: (...args) => logs.read(...args),
     },
   };

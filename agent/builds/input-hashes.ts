@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ContextEntries } from '../../protocol/build-context/pack-context.ts';
+import type { ResolvedRecipe } from '../../protocol/detect/detect-recipe.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { Build } from '../../protocol/schemas/build.ts';
-import type { BuildRecipe } from '../../protocol/schemas/build-definition.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
 import { baseResolver, type ResolveBase } from './builder/build-image.ts';
 import { IMAGES_MAX } from './builder/prepare-dockerfile.ts';
@@ -87,7 +87,7 @@ export async function hashSource(
   }
 }
 
-function inputsOf(recipe: BuildRecipe, commit: string): DockerfileInputs | undefined {
+function inputsOf(recipe: ResolvedRecipe, commit: string): DockerfileInputs | undefined {
   const settings = { args: { ...recipe.args, [COMMIT_VARIABLE]: commit }, platform: PLATFORM };
   if (recipe.type !== 'script')
     return dockerfileInputs(recipe.dockerfileInline ?? '', { ...settings, target: recipe.target });

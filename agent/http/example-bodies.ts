@@ -94,6 +94,7 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   connectStack: { url: 'https://git.example.com/acme/shop.git', routes: ['web=shop.example.com:8000'] },
   planGitStack: { url: 'https://git.example.com/acme/shop.git', branch: 'main' },
   confirmPush: { planDigest: 'DIGEST' },
+  detectBuild: { git: { url: 'https://git.example.com/shop/web.git' }, recipe: { type: 'detect' } },
   startBuild: { ref: 'main' },
   buildUpload: { ticket: 'TICKET', recipe: { type: 'dockerfile' }, repository: 'shop/web', tag: '1' },
 

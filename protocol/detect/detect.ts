@@ -11,8 +11,8 @@ import { planStatic } from './languages/static.ts';
 import { HEROKU_PHP, parseProcfile, portIn, processArguments } from './procfile.ts';
 import { pathsLike, type SourceFiles } from './source-files.ts';
 
-/** Leaves room for edits in a recipe, which has at most 24 KiB. */
-const DOCKERFILE_LENGTH_MAX = 20 * 1_024;
+/** The limit of a recipe's inline Dockerfile, so that an edited copy can be saved. */
+const DOCKERFILE_LENGTH_MAX = 16_384;
 
 /** Node.js is last, because projects in other languages have a package.json for their assets. */
 const LANGUAGES = [

@@ -64,6 +64,7 @@ function render({ processes, port, release }: Processes, needsInit: boolean): st
       ...(command.length > 0 && { entrypoint: command.map(literal) }),
       ...((needsInit || command.length > 0) && { init: true }),
       restart: 'always',
+      env_file: '.env',
       ...(name === 'web' && { environment: { PORT: portVariable } }),
       'x-shoal': {
         ...(name === 'web' && { routes: [portVariable] }),

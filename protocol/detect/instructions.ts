@@ -63,7 +63,9 @@ export const run = ({ secrets = [] }: DetectOptions, command: string): string =>
 export function buildStep(options: DetectOptions, detected?: string, flags = ''): string | undefined {
   const script = options.buildScript?.replaceAll('\r\n', '\n');
   const command = script ? execForm(['/bin/sh', '-ec', script]) : detected;
-  return command && run(options, flags + command);
+  // A declared commit would make every push rebuild the image, so a script must name it.
+  const commit = script?.includes('SHOAL_GIT_COMMIT') ? 'ARG SHOAL_GIT_COMMIT\n' : '';
+  return command && commit + run(options, flags + command);
 }
 
 /** Installs dependencies and copies the source. If `manifests` are all that the install reads, a change of code keeps it cached. */

@@ -6,7 +6,7 @@ const PROCESSES_MAX = 16;
 const LINE_LENGTH_MAX = 4_096;
 /** Heroku starts no process but `web` by default, and these are meant to be run by hand. */
 const INTERACTIVE = ['console', 'shell'];
-const TOKEN = /(?:\d?[<>]&\d|\\.|'[^']*'|"(?:\\.|[^"\\])*"|\$\([^()]*\)|[^\s;&|()'"`\\])+|&&|\|\||\n|\S/gs;
+const TOKEN = /(?:\d?[<>]&\d|\\.|'[^']*'|"(?:\\.|[^"\\])*"|\$\([^()]*\)|\$\{[^{}]*\}|[^\s;&|()'"`\\])+|&&|\|\||\n|\S/gs;
 const SHELL_WORD = /^(exec|exit|eval|source|cd|wait|trap|set|export|if|for|while|until|case|[.:!{])$/;
 
 /** The programs of Heroku's PHP buildpack. The generated image has its own web server. */
@@ -38,8 +38,9 @@ export function processArguments(command: string): string[] {
 }
 
 function withExec(command: string): string {
-  if (command.length > LINE_LENGTH_MAX || /<<|(^|\s)#/.test(command)) return command;
+  if (command.length > LINE_LENGTH_MAX || command.includes('<<')) return command;
   const tokens = [...command.matchAll(TOKEN)];
+  if (tokens.some(([token]) => token.startsWith('#'))) return command;
   const last = tokens.slice(tokens.findLastIndex(([token]) => /^(&&?|;|\n)$/.test(token)) + 1);
   const program = last.find(([token]) => !/^\w+=/.test(token));
   const isSimple = !last.some(([token]) => /^(\|\|?|[()`'"}]|fi|done|esac)$/.test(token));

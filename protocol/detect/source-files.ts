@@ -6,7 +6,8 @@ import { msg } from '../messages/message.ts';
 /** The files near the root of a build context, by path. The text is empty for a file that detection does not read. */
 export type SourceFiles = ReadonlyMap<string, string>;
 
-type Entry = readonly [path: string, entry: Pick<TreeEntry, 'type' | 'sizeBytes' | 'read'>];
+export type SourceEntry = readonly [path: string, entry: Pick<TreeEntry, 'type' | 'sizeBytes' | 'read'>];
+export type SourceEntries = Iterable<SourceEntry> | AsyncIterable<SourceEntry>;
 
 const TEXT_BYTES_MAX = 256 * 1_024;
 const LOCK_BYTES_MAX = 2 * 1_024 ** 2;
@@ -29,7 +30,7 @@ const CODE = [
 ];
 
 /** Reads what detection needs from the entries of a build context. Long files are cut, and links are not followed. */
-export async function readSourceFiles(entries: Iterable<Entry> | AsyncIterable<Entry>): Promise<SourceFiles> {
+export async function readSourceFiles(entries: SourceEntries): Promise<SourceFiles> {
   const files = new Map<string, string>();
   const code = { count: 0, bytes: 0 };
   for await (const [path, entry] of entries) {
@@ -55,7 +56,7 @@ export async function readSourceFiles(entries: Iterable<Entry> | AsyncIterable<E
 }
 
 /** Reads the start of a file as text with Unix line endings. */
-export async function readHead(entry: Entry[1], maxBytes = TEXT_BYTES_MAX): Promise<string> {
+export async function readHead(entry: SourceEntry[1], maxBytes = TEXT_BYTES_MAX): Promise<string> {
   const head = Buffer.alloc(Math.min(entry.sizeBytes, maxBytes));
   let length = 0;
   for await (const chunk of entry.read()) length += Buffer.from(chunk).copy(head, length);

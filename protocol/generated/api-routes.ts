@@ -49,6 +49,8 @@ interface Schemas {
   DeployRequest: Static<typeof import('../schemas/app.ts').DeployRequest>;
   Deployment: Static<typeof import('../schemas/app.ts').Deployment>;
   DeploymentPlan: Static<typeof import('../schemas/plan.ts').DeploymentPlan>;
+  DetectBuildRequest: Static<typeof import('../schemas/build-detection.ts').DetectBuildRequest>;
+  Detection: Static<typeof import('../schemas/build-detection.ts').Detection>;
   DrainRequest: Static<typeof import('../schemas/move.ts').DrainRequest>;
   EgressSettings: Static<typeof import('../schemas/egress.ts').EgressSettings>;
   Event: Static<typeof import('../schemas/event.ts').Event>;
@@ -487,6 +489,10 @@ export interface RouteTypes {
   deployStack: {
     request: { params: { group: string | number }; query?: never; body?: Schemas['StackRequest'] };
     response: Schemas['Operation'];
+  };
+  detectBuild: {
+    request: { params: { group: string | number }; query?: never; body: Schemas['DetectBuildRequest'] };
+    response: Schemas['Detection'];
   };
   diffVersions: {
     request: { params: { group: string | number; app: string | number; from: string | number; to: string | number }; query?: never; body?: never };
@@ -1476,6 +1482,7 @@ export const routes = {
   deliverStackWebhook: { method: 'POST', path: '/v1/webhooks/{group}' },
   deploy: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
   deployStack: { method: 'PUT', path: '/v1/stacks/{group}', hasBody: true },
+  detectBuild: { method: 'POST', path: '/v1/groups/{group}/build-detections', hasBody: true, hasIdempotencyKey: true },
   diffVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{from}/diff/{to}' },
   disableSecondFactor: { method: 'POST', path: '/v1/me/second-factor/disable', hasBody: true },
   disconnectStack: { method: 'DELETE', path: '/v1/stacks/{group}/git' },

@@ -16,4 +16,6 @@ export const detect = {
   'detect.link': '{path} is a symbolic link. Replace it with a copy of its target, or add a Dockerfile.',
   'detect.too-long':
     'The generated Dockerfile would have more than {max} characters. Move long commands to a script, or add a Dockerfile.',
+  'detect.not-needed': 'This build has its own Dockerfile or base image, so Shoal generates no Dockerfile for it.',
+  'detect.no-group': 'Group "{group}" does not exist yet. Save the settings first.',
 } as const;

@@ -72,13 +72,17 @@ const recipeFields = {
   ),
 };
 
+const baseImage = Type.String({ pattern: '^[a-zA-Z0-9][\\w.:/@-]*$', maxLength: 512 });
+
 /** How source code becomes an image. */
 export const BuildRecipe = Type.Union(
   [
     Type.Object(
       {
         type: Type.Literal('dockerfile'),
-        dockerfile: relativePath('Relative to the context. Default: `Dockerfile`.'),
+        dockerfile: relativePath(
+          'Relative to the context. Default: `Dockerfile`, which is generated if it is missing.',
+        ),
         repositoryDockerfile: relativePath(
           'Replaces `dockerfile`. Relative to the repository, so it can be outside the context.',
           requiresFeature(STACK_SOURCES),
@@ -98,7 +102,7 @@ export const BuildRecipe = Type.Union(
     Type.Object(
       {
         type: Type.Literal('script'),
-        baseImage: Type.String({ pattern: '^[a-zA-Z0-9][\\w.:/@-]*$', maxLength: 512 }),
+        baseImage,
         buildScript: Type.Optional(Type.String({ maxLength: 8_192, description: 'Runs once, during the build.' })),
         startScript: Type.Optional(
           Type.String({ maxLength: 8_192, description: "Starts a container. Default: the base image's command." }),
@@ -106,6 +110,20 @@ export const BuildRecipe = Type.Union(
         ...recipeFields,
       },
       strict,
+    ),
+    Type.Object(
+      {
+        type: Type.Literal('detect', { description: 'Generates a Dockerfile, even if the source has one.' }),
+        baseImage: Type.Optional(baseImage),
+        buildScript: Type.Optional(
+          Type.String({ maxLength: 8_192, description: 'Replaces the detected build command.' }),
+        ),
+        startScript: Type.Optional(
+          Type.String({ maxLength: 8_192, description: 'Replaces the detected start command.' }),
+        ),
+        ...recipeFields,
+      },
+      { ...strict, ...requiresFeature(STACK_SOURCES) },
     ),
   ],
   { $id: 'BuildRecipe' },

@@ -169,6 +169,29 @@ it('defines a build of a private repository, follows its log, and finds it again
   expect(await page.locator('input[name=image]').inputValue()).toMatch(/^shop\/web:main-/);
 });
 
+it('shows the Dockerfile that it generates for a repository, and builds the edited text', async () => {
+  const gitUrl = 'https://forge.test/api.git';
+  mesh.git.repository(gitUrl).commit({ 'package.json': '{}' });
+  mesh.buildSteps = async ({ onLog, recipe }) => onLog(`${JSON.stringify(recipe)}\n`);
+  await visit('Builds');
+  await visit('New build definition');
+  await page.getByRole('heading', { name: 'Limits' }).click();
+  await submit({ Group: 'shop', Name: 'api', 'Git URL': gitUrl, Memory: '64m' }, 'Show generated Dockerfile');
+  await page.getByText('no command that starts the app').waitFor();
+  await click('Detect');
+  await submit({ 'Start script': 'node api.js' }, 'Show generated Dockerfile');
+  const editor = page.getByLabel('Dockerfile', { exact: true });
+  await editor.fill((await editor.inputValue()).replace('api.js', 'edited.js'));
+  await checkRules('Dockerfile editor');
+  await click('Save');
+  await click('Build now');
+  await click('Build');
+  await page
+    .getByRole('log')
+    .getByText(/FROM node.*edited\.js/)
+    .waitFor();
+});
+
 it('identifies a user of the provider by subject, and never by e-mail address', async () => {
   await visit('Users');
   await click('Configure');

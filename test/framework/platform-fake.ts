@@ -165,6 +165,7 @@ export class FakePlatform implements Platform {
   builds: Platform['builds'] = {
     definitions: () => [],
     list: () => [],
+    detect: async () => ({ language: 'static', dockerfile: 'FROM nginx\n', processes: [] }),
     resolveRef: async () => ({ ref: 'refs/heads/main', commit: 'a'.repeat(40) }),
     log: async () => ({ text: '', next: '0-0', isComplete: true }),
   };

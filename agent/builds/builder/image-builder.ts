@@ -1,12 +1,13 @@
+import type { ResolvedRecipe } from '../../../protocol/detect/detect-recipe.ts';
 import type { AllowList } from '../../../protocol/egress.ts';
-import type { BuildLimits, BuildRecipe } from '../../../protocol/schemas/build-definition.ts';
+import type { BuildLimits } from '../../../protocol/schemas/build-definition.ts';
 import type { PushTarget } from '../../images/engine-pushes.ts';
 
 /** What a build consists of, apart from its access to the registry. */
 export interface BuildInput {
   /** Builds share cached steps and cache mounts only within a scope. */
   readonly cacheScope: string;
-  readonly recipe: BuildRecipe;
+  readonly recipe: ResolvedRecipe;
   /** An uncompressed tar of the recipe's context directory. It includes the Dockerfile, unless that is inline. */
   readonly context: AsyncIterable<Uint8Array>;
   /** The git commit, which becomes a variable of the image. */

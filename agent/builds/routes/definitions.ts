@@ -3,8 +3,9 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { Build, StartBuildRequest } from '../../../protocol/schemas/build.ts';
 import { BuildDefinition, BuildDefinitionSpec } from '../../../protocol/schemas/build-definition.ts';
+import { DetectBuildRequest, Detection } from '../../../protocol/schemas/build-detection.ts';
 import { Name } from '../../../protocol/schemas/common.ts';
-import { run, sendItem } from '../../http/command.ts';
+import { actorOf, run, sendItem } from '../../http/command.ts';
 import { pageOfItems } from '../../http/pages.ts';
 import { inReadableGroups, requires } from '../../http/permission.ts';
 import type { Routes } from '../../http/route-context.ts';
@@ -88,6 +89,23 @@ export const definitionRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
       await run(platform, request, reply, { kind: 'build-definition.delete', group, name });
       return reply.code(204).removeHeader('etag').send();
     },
+  );
+
+  app.post(
+    '/v1/groups/:group/build-detections',
+    {
+      config: requires('build-definition.put', 'group'),
+      schema: {
+        operationId: 'detectBuild',
+        description:
+          'Returns the Dockerfile that a build of a repository would generate. It stores and builds nothing.',
+        tags,
+        params: Type.Object({ group: Name }),
+        body: ref(DetectBuildRequest),
+        response: responses({ 200: ref(Detection) }),
+      },
+    },
+    (request) => platform.builds.detect(request.params.group, request.body, actorOf(request), request.signal),
   );
 
   app.post(

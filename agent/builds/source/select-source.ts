@@ -1,9 +1,11 @@
 import { posix } from 'node:path';
 import { type FileTree, readText, resolvePath } from '../../../protocol/build-context/file-tree.ts';
 import { type ContextEntries, selectContext } from '../../../protocol/build-context/pack-context.ts';
+import { detectRecipe, type ResolvedRecipe, usesDefaultDockerfile } from '../../../protocol/detect/detect-recipe.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { BuildRecipe } from '../../../protocol/schemas/build-definition.ts';
+import type { Detection } from '../../../protocol/schemas/build-detection.ts';
 
 const DOCKERFILE_BYTES_MAX = 128 * 1_024;
 
@@ -12,12 +14,21 @@ export interface SelectedSource {
   /** The context directory, without the files that `.dockerignore` excludes. */
   readonly entries: ContextEntries;
   /** Its Dockerfile is always inline. */
-  readonly recipe: BuildRecipe;
+  readonly recipe: ResolvedRecipe;
+  /** Present if the Dockerfile was generated. */
+  readonly detection?: Detection;
 }
 
-/** Selects the build context of a recipe, and reads its Dockerfile. @throws ShoalError */
+/** Selects the build context of a recipe, and reads or generates its Dockerfile. @throws ShoalError */
 export async function selectSource(tree: FileTree, recipe: BuildRecipe, maxBytes = Infinity): Promise<SelectedSource> {
   const { context = '.' } = recipe;
+  if (
+    recipe.type === 'detect' ||
+    (usesDefaultDockerfile(recipe) && !(await resolvePath(tree, posix.join(context, 'Dockerfile'))))
+  ) {
+    const entries = await selectContext(tree, { context, maxBytes });
+    return { entries, ...(await detectRecipe(entries, recipe)) };
+  }
   if (recipe.type === 'script' || recipe.dockerfileInline !== undefined)
     return { recipe, entries: await selectContext(tree, { context, maxBytes }) };
   const { dockerfile = 'Dockerfile', repositoryDockerfile } = recipe;

@@ -11,6 +11,7 @@ import { untilInterrupt } from '../until-interrupt.ts';
 import { buildColumns } from '../view/builds.ts';
 import { printableLine, printableLog } from '../view/format.ts';
 import { addBuildDefinitions } from './build-definitions.ts';
+import { addDetectCommand } from './build-detect.ts';
 import { addDirectoryCommand, buildDirectory, type DirectoryFlags } from './build-directory.ts';
 
 export const buildCommands: CommandModule = {
@@ -21,6 +22,7 @@ export const buildCommands: CommandModule = {
 function addBuild(program: Command, handle: Handle): void {
   const build = program.command('build').description('Build images on the mesh, from git or from a directory');
   addBuildDefinitions(build, handle);
+  addDetectCommand(build, handle);
   const detachable = (command: Command) =>
     command.option('-d, --detach', 'Print the build ID and exit without waiting');
   handle<DirectoryFlags & DetachFlag>(detachable(addDirectoryCommand(build)), async (session, flags, [directory]) =>

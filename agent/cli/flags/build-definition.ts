@@ -6,22 +6,34 @@ import {
   specOf,
   unreadableSettings,
 } from '../../../protocol/build-settings.ts';
+import { limits } from '../../../protocol/limits.ts';
 import type { BuildDefinitionSpec } from '../../../protocol/schemas/build-definition.ts';
 import { usageError } from '../cli-error.ts';
+import { readLocal } from '../local-file.ts';
 import { repeatable } from './option.ts';
 
-export type DefinitionFlags = Partial<BuildSettings>;
+export type DefinitionFlags = Partial<BuildSettings> & { readonly detect?: boolean };
+
+/** Adds the flags that affect a generated Dockerfile. */
+export const withScriptFlags = (command: Command): Command =>
+  command
+    .option('--base-image <image>', "Build on this image, without a Dockerfile (see 'shoal image bases')")
+    .option('--build-script <text>', 'Shell commands that run during the build, instead of the detected ones')
+    .option('--start-script <text>', 'Shell commands that start a container, instead of the detected ones')
+    .addOption(repeatable('--build-arg <name=value>', 'Build argument'))
+    .addOption(repeatable('--secret <name>', 'Secret of the group that the build may read'));
 
 /** Adds the flags that say how and where to build. */
 export const withRecipeFlags = (command: Command): Command =>
-  command
-    .option('--dockerfile <path>', 'Path in the context directory (default: Dockerfile)')
+  withScriptFlags(command)
+    .option('--detect', 'Detect the language even if there is a Dockerfile or a --base-image')
+    .option('--no-detect', 'Use the Dockerfile, or only --base-image and the scripts')
+    .option('--dockerfile <path>', 'Path in the context directory (default: Dockerfile, generated if it is missing)')
+    .option(
+      '--dockerfile-inline <file>',
+      "Local Dockerfile to store with the build, such as edited output of 'shoal build detect'",
+    )
     .option('--target <stage>', 'Stage of the Dockerfile to build')
-    .option('--base-image <image>', "Build on this image, without a Dockerfile (see 'shoal image bases')")
-    .option('--build-script <text>', 'Shell commands that run during the build, with --base-image')
-    .option('--start-script <text>', 'Shell commands that start a container, with --base-image')
-    .addOption(repeatable('--build-arg <name=value>', 'Build argument'))
-    .addOption(repeatable('--secret <name>', 'Secret of the group that the build may read'))
     .option('--cluster <name>', 'Cluster to build in')
     .option('--memory <size>', 'Memory limit (default: 1g, less on small hosts)')
     .option('--cpu <cores>', 'CPU limit (default: 1)')
@@ -59,7 +71,7 @@ export function applyFlags(name: string, flags: DefinitionFlags, before?: BuildD
     // A private key must never be sent as a token.
     ...(flags.auth !== undefined && flags.auth !== current.auth && { authSecret: '', authUser: '' }),
     ...flags,
-    recipe: recipeType(flags) ?? current.recipe,
+    ...recipeSettings(flags, current),
   };
   if (settings.deploy === '' && (flags.deployCluster || flags.canary || flags.canaryWeight))
     throw usageError('--deploy-cluster, --canary and --canary-weight need --deploy');
@@ -70,19 +82,44 @@ export function applyFlags(name: string, flags: DefinitionFlags, before?: BuildD
 
 /** Turns the flags of `withRecipeFlags` into the settings of an upload. @throws CliError */
 export function uploadSettings(repository: string, flags: DefinitionFlags) {
-  const settings: BuildSettings = { ...settingsOf(), ...flags, repository, recipe: recipeType(flags) ?? 'dockerfile' };
+  const settings: BuildSettings = { ...settingsOf(), ...flags, repository, ...recipeSettings(flags, settingsOf()) };
   checkSettings(settings);
   const { git: _, ...rest } = specOf(settings);
   return rest;
 }
 
-function recipeType({ baseImage, buildScript, startScript, dockerfile, target }: DefinitionFlags) {
+function recipeSettings(
+  flags: DefinitionFlags,
+  current: BuildSettings,
+): Pick<BuildSettings, 'recipe' | 'dockerfileInline'> {
+  const recipe = recipeType(flags, current);
+  const { dockerfileInline: path, dockerfile } = flags;
+  if (path && dockerfile) throw usageError('--dockerfile cannot be used with --dockerfile-inline');
+  const dockerfileInline =
+    path === undefined ? current.dockerfileInline : path && readLocal(path, limits.fileBytes).toString();
+  if (path && dockerfileInline.trim() === '') throw usageError(`--dockerfile-inline: ${path} is empty`);
+  if (dockerfileInline !== '' && (recipe !== 'dockerfile' || dockerfile))
+    throw usageError(
+      "this change would discard the definition's edited Dockerfile",
+      "to discard it first: shoal build update GROUP/NAME --dockerfile-inline ''",
+    );
+  return { recipe, dockerfileInline };
+}
+
+function recipeType(flags: DefinitionFlags, current: BuildSettings): BuildSettings['recipe'] {
+  const { baseImage, buildScript, startScript, detect } = flags;
   const hasScripts = Boolean(baseImage || buildScript || startScript);
-  const hasDockerfile = Boolean(dockerfile || target);
-  if (hasScripts && hasDockerfile)
-    throw usageError('--dockerfile and --target cannot be used with --base-image, --build-script or --start-script');
-  if (hasScripts) return 'script';
-  return hasDockerfile || baseImage === '' ? 'dockerfile' : undefined;
+  const hasDockerfile = Boolean(flags.dockerfile || flags.dockerfileInline || flags.target);
+  if ((hasScripts || detect) && hasDockerfile)
+    throw usageError(
+      '--dockerfile, --dockerfile-inline and --target cannot be used with --detect, --base-image, --build-script or --start-script',
+    );
+  if (hasDockerfile) return 'dockerfile';
+  if (detect ?? current.recipe === 'detect') return 'detect';
+  // Without --detect, a base image gets only the user's scripts.
+  if (baseImage ?? current.baseImage) return 'script';
+  if (!hasScripts) return 'dockerfile';
+  return detect === false ? 'script' : 'detect';
 }
 
 function checkSettings(settings: BuildSettings): void {

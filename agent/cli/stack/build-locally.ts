@@ -1,9 +1,13 @@
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import type { Build } from '../../../protocol/compose/map-project.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { CliError } from '../cli-error.ts';
 import { hostSettings } from '../client/host-settings.ts';
+import { detectDirectory, ignoreRulesOf, needsDetection } from '../local-source.ts';
 import type { Session } from '../session.ts';
+import { printableLine } from '../view/format.ts';
 import { runProgram } from './run-program.ts';
 
 /** The default port of `SHOAL_REGISTRY_TLS_LISTEN`. */
@@ -23,7 +27,8 @@ export async function buildLocally(
   const registry = givenRegistry ?? (await defaultRegistry(session));
   const name = `${registry}/${build.image}:${tag}`;
   await logIn(session, registry);
-  await buildImage(session, build, name);
+  const isGenerated = build.context.startsWith('/') && needsDetection(build.context, { ...build, type: 'dockerfile' });
+  await (isGenerated ? buildGenerated : buildImage)(session, build, name);
   return pushImage(session, name, registry);
 }
 
@@ -49,9 +54,20 @@ async function logIn(session: Session, registry: string): Promise<void> {
   });
 }
 
-async function buildImage(session: Session, build: Build, tag: string): Promise<void> {
+async function buildGenerated(session: Session, build: Build, tag: string): Promise<void> {
+  const detection = await detectDirectory(build.context, { type: 'detect', args: build.args });
+  for (const line of detection.dockerfile.split('\n')) session.info(printableLine(line));
+  await using temporary = await mkdtempDisposable(resolve(tmpdir(), 'shoal-build-'));
+  const dockerfile = resolve(temporary.path, 'Dockerfile');
+  await writeFile(dockerfile, detection.dockerfile);
+  // Only BuildKit reads the ignore file beside a Dockerfile.
+  await writeFile(`${dockerfile}.dockerignore`, ignoreRulesOf(build.context));
+  await buildImage(session, { ...build, dockerfile }, tag, { DOCKER_BUILDKIT: '1' });
+}
+
+async function buildImage(session: Session, build: Build, tag: string, clientEnv = {}): Promise<void> {
   // Attestations contain the time of the build, so even a fully cached build would get a new digest.
-  const env: Record<string, string> = { BUILDX_NO_DEFAULT_ATTESTATIONS: '1' };
+  const env: Record<string, string> = { ...clientEnv, BUILDX_NO_DEFAULT_ATTESTATIONS: '1' };
   const flags = [`--tag=${tag}`, ...buildFlags(build)];
   for (const [name, value] of Object.entries(build.args)) {
     // Values can be secret, so they go in the environment, which other users cannot read.

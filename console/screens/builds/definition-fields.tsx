@@ -1,4 +1,5 @@
-import { SETTING_EXAMPLES } from '../../../protocol/build-settings.ts';
+import { SETTING_EXAMPLES, specOf } from '../../../protocol/build-settings.ts';
+import { call } from '../../api/client.ts';
 import { useApps, useClusters, useGroups } from '../../store/lists.ts';
 import { useList } from '../../store/resource.ts';
 import { buildText } from '../../text/build-text.ts';
@@ -8,6 +9,7 @@ import { Collapsible } from '../../ui/collapsible.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { ChoiceField, TextField } from '../../ui/text-field.tsx';
 import { type Draft, type DraftErrors, hasNewToken, tokenSecretName } from './definition-draft.ts';
+import { DockerfileEditor } from './dockerfile-editor.tsx';
 
 interface Form {
   readonly draft: Draft;
@@ -91,7 +93,10 @@ function LoginFields({ form }: Props) {
 export function RecipeFields({ form }: Props) {
   const { draft, onChange } = form;
   const bases = useList('listBaseImages', { topics: ['images'], keyOf: ({ image }) => image }).value ?? [];
-  const methods = (['dockerfile', 'script'] as const).map((recipe) => (
+  const isEdited = draft.recipe !== 'script' && draft.dockerfileInline !== '';
+  const hint = (name: 'baseImage' | 'buildScript' | 'startScript') =>
+    buildText(draft.recipe === 'detect' ? 'detectedHint' : `${name}Hint`);
+  const methods = (['dockerfile', 'detect', 'script'] as const).map((recipe) => (
     <button key={recipe} type="button" aria-pressed={draft.recipe === recipe} onClick={() => onChange({ recipe })}>
       {buildText(`recipe.${recipe}`)}
     </button>
@@ -99,38 +104,61 @@ export function RecipeFields({ form }: Props) {
   return (
     <Panel title={buildText('recipe')} actions={<div class="segments">{methods}</div>}>
       <div class="form-grid">
-        {draft.recipe === 'script' ? (
-          <>
+        {draft.recipe !== 'dockerfile' ? (
+          <fieldset class="contents" disabled={isEdited}>
             <TextField
               {...bind(form, 'baseImage')}
-              hint={buildText('baseImageHint')}
+              hint={hint('baseImage')}
               suggestions={bases.map(({ image }) => image)}
               isWide
             />
             <TextField
               {...bind(form, 'buildScript')}
-              hint={buildText('buildScriptHint')}
-              placeholder={'npm ci\nnpm run build'}
+              hint={hint('buildScript')}
+              placeholder={draft.recipe === 'script' ? 'npm ci\nnpm run build' : ''}
               rows={4}
               isWide
             />
             <TextField
               {...bind(form, 'startScript')}
-              hint={buildText('startScriptHint')}
+              hint={hint('startScript')}
               placeholder="exec node server.js"
               rows={2}
               isWide
             />
-          </>
+          </fieldset>
         ) : (
           <>
-            <TextField {...bind(form, 'dockerfile')} placeholder="Dockerfile" />
+            <TextField
+              {...bind(form, 'dockerfile')}
+              hint={buildText('dockerfileHint')}
+              isReadOnly={isEdited}
+              placeholder="Dockerfile"
+            />
             <TextField {...bind(form, 'target')} />
           </>
         )}
         <TextField {...bind(form, 'contextDir')} placeholder="." />
+        {draft.recipe !== 'script' && <GeneratedDockerfile form={form} />}
       </div>
     </Panel>
+  );
+}
+
+function GeneratedDockerfile({ form: { draft, errors, onChange } }: Props) {
+  const { group, dockerfileInline } = draft;
+  const { git, recipe } = specOf({ ...draft, dockerfileInline: '' });
+  if (dockerfileInline === '' && (group === '' || git.url === '')) return null;
+  if (dockerfileInline === '' && draft.auth !== 'none' && draft.authSecret === '')
+    return <p class="note whole">{buildText('saveLoginFirst')}</p>;
+  return (
+    <DockerfileEditor
+      key={JSON.stringify([git, recipe])}
+      generated={async () => (await call('detectBuild', { params: { group }, body: { git, recipe } })).dockerfile}
+      value={dockerfileInline}
+      error={errors.dockerfileInline}
+      onText={(text) => onChange({ dockerfileInline: text })}
+    />
   );
 }
 

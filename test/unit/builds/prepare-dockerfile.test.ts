@@ -1,10 +1,10 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are Dockerfile variables
 import { describe, expect, it } from 'vitest';
 import { prepareDockerfile } from '../../../agent/builds/builder/prepare-dockerfile.ts';
-import type { BuildRecipe } from '../../../protocol/schemas/build-definition.ts';
+import type { ResolvedRecipe } from '../../../protocol/detect/detect-recipe.ts';
 
 interface Options {
-  readonly recipe?: BuildRecipe;
+  readonly recipe?: ResolvedRecipe;
   readonly isUnconfined?: boolean;
   readonly hasOldFrontend?: boolean;
   readonly triggers?: string[];
@@ -101,7 +101,7 @@ describe('a Dockerfile', () => {
   });
 
   it('is generated for scripts, which cannot add instructions', async () => {
-    const recipe: BuildRecipe = {
+    const recipe: ResolvedRecipe = {
       type: 'script',
       baseImage: 'a',
       buildScript: 'cat <<A\r\nFROM b',

@@ -7,7 +7,9 @@ import { memoryFile } from '../../../protocol/build-context/file-tree.ts';
 import { packContext } from '../../../protocol/build-context/pack-context.ts';
 import { MemoryMesh } from '../../framework/memory-mesh.ts';
 
-const file = gzipSync(await buffer(packContext(new Map([['Dockerfile', memoryFile('FROM scratch')]]))));
+const packed = async (name: string, text: string) =>
+  gzipSync(await buffer(packContext(new Map([[name, memoryFile(text)]]))));
+const file = await packed('Dockerfile', 'FROM scratch');
 
 async function upload(bytes: Buffer) {
   const mesh = await MemoryMesh.start({ hosts: 1 });
@@ -27,6 +29,8 @@ it('the ticket of an upload works only in its group, and expires', async () => {
 
 it.each([
   ['a complete', file, { state: 'succeeded' }],
+  ['a Node.js', await packed('./package.json', '{"scripts": {"start": "a"}}'), { state: 'succeeded' }],
+  ['no unknown', await packed('README', ''), { state: 'failed', detail: expect.stringContaining('Add a Dockerfile') }],
   ['a truncated', file.subarray(0, -4), { state: 'failed', detail: expect.stringContaining('.tar.gz') }],
 ])('builds %s upload', async (_, bytes, expected) => {
   const { mesh, builds, redeem } = await upload(bytes);

@@ -53,6 +53,8 @@ describe('build definitions', () => {
 
   test.each([
     [[], {}],
+    [['--start-script', 'a'], { recipe: { ...spec.recipe, startScript: 'a' } }],
+    [['--detect', '--base-image', ''], { recipe: { ...spec.recipe, type: 'detect', baseImage: undefined } }],
     [['--canary', ''], { deploy: { app: 'web', cluster: 'prod' } }],
     [['--poll', '', '--no-rebuild-on-base-change'], { pollIntervalMs: undefined, rebuildOnBaseChange: undefined }],
     [['--auth', 'none'], { git: { ...spec.git, auth: undefined } }],
@@ -65,6 +67,18 @@ describe('build definitions', () => {
     const [sent] = api.asked(`PUT ${path}`);
     expect(sent?.body).toEqual({ ...spec, ...changes });
     expect(sent?.headers['if-match']).toBe('"7"');
+  });
+
+  test('an edited Dockerfile is kept until it is reset', async () => {
+    const recipe = { type: 'dockerfile', dockerfileInline: 'FROM a' };
+    api.json(`GET ${path}`, { ...definition, spec: { ...spec, recipe } });
+    expect((await build('update', 'shop/web', '--start-script', 'a')).stderr).toContain('would discard');
+    await build('update', 'shop/web', '--poll', '2m');
+    await build('update', 'shop/web', '--dockerfile-inline', '');
+    expect(api.asked(`PUT ${path}`).map(({ body }) => (body as BuildDefinitionSpec).recipe)).toEqual([
+      recipe,
+      { type: 'dockerfile' },
+    ]);
   });
 
   test.each([

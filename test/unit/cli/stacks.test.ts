@@ -176,11 +176,23 @@ test('services with the same build share one image', async () => {
 
 test('a service with a setting that the mesh lacks is built locally', async () => {
   write('compose.yaml', 'services: { web: { build: { context: ., network: host } } }');
+  write('index.html', '');
   write('docker', `#!/bin/sh\necho "digest: ${DIGEST}"`);
   expect(await compose('up shop')).toMatchObject({
     exitCode: 0,
     stderr: expect.stringContaining('web has build.network'),
   });
+});
+
+test('a service without a Dockerfile is uploaded without local files, unless .dockerignore asks for them', async () => {
+  write('compose.yaml', 'services: { web: { build: web } }');
+  for (const name of ['index.html', '.env', '.env.local', '.git/config', 'node_modules/a']) write(`web/${name}`, '');
+  write('web/.dockerignore', '!.env.local\n.dockerignore');
+  buildsEnd('succeeded');
+  await compose('up shop');
+  expect(await uploaded()).toEqual({ 'index.html*': '', '.env.local*': '' });
+  expect(bodies(BUILD)[0]).not.toHaveProperty('recipe.dockerfile');
+  expect((await run(`build detect ${directory}/web`)).stdout).toContain('\nFROM nginx');
 });
 
 test('build DIR uploads neither ignored files nor the targets of links', async () => {
@@ -189,7 +201,7 @@ test('build DIR uploads neither ignored files nor the targets of links', async (
   write('web/.env', 'secret');
   symlinkSync('../compose.yaml', join(directory, 'web/out'));
   const build = (flags = '') => run(`build -t shop/web:v1 ${directory}/web${flags}`);
-  expect(await build()).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('no file "Dockerfile"') });
+  expect(await build()).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('has no Dockerfile') });
   expect((await build(' --dockerfile out')).stderr).toContain('symbolic link');
   expect((await run('build lsit')).stderr).toContain('neither a directory nor a build command');
   write('web/Dockerfile', 'FROM scratch');

@@ -13,4 +13,6 @@ export const detect: Record<keyof typeof english, string> = {
   'detect.invalid-procfile': '无法解析 Procfile 第 {line} 行。最多可写 {max} 行，格式为“名称: 命令”，名称不能重复。',
   'detect.link': '{path} 是符号链接。请将其替换为目标文件的副本，或添加 Dockerfile。',
   'detect.too-long': '生成的 Dockerfile 将超过 {max} 个字符。请将较长的命令移到脚本中，或添加 Dockerfile。',
+  'detect.not-needed': '此构建有自己的 Dockerfile 或基础镜像，因此 Shoal 不会为其生成 Dockerfile。',
+  'detect.no-group': '分组“{group}”尚不存在。请先保存设置。',
 };

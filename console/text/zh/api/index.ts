@@ -17,6 +17,7 @@ import { common } from './common.ts';
 import { cron } from './cron.ts';
 import { daemon } from './daemon.ts';
 import { dataplane } from './dataplane.ts';
+import { detect } from './detect.ts';
 import { docker } from './docker.ts';
 import { egress } from './egress.ts';
 import { events } from './events.ts';
@@ -82,6 +83,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...cron,
   ...daemon,
   ...dataplane,
+  ...detect,
   ...docker,
   ...egress,
   ...events,
