@@ -20,8 +20,13 @@ interface ScriptIo {
  * mounted files, and `trap "" TERM` to ignore SIGTERM. A script exits with 0 when it reaches its end. A container without a
  * command runs forever.
  */
-export function runScript({ command = [] }: CreateContainer, clock: Clock, { print, end, mounted }: ScriptIo): Script {
-  const text = command[0] === 'sh' && command[1] === '-c' ? (command[2] ?? '') : command.join(' ');
+export function runScript(
+  { entrypoint = [], command = [] }: CreateContainer,
+  clock: Clock,
+  { print, end, mounted }: ScriptIo,
+): Script {
+  const [program = '', flag, script = ''] = entrypoint.includes('-c') ? [...entrypoint, ...command] : command;
+  const text = /^(\/bin\/)?sh$/.test(program) && flag === '-c' ? script : command.join(' ');
   const lines = text.split(';').map((line) => line.trim());
   let cancel = () => {};
   const run = (from: number): void => {

@@ -14,6 +14,7 @@ import type { ChangeSet, PinnedService, RouteChoices, ServiceChanges } from './c
 import { isAwaited, isMet, retryDelayMs } from './core/dependencies.ts';
 import { firstStartOf } from './core/first-starts.ts';
 import { isProtected, readRoute } from './core/plan-routes.ts';
+import { releasesBefore } from './core/release-order.ts';
 import { type Execution, failureOf } from './execution.ts';
 import { jobFailure, withLastOutput } from './last-output.ts';
 
@@ -109,26 +110,34 @@ export async function stopRuns(run: Execution, app: string, isSelected: (job: Ru
   await run.until(() => active().length === 0);
 }
 
+/** Waits for a service's dependencies, and for the release commands that come before it. Returns false if that would never end. */
 async function awaitDependencies(
   run: Execution,
-  { document }: ChangeSet,
+  { document, releases = [] }: ChangeSet,
   { name, dependsOn = [] }: PinnedService,
 ): Promise<boolean> {
-  const unmet = () =>
-    dependsOn.filter(
-      (each) => !isMet(each, run.step(each.service), run.deps.view.containersOf(run.group, each.service)),
-    );
+  const jobsBefore = (service: string) =>
+    run.step(service).change === 'unchanged' ? [] : releasesBefore(releases, service).map(({ deploy }) => deploy.app);
+  const unmet = () => [
+    ...dependsOn
+      .filter((each) => !isMet(each, run.step(each.service), run.deps.view.containersOf(run.group, each.service)))
+      .map(({ service }) => service),
+    ...jobsBefore(name).filter((job) => run.step(job).state !== 'done'),
+  ];
   const isBlocked = () => {
-    const needed = new Set(unmet().map(({ service }) => service));
+    if (run.operation.problem === undefined) return false;
+    const needed = new Set(unmet());
     for (const next of needed) {
-      if (run.step(next).state !== 'waiting') continue;
+      const { state, releaseOf } = run.step(next);
+      if (state === 'failed' || (state === 'waiting' && releaseOf !== undefined)) return true;
+      if (state !== 'waiting') continue;
+      for (const job of jobsBefore(next)) needed.add(job);
       for (const { service } of document.services.find((each) => each.name === next)?.dependsOn ?? [])
         needed.add(service);
     }
-    return [...needed].some((service) => run.step(service).state === 'failed');
+    return false;
   };
-  if (unmet().length > 0)
-    await run.updateStep(name, {}, msg('stacks.waiting-for', { names: unmet().map(({ service }) => service) }));
+  if (unmet().length > 0) await run.updateStep(name, {}, msg('stacks.waiting-for', { names: unmet() }));
   await run.until(() => unmet().length === 0 || isBlocked());
   return !isBlocked();
 }

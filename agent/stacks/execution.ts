@@ -9,6 +9,7 @@ import type { Actor } from '../catalog/core/permission.ts';
 import { operationRecords } from '../catalog/records.ts';
 import { pause } from '../lib/pause.ts';
 import { operationWrite } from '../operations/core/lifecycle.ts';
+import { inventoryOf } from './core/inventory.ts';
 import { operationActor } from './core/stack-actor.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
@@ -126,7 +127,11 @@ export class Execution {
     const idempotencyKey = `${this.operation.id} ${key}`;
     try {
       const context = { actor: this.#actor, idempotencyKey, originalRequest: key, signal: this.signal };
-      return (await this.deps.runner.run(command, context)).operationId;
+      // The operation itself decides whether a release command runs.
+      const hasRelease =
+        command.kind === 'app.deploy' && inventoryOf(this.deps.records, this.group).releases?.includes(command.app);
+      const sent = hasRelease ? { ...command, skipRelease: true } : command;
+      return (await this.deps.runner.run(sent, context)).operationId;
     } catch (cause) {
       if (!(cause instanceof ShoalError)) throw cause;
       if (transient.has(cause.code) || this.signal.aborted) throw new Interrupted(cause.message, { cause });

@@ -1,6 +1,7 @@
 import { isStackOperation } from '../../protocol/schemas/operation.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { StacksApi } from './api.ts';
+import { checkReleaseNotSkipped } from './check-release.ts';
 import { stackCommands } from './commands.ts';
 import { withGitStacks } from './core/push-states.ts';
 import type { StacksModuleDeps } from './deps.ts';
@@ -17,6 +18,7 @@ export function createStacksModule(base: StacksModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const planner = new StackPlanner(deps);
   defineStackControllers(deps);
+  deps.runner.check('app.deploy', (command) => checkReleaseNotSkipped(deps, command));
   deps.presentOperations((record) => (isStackOperation(record) ? presentOperation(deps, record) : undefined));
   const api: StacksApi = {
     stacks: {

@@ -9,12 +9,14 @@ import { changeOperation } from '../operations/change-operation.ts';
 import { copiesOf } from '../volumes/core/copies.ts';
 import type { ChangeSet, ServiceChanges } from './core/change-set.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';
+import { releaseJobsOf } from './core/release-jobs.ts';
 import { finishWrites } from './core/stacks.ts';
 import { addRoutes, deployService, lateRoutesOf, stopRuns } from './deploy-service.ts';
 import { deleteOldSeeds, deleteSeeds } from './directories.ts';
 import { type Execution, failureOf } from './execution.ts';
 import { describeLeftovers, isOfKeptSecret, keptServices } from './leftovers.ts';
 import { stackRecords } from './records.ts';
+import { addReleaseSteps, runRelease, stopReleases } from './run-release.ts';
 import { readChanges } from './stored-changes.ts';
 
 /** Performs the current phase of an operation. It ends by moving the operation to its next phase, or by finishing it. */
@@ -27,8 +29,10 @@ export async function performPhase(run: Execution): Promise<void> {
 
 /** Records the first failure. If the deploy rolls back, this also changes the phase, which interrupts the other services. */
 function fail(run: Execution, rollsBack: boolean, { code, codedMessage }: ShoalError, service?: string): Promise<void> {
+  const releaseOf = service && run.step(service).releaseOf;
+  const failed = releaseOf ? 'release-commands.failed' : 'stacks.service-failed';
   const message =
-    service === undefined ? codedMessage : msg('stacks.service-failed', { name: service, reason: codedMessage });
+    service === undefined ? codedMessage : msg(failed, { name: releaseOf ?? service, reason: codedMessage });
   return run.update(({ id, problem = problemOf(code, message, id), services }) => ({
     problem,
     services: services.map((step) => (step.name === service ? { ...step, state: 'failed' } : step)),
@@ -50,23 +54,32 @@ async function advance(
       phase,
       cancelRequested: cancelRequested && phase !== 'removing',
     }));
+  await stopReleases(run, changes);
   await deleteSeeds(run, changes);
   await finish(run, { notes: describeLeftovers(run, changes) });
 }
 
-const prepare = (run: Execution, changes: ChangeSet) =>
-  advance(run, changes, run.perform('setup', changes.setup), 'deploying');
+async function prepare(run: Execution, changes: ChangeSet): Promise<void> {
+  await addReleaseSteps(run, changes);
+  await advance(run, changes, run.perform('setup', changes.setup), 'deploying');
+}
 
 async function deploy(run: Execution, changes: ChangeSet): Promise<void> {
-  await run.all(
-    changes.document.services.map(async (service, index) => {
+  const performStep = async (name: string, work: () => Promise<void>) => {
+    if (['done', 'failed'].includes(run.step(name).state)) return;
+    const failure = await failureOf(work());
+    if (failure !== undefined)
+      await fail(run, changes.rollsBack, failure, run.operation.cancelRequested ? undefined : name);
+  };
+  await run.all([
+    ...changes.document.services.flatMap((service, index) => {
       const planned = changes.services[index];
-      if (planned === undefined || ['done', 'failed'].includes(run.step(service.name).state)) return;
-      const failure = await failureOf(deployService(run, changes, service, planned));
-      if (failure !== undefined)
-        await fail(run, changes.rollsBack, failure, run.operation.cancelRequested ? undefined : service.name);
+      return planned ? performStep(service.name, () => deployService(run, changes, service, planned)) : [];
     }),
-  );
+    ...(changes.releases ?? []).map((release) =>
+      performStep(release.deploy.app, () => runRelease(run, changes, release)),
+    ),
+  ]);
   const routes = changes.services.flatMap(lateRoutesOf);
   await advance(run, changes, addRoutes(run, 'with fallback', routes), 'removing');
 }
@@ -127,6 +140,7 @@ async function revert(run: Execution, changes: ChangeSet): Promise<void> {
     if (failure !== undefined) failures.push(failure.codedMessage);
     return failure;
   };
+  await stopReleases(run, changes);
   const kept = keptServices(run, changes);
   for (const [index, command] of changes.undoFirst.entries())
     if (!isOfKeptSecret(changes, kept, command)) await attempt(`-first ${index}`, [command]);
@@ -162,7 +176,11 @@ async function revert(run: Execution, changes: ChangeSet): Promise<void> {
   const notes = describeLeftovers(run, changes, kept);
   if (reason !== undefined)
     return finish(run, { code: 'conflict', notes: [msg('stacks.revert-failed', { reason }), ...notes] });
-  await finish(run, { notes, ...(kept.size === 0 && { revertedTo: changes.before.services }) });
+  // A new stack stays, as failed, for the output of its release command.
+  const hasOnlyJobs =
+    changes.before.services.length === 0 &&
+    releaseJobsOf(deps.records, group, inventoryOf(deps.records, group)).length > 0;
+  await finish(run, { notes, ...(kept.size === 0 && !hasOnlyJobs && { revertedTo: changes.before.services }) });
 }
 
 /** A failed rollout goes back by itself, while the new secrets are still set. Its containers may therefore have the wrong values. */

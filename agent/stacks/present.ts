@@ -15,6 +15,7 @@ import { readVersion } from '../apps/core/versions.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import { isGone, isReachable } from '../hosts/core/placed-container.ts';
 import { routeRecords } from '../ingress/records.ts';
+import { hasReleaseJob, releaseJobOf } from './core/release-jobs.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { stackRecords } from './records.ts';
@@ -78,6 +79,7 @@ export function presentStack(deps: StacksDeps, stack: StackRecord): Stack {
           ready,
           ...(finished > 0 && { finished }),
           ...(runState && { runState }),
+          ...(hasReleaseJob(records, group, app) && { releaseJob: releaseJobOf(app) }),
           ...(dependsOn && { dependsOn }),
         };
   });

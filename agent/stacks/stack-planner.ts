@@ -20,7 +20,7 @@ import { failureOf } from './execution.ts';
 import { describeService } from './present.ts';
 import { stackRecords } from './records.ts';
 import { keyedHash, resolveDocument } from './resolve-document.ts';
-import { encodeChanges, latestChanges, readChanges } from './stored-changes.ts';
+import { deployedServices, encodeChanges, latestChanges, readChanges } from './stored-changes.ts';
 
 const ERRORS_LISTED_MAX = 20;
 
@@ -150,6 +150,7 @@ export class StackPlanner {
         volumesOf: volumePlacement().ofVersion,
         nowMs: context.nowMs,
       },
+      latestServices: () => deployedServices(this.#deps, group),
       secrets: {
         encrypt: (name, value) => secretValues.encrypt(group, name, Buffer.from(value, 'base64')),
         decrypt: (name, encrypted) => secretValues.decrypt({ group, name, encrypted }).toString('base64'),

@@ -25,6 +25,7 @@ export const enStacks = {
   merge: 'Merge into the Compose file',
   never: 'never',
   noRevisions: 'No successful deploy yet',
+  releaseCommand: 'Release command',
   noServices: 'No services',
   none: 'No stacks',
   noneDescription: 'A stack is a group of apps that is deployed from a Compose file.',

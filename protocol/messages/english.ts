@@ -48,6 +48,7 @@ import { pushes } from './pushes.ts';
 import { quotas } from './quotas.ts';
 import { recovery } from './recovery.ts';
 import { registry } from './registry.ts';
+import { releaseCommands } from './release-commands.ts';
 import { releases } from './releases.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
@@ -114,6 +115,7 @@ export const english = {
   ...quotas,
   ...recovery,
   ...registry,
+  ...releaseCommands,
   ...releases,
   ...runtime,
   ...secrets,

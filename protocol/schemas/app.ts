@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { COMPOSE_PARITY, HARDENING, requiresFeature } from '../features.ts';
+import { COMPOSE_PARITY, HARDENING, requiresFeature, STACK_SOURCES } from '../features.ts';
 import { limits } from '../limits.ts';
 import { keptPrivileges } from '../team-values.ts';
 import { AutoscalePolicy } from './autoscale.ts';
@@ -173,6 +173,12 @@ export const DeployRequest = requestBody(
     canary: Type.Optional(Canary),
     traffic: Type.Optional(CanaryTraffic),
     awaitedPorts: Type.Optional(AwaitedPorts),
+    skipRelease: Type.Optional(
+      Type.Boolean({
+        ...requiresFeature(STACK_SOURCES),
+        description: "Give a stack's service a new image although its release command does not run.",
+      }),
+    ),
     ...CronChange.properties,
     history: Type.Optional(RunHistory),
     hold: Type.Optional(

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { requiresFeature, STACK_SOURCES } from '../features.ts';
 import { limits } from '../limits.ts';
 import {
   AppName,
@@ -333,6 +334,8 @@ export const ServiceChange = Type.Union([
 export const ServiceStep = Type.Object({
   name: AppName,
   change: ServiceChange,
+  /** Present if the step is the release command of this service. `name` is then the command's job. */
+  releaseOf: Type.Optional(Type.String({ ...AppName, ...requiresFeature(STACK_SOURCES) })),
   /** `waiting` for its dependencies or a retry. Once the operation has ended, it means that the service was not touched, or was left starting. */
   state: Type.Union([
     Type.Literal('waiting'),

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { COMPOSE_PARITY, requiresFeature } from '../features.ts';
+import { COMPOSE_PARITY, requiresFeature, STACK_SOURCES } from '../features.ts';
 import { limits } from '../limits.ts';
 import { DeployRequest } from './app.ts';
 import { AppName, Name } from './common.ts';
@@ -91,6 +91,18 @@ const LocalMount = Type.Object(
 );
 export type LocalMount = Type.Static<typeof LocalMount>;
 
+/** A command that must succeed in the service's new image before the stack's services are changed. It replaces the entrypoint. */
+const ReleaseCommand = Type.Object(
+  {
+    command: Type.Array(VersionSpec.properties.entrypoint.items, { minItems: 1, maxItems: limits.commandArgs }),
+    timeoutMs: Type.Optional(
+      Type.Integer({ minimum: 1_000, maximum: 86_400_000, description: 'Default: 30 minutes.' }),
+    ),
+    at,
+  },
+  { ...closed, ...requiresFeature(STACK_SOURCES) },
+);
+
 /** One app of a stack. */
 export const StackService = Type.Object(
   {
@@ -110,6 +122,7 @@ export const StackService = Type.Object(
     /** Look up the tag of an upstream image on every deploy. */
     pull: Type.Optional(Type.Boolean()),
     dependsOn: list(Dependency),
+    release: Type.Optional(ReleaseCommand),
     ports: list(StackPort, routeLimits.routesPerApp),
     routes: list(StackRoute, routeLimits.routesPerApp),
     localMounts: Type.Optional(

@@ -121,6 +121,8 @@ export const Stack = Type.Object(
         finished: Type.Optional(Type.Integer()),
         /** Jobs only: the state of the latest run. */
         runState: Type.Optional(Type.String()),
+        /** The job that has the runs and the output of its release command. */
+        releaseJob: Type.Optional(AppName),
         /** The services that it depends on in the latest revision. */
         dependsOn: Type.Optional(Type.Array(AppName)),
         urls: Type.Array(Type.String()),
@@ -141,6 +143,8 @@ export const StackInventory = Type.Object({
   networks: names,
   volumes: names,
   secrets: names,
+  /** The services that have or had a release command. The stack owns the jobs of those commands. */
+  releases: Type.Optional(Type.Array(AppName, { maxItems: 4_096, ...requiresFeature(STACK_SOURCES) })),
   /** The name of the host that holds each data path. */
   pins: Type.Record(Type.String({ maxLength: 1_024 }), Name),
 });

@@ -71,6 +71,8 @@ export interface MemoryMeshOptions {
   readonly latencyMs?: number;
   /** Images that the engines can pull. `test:1` and `test:2` are already on every engine. */
   readonly registry?: readonly string[];
+  /** More images that are already on every engine. */
+  readonly localImages?: readonly string[];
   /** Bandwidth for layer transfers, for each host and each upstream registry. */
   readonly linkBytesPerS?: number;
   /** The address range of the container network. */
@@ -117,6 +119,7 @@ export class MemoryMesh {
       seed: 1,
       latencyMs: 0,
       registry: [],
+      localImages: [],
       linkBytesPerS: 100 * MiB,
       ...options,
     };
@@ -133,7 +136,7 @@ export class MemoryMesh {
       const secretFiles = new FakeSecretFiles();
       const engine = new FakeEngine({
         clock: this.clock,
-        images: ['test:1', 'test:2'],
+        images: ['test:1', 'test:2', ...this.#options.localImages],
         registry,
         createMs: 8,
         startMs: 100,

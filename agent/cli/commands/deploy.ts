@@ -26,6 +26,7 @@ interface DeployFlags extends VersionSource, CronSettings, RolloutFlags, RouteFl
   readonly replicas?: number;
   readonly cluster?: string;
   readonly version?: number;
+  readonly skipRelease?: boolean;
   readonly dryRun?: boolean;
   /** `--no-supersede` sets this to false. */
   readonly supersede: boolean;
@@ -86,6 +87,7 @@ function addDeploy(program: Command, handle: Handle): void {
     .option('--no-supersede', 'Fail instead of replacing a running operation of this app')
     // Groups are always created now. The flag is accepted so that existing scripts keep working.
     .addOption(new Option('--create-group').hideHelp())
+    .option('--skip-release', "Change the image of a stack's service without running its release command")
     .option('--dry-run', 'Show the planned placement and any refusals without deploying')
     .addHelpText('after', EXAMPLES);
   handle(withDetachFlag(deploy), runDeploy);
@@ -123,6 +125,7 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
     version: flags.version,
     rollout: policyOf(flags),
     awaitedPorts: routePlan.awaitedPorts,
+    skipRelease: flags.skipRelease,
     ifRunning: flags.supersede ? undefined : 'refuse',
   };
   const { keepImageOf } = source;

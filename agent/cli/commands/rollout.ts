@@ -32,6 +32,7 @@ interface UpgradeFlags extends VersionSource, RouteFlag, RolloutFlags, DetachFla
   readonly canaryHeader?: CanaryTraffic['header'];
   readonly canaryCookie?: CanaryTraffic['cookie'];
   readonly hold?: boolean;
+  readonly skipRelease?: boolean;
   readonly supersede?: boolean;
 }
 
@@ -77,6 +78,7 @@ function addRollout(program: Command, handle: Handle): void {
     .addOption(option('--canary-replicas <numbers>', 'Use these replicas as canaries, such as 0,3', parseNumbers));
   withTrafficFlags(upgrade, '--canary-')
     .option('--hold', "With blue-green, wait for 'rollout continue' before removing the old containers")
+    .option('--skip-release', "Change the image of a stack's service without running its release command")
     .option('--supersede', 'Replace a rollout that is in progress instead of failing')
     .addHelpText('after', EXAMPLES);
   handle(withDetachFlag(upgrade), runUpgrade);
@@ -162,6 +164,7 @@ async function runUpgrade(session: Session, flags: UpgradeFlags, args: readonly 
       traffic: trafficOf(flags.canaryWeight, flags.canaryHeader, flags.canaryCookie),
       hold: flags.hold,
       awaitedPorts: routePlan.awaitedPorts,
+      skipRelease: flags.skipRelease,
       ifRunning: flags.supersede === true ? 'supersede' : 'refuse',
     },
   });

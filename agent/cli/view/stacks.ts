@@ -30,10 +30,11 @@ export const stackOperationTitle = ({ kind, group }: StackOperation): string =>
 
 /** Returns a service's progress, such as `updating 1/3`. */
 export function serviceProgress(
-  { state, change, done = 0, total = 0, detail }: Service,
+  { state, change, done = 0, total = 0, detail, releaseOf }: Service,
   paint: Paint = (_, text) => text,
 ): string {
-  const word = state === 'running' || state === 'done' ? VERBS[change][state === 'done' ? 1 : 0] : state;
+  const verbs = releaseOf === undefined ? VERBS[change] : (['running', 'succeeded'] as const);
+  const word = state === 'running' || state === 'done' ? verbs[state === 'done' ? 1 : 0] : state;
   const isBusy = state === 'running' || state === 'reverting';
   const steps = isBusy && total > 1 ? ` ${done}/${total}` : '';
   return `${paint(isBusy ? 'busy' : toneOf(state), word)}${steps}${detail ? `  ${paint('dim', printableLine(detail))}` : ''}`;

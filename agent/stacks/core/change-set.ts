@@ -1,6 +1,7 @@
 import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { StackInventory } from '../../../protocol/schemas/stack.ts';
 import type { StackDocument, StackService } from '../../../protocol/schemas/stack-document.ts';
+import type { ReleaseTurn } from './release-order.ts';
 
 export type Deploy = CommandOf<'app.deploy'>;
 type PinnedImages = Pick<Deploy, 'resolvedImage' | 'platforms' | 'extraImages' | 'extraPlatforms'>;
@@ -39,6 +40,11 @@ export interface ServiceChanges {
   readonly undo: readonly Command[];
 }
 
+export interface ReleaseChanges extends ReleaseTurn {
+  /** Starts the command's job. */
+  readonly deploy: Deploy & Required<Pick<Deploy, 'spec'>>;
+}
+
 type Objects = Pick<StackInventory, 'services' | 'networks' | 'secrets'>;
 
 /** Everything that a deploy does, and how to undo it. Any steward can perform it without planning again. */
@@ -49,6 +55,10 @@ export interface ChangeSet {
   readonly services: readonly ServiceChanges[];
   /** Tells the next deploy which settings came from the file. Absent in the revisions of 0.2.0. */
   readonly declaredRoutes?: DeclaredRoutes;
+  /** The release commands to run, in order. */
+  readonly releases?: readonly ReleaseChanges[];
+  /** The jobs of release commands that the stack no longer has. */
+  readonly staleJobs?: readonly string[];
   readonly rollsBack: boolean;
   /** Run before and after the services are reverted. */
   readonly undoFirst: readonly Command[];

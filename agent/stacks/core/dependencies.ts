@@ -1,7 +1,10 @@
+import { countFinished } from '../../../protocol/ended-replicas.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { App } from '../../../protocol/schemas/app.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import type { ServiceStep } from '../../../protocol/schemas/operation.ts';
 import type { StackNotice, StackService } from '../../../protocol/schemas/stack-document.ts';
+import { isReachable, type PlacedContainer } from '../../hosts/core/placed-container.ts';
 import { notice } from './draft.ts';
 
 type Dependency = NonNullable<StackService['dependsOn']>[number];
@@ -61,6 +64,12 @@ export function isMet(
       (step.change === 'create' || c.ready || c.health !== 'none'),
   );
 }
+
+/** Checks that an app has a ready replica, or needs none: it is a job, has finished, or is scaled to 0. */
+export const isServing = (app: App | undefined, containers: readonly PlacedContainer[]): boolean =>
+  app !== undefined &&
+  (app.deployments.every(({ replicas }) => replicas <= countFinished(app)) ||
+    containers.some((c) => c.appUid === app.uid && c.ready && isReachable(c)));
 
 /** Docker Compose restarts a container until its database is up, and many files rely on that in place of a health check. */
 const RETRY_DELAYS_MS = [3_000, 10_000, 20_000];

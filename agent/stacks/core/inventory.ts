@@ -8,6 +8,7 @@ import { liveSecret } from '../../secrets/core/usage.ts';
 import { baseName } from '../../volumes/core/mounts.ts';
 import { volumeRecords } from '../../volumes/records.ts';
 import { stackRecords } from '../records.ts';
+import { hasReleaseJob, releaseJobOf } from './release-jobs.ts';
 
 export const union = (...lists: readonly (readonly string[])[]): string[] => [...new Set(lists.flat())];
 
@@ -22,20 +23,28 @@ export const inventoryOf = (view: CatalogView, group: string): StackInventory =>
   };
 
 /** Lists the volumes that a stack's files declare, and those that the images of its services declare. */
-export const volumesOf = (view: CatalogView, group: string, { volumes, services }: StackInventory): VolumeRecord[] =>
+export const volumesOf = (
+  view: CatalogView,
+  group: string,
+  { volumes, services, releases = [] }: StackInventory,
+): VolumeRecord[] =>
   view
     .list(volumeRecords.prefix(group))
     .map(({ value }) => value)
     .filter(
-      ({ name, image }) => volumes.includes(baseName(name)) || (image !== undefined && services.includes(image.app)),
+      ({ name, image }) =>
+        volumes.includes(baseName(name)) ||
+        (image !== undefined && [...services, ...releases.map(releaseJobOf)].includes(image.app)),
     );
 
 /** Drops what no longer exists, so that the stack never deletes something that a user creates later under the same name. */
 export function remainingOf(view: CatalogView, group: string, inventory: StackInventory): StackInventory {
   const routes = new Set(view.list(routeRecords.prefix(group)).map(({ value }) => `${value.app}/${value.id}`));
   const services = inventory.services.filter((name) => readApp(view, group, name)?.state === 'active');
+  const releases = inventory.releases?.filter((name) => services.includes(name) || hasReleaseJob(view, group, name));
   return {
     services,
+    ...(releases && { releases }),
     routes: inventory.routes.filter((id) => routes.has(id)),
     networks: inventory.networks.filter((name) => view.get(networkRecords.key(name)) !== undefined),
     // A cron job creates its volumes only when it first runs.

@@ -17,6 +17,7 @@ import { type DirectoriesInput, draftDirectories } from './plan-directories.ts';
 import { type Fleet, overlaps, planHosts } from './plan-hosts.ts';
 import { draftObjects, draftSecrets, draftVolumes, type SecretCodec } from './plan-objects.ts';
 import { withAwaitedPorts } from './plan-ports.ts';
+import { draftReleases, type ReleasesInput } from './plan-releases.ts';
 import {
   type DraftedService,
   draftService,
@@ -30,7 +31,11 @@ import { reportDifferences } from './report-differences.ts';
 import { reportFailing } from './report-failing.ts';
 import { reportDiscardedWrites, writtenFilesOf } from './written-files.ts';
 
-export interface PlanInput extends Pick<StackRequest, 'prune' | 'rollback'>, RoutesInput, DirectoriesInput {
+export interface PlanInput
+  extends Pick<StackRequest, 'prune' | 'rollback'>,
+    RoutesInput,
+    DirectoriesInput,
+    ReleasesInput {
   readonly document: PinnedDocument;
   readonly fleet: Fleet;
   readonly secrets: SecretCodec;
@@ -67,6 +72,7 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     before.routes,
     pruned,
   );
+  const releases = draftReleases(draft, input, services, pruned);
   reportDifferences(draft, services);
   reportFailing(draft, services, input.fleet);
   reportDiscardedWrites(draft, given, services, written);
@@ -94,6 +100,7 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
       }),
     ),
     declaredRoutes: routes.declared,
+    ...releases.changes,
     rollsBack: input.rollback ?? true,
     undoFirst: [...secrets.undo, ...directories.undo],
     undoLast: [...blocking.flatMap((name) => recreation(draft.before, group, name, readFile)), ...routes.undo],
@@ -111,7 +118,12 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
   return {
     changes,
     steps,
-    inventory: { ...withDocument(before, document, objects), routes: union(before.routes, routes.ids), pins },
+    inventory: {
+      ...withDocument(before, document, objects),
+      ...releases.inventory,
+      routes: union(before.routes, routes.ids),
+      pins,
+    },
     seeds: [...volumes.seeds, ...directories.seeds],
     outdated: directories.outdated,
   };

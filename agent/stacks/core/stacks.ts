@@ -24,6 +24,7 @@ import { type GitStackRecord, gitStackRecords } from '../git-records.ts';
 import { chunkRecords, stackRecords } from '../records.ts';
 import { inventoryOf, remainingOf, union } from './inventory.ts';
 import { generatedKeyOf, startPush } from './push-states.ts';
+import { releaseJobsOf } from './release-jobs.ts';
 
 const CHUNK_LENGTH = limits.recordBytes / 2;
 const EPOCH = timestamp({ nowMs: 0 });
@@ -112,7 +113,8 @@ export function deleteStack(
   const volumesSince = isExpiry ? temporarySince : volumes ? EPOCH : undefined;
   const running = runningOperationOf(view, stack);
   if (running?.kind === 'stack-remove' && running.volumesSince === volumesSince) return accepted(running, []);
-  const steps = stack.inventory.services.map((name) => ({ name, change: 'remove' as const }));
+  const apps = [...stack.inventory.services, ...releaseJobsOf(view, group, stack.inventory)];
+  const steps = apps.map((name) => ({ name, change: 'remove' as const }));
   const operation = newOperation(
     { kind: 'stack-remove', group, phase: 'removing', ...(volumesSince && { volumesSince }) },
     steps,

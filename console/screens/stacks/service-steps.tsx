@@ -25,10 +25,16 @@ export function ServiceSteps({ operation }: { readonly operation: StackOperation
   const columns: readonly Column<Step>[] = [
     {
       label: stackText('service'),
-      cell: ({ name, operationId }) =>
-        operationId === undefined ? name : <a href={linkTo(['operations', operationId])}>{name}</a>,
+      cell: ({ name, operationId, releaseOf }) => {
+        if (operationId === undefined) return name;
+        // The page of a job shows its output.
+        return <a href={linkTo(releaseOf ? ['apps', operation.group, name] : ['operations', operationId])}>{name}</a>;
+      },
     },
-    { label: stackText('change'), cell: ({ change }) => stackText(`change.${change}`) },
+    {
+      label: stackText('change'),
+      cell: ({ change, releaseOf }) => stackText(releaseOf ? 'releaseCommand' : `change.${change}`),
+    },
     {
       label: t('column.state'),
       cell: ({ state }) => (

@@ -34,7 +34,13 @@ export function ServicesPanel({ stack }: { readonly stack: string }) {
       isActions: true,
       // The page of a job shows the output of its latest run.
       cell: (service) => (
-        <a href={linkTo(['apps', stack, service.name, ...(isJob(service) ? [] : ['logs'])])}>{t('app.tab.logs')}</a>
+        <>
+          {service.releaseJob && (
+            <a href={linkTo(['apps', stack, service.releaseJob])}>{stackText('releaseCommand')}</a>
+          )}
+          {service.releaseJob && ' · '}
+          <a href={linkTo(['apps', stack, service.name, ...(isJob(service) ? [] : ['logs'])])}>{t('app.tab.logs')}</a>
+        </>
       ),
     },
   ];

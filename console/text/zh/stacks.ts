@@ -26,6 +26,7 @@ export const zhStacks: Readonly<Record<keyof typeof enStacks, string>> = {
   merge: '合并到 Compose 文件',
   never: '永不',
   noRevisions: '尚无成功的部署',
+  releaseCommand: '发布命令',
   noServices: '没有服务',
   none: '没有堆栈',
   noneDescription: '堆栈是通过 Compose 文件部署的一组应用。',

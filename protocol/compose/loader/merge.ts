@@ -2,7 +2,8 @@ import type { LoadContext } from './load-context.ts';
 import { child, entriesOf, isList, isMapping, itemsOf, mapChildren, type Node, textOf } from './tree.ts';
 
 /** The values that a later file replaces as a whole, even with null. */
-const REPLACED = /^\/services\/[^/]*\/(command$|entrypoint$|healthcheck\/test$|(environment|build\/args|ulimits)\/)/;
+const REPLACED =
+  /^\/services\/[^/]*\/(command$|entrypoint$|x-shoal\/release$|healthcheck\/test$|(environment|build\/args|ulimits)\/)/;
 
 /** Merges two normalized values at a path such as `/services/web`. The tags of `next` remain, so that they also apply to earlier files. */
 export function merge(base: Node | undefined, next: Node, path: string, context: LoadContext): Node {

@@ -100,6 +100,16 @@ function mapAutoscale(field: Field) {
   return policy;
 }
 
+/** As in `healthcheck.test`, a string is a shell command. An empty one turns the command off, for example through a variable. */
+function mapRelease(extension: Field) {
+  const [field, timeout] = [extension.get('release'), extension.get('releaseTimeout')];
+  if (timeout.isSet && !field.isSet) timeout.ignore(msg('release-commands.timeout-alone'));
+  const words = field.texts();
+  if (words.join('').trim() === '') return undefined;
+  const command = Array.isArray(field.value) ? words : ['/bin/sh', '-c', ...words];
+  return { command, ...compact({ timeoutMs: timeout.durationMs() }), at: field.at };
+}
+
 /** Maps the settings that are not part of a version. The document's schema checks `canary` and `traffic`. */
 export function mapDeployment(app: App, health: HealthSpec | undefined, isExclusive: boolean) {
   const extension = app.main.get('x-shoal');
@@ -113,6 +123,7 @@ export function mapDeployment(app: App, health: HealthSpec | undefined, isExclus
     canary: canary.isMapping ? (canary.mapping() as Canary) : compact({ count: canary.number() }),
     traffic: extension.get('traffic').mapping() as CanaryTraffic | undefined,
     autoscale: mapAutoscale(extension.get('autoscale')),
+    release: mapRelease(extension),
     schedule: extension.get('schedule').text(),
     timeZone: extension.get('timeZone').text(),
   });

@@ -162,7 +162,9 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
       ignored('labels', metadata),
       refused('subpath', noOption),
     ],
-    'services.*.x-shoal': [supported('routes canary traffic autoscale schedule timeZone cluster restartUnhealthy')],
+    'services.*.x-shoal': [
+      supported('routes canary traffic autoscale schedule timeZone cluster release releaseTimeout restartUnhealthy'),
+    ],
     'networks.*': [
       supported('name external internal ipam'),
       supported('attachable', 'Every network is attachable'),

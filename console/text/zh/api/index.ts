@@ -49,6 +49,7 @@ import { pushes } from './pushes.ts';
 import { quotas } from './quotas.ts';
 import { recovery } from './recovery.ts';
 import { registry } from './registry.ts';
+import { releaseCommands } from './release-commands.ts';
 import { releases } from './releases.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
@@ -115,6 +116,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...quotas,
   ...recovery,
   ...registry,
+  ...releaseCommands,
   ...releases,
   ...runtime,
   ...secrets,

@@ -1,0 +1,26 @@
+/** Messages about the release commands of stacks. */
+export const releaseCommands = {
+  'release-commands.runs':
+    'The release command of "{name}" will run as the job {job}, before the services are changed.',
+  'release-commands.runs-after':
+    'The release command of "{name}" will run as the job {job}, after {names} and before the other services.',
+  'release-commands.runs-without':
+    'The release command of "{name}" gets no sidecars, init containers or per-host volumes, so it runs without {names}.',
+  'release-commands.name-taken':
+    'The release command of "{name}" runs as the job {job}, but another app has that name. Rename or remove that app.',
+  'release-commands.needs-upgrade': 'Not all hosts support release commands. Upgrade them: shoal mesh upgrade',
+  'release-commands.refused': 'The release command of "{name}" cannot run next to its replicas: {reason}',
+  'release-commands.timeout-alone': 'The service has no release command.',
+  'release-commands.logs': 'output: shoal job logs {job}',
+  'release-commands.failed': 'The release command of "{name}" failed: {reason}',
+  'release-commands.unhealthy':
+    'It was not started, because {names} did not become healthy. Check with: shoal stack show {group}',
+  'release-commands.unknown':
+    'It may have finished, or may still be running, so it was not started again. Check its effect before you deploy again.',
+  'release-commands.timed-out': 'If it needs more time, set releaseTimeout in x-shoal.',
+  'release-commands.undeclared':
+    'It ran before {names} started. If it needs one of them, add that to depends_on of "{name}".',
+  'release-commands.full-output': 'Read all its output with: shoal job logs {job} {id}',
+  'release-commands.would-skip':
+    '{group}/{name} has a release command, which runs only when its stack is deployed. Deploy the new image with shoal stack deploy {group}, or let the stack follow its git repository. To change the image without the command, use shoal upgrade --skip-release.',
+} as const;
