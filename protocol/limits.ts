@@ -232,6 +232,9 @@ export const limits = {
   /** Networks, volumes, secrets and other lists of one stack. */
   stackItems: 256,
   stackRevisions: 10,
+  stackVariables: 1_024,
+  /** The files and directories that a stack stores with one revision. */
+  stackSourceEntries: 8_192,
   sidecars: 8,
   initContainers: 8,
   /** Distinct scratch volumes of one replica. The pause image has a directory for each. */

@@ -16,6 +16,7 @@ const downloads: ReadonlySet<string> = new Set([
   'exportSnapshot',
   'readRecording',
   'getFile',
+  'getStackValues',
   'downloadContainerFiles',
   'exportAudit',
   'exportBackup',

@@ -67,6 +67,7 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   startRun: { spec: { image: 'alpine', command: ['echo', 'hello'] } },
   deployStack: stack,
   planStack: stack,
+  saveStackSettings: { set: { LOG_LEVEL: 'debug' } },
   rollbackStack: { to: 2 },
 
   // Containers and monitoring

@@ -1,5 +1,6 @@
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { Stack, StackPlan, StackRequest } from '../../protocol/schemas/stack.ts';
+import type { StackExport, StackSettings } from '../../protocol/schemas/stack-source.ts';
 import type { PlanContext } from '../apps/api.ts';
 import type { OperationsPlatform } from '../operations/api.ts';
 
@@ -11,6 +12,10 @@ export interface StacksApi {
     plan(name: string, request: StackRequest, context: PlanContext): Promise<StackPlan>;
     /** Plans a deploy and returns its command. @throws ShoalError invalid-request with all errors of the plan */
     deployCommand(name: string, request: StackRequest, context: PlanContext): Promise<CommandOf<'stack.deploy'>>;
+    /** Returns a stack's source, with as much content as the level allows, and never a secret. @throws ShoalError not-found */
+    source(name: string, level: 'names' | 'files' | 'values'): Promise<StackExport>;
+    /** Returns the command that saves variables and options for the next deploy. @throws ShoalError invalid-request */
+    settingsCommand(name: string, settings: StackSettings): Promise<CommandOf<'stack.save'>>;
     /** Returns the command that deploys an earlier revision. @throws ShoalError not-found, invalid-request */
     rollbackCommand(
       name: string,

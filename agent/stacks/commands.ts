@@ -1,8 +1,8 @@
 import { msg } from '../../protocol/messages/message.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import type { Resource } from '../catalog/core/permission.ts';
-import { cancelOperation, deleteStack, deployStack } from './core/stacks.ts';
-import { stackRecords } from './records.ts';
+import { cancelOperation, deleteStack, deployStack, saveSettings } from './core/stacks.ts';
+import { settingsRecords, stackRecords } from './records.ts';
 
 interface OnStack {
   readonly group: string;
@@ -11,7 +11,7 @@ interface OnStack {
 const onStack = {
   resource: ({ group }: OnStack): Resource => ({ type: 'group', group }),
   stewardKey: ({ group }: OnStack) => stackRecords.key(group),
-  references: ({ group }: OnStack) => [stackRecords.key(group)],
+  references: ({ group }: OnStack) => [stackRecords.key(group), settingsRecords.key(group)],
 };
 
 export const stackCommands = [
@@ -24,6 +24,12 @@ export const stackCommands = [
       message: msg(isRollback ? 'stacks.operation-rollback' : 'stacks.operation-deploy', { stack: group }),
       group,
     }),
+  }),
+  defineCommand('stack.save', {
+    ...onStack,
+    action: 'stack.deploy',
+    decide: saveSettings,
+    event: ({ group }) => ({ kind: 'stack.save', message: msg('sources.event-saved', { stack: group }), group }),
   }),
   defineCommand('stack.delete', {
     ...onStack,

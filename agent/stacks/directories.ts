@@ -1,10 +1,10 @@
-import { posix } from 'node:path';
 import { ShoalError } from '../../protocol/errors.ts';
 import { fromAllContainers } from '../../protocol/extra-containers.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import type { ComposeSource, StackDocument } from '../../protocol/schemas/stack-document.ts';
-import { hashSeed, itemsOfTexts, listingOf, packSeed, type SeedItem } from '../../protocol/seed-archive.ts';
+import type { StackDocument } from '../../protocol/schemas/stack-document.ts';
+import type { ComposeSource } from '../../protocol/schemas/stack-source.ts';
+import { hashSeed, listingOf, packSeed, type SeedItem } from '../../protocol/seed-archive.ts';
 import type { PlanContext } from '../apps/api.ts';
 import { seedsOf } from '../snapshots/core/snapshots.ts';
 import { COMPARE_MS } from '../snapshots/seeds.ts';
@@ -12,6 +12,7 @@ import type { ChangeSet, PinnedDocument } from './core/change-set.ts';
 import { type Comparison, pendingUpdates } from './core/plan-directories.ts';
 import type { StacksDeps } from './deps.ts';
 import type { Execution } from './execution.ts';
+import type { DirectoryReader } from './source/plan-request.ts';
 
 /** Asks the hosts of a stack's volumes what the changes in its directories would do there. */
 export async function compareDirectories(
@@ -39,38 +40,51 @@ export async function compareDirectories(
   return comparisons;
 }
 
-/** Returns the files of a request that are below a directory. */
-function itemsOf({ files }: ComposeSource, directory: string, owner?: { uid: number; gid: number }): SeedItem[] {
-  const prefix = posix.join('/project', directory, '/');
-  const texts = Object.entries(files).flatMap(([name, text]) => {
-    const path = posix.resolve('/project', name);
-    return path.startsWith(prefix) ? [[path.slice(prefix.length), text] as const] : [];
-  });
-  return itemsOfTexts(Object.fromEntries(texts), owner);
-}
-
-/** Lists the directories of a request that has its files with it. */
-export async function withListings(document: StackDocument, compose: ComposeSource): Promise<StackDocument> {
+/** Adds what each mounted directory holds, as the client has listed it or as `read` finds it. */
+export async function withListings(
+  document: StackDocument,
+  listed: NonNullable<ComposeSource['directories']>,
+  read: DirectoryReader,
+): Promise<StackDocument> {
   const volumes = structuredClone(document.volumes ?? []);
-  const sources = volumes.flatMap(({ seed, source }) => (seed && source) || []);
-  const parts = Object.keys(compose.files).reduce((sum, name) => sum + name.split('/').length ** 2, 0);
-  // Each folder above a file is an entry with a path of its own, in each directory that contains it.
-  if (parts * sources.length > 10 * limits.seedEntries) throw new ShoalError('too-large', msg('stacks.too-large'));
-  for (const source of sources)
-    source.listing = listingOf(await hashSeed(itemsOf(compose, source.path)), sources.length);
-  return sources.length === 0 ? document : { ...document, volumes };
+  const count = volumes.filter(({ seed }) => seed).length;
+  let entryCount = 0;
+  for (const volume of volumes) {
+    const { seed, source } = volume;
+    if (source === undefined) continue;
+    const { listing, snapshot } = listed.find(({ path }) => path === source.path) ?? {};
+    if (snapshot) volume.seed = { directory: source.path, ...seed, snapshot };
+    if (listing) source.listing = listing;
+    const items = seed && !listing ? read(source.path) : undefined;
+    if (items === undefined) continue;
+    const entries = await hashSeed(items);
+    // Directories can contain each other, so one file can count many times.
+    entryCount += entries.length;
+    if (entryCount > 2 * limits.seedEntries) throw new ShoalError('too-large', msg('stacks.too-large'));
+    source.listing = listingOf(entries, count);
+  }
+  return volumes.length === 0 ? document : { ...document, volumes };
 }
 
-/** Stores directories of a request as snapshots. A request has no owners, so they belong to a writer's numeric `user`, or to root. */
+async function* withOwner(
+  items: NonNullable<ReturnType<DirectoryReader>>,
+  owner: { uid: number; gid: number },
+): AsyncGenerator<SeedItem> {
+  for await (const item of items)
+    yield item.entry.uid || item.entry.gid ? item : { ...item, entry: { ...item.entry, ...owner } };
+}
+
+/** Stores directories of a request as snapshots. Files without an owner belong to a writer's numeric `user`, or to root. */
 export async function importSeeds(
   { platform }: StacksDeps,
-  { group, document, compose }: { group: string; document: PinnedDocument; compose: ComposeSource },
+  { group, document, read }: { group: string; document: PinnedDocument; read: DirectoryReader },
   names: readonly string[],
   { actor, signal }: PlanContext,
 ): Promise<PinnedDocument> {
   const volumes = structuredClone(document.volumes ?? []);
   for (const { name, seed, source } of volumes) {
-    if (!seed || !source || !names.includes(name)) continue;
+    const items = source && names.includes(name) && read(source.path);
+    if (!seed || !items) continue;
     const users = document.services.flatMap(({ spec }) =>
       fromAllContainers(spec, ({ user = '', volumes: mounts = [] }) =>
         mounts.some((mount) => mount.name === name && !mount.readOnly) ? [user] : [],
@@ -81,7 +95,7 @@ export async function importSeeds(
         .find((user) => /^\d+(:\d+)?$/.test(user))
         ?.split(':')
         .map(Number) ?? [];
-    const archive = packSeed(itemsOf(compose, source.path, { uid, gid }));
+    const archive = packSeed(withOwner(items, { uid, gid }));
     seed.snapshot = (await platform.snapshots.import(group, name, archive, actor, signal)).id;
   }
   return { ...document, volumes };

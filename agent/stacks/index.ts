@@ -6,12 +6,18 @@ import { stackCommands } from './commands.ts';
 import { withGitStacks } from './core/push-states.ts';
 import type { StacksModuleDeps } from './deps.ts';
 import { dependenciesOf, presentOperation, presentStack } from './present.ts';
-import { chunkRecords, stackRecords } from './records.ts';
+import { chunkRecords, settingsRecords, stackRecords } from './records.ts';
 import { stackRoutes } from './routes.ts';
+import { exportSource, settingsCommand } from './source/load-stack.ts';
+import { sourceRoutes } from './source/routes.ts';
 import { defineStackControllers } from './stack-controllers.ts';
 import { StackPlanner } from './stack-planner.ts';
 
-export const stacksModule = { records: [stackRecords, chunkRecords], commands: stackCommands, routes: [stackRoutes] };
+export const stacksModule = {
+  records: [stackRecords, chunkRecords, settingsRecords],
+  commands: stackCommands,
+  routes: [stackRoutes, sourceRoutes],
+};
 
 /** Creates the services that plan stacks and deploy them in dependency order. */
 export function createStacksModule(base: StacksModuleDeps) {
@@ -31,6 +37,8 @@ export function createStacksModule(base: StacksModuleDeps) {
         ),
       plan: (...args) => planner.plan(...args),
       deployCommand: (...args) => planner.deployCommand(...args),
+      source: (...args) => exportSource(deps, ...args),
+      settingsCommand: (...args) => settingsCommand(deps, ...args),
       rollbackCommand: (...args) => planner.rollbackCommand(...args),
     },
   };

@@ -92,7 +92,16 @@ export function presentStack(deps: StacksDeps, stack: StackRecord): Stack {
     );
   const idle = stack.isIncomplete ? 'failed' : isDegraded ? 'degraded' : 'running';
   const status = running === undefined ? idle : running.kind === 'stack-remove' ? 'removing' : 'deploying';
-  return { name: group, revisions, operationId, createdAt, ...(expiresAt && { expiresAt }), status, services };
+  return {
+    name: group,
+    revisions,
+    operationId,
+    createdAt,
+    ...(expiresAt && { expiresAt }),
+    status,
+    services,
+    hasSource: stack.sourceDigest !== undefined,
+  };
 }
 
 /** Says what an app's operation is doing, if that can take long. */

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { StackRecord } from '../../protocol/schemas/stack.ts';
+import { StackRecord, StackSettingsRecord } from '../../protocol/schemas/stack.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 export const stackRecords = defineRecordKind({
@@ -17,4 +17,11 @@ export const chunkRecords = defineRecordKind({
   path: (stack: string, operationId: string, index: number) =>
     `${stack}/${operationId}/${String(index).padStart(3, '0')}`,
   retention: { isBulk: true },
+});
+
+export const settingsRecords = defineRecordKind({
+  name: 'stacksettings',
+  schema: StackSettingsRecord,
+  path: (stack: string) => stack,
+  topics: ['apps'],
 });

@@ -1,16 +1,8 @@
 import { createHmac } from 'node:crypto';
-import { Errors } from 'typebox/value';
 import { ShoalError } from '../../protocol/errors.ts';
 import { fromAllContainers } from '../../protocol/extra-containers.ts';
-import { findIllFormed } from '../../protocol/find-ill-formed.ts';
-import { msg } from '../../protocol/messages/message.ts';
 import type { StackRequest } from '../../protocol/schemas/stack.ts';
-import {
-  type ComposeSource,
-  StackDocument,
-  type StackNotice,
-  type StackService,
-} from '../../protocol/schemas/stack-document.ts';
+import type { StackDocument, StackNotice, StackService } from '../../protocol/schemas/stack-document.ts';
 import type { Version } from '../../protocol/schemas/version.ts';
 import type { ImageUser } from '../apps/api.ts';
 import { readApp } from '../apps/core/apps.ts';
@@ -21,10 +13,11 @@ import { Limiter } from '../lib/limiter.ts';
 import { reviewBuiltImage } from './built-images.ts';
 import type { PinnedDocument, PinnedService } from './core/change-set.ts';
 import { adaptToRelease } from './core/compose-parity.ts';
-import { errorsOf, notice } from './core/draft.ts';
+import { errorsOf } from './core/draft.ts';
+import { applyPins } from './core/image-pins.ts';
 import type { StacksDeps } from './deps.ts';
-import { withListings } from './directories.ts';
 import { resolveRoutes } from './resolve-routes.ts';
+import type { LoadedRequest } from './source/plan-request.ts';
 
 /** Changes with the values of a service's secrets, so that a new value makes a new version. */
 const SECRETS_LABEL = 'stack.shoal.secrets';
@@ -39,42 +32,7 @@ export const keyedHash = ({ cipher }: StacksDeps, value: unknown): string =>
     .digest('hex')
     .slice(0, 32);
 
-/** Loads Compose files from the request alone. The loader is imported on demand, because most agents never need it. */
-async function loadCompose(
-  stack: string,
-  source: ComposeSource,
-): Promise<{ document?: StackDocument; notices: StackNotice[] }> {
-  const [{ loadProject }, { mapProject }, { memoryFiles }] = await Promise.all([
-    import('../../protocol/compose/load-project.ts'),
-    import('../../protocol/compose/map-project.ts'),
-    import('../../protocol/compose/memory-files.ts'),
-  ]);
-  const { composeFiles = [], variables = {}, profiles = [], routes = [] } = source;
-  const files = memoryFiles(source.files);
-  const loaded = loadProject({ files, workingDirectory: '/project', composeFiles, variables, profiles, name: stack });
-  const { project } = loaded;
-  if (project === undefined) return { notices: [...loaded.notices] };
-  const { document, builds, notices: mapped } = mapProject(project, { stack, files, routes });
-  // The loader refuses escapes in YAML, but the mapping decodes and cuts text too.
-  const illFormed = findIllFormed(document);
-  const errors = [
-    ...(illFormed === undefined
-      ? []
-      : [notice('error', msg('common.labelled', { label: illFormed, text: msg('loader.ill-formed') }))]),
-    ...builds.map(({ service }) =>
-      notice('error', msg('stacks.build-needs-cli'), project.locate(['services', service, 'build'])),
-    ),
-    ...(document ? Errors(StackDocument, document) : []).map(({ instancePath: label, message: text }) =>
-      notice('error', msg('common.labelled', { label, text })),
-    ),
-  ];
-  return {
-    ...(document && errors.length === 0 && { document: await withListings(document, source) }),
-    notices: [...loaded.notices, ...mapped, ...errors],
-  };
-}
-
-function deployedVersion({ records }: StacksDeps, group: string, { name }: StackService) {
+export function deployedVersion({ records }: StacksDeps, group: string, name: string) {
   const app = readApp(records, group, name);
   return app?.deployments[0] && readVersion(records, app, app.deployments[0].version);
 }
@@ -126,14 +84,10 @@ function withDependencyLabels(deps: StacksDeps, services: readonly PinnedService
 export async function resolveDocument(
   deps: StacksDeps,
   group: string,
-  request: StackRequest,
+  { document: given, pins = [], unbuilt = [], ...request }: LoadedRequest & Pick<StackRequest, 'pull'>,
   { actor, signal }: ImageUser,
 ): Promise<{ document?: PinnedDocument; notices: StackNotice[] }> {
-  if ((request.document === undefined) === (request.compose === undefined))
-    throw new ShoalError('invalid-request', msg('stacks.one-source'));
-  const { document: given = request.document, notices } = request.compose
-    ? await loadCompose(group, request.compose)
-    : { notices: Array.of<StackNotice>() };
+  const notices = [...request.notices];
   if (given === undefined) return { notices };
   const { document, notices: ofRelease } = adaptToRelease(deps.records, group, given);
   const { services, notices: ofRoutes } = await resolveRoutes(deps, group, document.services);
@@ -141,15 +95,20 @@ export async function resolveDocument(
   if (services === undefined) return { notices };
   const limiter = new Limiter(RESOLVES_AT_ONCE);
   const resolve = async (declared: StackService) => {
-    const deployed = deployedVersion(deps, group, declared);
-    const built = reviewBuiltImage(deps, group, declared, deployed);
+    const deployed = deployedVersion(deps, group, declared.name);
+    const pinned = applyPins(declared, pins, deployed);
+    const built = pinned ? undefined : reviewBuiltImage(deps, group, declared, deployed);
     if (built) notices.push(built.notice);
-    const service = built?.kept ?? declared;
+    const service = pinned?.service ?? built?.kept ?? declared;
+    if (fromAllContainers(service.spec, ({ image }) => [image]).some((image) => unbuilt.includes(image)))
+      return { ...withSecretsLabel(deps, group, service, document), images: {} };
     // By digest, because a rebuild that was not deployed may have moved the tag.
     const main = built?.kept && deployed?.resolvedImage ? { image: deployed.resolvedImage } : {};
-    const kept = request.pull || service.pull ? undefined : versionToKeep(deployed);
+    const kept = pinned ? deployed : request.pull || service.pull ? undefined : versionToKeep(deployed);
     const images = await limiter
-      .run(() => resolveSpec(deps.platform, { ...service, ...main }, { actor, group, signal }, kept))
+      .run(() =>
+        resolveSpec(deps.platform, { spec: pinned?.lookup ?? service.spec, ...main }, { actor, group, signal }, kept),
+      )
       .catch((error: unknown) => {
         if (!(error instanceof ShoalError)) throw error;
         notices.push(...errorsOf(error.codedMessage, error.fieldErrors, service));

@@ -22,6 +22,12 @@ const params = Type.Object({
 const accepted = responses({ 202: ref(Operation) });
 const contextOf = (request: FastifyRequest) => ({ actor: actorOf(request), signal: request.signal });
 
+/** A promotion copies the files and directories of another stack, so it needs the right to read them. */
+function deployContextOf(request: FastifyRequest, { promote }: StackRequest) {
+  if (promote) request.authorize('config.read', { type: 'group', group: promote.from });
+  return contextOf(request);
+}
+
 export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
   app.get(
     '/v1/stacks',
@@ -76,7 +82,7 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
         platform,
         request,
         reply,
-        await platform.stacks.deployCommand(request.params.group, request.body, contextOf(request)),
+        await platform.stacks.deployCommand(request.params.group, request.body, deployContextOf(request, request.body)),
       ),
   );
 
@@ -95,7 +101,7 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
         response: responses({ 200: ref(StackPlan) }),
       },
     },
-    (request) => platform.stacks.plan(request.params.group, request.body, contextOf(request)),
+    (request) => platform.stacks.plan(request.params.group, request.body, deployContextOf(request, request.body)),
   );
 
   app.post(

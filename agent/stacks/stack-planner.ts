@@ -1,4 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { STACK_SOURCES } from '../../protocol/features.ts';
 import { fromDetail, msg } from '../../protocol/messages/message.ts';
 import { formatRoute } from '../../protocol/route-syntax.ts';
 import { isJob } from '../../protocol/run-state.ts';
@@ -7,11 +8,12 @@ import type { StackPlan, StackRequest } from '../../protocol/schemas/stack.ts';
 import type { StackNotice } from '../../protocol/schemas/stack-document.ts';
 import type { PlanContext } from '../apps/api.ts';
 import { localContext, predictVerdict } from '../apps/local-decisions.ts';
+import { isFeatureUsable } from '../hosts/core/usable-feature.ts';
 import type { DeclaredRoutes, PinnedDocument } from './core/change-set.ts';
 import { Draft, notice } from './core/draft.ts';
 import { inventoryOf } from './core/inventory.ts';
 import { choicesOf, declaredRoutesOf, wantedRoutes } from './core/plan-routes.ts';
-import { planStack } from './core/plan-stack.ts';
+import { type PlannedStack, planStack } from './core/plan-stack.ts';
 import { actingFor } from './core/stack-actor.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
@@ -20,11 +22,25 @@ import { failureOf } from './execution.ts';
 import { describeService } from './present.ts';
 import { stackRecords } from './records.ts';
 import { keyedHash, resolveDocument } from './resolve-document.ts';
+import type { LoadedRequest, PlanRequest } from './source/plan-request.ts';
+import { readableSource, sourceAfterRollback, summaryOf, withoutFiles } from './source/stored-source.ts';
 import { deployedServices, encodeChanges, latestChanges, readChanges } from './stored-changes.ts';
 
 const ERRORS_LISTED_MAX = 20;
 
-type PlanRequest = StackRequest & { readonly isRollback?: boolean };
+type Options = StackRequest & { readonly isRollback?: boolean };
+type Deploy = CommandOf<'stack.deploy'>;
+type Drafted = PlannedStack & { readonly draft: Draft };
+
+/** A request that is ready to be drafted. */
+interface Resolved extends Omit<LoadedRequest, 'document'> {
+  readonly group: string;
+  readonly document: PinnedDocument | undefined;
+  readonly options: Options;
+  /** The stack's latest operation before its source was read, so that a change in between is never overwritten. */
+  readonly basedOn: Deploy['basedOn'];
+  readonly isBusy: boolean;
+}
 
 /** Plans stacks on the member that received the request. It changes nothing. */
 export class StackPlanner {
@@ -34,34 +50,34 @@ export class StackPlanner {
     this.#deps = deps;
   }
 
-  async plan(group: string, request: StackRequest, context: PlanContext): Promise<StackPlan> {
-    const { document, notices } = await resolveDocument(this.#deps, group, request, context);
-    if (document === undefined) return { services: [], seeds: [], notices };
-    const { draft, steps, seeds } = await this.#draft(group, document, request, context);
+  async plan(group: string, request: PlanRequest, context: PlanContext): Promise<StackPlan> {
+    return (await this.prepare(group, request, context)).plan;
+  }
+
+  /** Plans a deploy. `command` imports the directories that the plan needs, and throws its errors. */
+  async prepare(
+    group: string,
+    request: PlanRequest,
+    context: PlanContext,
+  ): Promise<{ plan: StackPlan; command(): Promise<Deploy> }> {
+    const resolved = await this.#resolve(group, request, context);
+    const { document, options, facts } = resolved;
+    const notices = [...resolved.notices];
+    if (document === undefined)
+      return { plan: { ...facts, services: [], seeds: [], notices }, command: () => Promise.reject(invalid(notices)) };
+    const planned = await this.#draft(group, document, options, context);
+    const { draft, steps, seeds } = planned;
     const services = steps.flatMap(({ name, change }) => {
       const service = describeService(this.#deps, change === 'remove' ? draft.before : draft.view, group, name);
       return service === undefined ? [] : { ...service, change };
     });
-    return {
-      services,
-      seeds,
-      notices: [
-        ...notices,
-        ...draft.notices,
-        ...(request.compose
-          ? seedErrors(
-              document,
-              seeds.filter((name) => !isListed(document, name)),
-            )
-          : []),
-      ],
-    };
+    const unlisted = request.document ? [] : seeds.filter((name) => !isListed(document, name));
+    notices.push(...draft.notices, ...seedErrors(document, unlisted));
+    return { plan: { ...facts, services, seeds, notices }, command: () => this.#command(resolved, context, planned) };
   }
 
-  async deployCommand(group: string, request: StackRequest, context: PlanContext): Promise<CommandOf<'stack.deploy'>> {
-    const { document, notices } = await resolveDocument(this.#deps, group, request, context);
-    if (document === undefined || notices.some(isError)) throw invalid(notices);
-    return this.#command(group, document, request, context);
+  async deployCommand(group: string, request: PlanRequest, context: PlanContext): Promise<Deploy> {
+    return this.#command(await this.#resolve(group, request, context), context);
   }
 
   async rollbackCommand(
@@ -77,41 +93,63 @@ export class StackPlanner {
     const revision =
       to === undefined ? revisions.at(isIncomplete ? -1 : -2) : revisions.find(({ number }) => number === to);
     if (revision === undefined) throw new ShoalError('not-found', msg('stacks.no-revision', { stack: group }));
-    const { document } = readChanges(this.#deps, group, revision.operationId);
+    const { document, source } = readChanges(this.#deps, group, revision.operationId);
     // That revision has run before, so it needs no canary, and its ports may have been assigned.
     const services = document.services.map(({ canary: _canary, traffic: _traffic, ...service }) => service);
-    return {
-      ...(await this.#command(
-        group,
-        { ...document, services },
-        { ...options, prune: true, autoPorts: true, isRollback: true },
-        context,
-      )),
-      isRollback: true,
+    const resolved = {
+      ...this.#stateOf(group),
+      document: { ...document, services },
+      options: { ...options, prune: true, autoPorts: true, isRollback: true },
+      source: sourceAfterRollback(source, readableSource(this.#deps, group)),
+      notices: [],
     };
+    return this.#command(resolved, context);
   }
 
-  async #command(
-    group: string,
-    document: PinnedDocument,
-    request: PlanRequest,
-    context: PlanContext,
-  ): Promise<CommandOf<'stack.deploy'>> {
+  #stateOf(group: string) {
+    const stack = this.#deps.records.get(stackRecords.key(group));
+    const isBusy = runningOperationOf(this.#deps.records, stack) !== undefined;
+    return { group, isBusy, basedOn: stack?.operationId, revision: stack?.revisions.at(-1)?.number };
+  }
+
+  async #resolve(group: string, request: PlanRequest, context: PlanContext): Promise<Resolved> {
+    const deps = this.#deps;
+    const { document: given, compose, promote, tree, itemsOf: _, ...options } = request;
+    if ((given === undefined) === ((compose ?? promote ?? tree) === undefined))
+      throw new ShoalError('invalid-request', msg('stacks.one-source'));
+    const state = this.#stateOf(group);
+    if (compose?.ifRevision !== undefined && compose.ifRevision !== state.revision)
+      throw new ShoalError('conflict', msg('sources.newer-revision', { stack: group, revision: compose.ifRevision }));
+    // The loader is imported on demand, because most agents never need it.
+    const loaded: LoadedRequest = given
+      ? { document: given, notices: [], source: withoutFiles(readableSource(deps, group)) }
+      : await (await import('./source/load-request.ts')).loadRequest(deps, group, request, context);
+    const { document, notices } = await resolveDocument(deps, group, { ...options, ...loaded }, context);
+    if (!given && !isFeatureUsable(deps.records, STACK_SOURCES))
+      notices.push(notice('warning', msg('sources.needs-upgrade')));
+    return { ...state, ...loaded, document, notices, options };
+  }
+
+  async #command(resolved: Resolved, context: PlanContext, drafted?: Drafted): Promise<Deploy> {
     const { records } = this.#deps;
-    const { document: _document, compose, ...options } = request;
-    const stack = records.get(stackRecords.key(group));
+    const { group, document, options: request, notices, basedOn, readDirectory: read } = resolved;
+    if (document === undefined || notices.some(isError)) throw invalid(notices);
+    if (resolved.unbuilt?.length) throw new ShoalError('invalid-request', msg('stacks.build-needs-cli'));
+    const source = isFeatureUsable(records, STACK_SOURCES) ? resolved.source : undefined;
+    const summary = source && summaryOf(this.#deps, source, resolved.settingsId);
     const command = {
-      ...({ kind: 'stack.deploy', group, isRollback: false } as const),
-      digest: keyedHash(this.#deps, [document, options]),
-      ...(stack && { basedOn: stack.operationId }),
-      ...(options.ttlMs !== undefined && { ttlMs: options.ttlMs }),
+      ...({ kind: 'stack.deploy', group, isRollback: request.isRollback === true } as const),
+      digest: keyedHash(this.#deps, [document, request, summary]),
+      ...(basedOn && { basedOn }),
+      ...(summary && { source: summary }),
+      ...(request.ttlMs !== undefined && { ttlMs: request.ttlMs }),
     };
     // A plan of a half-deployed stack would be wrong. Without content, the steward can only join or refuse the command.
-    if (runningOperationOf(records, stack) !== undefined)
+    if (resolved.isBusy || this.#stateOf(group).isBusy)
       return { ...command, content: '', services: [], inventory: inventoryOf(records, group) };
-    let planned = await this.#draft(group, document, request, context);
-    if (compose && planned.seeds.length > 0 && !planned.draft.notices.some(isError)) {
-      const seeded = await importSeeds(this.#deps, { group, document, compose }, planned.seeds, context);
+    let planned = drafted ?? (await this.#draft(group, document, request, context));
+    if (read && planned.seeds.length > 0 && !planned.draft.notices.some(isError)) {
+      const seeded = await importSeeds(this.#deps, { group, document, read }, planned.seeds, context);
       planned = await this.#draft(group, seeded, request, context);
     }
     if (planned.draft.notices.some(isError)) throw invalid(planned.draft.notices);
@@ -122,10 +160,15 @@ export class StackPlanner {
       ({ name, seed, source }) => seed?.snapshot && source?.listing && planned.outdated.has(name),
     );
     if (skipped?.source) throw new ShoalError('conflict', msg('stacks.directory-raced', { path: skipped.source.path }));
-    return { ...command, content: encodeChanges(this.#deps, group, changes), services: steps, inventory };
+    return {
+      ...command,
+      content: encodeChanges(this.#deps, group, { ...changes, ...(source && { source }) }),
+      services: steps,
+      inventory,
+    };
   }
 
-  async #draft(group: string, document: PinnedDocument, request: PlanRequest, sender: PlanContext) {
+  async #draft(group: string, document: PinnedDocument, request: Options, sender: PlanContext) {
     const { records, runner, platform, view, secretValues, usedPorts: findUsedPorts, volumePlacement } = this.#deps;
     const usedPorts = await findUsedPorts(
       document.services.flatMap((service) => wantedRoutes(group, service)).flatMap(choicesOf),

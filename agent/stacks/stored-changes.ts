@@ -1,5 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { ShoalError } from '../../protocol/errors.ts';
+import { fromAllContainers } from '../../protocol/extra-containers.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { ChangeSet, PinnedService } from './core/change-set.ts';
@@ -8,9 +9,32 @@ import { chunkRecords, stackRecords } from './records.ts';
 
 type Reader = Pick<StacksDeps, 'cipher' | 'records'>;
 
+const contentsOf = ({ document }: Pick<ChangeSet, 'document'>) =>
+  document.services
+    .flatMap(({ spec }) => fromAllContainers(spec, ({ files }) => files))
+    .map((file) => file.contentBase64);
+
+/** A mounted file is in both the document and the source. The source refers to it by number, so that it counts once towards the limit. */
+function serialize(changes: ChangeSet): string {
+  const numbers = new Map(contentsOf(changes).map((content, index) => [content, index]));
+  const files = changes.source?.files.map((file) => ({
+    ...file,
+    contentBase64: file.contentBase64 && (numbers.get(file.contentBase64) ?? file.contentBase64),
+  }));
+  return JSON.stringify({ ...changes, source: files && { ...changes.source, files } });
+}
+
+function deserialize(text: string): ChangeSet {
+  const changes = JSON.parse(text);
+  const contents = contentsOf(changes);
+  for (const file of changes.source?.files ?? [])
+    if (typeof file.contentBase64 === 'number') file.contentBase64 = contents[file.contentBase64];
+  return changes;
+}
+
 /** Compresses and encrypts a change set, which contains secrets. @throws ShoalError too-large */
 export function encodeChanges({ cipher }: StacksDeps, stack: string, changes: ChangeSet): string {
-  const content = cipher.encrypt(gzipSync(JSON.stringify(changes)).toString('base64'), `stack ${stack}`);
+  const content = cipher.encrypt(gzipSync(serialize(changes)).toString('base64'), `stack ${stack}`);
   if (content.length > limits.apiSpecBodyBytes) throw new ShoalError('too-large', msg('stacks.too-large'));
   return content;
 }
@@ -20,7 +44,7 @@ export function readChanges({ cipher, records }: Reader, stack: string, operatio
   const chunks = records.list(chunkRecords.prefix(stack, operationId)).map(({ value }) => value);
   if (chunks.length !== chunks[0]?.count) throw new ShoalError('not-ready', msg('catalog.not-synced'));
   const compressed = cipher.decrypt(chunks.map(({ text }) => text).join(''), `stack ${stack}`);
-  return JSON.parse(gunzipSync(Buffer.from(compressed, 'base64')).toString());
+  return deserialize(gunzipSync(Buffer.from(compressed, 'base64')).toString());
 }
 
 /** Returns the change set of a stack's latest revision, if the group is a stack. @throws ShoalError not-ready */

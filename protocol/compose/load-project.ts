@@ -13,16 +13,16 @@ import type { Loaded, LoadOptions, Project } from './project.ts';
 
 /** Reads Compose files as Docker Compose does. Invalid or oversized input results in an error notice, never in an exception. */
 export function loadProject(options: LoadOptions): Loaded {
-  const context = new LoadContext(options.files, options.workingDirectory);
+  const context = new LoadContext(options);
   try {
     const project = load(options, context);
-    if (project !== undefined && !context.hasErrors) return { project, notices: context.notices };
+    if (project !== undefined && !context.hasErrors) return { project, notices: context.notices, usage: context.usage };
   } catch (error) {
     if (!(error instanceof LoadError)) throw error;
     // After an earlier error, such as a missing variable, this one is probably a consequence.
     if (!context.hasErrors) context.report('error', error.at, error.reason);
   }
-  return { notices: context.notices };
+  return { notices: context.notices, usage: context.usage };
 }
 
 function load(options: LoadOptions, context: LoadContext): Project | undefined {
@@ -37,12 +37,19 @@ function load(options: LoadOptions, context: LoadContext): Project | undefined {
       posix.basename(directory),
   );
   variables.set('COMPOSE_PROJECT_NAME', name);
+  context.usage.name = name;
 
   const merged = loadFiles(documents, scope, paths);
+  for (const [, secret] of entriesOf(child(merged, 'secrets'))) {
+    context.usage.secretPaths.add(textOf(child(secret, 'file')));
+    context.usage.secretVariables.add(textOf(child(secret, 'environment')));
+  }
   if (context.hasErrors) return undefined;
   const all = entriesOf(child(merged, 'services'));
   if (all.length === 0) throw new LoadError(merged.at, msg('loader.no-services'));
-  const requested = options.profiles?.length ? options.profiles : variables.get('COMPOSE_PROFILES')?.split(',');
+  const requested = options.profiles?.length
+    ? options.profiles
+    : context.lookUp(variables, 'COMPOSE_PROFILES')?.split(',');
   const profiles = new Set(requested?.map((profile) => profile.trim()));
   const active = new Map(all.filter(([, service]) => isActive(service, profiles)));
   const inactive = all.map(([service]) => service).filter((service) => !active.has(service));
@@ -54,7 +61,7 @@ function load(options: LoadOptions, context: LoadContext): Project | undefined {
     name,
     directory,
     model: toModel(root, context),
-    variables: Object.fromEntries(variables),
+    variable: (...args) => context.lookUp(variables, ...args),
     inactive,
     locate: (path) => nearest(root, path).at,
     isRelativeBind: (service, target) =>

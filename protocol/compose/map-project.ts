@@ -6,7 +6,7 @@ import { checkDifferences } from './mapping/check-differences.ts';
 import { checkKeys } from './mapping/check-keys.ts';
 import { compact, uniqueBy } from './mapping/compact.ts';
 import { HEALTH_DEFAULTS, mapContainer, mapHealth, mapHealthTiming } from './mapping/container.ts';
-import { type App, type Context, containersOf, isJob } from './mapping/context.ts';
+import { type App, type Context, containersOf, isJob, type MapOptions } from './mapping/context.ts';
 import { mapDeployment, mapPlacement } from './mapping/deployment.ts';
 import { checkDockerSocket } from './mapping/docker-socket.ts';
 import { Field, Notices } from './mapping/field.ts';
@@ -23,18 +23,11 @@ import { mapPorts } from './mapping/ports.ts';
 import { mapRoutes } from './mapping/routes.ts';
 import type { Route } from './mapping/traefik.ts';
 import { labelsOf } from './mapping/traefik-routers.ts';
-import type { Project, ProjectFiles } from './project.ts';
+import type { Project } from './project.ts';
 
 export type { Build };
 
 const MOUNTS_MAX = 1_024;
-
-interface MapOptions {
-  readonly stack: string;
-  readonly files: ProjectFiles;
-  /** Additional routes, as `SERVICE=NAME:PORT`. */
-  readonly routes?: readonly string[] | undefined;
-}
 
 /**
  * Converts a Compose project to a stack, by the rules in docs/reference/compose.md. `document` is absent if a notice is an error.
@@ -42,15 +35,15 @@ interface MapOptions {
  */
 export function mapProject(
   project: Project,
-  { stack, files, routes = [] }: MapOptions,
+  options: MapOptions,
 ): { document?: StackDocument; builds: Build[]; notices: StackNotice[] } {
   const notices = new Notices();
   const root = new Field(project, notices, project.model);
   const services = root.get('services').entries();
-  const context: Context = { project, stack, files, root, services, budget: { bytes: limits.appFileBytes } };
+  const context: Context = { ...options, project, root, services, budget: { bytes: limits.appFileBytes } };
   checkKeys(root);
   if (!checkSize(context)) return { builds: [], notices: notices.list() };
-  const document = mapDocument(context, mapRoutes(context, routes, notices));
+  const document = mapDocument(context, mapRoutes(context, options.routes ?? [], notices));
   checkFixedAddresses(context);
   const builds = services.flatMap((service) => mapBuild(context, service) ?? []);
   checkDifferences(context);

@@ -1,23 +1,47 @@
 import { posix } from 'node:path';
+import { ShoalError } from '../errors.ts';
+import { limits } from '../limits.ts';
+import { msg } from '../messages/message.ts';
+import type { SourceEntry } from '../schemas/stack-source.ts';
 import type { ProjectFiles } from './project.ts';
 
-/** Serves texts, given by relative path, as the content of the directory `/project`. */
-export function memoryFiles(files: Readonly<Record<string, string>>): ProjectFiles {
-  const resolve = (path: string) => posix.resolve('/project', path);
-  const contents = new Map(
-    Object.entries(files).map(([path, text]) => [resolve(path), new TextEncoder().encode(text)]),
-  );
-  const pathsIn = (directory: string) => {
-    const prefix = posix.join(resolve(directory), '/');
-    return [...contents.keys()].filter((path) => path.startsWith(prefix)).map((path) => path.slice(prefix.length));
-  };
+/** Where a project is, unless its client says otherwise. */
+export const DEFAULT_ROOT = '/project';
+
+export const entriesOfTexts = (texts: Readonly<Record<string, string>>): SourceEntry[] =>
+  Object.entries(texts).map(([path, text]) => ({
+    path,
+    kind: 'file',
+    mode: 0o644,
+    contentBase64: Buffer.from(text).toString('base64'),
+  }));
+
+/** Serves entries as the content of the directory `root`. The last one of a path wins. @throws ShoalError too-large */
+export function filesOfEntries(entries: readonly SourceEntry[], root: string): ProjectFiles {
+  const resolve = (path: string) => posix.resolve(root, path);
+  const byPath = new Map(entries.map((entry) => [resolve(entry.path), entry]));
+  const children = new Map<string, Set<string>>();
+  const paths = new Set(byPath.keys());
+  for (const path of paths) {
+    const parent = posix.dirname(path);
+    if (parent !== path) children.set(parent, (children.get(parent) ?? new Set<string>()).add(posix.basename(path)));
+    if (paths.add(parent).size > 2 * limits.stackSourceEntries)
+      throw new ShoalError('too-large', msg('stacks.too-large'));
+  }
   return {
     stat(path) {
-      const content = contents.get(resolve(path));
-      if (content !== undefined) return { kind: 'file', sizeBytes: content.length, mode: 0o644 };
-      return pathsIn(path).length > 0 ? { kind: 'directory', sizeBytes: 0, mode: 0o755 } : undefined;
+      const entry = byPath.get(resolve(path));
+      if (entry) return { ...entry, sizeBytes: Buffer.byteLength(entry.contentBase64 ?? '', 'base64') };
+      return children.has(resolve(path)) ? { kind: 'directory', sizeBytes: 0, mode: 0o755 } : undefined;
     },
-    read: (path) => contents.get(resolve(path)),
-    list: (path) => [...new Set(pathsIn(path).flatMap((inner) => inner.split('/', 1)))].filter(Boolean).sort(),
+    read(path) {
+      const entry = byPath.get(resolve(path));
+      return entry?.kind === 'file' ? Buffer.from(entry.contentBase64 ?? '', 'base64') : undefined;
+    },
+    list: (path) => [...(children.get(resolve(path)) ?? [])].sort(),
   };
 }
+
+/** Serves texts, given by relative path, as the content of the directory `/project`. */
+export const memoryFiles = (files: Readonly<Record<string, string>>): ProjectFiles =>
+  filesOfEntries(entriesOfTexts(files), DEFAULT_ROOT);

@@ -10,10 +10,12 @@ export interface ProjectFiles {
         readonly mode: number;
         readonly uid?: number;
         readonly gid?: number;
+        /** Set for a stored directory, if `list` returns only a part of it. */
+        readonly isPartial?: boolean;
       }
     | undefined;
   /** Returns undefined if the file cannot be read. */
-  read(path: string): Uint8Array | undefined;
+  read(path: string, purpose?: 'secret'): Uint8Array | undefined;
   /** Returns the sorted names in a directory. */
   list(path: string): readonly string[];
 }
@@ -27,6 +29,10 @@ export interface LoadOptions {
   /** Default: `.env` in the project's directory. */
   readonly envFiles?: readonly string[];
   readonly variables: Readonly<Record<string, string>>;
+  /** Replace the entries of a service's env files. The project's `.env` gets them all, and then need not exist. */
+  readonly stackVariables?: ReadonlyMap<string, string>;
+  /** The values of variables that nothing else sets. */
+  readonly keptVariables?: ReadonlyMap<string, string>;
   readonly profiles?: readonly string[];
   /** Default: `COMPOSE_PROJECT_NAME`, the top-level `name`, or the name of the project's directory. */
   readonly name?: string;
@@ -43,8 +49,8 @@ export interface Project {
    * `command: null` are not added. Unknown and `x-` keys are kept.
    */
   readonly model: { readonly [key: string]: Json };
-  /** The variables, including those of env files. */
-  readonly variables: Readonly<Record<string, string>>;
+  /** Returns the value of a variable, which may come from an env file. */
+  variable(name: string, at: SourceLocation, purpose?: 'secret'): string | undefined;
   /** The services of inactive profiles, which are not in the model. */
   readonly inactive: readonly string[];
   /** Returns where a value of the model, or else its nearest parent, was written. */
@@ -53,8 +59,38 @@ export interface Project {
   isRelativeBind(service: string, target: string): boolean;
 }
 
+/** One use of a variable. */
+interface Lookup {
+  readonly name: string;
+  readonly value: string | undefined;
+  readonly at: SourceLocation | undefined;
+  readonly purpose: 'secret' | undefined;
+  /** Whether the value comes from `keptVariables`. */
+  readonly isKept: boolean;
+}
+
+/** What a load has used, as far as it got. Paths are absolute. */
+export interface Usage {
+  name?: string;
+  /** Whether a service has `env_file: .env`, and so gets all `stackVariables`. */
+  passesAll?: boolean;
+  isEnvFileMissing?: boolean;
+  composePaths: readonly string[];
+  /** The env files that provide the project's variables. Later ones win. */
+  readonly envPaths: string[];
+  /** The entries of every env file, by its path. */
+  readonly envFiles: Map<string, Map<string, string>>;
+  readonly lookups: Lookup[];
+  /** The variables that services get through `env_file`. */
+  readonly passed: Set<string>;
+  /** These include the secrets that no active service uses. */
+  readonly secretPaths: Set<string>;
+  readonly secretVariables: Set<string>;
+}
+
 /** `project` is absent if a notice is an error. */
 export interface Loaded {
   readonly project?: Project;
+  readonly usage: Usage;
   readonly notices: readonly StackNotice[];
 }

@@ -166,9 +166,11 @@ interface Schemas {
   SshKey: Static<typeof import('../schemas/ssh.ts').SshKey>;
   SshKeyRequest: Static<typeof import('../schemas/ssh.ts').SshKeyRequest>;
   Stack: Static<typeof import('../schemas/stack.ts').Stack>;
+  StackExport: Static<typeof import('../schemas/stack-source.ts').StackExport>;
   StackPlan: Static<typeof import('../schemas/stack.ts').StackPlan>;
   StackRequest: Static<typeof import('../schemas/stack.ts').StackRequest>;
   StackRollbackRequest: Static<typeof import('../schemas/stack.ts').StackRollbackRequest>;
+  StackSettings: Static<typeof import('../schemas/stack-source.ts').StackSettings>;
   StartBuildRequest: Static<typeof import('../schemas/build.ts').StartBuildRequest>;
   Team: Static<typeof import('../schemas/team-requests.ts').Team>;
   TeamChange: Static<typeof import('../schemas/team-requests.ts').TeamChange>;
@@ -760,6 +762,14 @@ export interface RouteTypes {
     request: { params: { group: string | number }; query?: never; body?: never };
     response: Schemas['Stack'];
   };
+  getStackSource: {
+    request: { params: { group: string | number }; query?: never; body?: never };
+    response: Schemas['StackExport'];
+  };
+  getStackValues: {
+    request: { params: { group: string | number }; query?: never; body?: never };
+    response: Schemas['StackExport'];
+  };
   getStackWebhook: {
     request: { params: { group: string | number }; query?: never; body?: never };
     response: Schemas['BuildWebhook'];
@@ -1246,6 +1256,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['SshHostKey'];
   };
+  saveStackSettings: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['StackSettings'] };
+    response: {  };
+  };
   scale: {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['ScaleRequest'] };
     response: Schemas['Operation'];
@@ -1552,6 +1566,8 @@ export const routes = {
   getSignInPolicy: { method: 'GET', path: '/v1/sign-in-policy' },
   getSshHostKey: { method: 'GET', path: '/v1/ssh-host-key' },
   getStack: { method: 'GET', path: '/v1/stacks/{group}' },
+  getStackSource: { method: 'GET', path: '/v1/stacks/{group}/source' },
+  getStackValues: { method: 'GET', path: '/v1/stacks/{group}/source/values' },
   getStackWebhook: { method: 'GET', path: '/v1/stacks/{group}/git/webhook' },
   getTeam: { method: 'GET', path: '/v1/teams/{team}' },
   getUsage: { method: 'GET', path: '/v1/usage' },
@@ -1661,6 +1677,7 @@ export const routes = {
   rollbackStack: { method: 'POST', path: '/v1/stacks/{group}/rollback', hasBody: true, hasIdempotencyKey: true },
   rotateMeshKey: { method: 'POST', path: '/v1/key/rotations' },
   rotateSshHostKey: { method: 'POST', path: '/v1/ssh-host-key/rotations', hasBody: true, hasIdempotencyKey: true },
+  saveStackSettings: { method: 'PUT', path: '/v1/stacks/{group}/settings', hasBody: true },
   scale: { method: 'PATCH', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}', hasBody: true },
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
   setAuditSettings: { method: 'PUT', path: '/v1/audit/settings', hasBody: true },

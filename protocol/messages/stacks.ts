@@ -1,7 +1,7 @@
 /** Messages of the stacks module. */
 export const stacks = {
   'stacks.not-found': 'Stack "{stack}" does not exist. List the stacks with: shoal stack ls',
-  'stacks.one-source': 'Give exactly one of compose and document.',
+  'stacks.one-source': 'Give either document, or one or both of compose and promote.',
   'stacks.in-progress': 'Operation {id} on stack "{stack}" is still running. Wait for it or cancel it.',
   'stacks.changed': 'Stack "{stack}" was changed while this request was being planned. Try again.',
   'stacks.superseded': 'Another operation on the stack replaced this one.',

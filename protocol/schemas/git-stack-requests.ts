@@ -3,7 +3,7 @@ import { BuildRecipe } from './build-definition.ts';
 import { GitSettings, PlanDigest, Push } from './git-stack.ts';
 import { NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
 import { StackPlan } from './stack.ts';
-import { ComposeSource } from './stack-document.ts';
+import { ComposeSource } from './stack-source.ts';
 
 const settings = GitSettings.properties;
 const resettable = <S extends Type.TSchema>(schema: S) => Type.Optional(orNull(schema));

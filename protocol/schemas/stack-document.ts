@@ -180,26 +180,3 @@ export const StackDocument = Type.Object(
   { ...closed, $id: 'StackDocument' },
 );
 export type StackDocument = Type.Static<typeof StackDocument>;
-
-/** Compose files with everything that they refer to. Paths are looked up in `files`, never on an agent's disk. */
-export const ComposeSource = Type.Object(
-  {
-    files: Type.Record(Type.String({ maxLength: 1_024 }), Type.String({ maxLength: limits.fileBytes }), {
-      maxProperties: limits.stackItems,
-      description: 'Text by relative path.',
-    }),
-    composeFiles: Type.Optional(
-      Type.Array(Type.String({ maxLength: 1_024 }), {
-        maxItems: 16,
-        description: 'Default: compose.yaml and its usual alternatives.',
-      }),
-    ),
-    variables: Type.Optional(
-      Type.Record(Type.String({ maxLength: 256 }), Type.String({ maxLength: 65_536 }), { maxProperties: 1_024 }),
-    ),
-    profiles: list(Type.String({ maxLength: 128 })),
-    routes: list(Type.String({ maxLength: 1_024, description: 'SERVICE=NAME:PORT' })),
-  },
-  closed,
-);
-export type ComposeSource = Type.Static<typeof ComposeSource>;

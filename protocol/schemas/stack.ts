@@ -7,8 +7,9 @@ import { GitSummary, PushIdSchema } from './git-stack.ts';
 import { ServiceChange } from './operation.ts';
 import { command, requestBody } from './request.ts';
 import { RolloutPolicy } from './rollout.ts';
-import { ComposeSource, StackDocument, StackNotice } from './stack-document.ts';
+import { StackDocument, StackNotice } from './stack-document.ts';
 import { acceptedRisks, StackReview } from './stack-review.ts';
+import { ComposeSource, Promotion } from './stack-source.ts';
 
 const ttlMs = Type.Optional(
   Type.Integer({
@@ -26,6 +27,7 @@ export const StackRequest = requestBody(
   {
     document: Type.Optional(StackDocument),
     compose: Type.Optional(ComposeSource),
+    promote: Type.Optional(Promotion),
     prune: Type.Optional(Type.Boolean({ description: 'Remove the services that are no longer in the stack.' })),
     rollback: Type.Optional(Type.Boolean({ description: 'Undo all changes if a service fails. Default: true.' })),
     autoPorts: Type.Optional(
@@ -44,7 +46,7 @@ export const StackRequest = requestBody(
     healthyDeadlineMs,
     acceptedRisks,
   },
-  'Give either `compose`, or the `document` that `shoal stack config --json` prints.',
+  '`compose` and `promote` change the stored source, and keep what they omit. The alternative is the `document` that `shoal stack config --json` prints.',
 );
 export type StackRequest = Type.Static<typeof StackRequest>;
 
@@ -70,6 +72,12 @@ export const StackPlan = Type.Object(
     ),
     /** The volumes whose `seed` needs a snapshot, because they are new or their directory has changed. */
     seeds: Type.Array(AppName),
+    /** The services whose image must be built first. */
+    builds: Type.Optional(Type.Array(Type.String())),
+    /** The variables that the files use, and that have no value. */
+    unsetVariables: Type.Optional(Type.Array(Type.String())),
+    /** Send this as `promote` to deploy exactly what was planned. */
+    promotion: Type.Optional(Promotion),
     notices: Type.Array(StackNotice),
     ...StackReview.properties,
   },
@@ -77,12 +85,19 @@ export const StackPlan = Type.Object(
 );
 export type StackPlan = Type.Static<typeof StackPlan>;
 
+const withSources = requiresFeature(STACK_SOURCES);
+const hash = Type.Optional(Type.String({ maxLength: 64, ...withSources }));
+
+/** What the steward knows of a deploy's encrypted source. `settingsId` names the saved settings that it includes. */
+const SourceSummary = Type.Object({ sourceDigest: hash, commit: hash, settingsId: hash }, withSources);
+
 /** A successful deploy. Its content is stored under the id of its operation. */
 const StackRevision = Type.Object({
   number: Type.Integer({ minimum: 1 }),
   operationId: OperationIdSchema,
   createdAt: Timestamp,
   createdBy: Type.String({ maxLength: 128 }),
+  commit: hash,
 });
 
 const stackFields = {
@@ -102,6 +117,8 @@ export const Stack = Type.Object(
     /** Absent if the stack follows a repository, and has nothing deployed. */
     operationId: Type.Optional(OperationIdSchema),
     git: Type.Optional(GitSummary),
+    /** Whether the stack's files are stored. They are not after a deploy with Shoal 0.2.0, or of a `document`. */
+    hasSource: Type.Optional(Type.Boolean()),
     /** `failed`: the latest operation failed and was not undone. `degraded`: a service lacks ready replicas or has a failing route, or a commit cannot be deployed. */
     status: Type.Union([
       Type.Literal('deploying'),
@@ -153,6 +170,12 @@ export type StackInventory = Type.Static<typeof StackInventory>;
 export const StackRecord = Type.Object({
   ...stackFields,
   inventory: StackInventory,
+  /** Identifies the source that the next deploy starts from. It is absent if that has no files. */
+  sourceDigest: hash,
+  /** The source of the running deploy. */
+  nextSource: Type.Optional(SourceSummary),
+  /** A failed deploy that left services or data behind. They depend on its variables, so the next deploy starts from its source. */
+  attemptId: hash,
   /** When the stack was given a time to live. Older volumes survive its expiry. */
   temporarySince: Type.Optional(Timestamp),
   /** True if the latest operation failed and left changes behind. */
@@ -162,7 +185,14 @@ export const StackRecord = Type.Object({
 });
 export type StackRecord = Type.Static<typeof StackRecord>;
 
+/** Encrypted variables and options that wait for the stack's next deploy. */
+export const StackSettingsRecord = Type.Object(
+  { id: Type.String({ maxLength: 64 }), encrypted: Type.String() },
+  withSources,
+);
+
 export const stackCommands = [
+  Object.assign(command('stack.save', { group: Name, ...StackSettingsRecord.properties, basedOn: hash }), withSources),
   command('stack.deploy', {
     group: Name,
     /** The encrypted changes, as planned by the member that received the request. */
@@ -176,6 +206,7 @@ export const stackCommands = [
     isRollback: Type.Boolean(),
     /** The push that this deploys. */
     pushId: Type.Optional(Type.String({ ...PushIdSchema, ...requiresFeature(STACK_SOURCES) })),
+    source: Type.Optional(SourceSummary),
     ttlMs,
   }),
   command('stack.delete', {

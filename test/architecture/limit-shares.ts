@@ -57,7 +57,8 @@ export const notShared = {
     buildUploadBytes keptVersions keptVersionsMax versionNumber deploymentsPerApp replicas platforms reachedVersions
     activeRunsPerJob runHistory runHistoryMax attemptsPerRun manifestBytes layersPerManifest manifestsPerIndex tagHistory
     tagsPerRepository blobBytes pieces recordingBytes lastOutputBytes envEntries labels ports volumes volumesPerMove
-    seedEntries listedSeedEntries seedVersions stackServices stackItems stackRevisions sidecars initContainers
+    seedEntries listedSeedEntries seedVersions stackServices stackItems stackRevisions stackVariables stackSourceEntries
+    sidecars initContainers
     scratchVolumes constraints affinities spreads secrets files fileBytes fileCopyBytes changedFiles fileChunkBytes
     versionFileBytes appFileBytes appFileRecords commandArgs memoryBytesMin memoryBytesMax certificate.names
     certificate.pemLength certificate.issuerLength certificate.detailLength network.networksPerContainer network.aliases

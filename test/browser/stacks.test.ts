@@ -79,7 +79,7 @@ it('deploys a Compose file only after a current plan without errors, and shows t
   mesh.stacks.plan = async (_, request) => ({
     seeds: [],
     services: [{ name: 'web', change: 'update', mode: 'replicated', image: 'shop/web:1', replicas: 3, urls: [] }],
-    notices: request.compose?.files['.env'] ? [] : [{ level: 'error', at, detail: 'TAG is <b>not</b> set' }],
+    notices: request.compose?.files?.['.env'] ? [] : [{ level: 'error', at, detail: 'TAG is <b>not</b> set' }],
   });
   const deploy = vi.spyOn(mesh.stacks, 'deployCommand');
   await link('Stacks').click();

@@ -203,6 +203,16 @@ export class FakePlatform implements Platform {
     list: () => this.allStacks,
     plan: async () => ({ services: [], seeds: [], notices: [] }),
     deployCommand: async (group) => emptyStackDeploy(group, false),
+    source: async () => ({
+      files: [],
+      composeFiles: [],
+      envFiles: [],
+      profiles: [],
+      routes: [],
+      variables: [],
+      images: [],
+    }),
+    settingsCommand: async (group) => ({ kind: 'stack.save', group, id: '', encrypted: '' }),
     rollbackCommand: async (group) => emptyStackDeploy(group, true),
   };
   volumes: Platform['volumes'] = {

@@ -106,7 +106,13 @@ export class Shares implements ShareGuard, EventShares {
     const stack = catalog.get(stackRecords.key(command.group))?.value;
     const chunks = catalog.list(chunkRecords.prefix(command.group));
     const storedLength = chunks.reduce((sum, { value }) => sum + value.text.length, 0);
-    if (stack?.isIncomplete || command.content.length > storedLength * COMPRESSION_SLACK) return writes;
+    const { sourceDigest = stack?.sourceDigest } = command.source ?? {};
+    if (
+      stack?.isIncomplete ||
+      sourceDigest !== stack?.sourceDigest ||
+      command.content.length > storedLength * COMPRESSION_SLACK
+    )
+      return writes;
     return writes.filter(({ key }) => !chunkRecords.owns(key));
   }
 

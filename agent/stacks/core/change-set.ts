@@ -1,6 +1,8 @@
+import type { StackSource } from '../../../protocol/compose/source/stack-source.ts';
 import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { StackInventory } from '../../../protocol/schemas/stack.ts';
 import type { StackDocument, StackService } from '../../../protocol/schemas/stack-document.ts';
+import type { Promoted } from './promoted.ts';
 import type { ReleaseTurn } from './release-order.ts';
 
 export type Deploy = CommandOf<'app.deploy'>;
@@ -47,9 +49,13 @@ export interface ReleaseChanges extends ReleaseTurn {
 
 type Objects = Pick<StackInventory, 'services' | 'networks' | 'secrets'>;
 
+export type StoredSource = StackSource & { readonly promoted?: Promoted | undefined };
+
 /** Everything that a deploy does, and how to undo it. Any steward can perform it without planning again. */
 export interface ChangeSet {
   readonly document: PinnedDocument;
+  /** What the document was loaded from. Absent in the revisions of 0.2.0. */
+  readonly source?: StoredSource;
   /** Runs in order, before any service is deployed. */
   readonly setup: readonly Command[];
   readonly services: readonly ServiceChanges[];

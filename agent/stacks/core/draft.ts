@@ -1,5 +1,6 @@
+import { notice } from '../../../protocol/compose/notices.ts';
 import { type FieldError, ShoalError } from '../../../protocol/errors.ts';
-import { type Message, toDetail } from '../../../protocol/messages/message.ts';
+import type { Message } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { SourceLocation, StackNotice, StackService } from '../../../protocol/schemas/stack-document.ts';
 import { overlay } from '../../catalog/core/overlay.ts';
@@ -9,11 +10,7 @@ export type Decide = (command: Command, view: CatalogView) => Verdict;
 /** Where something was written in a Compose file. */
 export type Origin = { readonly at?: SourceLocation | undefined } & Pick<StackService, 'origins'>;
 
-export const notice = (level: StackNotice['level'], message: Message, at?: SourceLocation): StackNotice => ({
-  level,
-  ...(at && { at }),
-  ...toDetail(message, 2_048),
-});
+export { notice };
 
 /** Finds the line of a field, by the longest pointer that is known. */
 function locate({ at, origins = {} }: Origin, pointer: string): SourceLocation | undefined {

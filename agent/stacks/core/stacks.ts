@@ -4,6 +4,7 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { isStackOperation, type StackOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { StackRecord } from '../../../protocol/schemas/stack.ts';
 import {
+  accept,
   type CatalogView,
   type DecideContext,
   refuse,
@@ -21,7 +22,7 @@ import {
   supersedeOperation,
 } from '../../operations/core/lifecycle.ts';
 import { type GitStackRecord, gitStackRecords } from '../git-records.ts';
-import { chunkRecords, stackRecords } from '../records.ts';
+import { chunkRecords, settingsRecords, stackRecords } from '../records.ts';
 import { inventoryOf, remainingOf, union } from './inventory.ts';
 import { generatedKeyOf, startPush } from './push-states.ts';
 import { releaseJobsOf } from './release-jobs.ts';
@@ -60,13 +61,15 @@ const accepted = (operation: StackOperationRecord, writes: readonly Write[]): Ve
 
 /** Stores a planned deploy and starts its operation. A plan is valid only if no other operation has started since. */
 export function deployStack(command: CommandOf<'stack.deploy'>, view: CatalogView, context: DecideContext): Verdict {
-  const { group, digest, content, inventory, ttlMs } = command;
+  const { group, digest, content, inventory, ttlMs, source } = command;
   const key = stackRecords.key(group);
   const before = view.get(key);
   const running = runningOperationOf(view, before);
   if (running?.digest === digest && command.pushId === undefined) return accepted(running, []);
   if (running !== undefined) return refuse('in-progress', msg('stacks.in-progress', { stack: group, id: running.id }));
-  if (before?.operationId !== command.basedOn || content === '')
+  const lacksSettings =
+    source?.sourceDigest && !command.isRollback && source.settingsId !== view.get(settingsRecords.key(group))?.id;
+  if (before?.operationId !== command.basedOn || content === '' || lacksSettings)
     return refuse('conflict', msg('stacks.changed', { stack: group }));
   const operation = newOperation(
     { kind: command.isRollback ? 'stack-rollback' : 'stack-deploy', group, phase: 'preparing', digest },
@@ -85,6 +88,9 @@ export function deployStack(command: CommandOf<'stack.deploy'>, view: CatalogVie
     createdAt: before && !before.isRemoved ? before.createdAt : operation.createdAt,
     operationId: operation.id,
     inventory,
+    ...(before?.sourceDigest && { sourceDigest: before.sourceDigest }),
+    ...(before?.attemptId && { attemptId: before.attemptId }),
+    ...(source && { nextSource: source }),
     ...(before?.isIncomplete && { isIncomplete: true }),
     ...(expiresAt && { expiresAt, temporarySince: before?.temporarySince ?? operation.createdAt }),
   };
@@ -96,6 +102,13 @@ export function deployStack(command: CommandOf<'stack.deploy'>, view: CatalogVie
   return accepted(operation, [...chunks, ...pushed, { key, value: stack }, operationWrite(operation)]);
 }
 
+/** Replaces the saved settings, unless another request has changed them since they were read. */
+export function saveSettings({ group, id, encrypted, basedOn }: CommandOf<'stack.save'>, view: CatalogView): Verdict {
+  const key = settingsRecords.key(group);
+  if (![basedOn, id].includes(view.get(key)?.id)) return refuse('conflict', msg('stacks.changed', { stack: group }));
+  return accept({}, { key, value: { id, encrypted } });
+}
+
 /** Starts removing a stack. That supersedes any running operation, and disconnects its repository. */
 export function deleteStack(
   { group, volumes, isExpiry }: CommandOf<'stack.delete'>,
@@ -104,12 +117,13 @@ export function deleteStack(
 ): Verdict {
   const key = stackRecords.key(group);
   const git = view.get(gitStackRecords.key(group));
-  const stack = git ? withConnection(view, git, context) : view.get(key);
-  if (stack === undefined || (stack.isRemoved && !git && !volumes && !isExpiry))
+  const saved = view.get(settingsRecords.key(group));
+  const stack = git || saved ? withConnection(view, group, git, context) : view.get(key);
+  if (stack === undefined || (stack.isRemoved && !git && !saved && !stack.attemptId && !volumes && !isExpiry))
     return refuse('not-found', msg('stacks.not-found', { stack: group }));
   if (isExpiry && !(timeToLiveMs(view, stack, context.nowSinceMs ?? (() => context.nowMs)) <= 0))
     return refuse('conflict', msg('stacks.changed', { stack: group }));
-  const { expiresAt: _expiry, temporarySince, ...kept } = stack;
+  const { expiresAt: _expiry, nextSource: _source, temporarySince, ...kept } = stack;
   const volumesSince = isExpiry ? temporarySince : volumes ? EPOCH : undefined;
   const running = runningOperationOf(view, stack);
   if (running?.kind === 'stack-remove' && running.volumesSince === volumesSince) return accepted(running, []);
@@ -125,13 +139,19 @@ export function deleteStack(
     { key, value: { ...kept, operationId: operation.id } },
     operationWrite(operation),
     ...superseded,
+    ...(saved ? [{ key: settingsRecords.key(group), value: undefined }] : []),
     ...(git ? [{ key: gitStackRecords.key(group), value: undefined }] : []),
   ]);
 }
 
-/** Returns what to remove of a stack that follows a repository. That includes its deploy key, and it may have no record yet. */
-function withConnection(view: CatalogView, git: GitStackRecord, context: DecideContext): StackRecord {
-  const { group: name, createdAt } = git;
+/** Returns what to remove of a stack that has a repository or saved settings. That includes its deploy key, and it may have no record yet. */
+function withConnection(
+  view: CatalogView,
+  name: string,
+  git: GitStackRecord | undefined,
+  context: DecideContext,
+): StackRecord {
+  const createdAt = git?.createdAt ?? timestamp(context);
   const stack = view.get(stackRecords.key(name)) ?? {
     name,
     createdAt,
@@ -139,7 +159,7 @@ function withConnection(view: CatalogView, git: GitStackRecord, context: DecideC
     operationId: beginOperation(context).id,
   };
   const inventory = inventoryOf(view, name);
-  const secrets = union(inventory.secrets, [generatedKeyOf(git)?.secret ?? []].flat());
+  const secrets = union(inventory.secrets, [(git && generatedKeyOf(git))?.secret ?? []].flat());
   return { ...stack, inventory: { ...inventory, secrets } };
 }
 
@@ -161,6 +181,21 @@ export function cancelOperation(
   return requestCancel(running, stackRecords.key(group));
 }
 
+/** Records which source the next deploy starts from. */
+function withSourceAfter(
+  { nextSource, ...stack }: StackRecord,
+  outcome: 'removed' | 'deployed' | 'attempted' | 'unchanged',
+): StackRecord {
+  if (outcome === 'unchanged') return stack;
+  const { sourceDigest: _digest, attemptId: _id, ...rest } = stack;
+  const sourceDigest = outcome !== 'removed' && nextSource?.sourceDigest;
+  return {
+    ...rest,
+    ...(sourceDigest && { sourceDigest }),
+    ...(outcome === 'attempted' && { attemptId: stack.operationId }),
+  };
+}
+
 /**
  * Returns the writes that end an operation: its result, the stack's new revision, and the deletion of unneeded change sets.
  *
@@ -177,23 +212,35 @@ export function finishWrites(
   const inventory = { ...remainingOf(view, group, stack.inventory), ...(revertedTo && { services: revertedTo }) };
   const isRemoved = inventory.services.length === 0 && (kind === 'stack-remove' || revertedTo !== undefined);
   const last = stack.revisions.at(-1);
+  const { sourceDigest, commit, settingsId } = stack.nextSource ?? {};
   const isNew =
     last === undefined ||
     stack.isIncomplete === true ||
+    (sourceDigest !== undefined && sourceDigest !== stack.sourceDigest) ||
     operation.services.some(({ change }) => change !== 'unchanged');
   const added =
-    problem === undefined && isNew ? [{ number: (last?.number ?? 0) + 1, operationId, createdAt, createdBy }] : [];
+    problem === undefined && isNew
+      ? [{ number: (last?.number ?? 0) + 1, operationId, createdAt, createdBy, ...(commit && { commit }) }]
+      : [];
   const revisions = isRemoved ? [] : [...stack.revisions, ...added].slice(-limits.stackRevisions);
   const isIncomplete = !isRemoved && (revertedTo === undefined ? problem !== undefined : stack.isIncomplete === true);
   const hasData =
     inventory.volumes.length > 0 || (Object.keys(inventory.pins).length > 0 && operation.volumesSince !== EPOCH);
-  const next: StackRecord = { ...stack, inventory, revisions, isIncomplete, isRemoved };
-  const unneeded = view
-    .list(chunkRecords.prefix(group))
-    .filter(({ key }) => revisions.every((revision) => !key.includes(revision.operationId)));
+  const isGone = isRemoved && (kind === 'stack-remove' || !hasData);
+  const isAttempt =
+    problem !== undefined && sourceDigest !== undefined && (revertedTo === undefined || last === undefined);
+  const outcome = isGone ? 'removed' : added.length > 0 ? 'deployed' : isAttempt ? 'attempted' : 'unchanged';
+  const next: StackRecord = { ...withSourceAfter(stack, outcome), inventory, revisions, isIncomplete, isRemoved };
+  const isApplied =
+    settingsId !== undefined &&
+    (problem === undefined || outcome === 'attempted') &&
+    settingsId === view.get(settingsRecords.key(group))?.id;
+  const needed = [...revisions.map((revision) => revision.operationId), ...(next.attemptId ? [next.attemptId] : [])];
+  const unneeded = view.list(chunkRecords.prefix(group)).filter(({ key }) => needed.every((id) => !key.includes(id)));
   return [
     { key: stackRecords.key(group), value: isRemoved && !hasData ? undefined : next },
     operationWrite(endOperation(operation, problem, nowMs)),
+    ...(isApplied ? [{ key: settingsRecords.key(group), value: undefined }] : []),
     ...unneeded.map(({ key }) => ({ key, value: undefined })),
   ];
 }

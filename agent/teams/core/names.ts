@@ -17,7 +17,7 @@ import { manifestRecords, namespaceRecords, repositoryRecords } from '../../imag
 import { networkRecords } from '../../network/records.ts';
 import { secretRecords } from '../../secrets/records.ts';
 import { snapshotRecords } from '../../snapshots/records.ts';
-import { stackRecords } from '../../stacks/records.ts';
+import { settingsRecords, stackRecords } from '../../stacks/records.ts';
 import { copyRecords, volumeRecords } from '../../volumes/records.ts';
 import { usedNameRecords } from '../records.ts';
 
@@ -55,7 +55,8 @@ export function isInUse(view: CatalogView, kind: OwnedKind, name: string): boole
   if (view.get(keyOfNamed(kind, name)) !== undefined) return true;
   return (
     kind === 'group' &&
-    [appRecords, volumeRecords, snapshotRecords].some((records) => hasAny(view, records.prefix(name)))
+    (view.get(settingsRecords.key(name)) !== undefined ||
+      [appRecords, volumeRecords, snapshotRecords].some((records) => hasAny(view, records.prefix(name))))
   );
 }
 

@@ -1,3 +1,5 @@
+import { posix } from 'node:path';
+import { msg } from '../../messages/message.ts';
 import { RESOURCE_SECTIONS, referencesOf } from './check-references.ts';
 import type { Scope } from './load-context.ts';
 import { removeDuplicates } from './merge.ts';
@@ -49,13 +51,32 @@ function withFileEntries(service: Node, key: string, filesKey: string, scope: Sc
   const own = child(service, key);
   const list = child(service, filesKey);
   if (list === undefined) return own;
-  const files = itemsOf(list).map((file) => ({
-    path: textOf(child(file, 'path') ?? file),
-    at: file.at,
-    isOptional: child(file, 'required')?.value === false,
-    isRaw: child(file, 'format')?.value === 'raw',
-  }));
-  const entries = readEnvFiles(files, withFallback(scope, new Map(entriesOf(own))));
+  const { usage, stackVariables } = scope.context;
+  const isEnv = key === 'environment';
+  const files = itemsOf(list).map((file) => {
+    const path = textOf(child(file, 'path') ?? file);
+    const isOfStack = isEnv && stackVariables !== undefined && path === posix.join(scope.directory, '.env');
+    const isRequired = child(file, 'required')?.value !== false;
+    const isMissing = isEnv && (isOfStack || !isRequired) && !scope.context.isFile(path, file.at);
+    usage.isEnvFileMissing ||= isMissing;
+    usage.passesAll ||= isOfStack;
+    if (isMissing && isRequired && stackVariables?.size === 0)
+      scope.context.report('warning', file.at, msg('sources.no-env-file'));
+    return {
+      path,
+      at: file.at,
+      isOfStack,
+      isOptional: isOfStack || !isRequired,
+      isRaw: child(file, 'format')?.value === 'raw',
+    };
+  });
+  const entries = readEnvFiles(files, withFallback(scope, new Map(entriesOf(own))), isEnv ? 'variables' : 'labels');
+  if (isEnv) {
+    const getsAll = files.some(({ isOfStack }) => isOfStack);
+    for (const [name, value] of stackVariables ?? [])
+      if (entries.has(name) || (getsAll && !usage.secretVariables.has(name))) entries.set(name, { at: list.at, value });
+  }
+  for (const name of entries.keys()) if (child(own, name) === undefined) usage.passed.add(name);
   return { ...(own ?? list), value: new Map([...entries, ...entriesOf(own)]) };
 }
 

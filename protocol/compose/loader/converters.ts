@@ -90,7 +90,7 @@ export const path: Converter = (node, { directory, variables, context }) => {
   const written = shortText(node);
   if (written.startsWith('/')) return text(node);
   const isRelative = !written.startsWith('~');
-  const base = isRelative ? directory : variables.get('HOME');
+  const base = isRelative ? directory : context.lookUp(variables, 'HOME', node.at);
   if (!base) throw new LoadError(node.at, msg('loader.required-variable', { name: 'HOME' }));
   context.spend('characters', base.length, node.at);
   return { ...text(node), value: posix.resolve('/', base, `./${written.slice(isRelative ? 0 : 1)}`), isRelative };

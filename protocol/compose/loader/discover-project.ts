@@ -13,6 +13,9 @@ const OVERRIDE_NAMES = [
   'docker-compose.override.yaml',
 ];
 
+/** Checks whether Docker Compose would find a file without `-f`. */
+export const hasDefaultName = (path: string): boolean => [...FILE_NAMES, ...OVERRIDE_NAMES].includes(path);
+
 /** Finds a project's Compose files, its directory and its variables. */
 export function discoverProject(options: LoadOptions, context: LoadContext) {
   const { workingDirectory, composeFiles, envFiles = [] } = options;
@@ -25,6 +28,8 @@ export function discoverProject(options: LoadOptions, context: LoadContext) {
     const defaults = isDisabled ? [] : [{ path: posix.join(directory, '.env'), isOptional: true }];
     const named = envFiles.length > 0 ? envFiles : options.variables.COMPOSE_ENV_FILES?.split(',').filter(Boolean);
     const files = named?.length ? named.map((path) => ({ path: resolve(path) })) : defaults;
+    if (isDisabled) context.lookUp(variables, 'COMPOSE_DISABLE_ENV_FILE');
+    context.usage.envPaths.unshift(...files.map(({ path }) => path));
     for (const [name, entry] of readEnvFiles(files, { context, directory, variables })) {
       if (!variables.has(name)) variables.set(name, textOf(entry));
     }
@@ -38,6 +43,7 @@ export function discoverProject(options: LoadOptions, context: LoadContext) {
     .filter(Boolean);
   const named = composeFiles.length > 0 ? composeFiles : listed;
   const paths = named?.length ? named.map(resolve) : search(workingDirectory, context);
+  context.usage.composePaths = paths;
   const directory = directoryOf(paths);
   if (directory !== directoryOf(composeFiles)) addVariables(directory);
   return { paths, directory, variables };

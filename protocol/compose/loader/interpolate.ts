@@ -48,7 +48,7 @@ function evaluate(expression: string, at: SourceLocation, scope: Scope, depth: n
   const { context, variables } = scope;
   const [head = '', name, colon, operator] = /^([A-Za-z_]\w{0,1023})(?:$|(:?)([-+?]))/.exec(expression) ?? [];
   if (name === undefined) throw new LoadError(at, msg('loader.invalid-interpolation'));
-  const value = variables.get(name);
+  const value = context.lookUp(variables, name, at);
   const isSet = value !== undefined && !(colon && value === '');
   const operand = () => interpolate(expression.slice(head.length), at, scope, depth + 1);
   if (operator === '+') return isSet ? operand() : '';

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { limits } from '../../limits.ts';
 import { type Message, msg, toDetail } from '../../messages/message.ts';
 import type { SourceLocation, StackNotice } from '../../schemas/stack-document.ts';
-import type { ProjectFiles } from '../project.ts';
+import type { LoadOptions, ProjectFiles, Usage } from '../project.ts';
 
 /** The work that one project may cause, over all its files and passes. Loading blocks the agent's event loop. */
 const BUDGET = { files: 512, bytes: 2 * limits.fileBytes, tokens: 50_000, values: 150_000, characters: 8_000_000 };
@@ -39,12 +39,25 @@ export interface Scope {
 export class LoadContext {
   readonly notices: StackNotice[] = [];
   readonly unsetVariables = new Set<string>();
+  readonly usage: Usage = {
+    composePaths: [],
+    envPaths: [],
+    envFiles: new Map(),
+    lookups: [],
+    passed: new Set(),
+    secretPaths: new Set(),
+    secretVariables: new Set(),
+  };
+  readonly stackVariables: LoadOptions['stackVariables'];
   hasErrors = false;
+  readonly #keptVariables: LoadOptions['keptVariables'];
   readonly #remaining = { ...BUDGET };
   readonly #files: ProjectFiles;
   readonly #workingDirectory: string;
 
-  constructor(files: ProjectFiles, workingDirectory: string) {
+  constructor({ files, workingDirectory, stackVariables, keptVariables }: LoadOptions) {
+    this.stackVariables = stackVariables;
+    this.#keptVariables = keptVariables;
     this.#files = files;
     this.#workingDirectory = workingDirectory;
   }
@@ -55,6 +68,14 @@ export class LoadContext {
     if (isFirstError || this.notices.length < NOTICES_MAX) {
       this.notices.push({ level, ...(at && { at }), ...toDetail(message, 1_024) });
     }
+  }
+
+  /** Returns the value of a variable, and records its use. */
+  lookUp(variables: Scope['variables'], name: string, at?: SourceLocation, purpose?: 'secret'): string | undefined {
+    const own = variables.get(name);
+    const value = own ?? this.#keptVariables?.get(name);
+    this.usage.lookups.push({ name, value, at, purpose, isKept: value !== own });
+    return value;
   }
 
   /** Charges work to the budget, and ends the load if it is used up. */

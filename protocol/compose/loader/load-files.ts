@@ -26,10 +26,10 @@ export function loadFiles(documents: readonly Node[], scope: Scope, chain: reado
 const prepare = (document: Node, scope: Scope): Node => normalizeFile(interpolateTree(document, scope), scope);
 
 /** Fills in what depends on the directory and the variables, which differ in an included project. */
-function applyScope(service: Node, { directory, variables }: Scope): Node {
+function applyScope(service: Node, { context, directory, variables }: Scope): Node {
   const inherit = (entries: Node) =>
     mapChildren(entries, (entry, name) =>
-      entry.value === null ? { ...entry, value: variables.get(name) ?? null } : entry,
+      entry.value === null ? { ...entry, value: context.lookUp(variables, name, entry.at) ?? null } : entry,
     );
   return update(update(service, 'environment', inherit), 'build', (build) =>
     update(withDefaults(build, { context: directory }), 'args', inherit),

@@ -26,12 +26,18 @@ const ESCAPES: Readonly<Record<string, string>> = {
 };
 
 /** Reads env files. Later entries win. A value can use the scope's variables and, with lower priority, earlier entries. */
-export function readEnvFiles(files: readonly EnvFile[], scope: Scope): Map<string, Node> {
+export function readEnvFiles(
+  files: readonly EnvFile[],
+  scope: Scope,
+  holds: 'variables' | 'labels' = 'variables',
+): Map<string, Node> {
   const entries = new Map<string, Node>();
   const inner = withFallback(scope, entries);
   for (const file of files) {
     if (file.isOptional && !scope.context.isFile(file.path, file.at)) continue;
-    for (const entry of parse(file, inner)) entries.set(entry.at.key, entry);
+    const values = new Map<string, string>();
+    if (holds === 'variables') scope.context.usage.envFiles.set(file.path, values);
+    for (const entry of parse(file, inner, values)) entries.set(entry.at.key, entry);
   }
   return entries;
 }
@@ -43,7 +49,34 @@ export function withFallback(scope: Scope, entries: ReadonlyMap<string, Node>): 
   return { ...scope, variables: { get } };
 }
 
-function* parse({ path, at: from, isRaw }: EnvFile, scope: Scope): Generator<Node> {
+/** Returns the text of an env file without some of its entries. */
+export const withoutEntries = (text: string, names: ReadonlySet<string>): string =>
+  [...statementsOf(text)].flatMap((each) => (names.has(each.name) ? [] : each.text)).join('\n');
+
+export const entryNamesOf = (text: string): string[] => [...statementsOf(text)].flatMap(({ name }) => name || []);
+
+/** Splits an env file without evaluating it. Comments and empty lines have no name. */
+function* statementsOf(text: string): Generator<{ name: string; text: string }> {
+  const lines = text.split('\n');
+  for (let index = 0; index < lines.length; index++) {
+    const [start, statement] = [index, lines[index]?.trim() ?? ''];
+    const [head = statement, key = ''] = ASSIGNMENT.exec(statement) ?? [];
+    const value = statement.slice(head.length).trimStart();
+    const quote = /^["']/.exec(value)?.[0];
+    let line: string | undefined = value.slice(1);
+    while (quote && line !== undefined && endOfQuote(line, quote) >= line.length) line = lines[++index];
+    yield { name: key, text: lines.slice(start, index + 1).join('\n') };
+  }
+}
+
+function endOfQuote(line: string, quote: string): number {
+  let end = 0;
+  while (end < line.length && line[end] !== quote) end += line[end] === '\\' ? 2 : 1;
+  return end;
+}
+
+/** Yields the entries of a file, and adds those that state a value to `values`. */
+function* parse({ path, at: from, isRaw }: EnvFile, scope: Scope, values: Map<string, string>): Generator<Node> {
   const file = scope.context.nameOf(path);
   const lines = scope.context.read(path, from).split('\n');
   scope.context.spend('values', lines.length, from);
@@ -55,8 +88,9 @@ function* parse({ path, at: from, isRaw }: EnvFile, scope: Scope): Generator<Nod
     const at = { file, line: index + 1, key };
     if (head === undefined) throw new LoadError(at, msg('loader.invalid-env-line'));
     const rest = statement.slice(head.length);
-    if (separator) yield { at, value: isRaw ? rest : parseValue(rest.trimStart(), remaining, at, scope) };
-    else if (scope.variables.get(key) !== undefined) yield { at, value: scope.variables.get(key) ?? '' };
+    if (separator) values.set(key, isRaw ? rest : parseValue(rest.trimStart(), remaining, at, scope));
+    const value = separator ? values.get(key) : scope.context.lookUp(scope.variables, key, at);
+    if (value !== undefined) yield { at, value };
   }
 }
 
@@ -71,8 +105,7 @@ function parseValue(
   if (quote !== '"' && quote !== "'") return interpolate(text.split(' #', 1).join('').trimEnd(), at, scope);
   let body = '';
   for (let line: string | undefined = text.slice(1); line !== undefined; line = remaining.next().value?.[1]) {
-    let end = 0;
-    while (end < line.length && line[end] !== quote) end += line[end] === '\\' ? 2 : 1;
+    const end = endOfQuote(line, quote);
     body += `${line}\n`.slice(0, end < line.length ? end : undefined);
     if (end >= line.length) continue;
     if (!/^\s*(#|$)/.test(line.slice(end + 1))) throw new LoadError(at, msg('loader.invalid-env-line'));

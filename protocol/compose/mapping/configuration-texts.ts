@@ -19,7 +19,7 @@ const stringsIn = (value: Json | undefined): string[] =>
 
 /** Reads the small files at and below some paths. It goes breadth first, so that a large data directory does not use up the limits. */
 function* filesAt(context: Context, paths: readonly string[]): Generator<ConfigurationText> {
-  const { files } = context;
+  const files = context.searchedFiles ?? context.files;
   const queue = new Set(paths);
   let leftBytes = TOTAL_BYTES_MAX;
   for (const path of queue) {

@@ -2,11 +2,20 @@ import type { AppMode } from '../../schemas/app.ts';
 import type { Project, ProjectFiles } from '../project.ts';
 import type { Field } from './field.ts';
 
-/** What all steps of the mapping read. */
-export interface Context {
-  readonly project: Project;
+export interface MapOptions {
   readonly stack: string;
   readonly files: ProjectFiles;
+  /** The files that are searched only to give advice. Default: `files`. */
+  readonly searchedFiles?: ProjectFiles;
+  /** Additional routes, as `SERVICE=NAME:PORT`. */
+  readonly routes?: readonly string[] | undefined;
+  /** Checks whether the stack's group has a secret. */
+  readonly hasSecret?: (name: string) => boolean;
+}
+
+/** What all steps of the mapping read. */
+export interface Context extends MapOptions {
+  readonly project: Project;
   readonly root: Field;
   readonly services: readonly Field[];
   /** How much more file content the stack may ship. */

@@ -24,6 +24,7 @@ export function listDirectory({ files }: Context, directory: string): string[] |
   for (const path of queue) {
     const stat = files.stat(path);
     if (stat?.kind === 'directory') {
+      if (stat.isPartial) return undefined;
       const names = files.list(path);
       // This also ends a loop of symbolic links.
       if (queue.length + names.length > 2 * limits.files) return undefined;
@@ -42,13 +43,14 @@ function encode({ budget }: Context, field: Field, content: Uint8Array): string 
   return field.error(msg('mapping.files-too-large', { max: formatBytes(limits.appFileBytes) }));
 }
 
-function readBase64(context: Context, field: Field, source: string, maxBytes: number): string | undefined {
+function readBase64(context: Context, field: Field, source: string, purpose?: 'secret'): string | undefined {
+  const maxBytes = purpose ? limits.secretBytes : limits.fileBytes;
   if (context.budget.bytes < 0) return undefined;
   const stat = context.files.stat(source);
   const path = projectPathOf(context, source);
   if (stat?.kind === 'file' && stat.sizeBytes > maxBytes)
     return field.error(msg('mapping.file-too-large', { path, max: formatBytes(maxBytes) }));
-  const content = stat?.kind === 'file' ? context.files.read(source) : undefined;
+  const content = stat?.kind === 'file' ? context.files.read(source, purpose) : undefined;
   return content === undefined
     ? field.error(msg('mapping.file-unreadable', { path }))
     : encode(context, field, content);
@@ -62,7 +64,7 @@ const modeOf = ({ files }: Context, source: string | undefined) =>
 export const shipFile = (context: Context, field: Field, source: string, path: string): FileSpec => ({
   path,
   ...modeOf(context, source),
-  contentBase64: readBase64(context, field, source, limits.fileBytes) ?? '',
+  contentBase64: readBase64(context, field, source) ?? '',
 });
 
 /** Reports a service whose files fit in a version one by one, but not together. */
@@ -72,14 +74,25 @@ export function checkFileTotal(service: Field, files: readonly FileSpec[]): void
     service.error(msg('mapping.service-files', { count: limits.files, max: formatBytes(limits.versionFileBytes) }));
 }
 
-function contentOf(context: Context, definition: Field, maxBytes: number): string | undefined {
+function contentOf(context: Context, definition: Field, purpose?: 'secret'): string | undefined {
   const file = definition.get('file').text();
-  if (file) return readBase64(context, definition.get('file'), file, maxBytes);
+  if (file) return readBase64(context, definition.get('file'), file, purpose);
   const name = definition.get('environment').text();
-  const { variables } = context.project;
-  const text = name && Object.hasOwn(variables, name) ? variables[name] : definition.get('content').text();
+  const text =
+    (name ? context.project.variable(name, definition.at, purpose) : undefined) ?? definition.get('content').text();
   if (text !== undefined) return encode(context, definition, Buffer.from(text));
   return definition.error(name ? msg('mapping.variable-unset', { name }) : msg('mapping.no-content'));
+}
+
+/** A repository or a promotion has no secret files, so a secret that the group has already stands in for a missing one. */
+function secretValueOf(context: Context, definition: Field, name: string): string | undefined {
+  const { files, hasSecret, stack } = context;
+  const file = definition.get('file').text();
+  if (!hasSecret || !file || files.stat(file) !== undefined) return contentOf(context, definition, 'secret');
+  const names = { path: projectPathOf(context, file), secret: `${stack}/${name}` };
+  if (hasSecret(name)) definition.note(msg('sources.secret-of-group', names));
+  else definition.get('file').error(msg('sources.secret-missing', names));
+  return undefined;
 }
 
 /** Maps the `secrets` and `configs` of a service. `definitions` are the secrets that the stack needs for it. */
@@ -107,13 +120,13 @@ export function mapSecretsAndConfigs(context: Context, service: Field) {
       if (definition.get('file').isSet && access.mode === undefined) definition.note(msg('mapping.default-access'));
       const isExternal = definition.get('external').flag();
       if (section === 'configs' && !isExternal) {
-        const contentBase64 = contentOf(context, definition, limits.fileBytes) ?? '';
+        const contentBase64 = contentOf(context, definition) ?? '';
         files.push({ path: target, ...modeOf(context, definition.get('file').text()), ...access, contentBase64 });
         continue;
       }
       const name = secretNameOf(customNameOf(context, definition) ?? source);
       if (section === 'configs') definition.note(msg('mapping.external-config', { name }));
-      const valueBase64 = isExternal ? undefined : contentOf(context, definition, limits.secretBytes);
+      const valueBase64 = isExternal ? undefined : secretValueOf(context, definition, name);
       secrets.push({ name, target, ...access });
       definitions.push({ name, ...compact({ valueBase64 }), at: definition.at });
     }

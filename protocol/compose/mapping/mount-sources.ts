@@ -146,7 +146,7 @@ function localSourceOf(context: Context, mount: Mount<LocalPath>, all: readonly 
     source: { path: source },
   } = mount;
   const path = projectPathOf(context, source);
-  const kind = context.files.stat(source)?.kind;
+  const { kind, isPartial } = context.files.stat(source) ?? {};
   const isWritten = hasWriter(context, mount, all);
   const parents = all.filter((other) => isBelow(source, other.source.path));
   // The plan decides which volume holds such a path, and says so.
@@ -170,7 +170,7 @@ function localSourceOf(context: Context, mount: Mount<LocalPath>, all: readonly 
     else field.warn(msg('mapping.missing-path', names));
     return { kind: 'volume', volume };
   }
-  if (context.files.list(source).length === 0) {
+  if (!isPartial && context.files.list(source).length === 0) {
     note(msg('mapping.seeded', names));
     return { kind: 'volume', volume };
   }

@@ -6,11 +6,17 @@ import { routeLimits } from '../../schemas/route.ts';
 import { uniqueBy } from './compact.ts';
 import type { Context } from './context.ts';
 import type { Field, Notices } from './field.ts';
+import { appNameOf } from './names.ts';
 import { impliedHttpRoutesOf, proxyFinderOf, suggestPassThrough, withImpliedTls } from './own-proxy.ts';
 import { mapTraefikLabels, type Route } from './traefik.ts';
 
-const addressOf = ({ protocol = 'http', host, path, port, targetPort, internal }: Route): string =>
+/** Identifies the requests that a route gets. */
+export const addressOf = ({ protocol = 'http', host, path, port, targetPort, internal }: Route): string =>
   [protocol, host?.toLowerCase() ?? port ?? targetPort, path, internal].join(' ');
+
+/** Checks whether `SERVICE=NAME:PORT` names a service, by its key in the file or by the name of its app. */
+export const isRouteOf = (text: string, key: string): boolean =>
+  [key, appNameOf(key)].some((name) => text.startsWith(`${name}=`));
 
 function extensionRoutesOf(service: Field): Route[] {
   return service
@@ -31,7 +37,7 @@ function extensionRoutesOf(service: Field): Route[] {
 /** Returns the routes of each service. For the same address, `--route` wins over `x-shoal`, and that over Traefik's labels. */
 export function mapRoutes(context: Context, flags: readonly string[], notices: Notices): ReadonlyMap<Field, Route[]> {
   const given = flags.flatMap((text) => {
-    const service = context.services.find(({ key }) => text.startsWith(`${key}=`));
+    const service = context.services.find(({ key }) => isRouteOf(text, key));
     const read = readRoute(text.slice(text.indexOf('=') + 1));
     if (service && read.ok) return { service, route: read.request };
     notices.add('error', msg('mapping.route-flag', { text, services: context.services.map(({ key }) => key) }));
@@ -41,9 +47,9 @@ export function mapRoutes(context: Context, flags: readonly string[], notices: N
     context.services.map((service) => {
       const inFile = extensionRoutesOf(service);
       const flagged = given.flatMap(({ route, ...flag }) => {
-        // The flag cannot state a policy, so it must not remove one.
-        const policies = inFile.findLast((each) => addressOf(each) === addressOf(route))?.options?.policies;
-        return flag.service === service ? { ...route, ...(policies && { options: { policies } }) } : [];
+        // The flag cannot state a policy or another setting, so it must not remove one.
+        const { at: _, ...same } = inFile.findLast((each) => addressOf(each) === addressOf(route)) ?? {};
+        return flag.service === service ? { ...same, ...route } : [];
       });
       const routes = [...inFile, ...flagged];
       if (routes.length <= 2 * routeLimits.routesPerApp)

@@ -4,9 +4,7 @@ import { itemsOfTexts, packSeed } from '../../../protocol/seed-archive.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { begin, deployed, onMesh } from '../framework/agent-scenario.ts';
 // The agent loads these on demand, which would take real time while the virtual clock runs.
-import '../../../protocol/compose/load-project.ts';
-import '../../../protocol/compose/map-project.ts';
-import '../../../protocol/compose/memory-files.ts';
+import '../../../agent/stacks/source/load-request.ts';
 import 'tar-stream';
 
 type Texts = Record<string, string>;

@@ -129,6 +129,7 @@ export const sampleCommands: readonly AnyCommand[] = [
     isRollback: false,
     inventory: { services: [], routes: [], networks: [], volumes: [], secrets: [], pins: {} },
   },
+  { kind: 'stack.save', group: 'shop', id: '', encrypted: '' },
   { kind: 'stack.delete', group: 'shop' },
   { kind: 'stack-operation.cancel', group: 'shop', operationId },
   { kind: 'team.put', team: 'red' },

@@ -47,7 +47,7 @@ export const keysIn = ({ keys }: Fields): string[] =>
 /** The account of every record kind, by the first segment of its keys. Kinds that stay on disk must not read their fields. */
 export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('groups apps versions files runs ticks routes vips secrets secretversions stacks stackchunks', byGroup),
-  ...each('builddefs builds buildhooks buildtriggers gitstacks stackpushes', byGroup),
+  ...each('builddefs builds buildhooks buildtriggers gitstacks stackpushes stacksettings', byGroup),
   ...each('volumes volumecopies volumedeletions snapshots snapshotschedules snapshotticks', byGroup),
   ...each('namespaces', ([name]) => account('namespace', name)),
   ...each('repositories', (path) => ofRepository(path.join('/'))),

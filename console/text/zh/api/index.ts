@@ -55,6 +55,7 @@ import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
 import { shares } from './shares.ts';
 import { snapshots } from './snapshots.ts';
+import { sources } from './sources.ts';
 import { ssh } from './ssh.ts';
 import { stacks } from './stacks.ts';
 import { teams } from './teams.ts';
@@ -122,6 +123,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...secrets,
   ...shares,
   ...snapshots,
+  ...sources,
   ...ssh,
   ...stacks,
   ...teams,

@@ -1,6 +1,6 @@
 export const stacks = {
   'stacks.not-found': '堆栈“{stack}”不存在。查看堆栈：shoal stack ls',
-  'stacks.one-source': 'compose 和 document 必须且只能指定一个。',
+  'stacks.one-source': '请指定 document，或者指定 compose 和 promote 中的至少一个。',
   'stacks.in-progress': '堆栈“{stack}”上的操作 {id} 仍在运行。请等待或取消该操作。',
   'stacks.changed': '规划此请求期间，堆栈“{stack}”已被修改。请重试。',
   'stacks.superseded': '该堆栈上的另一个操作取代了此操作。',

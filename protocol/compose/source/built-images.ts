@@ -1,0 +1,41 @@
+import { createHash } from 'node:crypto';
+import { posix } from 'node:path';
+import { mapExtras } from '../../extra-containers.ts';
+import type { StackDocument } from '../../schemas/stack-document.ts';
+import type { BuiltImage } from '../../schemas/stack-source.ts';
+import type { Build } from '../mapping/image.ts';
+
+/** Identifies the settings of a build that affect its image. It is the same in every checkout, and in every stack. */
+export function settingsHashOf(build: Build, root: string): string {
+  const { context, dockerfile, dockerfileInline, target, platform, args, labels = {} } = build;
+  const place = context.startsWith('/') ? posix.relative(root, context) : context;
+  const pairs = [args, labels].map((record) => Object.entries(record).sort());
+  const settings = [place, dockerfile, dockerfileInline, target, platform, pairs];
+  return createHash('sha256').update(JSON.stringify(settings)).digest('hex');
+}
+
+/** Returns, for each build, the first candidate of its service, unless that was built with other settings. */
+export const imagesFor = (builds: readonly Build[], candidates: readonly BuiltImage[], root: string): BuiltImage[] =>
+  builds.flatMap((build) => {
+    const settingsHash = settingsHashOf(build, root);
+    const found = candidates.find(({ service }) => service === build.service);
+    return found && (found.settingsHash ?? settingsHash) === settingsHash ? { ...found, settingsHash } : [];
+  });
+
+/** Replaces the repository of each build with its image. */
+export function withBuiltImages(
+  document: StackDocument,
+  builds: readonly Build[],
+  images: readonly BuiltImage[],
+): StackDocument {
+  const built = new Map(builds.map((build) => [build.image, images.find(({ service }) => service === build.service)]));
+  const pin = <T extends { readonly image: string }>(container: T): T => ({
+    ...container,
+    image: built.get(container.image)?.image ?? container.image,
+  });
+  const services = document.services.map(({ spec, ...service }) => ({
+    ...service,
+    spec: { ...pin(spec), ...mapExtras(spec, pin) },
+  }));
+  return { ...document, services };
+}

@@ -1,0 +1,130 @@
+import { ShoalError } from '../../errors.ts';
+import { limits } from '../../limits.ts';
+import { msg } from '../../messages/message.ts';
+import { parseRoute, type RouteAddress } from '../../route-syntax.ts';
+import type { StackSettings } from '../../schemas/stack-source.ts';
+import { LoadContext, LoadError } from '../loader/load-context.ts';
+import { readEnvFiles, withoutEntries } from '../loader/read-env-files.ts';
+import { textOf } from '../loader/tree.ts';
+import { addressOf } from '../mapping/routes.ts';
+import { DEFAULT_ROOT, memoryFiles } from '../memory-files.ts';
+import type { StackSource, StoredFile } from './stack-source.ts';
+
+const VARIABLE_NAME = /^[\p{L}\p{N}_.[\]-]{1,256}$/u;
+
+/** Parses text in the syntax of `.env`. A reference to an unknown variable is refused, because it is often a `$` in a password. */
+function parseVariables(text: string): Record<string, string> {
+  const files = memoryFiles({ '.env': text });
+  const context = new LoadContext({ files, workingDirectory: DEFAULT_ROOT, composeFiles: [], variables: {} });
+  const invalid = (line = 0) => new ShoalError('invalid-request', msg('sources.invalid-line', { line }));
+  try {
+    const entries = readEnvFiles([{ path: `${DEFAULT_ROOT}/.env` }], {
+      context,
+      directory: DEFAULT_ROOT,
+      variables: new Map(),
+    });
+    const unknown = context.usage.lookups.find(({ value }) => value === undefined);
+    if (unknown) throw invalid(unknown.at?.line);
+    return Object.fromEntries([...entries].map(([name, entry]) => [name, textOf(entry)]));
+  } catch (error) {
+    throw error instanceof LoadError ? invalid(error.at?.line) : error;
+  }
+}
+
+function routeOf(text: string): RouteAddress | undefined {
+  const parsed = parseRoute(text.slice(text.indexOf('=') + 1));
+  return parsed.ok ? parsed.route : undefined;
+}
+
+/** A route without a name or a public port belongs to its service alone. */
+function addressOfText(text: string): string {
+  const route = routeOf(text);
+  return route?.host || route?.protocol ? addressOf(route) : text;
+}
+
+/** Checks whether `SERVICE=NAME:PORT` is the route that a user has named, with or without its service and its port. */
+export function isNamedBy(text: string, name: string): boolean {
+  const { host, path = '' } = routeOf(text) ?? {};
+  const start = text.indexOf('=') + 1;
+  const forms = [text.slice(start), ...(host ? [host + path] : [])];
+  return forms.some((form) => name === form || name === text.slice(0, start) + form);
+}
+
+function changeRoutes(stored: readonly string[], { routes = [], removeRoutes = [] }: StackSettings): string[] {
+  const replaced = new Set(routes.map(addressOfText));
+  const isKept = (text: string) =>
+    routes.includes(text) || !(replaced.has(addressOfText(text)) || removeRoutes.some((name) => isNamedBy(text, name)));
+  return union(stored.filter(isKept), routes);
+}
+
+const union = (a: readonly string[] = [], b: readonly string[] = []): string[] => [...new Set([...a, ...b])];
+
+const changeProfiles = (stored: readonly string[], { profiles, removeProfiles = [] }: StackSettings): string[] =>
+  union(
+    stored.filter((name) => !removeProfiles.includes(name)),
+    profiles,
+  );
+
+/** Returns settings with `setFromText` parsed. @throws ShoalError invalid-request if they are invalid, or remove what is not stored */
+export function checkSettings<T extends StackSettings>(stored: Pick<StackSource, 'routes' | 'profiles'>, given: T): T {
+  const set = { ...(given.setFromText && parseVariables(given.setFromText)), ...given.set };
+  const route = given.removeRoutes?.find((name) => !stored.routes.some((text) => isNamedBy(text, name)));
+  const profile = given.removeProfiles?.find((name) => !stored.profiles.includes(name));
+  const problem =
+    (Object.keys(set).some((name) => !VARIABLE_NAME.test(name)) && msg('sources.invalid-name')) ||
+    (route !== undefined && msg('sources.unknown-route', { route })) ||
+    (profile !== undefined && msg('sources.unknown-profile', { profile }));
+  if (problem) throw new ShoalError('invalid-request', problem);
+  return { ...given, set, setFromText: '' };
+}
+
+/** Returns checked settings that do what two of them do in turn. @throws ShoalError invalid-request if a new route is malformed */
+export function combineSettings(first: StackSettings, second: StackSettings): StackSettings {
+  const text = second.routes?.find((each) => !each.includes('=') || routeOf(each) === undefined);
+  if (text !== undefined) throw new ShoalError('invalid-request', msg('sources.invalid-route', { text }));
+  const kept = Object.entries(first.set ?? {}).filter(([name]) => !second.unset?.includes(name));
+  return {
+    ...first,
+    ...second,
+    set: { ...Object.fromEntries(kept), ...second.set },
+    unset: union(first.unset, second.unset).slice(-limits.stackVariables),
+    profiles: changeProfiles(first.profiles ?? [], second),
+    removeProfiles: union(first.removeProfiles, second.removeProfiles).slice(-limits.stackItems),
+    routes: changeRoutes(first.routes ?? [], second),
+    removeRoutes: union(first.removeRoutes, second.removeRoutes).slice(-limits.stackItems),
+  };
+}
+
+/** Removes variables from a file, if it is an env file. */
+export function withoutVariables(file: StoredFile, names: ReadonlySet<string>): StoredFile {
+  if (file.holds !== 'values' || names.size === 0) return file;
+  const text = withoutEntries(Buffer.from(file.contentBase64 ?? '', 'base64').toString(), names);
+  return { ...file, contentBase64: Buffer.from(text).toString('base64') };
+}
+
+/** Applies checked settings. Removing a value that hides an env file's uncovers that one. @throws ShoalError too-large */
+export function applySettings(source: StackSource, settings: StackSettings): StackSource {
+  const variables = new Map(source.variables.map((variable) => [variable.name, variable]));
+  const inFiles = new Set(settings.unset?.filter((name) => variables.get(name)?.origin === 'file'));
+  for (const name of settings.unset ?? []) {
+    const { value: _, ...old } = variables.get(name) ?? { name, isUsed: false };
+    variables.set(name, { ...old, origin: 'unset', isKeepable: false, isPending: true });
+  }
+  for (const [name, value] of Object.entries(settings.set ?? {}))
+    variables.set(name, { isUsed: false, ...variables.get(name), name, value, origin: 'set', isPending: true });
+  const [profiles, routes] = [changeProfiles(source.profiles, settings), changeRoutes(source.routes, settings)];
+  const stored = [...variables.values()].filter(({ origin }) => origin === 'set');
+  if (stored.length > limits.stackVariables || Math.max(profiles.length, routes.length) > limits.stackItems)
+    throw new ShoalError(
+      'too-large',
+      msg('sources.too-many', { variables: limits.stackVariables, max: limits.stackItems }),
+    );
+  return {
+    ...source,
+    files: source.files.map((file) => withoutVariables(file, inFiles)),
+    composeFiles: settings.composeFiles ?? source.composeFiles,
+    variables: [...variables.values()],
+    profiles,
+    routes,
+  };
+}

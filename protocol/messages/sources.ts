@@ -1,0 +1,83 @@
+/** Messages about the stored sources of stacks: files, variables, options and promotions. */
+export const sources = {
+  'sources.none':
+    'Stack "{stack}" has no stored files, because it was last deployed with Shoal 0.2.0 or from a document. Deploy it once from its directory: shoal stack deploy {stack}',
+  'sources.not-deployed':
+    'Stack "{stack}" has not been deployed. To save variables for its first deploy, use shoal stack env set {stack} --no-deploy',
+  'sources.needs-upgrade':
+    'Some hosts still run Shoal 0.2.0, so the files and variables of this deploy are not stored. Give them again in the next deploy.',
+  'sources.newer-revision':
+    'Stack "{stack}" has been deployed since revision {revision}. Load it again, and repeat your change.',
+  'sources.event-saved': 'variables or options of stack {stack} saved',
+  'sources.invalid-line':
+    'Line {line} of the variables is not NAME=VALUE, or refers to an unknown variable. Put a value that contains $ in single quotes.',
+  'sources.invalid-name':
+    'The name of a variable may contain only letters, digits, underscores, dots, hyphens and brackets.',
+  'sources.invalid-route': 'The route "{text}" is not SERVICE=NAME:PORT.',
+  'sources.unknown-route':
+    'The stack has no stored route {route}. If a Compose file defines it, remove it there. List the stored ones with: shoal stack export NAME',
+  'sources.unknown-profile':
+    'The stack has no stored profile "{profile}". List the stored ones with: shoal stack export NAME',
+  'sources.unknown-variable': 'The stack has no variable {names}. List its variables with: shoal stack env ls {stack}',
+  'sources.too-many': 'A stack can store {variables} variables, and {max} routes or profiles. Remove some first.',
+  'sources.settings-too-large':
+    'The variables that wait for the next deploy exceed 90 KB. Deploy them first, or put large values in secrets.',
+  'sources.no-env-file':
+    'The file .env is missing, so the service gets the variables of shoal stack env set instead. None is set.',
+  'sources.secret-of-group': '{path} is missing, so the existing secret {secret} is used.',
+  'sources.secret-missing': 'Cannot read {path}. Add the file, or create the secret with: shoal secret set {secret}',
+  'sources.secret-sealed':
+    'The stored value of {names} belongs to a secret, and the files now use it elsewhere, where it could be read. To allow that, give the value again in this deploy.',
+  'sources.blank-ignored':
+    'Empty in this deploy, so the stored value is kept: {names}. To store an empty value, use shoal stack env set {stack} NAME=',
+  'sources.hides-file':
+    'The stack has its own value for {names}, which hides the one in an env file. To use the file, run: shoal stack env rm {stack} NAME',
+  'sources.replaces-set': 'The environment of this deploy replaces the stored value of {names}.',
+  'sources.file-applies': 'The value in an env file replaces the stored value of {names}.',
+  'sources.value-kept':
+    'No longer in an env file, so the stored value is kept: {names}. To remove it, run: shoal stack env rm {stack} NAME',
+  'sources.default-applies':
+    'No value is left for {names}, so the default in the Compose file applies, or else an empty string.',
+  'sources.unused':
+    'Stored, but no service gets {names}. Name the variable in the environment of a service, or give the service env_file: .env',
+  'sources.value-lost':
+    'This deploy has no value for {names}, which would change the running stack. The earlier deploy stored no variables, so give the value once more. To do without it, use shoal stack deploy {stack} --unset NAME',
+  'sources.value-unknown':
+    'This deploy has no value for {names}. The earlier deploy stored no variables, so check that it had none either.',
+  'sources.route-orphaned':
+    'The files have no service for the stored route {names}. Give it to another service, or use shoal stack deploy {stack} --remove-route NAME',
+  'sources.files-kept': 'Not in this deploy, so the stored copy is used: {names}',
+  'sources.files-dropped': 'The previous deploy used {names}, and this one does not.',
+  'sources.files-unread':
+    'Neither deployed nor stored, because no Compose file reads them, or their directory was copied by the CLI: {names}',
+  'sources.image-stale':
+    'The image of {service} was built with other arguments or settings, so it must be built again. In the directory of the project, run: shoal stack deploy {stack} --env NAME=VALUE',
+  'sources.invalid-promotion':
+    'A promotion takes its files and images from another stack. Name two different stacks, and send no files or images.',
+  'sources.origin-unsettled':
+    'Stack "{from}" is being changed, or its last deploy failed halfway. Complete that first, or use shoal stack promote --revision N',
+  'sources.promoting': 'The files and images come from revision {revision} of {from}.',
+  'sources.live-image':
+    'In {from}, the image of {names} was changed after the last deploy. The image that runs there now is promoted.',
+  'sources.revision-image':
+    'In {from}, the image of {names} was changed after that revision. The image of the revision is promoted, not the one that runs now.',
+  'sources.no-digest':
+    'Promoted by name, because only Docker engines have the image: {names}. Push it to the mesh to promote its digest.',
+  'sources.untested': '{from} does not run {names}, so that image does not come from there.',
+  'sources.other-arguments':
+    'The image of {names} was built with the build arguments of {from}. Those of {stack} differ, and have no effect.',
+  'sources.foreign-routes':
+    'Left out, because {from} has that address: {names}. To add a route, use shoal stack promote --route SERVICE=NAME:PORT',
+  'sources.own-routes': '{stack} keeps its own routes and their settings: {names}',
+  'sources.own-replicas': '{stack} keeps its own replica count of {names}.',
+  'sources.target-needs-values':
+    '{from} has a value for {names}, and {stack} has none. Values are not promoted. Give one with shoal stack promote --env NAME=VALUE, or do without it with shoal stack promote --unset NAME',
+  'sources.target-lacks-values': '{from} has a value for {names}, and {stack} has none.',
+  'sources.target-needs-files':
+    'A service mounts {names}, which holds values or secrets and is not promoted. Deploy once with a file of its own: shoal stack deploy {stack}',
+  'sources.files-withheld': 'Env files and secrets are not promoted: {names}',
+  'sources.other-compose-files':
+    '{stack} uses {names}, which {from} does not have. Choose from the Compose files of both stacks with shoal stack promote --file FILE',
+  'sources.directory-gone':
+    'The files that {path} had in that revision of {from} are not stored. Deploy them again first: shoal stack deploy {from} --overwrite {path}',
+} as const;
