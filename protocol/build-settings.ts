@@ -1,3 +1,4 @@
+import { deployedApps } from './build-summary.ts';
 import type { BuildDefinitionSpec, BuildRecipe, GitAuth } from './schemas/build-definition.ts';
 import type { Problem } from './schemas/common.ts';
 import { parseBytes, parseCores, parseDuration, writeBytes, writeCores, writeDuration } from './units.ts';
@@ -42,11 +43,11 @@ const gitSettings = ({
 
 type Deploy = NonNullable<BuildDefinitionSpec['deploy']>;
 
-const deploySettings = ({ app = '', cluster = '', canary, traffic }: Partial<Deploy> = {}) => ({
-  deploy: app,
-  deployCluster: cluster,
-  canary: written(canary?.count, String),
-  canaryWeight: written(traffic?.weight, String),
+const deploySettings = (deploy?: Deploy) => ({
+  deploy: deployedApps(deploy),
+  deployCluster: deploy?.cluster ?? '',
+  canary: written(deploy?.canary?.count, String),
+  canaryWeight: written(deploy?.traffic?.weight, String),
 });
 
 function recipeSettings(recipe: BuildRecipe = { type: 'dockerfile' }) {
@@ -121,7 +122,7 @@ export function specOf(settings: BuildSettings, before?: BuildDefinitionSpec): B
     repository,
     ...filled({ cluster, rebuildOnBaseChange, pollIntervalMs: read('poll') }),
     ...(Object.keys(limits).length > 0 && { limits }),
-    ...(deploy !== '' && { deploy: deployOf(settings, before?.deploy) }),
+    ...(deploy.some(Boolean) && { deploy: deployOf(settings, before?.deploy) }),
   };
 }
 
@@ -135,12 +136,18 @@ function authOf(
 }
 
 /** Keeps the canary options that only the API sets: replica numbers, a header and a cookie. */
-function deployOf({ deploy: app, deployCluster: cluster, ...settings }: BuildSettings, before?: Deploy): Deploy {
+function deployOf({ deploy, deployCluster: cluster, ...settings }: BuildSettings, before?: Deploy): Deploy {
+  const [app = '', ...additionalApps] = new Set(deploy.filter(Boolean));
   const count = parseCount(settings.canary);
   const canary = count === undefined ? before?.canary?.replicas && before.canary : { count };
   const isCanaryRemoved = before?.canary !== undefined && canary === undefined;
   const traffic = isCanaryRemoved ? {} : filled({ ...before?.traffic, weight: parseCount(settings.canaryWeight) });
-  return { app, ...filled({ cluster, canary }), ...(Object.keys(traffic).length > 0 && { traffic }) };
+  return {
+    app,
+    ...(additionalApps.length > 0 && { additionalApps }),
+    ...filled({ cluster, canary }),
+    ...(Object.keys(traffic).length > 0 && { traffic }),
+  };
 }
 
 function recipeOf(settings: BuildSettings): BuildRecipe {

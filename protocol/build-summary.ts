@@ -1,4 +1,4 @@
-import type { Build } from './schemas/build.ts';
+import type { Build, BuildDeploy } from './schemas/build.ts';
 import type { BuildDefinition, BuildDefinitionSpec } from './schemas/build-definition.ts';
 
 /** The path parameters of a build definition. */
@@ -29,3 +29,17 @@ export function buildDurationMs({ state, attempts, finishedAt }: Build, nowMs: n
   if (attempt === undefined || state === 'queued') return undefined;
   return Math.max(0, (finishedAt === undefined ? nowMs : Date.parse(finishedAt)) - Date.parse(attempt.startedAt));
 }
+
+/** Lists the apps that a definition deploys to. */
+export const deployedApps = (deploy: BuildDefinitionSpec['deploy']): string[] =>
+  deploy === undefined ? [] : [...new Set([deploy.app, ...(deploy.additionalApps ?? [])])];
+
+/** Lists the rollouts of a build, one for each app. */
+export const deploysOf = ({ deploy, additionalDeploys = [] }: Build): BuildDeploy[] =>
+  deploy === undefined ? [] : [deploy, ...additionalDeploys];
+
+/** Returns the state of the rollout that most needs attention. */
+export const deployStateOf = (build: Build): BuildDeploy['state'] | undefined =>
+  (['failed', 'deploying', 'pending', 'skipped', 'succeeded'] as const).find((state) =>
+    deploysOf(build).some((each) => each.state === state),
+  );

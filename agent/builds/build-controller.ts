@@ -1,4 +1,4 @@
-import { queueName } from '../../protocol/build-summary.ts';
+import { deployedApps, queueName } from '../../protocol/build-summary.ts';
 import type { ReservationId } from '../../protocol/ids.ts';
 import { fromDetail, msg } from '../../protocol/messages/message.ts';
 import type { Build } from '../../protocol/schemas/build.ts';
@@ -114,7 +114,7 @@ export class BuildController {
     const spec = records.get(queueKey(build))?.spec;
     // A user may try out any branch, but only those that the definition names are deployed.
     const isDeployed = spec && build.source.type === 'git' && matchesRef(spec.git, build.source.ref);
-    return withResult(build, status.result, isDeployed ? spec.deploy?.app : undefined, clock.nowMs());
+    return withResult(build, status.result, isDeployed ? deployedApps(spec.deploy) : [], clock.nowMs());
   }
 
   /** Stores the next state of a build, unless the build has changed meanwhile. */

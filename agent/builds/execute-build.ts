@@ -1,3 +1,4 @@
+import { queueName } from '../../protocol/build-summary.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import { STACK_SOURCES } from '../../protocol/features.ts';
 import type { Build, BuildResult } from '../../protocol/schemas/build.ts';
@@ -16,7 +17,7 @@ import { readSecrets, remoteOf } from './git-remote.ts';
 import { hashSource } from './input-hashes.ts';
 import { detectUpload } from './source/detect-upload.ts';
 import { selectSource } from './source/select-source.ts';
-import type { GitBuild } from './triggers/core/build-history.ts';
+import { type GitBuild, reusableBuilds } from './triggers/core/build-history.ts';
 
 const CHECKS_MAX = 10;
 const CHECK_EVERY_MS = 500;
@@ -100,8 +101,11 @@ async function buildCommit(deps: BuildsDeps, build: GitBuild, job: Job): Promise
   const { entries, recipe, detection } = await selectSource(checkout.tree, build.recipe, limits.diskBytes);
   if (detection) onLog(describe(detection, build.definition !== undefined));
   const canStoreHash = isFeatureUsable(deps.records, STACK_SOURCES);
-  const hashes = canStoreHash ? await hashSource(deps, { ...job, entries, recipe, commit }, signal) : [];
+  const hashes = canStoreHash ? await hashSource(deps.engine, { ...job, entries, recipe, commit }, signal) : [];
   const tag = build.tag ?? imageTag({ ref: source.ref, commit, nearestTag }, build.revision ?? build.number);
+  const same = reusableBuilds(deps.records, build).find(({ result }) => hashes.includes(result?.inputHash ?? ''));
+  const kept = await keepImage(deps, same, { ...job, tag });
+  if (kept !== undefined) return { ...kept, commit, subject, committedAt };
   let [inputHash] = hashes;
   const image = await push(deps, {
     ...job,
@@ -115,6 +119,23 @@ async function buildCommit(deps: BuildsDeps, build: GitBuild, job: Job): Promise
     },
   });
   return { ...image, commit, subject, committedAt, ...(inputHash && { inputHash }) };
+}
+
+/** Gives the new tag to the image of an earlier build, if that image still exists. */
+async function keepImage(
+  { images }: BuildsDeps,
+  earlier: GitBuild | undefined,
+  job: Job & { readonly tag: string },
+): Promise<BuildResult | undefined> {
+  if (earlier?.result === undefined) return undefined;
+  const { result, number, source } = earlier;
+  const { digest, reusedFrom = { number, commit: source.commit } } = result;
+  if (!(await images.pushes.addTag(job, digest, job.signal))) return undefined;
+  job.onLog(
+    `No input has changed since build #${reusedFrom.number}. To build anyway: shoal build run ${queueName(earlier)} --no-cache\n`,
+  );
+  job.onLog(`Tagged its image as ${job.repository}:${job.tag} (${digest})\n`);
+  return { ...result, tag: job.tag, reusedFrom };
 }
 
 async function push(deps: BuildsDeps, job: ImageJob): Promise<BuildResult> {

@@ -49,12 +49,12 @@ export async function inputHashes(
   const versions = secrets.length === 0 ? undefined : await secretValues.current(group, secrets, signal);
   const secretIds = secrets.map((name) => versions?.get(name)?.id);
   const resolveBase = baseResolver(images, { actor: buildActor(records, ownedNow(records, group)), group, signal });
-  return hashSource(deps, { ...(await selectSource(tree, recipe)), commit, secretIds, resolveBase }, signal);
+  return hashSource(deps.engine, { ...(await selectSource(tree, recipe)), commit, secretIds, resolveBase }, signal);
 }
 
 /** Like `inputHashes`, for a build that has already chosen its files, secrets and base images. */
 export async function hashSource(
-  { engine }: Pick<Deps, 'engine'>,
+  engine: Pick<Deps['engine'], 'findImage'>,
   job: Job,
   signal: AbortSignal,
 ): Promise<InputHashes> {

@@ -22,7 +22,7 @@ export interface CommandContext {
    * Default: the command itself, which may contain looked-up values such as a digest.
    */
   readonly originalRequest?: unknown;
-  /** The revision that the changed object must have. */
+  /** The revision that the changed object must have. If it is empty, the object must not exist. */
   readonly ifMatch?: string;
   /** SHA-256 of a new token's secret, in hex. The secret itself never leaves the member that took the request. */
   readonly tokenSecretHash?: string;

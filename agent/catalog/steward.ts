@@ -150,7 +150,7 @@ export class Steward {
     const verdict = this.#decide(request);
     if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
     const before = catalog.get(verdict.primaryKey as RecordKey<unknown>);
-    if (request.ifMatch !== undefined && before?.revision !== request.ifMatch) {
+    if (request.ifMatch !== undefined && (before?.revision ?? '') !== request.ifMatch) {
       throw new ShoalError('precondition-failed', msg('catalog.revision-mismatch'));
     }
     const drafts = catalog.draft(verdict.writes);

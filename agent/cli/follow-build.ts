@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { queueName } from '../../protocol/build-summary.ts';
+import { deploysOf, queueName } from '../../protocol/build-summary.ts';
 import { exitCodes } from '../../protocol/errors.ts';
 import type { Build } from '../../protocol/schemas/build.ts';
 import { CliError } from './cli-error.ts';
@@ -43,18 +43,34 @@ export async function followBuild(session: Session, started: Build): Promise<Bui
   throw failure(build, `did not succeed: ${build.detail ?? build.state}`);
 }
 
-/** Watches the rollout of a finished build's image, until it ends or waits for a user. @throws CliError if it fails */
+/** Watches each rollout of a finished build's image, until it ends or waits for a user. @throws CliError if one fails */
 export async function followDeploy(session: Session, built: Build): Promise<Build> {
-  let build = await waitUntil(session, built, ({ deploy }) => deploy?.state !== 'pending');
-  if (build.deploy?.operationId !== undefined) {
-    const isSilent = session.options.json || session.options.quiet;
-    const { state } = await watchOperation(session, build.deploy.operationId, { untilHeld: 'now', isSilent });
-    if (state === 'succeeded') build = await waitUntil(session, build, ({ deploy }) => deploy?.state !== 'deploying');
+  const failures: CliError[] = [];
+  for (const { app } of deploysOf(built)) {
+    await followApp(session, built, app).catch((error: unknown) => {
+      if (!(error instanceof CliError) || session.signal.aborted) throw error;
+      failures.push(error);
+    });
   }
-  const { deploy } = build;
-  if (deploy?.state === 'failed') throw failure(build, `was not deployed: ${deploy.detail}`);
-  if (deploy?.state === 'skipped') session.info(printableLine(`not deployed: ${deploy.detail}`));
-  return build;
+  const last = failures.pop();
+  for (const { message } of failures) session.info(printableLine(message));
+  if (last !== undefined) throw last;
+  return reload(session, built);
+}
+
+async function followApp(session: Session, built: Build, app: string): Promise<void> {
+  const deployIn = (build: Build) => deploysOf(build).find((each) => each.app === app);
+  const after = async (state: string) =>
+    deployIn(await waitUntil(session, built, (build) => deployIn(build)?.state !== state));
+  let deploy = await after('pending');
+  if (deploy?.operationId !== undefined) {
+    const isSilent = session.options.json || session.options.quiet;
+    const { state } = await watchOperation(session, deploy.operationId, { untilHeld: 'now', isSilent });
+    if (state === 'succeeded') deploy = await after('deploying');
+  }
+  if (deploy?.state === 'failed') throw failure(built, `was not deployed to ${app}: ${deploy.detail}`);
+  if (deploy?.detail !== undefined)
+    session.info(printableLine(`${deploy.state === 'skipped' ? 'not deployed to ' : ''}${app}: ${deploy.detail}`));
 }
 
 async function waitUntil(session: Session, known: Build, isDone: (build: Build) => boolean): Promise<Build> {

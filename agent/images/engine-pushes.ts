@@ -60,4 +60,24 @@ export class EnginePushes {
       return (await this.#registry.putManifest(manifest, await authorize())).digest;
     });
   }
+
+  /** Adds a tag to an image of the repository. Returns false if the image has been deleted. @throws ShoalError like `push` */
+  async addTag(
+    { actor, repository, tag }: Omit<EnginePush, 'annotations'>,
+    digest: Digest,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    return this.#gate.withToken(actor, async (token) => {
+      const caller = await this.#registry.authorize(
+        { token, address: '127.0.0.1', isMirrored: false },
+        'image.push',
+        repository,
+      );
+      const found = await this.#registry.resolve(repository, digest, signal);
+      if (found === undefined) return false;
+      const bytes = await this.#registry.manifest(repository, digest, signal);
+      await this.#registry.putManifest({ repository, tag, digest, mediaType: found.mediaType, bytes }, caller);
+      return true;
+    });
+  }
 }

@@ -49,4 +49,17 @@ export const buildSource = {
     'Service "{service}": builds from git do not support {field}. Remove it, or push the image yourself and set "image".',
   'build-source.invalid-setting':
     'Service "{service}": {field} is too long, or contains a name that is not valid. Correct it in the Compose file.',
+  'build-source.lfs-failed': 'Cannot fetch the Git LFS file "{path}". {reason}',
+  'build-source.lfs-missing': 'The server does not offer its content. Upload it with "git lfs push".',
+  'build-source.lfs-corrupt': 'Its size or hash differs from that in the commit. Upload it again.',
+  'build-source.lfs-status':
+    '{host} responded with status {status}. Check that Git LFS is enabled there, and that the login can read the file. A server in .lfsconfig gets no login.',
+  'build-source.lfs-invalid':
+    "The response is not valid, has too many redirects, or leads from HTTPS to HTTP. Check the server's LFS settings and its public URL.",
+  'build-source.lfs-connection':
+    'The download failed ({code}). Check that the hosts can reach the LFS server and its storage.',
+  'build-source.lfs-config':
+    'The URL in .lfsconfig is not supported. Use an HTTP(S) URL without a login, or remove it.',
+  'build-source.lfs-pointer':
+    'The Git LFS pointer "{path}" is damaged or needs an extension. Commit the file again, or exclude it with .dockerignore.',
 } as const;

@@ -18,7 +18,7 @@ export const triggers = {
   'triggers.no-deployment':
     'App "{app}" has no deployment to update. Deploy it once with the image {image}. If it runs in several clusters, set deploy.cluster in the definition.',
   'triggers.older-commit':
-    'A newer build (commit {commit}) has been deployed. To go back, roll the app back or deploy this image by hand.',
+    'A newer build (commit {commit}) takes precedence. To go back, roll the app back or deploy this image by hand.',
   'triggers.stack-keeps-image':
     'Service "{name}" keeps the image {image} from its build definition. To replace it, change the image in the file.',
   'triggers.stack-replaces-image':
@@ -28,4 +28,7 @@ export const triggers = {
   'triggers.event-delivered': 'Received a webhook for {definition}',
   'triggers.event-failed': 'Could not start a build of {definition}: {reason}',
   'triggers.event-deploy-failed': 'Could not deploy build {number} of {definition}: {reason}',
+  'triggers.same-image': 'The app already has this image, so nothing was restarted.',
+  'triggers.app-deleted':
+    'The app was deleted. Remove it from the definition, or create it again with: shoal build run {definition}',
 } as const;

@@ -166,11 +166,21 @@ export const BuildDefinitionSpec = requestBody('BuildDefinitionSpec', {
     Type.Object(
       {
         app: AppName,
+        additionalApps: Type.Optional(
+          Type.Array(AppName, {
+            maxItems: 15,
+            description: 'They get the same image, each in its own rollout.',
+            ...requiresFeature(STACK_SOURCES),
+          }),
+        ),
         cluster: Type.Optional(Type.String({ ...Name, description: 'Required if the app runs in several clusters.' })),
         canary: Type.Optional(Canary),
         traffic: Type.Optional(CanaryTraffic),
       },
-      { ...strict, description: 'The app or stack service of the group that gets each image.' },
+      {
+        ...strict,
+        description: 'The app or stack service of the group that gets each image. A missing app is created.',
+      },
     ),
   ),
 });

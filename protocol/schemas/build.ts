@@ -70,6 +70,15 @@ export const BuildResult = Type.Object({
     maxItems: 64,
     description: 'The images that the recipe names, and the digests that were used.',
   }),
+  reusedFrom: Type.Optional(
+    Type.Object(
+      { number: Type.Integer({ minimum: 1 }), commit: GitCommit },
+      {
+        description: 'No input has changed, so the image is that of this earlier build.',
+        ...requiresFeature(STACK_SOURCES),
+      },
+    ),
+  ),
   inputHash: Type.Optional(
     Type.String({
       pattern: '^[0-9a-f]{64}$',
@@ -123,6 +132,13 @@ export const Build = Type.Object(
     ),
     result: Type.Optional(BuildResult),
     deploy: Type.Optional(BuildDeploy),
+    additionalDeploys: Type.Optional(
+      Type.Array(BuildDeploy, {
+        maxItems: 15,
+        description: 'The rollouts of `additionalApps`.',
+        ...requiresFeature(STACK_SOURCES),
+      }),
+    ),
     createdAt: Timestamp,
     createdBy: Type.String({ maxLength: 128 }),
     finishedAt: Type.Optional(Timestamp),
@@ -133,6 +149,7 @@ export type Build = Type.Static<typeof Build>;
 
 export const StartBuildRequest = requestBody('StartBuildRequest', {
   ref: Type.Optional(gitRefName("A branch or tag. Default: the definition's branch, or the last ref that matches.")),
+  noCache,
 });
 
 /** A part of a build's log. To follow the log, request `next` until `isComplete` is true. */
@@ -149,7 +166,14 @@ export type BuildLog = Type.Static<typeof BuildLog>;
 const onBuild = { group: Name, definition: Type.Optional(Name), id: BuildIdSchema };
 
 export const buildCommands = [
-  command('build.start', { group: Name, definition: Name, trigger: BuildTrigger, ref: GitRef, commit: GitCommit }),
+  command('build.start', {
+    group: Name,
+    definition: Name,
+    trigger: BuildTrigger,
+    ref: GitRef,
+    commit: GitCommit,
+    noCache,
+  }),
   command('build.upload', { group: Name, ...uploadFields, ...buildSettingFields, tag: Type.Optional(TagName) }),
   Object.assign(
     command('build.commit', {

@@ -1,11 +1,12 @@
 import { execFileSync, spawn } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { buffer } from 'node:stream/consumers';
+import { buffer, json } from 'node:stream/consumers';
 
 const ENV = {
   PATH: process.env.PATH,
@@ -23,6 +24,8 @@ export class ForgeRepository {
   readonly directory: string;
   /** If set, requests need it as their password. */
   token: string | undefined;
+  /** The content of Git LFS objects, by id. */
+  readonly lfsObjects = new Map<string, string>();
 
   constructor(directory: string) {
     this.directory = directory;
@@ -49,6 +52,13 @@ export class ForgeRepository {
       [header, parent && `from ${parent}\n`, ...changes].join(''),
     );
     return tipOf(branch);
+  }
+
+  /** Stores a Git LFS object, and returns the pointer to commit. */
+  lfs(content: string): string {
+    const oid = hash('sha256', content);
+    this.lfsObjects.set(oid, content);
+    return `version https://git-lfs.github.com/spec/v1\noid sha256:${oid}\nsize ${Buffer.byteLength(content)}\n`;
   }
 
   /** Creates an annotated tag. */
@@ -93,9 +103,10 @@ export class Forge {
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { headers, method, url = '' } = request;
     const [path = '', query] = url.split('?');
-    const token = this.#repositories.get(path.slice(1, path.indexOf('.git')))?.token;
+    const { token, lfsObjects } = this.#repositories.get(path.slice(1, path.indexOf('.git'))) ?? {};
     if (token !== undefined && !atob(headers.authorization?.slice('Basic '.length) ?? '').endsWith(`:${token}`))
       return void response.writeHead(401, { 'www-authenticate': 'Basic realm="forge"' }).end();
+    if (lfsObjects && path.includes('/info/lfs/')) return void response.end(await lfsResponse(request, lfsObjects));
     const backend = spawn('git', ['http-backend'], {
       stdio: ['pipe', 'pipe', 'ignore'],
       env: {
@@ -123,4 +134,15 @@ export class Forge {
     );
     response.writeHead(Number.parseInt(Status, 10), fields).end(output.subarray(end + 4));
   }
+}
+
+async function lfsResponse(request: IncomingMessage, stored: ReadonlyMap<string, string>): Promise<string | undefined> {
+  const { url = '', method, headers } = request;
+  if (method === 'GET') return stored.get(url.slice(-64));
+  const { objects } = (await json(request)) as { objects: { oid: string }[] };
+  const outcome = (oid: string) =>
+    stored.has(oid)
+      ? { actions: { download: { href: `http://${headers.host}${url.replace(/batch$/, oid)}` } } }
+      : { error: { code: 404, message: 'Not Found' } };
+  return JSON.stringify({ objects: objects.map((object) => ({ ...object, ...outcome(object.oid) })) });
 }

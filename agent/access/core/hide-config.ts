@@ -5,6 +5,11 @@ const HIDDEN_DIGEST = '0'.repeat(64);
 /** Matches the `path` of a `VersionChange` that is about one environment variable. */
 const VARIABLE_POINTER = /\/env\/[^/]+$/;
 
+/** An inline Dockerfile can contain the values of a stack's variables. */
+const HIDDEN_TEXTS = ['specHash', 'dockerfileInline'];
+
+const isDigest = (key: string, parent: object) => key === 'inputHash' || (key === 'sha256' && 'sizeBytes' in parent);
+
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;
 
@@ -29,7 +34,7 @@ export function hideConfig(body: unknown, mayRead: (group: string) => boolean, i
     if (value === undefined) return undefined;
     if ((key === 'env' || key === 'requestHeaders' || (key === 'args' && !Array.isArray(value))) && isObject(value))
       return mapValues(value, () => HIDDEN);
-    if (key === 'specHash' || (isVariableChange && (key === 'from' || key === 'to'))) return HIDDEN;
-    return key === 'sha256' && 'sizeBytes' in body ? HIDDEN_DIGEST : hideConfig(value, mayRead, false);
+    if (HIDDEN_TEXTS.includes(key) || (isVariableChange && (key === 'from' || key === 'to'))) return HIDDEN;
+    return isDigest(key, body) ? HIDDEN_DIGEST : hideConfig(value, mayRead, false);
   });
 }

@@ -1,5 +1,6 @@
+import { deploysOf } from '../../../protocol/build-summary.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
-import type { Build, BuildResult, BuildState } from '../../../protocol/schemas/build.ts';
+import type { Build, BuildDeploy, BuildResult, BuildState } from '../../../protocol/schemas/build.ts';
 import { timestamp } from '../../catalog/core/verdict.ts';
 
 export const DETAIL_LENGTH_MAX = 2_048;
@@ -20,12 +21,22 @@ export function withState(build: Build, state: BuildState, nowMs: number, reason
   return isActive(next) ? next : { ...next, finishedAt: timestamp({ nowMs }) };
 }
 
-/** Marks a build as succeeded. If `app` is given, the image is then deployed to it. */
-export const withResult = (build: Build, result: BuildResult, app: string | undefined, nowMs: number): Build => ({
-  ...withState(build, 'succeeded', nowMs),
-  result,
-  ...(app && { deploy: { app, state: 'pending' } }),
+export const isDeploying = (build: Build): boolean =>
+  deploysOf(build).some(({ state }) => state === 'pending' || state === 'deploying');
+
+/** Reverses `deploysOf`. */
+export const withDeploys = (build: Build, [deploy, ...additionalDeploys]: readonly BuildDeploy[]): Build => ({
+  ...build,
+  ...(deploy && { deploy }),
+  ...(additionalDeploys.length > 0 && { additionalDeploys }),
 });
+
+/** Marks a build as succeeded. The image is then deployed to `apps`. */
+export const withResult = (build: Build, result: BuildResult, apps: readonly string[], nowMs: number): Build =>
+  withDeploys(
+    { ...withState(build, 'succeeded', nowMs), result },
+    apps.map((app) => ({ app, state: 'pending' })),
+  );
 
 /** Queues a build again after its host was lost. Attempts are limited, because the build itself may be the cause. */
 export function afterInterruption(build: Build, nowMs: number): Build {

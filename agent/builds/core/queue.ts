@@ -1,3 +1,4 @@
+import { deploysOf } from '../../../protocol/build-summary.ts';
 import { newId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Build } from '../../../protocol/schemas/build.ts';
@@ -16,7 +17,7 @@ import {
 } from '../../catalog/core/verdict.ts';
 import { shareOf } from '../../lib/core/share.ts';
 import { buildRecords, definitionRecords, type QueueId, queuePrefix } from '../records.ts';
-import { isActive, withState } from './progress.ts';
+import { isActive, isDeploying, withState } from './progress.ts';
 import { type BuildSettings, ownedNow, refuseLogin, refuseSettings } from './rights.ts';
 
 /** Limits of one queue. */
@@ -66,8 +67,8 @@ export function dueBuilds(queue: readonly Build[]): Build[] {
 function expiredBuilds(queue: readonly Build[]): Build[] {
   const needed = [
     queue.findLast(({ state }) => state === 'succeeded'),
-    queue.findLast(({ deploy }) => deploy?.state === 'succeeded'),
-    ...queue.filter(({ deploy }) => deploy?.state === 'pending' || deploy?.state === 'deploying'),
+    queue.findLast((build) => deploysOf(build).some(({ state }) => state === 'succeeded')),
+    ...queue.filter(isDeploying),
   ];
   return queue.slice(0, -queueLimits.kept).filter((build) => !isActive(build) && !needed.includes(build));
 }
@@ -110,6 +111,7 @@ function enqueue(origin: Origin, settings: BuildSettings, view: CatalogView, con
     ...origin,
     id: newId('build', nowMs, context.rng),
     number: Math.max(0, ...queue.map(({ number }) => number)) + 1,
+    ...(superseded.some(({ noCache }) => noCache) && { noCache: true }),
     recipe: settings.recipe,
     repository: settings.repository,
     limits: { ...defaultLimits, ...settings.limits },
@@ -143,7 +145,7 @@ export function startBuild(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const { group, definition, trigger, ref, commit } = command;
+  const { group, definition, trigger, ref, commit, noCache } = command;
   const found = view.get(definitionRecords.key(group, definition));
   if (found === undefined) return refuse('not-found', definitionNotFound(command));
   const existing = coveringBuild(command, view);
@@ -151,7 +153,12 @@ export function startBuild(
   const { spec, revision, team } = found;
   const { branch: _branch, tag: _tag, ...remote } = spec.git;
   const source = { type: 'git', ...remote, ref, commit } as const;
-  return enqueue({ group, ...(team && { team }), definition, revision, trigger, source }, spec, view, context);
+  return enqueue(
+    { group, ...(team && { team }), definition, revision, trigger, source, ...(noCache && { noCache }) },
+    spec,
+    view,
+    context,
+  );
 }
 
 /** Queues a build of an uploaded directory. */

@@ -115,7 +115,7 @@ export const definitionRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'startBuild',
         description:
-          'Queues a build of the current commit of a branch or tag. It supersedes a queued build of the same ref.',
+          'Queues a build of the current commit of a branch or tag. It supersedes a queued build of the same ref. If no input has changed, the build keeps the last image.',
         tags,
         params,
         body: ref(StartBuildRequest),
@@ -127,7 +127,13 @@ export const definitionRoutes: Routes<BuildsPlatform> = (app, { platform }) => {
       if (definition === undefined) throw new ShoalError('not-found', definitionNotFound(request.params));
       const signal = AbortSignal.any([request.signal, deadlineAfter(limits.apiCommandMs)]);
       const head = await platform.builds.resolveRef(definition, request.body.ref, signal);
-      const command = { kind: 'build.start', ...request.params, ...head, trigger: 'manual' } as const;
+      const command = {
+        kind: 'build.start',
+        ...request.params,
+        ...head,
+        trigger: 'manual',
+        ...(request.body.noCache && { noCache: true }),
+      } as const;
       const { body } = await run(platform, request, reply, command);
       return reply.code(201).send(body as Build);
     },

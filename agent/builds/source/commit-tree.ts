@@ -1,13 +1,14 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { TreeEntry } from '../../../protocol/build-context/file-tree.ts';
+import { type ContextEntries, packContext } from '../../../protocol/build-context/pack-context.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { ByteReader } from '../../lib/byte-reader.ts';
 import type { GitWorkspace } from './git-workspace.ts';
 import { IndexedTree } from './indexed-tree.ts';
+import { LfsStore } from './lfs/lfs-store.ts';
+import { FILES, type Origin } from './origin.ts';
 
-/** The repository that holds the files of a commit and of its submodules. */
-export const FILES = 'files';
 const CHUNK_BYTES = 64 * 1_024;
 const LISTED_ENTRY = /(\d+) \w+ (\w+) +(\S+)\t([^\0]*)\0/g;
 const MODES = { submodule: '160000', symlink: '120000', executable: '100755' };
@@ -21,6 +22,7 @@ interface BlobReader {
 export class CommitTree extends IndexedTree {
   readonly #workspace: GitWorkspace;
   readonly #idleReaders: BlobReader[] = [];
+  readonly #lfsStores: LfsStore[] = [];
 
   constructor(workspace: GitWorkspace, modifiedAt: Date) {
     super(modifiedAt);
@@ -28,15 +30,29 @@ export class CommitTree extends IndexedTree {
   }
 
   /** Adds the files of a fetched commit below `prefix`, and returns the commits of its submodules by path. */
-  async addCommit(commit: string, prefix: string): Promise<Map<string, string>> {
+  async addCommit(origin: Origin, commit: string, prefix: string): Promise<Map<string, string>> {
     const listing = await this.#workspace.run(FILES, ['ls-tree', '-r', '-l', '-z', commit]);
     const submodules = new Map<string, string>();
+    const entries = new Map<string, TreeEntry>();
     for (const [, mode, id = '', size, path = ''] of listing.matchAll(LISTED_ENTRY)) {
       await this.#yield();
       if (mode === MODES.submodule) submodules.set(path, id);
-      this.add(prefix + path, mode === MODES.submodule ? this.directory : this.#blob(id, mode, Number(size) || 0));
+      const entry = mode === MODES.submodule ? this.directory : this.#blob(id, mode, Number(size) || 0);
+      this.add(prefix + path, entry);
+      entries.set(path, entry);
+    }
+    if (entries.keys().some((path) => `/${path}`.endsWith('/.gitattributes'))) {
+      const store = new LfsStore(origin, commit);
+      this.#lfsStores.push(store);
+      for await (const [path, entry] of store.findFiles(entries, prefix)) this.replace(path, entry);
     }
     return submodules;
+  }
+
+  /** Implements `Checkout.archive`. */
+  async *archive(entries: ContextEntries): AsyncGenerator<Uint8Array> {
+    for (const store of this.#lfsStores) await store.prefetch(entries.values());
+    yield* packContext(entries);
   }
 
   override async stat(path: string): Promise<TreeEntry | undefined> {

@@ -1,11 +1,10 @@
-import { packContext } from '../../../protocol/build-context/pack-context.ts';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { formatGitUrl, type GitUrl, resolveSubmoduleUrl } from '../core/git-url.ts';
-import { CommitTree, FILES } from './commit-tree.ts';
-import type { Checkout, CommitRequest, GitLogin } from './git.ts';
-import type { GitConnection } from './git-connection.ts';
+import { formatGitUrl, resolveSubmoduleUrl } from '../core/git-url.ts';
+import { CommitTree } from './commit-tree.ts';
+import type { Checkout, CommitRequest } from './git.ts';
 import type { GitWorkspace } from './git-workspace.ts';
+import { FILES, type Origin } from './origin.ts';
 
 /** The repository that holds commits and tags, without files. */
 export const HISTORY = 'history';
@@ -16,23 +15,13 @@ const LATEST_SECONDS = 4_102_444_799;
 const TAGS = '+refs/tags/*:refs/tags/*';
 const BRANCHES = '+refs/heads/*:refs/heads/*';
 
-/** A repository, and the workspace to fetch it into. */
-export interface Origin {
-  readonly workspace: GitWorkspace;
-  readonly url: GitUrl;
-  readonly login: GitLogin | undefined;
-  readonly connection: GitConnection;
-  /** Connects to another repository, from the same workspace. */
-  open(url: GitUrl, login: GitLogin | undefined): Promise<Origin>;
-}
-
 /** Fetches a commit, and finds its nearest tag. The result owns the workspace. */
 export async function checkOut(origin: Origin, request: CommitRequest): Promise<Checkout> {
   const [nearestTag, commit] = await Promise.all([findNearestTag(origin, request), fetchCommit(origin, request)]);
   return {
     ...commit,
     nearestTag,
-    archive: packContext,
+    archive: (entries) => commit.tree.archive(entries),
     [Symbol.asyncDispose]: () => origin.workspace[Symbol.asyncDispose](),
   };
 }
@@ -53,7 +42,7 @@ export async function fetchCommit(origin: Origin, request: CommitRequest) {
   const committedAt = new Date(Math.min(Number(seconds) || 0, LATEST_SECONDS) * 1_000);
   const tree = new CommitTree(workspace, committedAt);
   if (request.submodules) await addWithSubmodules(tree, origin, commit);
-  else await tree.addCommit(commit, '');
+  else await tree.addCommit(origin, commit, '');
   return {
     commit,
     subject: subject
@@ -106,7 +95,7 @@ async function findNearestTag(origin: Origin, { ref, commit }: CommitRequest): P
 async function addWithSubmodules(tree: CommitTree, root: Origin, rootCommit: string): Promise<void> {
   const queue = [{ origin: root, commit: rootCommit, prefix: '' }];
   for (const { origin: parent, commit: parentCommit, prefix } of queue) {
-    const commits = await tree.addCommit(parentCommit, prefix);
+    const commits = await tree.addCommit(parent, parentCommit, prefix);
     if (commits.size === 0) continue;
     const urls = await readSubmoduleUrls(root.workspace, parentCommit);
     for (const [name, commit] of commits) {

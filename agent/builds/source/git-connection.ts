@@ -26,6 +26,10 @@ export interface ConnectionOptions extends Pick<UserDestination, 'allowList'> {
   readonly directory: string;
 }
 
+/** Encodes a token for HTTP. Bitbucket requires the default user name. GitHub, GitLab and Gitea accept any. */
+export const basicCredentials = ({ username = 'x-token-auth', token }: GitLogin & { type: 'token' }): string =>
+  Buffer.from(`${username}:${token.trim()}`).toString('base64');
+
 const bracketed = (address: string) => (isIPv6(address) ? `[${address}]` : address);
 
 /** Checks a forge's addresses and pins git to them, so that a second DNS response has no effect. @throws ShoalError */
@@ -53,8 +57,7 @@ export async function connect(
     config.push(['http.curloptResolve', `${host}:${port}:${addresses.map(bracketed).join()}`]);
   const secrets: string[] = [];
   if (login?.type === 'token') {
-    // Bitbucket requires this user name. GitHub, GitLab and Gitea accept any.
-    const basic = Buffer.from(`${login.username ?? 'x-token-auth'}:${login.token.trim()}`).toString('base64');
+    const basic = basicCredentials(login);
     config.push(['http.extraHeader', `Authorization: Basic ${basic}`]);
     secrets.push(basic, login.token.trim());
   }

@@ -6,10 +6,11 @@ import { resolveDestination } from '../../access/destination.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import { Limiter } from '../../lib/limiter.ts';
 import { parseGitUrl } from '../core/git-url.ts';
-import { checkOut, fetchCommit, fetchHistory, HISTORY, type Origin } from './fetch-commit.ts';
+import { checkOut, fetchCommit, fetchHistory, HISTORY } from './fetch-commit.ts';
 import type { Checkout, CheckoutRequest, Commit, CommitRequest, Git, GitRef, GitRemote } from './git.ts';
 import { type ConnectionOptions, connect } from './git-connection.ts';
 import { GitWorkspace } from './git-workspace.ts';
+import type { Origin } from './origin.ts';
 
 const LIST_TIMEOUT_MS = 30_000;
 const HISTORY_TIMEOUT_MS = 120_000;
@@ -147,6 +148,7 @@ export class GitProgram implements Git {
       url,
       login,
       open,
+      options,
       connection: await connect(url, login, options),
     });
     return open(parseGitUrl(remote.url), remote.login);

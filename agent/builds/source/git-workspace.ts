@@ -26,6 +26,8 @@ const CONFIG = Object.entries({
   'fetch.unpackLimit': '1',
   'maintenance.auto': 'false',
   'pack.threads': '1',
+  // Paths go into an index, but never onto a file system.
+  'core.protectNTFS': 'false',
   'core.fsync': 'none',
   'core.bigFileThreshold': '8m',
   'core.deltaBaseCacheLimit': '32m',
@@ -62,11 +64,11 @@ export class GitWorkspace implements AsyncDisposable {
   }
 
   /** Starts git without the host's configuration. Without a connection, it has no network access. `failure` resolves when it has ended. */
-  start(repository: string, args: readonly string[], connection?: GitConnection) {
+  start(repository: string, args: readonly string[], connection?: GitConnection, program = 'git') {
     this.signal.throwIfAborted();
     const child = spawn(
       'prlimit',
-      [`--data=${MEMORY_BYTES_MAX}`, `--fsize=${this.#maxBytes}`, '--core=0', '--', 'git', ...args],
+      [`--data=${MEMORY_BYTES_MAX}`, `--fsize=${this.#maxBytes}`, '--core=0', '--', program, ...args],
       {
         cwd: this.directory,
         env: this.#environment(repository, connection),
@@ -108,11 +110,16 @@ export class GitWorkspace implements AsyncDisposable {
   }
 
   /** Runs git and returns its output. @throws ShoalError, or the signal's reason */
-  async run(repository: string, args: readonly string[], connection?: GitConnection): Promise<string> {
-    const { stdin, stdout, failure } = this.start(repository, args, connection);
+  async run(
+    repository: string,
+    args: readonly string[],
+    connection?: GitConnection,
+    { program = 'git', input = '' } = {},
+  ): Promise<string> {
+    const { stdin, stdout, failure } = this.start(repository, args, connection, program);
     const chunks: Buffer[] = [];
     let sizeBytes = 0;
-    stdin.end();
+    stdin.end(input);
     stdout.on('data', (chunk: Buffer) => {
       sizeBytes += chunk.length;
       if (sizeBytes <= OUTPUT_BYTES_MAX) chunks.push(chunk);
@@ -155,12 +162,17 @@ export class GitWorkspace implements AsyncDisposable {
     const fetching = this.run(repository, args, connection).then(() => true);
     for (let isDone = false; !isDone; ) {
       isDone = await Promise.race([fetching, sleep(DISK_CHECK_MS, false)]);
-      const { sizeBytes } = await measureDirectory(this.directory, this.signal).finally(() =>
-        this.signal.throwIfAborted(),
-      );
-      if (sizeBytes > this.#maxBytes) this.#abort.abort(this.#tooLarge());
-      this.signal.throwIfAborted();
+      await this.checkRoom(0);
     }
+  }
+
+  /** Ends the workspace if it cannot grow by this much. @throws ShoalError too-large */
+  async checkRoom(addedBytes: number): Promise<void> {
+    const { sizeBytes } = await measureDirectory(this.directory, this.signal).finally(() =>
+      this.signal.throwIfAborted(),
+    );
+    if (sizeBytes + addedBytes > this.#maxBytes) this.#abort.abort(this.#tooLarge());
+    this.signal.throwIfAborted();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

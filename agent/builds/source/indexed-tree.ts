@@ -39,6 +39,11 @@ export class IndexedTree implements FileTree {
     if (entry.type === 'directory') this.#names.set(path, []);
   }
 
+  /** Replaces a file that has been added. */
+  replace(path: string, entry: TreeEntry): void {
+    this.#entries.set(path, entry);
+  }
+
   async list(directory: string): Promise<readonly string[]> {
     return this.#names.get(directory) ?? [];
   }

@@ -11,6 +11,7 @@ import type { Controller, Result } from '../../lib/controllers/controller.ts';
 import { backoffMs } from '../../lib/core/backoff.ts';
 import { SharedPool } from '../../lib/shared-pool.ts';
 import { stackRecords } from '../../stacks/records.ts';
+import { isDeploying } from '../core/progress.ts';
 import { buildRecords, definitionRecords, queueIn, queueKey } from '../records.ts';
 import { rebuildCandidate } from './core/build-history.ts';
 import { isPending } from './core/deliveries.ts';
@@ -59,7 +60,7 @@ export class TriggerController {
     const { catalog, controllers } = deps;
     const kinds = [definitionRecords, triggerRecords, webhookRecords];
     const deploying = new RecordIndex(catalog, buildRecords.prefix(), (build) =>
-      build.deploy?.state === 'pending' || build.deploy?.state === 'deploying' ? [queueKey(build)] : [],
+      isDeploying(build) ? [queueKey(build)] : [],
     );
     this.#controller = controllers.define({
       name: 'build-triggers',

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { deployKeyOf, refName, refPatterns } from '../../../protocol/build-summary.ts';
+import { deployedApps, deployKeyOf, refName, refPatterns } from '../../../protocol/build-summary.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { BuildDefinition } from '../../../protocol/schemas/build-definition.ts';
 import { CliError } from '../cli-error.ts';
@@ -90,7 +90,7 @@ const list: Handler<object> = async (session, _flags, [group]) => {
       { title: 'GIT', cell: ({ spec }) => spec.git.url },
       { title: 'REFS', cell: ({ spec }) => refPatterns(spec) },
       { title: 'REPOSITORY', cell: ({ spec }) => spec.repository },
-      { title: 'DEPLOYS TO', cell: ({ spec }) => spec.deploy?.app },
+      { title: 'DEPLOYS TO', cell: ({ spec }) => deployedApps(spec.deploy).join(', ') },
       { title: 'LAST BUILD', cell: (each) => latest(each)?.state, isState: true },
       { title: 'AGE', cell: (each) => formatAge(latest(each)?.createdAt, Date.now()), isNumber: true },
     ],

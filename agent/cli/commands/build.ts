@@ -37,7 +37,8 @@ function addBuild(program: Command, handle: Handle): void {
   handle(
     detachable(build.command('run').description('Start a build, and follow its log and its deploy'))
       .argument('<group/definition>')
-      .option('--ref <name>', "Branch or tag to build (default: the definition's)"),
+      .option('--ref <name>', "Branch or tag to build (default: the definition's)")
+      .option('--no-cache', 'Run every step again, even if no input has changed'),
     run,
   );
   handle(
@@ -55,12 +56,19 @@ function addBuild(program: Command, handle: Handle): void {
   handle(detachable(ofBuild('rerun', 'Build the same commit or upload again')), rerun);
 }
 
-const run: Handler<DetachFlag & { readonly ref?: string }> = async (session, flags, [name = '']) => {
+const run: Handler<DetachFlag & { readonly ref?: string; readonly cache: boolean }> = async (
+  session,
+  flags,
+  [name = ''],
+) => {
   const params = parseDefinition(name);
   await reportStarted(
     session,
     flags,
-    await (await session.api()).call('startBuild', { params, body: { ref: flags.ref } }),
+    await (await session.api()).call('startBuild', {
+      params,
+      body: { ref: flags.ref, ...(!flags.cache && { noCache: true }) },
+    }),
   );
 };
 

@@ -53,7 +53,12 @@ export function withDefinitionFlags(command: Command): Command {
     .option('--auth-user <name>', 'User name to send with the token')
     .option('--context-dir <path>', "Directory to build (default: the repository's root)")
     .option('--repository <name>', 'Image repository to push to (default: GROUP/NAME)')
-    .option('--deploy <app>', 'App or stack service of the group that gets each new image')
+    .addOption(
+      repeatable(
+        '--deploy <app>',
+        'App or stack service of the group that gets each new image; a missing app is created',
+      ),
+    )
     .option('--deploy-cluster <name>', 'Cluster to deploy to, if the app runs in several')
     .option('--canary <count>', "Update this many replicas first, then wait for 'shoal rollout continue'")
     .option('--canary-weight <percent>', 'Percentage of traffic for the new version while the rollout waits')
@@ -73,7 +78,7 @@ export function applyFlags(name: string, flags: DefinitionFlags, before?: BuildD
     ...flags,
     ...recipeSettings(flags, current),
   };
-  if (settings.deploy === '' && (flags.deployCluster || flags.canary || flags.canaryWeight))
+  if (!settings.deploy.some(Boolean) && (flags.deployCluster || flags.canary || flags.canaryWeight))
     throw usageError('--deploy-cluster, --canary and --canary-weight need --deploy');
   if (settings.git === '') throw usageError('--git is required');
   checkSettings(settings);

@@ -1,5 +1,13 @@
 import { settingsOf } from '../../../protocol/build-settings.ts';
-import { buildDurationMs, commitOf, deployKeyOf, queueName, refName } from '../../../protocol/build-summary.ts';
+import {
+  buildDurationMs,
+  commitOf,
+  deployKeyOf,
+  deployStateOf,
+  deploysOf,
+  queueName,
+  refName,
+} from '../../../protocol/build-summary.ts';
 import type { Build } from '../../../protocol/schemas/build.ts';
 import type { BuildDefinition } from '../../../protocol/schemas/build-definition.ts';
 import { formatAge, formatDuration } from './format.ts';
@@ -21,14 +29,14 @@ export const buildColumns = (nowMs: number): readonly Column<Build>[] => [
   { title: 'COMMIT', cell: (build) => commitOf(build)?.slice(0, 7) },
   { title: 'TRIGGER', cell: ({ trigger }) => trigger },
   { title: 'IMAGE', cell: imageOf },
-  { title: 'DEPLOY', cell: ({ deploy }) => deploy?.state, isState: true },
+  { title: 'DEPLOY', cell: deployStateOf, isState: true },
   { title: 'DURATION', cell: (build) => durationOf(build, nowMs), isNumber: true },
   { title: 'AGE', cell: ({ createdAt }) => formatAge(createdAt, nowMs), isNumber: true },
 ];
 
 /** Formats the details of one build. */
 export function buildLines(build: Build, nowMs: number, paint: Paint): string[] {
-  const { source, result, deploy } = build;
+  const { source, result } = build;
   const fields = {
     build: `${queueName(build)} #${build.number} (${build.id})`,
     state: build.state,
@@ -38,14 +46,18 @@ export function buildLines(build: Build, nowMs: number, paint: Paint): string[] 
     message: result?.subject,
     image: imageOf(build),
     digest: result?.digest,
+    'unchanged since':
+      result?.reusedFrom && `#${result.reusedFrom.number} (commit ${result.reusedFrom.commit.slice(0, 7)})`,
     'base images': result?.baseImages.map(({ image }) => image).join(', '),
-    deploy: deploy && [deploy.app, deploy.state, deploy.detail ?? []].flat().join(': '),
-    operation: deploy?.operationId,
     host: build.attempts.map(({ hostName }) => hostName).join(', then '),
     duration: durationOf(build, nowMs),
     created: `${build.createdAt} by ${build.createdBy} (${build.trigger})`,
   };
-  return fieldLines(Object.entries(fields), paint);
+  const deploys = deploysOf(build).flatMap(({ app, state, detail = [], operationId }) => [
+    ['deploy', [app, state, detail].flat().join(': ')] as const,
+    ['operation', operationId] as const,
+  ]);
+  return fieldLines([...Object.entries(fields), ...deploys], paint);
 }
 
 /** Formats a definition, with the settings that differ from the defaults. */

@@ -1,5 +1,5 @@
 import type { ApiQuery } from '../../../protocol/api-client.ts';
-import { buildDurationMs, commitOf, queueName, refName } from '../../../protocol/build-summary.ts';
+import { buildDurationMs, commitOf, deployStateOf, queueName, refName } from '../../../protocol/build-summary.ts';
 import type { Build } from '../../../protocol/schemas/build.ts';
 import { formatElapsed } from '../../format/time.ts';
 import type { Tone } from '../../format/tone.ts';
@@ -68,7 +68,13 @@ export function BuildTable({ builds, hasNames }: { readonly builds: readonly Bui
     { label: t('column.state'), cell: ({ state }) => <BuildStatus state={state} /> },
     { label: buildText('source'), cell: (build) => <BuildCommit build={build} /> },
     { label: buildText('trigger'), cell: ({ trigger }) => buildText(`trigger.${trigger}`) },
-    { label: buildText('rollout'), cell: ({ deploy }) => (deploy ? <BuildStatus state={deploy.state} /> : '–') },
+    {
+      label: buildText('rollout'),
+      cell: (build) => {
+        const state = deployStateOf(build);
+        return state ? <BuildStatus state={state} /> : '–';
+      },
+    },
     { label: buildText('duration'), isNumber: true, cell: (build) => <BuildDuration build={build} /> },
     { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
   ];

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { queueName } from '../../../protocol/build-summary.ts';
+import { deploysOf, queueName } from '../../../protocol/build-summary.ts';
 import type { Build, BuildDeploy } from '../../../protocol/schemas/build.ts';
 import { formatBytes, writeCores } from '../../../protocol/units.ts';
 import { call } from '../../api/client.ts';
@@ -62,7 +62,9 @@ export function BuildScreen(params: { readonly group: string; readonly build: st
             </div>
             <div class="stack">
               <Details build={build} />
-              {build.deploy && <Rollout group={build.group} deploy={build.deploy} />}
+              {deploysOf(build).map((deploy) => (
+                <Rollout key={deploy.app} group={build.group} deploy={deploy} />
+              ))}
             </div>
           </div>
         </>
@@ -94,7 +96,7 @@ function Actions({ build: { group, id, finishedAt } }: { readonly build: Build }
 
 /** Offers the first deploy of an image that has had no rollout. */
 function DeployLink({ build: { group, repository, result, deploy } }: { readonly build: Build }) {
-  if (result === undefined || deploy?.operationId !== undefined) return null;
+  if (result === undefined || deploy?.operationId !== undefined || deploy?.state === 'succeeded') return null;
   return (
     <IfAllowed permission="app.deploy">
       <a class="button" href={linkTo(['deploy'], { group, image: `${repository}:${result.tag}` })}>
@@ -116,6 +118,10 @@ function Details({ build }: { readonly build: Build }) {
     [
       t('column.image'),
       result && <a href={linkTo(['images', repository, result.digest])}>{`${repository}:${result.tag}`}</a>,
+    ],
+    [
+      buildText('reusedFrom'),
+      result?.reusedFrom && `#${result.reusedFrom.number} (${result.reusedFrom.commit.slice(0, 7)})`,
     ],
     [buildText('baseImage'), bases?.length !== 0 && bases],
     [buildText('revision'), build.revision],

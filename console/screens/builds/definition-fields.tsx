@@ -211,6 +211,8 @@ export function OptionalFields({ form }: Props) {
 export function AutomationFields({ form }: Props) {
   const { draft, onChange } = form;
   const apps = namesIn(draft.group, useApps().value);
+  // An empty field at the end adds the next app.
+  const targets = [...draft.deploy.slice(0, draft.deploy.findLastIndex(Boolean) + 1), ''];
   return (
     <Panel title={buildText('automation')}>
       <div class="stack">
@@ -219,8 +221,17 @@ export function AutomationFields({ form }: Props) {
           hint={buildText('repositoryHint')}
           placeholder={`${draft.group || 'GROUP'}/${draft.definition || 'NAME'}`}
         />
-        <TextField {...bind(form, 'deploy')} hint={buildText('deployHint')} suggestions={apps} />
-        {draft.deploy !== '' && (
+        {targets.map((app, index) => (
+          <TextField
+            key={index}
+            label={buildText(index === 0 ? 'deploy' : 'deployAlso')}
+            {...(index === 0 && { hint: buildText('deployHint'), error: form.errors.deploy })}
+            value={app}
+            onText={(text) => onChange({ deploy: targets.with(index, text.trim()) })}
+            suggestions={apps}
+          />
+        ))}
+        {draft.deploy.some(Boolean) && (
           <div class="form-grid">
             <TextField {...bind(form, 'canary')} hint={t('deploy.canaryHint')} />
             {draft.canary + draft.canaryWeight !== '' && <TextField {...bind(form, 'canaryWeight')} />}

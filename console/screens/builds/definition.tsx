@@ -9,6 +9,7 @@ import { goTo } from '../../store/router.ts';
 import { buildText } from '../../text/build-text.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
+import { CheckField } from '../../ui/check-field.tsx';
 import { ActionDialog } from '../../ui/dialog.tsx';
 import { DeleteButton } from '../../ui/edit-and-delete.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
@@ -89,8 +90,13 @@ function Actions({ params, spec }: ActionsProps) {
 
 function RunDialog({ params, spec }: ActionsProps) {
   const [ref, setRef] = useState('');
+  const [noCache, setNoCache] = useState(false);
   const start = async () =>
-    goTo(buildLink(await call('startBuild', { params, body: { ref: ref.trim() || undefined } })));
+    goTo(
+      buildLink(
+        await call('startBuild', { params, body: { ref: ref.trim() || undefined, ...(noCache && { noCache }) } }),
+      ),
+    );
   return (
     <ActionDialog title={buildText('run')} action={buildText('build')} onSubmit={start}>
       <TextField
@@ -99,6 +105,7 @@ function RunDialog({ params, spec }: ActionsProps) {
         value={ref}
         onText={setRef}
       />
+      <CheckField label={buildText('noCache')} isChecked={noCache} onCheck={setNoCache} />
     </ActionDialog>
   );
 }

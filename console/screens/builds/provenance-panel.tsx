@@ -14,7 +14,12 @@ interface ProvenanceProps {
 function useBuildOf(image: string) {
   const [repository = '', digest = ''] = image.split('@');
   const { value: builds } = useBuilds({ repository });
-  return { builds, build: builds?.find(({ result }) => result?.digest === digest), repository, digest };
+  return {
+    builds,
+    build: builds?.find(({ result }) => result?.digest === digest && !result.reusedFrom),
+    repository,
+    digest,
+  };
 }
 
 /** Shows an image's commit and build in one line, if they are known. */

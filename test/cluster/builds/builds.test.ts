@@ -60,9 +60,11 @@ describe('a push to a private repository', () => {
     });
   });
 
-  it('is built once, tagged and rolled out', async () => {
+  it('is built once with its Git LFS files, tagged and rolled out', async () => {
     const Dockerfile = 'FROM team/base:1\nCOPY page /www/\nRUN echo "compiled $(cat /www/page)"\n';
-    const commit = forge.repository('web').commit({ Dockerfile, page: 'first' });
+    const commit = forge
+      .repository('web')
+      .commit({ Dockerfile, '.gitattributes': 'page filter=lfs', page: forge.repository('web').lfs('first') });
     forge.repository('web').tag('v1', commit);
     expect((await deliverPush(cluster.host(2), webhook, 'one')).body).toEqual({ status: 'accepted' });
     expect((await deliverPush(cluster.host(1), webhook, 'one')).body).toEqual({ status: 'duplicate' });
@@ -75,6 +77,19 @@ describe('a push to a private repository', () => {
     await serves('first');
     for (const host of cluster.hosts)
       await waitFor(`the log on ${host.name}`, async () => (await logOf(host, build)).includes('compiled first'));
+  });
+
+  it('restarts nothing if it changes no input, and the variable names the commit of the image', async () => {
+    const built = forge.repository('web').git(['rev-parse', 'main']);
+    const commit = forge.repository('web').commit({ README: 'text' });
+    await deliverPush(cluster.host(1), webhook);
+    expect(await buildEnded(cluster.host(1), commit)).toMatchObject({
+      result: { reusedFrom: { commit: built } },
+      deploy: { codedDetail: { code: 'triggers.same-image' } },
+    });
+    expect(await cluster.host(1).exec('sh', '-c', 'shoal exec team/web/0 -- env </dev/null')).toContain(
+      `SHOAL_GIT_COMMIT=${built}`,
+    );
   });
 
   it('is rolled back if its image does not start', async () => {

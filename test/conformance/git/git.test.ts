@@ -188,9 +188,16 @@ describe('the git program', () => {
             : attempt.reject(),
         )
         .on('session', (accept) =>
-          accept().on('exec', (open) => {
+          accept().on('exec', (open, _reject, { command }) => {
             const channel = open();
-            const child = spawn('git', ['upload-pack', secret.directory]);
+            const lfsLogin = {
+              href: `${urlOf('secret')}/info/lfs`,
+              header: { Authorization: `Basic ${btoa(`:${login.token}`)}` },
+            };
+            const child =
+              command === 'git-lfs-authenticate /secret.git download'
+                ? spawn('echo', [JSON.stringify(lfsLogin)])
+                : spawn('git', ['upload-pack', secret.directory]);
             channel.pipe(child.stdin.on('error', () => {}));
             child.stdout.pipe(channel, { end: false });
             child.on('close', () => {
@@ -204,7 +211,8 @@ describe('the git program', () => {
     onTestFinished(() => void server.close());
     const url = `ssh://git@forge.test:${(server.address() as AddressInfo).port}/secret.git`;
     const remote = { url, login: { type: 'deploy-key', privateKey: deployKey.private } } as const;
-    expect((await read(real, remote, secretCommit)).files).toEqual({ Dockerfile });
+    const commit = secret.commit({ '.gitattributes': 'logo filter=lfs', logo: secret.lfs('image') }, { branch: 'lfs' });
+    expect((await read(real, remote, commit)).files).toMatchObject({ Dockerfile, logo: 'image' });
 
     allowed = '';
     await expect(real.listRefs(remote, signal)).rejects.toThrow('access was denied');

@@ -22,7 +22,8 @@ const put = (change: Partial<BuildDefinitionSpec> = {}, { group, definition: nam
   }) as const;
 
 async function start(mesh: MemoryMesh, queue = web): Promise<Build> {
-  const commit = mesh.git.repository(url).commit({ Dockerfile: 'FROM scratch' });
+  const repository = mesh.git.repository(url);
+  const commit = repository.commit({ Dockerfile: `FROM scratch\nENV VERSION=${repository.commits.size}` });
   const command = { kind: 'build.start', ...queue, trigger: 'manual', ref: 'refs/heads/main', commit } as const;
   return (await mesh.run(1, command)).body as Build;
 }

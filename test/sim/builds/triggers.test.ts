@@ -1,7 +1,9 @@
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
 import { definitionRecords } from '../../../agent/builds/records.ts';
 import { triggerRecords, webhookRecords } from '../../../agent/builds/triggers/records.ts';
+import { deploysOf } from '../../../protocol/build-summary.ts';
 import type { BuildDefinitionSpec } from '../../../protocol/schemas/build-definition.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { StackService } from '../../../protocol/schemas/stack-document.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { deployed, deployOf, onEngines, onMesh } from '../framework/agent-scenario.ts';
@@ -47,7 +49,7 @@ function projectOn(mesh: MemoryMesh, pullable: string[]) {
     repository,
     builds,
     deliver,
-    first: repository.commit({ Dockerfile: 'FROM scratch' }),
+    first: repository.commit({ Dockerfile: 'FROM scratch\nCOPY a* /' }),
     webhook: () => platform.webhooks.get('team', 'web'),
     commits: () => builds().map(({ source }) => source.type === 'git' && source.commit),
     define: (spec: Partial<BuildDefinitionSpec> = {}) =>
@@ -63,7 +65,7 @@ function projectOn(mesh: MemoryMesh, pullable: string[]) {
       return secret;
     },
     /** Builds a commit, and returns its deploy once that is in none of the given states. */
-    async ship(commit: string, unfinished = ['pending', 'deploying']) {
+    async ship(commit: string, options: Partial<CommandOf<'build.start'>> = {}, unfinished = ['pending', 'deploying']) {
       await mesh.run(via, {
         kind: 'build.start',
         group: 'team',
@@ -71,8 +73,13 @@ function projectOn(mesh: MemoryMesh, pullable: string[]) {
         trigger: 'manual',
         ref: MAIN,
         commit,
+        ...options,
       });
-      await mesh.until('the deploy', () => !unfinished.includes(builds().at(-1)?.deploy?.state ?? 'pending'));
+      const deploys = () => builds().slice(-1).flatMap(deploysOf);
+      await mesh.until(
+        'the deploy',
+        () => deploys().length > 0 && deploys().every(({ state }) => !unfinished.includes(state)),
+      );
       return builds().at(-1)?.deploy;
     },
     image() {
@@ -219,23 +226,79 @@ describe('a change of base', () => {
 
 describe('deploy on success', () => {
   it(
-    'never replaces a commit with its ancestor, whatever their dates, but follows a force push',
-    scenario(async ({ mesh, via, define, ship, image, repository, first }) => {
+    'follows the head through a reset and a force push, but not a rerun of an earlier head',
+    scenario(async ({ define, ship, image, repository, first }) => {
       await define({ deploy: { app: 'web' } });
-      expect(await ship(first)).toMatchObject({ state: 'failed', detail: expect.stringContaining('Deploy it once') });
-      await deployed(mesh, via, deployOf('web', 2));
+      const second = repository.commit({ a: '2' });
+      for (const commit of [first, second, first]) await ship(commit, { trigger: 'poll' });
+      expect(await ship(second, { trigger: 'rerun' })).toMatchObject({ state: 'skipped' });
+      expect(image()).toBe(imageOf(first));
+      repository.refs.set(MAIN, first);
+      const amended = repository.commit({ a: '3' });
+      Object.assign(repository.commits.get(amended) ?? {}, { committedAt: '2001-01-01T00:00:00.000Z' });
+      await ship(amended);
+      expect(await ship(amended, { trigger: 'rerun' })).toMatchObject({ state: 'succeeded' });
+      expect(await ship(first, { trigger: 'rerun' })).toMatchObject({ state: 'skipped' });
+      expect(await ship(repository.commit({ README: '' }))).toMatchObject({
+        detail: expect.stringContaining('nothing was restarted'),
+      });
+      expect(image()).toBe(imageOf(amended));
+    }),
+  );
+
+  it(
+    'never replaces a tag with that of an ancestor, whatever their dates',
+    scenario(async ({ define, ship, repository, first }) => {
+      await define({ git: { url, tag: 'v*' }, deploy: { app: 'web' } });
       const [second, third] = [repository.commit({ a: '2' }), repository.commit({ a: '3' })];
       Object.assign(repository.commits.get(third) ?? {}, { committedAt: '2001-01-01T00:00:00.000Z' });
       const states = [];
-      for (const commit of [second, first, third, second]) states.push((await ship(commit))?.state);
+      for (const commit of [second, first, third, second])
+        states.push((await ship(commit, { ref: `refs/tags/v${commit}` }))?.state);
       expect(states).toEqual(['succeeded', 'skipped', 'succeeded', 'skipped']);
-      expect(image()).toBe(imageOf(third));
-      repository.refs.set(MAIN, second);
-      const amended = repository.commit({ a: '4' });
-      await ship(amended);
-      expect(await ship(third)).toMatchObject({ state: 'skipped' });
-      expect(image()).toBe(imageOf(amended));
-      expect(onEngines(mesh, 'web')).toHaveLength(2);
+    }),
+  );
+
+  it(
+    'keeps the image of unchanged inputs, unless it is forced, deleted or built on triggers',
+    scenario(async ({ mesh, via, platform, define, ship, builds, repository, first }) => {
+      const reused = async (options = {}) => {
+        await ship(repository.commit({ README: String(builds().length) }), options);
+        return builds().at(-1)?.result?.reusedFrom?.commit;
+      };
+      await define({ deploy: { app: 'web' } });
+      await ship(first);
+      const containers = onEngines(mesh, 'web');
+      expect([await reused(), await reused(), onEngines(mesh, 'web')]).toEqual([first, first, containers]);
+      const tagged = await mesh.settle(platform.images.resolve(imageOf(repository.refs.get(MAIN) ?? ''), asAdmin));
+      assert(tagged);
+      expect(tagged.digest).toBe(builds()[0]?.result?.digest);
+      await mesh.run(via, { kind: 'image.delete', repository: 'team/web', digest: tagged.digest, force: true });
+      expect(await reused()).toBeUndefined();
+      mesh.buildSteps = async ({ onBaseTrigger }) => onBaseTrigger?.();
+      expect([await reused({ noCache: true }), await reused()]).toEqual([undefined, undefined]);
+    }),
+  );
+
+  it(
+    'updates several apps and creates a missing one, but not one that a user has deleted',
+    scenario(async ({ mesh, via, platform, define, ship, builds, repository, first }) => {
+      const outcome = () =>
+        builds()
+          .slice(-1)
+          .flatMap(deploysOf)
+          .map(({ app, state }) => `${app} ${state} ${onEngines(mesh, app).length}`);
+      await deployed(mesh, via, deployOf('web', 2));
+      await define({ deploy: { app: 'worker', additionalApps: ['web'] } });
+      await ship(first, { trigger: 'poll' });
+      expect(outcome()).toEqual(['worker succeeded 1', 'web succeeded 2']);
+      await mesh.run(via, { kind: 'app.delete', group: 'team', app: 'worker' });
+      await mesh.until('the deletion', () => platform.app('team', 'worker') === undefined);
+      const second = repository.commit({ a: '2' });
+      await ship(second, { trigger: 'poll' });
+      expect(outcome()).toEqual(['worker failed 0', 'web succeeded 2']);
+      await ship(second);
+      expect(outcome()).toEqual(['worker succeeded 1', 'web succeeded 2']);
     }),
   );
 
@@ -249,8 +312,8 @@ describe('deploy on success', () => {
         await mesh.settle(platform.stacks.deployCommand('team', { document: { services } }, asAdmin)),
       );
       await define({ deploy: { app: 'web' } });
-      await ship(first, ['pending']);
-      await ship(repository.commit({ a: '2' }), ['pending']);
+      await ship(first, {}, ['pending']);
+      await ship(repository.commit({ a: '2' }), {}, ['pending']);
       await mesh.advance(20_000);
       expect(builds().map(({ deploy }) => deploy?.state)).toEqual(['skipped', 'deploying']);
       await mesh.run(via, { kind: 'app.rollout', group: 'team', app: 'web', cluster: 'default', action: 'abort' });

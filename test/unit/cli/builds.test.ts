@@ -55,6 +55,7 @@ describe('build definitions', () => {
     [[], {}],
     [['--start-script', 'a'], { recipe: { ...spec.recipe, startScript: 'a' } }],
     [['--detect', '--base-image', ''], { recipe: { ...spec.recipe, type: 'detect', baseImage: undefined } }],
+    [['--deploy', 'a', '--deploy', 'b'], { deploy: { ...spec.deploy, app: 'a', additionalApps: ['b'] } }],
     [['--canary', ''], { deploy: { app: 'web', cluster: 'prod' } }],
     [['--poll', '', '--no-rebuild-on-base-change'], { pollIntervalMs: undefined, rebuildOnBaseChange: undefined }],
     [['--auth', 'none'], { git: { ...spec.git, auth: undefined } }],
@@ -100,8 +101,15 @@ describe('builds', () => {
   test.each([
     [{}, 0, ''],
     [{ state: 'failed', detail: 'out of memory' }, 1, 'did not succeed: out of memory'],
-    [{ deploy: { state: 'failed', detail: 'no such app' } }, 1, 'was not deployed: no such app'],
-    [{ deploy: { state: 'skipped', detail: 'older commit' } }, 0, 'not deployed: older commit'],
+    [
+      {
+        deploy: { app: 'web', state: 'succeeded' },
+        additionalDeploys: [{ app: 'worker', state: 'failed', detail: 'no such app' }],
+      },
+      1,
+      'was not deployed to worker: no such app',
+    ],
+    [{ deploy: { app: 'web', state: 'skipped', detail: 'older commit' } }, 0, 'not deployed to web: older commit'],
   ])('run shows the log without escapes, and reports %j', async (outcome, exitCode, reason) => {
     api
       .json(`POST ${path}/builds`, queued, 201)

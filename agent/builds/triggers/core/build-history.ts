@@ -1,8 +1,11 @@
+import { deploysOf } from '../../../../protocol/build-summary.ts';
 import type { Build } from '../../../../protocol/schemas/build.ts';
 import type { BuildDefinition } from '../../../../protocol/schemas/build-definition.ts';
 import type { CatalogView } from '../../../catalog/core/verdict.ts';
 import { isActive } from '../../core/progress.ts';
 import { buildsOf } from '../../core/queue.ts';
+import { matchesRef } from '../../core/refs.ts';
+import { queueKey } from '../../records.ts';
 import type { GitRef } from '../../source/git.ts';
 
 /** Ends the loop of definitions that are each other's base. */
@@ -32,4 +35,46 @@ export function rebuildCandidate(history: readonly GitBuild[], nowMs: number): G
   const succeeded = history.filter(({ state }) => state === 'succeeded');
   const successOf = (head: GitBuild) => succeeded.findLast(({ source }) => source.commit === head.source.commit);
   return history.filter(isOfHead).map(successOf).findLast(Boolean) ?? succeeded.at(-1);
+}
+
+/** Returns the builds of other commits that became a head after this build's commit last did. */
+function laterHeads(builds: readonly GitBuild[], build: GitBuild): GitBuild[] {
+  const isSameCommit = ({ source }: GitBuild) => source.commit === build.source.commit;
+  const heads = builds.filter(isOfHead);
+  const own = isOfHead(build) ? build : heads.findLast((each) => isSameRef(each, build) && isSameCommit(each));
+  return heads.filter((each) => each.id > (own?.id ?? '') && !isSameCommit(each));
+}
+
+const isSameRef = (a: GitBuild, b: GitBuild) => a.definition === b.definition && a.source.ref === b.source.ref;
+
+/** For the rerun of a commit that its branch has left, returns the build of the branch's head. */
+const headAfterRerun = (builds: readonly GitBuild[], build: GitBuild): GitBuild | undefined =>
+  build.trigger === 'rerun' ? laterHeads(builds, build).findLast((each) => isSameRef(each, build)) : undefined;
+
+/**
+ * Returns the build that keeps this one from being deployed to an app. The order of pushes decides, not the history or the dates of
+ * their commits, so a force push is deployed like any other.
+ *
+ * @param builds those of all the group's definitions
+ */
+export function overtakingBuild(builds: readonly GitBuild[], build: GitBuild, app: string): GitBuild | undefined {
+  const repeats = builds.filter(
+    (each) => each.id > build.id && isSameRef(each, build) && each.source.commit === build.source.commit,
+  );
+  const isRolledOut = (each: GitBuild) =>
+    deploysOf(each).some(
+      (deploy) => deploy.app === app && (deploy.state === 'deploying' || deploy.state === 'succeeded'),
+    );
+  return headAfterRerun(builds, build) ?? [...laterHeads(builds, build), ...repeats].findLast(isRolledOut);
+}
+
+/** Returns the builds whose image a definition keeps if the inputs are the same: the last one, or after a reset that of the same commit. */
+export function reusableBuilds(view: CatalogView, build: GitBuild): GitBuild[] {
+  const definition = view.get(queueKey(build));
+  if (definition === undefined || build.noCache || !isOfHead(build)) return [];
+  const usable = historyOf(view, definition)
+    .filter((each, index, all) => each.result && !headAfterRerun(all.slice(0, index), each))
+    .filter((each) => isSameRef(each, build) || matchesRef(definition.spec.git, each.source.ref))
+    .filter((each) => (['repository', 'cluster', 'team'] as const).every((field) => each[field] === build[field]));
+  return usable.toReversed().filter(({ source }, index) => index === 0 || source.commit === build.source.commit);
 }

@@ -1,14 +1,15 @@
+import { deployedApps, deploysOf } from '../../../../protocol/build-summary.ts';
 import { resolvedImage } from '../../../../protocol/image-reference.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
-import type { Build, BuildDeploy } from '../../../../protocol/schemas/build.ts';
+import type { BuildDeploy } from '../../../../protocol/schemas/build.ts';
 import type { BuildDefinition } from '../../../../protocol/schemas/build-definition.ts';
 import { readApp } from '../../../apps/core/apps.ts';
-import { readAppOperation } from '../../../apps/core/operations.ts';
+import { readAppOperation, runningOperation } from '../../../apps/core/operations.ts';
 import { readVersion } from '../../../apps/core/versions.ts';
 import type { CatalogView } from '../../../catalog/core/verdict.ts';
-import { buildRecords, definitionRecords } from '../../records.ts';
+import { buildRecords, definitionRecords, queueKey } from '../../records.ts';
 import { type BuiltCommit, readState } from '../records.ts';
-import { type GitBuild, isGitBuild } from './build-history.ts';
+import { type GitBuild, historyOf, isGitBuild } from './build-history.ts';
 
 /** The next state of a build's deploy. */
 export type DeployStep = Pick<BuildDeploy, 'state' | 'operationId'> & { readonly reason?: Message };
@@ -20,13 +21,39 @@ export const commitOf = ({ source, result, createdAt }: GitBuild): BuiltCommit =
 });
 
 /** Returns the cluster that a definition deploys to and the image that is deployed there, if there is one such deployment. */
-export function deployTarget(view: CatalogView, { group, spec: { deploy } }: BuildDefinition) {
-  const app = deploy && readApp(view, group, deploy.app);
+export function deployTarget(view: CatalogView, { group, spec: { deploy } }: BuildDefinition, name: string) {
+  const app = readApp(view, group, name);
   const [deployment, another] =
     app?.deployments.filter(({ cluster }) => cluster === (deploy?.cluster ?? cluster)) ?? [];
   if (app === undefined || deployment === undefined || another !== undefined) return undefined;
-  return { cluster: deployment.cluster, image: readVersion(view, app, deployment.version)?.resolvedImage };
+  return {
+    cluster: deployment.cluster,
+    image: readVersion(view, app, deployment.version)?.resolvedImage,
+    operationId: runningOperation(view, deployment)?.id,
+  };
 }
+
+/** Lists the git builds of a definition's group, except those that are deployed to another cluster. */
+export function competingBuilds(view: CatalogView, { group, spec }: BuildDefinition): GitBuild[] {
+  const cluster = spec.deploy?.cluster;
+  return view
+    .list(buildRecords.prefix(group))
+    .map(({ value }) => value)
+    .filter(isGitBuild)
+    .filter(
+      (build) => cluster === undefined || cluster === (view.get(queueKey(build))?.spec.deploy?.cluster ?? cluster),
+    );
+}
+
+/** Checks whether a definition has deployed to an app since it was last saved. If that app is missing, a user has deleted it. */
+export const hasDeployedTo = (view: CatalogView, definition: BuildDefinition, name: string): boolean =>
+  historyOf(view, definition)
+    .filter(({ finishedAt = '' }) => finishedAt > definition.updatedAt)
+    .flatMap(deploysOf)
+    .some(
+      ({ app, state, codedDetail }) =>
+        app === name && (state === 'succeeded' || codedDetail?.code === 'triggers.app-deleted'),
+    );
 
 /** Returns the commit that an image was built from by any definition of the group, or else the one that this definition last deployed. */
 export function deployedCommit(
@@ -40,13 +67,15 @@ export function deployedCommit(
     .filter(isGitBuild)
     .filter(({ repository, result }) => result && resolvedImage(repository, result.digest) === image);
   // Several commits can produce the same image.
-  const build = builds.findLast(({ deploy }) => deploy?.operationId !== undefined) ?? builds[0];
+  const build =
+    builds.findLast((each) => deploysOf(each).some(({ state, operationId }) => operationId || state === 'succeeded')) ??
+    builds[0];
   return build ? commitOf(build) : readState(view, definition).deployed;
 }
 
 /** Returns the result of a build's rollout once it has ended. */
-export function rolloutResult(view: CatalogView, { deploy }: Build): DeployStep | undefined {
-  const operation = deploy?.state === 'deploying' ? readAppOperation(view, deploy.operationId ?? '') : undefined;
+export function rolloutResult(view: CatalogView, deploy: BuildDeploy): DeployStep | undefined {
+  const operation = deploy.state === 'deploying' ? readAppOperation(view, deploy.operationId ?? '') : undefined;
   if (operation === undefined || operation.state === 'running') return undefined;
   const { id: operationId, state, problem } = operation;
   if (state === 'succeeded') return { state, operationId };
@@ -58,4 +87,4 @@ export function rolloutResult(view: CatalogView, { deploy }: Build): DeployStep 
 export const isDeployedByBuild = (view: CatalogView, group: string, app: string, image: string): boolean =>
   view
     .list(definitionRecords.prefix(group))
-    .some(({ value: { spec } }) => spec.deploy?.app === app && image.startsWith(`${spec.repository}@`));
+    .some(({ value: { spec } }) => deployedApps(spec.deploy).includes(app) && image.startsWith(`${spec.repository}@`));

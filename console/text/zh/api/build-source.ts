@@ -36,4 +36,14 @@ export const buildSource = {
   'build-source.unsupported-setting':
     '服务“{service}”：从 git 构建不支持 {field}。请将其删除，或自行推送镜像并设置“image”。',
   'build-source.invalid-setting': '服务“{service}”：{field} 过长或包含无效名称。请在 Compose 文件中更正。',
+  'build-source.lfs-failed': '无法获取 Git LFS 文件“{path}”。{reason}',
+  'build-source.lfs-missing': '服务器未提供其内容。请使用“git lfs push”上传。',
+  'build-source.lfs-corrupt': '其大小或哈希与提交中记录的不一致。请重新上传。',
+  'build-source.lfs-status':
+    '{host} 返回了状态码 {status}。请检查该服务器是否启用了 Git LFS，以及登录信息能否读取该文件。.lfsconfig 中指定的服务器不会收到登录信息。',
+  'build-source.lfs-invalid':
+    '响应无效、重定向次数过多，或从 HTTPS 跳转到了 HTTP。请检查服务器的 LFS 设置及其公开 URL。',
+  'build-source.lfs-connection': '下载失败（{code}）。请检查主机能否访问 LFS 服务器及其存储。',
+  'build-source.lfs-config': '不支持 .lfsconfig 中的 URL。请使用不含登录信息的 HTTP(S) URL，或将其删除。',
+  'build-source.lfs-pointer': 'Git LFS 指针“{path}”已损坏或需要扩展。请重新提交该文件，或通过 .dockerignore 将其排除。',
 };

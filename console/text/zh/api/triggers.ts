@@ -13,7 +13,7 @@ export const triggers = {
   'triggers.deploy-turned-off': '该构建定义不再部署到此应用。',
   'triggers.no-deployment':
     '应用“{app}”没有可更新的部署。请先使用镜像 {image} 部署一次。如果它运行在多个集群中，请在构建定义中设置 deploy.cluster。',
-  'triggers.older-commit': '已部署更新的构建（提交 {commit}）。如需回退，请回滚应用或手动部署此镜像。',
+  'triggers.older-commit': '较新的构建（提交 {commit}）优先。如需回退，请回滚应用或手动部署此镜像。',
   'triggers.stack-keeps-image': '服务“{name}”保留来自构建定义的镜像 {image}。如需替换，请修改文件中的镜像。',
   'triggers.stack-replaces-image': '文件中的镜像将替换服务“{name}”来自构建定义的镜像 {image}。',
   'triggers.event-set': '已为 {definition} 生成 Webhook 密钥',
@@ -21,4 +21,7 @@ export const triggers = {
   'triggers.event-delivered': '已收到 {definition} 的 Webhook',
   'triggers.event-failed': '无法启动 {definition} 的构建：{reason}',
   'triggers.event-deploy-failed': '无法部署 {definition} 的构建 {number}：{reason}',
+  'triggers.same-image': '应用已在使用此镜像，因此没有重启任何容器。',
+  'triggers.app-deleted':
+    '该应用已被删除。请将其从构建定义中移除，或使用以下命令重新创建：shoal build run {definition}',
 };
