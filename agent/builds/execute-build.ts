@@ -5,6 +5,7 @@ import type { Build, BuildResult } from '../../protocol/schemas/build.ts';
 import type { Detection } from '../../protocol/schemas/build-detection.ts';
 import { ownerOf } from '../access/core/access.ts';
 import { allowListOf } from '../access/core/allow-lists.ts';
+import { previewParentOf } from '../apps/core/groups.ts';
 import { isFeatureUsable } from '../hosts/core/usable-feature.ts';
 import { pause } from '../lib/pause.ts';
 import { baseResolver, buildImage, type ImageJob } from './builder/build-image.ts';
@@ -38,7 +39,7 @@ function isUnconfined(
   { group, cluster, definition, source }: Build,
 ): boolean {
   const team = ownerOf(records, 'group', group);
-  if (source.type === 'git' && source.parentGroup !== undefined) return false;
+  if (previewParentOf(records, group) !== undefined) return false;
   if (team === undefined) return source.type === 'upload' || definition !== undefined;
   return mayBuildUnconfined(records, team, cluster);
 }

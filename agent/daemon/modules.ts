@@ -31,6 +31,8 @@ import { createMetricsModule, type MetricsAdapters, metricsModule } from '../met
 import { createNetworkModule, type NetworkAdapters, networkModule } from '../network/index.ts';
 import { createNotificationsModule, type NotificationsAdapters, notificationsModule } from '../notifications/index.ts';
 import { createOperationsModule, operationsModule } from '../operations/index.ts';
+import type { PreviewsAdapters } from '../previews/deps.ts';
+import { createPreviewsModule, previewsModule } from '../previews/index.ts';
 import { createQuotasModule, quotasModule } from '../quotas/index.ts';
 import { createReleasesModule, type ReleasesAdapters, releasesModule } from '../releases/index.ts';
 import { createRuntimeModule, type RuntimeAdapters, type RuntimeUpcalls, runtimeModule } from '../runtime/index.ts';
@@ -59,6 +61,7 @@ export type Adapters = MeshModuleDeps &
   IngressAdapters &
   LogsAdapters &
   BuildsAdapters &
+  PreviewsAdapters &
   SshAdapters &
   NotificationsAdapters &
   MetricsAdapters;
@@ -126,6 +129,9 @@ export const modules = ModuleList.of<Base>()
   .add('quotas', quotasModule, createQuotasModule)
   .add('integrity', integrityModule, createIntegrityModule)
   .add('teams', teamsModule, createTeamsModule)
+  .add('previews', previewsModule, (deps, _earlier, platform) =>
+    createPreviewsModule({ ...deps, platform, isDeployedByBuild }),
+  )
   .add('bootstrap', bootstrapModule, createBootstrapModule)
   .add('backups', backupsModule, createBackupsModule)
   .add('notifications', notificationsModule, (deps, _earlier, platform) =>

@@ -30,6 +30,7 @@ import { createLibp2pTransport } from '../mesh/libp2p/transport.ts';
 import { createUsageMeter } from '../metrics/proc/usage-meter.ts';
 import { SocketDataplane } from '../network/socket-dataplane.ts';
 import { postWebhook } from '../notifications/post-webhook.ts';
+import { HttpForges } from '../previews/forges/http-forges.ts';
 import { openInstallation } from '../releases/disk-installation.ts';
 import { SystemDiskMeter } from '../runtime/disk-guard/system-disk-meter.ts';
 import { COPIES, DiskMountFiles } from '../runtime/disk-mount-files.ts';
@@ -130,6 +131,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       tunnelPort: config.network.tunnelPort,
       proxy: new NginxProxy(config.ingressDir),
       git: new GitProgram({ directory: join(config.dataDir, 'git'), proxies: config.images.proxies, resolveForTeam }),
+      forges: new HttpForges({ proxies: config.images.proxies, resolveForTeam }),
       imageBuilder: new DockerImageBuilder(
         config.dockerSocket,
         config.network.tunnelPort === undefined ? undefined : dataplane,

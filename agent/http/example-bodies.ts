@@ -96,6 +96,10 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   planGitStack: { url: 'https://git.example.com/acme/shop.git', branch: 'main' },
   confirmPush: { planDigest: 'DIGEST' },
   detectBuild: { git: { url: 'https://git.example.com/shop/web.git' }, recipe: { type: 'detect' } },
+  setPreviews: { isEnabled: true, variables: { STRIPE_MODE: 'test' } },
+  approvePreview: { commit: '3f786850e387550fdab836ed7e6dc881de23001b' },
+  setStackForge: { type: 'gitea' },
+  addForgeWebhook: { origin: 'https://shoal.example.com' },
   startBuild: { ref: 'main' },
   buildUpload: { ticket: 'TICKET', recipe: { type: 'dockerfile' }, repository: 'shop/web', tag: '1' },
 

@@ -13,7 +13,15 @@ import type { ImageUser, ResolvedImage } from '../apps/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
-import { actingIn, isOwnName, mayPull, mayUseLocalImage, repositoryFor } from './core/image-access.ts';
+import {
+  actingIn,
+  anonymous,
+  isBeyondPreview,
+  isOwnName,
+  mayPull,
+  mayUseLocalImage,
+  repositoryFor,
+} from './core/image-access.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import type { UpstreamImages } from './upstream-images.ts';
 
@@ -63,8 +71,8 @@ export class ImageResolver {
     }
     const { images, upstreams, records } = this.#deps;
     const { signal } = user;
-    const actor = actingIn(user.actor, user.group, records);
     const name = this.#withoutOwnHost(parsed.name);
+    const actor = actingIn(isBeyondPreview(user.group, name, records) ? anonymous : user.actor, user.group, records);
     const reference = parsed.digest ?? parsed.tag ?? DEFAULT_TAG;
     const lookup = { image, parsed, name, reference, actor, signal };
     if (upstreamOf(name) !== undefined) return this.#outsideMesh(lookup);

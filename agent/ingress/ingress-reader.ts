@@ -2,6 +2,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { copyDetail, msg, toDetail } from '../../protocol/messages/message.ts';
 import { effectiveOptions } from '../../protocol/route-options.ts';
+import { ruleNamesOf } from '../../protocol/route-policies.ts';
 import type { Route, RouteOptions, RouteRecord } from '../../protocol/schemas/route.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
@@ -16,7 +17,7 @@ import { awaitedPortsField, portsToAwait, routesOfApp } from './core/awaited-por
 import { findBypasses } from './core/bypasses.ts';
 import { reportsOf, routeFindings } from './core/proxy-reports.ts';
 import { planRoutes } from './core/route-decisions.ts';
-import { describeConflict, isIngressHost, type RouteTable, serviceOf } from './core/route-table.ts';
+import { describeConflict, inheritedBy, isIngressHost, type RouteTable, serviceOf } from './core/route-table.ts';
 import { urlsOf } from './core/route-urls.ts';
 import { sumRates, worstBreaker } from './core/traffic.ts';
 import type { HostQueries } from './host-queries.ts';
@@ -96,8 +97,10 @@ export function createIngressReader({
       const [problem, endpointWarning] = [findings.problemOf(record), findings.skippedEndpointOf(record)];
       const urls = isServed ? urlsOf(record, settings.domain, hosts, hasTrustedCertificate) : [];
       const isPlainOnly = record.protocol === 'http' && holders.has(`tls/${record.host}`);
+      const inheritedRules = [...new Set(inheritedBy(catalog, record).flatMap(ruleNamesOf))];
       return {
         ...fields,
+        ...(inheritedRules.length > 0 && { inheritedRules }),
         ...(record.options && { options: shownOptions(record.options) }),
         ...(warnings.length > 0 && { warnings: warnings.map(({ message }) => toDetail(message, 1_024)) }),
         ...(problem && { problem }),

@@ -2,7 +2,7 @@ import { ownerRecords } from '../access/records.ts';
 import { appRecords } from '../apps/records.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import { Emitter } from '../lib/emitter.ts';
-import { type RouteTable, readRouteTable } from './core/route-table.ts';
+import { type RouteTable, readServedTable } from './core/route-table.ts';
 import { ingressSettingsRecord, routeRecords, routesOfAppKey } from './records.ts';
 
 /** Keeps the route table until it may have changed. Deploys and rollouts write app records often, but leave it as it is. */
@@ -23,7 +23,7 @@ export function routeTableCache(catalog: Catalog) {
   });
   const table = (): RouteTable => {
     if (cached !== undefined) return cached;
-    cached = readRouteTable(catalogViewOf(catalog));
+    cached = readServedTable(catalogViewOf(catalog));
     ids = new Set(cached.all.map(({ id }) => id));
     return cached;
   };

@@ -15,9 +15,11 @@ import type { PinnedDocument, PinnedService } from './core/change-set.ts';
 import { adaptToRelease } from './core/compose-parity.ts';
 import { errorsOf } from './core/draft.ts';
 import { applyPins } from './core/image-pins.ts';
+import { adaptToPreview } from './core/preview-document.ts';
 import type { StacksDeps } from './deps.ts';
 import { resolveRoutes } from './resolve-routes.ts';
 import type { LoadedRequest } from './source/plan-request.ts';
+import { deployedServices } from './stored-changes.ts';
 
 /** Changes with the values of a service's secrets, so that a new value makes a new version. */
 const SECRETS_LABEL = 'stack.shoal.secrets';
@@ -89,9 +91,10 @@ export async function resolveDocument(
 ): Promise<{ document?: PinnedDocument; notices: StackNotice[] }> {
   const notices = [...request.notices];
   if (given === undefined) return { notices };
-  const { document, notices: ofRelease } = adaptToRelease(deps.records, group, given);
+  const confined = adaptToPreview(deps.records, group, given, (parent) => deployedServices(deps, parent));
+  const { document, notices: ofRelease } = adaptToRelease(deps.records, group, confined.document);
   const { services, notices: ofRoutes } = await resolveRoutes(deps, group, document.services);
-  notices.push(...ofRelease, ...ofRoutes);
+  notices.push(...confined.notices, ...ofRelease, ...ofRoutes);
   if (services === undefined) return { notices };
   const limiter = new Limiter(RESOLVES_AT_ONCE);
   const resolve = async (declared: StackService) => {

@@ -55,6 +55,7 @@ interface Schemas {
   EgressSettings: Static<typeof import('../schemas/egress.ts').EgressSettings>;
   Event: Static<typeof import('../schemas/event.ts').Event>;
   EvictRequest: Static<typeof import('../schemas/member.ts').EvictRequest>;
+  ForgeWebhookRequest: Static<typeof import('../schemas/preview.ts').ForgeWebhookRequest>;
   GitStack: Static<typeof import('../schemas/git-stack.ts').GitStack>;
   GitStackPlan: Static<typeof import('../schemas/git-stack-requests.ts').GitStackPlan>;
   GitStackRequest: Static<typeof import('../schemas/git-stack-requests.ts').GitStackRequest>;
@@ -115,6 +116,9 @@ interface Schemas {
   PersonalTokenRequest: Static<typeof import('../schemas/user.ts').PersonalTokenRequest>;
   PoolStatus: Static<typeof import('../schemas/pool.ts').PoolStatus>;
   PreheatRequest: Static<typeof import('../schemas/image-requests.ts').PreheatRequest>;
+  PreviewApproval: Static<typeof import('../schemas/preview.ts').PreviewApproval>;
+  Previews: Static<typeof import('../schemas/preview.ts').Previews>;
+  PreviewsChange: Static<typeof import('../schemas/preview.ts').PreviewsChange>;
   Prices: Static<typeof import('../schemas/quota.ts').Prices>;
   PricesChange: Static<typeof import('../schemas/quota.ts').PricesChange>;
   Problem: Static<typeof import('../schemas/common.ts').Problem>;
@@ -167,6 +171,8 @@ interface Schemas {
   SshKeyRequest: Static<typeof import('../schemas/ssh.ts').SshKeyRequest>;
   Stack: Static<typeof import('../schemas/stack.ts').Stack>;
   StackExport: Static<typeof import('../schemas/stack-source.ts').StackExport>;
+  StackForge: Static<typeof import('../schemas/preview.ts').StackForge>;
+  StackForgeChange: Static<typeof import('../schemas/preview.ts').StackForgeChange>;
   StackPlan: Static<typeof import('../schemas/stack.ts').StackPlan>;
   StackRequest: Static<typeof import('../schemas/stack.ts').StackRequest>;
   StackRollbackRequest: Static<typeof import('../schemas/stack.ts').StackRollbackRequest>;
@@ -217,6 +223,10 @@ export interface RouteTypes {
     request: { params: { cluster: string | number; host: string | number }; query?: never; body?: never };
     response: { isApproved: boolean };
   };
+  addForgeWebhook: {
+    request: { params: { group: string | number }; query?: never; body: Schemas['ForgeWebhookRequest'] };
+    response: { url: string };
+  };
   addRelease: {
     request: { params?: never; query: { sha256: string }; body?: never };
     response: Schemas['ReleaseArchive'];
@@ -228,6 +238,10 @@ export interface RouteTypes {
   addSshKey: {
     request: { params?: never; query?: never; body: Schemas['SshKeyRequest'] };
     response: Schemas['SshKey'];
+  };
+  approvePreview: {
+    request: { params: { group: string | number; number: string | number }; query?: never; body: Schemas['PreviewApproval'] };
+    response: Schemas['Previews'];
   };
   attachShell: {
     request: { params: { container: string | number; session: string | number }; query: { ticket: string; offset?: number; client?: string }; body?: never };
@@ -698,6 +712,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: { pools: Array<Schemas['PoolStatus']> };
   };
+  getPreviews: {
+    request: { params: { group: string | number }; query?: never; body?: never };
+    response: Schemas['Previews'];
+  };
   getPrices: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['Prices'];
@@ -761,6 +779,10 @@ export interface RouteTypes {
   getStack: {
     request: { params: { group: string | number }; query?: never; body?: never };
     response: Schemas['Stack'];
+  };
+  getStackForge: {
+    request: { params: { group: string | number }; query?: never; body?: never };
+    response: Schemas['StackForge'];
   };
   getStackSource: {
     request: { params: { group: string | number }; query?: never; body?: never };
@@ -1168,6 +1190,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: Schemas['RebalanceRequest'] };
     response: Schemas['Operation'];
   };
+  refreshPreviews: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Previews'];
+  };
   removeClusterHost: {
     request: { params: { cluster: string | number; host: string | number }; query?: never; body?: never };
     response: undefined;
@@ -1304,6 +1330,10 @@ export interface RouteTypes {
     request: { params: { kind: 'group' | 'namespace' | 'cluster' | 'network' | 'domain'; name: string | number }; query?: never; body: Schemas['OwnerChange'] };
     response: Schemas['Ownership'];
   };
+  setPreviews: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['PreviewsChange'] };
+    response: Schemas['Previews'];
+  };
   setReleaseKey: {
     request: { params?: never; query?: never; body: Schemas['ReleaseKey'] };
     response: Schemas['ReleaseKey'];
@@ -1319,6 +1349,10 @@ export interface RouteTypes {
   setSnapshotSchedule: {
     request: { params: { group: string | number; volume: string | number }; query?: never; body: Schemas['SnapshotScheduleRequest'] };
     response: Schemas['SnapshotSchedule'];
+  };
+  setStackForge: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['StackForgeChange'] };
+    response: Schemas['StackForge'];
   };
   setStackWebhook: {
     request: { params: { group: string | number }; query?: never; body?: never };
@@ -1427,9 +1461,11 @@ export const routes = {
   acceptTeamInvitation: { method: 'POST', path: '/v1/me/team-invitations/{team}/accept', hasBody: true, hasIdempotencyKey: true },
   actOnRollout: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/rollout/{action}', hasBody: true, hasIdempotencyKey: true },
   addClusterHost: { method: 'PUT', path: '/v1/clusters/{cluster}/hosts/{host}' },
+  addForgeWebhook: { method: 'PUT', path: '/v1/stacks/{group}/forge/webhook', hasBody: true },
   addRelease: { method: 'POST', path: '/v1/releases' },
   addRoute: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes', hasBody: true, hasIdempotencyKey: true },
   addSshKey: { method: 'POST', path: '/v1/ssh-keys', hasBody: true, hasIdempotencyKey: true },
+  approvePreview: { method: 'POST', path: '/v1/stacks/{group}/previews/{number}/approve', hasBody: true, hasIdempotencyKey: true },
   attachShell: { method: 'GET', path: '/v1/containers/{container}/shells/{session}/stream' },
   buildUpload: { method: 'POST', path: '/v1/groups/{group}/builds', hasBody: true, hasIdempotencyKey: true },
   cancelBuild: { method: 'POST', path: '/v1/groups/{group}/builds/{build}/cancel', hasBody: true, hasIdempotencyKey: true },
@@ -1550,6 +1586,7 @@ export const routes = {
   getOpenApi: { method: 'GET', path: '/v1/openapi.json' },
   getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
   getPools: { method: 'GET', path: '/v1/pools' },
+  getPreviews: { method: 'GET', path: '/v1/stacks/{group}/previews' },
   getPrices: { method: 'GET', path: '/v1/prices' },
   getPushPlan: { method: 'GET', path: '/v1/stacks/{group}/git/pushes/{push}/plan' },
   getQuota: { method: 'GET', path: '/v1/teams/{team}/quota' },
@@ -1566,6 +1603,7 @@ export const routes = {
   getSignInPolicy: { method: 'GET', path: '/v1/sign-in-policy' },
   getSshHostKey: { method: 'GET', path: '/v1/ssh-host-key' },
   getStack: { method: 'GET', path: '/v1/stacks/{group}' },
+  getStackForge: { method: 'GET', path: '/v1/stacks/{group}/forge' },
   getStackSource: { method: 'GET', path: '/v1/stacks/{group}/source' },
   getStackValues: { method: 'GET', path: '/v1/stacks/{group}/source/values' },
   getStackWebhook: { method: 'GET', path: '/v1/stacks/{group}/git/webhook' },
@@ -1655,6 +1693,7 @@ export const routes = {
   readRecording: { method: 'GET', path: '/v1/recordings/{recording}' },
   readRunLogs: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/runs/{run}/logs' },
   rebalance: { method: 'POST', path: '/v1/rebalance', hasBody: true, hasIdempotencyKey: true },
+  refreshPreviews: { method: 'POST', path: '/v1/stacks/{group}/previews/refresh', hasBody: true, hasIdempotencyKey: true },
   removeClusterHost: { method: 'DELETE', path: '/v1/clusters/{cluster}/hosts/{host}' },
   removeContainer: { method: 'DELETE', path: '/v1/containers/{container}' },
   removeHost: { method: 'DELETE', path: '/v1/hosts/{host}' },
@@ -1689,10 +1728,12 @@ export const routes = {
   setNetworkExceptions: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/network-exceptions', hasBody: true },
   setOidc: { method: 'PUT', path: '/v1/oidc', hasBody: true },
   setOwner: { method: 'PUT', path: '/v1/owners/{kind}/{name}', hasBody: true },
+  setPreviews: { method: 'PUT', path: '/v1/stacks/{group}/previews', hasBody: true },
   setReleaseKey: { method: 'PUT', path: '/v1/release-key', hasBody: true },
   setRolloutTraffic: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/rollout/traffic', hasBody: true },
   setSecret: { method: 'PUT', path: '/v1/groups/{group}/secrets/{secret}', hasBody: true },
   setSnapshotSchedule: { method: 'PUT', path: '/v1/groups/{group}/volumes/{volume}/schedule', hasBody: true },
+  setStackForge: { method: 'PUT', path: '/v1/stacks/{group}/forge', hasBody: true },
   setStackWebhook: { method: 'PUT', path: '/v1/stacks/{group}/git/webhook' },
   setTeamEgress: { method: 'PUT', path: '/v1/teams/{team}/egress', hasBody: true },
   signInToRoute: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes/{route}/sign-in', hasBody: true, hasIdempotencyKey: true },

@@ -21,6 +21,7 @@ import { docker } from './docker.ts';
 import { egress } from './egress.ts';
 import { events } from './events.ts';
 import { files } from './files.ts';
+import { forges } from './forges.ts';
 import { grants } from './grants.ts';
 import { health } from './health.ts';
 import { hostPools } from './host-pools.ts';
@@ -43,6 +44,7 @@ import { operations } from './operations.ts';
 import { placement } from './placement.ts';
 import { policies } from './policies.ts';
 import { policySettings } from './policy-settings.ts';
+import { previews } from './previews.ts';
 import { proxy } from './proxy.ts';
 import { pushes } from './pushes.ts';
 import { quotas } from './quotas.ts';
@@ -89,6 +91,7 @@ export const english = {
   ...egress,
   ...events,
   ...files,
+  ...forges,
   ...grants,
   ...health,
   ...hostPools,
@@ -111,6 +114,7 @@ export const english = {
   ...placement,
   ...policies,
   ...policySettings,
+  ...previews,
   ...proxy,
   ...pushes,
   ...quotas,

@@ -22,6 +22,7 @@ import { meshKeyCommands } from './mesh-key.ts';
 import { moveCommands } from './move.ts';
 import { networkCommands } from './network.ts';
 import { notificationCommands } from './notification.ts';
+import { previewCommands } from './preview.ts';
 import { quotaCommands } from './quota.ts';
 import { shellCommands } from './recording.ts';
 import { releaseCommands } from './release.ts';
@@ -60,6 +61,7 @@ export const Command = Type.Union([
   ...moveCommands,
   ...networkCommands,
   ...notificationCommands,
+  ...previewCommands,
   ...quotaCommands,
   ...shellCommands,
   ...releaseCommands,

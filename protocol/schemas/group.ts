@@ -1,9 +1,16 @@
 import Type from 'typebox';
+import { requiresFeature, STACK_SOURCES } from '../features.ts';
 import { Description, memoryLimit, Name, Timestamp } from './common.ts';
 import { OnOff } from './recording.ts';
 import { command, PARTIAL_UPDATE, requestBody } from './request.ts';
 
 const reservation = memoryLimit('Memory reservation in bytes.');
+
+/** The stack and the pull request that a preview belongs to. */
+export const PreviewOrigin = Type.Object(
+  { parent: Name, number: Type.Integer({ minimum: 1, maximum: 999_999_999 }) },
+  requiresFeature(STACK_SOURCES),
+);
 
 /** A group contains the apps of one team. */
 export const Group = Type.Object(
@@ -16,6 +23,8 @@ export const Group = Type.Object(
     defaultMemoryReservationBytes: Type.Optional(reservation),
     /** Whether shells in the group's containers are recorded. If absent, the mesh-wide setting applies. */
     recordShells: Type.Optional(OnOff),
+    /** Present if the group holds a preview. It then has no grants, and can name nothing outside itself. */
+    preview: Type.Optional(PreviewOrigin),
     createdAt: Timestamp,
   },
   { $id: 'Group' },

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { requiresFeature } from '../features.ts';
+import { requiresFeature, STACK_SOURCES } from '../features.ts';
 import { NO_TIMEOUT_MS } from '../limits.ts';
 import { AppName, Constraint, HostIdSchema, Name, Timestamp } from './common.ts';
 import { codedDetail, detailOf } from './message.ts';
@@ -193,6 +193,8 @@ const routeFields = {
   subdomain: Type.Optional(Name),
   /** The port that Shoal assigned to a route without a name, or to the local listener of an internal route. */
   assignedPort: Type.Optional(Port),
+  /** In a preview: the parent stack, whose policies also apply to this route. */
+  previewOf: Type.Optional(Type.String({ ...Name, ...requiresFeature(STACK_SOURCES) })),
   /** If two routes claim the same address, the older one is served. */
   createdAt: Timestamp,
 };
@@ -238,6 +240,11 @@ export const Route = Type.Object(
     ...detailFields,
     urls: Type.Array(Type.String(), { description: 'Where it is served. A port is listed for at most three hosts.' }),
     endpoints: Type.Array(RouteEndpoint),
+    inheritedRules: Type.Optional(
+      Type.Array(Type.String(), {
+        description: "The rules that a preview's route takes from its parent, such as `basicAuth`.",
+      }),
+    ),
     warnings: Type.Optional(
       Type.Array(Type.Object({ detail: Type.String({ maxLength: 1_024 }), codedDetail }), {
         description: 'Other ways to the same container port that avoid an access policy.',

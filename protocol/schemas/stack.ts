@@ -4,6 +4,7 @@ import { limits } from '../limits.ts';
 import { AppMode } from './app.ts';
 import { AppName, Name, OperationIdSchema, Timestamp } from './common.ts';
 import { GitSummary, PushIdSchema } from './git-stack.ts';
+import { PreviewOrigin } from './group.ts';
 import { ServiceChange } from './operation.ts';
 import { command, requestBody } from './request.ts';
 import { RolloutPolicy } from './rollout.ts';
@@ -119,6 +120,7 @@ export const Stack = Type.Object(
     git: Type.Optional(GitSummary),
     /** Whether the stack's files are stored. They are not after a deploy with Shoal 0.2.0, or of a `document`. */
     hasSource: Type.Optional(Type.Boolean()),
+    preview: Type.Optional(PreviewOrigin),
     /** `failed`: the latest operation failed and was not undone. `degraded`: a service lacks ready replicas or has a failing route, or a commit cannot be deployed. */
     status: Type.Union([
       Type.Literal('deploying'),

@@ -17,7 +17,8 @@ export const divided = `
   terminal/mesh-shells:CONNECTIONS_MAX terminal/shell-calls:CLOSING_MAX terminal/shell-calls:OPENING_MAX terminal/shell-calls:WAITING_MAX
   terminal/tickets:TICKETS_MAX volumes/task-runner:AT_ONCE_MAX
   audit/chain-writer:PENDING_MAX audit/segments:CHAIN_BYTES_MAX builds/build-logs:FOLDER_BYTES_MAX
-  runtime/supervisor:COMPLETED_MAX runtime/supervisor:FAILED_MAX`;
+  runtime/supervisor:COMPLETED_MAX runtime/supervisor:FAILED_MAX
+  previews/http-forges:REQUESTS_AT_ONCE previews/http-forges:WAITING_MAX`;
 
 /** Pools that are used before authentication, and are divided between client addresses. */
 export const dividedByAddress = `

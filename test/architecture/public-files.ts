@@ -16,6 +16,8 @@ export const publicFiles: Readonly<Record<string, string>> = {
     blob-store/disk-store blob-store/read-whole core/pieces core/tenant-of-repository pieces/buffer-pool
     pieces/certificate pieces/piece-client pieces/piece-server replication/local-blob-index
     replication/replication replication/usage-reporter swarm/swarm`,
+  builds: `git-remote core/git-url core/rights git-stacks/deps git-stacks/repository git-stacks/webhooks
+    git-stacks/core/push-rights`,
   catalog: `catalog command-runner command-service record-body record-index record-validator replicator secret-cipher
     steward watch-records watchers core/`,
   certificates: 'certificate-source core/names',
@@ -29,7 +31,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   http: 'auth command event-stream list-changes pages permission resolve-time route-context schemas typed upload',
   images: 'engine-pushes images registry-backend core/image-access core/quotas core/repository-contents core/sizes',
   ingress: `proxy core/awaited-ports core/bypasses core/proxy-state core/route-decisions core/route-table
-    core/route-validation`,
+    core/route-validation core/inherited-policies`,
   keys: 'key-ring',
   logs: 'log-reader routes/logs',
   mesh: `calls define-call frame-stream identity mesh-disk mesh-service store transport codec/body codec/join
@@ -50,7 +52,9 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/engine-name core/hostname core/image-digests core/startup`,
   secrets: 'core/usage',
   snapshots: 'seeds core/schedules core/snapshots',
-  stacks: 'stored-changes core/stacks',
+  stacks: `deps git-records stack-controllers stored-changes core/preview-names core/stacks source/load-stack
+    source/stored-source`,
+  teams: 'core/acquire-name core/names',
   volumes: `volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
     core/start-operation`,
 };
@@ -71,6 +75,7 @@ export const daemonOnlyFiles: Readonly<Record<string, string>> = {
   network: 'host-routes socket-dataplane core/address-range service/control-protocol',
   notifications: 'post-webhook',
   operations: 'resource-of-operation',
+  previews: 'deps forges/http-forges',
   releases: 'disk-installation',
   runtime: 'disk-mount-files net-prober system-machine disk-guard/system-disk-meter',
   secrets: 'tmpfs-secret-files',

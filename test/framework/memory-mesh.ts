@@ -27,6 +27,7 @@ import { FakeNetwork } from '../../agent/mesh/transport-fake.ts';
 import { FakeUsageMeter } from '../../agent/metrics/usage-meter-fake.ts';
 import { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
 import type { PostWebhook } from '../../agent/notifications/post-webhook.ts';
+import { FakeForges } from '../../agent/previews/forges/forges-fake.ts';
 import { FakeMountFiles } from '../../agent/runtime/mount-files-fake.ts';
 import { FakeProber } from '../../agent/runtime/prober-fake.ts';
 import { FakeSecretFiles } from '../../agent/secrets/secret-files-fake.ts';
@@ -99,6 +100,7 @@ export class MemoryMesh {
   readonly upstream: FakeUpstream;
   /** The git repositories. */
   readonly git = new FakeGit();
+  readonly forges = new FakeForges();
   /** Stands for the steps of every build. Replace it to log, wait or fail. */
   buildSteps: FakeImageBuilder['steps'] = async ({ onLog }) => onLog('#1 DONE\n');
   /** The ACME server. */
@@ -295,6 +297,7 @@ export class MemoryMesh {
       signer: fakeSigner,
       acme: process.wrap(this.acme),
       git: process.wrap(this.git),
+      forges: process.wrap(this.forges),
       imageBuilder,
       portDialer: fakePortDialer,
       collectors: this.collectors,

@@ -153,6 +153,12 @@ export class FakePlatform implements Platform {
     }),
     planPush: (group, _id, context) => this.gitStacks.plan(group, {}, context),
   };
+  previews: Platform['previews'] = {
+    get: () => ({ isEnabled: false, maxPreviews: 5, ttlMs: 0, variables: [], items: [] }),
+    setCommand: (group) => ({ kind: 'previews.set', group, encrypted: {} }),
+    forge: () => ({}),
+    addWebhook: async (group, origin) => `${origin}/v1/webhooks/${group}`,
+  };
   stackWebhooks: Platform['stackWebhooks'] = {
     get: (group) => ({ path: `/v1/webhooks/${group}`, isEnabled: false, deliveries: [] }),
     generate: () => ({ secret: 'secret', encrypted: '' }),

@@ -63,6 +63,10 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'stack.deploy',
     'stack.delete',
     'stack-operation.cancel',
+    'stack-forge.set',
+    'previews.set',
+    'previews.refresh',
+    'preview.approve',
   ],
   admin: [
     'audit.read',

@@ -16,6 +16,10 @@ import { appRecords, groupDefaultsRecord, groupRecords } from '../records.ts';
 
 export const readGroup = (view: CatalogView, name: string): Group | undefined => view.get(groupRecords.key(name));
 
+/** Returns the parent stack, if the group holds a preview. */
+export const previewParentOf = (view: Pick<CatalogView, 'get'>, group: string): string | undefined =>
+  view.get(groupRecords.key(group))?.preview?.parent;
+
 export const readGroupDefaults = (view: CatalogView): GroupDefaults =>
   view.get(groupDefaultsRecord.key()) ?? { memoryReservationBytes: DEFAULT_RESERVATION_BYTES };
 

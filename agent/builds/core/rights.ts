@@ -3,7 +3,7 @@ import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Build } from '../../../protocol/schemas/build.ts';
 import type { BuildDefinitionSpec } from '../../../protocol/schemas/build-definition.ts';
 import { may, ownerOf } from '../../access/core/access.ts';
-import { noSuchGroup, readGroup } from '../../apps/core/groups.ts';
+import { noSuchGroup, previewParentOf, readGroup } from '../../apps/core/groups.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import { type CatalogView, type Refused, refuse } from '../../catalog/core/verdict.ts';
 import { readCluster } from '../../hosts/core/clusters.ts';
@@ -75,6 +75,7 @@ export function refuseLogin(
 ): Refused | undefined {
   const parent = source.type === 'git' ? source.parentGroup : undefined;
   if (parent === undefined) return undefined;
-  const isAllowed = ownerOf(view, 'group', parent) === ownerOf(view, 'group', group);
+  const isAllowed =
+    previewParentOf(view, group) === parent && ownerOf(view, 'group', parent) === ownerOf(view, 'group', group);
   return isAllowed ? undefined : refuse('forbidden', msg('builds.not-a-preview', { group, parent }));
 }

@@ -9,7 +9,7 @@ import { pushActor } from './core/push-rights.ts';
 import type { GitStacksDeps } from './deps.ts';
 import { connectedStack } from './repository.ts';
 
-const purposeOf = (group: string) => `webhook ${group}`;
+export const webhookPurposeOf = (group: string) => `webhook ${group}`;
 
 /** Manages the webhooks of stacks and receives their deliveries, on any member. */
 export const createStackWebhooks = ({
@@ -32,7 +32,7 @@ export const createStackWebhooks = ({
 
   generate(group) {
     const secret = newWebhookSecret();
-    return { secret, encrypted: cipher.encrypt(secret, purposeOf(group)) };
+    return { secret, encrypted: cipher.encrypt(secret, webhookPurposeOf(group)) };
   },
 
   async receive(group, request, signal) {
@@ -40,7 +40,7 @@ export const createStackWebhooks = ({
     // One error for all cases, so that the response does not reveal which stacks exist.
     if (
       !stack?.webhookSecret ||
-      !isSigned(request, cipher.decrypt(stack.webhookSecret, purposeOf(group)), clock.nowMs())
+      !isSigned(request, cipher.decrypt(stack.webhookSecret, webhookPurposeOf(group)), clock.nowMs())
     )
       throw new ShoalError('unauthenticated', msg('pushes.wrong-signature', { stack: group }));
     if (await hooks.onDelivery?.(stack, request, signal)) return { status: 'accepted' };

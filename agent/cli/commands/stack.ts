@@ -20,6 +20,7 @@ import { stackServiceLines } from '../view/stacks.ts';
 import { fieldLines, tableLines } from '../view/table.ts';
 import { containerTable } from './container.ts';
 import { type LogFlags, printLogs, withLogFlags } from './logs.ts';
+import { addPreviewCommands } from './stack-previews.ts';
 
 export const stackCommands: CommandModule = {
   add: addStack,
@@ -65,6 +66,7 @@ function addStack(program: Command, handle: Handle): void {
     withConfirmFlags(withDetachFlag(remove.option('--volumes', 'Also delete its volumes and their data'))),
     removeStack,
   );
+  addPreviewCommands(stack, handle);
 }
 
 const paramsOf = (args: readonly string[]) => ({ group: parseName(positionals(args)[0], 'stack') });

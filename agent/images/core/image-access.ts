@@ -2,11 +2,14 @@ import { DOCKER_HUB, namespaceOf, upstreamOf } from '../../../protocol/image-ref
 import { cachedName, parseCachedName } from '../../../protocol/upstream-cache.ts';
 import { may, ownerOf } from '../../access/core/access.ts';
 import { allowListOf } from '../../access/core/allow-lists.ts';
+import { previewParentOf } from '../../apps/core/groups.ts';
 import type { Actor, Resource } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { namespaceRecords, upstreamRecords } from '../records.ts';
 
 type Records = Pick<CatalogView, 'get'>;
+
+const IMAGE_ID = /^(sha256|[0-9a-f]+)$/;
 
 /** The actor of a registry client that has not logged in. */
 export const anonymous: Actor = { id: 'anonymous', role: 'member' };
@@ -71,6 +74,13 @@ export function actingIn(actor: Actor, group: string | undefined, records: Recor
   return role === 'admin' ? { id: actor.id, role } : { ...actor, role, teams };
 }
 
+/** Checks whether a preview names a team's image, or an image ID, that only the rights of a mesh admin would give it. */
+export function isBeyondPreview(group: string | undefined, name: string, records: Records): boolean {
+  if (group === undefined || previewParentOf(records, group) === undefined) return false;
+  const owner = ownerOf(records, 'namespace', namespaceOf(name));
+  return IMAGE_ID.test(name) || (owner !== undefined && owner !== ownerOf(records, 'group', group));
+}
+
 /** Decides whether a name without a registry may mean the mesh's repository. Another team's repository never hides Docker Hub's. */
 export function isOwnName(actor: Actor, name: string, records: Records): boolean {
   const owner = ownerOf(records, 'namespace', namespaceOf(name));
@@ -83,7 +93,7 @@ export function isOwnName(actor: Actor, name: string, records: Records): boolean
  */
 export function mayUseLocalImage(actor: Actor, name: string, records: Records): boolean {
   if (actor.role === 'admin') return true;
-  if (upstreamOf(name) !== undefined || /^(sha256|[0-9a-f]+)$/.test(name)) return false;
+  if (upstreamOf(name) !== undefined || IMAGE_ID.test(name)) return false;
   return ownerOf(records, 'namespace', namespaceOf(name)) === undefined && mayPull(anonymous, name, records);
 }
 

@@ -12,6 +12,7 @@ import {
   routeLimits,
 } from '../../../protocol/schemas/route.ts';
 import { activeApp, readApp } from '../../apps/core/apps.ts';
+import { previewParentOf } from '../../apps/core/groups.ts';
 import { versionRecords } from '../../apps/records.ts';
 import {
   type CatalogView,
@@ -105,6 +106,7 @@ function decideRoute(
       msg('ingress.too-many-routes', { max: routeLimits.routes, perApp: routeLimits.routesPerApp }),
     );
   const address = normalizeAddress(request);
+  const previewOf = previewParentOf(view, group);
   const wanted: RouteRecord = {
     id,
     group,
@@ -113,6 +115,7 @@ function decideRoute(
     createdAt: timestamp(context),
     ...before,
     ...address,
+    ...(previewOf && { previewOf }),
     ...(request.default === undefined ? {} : { default: request.default }),
     ...(request.proxyProtocol === undefined ? {} : { proxyProtocol: request.proxyProtocol }),
     ...(address.protocol === 'http'

@@ -3,6 +3,7 @@ import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { toDnsLabel } from '../../../protocol/names.ts';
 import { formatRoute } from '../../../protocol/route-syntax.ts';
 import { type IngressSettings, type RouteRecord, routeLimits } from '../../../protocol/schemas/route.ts';
+import type { RoutePolicy } from '../../../protocol/schemas/route-policy.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import { appRecords } from '../../apps/records.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
@@ -10,6 +11,7 @@ import { hash64 } from '../../lib/core/hash.ts';
 import { compareText } from '../../lib/core/order.ts';
 import type { PortKey } from '../../placement/core/ports.ts';
 import { ingressSettingsRecord, routeRecords } from '../records.ts';
+import { inheritedPolicies, withInherited } from './inherited-policies.ts';
 
 /** Something that only one route can have: a name with a path, a host port, a subdomain, or the role of the default route. */
 interface Binding {
@@ -118,16 +120,36 @@ export function readRouteTable(view: CatalogView): RouteTable {
   const routes = view
     .list(routeRecords.prefix())
     .flatMap(({ value }) => (view.get(appRecords.key(value.group, value.app))?.uid === value.appUid ? value : []));
+  return { ...settle(routes, view.get(ingressSettingsRecord.key()) ?? { selector: [] }), teams: teamsOf(view, routes) };
+}
+
+function teamsOf(view: CatalogView, routes: readonly RouteRecord[]): RouteTable['teams'] {
   const groups = routes.flatMap(({ group, options }) =>
     (options?.policies ?? []).flatMap(({ forwardAuth }) => [group, forwardAuth?.group ?? group]),
   );
-  const teams = new Map(
+  return new Map(
     groups.flatMap((group) => {
       const team = ownerOf(view, 'group', group);
       return team === undefined ? [] : [[group, team] as const];
     }),
   );
-  return { ...settle(routes, view.get(ingressSettingsRecord.key()) ?? { selector: [] }), teams };
+}
+
+/** Returns what a route inherits. The records of a deleted app's routes still count, so its preview is not opened first. */
+export const inheritedBy = (view: CatalogView, route: RouteRecord): readonly RoutePolicy[] =>
+  route.previewOf === undefined
+    ? []
+    : inheritedPolicies(
+        route,
+        view.list(routeRecords.prefix(route.previewOf)).map(({ value }) => value),
+      );
+
+/** Reads the table for the proxy. In `served`, the routes of previews have their parents' current policies. */
+export function readServedTable(view: CatalogView): RouteTable {
+  const table = readRouteTable(view);
+  if (table.served.every(({ previewOf }) => previewOf === undefined)) return table;
+  const served = table.served.map((route) => withInherited(route, inheritedBy(view, route)));
+  return { ...table, served, teams: teamsOf(view, served) };
 }
 
 /**

@@ -3,6 +3,7 @@ import type { GitAuth } from '../../../protocol/schemas/build-definition.ts';
 import type { Push } from '../../../protocol/schemas/git-stack.ts';
 import type { StackOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { Stack } from '../../../protocol/schemas/stack.ts';
+import { readGroup } from '../../apps/core/groups.ts';
 import { type CatalogView, type Refused, refuse, type Write } from '../../catalog/core/verdict.ts';
 import { type GitStackRecord, gitStackRecords, type PushState, pushStateWrite, readPushState } from '../git-records.ts';
 
@@ -75,5 +76,8 @@ export function withGitStacks(view: CatalogView, deployed: readonly Stack[]): St
         status: 'running',
       }),
     );
-  return [...deployed, ...others].map((stack) => withGit(view, stack));
+  return [...deployed, ...others].map((stack) => {
+    const preview = readGroup(view, stack.name)?.preview;
+    return withGit(view, preview ? { ...stack, preview } : stack);
+  });
 }

@@ -3,6 +3,7 @@ import type { App } from '../../../protocol/schemas/app.ts';
 import type { Version, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { isNamedPrivilege, type Privilege } from '../../../protocol/team-values.ts';
 import { ownerOf } from '../../access/core/access.ts';
+import { previewParentOf } from '../../apps/core/groups.ts';
 import { appRecords, versionRecords } from '../../apps/records.ts';
 import type { Accepted, CatalogView, Refused } from '../../catalog/core/verdict.ts';
 import type { ContainerIdentity } from '../../runtime/core/container.ts';
@@ -49,6 +50,7 @@ export function confinementOf(
   { group, app, appUid, cluster, spec }: Pick<ContainerIdentity, 'group' | 'app' | 'appUid' | 'cluster' | 'spec'>,
   awardedTeam?: string,
 ): string[] | undefined {
+  if (previewParentOf(view, group) !== undefined) return [];
   const team = ownerOf(view, 'group', group) ?? awardedTeam;
   const held = team === undefined ? [] : privilegesOf(view, team, cluster);
   if (held.includes('host-access')) return undefined;

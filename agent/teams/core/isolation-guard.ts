@@ -5,6 +5,7 @@ import { isJob } from '../../../protocol/run-state.ts';
 import { may, ownerOf } from '../../access/core/access.ts';
 import { ownerRecords } from '../../access/records.ts';
 import { specOfCommand } from '../../apps/core/command-spec.ts';
+import { previewParentOf } from '../../apps/core/groups.ts';
 import { appRecords, groupRecords, versionRecords } from '../../apps/records.ts';
 import type { AnyCommand, CommandGuard } from '../../catalog/core/command.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
@@ -15,6 +16,7 @@ import { networkRecords } from '../../network/records.ts';
 import { grantRecords, hostRequestRecords } from '../records.ts';
 import { candidateTeamsOf, namedBy } from './acquire-name.ts';
 import { refuseExcesses } from './check-ceilings.ts';
+import { refuseInPreview } from './check-preview.ts';
 import { refuseRoute } from './check-route.ts';
 import { refuseForeignNames, refuseSpec } from './check-spec.ts';
 import { refuseDuringUndeploy, refuseResume, refuseStart } from './check-start.ts';
@@ -56,7 +58,9 @@ export const isolationGuard: CommandGuard = {
     if (named === undefined) return undefined;
     // In a dry run, a free name has not been acquired.
     const team = ownerOf(view, named.kind, named.name) ?? candidateTeamsOf(actor, named.kind)[0];
-    const refused = refuseForAnyone(command, view, team, actor);
+    const isPreview = named.kind === 'group' && previewParentOf(view, named.name) !== undefined;
+    const refused =
+      refuseForAnyone(command, view, team, actor) ?? (isPreview ? refuseInPreview(command, view) : undefined);
     return refused !== undefined || actor.role === 'admin' ? refused : refuseForTeam(command, view, team ?? '', actor);
   },
 
@@ -175,7 +179,8 @@ function refuseForTeam(command: AnyCommand, view: CatalogView, team: string, act
       return refuseResume(view, deployment.version, { ...command, team, cluster: deployment.cluster });
     }
     case 'route.put':
-      return refuseRoute(view, command, team);
+      // A preview has its names without owning a domain.
+      return previewParentOf(view, command.group) === undefined ? refuseRoute(view, command, team) : undefined;
     case 'network.create':
       return refuseUngranted(view, { team }, 'macvlan', command.macvlan ? ['/macvlan'] : []);
     case 'volume.create':

@@ -22,6 +22,7 @@ import { docker } from './docker.ts';
 import { egress } from './egress.ts';
 import { events } from './events.ts';
 import { files } from './files.ts';
+import { forges } from './forges.ts';
 import { grants } from './grants.ts';
 import { health } from './health.ts';
 import { hostPools } from './host-pools.ts';
@@ -44,6 +45,7 @@ import { operations } from './operations.ts';
 import { placement } from './placement.ts';
 import { policies } from './policies.ts';
 import { policySettings } from './policy-settings.ts';
+import { previews } from './previews.ts';
 import { proxy } from './proxy.ts';
 import { pushes } from './pushes.ts';
 import { quotas } from './quotas.ts';
@@ -90,6 +92,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...egress,
   ...events,
   ...files,
+  ...forges,
   ...grants,
   ...health,
   ...hostPools,
@@ -112,6 +115,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...placement,
   ...policies,
   ...policySettings,
+  ...previews,
   ...proxy,
   ...pushes,
   ...quotas,

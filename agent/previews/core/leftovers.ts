@@ -1,0 +1,52 @@
+/** What is in the group of a preview besides its stack, whether a build or a member has put it there. */
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import { ownerOf } from '../../access/core/access.ts';
+import { appRecords } from '../../apps/records.ts';
+import { buildRecords, definitionRecords } from '../../builds/records.ts';
+import type { KeyPrefix } from '../../catalog/core/record-kind.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { repositoryRecords } from '../../images/records.ts';
+import { liveSecret } from '../../secrets/core/usage.ts';
+import { secretRecords } from '../../secrets/records.ts';
+import { snapshotRecords } from '../../snapshots/records.ts';
+import { stackRecords } from '../../stacks/records.ts';
+import { volumeRecords } from '../../volumes/records.ts';
+
+const valuesOf = <T>(view: CatalogView, prefix: KeyPrefix<T>): T[] => view.list(prefix).map(({ value }) => value);
+
+/** Checks whether a container or a build may still use or create something. */
+export const isBusy = (view: CatalogView, group: string): boolean =>
+  valuesOf(view, appRecords.prefix(group)).length > 0 ||
+  valuesOf(view, buildRecords.prefix(group)).some(({ finishedAt }) => finishedAt === undefined);
+
+export function workloadDeletions(view: CatalogView, group: string): Command[] {
+  const services = view.get(stackRecords.key(group))?.inventory.services ?? [];
+  return [
+    ...valuesOf(view, definitionRecords.prefix(group)).map(
+      ({ name }): Command => ({ kind: 'build-definition.delete', group, name }),
+    ),
+    ...valuesOf(view, appRecords.prefix(group))
+      .filter(({ name, state }) => state === 'active' && !services.includes(name))
+      .map(({ name: app }): Command => ({ kind: 'app.delete', group, app })),
+  ];
+}
+
+export const objectDeletions = (view: CatalogView, group: string): Command[] => [
+  ...valuesOf(view, volumeRecords.prefix(group)).map(
+    ({ name: volume }): Command => ({ kind: 'volume.delete', group, volume }),
+  ),
+  ...valuesOf(view, snapshotRecords.prefix(group)).map(
+    ({ id: snapshot }): Command => ({ kind: 'snapshot.delete', group, snapshot }),
+  ),
+  ...valuesOf(view, secretRecords.prefix(group))
+    .filter(({ name }) => liveSecret(view, group, name))
+    .map(({ name: secret }): Command => ({ kind: 'secret.delete', group, secret })),
+];
+
+export const imageDeletions = (view: CatalogView, group: string): Command[] =>
+  ownerOf(view, 'namespace', group) === ownerOf(view, 'group', group)
+    ? valuesOf(view, repositoryRecords.prefix(group)).map(({ name }) => ({
+        kind: 'repository.delete',
+        repository: name,
+      }))
+    : [];

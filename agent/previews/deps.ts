@@ -1,0 +1,15 @@
+import type { GitStacksApi } from '../builds/git-stacks/api.ts';
+import type { GitStackHooks } from '../builds/git-stacks/deps.ts';
+import type { CatalogView } from '../catalog/core/verdict.ts';
+import type { StacksModuleDeps } from '../stacks/deps.ts';
+import type { Forges } from './forges/forges.ts';
+
+/** What the previews module needs from the machine. */
+export interface PreviewsAdapters {
+  readonly forges: Forges;
+}
+
+export type PreviewsModuleDeps = PreviewsAdapters &
+  StacksModuleDeps & { readonly gitStackHooks: GitStackHooks; readonly platform: GitStacksApi };
+
+export type PreviewsDeps = PreviewsModuleDeps & { readonly records: CatalogView };

@@ -1,0 +1,44 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
+import { pushActor } from '../builds/git-stacks/core/push-rights.ts';
+import { catalogViewOf } from '../catalog/catalog.ts';
+import type { PreviewsApi } from './api.ts';
+import { previewCommands } from './commands.ts';
+import { isPullRequestEvent } from './core/pull-request.ts';
+import { readForge, readParent, readPreviews } from './core/settings.ts';
+import type { PreviewsModuleDeps } from './deps.ts';
+import { ForgeConnections } from './forge-connections.ts';
+import { createPreviews } from './previews.ts';
+import { forgeRecords, previewRecords, statusRecords } from './records.ts';
+import { forgeRoutes, previewRoutes } from './routes.ts';
+import { runPreviews } from './run-previews.ts';
+import { sendStatuses } from './send-statuses.ts';
+import { watchPullRequests } from './watch-pull-requests.ts';
+
+export const previewsModule = {
+  records: [previewRecords, forgeRecords, statusRecords],
+  commands: previewCommands,
+  routes: [previewRoutes, forgeRoutes],
+};
+
+/** Creates the services that give each pull request a copy of its stack, and that send commit statuses. */
+export function createPreviewsModule(base: PreviewsModuleDeps) {
+  const deps = { ...base, records: catalogViewOf(base.catalog) };
+  const { records, runner } = deps;
+  const connections = new ForgeConnections(deps);
+  watchPullRequests(deps, connections);
+  runPreviews(deps);
+  sendStatuses(deps, connections);
+  deps.gitStackHooks.onDelivery = async (stack, { headers }, signal) => {
+    if (!isPullRequestEvent(headers) || !readPreviews(records, stack.group).isEnabled) return false;
+    await runner.submit({ kind: 'previews.refresh', group: stack.group }, { actor: pushActor(records, stack), signal });
+    return true;
+  };
+  runner.check('secret.delete', ({ group, secret }) => {
+    const stack = readParent(records, group);
+    if (stack !== undefined && readForge(records, stack).tokenSecret === secret)
+      throw new ShoalError('conflict', msg('forges.secret-in-use', { stack: group }));
+  });
+  const api: PreviewsApi = { previews: createPreviews(deps) };
+  return { api };
+}

@@ -1,0 +1,34 @@
+import Type from 'typebox';
+import { GitCommit } from '../../protocol/schemas/build.ts';
+import { Name } from '../../protocol/schemas/common.ts';
+import { detailOf } from '../../protocol/schemas/message.ts';
+import { ForgeRecord, PreviewsRecord } from '../../protocol/schemas/preview.ts';
+import { defineRecordKind } from '../catalog/core/record-kind.ts';
+
+const perStack = {
+  path: (group: string) => group,
+  idOf: ({ group }: { readonly group: string }) => [group] as const,
+  topics: ['apps'],
+} as const;
+
+/** The preview settings and the pull requests of a stack. The steward of this key does all of the stack's work with its forge. */
+export const previewRecords = defineRecordKind({ ...perStack, name: 'previews', schema: PreviewsRecord });
+
+export const forgeRecords = defineRecordKind({ ...perStack, name: 'forges', schema: ForgeRecord });
+
+const SentStatus = Type.Object({
+  commit: GitCommit,
+  context: Type.String(),
+  ref: Type.Optional(Type.String()),
+  /** Changes when the status must be sent again. */
+  version: Type.String(),
+  isFinal: Type.Boolean(),
+});
+export type SentStatus = Type.Static<typeof SentStatus>;
+
+/** The commit statuses that a stack's forge has, so that a new steward does not repeat them. */
+export const statusRecords = defineRecordKind({
+  ...perStack,
+  name: 'forgestatuses',
+  schema: Type.Object({ group: Name, sent: Type.Array(SentStatus), problem: Type.Optional(detailOf(512)) }),
+});

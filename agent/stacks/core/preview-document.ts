@@ -1,0 +1,66 @@
+import { msg } from '../../../protocol/messages/message.ts';
+import type { StackDocument, StackNotice, StackService } from '../../../protocol/schemas/stack-document.ts';
+import { readGroup } from '../../apps/core/groups.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { ingressSettingsRecord, routeRecords } from '../../ingress/records.ts';
+import { liveSecret } from '../../secrets/core/usage.ts';
+import { notice } from './draft.ts';
+import { inventoryIdOf, wantedRoutes } from './plan-routes.ts';
+import { previewNetworkOf, previewVariablesOf } from './preview-names.ts';
+import { previewRoutes } from './preview-routes.ts';
+
+/** Gives a preview its own networks and volumes in place of shared ones. */
+function ownObjectsOf({ networks = [], volumes = [] }: StackDocument, group: string) {
+  const shared = [
+    ...networks.filter(({ external, macvlan }) => external || macvlan),
+    ...volumes.filter(({ external, nfs }) => external || nfs),
+  ];
+  return {
+    networks: networks.map(({ external: _, macvlan: __, ...network }) => ({
+      ...network,
+      name: previewNetworkOf(group, network.name),
+    })),
+    volumes: volumes.map(({ external: _, nfs: __, ...volume }) => volume),
+    notices: shared.map(({ name, at }) => notice('warning', msg('previews.own-copy', { name }), at)),
+  };
+}
+
+/**
+ * Adapts a document that was written for production to a preview. Any other group's document is returned as it is.
+ * This only makes ordinary files work: the guard of the `teams` module is what keeps a preview from production.
+ *
+ * @param servicesOf returns the services of a stack's latest revision
+ */
+export function adaptToPreview(
+  view: CatalogView,
+  group: string,
+  document: StackDocument,
+  servicesOf: (stack: string) => readonly StackService[],
+): { document: StackDocument; notices: StackNotice[] } {
+  const origin = readGroup(view, group)?.preview;
+  if (origin === undefined) return { document, notices: [] };
+  const { parent, number } = origin;
+  const domain = view.get(ingressSettingsRecord.key())?.domain;
+  if (domain === undefined) return { document, notices: [notice('error', msg('previews.no-domain'))] };
+  const declared = servicesOf(parent)
+    .flatMap((service) => wantedRoutes(parent, service))
+    .flatMap(({ first, at }) => (first && at ? inventoryIdOf(first) : []));
+  const ofParent = view.list(routeRecords.prefix(parent)).map(({ value }) => value);
+  const added = ofParent.filter(({ app, id }) => !declared.includes(`${app}/${id}`));
+  const { routesOf, notices } = previewRoutes(document.services, added, { group, domain });
+  if (ofParent.length === 0) notices.push(notice('warning', msg('previews.parent-has-no-route', { parent })));
+  // Nobody would promote a canary.
+  const services = document.services.map(({ canary: _, traffic: __, ports = [], ...service }): StackService => {
+    const { ports: onHost = [], ...spec } = service.spec;
+    if (ports.length + onHost.length > 0)
+      notices.push(notice('note', msg('previews.ports-left-out', { name: service.name }), ports[0]?.at ?? service.at));
+    const networks = spec.networks?.map((each) => ({ ...each, name: previewNetworkOf(group, each.name) }));
+    const env = { ...previewVariablesOf(group, number, domain), ...spec.env };
+    return { ...service, spec: { ...spec, env, ...(networks && { networks }) }, routes: routesOf(service.name) };
+  });
+  for (const { name, valueBase64, at } of document.secrets ?? [])
+    if (valueBase64 === undefined && !liveSecret(view, group, name) && liveSecret(view, parent, name))
+      notices.push(notice('error', msg('previews.secret-missing', { name, parent }), at));
+  const { notices: ofObjects, ...objects } = ownObjectsOf(document, group);
+  return { document: { ...document, ...objects, services }, notices: [...notices, ...ofObjects] };
+}

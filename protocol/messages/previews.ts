@@ -1,0 +1,45 @@
+/** Messages about the previews of pull requests. */
+export const previews = {
+  'previews.no-domain':
+    "Previews are served under the mesh's domain, and it has none. A mesh admin can set it with: shoal ingress set --domain DOMAIN",
+  'previews.no-grants':
+    'This needs the grant "{privilege}", and a preview has no grants. Remove the setting, or make it depend on a variable.',
+  'previews.no-ports':
+    'A preview cannot publish a port, because route policies would not protect it. Use an HTTP route.',
+  'previews.outside': 'A preview cannot use "{name}", which is outside its own stack. Remove the setting.',
+  'previews.own-names': 'A preview can serve only the names {host} and NAME-{host}. Use one of them.',
+  'previews.managed-group':
+    'This group holds a preview, which its parent stack manages. To remove it, close the pull request or run: shoal stack rm NAME',
+  'previews.own-copy': 'A preview shares nothing with other stacks, so it gets a new, empty "{name}".',
+  'previews.route-left-out':
+    'The route {route} is left out, because a preview has only HTTP routes to its own services.',
+  'previews.ports-left-out':
+    'The ports of "{name}" are not published, because a preview is reached only through HTTP routes.',
+  'previews.no-route': 'This preview has no URL, because no service has an HTTP route. Add one under x-shoal.routes.',
+  'previews.parent-has-no-route':
+    'A preview takes its access policies from the routes of "{parent}". It refuses all requests until that stack has a route.',
+  'previews.secret-missing':
+    'A preview does not get the secret "{name}" of "{parent}". Give previews their own with: shoal stack preview set {parent} --env {name}=VALUE',
+  'previews.is-a-preview': 'Stack "{stack}" is a preview. Use its parent, "{parent}".',
+  'previews.turned-off': 'Previews are off. To turn them on: shoal stack preview enable {stack}',
+  'previews.no-variable': 'Previews have no variable "{name}". Check its spelling.',
+  'previews.too-many-variables': 'Previews can have {max} variables, with about 32 KiB of values. Remove some.',
+  'previews.no-pull-request':
+    'Shoal knows no open pull request #{number} into the branch of "{stack}". If it is new, first run: shoal stack preview refresh {stack}',
+  'previews.other-commit':
+    'The latest known commit of pull request #{number} is {commit}. Review and approve that one, or look for a newer one with: shoal stack preview refresh {stack}',
+  'previews.too-many-approved': 'Too many approved pull requests are open. Close some of them.',
+  'previews.needs-approval':
+    'A member must review this commit, then run: shoal stack preview approve {stack} {number} --commit {commit}',
+  'previews.limit-reached':
+    'The limit of {max} {max|preview|previews} is reached. This one starts when another is removed.',
+  'previews.removed': 'The preview has expired or was removed. The next push creates it again.',
+  'previews.no-revision': 'Previews start after the first successful deploy of "{stack}".',
+  'previews.partial':
+    'Only the {max} pull requests and {forks} unapproved forks that were updated last are listed. You can still approve others by their number.',
+  'previews.event-set': 'Changed the preview settings of stack "{stack}".',
+  'previews.event-refresh': 'Reading the pull requests of stack "{stack}" again.',
+  'previews.event-approved': 'Approved commit {commit} of pull request #{number}.',
+  'previews.event-created': 'Created a preview of stack "{stack}" for pull request #{number}.',
+  'previews.event-removed': 'Removed the preview "{stack}".',
+} as const;
