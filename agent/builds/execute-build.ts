@@ -5,6 +5,7 @@ import type { Build, BuildResult } from '../../protocol/schemas/build.ts';
 import type { Detection } from '../../protocol/schemas/build-detection.ts';
 import { ownerOf } from '../access/core/access.ts';
 import { allowListOf } from '../access/core/allow-lists.ts';
+import { TEAMLESS_PUSH } from '../access/core/push-actors.ts';
 import { previewParentOf } from '../apps/core/groups.ts';
 import { isFeatureUsable } from '../hosts/core/usable-feature.ts';
 import { pause } from '../lib/pause.ts';
@@ -61,7 +62,7 @@ export async function executeBuild(
   const secrets = await readSecrets(deps, group, recipe.secrets ?? [], signal);
   await checkRights(deps, build, signal);
   const team = ownerOf(records, 'group', group);
-  const actor = buildActor(records, build);
+  const actor = buildActor(records, build, build.createdBy === TEAMLESS_PUSH ? TEAMLESS_PUSH : undefined);
   const job: Job = {
     repository,
     limits,

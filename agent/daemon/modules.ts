@@ -42,6 +42,7 @@ import { createSshModule, type SshAdapters, sshModule } from '../ssh/index.ts';
 import { createStacksModule, stacksModule } from '../stacks/index.ts';
 import { mayBuildUnconfined } from '../teams/core/grants.ts';
 import { isolationGuard } from '../teams/core/isolation-guard.ts';
+import { needsOfStack } from '../teams/core/stack-needs.ts';
 import { createTeamsModule, teamsModule } from '../teams/index.ts';
 import { createTerminalModule, terminalModule } from '../terminal/index.ts';
 import { createUsersModule, usersModule } from '../users/index.ts';
@@ -124,7 +125,7 @@ export const modules = ModuleList.of<Base>()
     createBuildTriggersModule({ ...deps, platform }),
   )
   .add('builds/git-stacks', gitStacksModule, (deps, _earlier, platform) =>
-    createGitStacksModule({ ...deps, platform, isDeployedByBuild }),
+    createGitStacksModule({ ...deps, needsOfStack, platform, isDeployedByBuild }),
   )
   .add('quotas', quotasModule, createQuotasModule)
   .add('integrity', integrityModule, createIntegrityModule)

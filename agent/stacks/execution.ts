@@ -16,7 +16,7 @@ import type { StacksDeps } from './deps.ts';
 import { stackRecords } from './records.ts';
 
 /** Errors that say nothing about the command, only about the mesh at this moment. */
-const transient: ReadonlySet<ErrorCode> = new Set([
+export const transient: ReadonlySet<ErrorCode> = new Set([
   'timeout',
   'host-unreachable',
   'not-ready',

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { BuildIdSchema } from '../../protocol/schemas/build.ts';
 import { TriggerProblem, WebhookDelivery } from '../../protocol/schemas/build-trigger.ts';
 import { Name, Timestamp } from '../../protocol/schemas/common.ts';
 import { GitHead, GitPin, GitSettings, Push } from '../../protocol/schemas/git-stack.ts';
@@ -34,6 +35,23 @@ export type GitStackRecord = Type.Static<typeof GitStackRecord>;
 /** The repository that a stack follows. Pushes never write it, so one during a partition cannot connect a stack again. */
 export const gitStackRecords = defineRecordKind({ ...perStack, name: 'gitstacks', schema: GitStackRecord });
 
+const PushBuild = Type.Object({
+  /** Identifies its recipe. */
+  key: Type.String(),
+  buildId: BuildIdSchema,
+  /** The hash of its inputs, by which a later push can take it over. */
+  hash: Type.Optional(Type.String()),
+  /** Its result. It outlives the record of the build. */
+  image: Type.Optional(
+    Type.Object({
+      image: Type.String(),
+      commit: Type.Optional(Type.String()),
+      inputsHash: Type.Optional(Type.String()),
+    }),
+  ),
+});
+export type PushBuild = Type.Static<typeof PushBuild>;
+
 const PushState = Type.Object({
   ...ownerFields,
   /** The last head that became a push. It is not compared with what runs, so a rollback holds until the head moves. */
@@ -41,6 +59,8 @@ const PushState = Type.Object({
   problem: Type.Optional(TriggerProblem),
   /** Newest first. */
   pushes: Type.Array(Push),
+  /** The builds of the last push that was planned. */
+  work: Type.Optional(Type.Object({ pushId: Type.String(), builds: Type.Array(PushBuild) })),
   /** Oldest first. */
   deliveries: Type.Array(WebhookDelivery),
 });

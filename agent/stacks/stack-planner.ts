@@ -19,6 +19,7 @@ import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { compareDirectories, importSeeds } from './directories.ts';
 import { failureOf } from './execution.ts';
+import { gitStackRecords } from './git-records.ts';
 import { describeService } from './present.ts';
 import { stackRecords } from './records.ts';
 import { keyedHash, resolveDocument } from './resolve-document.ts';
@@ -117,6 +118,9 @@ export class StackPlanner {
     const { document: given, compose, promote, tree, itemsOf: _, ...options } = request;
     if ((given === undefined) === ((compose ?? promote ?? tree) === undefined))
       throw new ShoalError('invalid-request', msg('stacks.one-source'));
+    const hasOwnFiles = given ?? promote ?? compose?.files ?? compose?.entries ?? compose?.removeFiles;
+    if (hasOwnFiles && deps.records.get(gitStackRecords.key(group)))
+      throw new ShoalError('conflict', msg('pushes.local-files', { stack: group }));
     const state = this.#stateOf(group);
     if (compose?.ifRevision !== undefined && compose.ifRevision !== state.revision)
       throw new ShoalError('conflict', msg('sources.newer-revision', { stack: group, revision: compose.ifRevision }));
@@ -235,7 +239,7 @@ function withDeadline(document: PinnedDocument, { healthyDeadlineMs }: StackRequ
   return { ...document, services };
 }
 
-const isError = ({ level }: StackNotice): boolean => level === 'error';
+export const isError = ({ level }: StackNotice): boolean => level === 'error';
 
 const isListed = ({ volumes = [] }: PinnedDocument, volume: string): boolean =>
   volumes.some(({ name, source }) => name === volume && source?.listing !== undefined);

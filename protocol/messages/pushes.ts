@@ -22,4 +22,25 @@ export const pushes = {
   'pushes.event-queued': 'Queued commit {commit} for stack {stack}',
   'pushes.event-confirmed': 'Confirmed the plan of push {id} to stack {stack}',
   'pushes.event-unreadable': 'Stack {stack} gets no new commits: {reason}',
+  'pushes.pinned': 'Stack "{stack}" gets its git settings from stack "{parent}". Change them there.',
+  'pushes.key-first':
+    'The deploy key does not exist yet. Save the settings with "deploy": false, add the returned public key to the forge, and then deploy.',
+  'pushes.mount-outside': '{path} is outside the repository. Mount a path in the repository, or a named volume.',
+  'pushes.login-used':
+    'Secret "{name}" is the login for the repository, so a pushed file cannot use it. Use another secret.',
+  'pushes.directory-too-large':
+    'With {path}, the mounted directories have more than {size} or {count} files. Copy them into an image instead.',
+  'pushes.dockerfile-unused':
+    'The edited Dockerfile of {services} is not used, because the repository has its own or does not build it separately.',
+  'pushes.image-gone': 'The built image {image} is not in the registry. If it was deleted, deploy the stack again.',
+  'pushes.needs-admin':
+    'The commit asks for {needs}. The stack has no team, so a mesh admin must allow that. It then applies to everyone who can push to the repository.',
+  'pushes.confirm': 'Nothing has changed. Review and confirm the plan with: shoal stack deploy {stack}',
+  'pushes.after-operation': 'Waiting for operation {id} to end.',
+  'pushes.build-failed': 'Build {id} of {services} failed: {reason}',
+  'pushes.local-files':
+    'Stack "{stack}" follows a git repository, whose next push would replace these files. Push the change, or first run: shoal stack disconnect {stack}',
+  'pushes.event-deployed': 'Deployed commit {commit} to stack {stack}',
+  'pushes.event-not-deployed': 'Commit {commit} is not deployed to stack {stack}: {reason}',
+  'pushes.internal': "An internal error occurred. Search the agent's log on {host} for {id} to see the details.",
 } as const;

@@ -1,9 +1,9 @@
 import Type from 'typebox';
 import { BuildRecipe } from './build-definition.ts';
-import { GitSettings, PlanDigest, Push } from './git-stack.ts';
+import { GitSettings, PlanDigest, Push, PushOptions } from './git-stack.ts';
 import { NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
 import { StackPlan } from './stack.ts';
-import { ComposeSource } from './stack-source.ts';
+import { StackSettings } from './stack-source.ts';
 
 const settings = GitSettings.properties;
 const resettable = <S extends Type.TSchema>(schema: S) => Type.Optional(orNull(schema));
@@ -21,7 +21,15 @@ export const GitStackRequest = requestBody(
     pollIntervalMs: resettable(settings.pollIntervalMs),
     buildLimits: resettable(settings.buildLimits),
     buildCluster: resettable(settings.buildCluster),
-    ...Type.Pick(ComposeSource, ['variables', 'profiles', 'routes']).properties,
+    variables: StackSettings.properties.set,
+    ...Type.Omit(StackSettings, ['set', 'composeFiles']).properties,
+    ...PushOptions.properties,
+    keepCommit: Type.Optional(
+      Type.Boolean({
+        description:
+          'Deploy the commit that runs or is under way, so that a change of variables does not undo a rollback.',
+      }),
+    ),
     deploy: Type.Optional(
       Type.Boolean({ description: 'False only saves the settings, without reading the repository. Default: true.' }),
     ),
@@ -43,6 +51,7 @@ export const GitStackPlan = Type.Object(
         recipe: BuildRecipe,
         isNeeded: Type.Boolean({ description: 'False if an image with the same inputs exists.' }),
         hasDockerfile: Type.Boolean({ description: 'False if the repository has none for it.' }),
+        generatedDockerfile: Type.Optional(Type.String()),
       }),
     ),
     missingVariables: Type.Array(Type.String()),

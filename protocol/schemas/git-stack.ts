@@ -8,6 +8,7 @@ import { id, Name, OperationIdSchema, Timestamp } from './common.ts';
 import { codedDetail } from './message.ts';
 import { command } from './request.ts';
 import { StackNotice } from './stack-document.ts';
+import { deployOptions } from './stack-options.ts';
 
 const path = Type.String({ pattern: RELATIVE_PATH_PATTERN, maxLength: 512 });
 export const GitHead = Type.Object({ ref: gitRefName('A full name, such as `refs/heads/main`.'), commit: GitCommit });
@@ -54,6 +55,18 @@ const PushTrigger = Type.Union([
   Type.Literal('variables'),
 ]);
 
+/** The options of one push that a user has asked for. */
+export const PushOptions = Type.Object({
+  ...deployOptions,
+  acceptedRisks: Type.Optional(
+    Type.Array(Type.String({ maxLength: 16 }), {
+      maxItems: 1_024,
+      description: 'The ids of the risks in the dry run that was confirmed. With any other risk, the push waits.',
+    }),
+  ),
+});
+const options = Type.Optional(PushOptions);
+
 /** The deploy of one commit to a stack. */
 export const Push = Type.Object(
   {
@@ -61,6 +74,7 @@ export const Push = Type.Object(
     ...GitHead.properties,
     subject: Type.Optional(Type.String({ maxLength: 256, description: 'The first line of the commit message.' })),
     trigger: PushTrigger,
+    options,
     state: Type.Union(
       [
         Type.Literal('queued'),
@@ -81,6 +95,9 @@ export const Push = Type.Object(
       maxItems: limits.stackServices,
       description: 'A service that keeps its image is not listed.',
     }),
+    missingVariables: Type.Optional(
+      Type.Array(Type.String(), { description: 'If its plan has errors: the variables without a value.' }),
+    ),
     planDigest: Type.Optional(PlanDigest),
     needs: Type.Optional(Type.Array(Type.String(), { description: 'What a confirmation adds to `allowed`.' })),
     confirmedBy: Type.Optional(Type.String({ maxLength: 128 })),
@@ -123,20 +140,21 @@ export const GitSummary = Type.Object({
 /** Makes a stack deploy one commit, with the login and the unchanged images of the stack `parent`. */
 export const GitPin = Type.Object({ parent: Name, ...GitHead.properties });
 
-const group = Type.String({ ...Name, ...requiresFeature(STACK_SOURCES) });
+const onStack = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
+  Object.assign(command(kind, { group: Name, ...properties }), requiresFeature(STACK_SOURCES));
 
 export const gitStackCommands = [
-  command('git-stack.put', {
-    group,
+  onStack('git-stack.put', {
     settings: GitSettings,
     pin: Type.Optional(GitPin),
     /** The commit to deploy now. */
     head: Type.Optional(GitHead),
+    options,
   }),
-  command('git-stack.delete', { group }),
-  command('git-stack.push', { group, trigger: PushTrigger, ...GitHead.properties }),
-  command('git-stack.confirm', { group, id: PushIdSchema, planDigest: PlanDigest }),
+  onStack('git-stack.delete', {}),
+  onStack('git-stack.push', { trigger: PushTrigger, ...GitHead.properties, options }),
+  onStack('git-stack.confirm', { id: PushIdSchema, planDigest: PlanDigest }),
   /** Without `encrypted`, it disables the webhook. */
-  command('git-stack.set-webhook', { group, encrypted: Type.Optional(Type.String({ maxLength: 512 })) }),
-  command('git-stack.deliver', { group, ...deliveryFields }),
+  onStack('git-stack.set-webhook', { encrypted: Type.Optional(Type.String({ maxLength: 512 })) }),
+  onStack('git-stack.deliver', { ...deliveryFields }),
 ] as const;

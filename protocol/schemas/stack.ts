@@ -7,21 +7,12 @@ import { GitSummary, PushIdSchema } from './git-stack.ts';
 import { PreviewOrigin } from './group.ts';
 import { ServiceChange } from './operation.ts';
 import { command, requestBody } from './request.ts';
-import { RolloutPolicy } from './rollout.ts';
 import { StackDocument, StackNotice } from './stack-document.ts';
+import { deployOptions } from './stack-options.ts';
 import { acceptedRisks, StackReview } from './stack-review.ts';
 import { ComposeSource, Promotion } from './stack-source.ts';
 
-const ttlMs = Type.Optional(
-  Type.Integer({
-    minimum: 0,
-    maximum: 365 * 86_400_000,
-    description:
-      'Remove the stack after this time, with the volumes created from now on. 0 cancels that. Default: unchanged.',
-  }),
-);
-
-const { healthyDeadlineMs } = RolloutPolicy.properties;
+const { ttlMs, healthyDeadlineMs } = deployOptions;
 
 export const StackRequest = requestBody(
   'StackRequest',
@@ -30,21 +21,7 @@ export const StackRequest = requestBody(
     compose: Type.Optional(ComposeSource),
     promote: Type.Optional(Promotion),
     prune: Type.Optional(Type.Boolean({ description: 'Remove the services that are no longer in the stack.' })),
-    rollback: Type.Optional(Type.Boolean({ description: 'Undo all changes if a service fails. Default: true.' })),
-    autoPorts: Type.Optional(
-      Type.Boolean({ description: 'Use a free port in place of a port or route name that is taken.' }),
-    ),
-    overwrite: Type.Optional(
-      Type.Array(Type.String({ minLength: 1, maxLength: 4_096 }), {
-        maxItems: limits.stackItems,
-        description: 'Mounted directories, such as `./data`, whose files are copied even if the app has changed them.',
-      }),
-    ),
-    pull: Type.Optional(
-      Type.Boolean({ description: 'Look up the tags of upstream images again. Default: keep the deployed digests.' }),
-    ),
-    ttlMs,
-    healthyDeadlineMs,
+    ...deployOptions,
     acceptedRisks,
   },
   '`compose` and `promote` change the stored source, and keep what they omit. The alternative is the `document` that `shoal stack config --json` prints.',

@@ -75,6 +75,7 @@ export const notShared = {
     builds/prepare-dockerfile:IMAGES_MAX builds/progress-printer:MASKS_MAX builds/queue:defaultLimits builds/step-cgroup:PROCESSES_MAX
     builds/dockerfile-inputs:SOURCES_MAX builds/select-source:DOCKERFILE_BYTES_MAX builds/with-project-files:CONTENT_BYTES_MAX
     builds/with-project-files:PATHS_MAX builds/with-project-files:ROUNDS_MAX builds/lfs-http:REDIRECTS_MAX
+    builds/load-commit:DIRECTORY_BYTES_MAX
     builds/watch-refs:POLLED_REFS_MAX builds/with-dockerfile:DOCKERFILE_KIB_MAX builds/with-dockerfile:ENTRIES_MAX
     catalog/command-service:RELAYS_MAX catalog/steward:MAX_WAITING_PER_KEY events/event-recorder:MAX_PER_APP_AND_MINUTE
     events/routes:LATE_EVENTS_MAX files/commit-image:CONFIG_BYTES_MAX files/container-tree:PARTS_MAX files/serve-sftp:PACKET_BYTES_MAX

@@ -81,12 +81,12 @@ describe('import cycles', () => {
 
 describe('pure code', () => {
   // Decisions read the catalog through record kinds, so `records.ts` must be pure too.
-  const isPure = (path: string) => /^agent\/[^/]+\/(core\/|records\.ts$)/.test(path);
+  const isPure = (path: string) => /^agent\/[^/]+\/(core\/|(git-)?records\.ts$)/.test(path);
 
   it('imports only other pure code and the protocol', () => {
     const isAllowed = ({ target, isPackage, isTypeOnly, file }: Import) =>
       isPackage
-        ? target === 'typebox' && (isTypeOnly || file.endsWith('/records.ts'))
+        ? target === 'typebox' && (isTypeOnly || file.endsWith('records.ts'))
         : isPure(target) || isIn(target, 'protocol');
     expect(describeAll(imports.filter((each) => isPure(each.file) && !isAllowed(each)))).toEqual([]);
   });

@@ -4,7 +4,7 @@
  */
 export const publicFiles: Readonly<Record<string, string>> = {
   access: `access-control api-token credentials destination core/access core/allow-lists core/hide-config core/roles
-    core/root-tokens core/ssh-key-actor core/suspension core/tenants core/token-actor core/users`,
+    core/push-actors core/root-tokens core/ssh-key-actor core/suspension core/tenants core/token-actor core/users`,
   apps: `capacity commands local-decisions submit-with-group controller/define-per-app controller/observe-roster
     controller/operation-writer controller/ready-times core/apps core/autoscale-policy core/capabilities
     core/command-spec core/delete-versions core/deploy/lifecycle core/deploy/version-volumes core/deployments
@@ -53,7 +53,8 @@ export const publicFiles: Readonly<Record<string, string>> = {
   secrets: 'core/usage',
   snapshots: 'seeds core/schedules core/snapshots',
   stacks: `deps git-records stack-controllers stored-changes core/preview-names core/stacks source/load-stack
-    source/stored-source`,
+    source/stored-source source/plan-request source/stack-loader core/draft core/push-states execution
+    resolve-document stack-planner`,
   teams: 'core/acquire-name core/names',
   volumes: `volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
     core/start-operation`,
@@ -80,6 +81,6 @@ export const daemonOnlyFiles: Readonly<Record<string, string>> = {
   runtime: 'disk-mount-files net-prober system-machine disk-guard/system-disk-meter',
   secrets: 'tmpfs-secret-files',
   ssh: 'ports/net-port-dialer server/listen-ssh server/ssh-backend',
-  teams: 'core/grants core/isolation-guard',
+  teams: 'core/grants core/isolation-guard core/stack-needs',
   volumes: 'rsync/helper-containers rsync/rsync-volume-files',
 };

@@ -6,6 +6,7 @@ import { parseCachedName } from '../../../protocol/upstream-cache.ts';
 import type { Actor, Resource } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { ownerRecords } from '../records.ts';
+import { TEAMLESS_PUSH } from './push-actors.ts';
 import { isIssuingAction, isRegistryAction, roleAllows, roleNeededFor } from './roles.ts';
 import { refuseSuspended } from './suspension.ts';
 
@@ -25,6 +26,13 @@ export function may(actor: Actor, action: AccessAction, resource: Resource, reco
   if (suspended !== undefined) return suspended;
   if (actor.scope === 'registry' && !isRegistryAction(action)) return forbidden(msg('access.registry-only'));
   if (actor.isDelegated && isIssuingAction(action)) return forbidden(msg('users.session-required'));
+  // Whoever can push to the repository of a mesh admin's stack must not get at the images of teams.
+  if (
+    actor.id === TEAMLESS_PUSH &&
+    resource.type === 'namespace' &&
+    ownerOf(records, 'namespace', resource.namespace ?? '')
+  )
+    return decideByTeams(actor, action, resource, records);
   if (actor.role === 'admin' || resource.type === 'self') return allowed;
   if (actor.role === 'guest') {
     if (roleAllows('guest', action)) return allowed;

@@ -5,10 +5,11 @@ import { submitWithGroup } from '../../apps/submit-with-group.ts';
 import { DEPLOY_KEY_PREFIX, generatedKeyOf } from '../../stacks/core/push-states.ts';
 import { gitStackRecords } from '../../stacks/git-records.ts';
 import { createDeployKey, deleteUnusedKey, needsDeployKey } from '../deploy-keys.ts';
+import type { GitStacksApi } from './api.ts';
 import type { GitStacksDeps } from './deps.ts';
 
 /** Manages the deploy keys of stacks, and protects the group and the secret that a connected stack needs. */
-export function registerCommandHandlers(deps: GitStacksDeps): void {
+export function registerCommandHandlers(deps: GitStacksDeps, stacks: GitStacksApi['gitStacks']): void {
   const { runner, records } = deps;
   const stackOf = (group: string) => records.get(gitStackRecords.key(group));
   runner.handle('git-stack.put', async (command, context) => {
@@ -29,6 +30,18 @@ export function registerCommandHandlers(deps: GitStacksDeps): void {
     const result = await runner.submit(command, context);
     await deleteUnusedKey(deps, command.group, key, context);
     return result;
+  });
+  runner.handle('git-stack.confirm', async (command, context) => {
+    const { group, id, planDigest } = command;
+    const push = stacks.get(group).pushes.find((each) => each.id === id);
+    // The stored digest is out of date if the stack has changed while the push waited.
+    if (
+      push?.state === 'waiting' &&
+      push.planDigest !== planDigest &&
+      (await stacks.planPush(group, id, context)).planDigest !== planDigest
+    )
+      throw new ShoalError('conflict', msg('pushes.plan-changed', { stack: group }));
+    return runner.submit(command, context);
   });
   runner.check('secret.delete', ({ group, secret }) => {
     const stack = stackOf(group);

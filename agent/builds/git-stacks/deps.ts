@@ -1,3 +1,4 @@
+import type { StackDocument } from '../../../protocol/schemas/stack-document.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import type { StacksModuleDeps } from '../../stacks/deps.ts';
 import type { GitStackRecord } from '../../stacks/git-records.ts';
@@ -10,6 +11,10 @@ export interface GitStackHooks {
   onDelivery?: (stack: GitStackRecord, request: WebhookRequest, signal: AbortSignal) => Promise<boolean>;
 }
 
-export type GitStacksModuleDeps = StacksModuleDeps & Pick<BuildsModuleDeps, 'git' | 'images' | 'engine'>;
+export type GitStacksModuleDeps = StacksModuleDeps &
+  Pick<BuildsModuleDeps, 'git' | 'images' | 'engine'> & {
+    /** Lists what a stack uses beyond its own group. The later `teams` module provides it. */
+    readonly needsOfStack: (view: CatalogView, group: string, document: StackDocument) => string[];
+  };
 
 export type GitStacksDeps = GitStacksModuleDeps & { readonly records: CatalogView; readonly hooks: GitStackHooks };

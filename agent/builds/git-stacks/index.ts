@@ -3,6 +3,7 @@ import { gitStackRecords, pushRecords } from '../../stacks/git-records.ts';
 import type { GitStacksApi } from './api.ts';
 import { registerCommandHandlers } from './command-handlers.ts';
 import { gitStackCommands } from './commands.ts';
+import { deployPushes } from './deploy-pushes.ts';
 import type { GitStackHooks, GitStacksModuleDeps } from './deps.ts';
 import { createGitStacks } from './git-stacks.ts';
 import { gitStackRoutes, stackWebhookRoutes } from './routes.ts';
@@ -19,8 +20,9 @@ export const gitStacksModule = {
 export function createGitStacksModule(base: GitStacksModuleDeps) {
   const hooks: GitStackHooks = {};
   const deps = { ...base, hooks, records: catalogViewOf(base.catalog) };
-  registerCommandHandlers(deps);
+  deployPushes(deps);
   watchHeads(deps);
   const api: GitStacksApi = { gitStacks: createGitStacks(deps), stackWebhooks: createStackWebhooks(deps) };
+  registerCommandHandlers(deps, api.gitStacks);
   return { services: { gitStackHooks: hooks }, api };
 }

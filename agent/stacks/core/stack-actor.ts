@@ -1,13 +1,11 @@
 import type { StackOperationRecord } from '../../../protocol/schemas/operation.ts';
 import { may, ownerOf } from '../../access/core/access.ts';
+import { teamPushActor } from '../../access/core/push-actors.ts';
 import { tokenActor } from '../../access/core/token-actor.ts';
 import { findUser, userActor } from '../../access/core/users.ts';
 import { accessTokenRecords } from '../../access/records.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-
-/** Names the actor of the pushes to a team's stacks. No user or token can have such a name. */
-export const pushActorId = (team: string | undefined): string => (team === undefined ? 'git:push' : `git:${team}/push`);
 
 /** Makes an actor acquire a stack's new networks for the team that owns its group. */
 export function actingFor(view: CatalogView, group: string, actor: Actor): Actor {
@@ -26,8 +24,7 @@ export function operationActor(
 ): Actor {
   if (actorRole === 'admin') return actingFor(view, group, { id, role: 'admin' });
   const team = ownerOf(view, 'group', group);
-  if (team !== undefined && id === pushActorId(team))
-    return { id, role: 'member', teams: [{ team, role: 'developer' }] };
+  if (team !== undefined && id === teamPushActor(team).id) return teamPushActor(team);
   const user = findUser(view, id);
   const current = user
     ? userActor(view, user)

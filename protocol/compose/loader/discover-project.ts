@@ -5,7 +5,7 @@ import { type LoadContext, LoadError } from './load-context.ts';
 import { readEnvFiles } from './read-env-files.ts';
 import { textOf } from './tree.ts';
 
-const FILE_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+export const FILE_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 const OVERRIDE_NAMES = [
   'compose.override.yml',
   'compose.override.yaml',

@@ -46,7 +46,7 @@ export const followedRef = ({ branch }: GitSettings): string =>
 
 /** Saves a stack's repository, and queues a push for `head` or for a new pinned commit. */
 export function connect(
-  { group, settings, pin, head }: CommandOf<'git-stack.put'>,
+  { group, settings, pin, head, options = {} }: CommandOf<'git-stack.put'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
@@ -73,7 +73,7 @@ export function connect(
   const pushed = head ?? (pin && !isSameHead(state.head, pin) ? pin : undefined);
   if (pushed === undefined) return accept({}, { key, value });
   const origin = head
-    ? ({ trigger: 'manual', createdBy: context.actor.id } as const)
+    ? ({ trigger: 'manual', options, createdBy: context.actor.id } as const)
     : ({ trigger: 'webhook' } as const);
   return accept({}, { key, value }, pushStateWrite(addPush(state, pushed, origin, context)));
 }

@@ -1,10 +1,27 @@
+import type { StackRisk } from '../../../../protocol/schemas/stack-review.ts';
 import { ownerOf } from '../../../access/core/access.ts';
+import { TEAMLESS_PUSH, teamPushActor } from '../../../access/core/push-actors.ts';
 import type { Actor } from '../../../catalog/core/permission.ts';
 import type { CatalogView } from '../../../catalog/core/verdict.ts';
-import { pushActorId } from '../../../stacks/core/stack-actor.ts';
 import type { GitStackRecord } from '../../../stacks/git-records.ts';
 import { buildActor } from '../../core/rights.ts';
 
-/** Returns the actor of a stack's pushes, whoever has connected it. Without a team, `needsOf` limits what it may do. */
-export const pushActor = (view: CatalogView, stack: Pick<GitStackRecord, 'group' | 'team'>): Actor =>
-  buildActor(view, stack, pushActorId(ownerOf(view, 'group', stack.group)));
+/** Returns the actor of a stack's pushes, whoever has connected it. Without a team, `needsOfStack` limits what it may do. */
+export function pushActor(view: CatalogView, stack: Pick<GitStackRecord, 'group' | 'team'>): Actor {
+  const owner = ownerOf(view, 'group', stack.group);
+  return buildActor(view, stack, owner === undefined ? TEAMLESS_PUSH : teamPushActor(owner).id);
+}
+
+interface Review {
+  /** Present if a user has confirmed a dry run. */
+  readonly acceptedRisks: readonly string[] | undefined;
+  /** Whether the services and routes that the push removes were not defined by an earlier commit. */
+  readonly isTakeover: boolean;
+}
+
+/** Returns the risks that make a push wait for a member. */
+export const blockingRisks = (risks: readonly StackRisk[], { acceptedRisks, isTakeover }: Review): StackRisk[] =>
+  risks.filter(({ id, blocksPush, needsConfirmation }) => {
+    if (acceptedRisks?.includes(id)) return false;
+    return blocksPush || (needsConfirmation && (isTakeover || acceptedRisks !== undefined));
+  });

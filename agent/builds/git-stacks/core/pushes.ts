@@ -21,6 +21,7 @@ import {
 } from '../../../stacks/git-records.ts';
 
 const PUSHES_KEPT = 10;
+const TRIES_PER_COMMIT = 3;
 
 export const shortCommit = ({ commit }: Pick<Push, 'commit'>): string => commit.slice(0, 7);
 
@@ -38,7 +39,7 @@ export const endPush = (
 export function addPush(
   state: PushState,
   { ref, commit }: GitHead,
-  origin: Pick<Push, 'trigger' | 'createdBy'>,
+  origin: Pick<Push, 'trigger' | 'createdBy' | 'options'>,
   context: Context,
 ): PushState {
   const id = newId('push', context.nowMs, context.rng);
@@ -56,9 +57,16 @@ export function addPush(
   const reason = msg('pushes.superseded', { commit: shortCommit(push) });
   const older = (open ? endPush(state, open.id, 'superseded', context.nowMs, reason) : state).pushes
     .filter((each, index) => index < PUSHES_KEPT - 1 || each.state === 'deploying')
-    .map((each) => ({ ...each, notices: [] }));
+    .map(({ options: _options, needs: _needs, missingVariables: _missing, ...each }) => ({ ...each, notices: [] }));
   // New variables apply to the commit that runs, which after a rollback is not the head.
   return { ...state, ...(origin.trigger !== 'variables' && { head: { ref, commit } }), pushes: [push, ...older] };
+}
+
+/** Forgets the head of a push that failed through no fault of its commit, so that the next poll queues it again. */
+export function withRetry(state: PushState, push: Push): PushState {
+  const { head, ...rest } = state;
+  const tries = state.pushes.filter(({ commit }) => commit === push.commit).length;
+  return push.createdBy === undefined && isSameHead(head, push) && tries < TRIES_PER_COMMIT ? rest : state;
 }
 
 export function queuePush(
@@ -67,7 +75,8 @@ export function queuePush(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const origin = { trigger: command.trigger, createdBy: context.actor.id };
+  const { trigger, options = {} } = command;
+  const origin = { trigger, options, createdBy: context.actor.id };
   const state = addPush(readPushState(view, stack), command, origin, context);
   return accept({ ...state.pushes[0] }, pushStateWrite(state));
 }
@@ -84,7 +93,6 @@ export function confirmPush(
   if (push?.state !== 'waiting') return refuse('conflict', msg('pushes.not-waiting', { stack: group }));
   const confirmed = withPush(state, id, { state: 'queued', planDigest, confirmedBy: actor.id });
   const write = pushStateWrite(confirmed);
-  if (push.planDigest !== planDigest) return refuse('conflict', msg('pushes.plan-changed', { stack: group }));
   if (!push.needs?.length) return accept({}, write);
   const allowed = [...new Set([...stack.allowed, ...push.needs])];
   return accept({}, write, { key: gitStackRecords.key(group), value: { ...stack, allowed } });

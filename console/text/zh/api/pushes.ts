@@ -17,4 +17,22 @@ export const pushes = {
   'pushes.event-queued': '提交 {commit} 已加入堆栈 {stack} 的队列',
   'pushes.event-confirmed': '已确认对堆栈 {stack} 的推送 {id} 的计划',
   'pushes.event-unreadable': '堆栈 {stack} 无法获取新提交：{reason}',
+  'pushes.pinned': '堆栈“{stack}”的 git 设置来自堆栈“{parent}”。请在那里修改。',
+  'pushes.key-first': '部署密钥尚不存在。请先以 "deploy": false 保存设置，将返回的公钥添加到代码托管平台，然后再部署。',
+  'pushes.mount-outside': '{path} 位于仓库之外。请挂载仓库中的路径或命名卷。',
+  'pushes.login-used': '密钥“{name}”用于登录该仓库，推送的文件不能使用它。请改用其他密钥。',
+  'pushes.directory-too-large': '加上 {path} 后，挂载的目录超过了 {size} 或 {count} 个文件。请改为将其复制到镜像中。',
+  'pushes.dockerfile-unused':
+    '未使用为 {services} 编辑的 Dockerfile，因为仓库有自己的 Dockerfile，或不单独构建该服务。',
+  'pushes.image-gone': '镜像仓库中没有已构建的镜像 {image}。如果它已被删除，请重新部署堆栈。',
+  'pushes.needs-admin':
+    '该提交需要 {needs}。此堆栈不属于任何团队，因此须由 mesh 管理员允许。允许后，对所有能向该仓库推送的人都有效。',
+  'pushes.confirm': '尚未做任何更改。查看并确认计划：shoal stack deploy {stack}',
+  'pushes.after-operation': '正在等待操作 {id} 结束。',
+  'pushes.build-failed': '{services} 的构建 {id} 失败：{reason}',
+  'pushes.local-files':
+    '堆栈“{stack}”关联了 git 仓库，下一次推送会替换这些文件。请推送此更改，或先运行：shoal stack disconnect {stack}',
+  'pushes.event-deployed': '已将提交 {commit} 部署到堆栈 {stack}',
+  'pushes.event-not-deployed': '提交 {commit} 未部署到堆栈 {stack}：{reason}',
+  'pushes.internal': '发生内部错误。请在 {host} 的 agent 日志中搜索 {id} 查看详情。',
 };

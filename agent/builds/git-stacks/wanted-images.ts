@@ -1,0 +1,65 @@
+import { posix } from 'node:path';
+import { resolvePath } from '../../../protocol/build-context/file-tree.ts';
+import { DEFAULT_ROOT } from '../../../protocol/compose/memory-files.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { BuildRecipe } from '../../../protocol/schemas/build-definition.ts';
+import type { StackNotice } from '../../../protocol/schemas/stack-document.ts';
+import { readGroup } from '../../apps/core/groups.ts';
+import { notice } from '../../stacks/core/draft.ts';
+import { keyedHash } from '../../stacks/resolve-document.ts';
+import { inputHashes } from '../input-hashes.ts';
+import { composeRecipe } from '../source/compose-recipe.ts';
+import type { Commit } from '../source/git.ts';
+import { selectSource } from '../source/select-source.ts';
+import type { WantedImage } from './core/images.ts';
+import type { GitStacksDeps } from './deps.ts';
+import type { LoadedCommit } from './load-commit.ts';
+import type { Connection } from './repository.ts';
+
+/** Lists the distinct images that a commit builds, with the hashes of their inputs. What cannot be built is an error notice. */
+export async function wantedImages(
+  deps: GitStacksDeps,
+  stack: Connection,
+  commit: Commit,
+  { builds, project }: LoadedCommit,
+  signal: AbortSignal,
+) {
+  const { group, settings } = stack;
+  const edits = new Map(Object.entries(settings.dockerfiles ?? {}));
+  const [wanted, notices]: [WantedImage[], StackNotice[]] = [[], []];
+  const shared = Map.groupBy(builds, ({ service: _service, image: _image, ...rest }) => keyedHash(deps, rest));
+  for (const [build, ...others] of shared.values()) {
+    if (build === undefined) continue;
+    signal.throwIfAborted();
+    const services = [build, ...others].map(({ service }) => service);
+    try {
+      const declared = composeRecipe(build, DEFAULT_ROOT);
+      const { dockerfile = 'Dockerfile', repositoryDockerfile, ...common } = declared;
+      const path = repositoryDockerfile ?? posix.join(declared.context ?? '.', dockerfile);
+      const hasDockerfile =
+        declared.dockerfileInline !== undefined || (await resolvePath(commit.tree, path)) !== undefined;
+      const edited = hasDockerfile ? undefined : services.find((service) => edits.has(service));
+      const recipe = edited === undefined ? declared : { ...common, dockerfileInline: edits.get(edited) ?? '' };
+      edits.delete(edited ?? '');
+      const { noCache = false } = build;
+      // In the dry run of a new stack, no team's rights would apply to the base images.
+      const canReuse = !noCache && readGroup(deps.records, group) !== undefined;
+      const hashes = canReuse ? await inputHashes(deps, { group, recipe }, commit, signal) : [];
+      const key = keyedHash(deps, [recipe, noCache]);
+      wanted.push({ key, services, recipe, hashes, noCache, hasDockerfile, repository: build.image });
+    } catch (error) {
+      if (!(error instanceof ShoalError) || signal.aborted) throw error;
+      notices.push(notice('error', error.codedMessage, project?.locate(['services', build.service, 'build'])));
+    }
+  }
+  if (edits.size > 0) notices.push(notice('warning', msg('pushes.dockerfile-unused', { services: [...edits.keys()] })));
+  return { wanted, notices };
+}
+
+/** Returns the Dockerfile that Shoal would generate for a build, if it recognizes the source. */
+export const generatedDockerfileOf = ({ tree }: Commit, { context = '.' }: BuildRecipe): Promise<string | undefined> =>
+  selectSource(tree, { type: 'dockerfile', context }).then(
+    ({ detection }) => detection?.dockerfile,
+    (error: unknown) => (error instanceof ShoalError ? undefined : Promise.reject(error)),
+  );
