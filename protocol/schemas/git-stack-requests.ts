@@ -21,8 +21,7 @@ export const GitStackRequest = requestBody(
     pollIntervalMs: resettable(settings.pollIntervalMs),
     buildLimits: resettable(settings.buildLimits),
     buildCluster: resettable(settings.buildCluster),
-    variables: StackSettings.properties.set,
-    ...Type.Omit(StackSettings, ['set', 'composeFiles']).properties,
+    ...Type.Omit(StackSettings, ['composeFiles']).properties,
     ...PushOptions.properties,
     keepCommit: Type.Optional(
       Type.Boolean({

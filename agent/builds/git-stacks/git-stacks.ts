@@ -78,8 +78,8 @@ function readRequest({ records }: GitStacksDeps, group: string, request: GitStac
     allowed: before?.settings.url === merged.url ? before.allowed : [],
     futureTeam: owned.team || readGroup(records, group) ? undefined : (actor.chosenTeam ?? ownTeam),
   };
-  const { composeFiles: _inSettings, variables, ...rest } = request;
-  const changes: StackSettings = { ...fieldsOf(rest, StackSettings), ...(variables && { set: variables }) };
+  const { composeFiles: _inSettings, ...rest } = request;
+  const changes: StackSettings = fieldsOf(rest, StackSettings);
   return { stack, changes, options: fieldsOf(request, PushOptions) };
 }
 

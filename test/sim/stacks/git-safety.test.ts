@@ -52,7 +52,7 @@ const refused: [string, Files, RegExp][] = [
 it("refuses a bad commit with a developer's rights, before it builds or changes anything", () =>
   onShop(async ({ mesh, ...shop }) => {
     await giveTo(mesh, 'acme');
-    expect(await shop.connect({ url, variables: { PASSWORD: 'Hunter-22' } })).toMatchObject(succeeded);
+    expect(await shop.connect({ url, set: { PASSWORD: 'Hunter-22' } })).toMatchObject(succeeded);
     const before = shop.containers();
     for (const [name, files, reason] of refused) {
       const { state, detail } = await shop.push({ ...files, 'web/code': name });

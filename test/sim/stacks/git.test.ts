@@ -38,7 +38,7 @@ describe('connecting a repository', () => {
       const failed = await shop.connect({ url, composeFiles: ['deploy/prod.yaml'], routes: ['web=shop.test:80'] });
       expect(failed).toMatchObject({ state: 'failed', missingVariables: ['KEY'], builds: [] });
       expect(shop.stack()?.status).toBe('failed');
-      expect(await shop.connect({ variables: { KEY: 'k' } })).toMatchObject(succeeded);
+      expect(await shop.connect({ set: { KEY: 'k' } })).toMatchObject(succeeded);
       const before = shop.spec('web')?.files;
       expect(await shop.push({ 'deploy/site.conf': 'two' })).toMatchObject({ ...succeeded, builds: [] });
       expect(shop.spec('web')?.files).not.toEqual(before);
@@ -188,10 +188,10 @@ describe('a push', () => {
   it('rebuilds the commit that runs when a variable feeds a build argument', () =>
     onShop(async ({ mesh, platform, ...shop }) => {
       const commit = shop.repository.commit(composeWith({ api: { build: { context: 'api', args: ['MODE=$MODE'] } } }));
-      await shop.connect({ url, variables: { MODE: 'a' } });
+      await shop.connect({ url, set: { MODE: 'a' } });
       await shop.push({ 'web/code': 'bad' });
       await shop.perform(await mesh.settle(platform.stacks.rollbackCommand('shop', undefined, asAdmin)));
-      const push = await shop.connect({ variables: { MODE: 'b' }, keepCommit: true });
+      const push = await shop.connect({ set: { MODE: 'b' }, keepCommit: true });
       expect(push).toMatchObject({ ...succeeded, commit, builds: [{ services: ['api'] }] });
       await shop.deliver();
       await mesh.advance(1_000);
