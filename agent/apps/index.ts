@@ -46,6 +46,7 @@ import { drainRoutes } from './routes/drains.ts';
 import { fileRoutes } from './routes/files.ts';
 import { groupRoutes } from './routes/groups.ts';
 import { rolloutRoutes } from './routes/rollouts.ts';
+import { selectionRoutes } from './routes/selection.ts';
 import { versionRoutes } from './routes/versions.ts';
 import { submitWithGroup } from './submit-with-group.ts';
 
@@ -68,6 +69,7 @@ export const appsModule = {
     fileRoutes,
     deploymentRoutes,
     rolloutRoutes,
+    selectionRoutes,
     capacityRoutes,
     drainRoutes,
   ],

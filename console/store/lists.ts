@@ -18,7 +18,8 @@ export const useContainers = () => useSyncedList('listContainers', containerTopi
 export const useContainersOf = (query: ApiQuery<'listContainers'>) =>
   useList('listContainers', { query, topics: containerTopics, keyOf: idOf });
 
-export const useApps = () => useList('listApps', { topics: ['apps'], keyOf: ({ group, name }) => `${group}/${name}` });
+export const useApps = (selector?: string) =>
+  useList('listApps', { query: { selector }, topics: ['apps'], keyOf: ({ group, name }) => `${group}/${name}` });
 
 export const useApp = (params: AppName) => useItem('getApp', { params, topics: ['apps'] });
 

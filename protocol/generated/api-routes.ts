@@ -153,6 +153,7 @@ interface Schemas {
   Secret: Static<typeof import('../schemas/secret.ts').Secret>;
   SecretChange: Static<typeof import('../schemas/secret.ts').SecretChange>;
   SecretUpdate: Static<typeof import('../schemas/secret.ts').SecretUpdate>;
+  SelectedApp: Static<typeof import('../schemas/app-selection.ts').SelectedApp>;
   Service: Static<typeof import('../schemas/network.ts').Service>;
   SessionRequest: Static<typeof import('../schemas/user.ts').SessionRequest>;
   ShellRequest: Static<typeof import('../schemas/shell.ts').ShellRequest>;
@@ -838,7 +839,7 @@ export interface RouteTypes {
     item: Schemas['ListedAccessToken'];
   };
   listApps: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; selector?: string }; body?: never };
     response: { items: Array<Schemas['App']>; nextCursor?: string };
     item: Schemas['App'];
   };
@@ -1290,6 +1291,11 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['ScaleRequest'] };
     response: Schemas['Operation'];
   };
+  selectApps: {
+    request: { params?: never; query: { limit?: number; cursor?: string; selector: string; action: 'upgrade' | 'restart' | 'rollback'; group?: string; cluster?: string; image?: string; tag?: string }; body?: never };
+    response: { items: Array<Schemas['SelectedApp']>; nextCursor?: string };
+    item: Schemas['SelectedApp'];
+  };
   setAcme: {
     request: { params?: never; query?: never; body: Schemas['AcmeChange'] };
     response: Schemas['AcmeSettings'];
@@ -1718,6 +1724,7 @@ export const routes = {
   rotateSshHostKey: { method: 'POST', path: '/v1/ssh-host-key/rotations', hasBody: true, hasIdempotencyKey: true },
   saveStackSettings: { method: 'PUT', path: '/v1/stacks/{group}/settings', hasBody: true },
   scale: { method: 'PATCH', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}', hasBody: true },
+  selectApps: { method: 'GET', path: '/v1/app-selection' },
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
   setAuditSettings: { method: 'PUT', path: '/v1/audit/settings', hasBody: true },
   setBuildWebhook: { method: 'PUT', path: '/v1/groups/{group}/build-definitions/{definition}/webhook' },

@@ -54,6 +54,7 @@ import { releaseCommands } from './release-commands.ts';
 import { releases } from './releases.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
+import { selection } from './selection.ts';
 import { shares } from './shares.ts';
 import { snapshots } from './snapshots.ts';
 import { sources } from './sources.ts';
@@ -124,6 +125,7 @@ export const english = {
   ...releases,
   ...runtime,
   ...secrets,
+  ...selection,
   ...shares,
   ...snapshots,
   ...sources,

@@ -32,6 +32,13 @@ const EndedReplicas = Type.Object({
   failed: replicaNumbers,
 });
 
+const BulkUpgradeId = Type.String({
+  pattern: '^[\\w-]{1,64}$',
+  description:
+    'A random ID that the deploys of one upgrade of many apps share. A rollback by selector undoes only those.',
+  ...requiresFeature(STACK_SOURCES),
+});
+
 /** The desired state of an app in one cluster. */
 export const Deployment = Type.Object(
   {
@@ -45,6 +52,13 @@ export const Deployment = Type.Object(
     /** The versions that were fully rolled out in this cluster, newest last. A rollback picks its target from this list. */
     reached: Type.Optional(Type.Array(Type.Integer({ minimum: 1 }), { maxItems: limits.reachedVersions })),
     probation: Type.Optional(Probation),
+    /** The latest upgrade of many apps that included this one, and the hash of the version that it deployed. */
+    bulkUpgrade: Type.Optional(
+      Type.Object(
+        { id: BulkUpgradeId, specHash: Type.String({ maxLength: 64 }), at: Timestamp },
+        requiresFeature(STACK_SOURCES),
+      ),
+    ),
     /** Covers the deployed version and the one that a failed deploy would return to. */
     ended: Type.Optional(Type.Array(EndedReplicas, { maxItems: 2, ...requiresFeature(COMPOSE_PARITY) })),
     /** The `healthyDeadlineMs` with which each version was deployed, by version number. It overrides the app's policy. */
@@ -173,6 +187,7 @@ export const DeployRequest = requestBody(
     canary: Type.Optional(Canary),
     traffic: Type.Optional(CanaryTraffic),
     awaitedPorts: Type.Optional(AwaitedPorts),
+    bulkUpgradeId: Type.Optional(BulkUpgradeId),
     skipRelease: Type.Optional(
       Type.Boolean({
         ...requiresFeature(STACK_SOURCES),

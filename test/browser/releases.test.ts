@@ -305,4 +305,34 @@ it('sets and shows a quota, an upstream registry, a bandwidth limit and a retent
   await page.getByText('keeps the newest 3 tags · Immutable tags: v*').waitFor();
 });
 
+it('upgrades and rolls back the apps that a selector matches', async () => {
+  for (const app of ['shop/one', 'shop/two'])
+    await cluster
+      .host(1)
+      .exec('shoal', 'deploy', app, '--image', 'shoal-test:1', '--memory', '16m', '--label', 'tier=api');
+  await page.goto(`${proxy.url}/#/apps`);
+  await page.getByRole('searchbox', { name: 'Labels' }).fill('tier=api');
+  for (const [name, version] of [
+    ['Upgrade all', 2],
+    ['Roll back all', 1],
+  ] as const) {
+    await page.getByRole('button', { name }).click();
+    if (version === 2) await dialog().getByLabel('New tag or image').fill('2');
+    await dialog().getByRole('button', { name }).click();
+    await dialog().getByText('Succeeded').nth(1).waitFor({ timeout: 120_000 });
+    await dialog().getByRole('button', { name: 'Close' }).click();
+    await expect.poll(() => versionsOf('shop/two')).toEqual([version]);
+  }
+});
+
+it("shows the output of a stack's failed release command", async () => {
+  const file = 'services: { web: { image: "shoal-test:1", x-shoal: { release: "expr 4200 + 42; exit 3" } } }';
+  const request = { body: { compose: { files: { 'compose.yaml': file } } } };
+  const { body } = await cluster.host(1).api<{ id: string }>('PUT', '/v1/stacks/blog', request);
+  await page.goto(`${proxy.url}/#/operations/${body.id}`);
+  await page.getByRole('main').getByText('last output: 4242').waitFor({ timeout: 120_000 });
+  await page.getByRole('link', { name: 'web-release' }).click();
+  await page.getByRole('log').getByText('4242').waitFor();
+});
+
 it('has no script errors or Content-Security-Policy violations', () => expect(errors).toEqual([]));

@@ -75,6 +75,10 @@ export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, cont
     createsApp: isNew,
     versionWrites: chosen.writes,
     options: command,
+    ...(command.bulkUpgradeId &&
+      target.version !== current?.version && {
+        bulkUpgrade: { id: command.bulkUpgradeId, specHash: chosen.version.specHash, at: timestamp(context) },
+      }),
   };
   return alsoSetAutoscale(applyChange(change, view, context), chosen.app, command.cluster, autoscale);
 }
@@ -165,7 +169,7 @@ type RolloutOptions = Pick<
 >;
 
 /** A validated request to change the desired state of an app in one cluster. */
-export interface DesiredChange {
+export interface DesiredChange extends Pick<Deployment, 'bulkUpgrade'> {
   readonly kind: 'deploy' | 'rollback' | 'restart' | 'scale' | 'undeploy';
   readonly options?: RolloutOptions;
   readonly target: Target;
@@ -234,6 +238,7 @@ export function applyChange(change: DesiredChange, view: CatalogView, context: D
   const wanted: Deployment = {
     ...kept,
     ...targetOf(target),
+    ...(change.bulkUpgrade && { bulkUpgrade: change.bulkUpgrade }),
     ...resetEnded(current, target.version, change.options?.version !== undefined),
     ...withHealthyDeadline(current, target.version, change.options?.rollout?.healthyDeadlineMs),
     operationId: operation.id,

@@ -10,6 +10,7 @@ import type { Routes } from '../../http/route-context.ts';
 import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
 import { runOperation } from '../../operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
+import { matchApps, Selector } from './selection.ts';
 
 const params = Type.Object({ group: Name, app: AppName });
 const tags = ['apps'];
@@ -22,7 +23,7 @@ export const appRoutes: Routes<AppsPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'listApps',
         tags,
-        querystring: query({ ...pageQuery, group: Type.Optional(Name) }),
+        querystring: query({ ...pageQuery, group: Type.Optional(Name), selector: Type.Optional(Selector) }),
         response: responses({ 200: pageOf(App) }),
       },
     },
@@ -31,7 +32,9 @@ export const appRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         request,
         platform.apps(request.query.group).map(({ item }) => item),
       );
-      return pageOfItems(apps, ({ group, name }) => `${group}/${name}`, request.query);
+      const { selector } = request.query;
+      const selected = selector === undefined ? apps : matchApps(platform, apps, selector).map((match) => match.app);
+      return pageOfItems(selected, ({ group, name }) => `${group}/${name}`, request.query);
     },
   );
 

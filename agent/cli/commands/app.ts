@@ -11,7 +11,7 @@ import type { Api } from '../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detach.ts';
-import { option } from '../flags/option.ts';
+import { option, repeatable } from '../flags/option.ts';
 import {
   type ClusterFlag,
   formatPolicy,
@@ -20,6 +20,7 @@ import {
   withClusterFlag,
   withRolloutFlags,
 } from '../flags/rollout.ts';
+import type { SelectorFlags } from '../flags/selector.ts';
 import { shortImage } from '../parse/image.ts';
 import { parseApp, parseDuration, parseReplicas, wholeNumber } from '../parse/values.ts';
 import type { Session } from '../session.ts';
@@ -97,6 +98,7 @@ function addApp(program: Command, handle: Handle): void {
 /** Adds the commands that work both as `shoal app VERB` and as `shoal VERB`. */
 function addEverydayCommands(parent: Command, handle: Handle): void {
   const list = parent.command('ls').description('List apps, with their images and URLs').argument('[group]');
+  list.addOption(repeatable('-l, --selector <rules>', 'Filter by labels, such as tier=web'));
   handle(list.option('--group <name>', 'Filter by group'), listApps);
   const scale = parent
     .command('scale')
@@ -182,11 +184,12 @@ export async function appTable(session: Session, apps: readonly App[], group: st
     if (problem) session.info(session.paint('busy', `degraded: ${printableLine(problem.detail)}`));
 }
 
-async function listApps(session: Session, flags: { readonly group?: string }, args: readonly string[]): Promise<void> {
+async function listApps(session: Session, flags: SelectorFlags, args: readonly string[]): Promise<void> {
   const group = args[0] ?? flags.group;
   const api = await session.api();
-  const apps = await api.list('listApps', { query: { group } });
-  await appTable(session, apps, group, 'no apps yet; to deploy one: shoal deploy GROUP/APP --image IMAGE');
+  const apps = await api.list('listApps', { query: { group, selector: flags.selector?.join(',') } });
+  const empty = flags.selector ? 'no app matches' : 'no apps yet; to deploy one: shoal deploy GROUP/APP --image IMAGE';
+  await appTable(session, apps, group, empty);
 }
 
 async function showApp(session: Session, _flags: object, args: readonly string[]): Promise<void> {

@@ -1,4 +1,5 @@
-import type { Command } from 'commander';
+import { randomUUID } from 'node:crypto';
+import { type Command, Option } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
 import type { App, Deployment, RolloutAction } from '../../../protocol/schemas/app.ts';
@@ -9,9 +10,10 @@ import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detac
 import { option } from '../flags/option.ts';
 import { type ClusterFlag, policyOf, type RolloutFlags, withClusterFlag, withRolloutFlags } from '../flags/rollout.ts';
 import { followDeploy, planRoutes, type RouteFlag, requestedRoutes, withRouteFlag } from '../flags/routes.ts';
+import { actOnSelection, hasSelector, type SelectorFlags, withSelectorFlags } from '../flags/selector.ts';
 import { readVersionSource, type VersionSource, withSpecFlags } from '../flags/spec.ts';
 import { formatTraffic, trafficOf, withTrafficFlags } from '../flags/traffic.ts';
-import { parseApp, parseReplicas, parseVersion } from '../parse/values.ts';
+import { type AppName, parseApp, parseReplicas, parseVersion } from '../parse/values.ts';
 import { warnOfBypasses } from '../route-warnings.ts';
 import type { Session } from '../session.ts';
 import { count } from '../view/format.ts';
@@ -22,8 +24,7 @@ interface ActionFlags extends ClusterFlag, DetachFlag {
   readonly operation?: OperationId;
 }
 
-interface UpgradeFlags extends VersionSource, RouteFlag, RolloutFlags, DetachFlag {
-  readonly cluster?: string;
+interface UpgradeFlags extends VersionSource, RouteFlag, RolloutFlags, DetachFlag, SelectorFlags {
   readonly version?: number;
   readonly replicas?: number;
   readonly canary?: number;
@@ -56,6 +57,9 @@ Examples:
   # Start version 4 beside the old containers and wait for approval
   shoal upgrade shop/web --version 4 --strategy blue-green --hold
 
+  # Give all apps with a label a new tag of their own images
+  shoal upgrade --selector tier=api --tag 2.4
+
   # Return to the previous version
   shoal rollback shop/web
 `;
@@ -66,7 +70,7 @@ function addRollout(program: Command, handle: Handle): void {
   const upgrade = program
     .command('upgrade')
     .description('Roll out a new version in batches, waiting for each batch to become healthy')
-    .argument('<group/app>')
+    .argument('[group/app]')
     .argument('[command...]', "Command to run instead of the image's (after --)");
   withRolloutFlags(withRouteFlag(withSpecFlags(upgrade)))
     .addOption(option('--version <number>', 'Roll out an existing version unchanged', parseVersion))
@@ -81,12 +85,13 @@ function addRollout(program: Command, handle: Handle): void {
     .option('--skip-release', "Change the image of a stack's service without running its release command")
     .option('--supersede', 'Replace a rollout that is in progress instead of failing')
     .addHelpText('after', EXAMPLES);
-  handle(withDetachFlag(upgrade), runUpgrade);
+  const tag = new Option('--tag <tag>', "Roll out this tag of each app's own repository").conflicts('image');
+  handle(withSelectorFlags(withDetachFlag(upgrade), tag), runUpgrade);
 
   const rollback = program
     .command('rollback')
     .description('Roll back to an earlier version')
-    .argument('<group/app>')
+    .argument('[group/app]')
     .addOption(
       option(
         '--to <version>',
@@ -94,13 +99,13 @@ function addRollout(program: Command, handle: Handle): void {
         parseVersion,
       ),
     );
-  handle(withDetachFlag(withRolloutFlags(withClusterFlag(rollback))), runRollback);
+  handle(withSelectorFlags(withDetachFlag(withRolloutFlags(withClusterFlag(rollback)))), runRollback);
 
   const restart = program
     .command('restart')
     .description("Replace an app's containers in batches, keeping its image and settings")
-    .argument('<group/app>');
-  handle(withDetachFlag(withRolloutFlags(withClusterFlag(restart))), runRestart);
+    .argument('[group/app]');
+  handle(withSelectorFlags(withDetachFlag(withRolloutFlags(withClusterFlag(restart)))), runRestart);
 
   const rollout = program.command('rollout').description('Manage a rollout in progress');
   handle(
@@ -134,13 +139,30 @@ function parseNumbers(text: string): readonly number[] {
 }
 
 async function runUpgrade(session: Session, flags: UpgradeFlags, args: readonly string[]): Promise<void> {
-  const [text] = positionals(args);
-  const name = parseApp(text);
+  if (hasSelector(flags, args)) {
+    const bulkUpgradeId = randomUUID();
+    return actOnSelection(session, flags, 'upgrade', async ({ group, app, toImage }) => {
+      const own = { ...flags, ...(toImage && { image: toImage }) };
+      return (await startUpgrade(session, own, { group, app }, [], bulkUpgradeId)).response.body;
+    });
+  }
+  const name = parseApp(positionals(args)[0]);
+  const { response, routes, routePlan } = await startUpgrade(session, flags, name, args.slice(1));
+  await followDeploy(session, flags, name, response, routes, routePlan);
+}
+
+async function startUpgrade(
+  session: Session,
+  flags: UpgradeFlags,
+  name: AppName,
+  command: readonly string[],
+  bulkUpgradeId?: string,
+) {
   const api = await session.api();
   const app = await api.call('getApp', { params: name });
   const isPlain = flags.file === undefined && flags.from === undefined && flags.version === undefined;
   const from = isPlain ? { from: String(deploymentIn(app, flags.cluster ?? 'default').version) } : {};
-  const source = await readVersionSource(session, api, name, { ...flags, ...from }, args.slice(1));
+  const source = await readVersionSource(session, api, name, { ...flags, ...from }, command);
   const { cluster } = deploymentIn(app, flags.cluster ?? source.cluster ?? 'default');
   const replicas = flags.replicas ?? source.replicas;
   const { spec } = source;
@@ -164,21 +186,26 @@ async function runUpgrade(session: Session, flags: UpgradeFlags, args: readonly 
       traffic: trafficOf(flags.canaryWeight, flags.canaryHeader, flags.canaryCookie),
       hold: flags.hold,
       awaitedPorts: routePlan.awaitedPorts,
+      bulkUpgradeId,
       skipRelease: flags.skipRelease,
       ifRunning: flags.supersede === true ? 'supersede' : 'refuse',
     },
   });
-  await followDeploy(session, flags, name, response, routes, routePlan);
+  return { response, routes, routePlan };
 }
 
 async function runRollback(
   session: Session,
-  flags: RolloutFlags & ClusterFlag & DetachFlag & { readonly to?: number },
+  flags: RolloutFlags & SelectorFlags & DetachFlag & { readonly to?: number },
   args: readonly string[],
 ): Promise<void> {
   const [text] = positionals(args);
   const body = { cluster: flags.cluster, to: flags.to, rollout: policyOf(flags) };
   const api = await session.api();
+  if (hasSelector(flags, args))
+    return actOnSelection(session, flags, 'rollback', ({ group, app, toVersion }) =>
+      api.call('rollBack', { params: { group, app }, body: { ...body, to: toVersion } }),
+    );
   const response = await api.send('rollBack', { params: parseApp(text), body }).catch((error: unknown) => {
     throw withNext(error, 'not-found', `shoal version ls ${text}`);
   });
@@ -189,12 +216,17 @@ async function runRollback(
 
 async function runRestart(
   session: Session,
-  flags: RolloutFlags & ClusterFlag & DetachFlag,
+  flags: RolloutFlags & SelectorFlags & DetachFlag,
   args: readonly string[],
 ): Promise<void> {
   const [text] = positionals(args);
   const body = { cluster: flags.cluster, rollout: policyOf(flags) };
-  const response = await (await session.api()).send('restartApp', { params: parseApp(text), body });
+  const api = await session.api();
+  if (hasSelector(flags, args))
+    return actOnSelection(session, flags, 'restart', ({ group, app }) =>
+      api.call('restartApp', { params: { group, app }, body }),
+    );
+  const response = await api.send('restartApp', { params: parseApp(text), body });
   await followOperation(session, flags, response, `${text} has no replicas to restart`);
 }
 

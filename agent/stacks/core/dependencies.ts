@@ -66,7 +66,10 @@ export function isMet(
 }
 
 /** Checks that an app has a ready replica, or needs none: it is a job, has finished, or is scaled to 0. */
-export const isServing = (app: App | undefined, containers: readonly PlacedContainer[]): boolean =>
+export const isServing = (
+  app: App | undefined,
+  containers: readonly Pick<PlacedContainer, 'appUid' | 'ready' | 'hostStatus'>[],
+): boolean =>
   app !== undefined &&
   (app.deployments.every(({ replicas }) => replicas <= countFinished(app)) ||
     containers.some((c) => c.appUid === app.uid && c.ready && isReachable(c)));

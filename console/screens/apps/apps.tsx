@@ -1,4 +1,5 @@
 import { useMemo } from 'preact/hooks';
+import { parseSelector } from '../../../protocol/label-selector.ts';
 import { mainUrl } from '../../../protocol/main-url.ts';
 import { isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
@@ -9,6 +10,7 @@ import { minuteMs } from '../../store/clock.ts';
 import { linkTo } from '../../store/link.ts';
 import { useApps, useContainers, useRoutes } from '../../store/lists.ts';
 import { route, setQuery } from '../../store/router.ts';
+import { bulkText } from '../../text/bulk-text.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
@@ -21,6 +23,7 @@ import { type Column, Table } from '../../ui/table.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
 import { StackUrls } from '../stacks/stack-urls.tsx';
 
+const BulkActions = lazy(async () => (await import('./bulk-actions.tsx')).BulkActions);
 const GroupsTab = lazy(async () => (await import('./groups-tab.tsx')).GroupsTab);
 const SecretsTab = lazy(async () => (await import('./secrets-tab.tsx')).SecretsTab);
 
@@ -37,6 +40,7 @@ export function AppsScreen() {
   const { query } = route.value;
   const tab = names.find((name) => name === query.get('tab')) ?? 'apps';
   const search = query.get('q') ?? '';
+  const selector = query.get('selector') ?? '';
   return (
     <>
       <PageHead
@@ -44,7 +48,14 @@ export function AppsScreen() {
         actions={
           <>
             {tab === 'apps' && (
-              <SearchField label={t('app.search')} value={search} onText={(text) => setQuery({ q: text })} />
+              <>
+                <SearchField label={t('app.search')} value={search} onText={(text) => setQuery({ q: text })} />
+                <SearchField
+                  label={bulkText('selector')}
+                  value={selector}
+                  onText={(text) => setQuery({ selector: text })}
+                />
+              </>
             )}
             <IfAllowed permission="app.deploy">
               <a class="button primary" href="#/deploy">
@@ -63,15 +74,20 @@ export function AppsScreen() {
           href: linkTo(['apps'], id === 'apps' ? {} : { tab: id }),
         }))}
       />
-      {tab === 'apps' && <AppList search={search.toLowerCase()} />}
+      {tab === 'apps' &&
+        (selector === '' || parseSelector(selector) ? (
+          <AppList search={search.toLowerCase()} selector={selector} />
+        ) : (
+          <Empty title={bulkText('syntax')} />
+        ))}
       {tab === 'groups' && <GroupsTab />}
       {tab === 'secrets' && <SecretsTab />}
     </>
   );
 }
 
-function AppList({ search }: { readonly search: string }) {
-  const all = useApps();
+function AppList({ search, selector }: { readonly search: string; readonly selector: string }) {
+  const all = useApps(selector || undefined);
   const { value: containers, problem } = useContainers();
   const { value: routes = [] } = useRoutes();
   const byApp = useMemo(() => Map.groupBy(containers ?? [], ({ group, app }) => `${group}/${app}`), [containers]);
@@ -80,13 +96,16 @@ function AppList({ search }: { readonly search: string }) {
     <ResourceView of={{ value: containers && all.value, problem: all.problem ?? problem }}>
       {(apps) => {
         const found = apps.filter((app) => nameOf(app).includes(search));
+        const hasNone = apps.length === 0 && selector === '';
+        const actions =
+          selector !== '' && found.length > 0 ? <BulkActions selector={selector} apps={found} /> : undefined;
         return (
-          <Panel title={t('app.count', { apps: found.length })} isFlush>
+          <Panel actions={actions} title={t('app.count', { apps: found.length })} isFlush>
             {found.length > 0 && (
               <Table caption={t('nav.apps')} columns={columns(byApp, routes)} items={found} keyOf={nameOf} />
             )}
-            {found.length === 0 && apps.length > 0 && <Empty title={t('filter.noResults')} />}
-            {apps.length === 0 && (
+            {found.length === 0 && !hasNone && <Empty title={t('filter.noResults')} />}
+            {hasNone && (
               <Empty title={t('app.none')}>
                 {t('app.noneDescription')}
                 <div class="row">

@@ -55,6 +55,7 @@ import { releaseCommands } from './release-commands.ts';
 import { releases } from './releases.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
+import { selection } from './selection.ts';
 import { shares } from './shares.ts';
 import { snapshots } from './snapshots.ts';
 import { sources } from './sources.ts';
@@ -125,6 +126,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...releases,
   ...runtime,
   ...secrets,
+  ...selection,
   ...shares,
   ...snapshots,
   ...sources,
