@@ -8,25 +8,31 @@ import type { StacksDeps } from './deps.ts';
 import { deployedServices } from './stored-changes.ts';
 
 /**
- * Refuses to give a service a new image without its release command. An image that the service has run before is a rollback.
+ * Refuses a new image for a service with a release command, and for those that share its image, such as its workers. An image that
+ * one of them has run before is not new.
  *
  * @throws ShoalError conflict
  */
 export function checkReleaseNotSkipped(deps: StacksDeps, command: Deploy): void {
   const { records } = deps;
-  const { group, app: name } = command;
-  const app = readApp(records, group, name);
-  if (app === undefined || command.skipRelease || !inventoryOf(records, group).releases?.includes(name)) return;
-  const imageOf = (number: number) => {
-    const version = readVersion(records, app, number);
-    return version?.resolvedImage ?? version?.spec.image;
+  const { group, app: name, version } = command;
+  if (command.skipRelease || !inventoryOf(records, group).releases?.length) return;
+  const imageOf = (service: string, number: number) => {
+    const app = readApp(records, group, service);
+    const found = app && readVersion(records, app, number);
+    return found?.resolvedImage ?? found?.spec.image;
   };
   const image =
-    command.version === undefined
-      ? (command.resolvedImage ?? command.image ?? command.spec?.image)
-      : imageOf(command.version);
-  const known = app.deployments.flatMap(({ version, reached = [] }) => [version, ...reached]).map(imageOf);
-  if (image === undefined || known.includes(image)) return;
-  if (deployedServices(deps, group).some((service) => service.name === name && service.release))
-    throw new ShoalError('conflict', msg('release-commands.would-skip', { group, name }));
+    version === undefined ? (command.resolvedImage ?? command.image ?? command.spec?.image) : imageOf(name, version);
+  const hasRunIt = (service: string) =>
+    readApp(records, group, service)
+      ?.deployments.flatMap((each) => [each.version, ...(each.reached ?? [])])
+      .some((number) => imageOf(service, number) === image);
+  if (image === undefined || hasRunIt(name)) return;
+  const services = deployedServices(deps, group);
+  const own = services.find((service) => service.name === name);
+  const owner = services.find(
+    (service) => service.release && service.spec.image === own?.spec.image && !hasRunIt(service.name),
+  );
+  if (owner) throw new ShoalError('conflict', msg('release-commands.would-skip', { group, name, service: owner.name }));
 }

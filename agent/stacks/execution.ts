@@ -128,8 +128,7 @@ export class Execution {
     try {
       const context = { actor: this.#actor, idempotencyKey, originalRequest: key, signal: this.signal };
       // The operation itself decides whether a release command runs.
-      const hasRelease =
-        command.kind === 'app.deploy' && inventoryOf(this.deps.records, this.group).releases?.includes(command.app);
+      const hasRelease = command.kind === 'app.deploy' && inventoryOf(this.deps.records, this.group).releases?.length;
       const sent = hasRelease ? { ...command, skipRelease: true } : command;
       return (await this.deps.runner.run(sent, context)).operationId;
     } catch (cause) {

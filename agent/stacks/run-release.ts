@@ -33,7 +33,9 @@ export async function runRelease(run: Execution, changes: ChangeSet, release: Re
     // In one write, because the services stop waiting for a command that had not begun when the deploy failed.
     await run.update(({ problem, services }) => ({
       services: services.map((step) =>
-        step.name === app && !problem ? { ...step, state: 'running', attempts: 1 } : step,
+        step.name === app && !problem
+          ? { name: app, change: step.change, releaseOf: release.service, state: 'running', attempts: 1 }
+          : step,
       ),
     }));
   }

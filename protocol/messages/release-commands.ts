@@ -22,5 +22,5 @@ export const releaseCommands = {
     'It ran before {names} started. If it needs one of them, add that to depends_on of "{name}".',
   'release-commands.full-output': 'Read all its output with: shoal job logs {job} {id}',
   'release-commands.would-skip':
-    '{group}/{name} has a release command, which runs only when its stack is deployed. Deploy the new image with shoal stack deploy {group}, or let the stack follow its git repository. To change the image without the command, use shoal upgrade --skip-release.',
+    'A new image of {group}/{name} needs the release command of "{service}", which runs only when the stack is deployed. Deploy the new image with shoal stack deploy {group}, or let the stack follow its git repository. To change the image without the command, use shoal upgrade --skip-release.',
 } as const;

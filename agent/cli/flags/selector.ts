@@ -8,6 +8,7 @@ import { flagName } from '../parse/route.ts';
 import { wholeNumber } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { printableLine } from '../view/format.ts';
+import { shortImage } from '../view/stacks.ts';
 import type { Column } from '../view/table.ts';
 import { option, repeatable } from './option.ts';
 
@@ -61,11 +62,13 @@ function planColumns(action: BulkAction): Column<AppResult>[] {
   const changeOf = ({ reason, toVersion, toImage }: AppResult) =>
     reason
       ? `skipped: ${reason.detail}`
-      : [action, toImage && 'to', toVersion && `v${toVersion}`, toImage].filter(Boolean).join(' ');
+      : [action, toImage && 'to', toVersion && `v${toVersion}`, toImage && shortImage({ image: toImage })]
+          .filter(Boolean)
+          .join(' ');
   return [
     { title: 'APP', cell: nameOf },
     { title: 'VERSION', cell: ({ version }) => `v${version}` },
-    { title: 'IMAGE', cell: ({ image }) => image },
+    { title: 'IMAGE', cell: shortImage },
     { title: 'CHANGE', cell: changeOf },
   ];
 }

@@ -40,7 +40,8 @@ export function serviceProgress(
   return `${paint(isBusy ? 'busy' : toneOf(state), word)}${steps}${detail ? `  ${paint('dim', printableLine(detail))}` : ''}`;
 }
 
-const shortImage = ({ image }: { readonly image: string }): string => image.replace(/(@sha256:\w{12})\w+$/, '$1');
+export const shortImage = ({ image }: { readonly image: string }): string =>
+  image.replace(/(@sha256:\w{12})\w+$/, '$1');
 
 export const stackPlanLines = ({ services }: StackPlan, paint: Paint): string[] =>
   tableLines(

@@ -1,5 +1,5 @@
 /** @module-tag long */
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
@@ -11,6 +11,7 @@ const POSTGRES = '127.0.0.1:5000/test/postgres:1';
 const COMPOSE = `
 x-app: &app
   build: .
+  init: true
   environment: { PGHOST: db }
   labels: { tier: app }
 services:
@@ -51,7 +52,11 @@ async function up(version: number, migration: string, ...flags: string[]) {
     Dockerfile: `FROM ${POSTGRES}\nCOPY migrate.sql /\nENTRYPOINT ${serve}\n`,
   };
   await mkdir(directory, { recursive: true });
-  for (const [name, text] of Object.entries(files)) await writeFile(join(directory, name), text);
+  for (const [name, text] of Object.entries(files)) {
+    await writeFile(join(directory, name), text);
+    // A new modification time would count as a change of the build context.
+    await utimes(join(directory, name), version, version);
+  }
   const { exitCode, out, err } = await runInCluster(cluster, 'h1', [
     'env',
     `--chdir=${directory}`,
@@ -93,16 +98,9 @@ it('runs once across a restart of the agent, and not for a rollback', async () =
   expect((await shoal('exec', 'shop/web/0', 'cat', '/mnt/keys')).trim()).toBe('kkk');
 });
 
-it('refuses an upgrade by selector for the service that has the command', async () => {
-  const { exitCode, out, err } = await runInCluster(cluster, 'h1', [
-    'shoal',
-    'upgrade',
-    '--selector',
-    'tier=app',
-    '--image',
-    POSTGRES,
-  ]);
-  expect([exitCode, err]).toEqual([8, expect.stringContaining('shop/web has a release command')]);
-  expect(out).toContain('shop/worker: succeeded');
-  expect(await shoal('rollback', '-l', 'tier=app')).toMatch(/shop\/web .* skipped.*shop\/worker: succeeded/s);
+it('is skipped by an upgrade only on request', async () => {
+  const upgrade = ['upgrade', '--selector', 'tier=app', '--image', POSTGRES, '--user', 'postgres'];
+  await expect(shoal(...upgrade)).rejects.toThrow(/2 failed.*needs the release command/s);
+  expect(await shoal(...upgrade, '--skip-release')).toContain('shop/web: succeeded');
+  expect(await shoal('rollback', '-l', 'tier=app')).toContain('shop/web: succeeded');
 });

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import '../../../agent/stacks/source/load-request.ts';
 import { appRecords } from '../../../agent/apps/records.ts';
 import { labelKeys } from '../../../agent/runtime/labels.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
@@ -189,7 +190,9 @@ it('is skipped outside a stack deploy only on request', () =>
   scenario(async ({ mesh, up, runs }) => {
     await up(shop(1));
     const upgrade = { kind: 'app.deploy', group: 'shop', app: 'web', cluster: 'default', image: 'app:2' } as const;
-    await expect(mesh.run(1, upgrade)).rejects.toThrow('has a release command');
+    for (const app of ['web', 'worker'])
+      await expect(mesh.run(1, { ...upgrade, app })).rejects.toThrow('needs the release command of "web"');
+    await deployed(mesh, 1, { ...upgrade, app: 'db', image: 'db:2' });
     await deployed(mesh, 1, { ...upgrade, skipRelease: true });
     await deployed(mesh, 1, { ...upgrade, image: 'app:1' });
     await deployed(mesh, 1, upgrade);

@@ -16,5 +16,5 @@ export const releaseCommands = {
   'release-commands.undeclared': '命令运行时 {names} 尚未启动。如果需要其中的服务，请将其加入“{name}”的 depends_on。',
   'release-commands.full-output': '查看完整输出：shoal job logs {job} {id}',
   'release-commands.would-skip':
-    '{group}/{name} 有发布命令，该命令只在部署堆栈时运行。请用 shoal stack deploy {group} 部署新镜像，或让堆栈跟随其 git 仓库。如需更换镜像而不运行该命令，请使用 shoal upgrade --skip-release。',
+    '{group}/{name} 的新镜像需要“{service}”的发布命令，该命令只在部署堆栈时运行。请用 shoal stack deploy {group} 部署新镜像，或让堆栈跟随其 git 仓库。如需更换镜像而不运行该命令，请使用 shoal upgrade --skip-release。',
 } as const;
