@@ -68,6 +68,7 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   deployStack: stack,
   planStack: stack,
   saveStackSettings: { set: { LOG_LEVEL: 'debug' } },
+  planStackRollback: { to: 2 },
   rollbackStack: { to: 2 },
 
   // Containers and monitoring

@@ -1,5 +1,6 @@
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { Stack, StackPlan, StackRequest } from '../../protocol/schemas/stack.ts';
+import type { FieldChange } from '../../protocol/schemas/stack-review.ts';
 import type { StackExport, StackSettings } from '../../protocol/schemas/stack-source.ts';
 import type { PlanContext } from '../apps/api.ts';
 import type { OperationsPlatform } from '../operations/api.ts';
@@ -16,12 +17,18 @@ export interface StacksApi {
     source(name: string, level: 'names' | 'files' | 'values'): Promise<StackExport>;
     /** Returns the command that saves variables and options for the next deploy. @throws ShoalError invalid-request */
     settingsCommand(name: string, settings: StackSettings): Promise<CommandOf<'stack.save'>>;
+    /** Lists the changes that were made outside a stack's source, with secrets masked. */
+    overrides(name: string): FieldChange[];
+    /** Lists the differences between what two stacks run, with secrets masked. @throws ShoalError not-found */
+    compare(from: string, to: string): FieldChange[];
+    /** Computes what a rollback would do. @throws ShoalError not-found */
+    planRollback(name: string, to: number | undefined, context: PlanContext): Promise<StackPlan>;
     /** Returns the command that deploys an earlier revision. @throws ShoalError not-found, invalid-request */
     rollbackCommand(
       name: string,
       to: number | undefined,
       context: PlanContext,
-      options?: Pick<StackRequest, 'healthyDeadlineMs'>,
+      options?: Pick<StackRequest, 'healthyDeadlineMs' | 'acceptedRisks'>,
     ): Promise<CommandOf<'stack.deploy'>>;
   };
 }

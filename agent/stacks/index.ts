@@ -5,6 +5,7 @@ import { checkReleaseNotSkipped } from './check-release.ts';
 import { stackCommands } from './commands.ts';
 import { withGitStacks } from './core/push-states.ts';
 import type { StacksModuleDeps } from './deps.ts';
+import { diffStacks, listOverrides } from './overrides.ts';
 import { dependenciesOf, presentOperation, presentStack } from './present.ts';
 import { chunkRecords, settingsRecords, stackRecords } from './records.ts';
 import { stackRoutes } from './routes.ts';
@@ -39,6 +40,9 @@ export function createStacksModule(base: StacksModuleDeps) {
       deployCommand: (...args) => planner.deployCommand(...args),
       source: (...args) => exportSource(deps, ...args),
       settingsCommand: (...args) => settingsCommand(deps, ...args),
+      overrides: (name) => listOverrides(deps, name),
+      compare: (...args) => diffStacks(deps, ...args),
+      planRollback: (...args) => planner.planRollback(...args),
       rollbackCommand: (...args) => planner.rollbackCommand(...args),
     },
   };

@@ -6,6 +6,8 @@ import { msg } from '../../protocol/messages/message.ts';
 import { Name } from '../../protocol/schemas/common.ts';
 import { Operation } from '../../protocol/schemas/operation.ts';
 import { Stack, StackPlan, StackRequest, StackRollbackRequest } from '../../protocol/schemas/stack.ts';
+import { StackDiff } from '../../protocol/schemas/stack-review.ts';
+import { HIDDEN } from '../access/core/hide-config.ts';
 import { actorOf } from '../http/command.ts';
 import { pageOfItems } from '../http/pages.ts';
 import { requires } from '../http/permission.ts';
@@ -54,10 +56,38 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
       config: requires('read', 'group'),
       schema: { operationId: 'getStack', tags, params, response: responses({ 200: ref(Stack) }) },
     },
-    ({ params: { group: stack } }) => {
+    (request) => {
+      const { group: stack } = request.params;
       const found = platform.stacks.list().find(({ name }) => name === stack);
       if (found === undefined) throw new ShoalError('not-found', msg('stacks.not-found', { stack }));
-      return found;
+      const mayRead = request.may('config.read', { type: 'group', group: stack });
+      const overrides = platform.stacks
+        .overrides(stack)
+        .map((each) =>
+          mayRead ? each : { ...each, ...(each.from && { from: HIDDEN }), ...(each.to && { to: HIDDEN }) },
+        );
+      return { ...found, overrides };
+    },
+  );
+
+  app.get(
+    `${path}/diff`,
+    {
+      config: requires('config.read', 'group'),
+      schema: {
+        operationId: 'diffStacks',
+        summary: 'Compare two stacks',
+        description: 'Compares what they run, including overrides. Secrets are masked. It needs `config.read` on both.',
+        tags,
+        params,
+        querystring: query({ to: Name }),
+        response: responses({ 200: ref(StackDiff) }),
+      },
+    },
+    (request) => {
+      const [{ group: from }, { to }] = [request.params, request.query];
+      request.authorize('config.read', { type: 'group', group: to });
+      return { from, to, changes: platform.stacks.compare(from, to) };
     },
   );
 
@@ -126,6 +156,23 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
         reply,
         await platform.stacks.rollbackCommand(request.params.group, request.body.to, contextOf(request), request.body),
       ),
+  );
+
+  app.post(
+    `${path}/rollback/plan`,
+    {
+      config: { ...requires('stack.deploy', 'group'), isNoCommand: true },
+      schema: {
+        operationId: 'planStackRollback',
+        summary: 'Plan the rollback of a stack',
+        description: 'A dry run of `rollbackStack`.',
+        tags,
+        params,
+        body: ref(StackRollbackRequest),
+        response: responses({ 200: ref(StackPlan) }),
+      },
+    },
+    (request) => platform.stacks.planRollback(request.params.group, request.body.to, contextOf(request)),
   );
 
   app.delete(

@@ -9,10 +9,10 @@ import type { StackNotice } from '../../protocol/schemas/stack-document.ts';
 import type { PlanContext } from '../apps/api.ts';
 import { localContext, predictVerdict } from '../apps/local-decisions.ts';
 import { isFeatureUsable } from '../hosts/core/usable-feature.ts';
-import type { DeclaredRoutes, PinnedDocument } from './core/change-set.ts';
+import type { PinnedDocument } from './core/change-set.ts';
 import { Draft, notice } from './core/draft.ts';
 import { inventoryOf } from './core/inventory.ts';
-import { choicesOf, declaredRoutesOf, wantedRoutes } from './core/plan-routes.ts';
+import { choicesOf, wantedRoutes } from './core/plan-routes.ts';
 import { type PlannedStack, planStack } from './core/plan-stack.ts';
 import { actingFor } from './core/stack-actor.ts';
 import { runningOperationOf } from './core/stacks.ts';
@@ -20,15 +20,18 @@ import type { StacksDeps } from './deps.ts';
 import { compareDirectories, importSeeds } from './directories.ts';
 import { failureOf } from './execution.ts';
 import { gitStackRecords } from './git-records.ts';
+import { reviewInputOf } from './overrides.ts';
 import { describeService } from './present.ts';
 import { stackRecords } from './records.ts';
 import { keyedHash, resolveDocument } from './resolve-document.ts';
 import type { LoadedRequest, PlanRequest } from './source/plan-request.ts';
-import { readableSource, sourceAfterRollback, summaryOf, withoutFiles } from './source/stored-source.ts';
-import { deployedServices, encodeChanges, latestChanges, readChanges } from './stored-changes.ts';
+import { readableSource, summaryOf, withoutFiles } from './source/stored-source.ts';
+import { deployedServices, encodeChanges } from './stored-changes.ts';
+import { revisionToReset, revisionToRestore } from './stored-revisions.ts';
 
 const ERRORS_LISTED_MAX = 20;
 
+/** `isRollback` says that the document is a stored one, as it also is in a reset. */
 type Options = StackRequest & { readonly isRollback?: boolean };
 type Deploy = CommandOf<'stack.deploy'>;
 type Drafted = PlannedStack & { readonly draft: Draft };
@@ -61,20 +64,26 @@ export class StackPlanner {
     request: PlanRequest,
     context: PlanContext,
   ): Promise<{ plan: StackPlan; command(): Promise<Deploy> }> {
-    const resolved = await this.#resolve(group, request, context);
-    const { document, options, facts } = resolved;
+    return this.#prepare(await this.#resolve(group, request, context), context, request.document !== undefined);
+  }
+
+  async #prepare(resolved: Resolved, context: PlanContext, isFromDocument = false) {
+    const { group, document, facts } = resolved;
     const notices = [...resolved.notices];
     if (document === undefined)
       return { plan: { ...facts, services: [], seeds: [], notices }, command: () => Promise.reject(invalid(notices)) };
-    const planned = await this.#draft(group, document, options, context);
+    const planned = await this.#draft(resolved, document, context);
     const { draft, steps, seeds } = planned;
     const services = steps.flatMap(({ name, change }) => {
       const service = describeService(this.#deps, change === 'remove' ? draft.before : draft.view, group, name);
       return service === undefined ? [] : { ...service, change };
     });
-    const unlisted = request.document ? [] : seeds.filter((name) => !isListed(document, name));
+    const unlisted = isFromDocument ? [] : seeds.filter((name) => !isListed(document, name));
     notices.push(...draft.notices, ...seedErrors(document, unlisted));
-    return { plan: { ...facts, services, seeds, notices }, command: () => this.#command(resolved, context, planned) };
+    return {
+      plan: { ...facts, services, seeds, notices, ...planned.review },
+      command: () => this.#command(resolved, context, planned),
+    };
   }
 
   async deployCommand(group: string, request: PlanRequest, context: PlanContext): Promise<Deploy> {
@@ -85,26 +94,19 @@ export class StackPlanner {
     group: string,
     to: number | undefined,
     context: PlanContext,
-    options: Pick<StackRequest, 'healthyDeadlineMs'> = {},
-  ): Promise<CommandOf<'stack.deploy'>> {
-    const stack = this.#deps.records.get(stackRecords.key(group));
-    if (stack === undefined || stack.isRemoved)
-      throw new ShoalError('not-found', msg('stacks.not-found', { stack: group }));
-    const { revisions, isIncomplete } = stack;
-    const revision =
-      to === undefined ? revisions.at(isIncomplete ? -1 : -2) : revisions.find(({ number }) => number === to);
-    if (revision === undefined) throw new ShoalError('not-found', msg('stacks.no-revision', { stack: group }));
-    const { document, source } = readChanges(this.#deps, group, revision.operationId);
-    // That revision has run before, so it needs no canary, and its ports may have been assigned.
-    const services = document.services.map(({ canary: _canary, traffic: _traffic, ...service }) => service);
-    const resolved = {
-      ...this.#stateOf(group),
-      document: { ...document, services },
-      options: { ...options, prune: true, autoPorts: true, isRollback: true },
-      source: sourceAfterRollback(source, readableSource(this.#deps, group)),
-      notices: [],
-    };
-    return this.#command(resolved, context);
+    options: Pick<StackRequest, 'healthyDeadlineMs' | 'acceptedRisks'> = {},
+  ): Promise<Deploy> {
+    return this.#command(this.#resolveRollback(group, to, options), context);
+  }
+
+  async planRollback(group: string, to: number | undefined, context: PlanContext): Promise<StackPlan> {
+    return (await this.#prepare(this.#resolveRollback(group, to), context)).plan;
+  }
+
+  #resolveRollback(group: string, to: number | undefined, given?: Options): Resolved {
+    // The ports of that revision may have been assigned.
+    const options = { ...given, prune: true, autoPorts: true, isRollback: true };
+    return { ...this.#stateOf(group), ...revisionToRestore(this.#deps, group, to), options };
   }
 
   #stateOf(group: string) {
@@ -116,6 +118,8 @@ export class StackPlanner {
   async #resolve(group: string, request: PlanRequest, context: PlanContext): Promise<Resolved> {
     const deps = this.#deps;
     const { document: given, compose, promote, tree, itemsOf: _, ...options } = request;
+    if (options.reset && !(given ?? compose ?? promote ?? tree))
+      return { ...this.#stateOf(group), ...revisionToReset(deps, group), options: { ...options, isRollback: true } };
     if ((given === undefined) === ((compose ?? promote ?? tree) === undefined))
       throw new ShoalError('invalid-request', msg('stacks.one-source'));
     const hasOwnFiles = given ?? promote ?? compose?.files ?? compose?.entries ?? compose?.removeFiles;
@@ -142,8 +146,8 @@ export class StackPlanner {
     const source = isFeatureUsable(records, STACK_SOURCES) ? resolved.source : undefined;
     const summary = source && summaryOf(this.#deps, source, resolved.settingsId);
     const command = {
-      ...({ kind: 'stack.deploy', group, isRollback: request.isRollback === true } as const),
-      digest: keyedHash(this.#deps, [document, request, summary]),
+      ...({ kind: 'stack.deploy', group, isRollback: request.isRollback === true && !request.reset } as const),
+      digest: keyedHash(this.#deps, [document, { ...request, acceptedRisks: undefined }, summary]),
       ...(basedOn && { basedOn }),
       ...(summary && { source: summary }),
       ...(request.ttlMs !== undefined && { ttlMs: request.ttlMs }),
@@ -151,12 +155,13 @@ export class StackPlanner {
     // A plan of a half-deployed stack would be wrong. Without content, the steward can only join or refuse the command.
     if (resolved.isBusy || this.#stateOf(group).isBusy)
       return { ...command, content: '', services: [], inventory: inventoryOf(records, group) };
-    let planned = drafted ?? (await this.#draft(group, document, request, context));
+    let planned = drafted ?? (await this.#draft(resolved, document, context));
     if (read && planned.seeds.length > 0 && !planned.draft.notices.some(isError)) {
       const seeded = await importSeeds(this.#deps, { group, document, read }, planned.seeds, context);
-      planned = await this.#draft(group, seeded, request, context);
+      planned = await this.#draft(resolved, seeded, context);
     }
     if (planned.draft.notices.some(isError)) throw invalid(planned.draft.notices);
+    checkAccepted(planned, request);
     const { changes, steps, inventory, seeds } = planned;
     if (seeds.length > 0) throw invalid(seedErrors(document, seeds));
     // The user has seen a plan that copies these directories, so the deploy must not succeed without them.
@@ -172,8 +177,8 @@ export class StackPlanner {
     };
   }
 
-  async #draft(group: string, document: PinnedDocument, request: Options, sender: PlanContext) {
-    const { records, runner, platform, view, secretValues, usedPorts: findUsedPorts, volumePlacement } = this.#deps;
+  async #draft({ group, options: request, source }: Resolved, document: PinnedDocument, sender: PlanContext) {
+    const { records, runner, platform, view, usedPorts: findUsedPorts, volumePlacement } = this.#deps;
     const usedPorts = await findUsedPorts(
       document.services.flatMap((service) => wantedRoutes(group, service)).flatMap(choicesOf),
     );
@@ -186,11 +191,10 @@ export class StackPlanner {
     });
     const planned = planStack(draft, {
       ...request,
-      group,
+      ...reviewInputOf(this.#deps, group, source),
       document: withDeadline(document, request),
       usedPorts,
       comparisons,
-      previousRoutes: this.#previousRoutes(group, draft),
       fleet: {
         hosts: platform.hosts(),
         containers: view.containers(),
@@ -198,10 +202,6 @@ export class StackPlanner {
         nowMs: context.nowMs,
       },
       latestServices: () => deployedServices(this.#deps, group),
-      secrets: {
-        encrypt: (name, value) => secretValues.encrypt(group, name, Buffer.from(value, 'base64')),
-        decrypt: (name, encrypted) => secretValues.decrypt({ group, name, encrypted }).toString('base64'),
-      },
       readFile(app, sha256) {
         const content = platform.file(group, app, sha256);
         if (content === undefined) throw new ShoalError('not-ready', msg('catalog.not-synced'));
@@ -216,18 +216,16 @@ export class StackPlanner {
     }
     return { ...planned, draft };
   }
+}
 
-  #previousRoutes(group: string, draft: Draft): DeclaredRoutes {
-    try {
-      const changes = latestChanges(this.#deps, group);
-      const services = changes?.document.services ?? [];
-      return changes?.declaredRoutes ?? declaredRoutesOf(services.flatMap((service) => wantedRoutes(group, service)));
-    } catch (error) {
-      if (!(error instanceof ShoalError)) throw error;
-      draft.report('warning', msg('stacks.revision-unreadable', { reason: error.codedMessage }));
-      return {};
-    }
-  }
+/** @throws ShoalError conflict if the deploy takes something away that the confirmed plan did not */
+function checkAccepted({ review }: PlannedStack, { acceptedRisks }: Options): void {
+  const others = review.risks.filter(({ id }) => acceptedRisks?.includes(id) === false).slice(0, ERRORS_LISTED_MAX);
+  if (others.length > 0)
+    throw new ShoalError(
+      'conflict',
+      msg('common.lines', { lines: [msg('overrides.not-accepted'), ...others.map(fromDetail)] }),
+    );
 }
 
 /** Gives the request's health deadline to all services but jobs, which have none. */

@@ -171,6 +171,7 @@ interface Schemas {
   SshKey: Static<typeof import('../schemas/ssh.ts').SshKey>;
   SshKeyRequest: Static<typeof import('../schemas/ssh.ts').SshKeyRequest>;
   Stack: Static<typeof import('../schemas/stack.ts').Stack>;
+  StackDiff: Static<typeof import('../schemas/stack-review.ts').StackDiff>;
   StackExport: Static<typeof import('../schemas/stack-source.ts').StackExport>;
   StackForge: Static<typeof import('../schemas/preview.ts').StackForge>;
   StackForgeChange: Static<typeof import('../schemas/preview.ts').StackForgeChange>;
@@ -510,6 +511,10 @@ export interface RouteTypes {
   detectBuild: {
     request: { params: { group: string | number }; query?: never; body: Schemas['DetectBuildRequest'] };
     response: Schemas['Detection'];
+  };
+  diffStacks: {
+    request: { params: { group: string | number }; query: { to: string }; body?: never };
+    response: Schemas['StackDiff'];
   };
   diffVersions: {
     request: { params: { group: string | number; app: string | number; from: string | number; to: string | number }; query?: never; body?: never };
@@ -1100,6 +1105,10 @@ export interface RouteTypes {
     request: { params: { group: string | number }; query?: never; body?: Schemas['StackRequest'] };
     response: Schemas['StackPlan'];
   };
+  planStackRollback: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['StackRollbackRequest'] };
+    response: Schemas['StackPlan'];
+  };
   preheatImage: {
     request: { params?: never; query?: never; body: Schemas['PreheatRequest'] };
     response: Schemas['Operation'];
@@ -1539,6 +1548,7 @@ export const routes = {
   deploy: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
   deployStack: { method: 'PUT', path: '/v1/stacks/{group}', hasBody: true },
   detectBuild: { method: 'POST', path: '/v1/groups/{group}/build-detections', hasBody: true, hasIdempotencyKey: true },
+  diffStacks: { method: 'GET', path: '/v1/stacks/{group}/diff' },
   diffVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{from}/diff/{to}' },
   disableSecondFactor: { method: 'POST', path: '/v1/me/second-factor/disable', hasBody: true },
   disconnectStack: { method: 'DELETE', path: '/v1/stacks/{group}/git' },
@@ -1677,6 +1687,7 @@ export const routes = {
   planRebalance: { method: 'GET', path: '/v1/rebalance' },
   planRoutes: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes/plan', hasBody: true, hasIdempotencyKey: true },
   planStack: { method: 'POST', path: '/v1/stacks/{group}/plan', hasBody: true },
+  planStackRollback: { method: 'POST', path: '/v1/stacks/{group}/rollback/plan', hasBody: true },
   preheatImage: { method: 'POST', path: '/v1/images/preheat', hasBody: true, hasIdempotencyKey: true },
   putApp: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}', hasBody: true },
   putAutoscaler: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler', hasBody: true },

@@ -41,6 +41,7 @@ import { metrics } from './metrics.ts';
 import { network } from './network.ts';
 import { notifications } from './notifications.ts';
 import { operations } from './operations.ts';
+import { overrides } from './overrides.ts';
 import { placement } from './placement.ts';
 import { policies } from './policies.ts';
 import { policySettings } from './policy-settings.ts';
@@ -112,6 +113,7 @@ export const english = {
   ...network,
   ...notifications,
   ...operations,
+  ...overrides,
   ...placement,
   ...policies,
   ...policySettings,

@@ -74,8 +74,6 @@ export const stacks = {
   'stacks.clash': '{reason}\nTo get a free port instead, use shoal stack deploy --auto-ports.',
   'stacks.protected-route-removed':
     'The route {route} of {app} is removed, and its access policy with it. Check that no open route serves its requests.',
-  'stacks.revision-unreadable':
-    'The previous revision cannot be read, so route settings that only it had are not removed. {reason}',
   'stacks.parity-needs-upgrade':
     'Some hosts still run Shoal 0.2.0, so its rules apply: mounted files are read-only, directories are copied once, exited and unhealthy services are restarted, and dnsrr has no effect. Deploy again after the upgrade.',
   'stacks.parity-begins':

@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
 import { RolloutPolicy } from './rollout.ts';
+import { OverrideSelector } from './stack-review.ts';
 
 const ttlMs = Type.Optional(
   Type.Integer({
@@ -15,6 +16,7 @@ const { healthyDeadlineMs } = RolloutPolicy.properties;
 
 /** The options of one deploy, from files or from git. */
 export const deployOptions = {
+  reset: Type.Optional(OverrideSelector),
   rollback: Type.Optional(Type.Boolean({ description: 'Undo all changes if a service fails. Default: true.' })),
   autoPorts: Type.Optional(
     Type.Boolean({ description: 'Use a free port in place of a port or route name that is taken.' }),

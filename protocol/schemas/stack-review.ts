@@ -64,7 +64,11 @@ export const acceptedRisks = Type.Optional(
 
 export const OverrideSelector = Type.Object(
   { service, field: Type.Optional(Type.String({ minLength: 1, maxLength: 2_048 })) },
-  { additionalProperties: false, description: 'The overrides to reset. An empty object selects all.' },
+  {
+    additionalProperties: false,
+    description:
+      'The overrides to reset. An empty object selects all. If the request has no source, the latest revision is deployed.',
+  },
 );
 export type OverrideSelector = Type.Static<typeof OverrideSelector>;
 

@@ -9,7 +9,7 @@ import { ServiceChange } from './operation.ts';
 import { command, requestBody } from './request.ts';
 import { StackDocument, StackNotice } from './stack-document.ts';
 import { deployOptions } from './stack-options.ts';
-import { acceptedRisks, StackReview } from './stack-review.ts';
+import { acceptedRisks, StackOverrides, StackReview } from './stack-review.ts';
 import { ComposeSource, Promotion } from './stack-source.ts';
 
 const { ttlMs, healthyDeadlineMs } = deployOptions;
@@ -30,6 +30,7 @@ export type StackRequest = Type.Static<typeof StackRequest>;
 
 export const StackRollbackRequest = requestBody('StackRollbackRequest', {
   healthyDeadlineMs,
+  acceptedRisks,
   to: Type.Optional(
     Type.Integer({ minimum: 1, description: 'A revision number. Default: the one before the current state.' }),
   ),
@@ -58,6 +59,8 @@ export const StackPlan = Type.Object(
     promotion: Type.Optional(Promotion),
     notices: Type.Array(StackNotice),
     ...StackReview.properties,
+    /** Rollbacks and resets only: the revision that is deployed again. */
+    revision: Type.Optional(Type.Integer()),
   },
   { $id: 'StackPlan' },
 );
@@ -124,6 +127,8 @@ export const Stack = Type.Object(
         urls: Type.Array(Type.String()),
       }),
     ),
+    /** Absent in lists. */
+    overrides: Type.Optional(StackOverrides),
   },
   { $id: 'Stack' },
 );

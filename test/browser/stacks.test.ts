@@ -116,6 +116,7 @@ it('deploys a Compose file only after a current plan without errors, and shows t
       profiles: ['debug', 'tools'],
       routes: ['web=shop.example.com:80'],
     },
+    acceptedRisks: [],
     prune: false,
     rollback: true,
     autoPorts: true,
@@ -166,4 +167,42 @@ it('shows the services of a stack, rolls it back, and deletes volumes only on re
     await confirm('Remove stack');
     expect(mesh.commands.at(-1)?.command).toEqual({ kind: 'stack.delete', group: 'shop', volumes });
   }
+});
+
+it('resets an override once its removal is confirmed, and compares stacks', async () => {
+  const reset = { service: 'web', field: 'routes.old.example.com' };
+  const override = { ...reset, to: 'targetPort=80' };
+  const scaled = { service: 'web', field: 'replicas', from: '2', to: '3' };
+  const detail = 'The route old.example.com:80 of web is removed.';
+  const deploy = vi.spyOn(mesh.stacks, 'deployCommand');
+  vi.spyOn(mesh.stacks, 'overrides').mockReturnValue([override, scaled]);
+  vi.spyOn(mesh.stacks, 'compare').mockReturnValue([override, scaled]);
+  vi.spyOn(mesh.stacks, 'plan').mockResolvedValue({
+    services: [{ name: 'web', change: 'update', mode: 'replicated', image: 'shop/web:1', replicas: 3, urls: [] }],
+    seeds: [],
+    notices: [],
+    diff: [{ ...reset, from: override.to }],
+    overrides: [
+      { ...override, outcome: 'reset' },
+      { ...scaled, outcome: 'kept' },
+    ],
+    risks: [{ id: 'a', kind: 'route-removed', needsConfirmation: true, blocksPush: true, detail }],
+  });
+  mesh.allStacks.push(...mesh.allStacks.slice(0, 1).map((stack) => ({ ...stack, name: 'staging' })));
+  await page.goto(`${url}/#/stacks/shop`);
+  await page.reload();
+  const dialog = page.getByRole('dialog');
+  await button('Compare').click();
+  await dialog.getByText('~ replicas: 2 → 3').waitFor();
+  await expectAccessible('compare');
+  await button('Close').click();
+
+  await page.getByRole('row', { name: reset.field }).getByRole('button', { name: 'Reset' }).click();
+  await dialog.getByText('Override kept: replicas').waitFor();
+  await expectAccessible('reset');
+  expect(await dialog.getByRole('button', { name: 'Reset' }).isDisabled()).toBe(true);
+  await dialog.getByLabel('I confirm these removals').check();
+  await dialog.getByRole('button', { name: 'Reset' }).click();
+  await page.getByRole('region', { name: 'Steps' }).waitFor();
+  expect(deploy.mock.lastCall?.[1]).toEqual({ reset, acceptedRisks: ['a'] });
 });

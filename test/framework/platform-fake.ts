@@ -219,6 +219,9 @@ export class FakePlatform implements Platform {
       images: [],
     }),
     settingsCommand: async (group) => ({ kind: 'stack.save', group, id: '', encrypted: '' }),
+    overrides: (name) => this.allStacks.find((stack) => stack.name === name)?.overrides ?? [],
+    compare: () => [],
+    planRollback: async () => ({ services: [], seeds: [], notices: [] }),
     rollbackCommand: async (group) => emptyStackDeploy(group, true),
   };
   volumes: Platform['volumes'] = {

@@ -221,7 +221,7 @@ describe.each([RELEASED.version, 'this build'])('a simulated mesh of both builds
       scenario(stackRecords.key('shop'), async (mesh, roles) => {
         const up = async (via: number, image: string) => {
           const db = { image: 'test:1', volumes: ['data:/data'] };
-          const web = { image, depends_on: ['db'], secrets: ['key'], deploy: { replicas: 4 } };
+          const web = { image, depends_on: ['db'], secrets: ['key'], ports: ['80:80'], deploy: { replicas: 4 } };
           const file = { services: { db, web }, volumes: { data: {} }, secrets: { key: { file: './key' } } };
           const compose = { files: { 'compose.yaml': JSON.stringify(file), key: 'secret' } };
           return begin(
@@ -231,6 +231,8 @@ describe.each([RELEASED.version, 'this build'])('a simulated mesh of both builds
           );
         };
         await succeeded(mesh, await up(roles.twin, 'test:1'));
+        const upgraded = mesh.hosts.map(({ platform }) => platform.stacks).filter((stacks) => 'overrides' in stacks);
+        expect(upgraded[0]?.overrides('shop')).toEqual([]);
         const id = await up(roles.other, 'test:2');
         await mesh.until('the first new replica', () => versionsOf(mesh, 'web').includes('v2'));
         await finish(mesh, roles, id);

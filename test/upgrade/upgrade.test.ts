@@ -235,6 +235,7 @@ it('has every acknowledged row, also after a redeploy and a reboot of every host
       )
       .toEqual([]);
   await expectAllRows();
+  expect(JSON.parse(await on('h1', `${AS_SHOP} stack show shop --json`)).overrides).toEqual([]);
   expect(await on('h1', `${DEPLOY_SHOP} --dry-run 2>&1`)).toMatch(/replaced once.*\bdb\b/);
   expect(await stableContainers()).toEqual(containersBefore);
   await on('h1', DEPLOY_SHOP);

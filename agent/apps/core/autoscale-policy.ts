@@ -102,10 +102,15 @@ export function refuseOutsideRange(
 export const replicasUnder = (policy: AutoscalePolicy, requested: number, current: number, nowMs: number): number =>
   requested === 0 ? 0 : Math.min(policy.max, Math.max(requested, current, minAt(policy, nowMs)));
 
+/** Returns a policy as it is stored. */
+export const withDefaultTarget = (policy: AutoscalePolicy): AutoscalePolicy =>
+  targetsOf(policy).length + (policy.schedules?.length ?? 0) > 0
+    ? policy
+    : { ...policy, cpuPercent: DEFAULT_CPU_PERCENT };
+
 /** Returns the app with the policy of one deployment replaced or removed. */
 export function withAutoscale(app: App, cluster: string, policy: AutoscalePolicy | null): App {
-  const hasGoal = policy !== null && targetsOf(policy).length + (policy.schedules?.length ?? 0) > 0;
-  const field = policy && { autoscale: hasGoal ? policy : { ...policy, cpuPercent: DEFAULT_CPU_PERCENT } };
+  const field = policy && { autoscale: withDefaultTarget(policy) };
   const deployments = app.deployments.map((deployment) => {
     const { autoscale: _old, ...rest } = deployment;
     return deployment.cluster === cluster ? { ...rest, ...field } : deployment;

@@ -4,23 +4,17 @@ import { CliError } from '../cli-error.ts';
 import { type CommandModule, type Handle, type Handler, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detach.ts';
-import { option } from '../flags/option.ts';
-import {
-  type ConfigFlags,
-  healthyDeadlineOption,
-  type StackDeployFlags,
-  withComposeFlags,
-  withStackDeployFlags,
-} from '../flags/stack.ts';
-import { parseName, wholeNumber } from '../parse/values.ts';
-import { warnOfBypasses, warnOfRemovedRules } from '../route-warnings.ts';
+import { type ConfigFlags, type StackDeployFlags, withComposeFlags, withStackDeployFlags } from '../flags/stack.ts';
+import { parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { formatAge } from '../view/format.ts';
+import { overrideLines } from '../view/stack-review.ts';
 import { stackServiceLines } from '../view/stacks.ts';
 import { fieldLines, tableLines } from '../view/table.ts';
 import { containerTable } from './container.ts';
 import { type LogFlags, printLogs, withLogFlags } from './logs.ts';
 import { addPreviewCommands } from './stack-previews.ts';
+import { addStackReview } from './stack-review.ts';
 
 export const stackCommands: CommandModule = {
   add: addStack,
@@ -48,19 +42,13 @@ function addStack(program: Command, handle: Handle): void {
     config,
   );
   handle(stack.command('ls').description('List stacks'), listStacks);
-  handle(named('show', "Show a stack's services, URLs and revisions"), showStack);
+  handle(named('show', "Show a stack's services, URLs, overrides and revisions"), showStack);
   handle(named('ps', "List a stack's containers"), listContainers);
   handle(
     withLogFlags(named('logs', "Show the logs of a stack's services").argument('[service...]', 'Default: all')),
     showLogs,
   );
-  const to = option('--to <revision>', 'Revision number (default: the previous one)', wholeNumber('revision', 1, 1e9));
-  handle(
-    withDetachFlag(
-      named('rollback', 'Deploy an earlier revision again').addOption(to).addOption(healthyDeadlineOption()),
-    ),
-    rollBack,
-  );
+  addStackReview(stack, handle);
   const remove = named('rm', "Remove a stack's services, networks and secrets");
   handle(
     withConfirmFlags(withDetachFlag(remove.option('--volumes', 'Also delete its volumes and their data'))),
@@ -108,9 +96,11 @@ async function showStack(session: Session, _flags: object, args: readonly string
     ...fieldLines(Object.entries(fields), paint),
     '',
     ...stackServiceLines(stack, paint),
+    ...overrideLines(stack.overrides ?? [], paint),
     '',
     ...revisions,
   ]);
+  if (stack.overrides?.length) session.info(`to undo an override: shoal stack reset ${stack.name} SERVICE FIELD`);
 }
 
 async function listContainers(session: Session, _flags: object, args: readonly string[]): Promise<void> {
@@ -134,25 +124,6 @@ async function showLogs(session: Session, flags: LogFlags, args: readonly string
     flags,
     chosen.map(({ name }) => ({ app: { group, app: name } })),
   );
-}
-
-async function rollBack(
-  session: Session,
-  flags: DetachFlag & { readonly to?: number; readonly healthyDeadline?: number },
-  args: readonly string[],
-): Promise<void> {
-  const params = paramsOf(args);
-  const api = await session.api();
-  const listRoutes = () => api.list('listRoutes', { query: params }).catch(() => []);
-  const before = await listRoutes();
-  const response = await api.send('rollbackStack', {
-    params,
-    body: { to: flags.to, healthyDeadlineMs: flags.healthyDeadline },
-  });
-  await followOperation(session, flags, response, `stack ${params.group} rolled back`);
-  const after = await listRoutes();
-  warnOfRemovedRules(session, before, after);
-  warnOfBypasses(session, after);
 }
 
 async function removeStack(

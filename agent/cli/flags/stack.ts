@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { parseDuration, parseMemory } from '../parse/values.ts';
+import { type ConfirmFlags, withConfirmFlags } from './confirm.ts';
 import { type DetachFlag, withDetachFlag } from './detach.ts';
 import { option, repeatable } from './option.ts';
 import { type VerboseFlag, withVerboseFlag } from './verbose.ts';
@@ -15,7 +16,8 @@ export interface ConfigFlags extends ComposeFlags {
   readonly showSecrets?: boolean;
 }
 
-export interface StackDeployFlags extends ComposeFlags, DetachFlag, VerboseFlag {
+export interface StackDeployFlags extends ComposeFlags, ConfirmFlags, DetachFlag, VerboseFlag {
+  readonly resetOverrides?: boolean;
   readonly prune?: boolean;
   readonly rollback: boolean;
   readonly pull?: boolean;
@@ -56,7 +58,8 @@ export const healthyDeadlineOption = () =>
 
 /** Adds the flags that `shoal stack deploy` and `shoal up` share. */
 export const withStackDeployFlags = (command: Command): Command =>
-  withVerboseFlag(withDetachFlag(withComposeFlags(command)))
+  withVerboseFlag(withDetachFlag(withConfirmFlags(withComposeFlags(command))))
+    .option('--reset-overrides', "Undo all changes that were made outside the stack's source")
     .option('--prune', 'Remove the services that are no longer in the files')
     .option('--no-rollback', 'Keep the other changes if a service fails')
     .addOption(healthyDeadlineOption())

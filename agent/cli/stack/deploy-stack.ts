@@ -1,14 +1,13 @@
 import { exitCodes } from '../../../protocol/errors.ts';
-import type { StackPlan } from '../../../protocol/schemas/stack.ts';
 import { listWithPorts, warnOfClosedPorts } from '../deploy-routes.ts';
 import { followOperation } from '../flags/detach.ts';
 import type { StackDeployFlags } from '../flags/stack.ts';
 import { deployUrls } from '../flags/verbose.ts';
 import type { Session } from '../session.ts';
-import { stackPlanLines, stackUrlLines } from '../view/stacks.ts';
+import { stackUrlLines } from '../view/stacks.ts';
 import { buildImages } from './build-images.ts';
+import { confirmPlan, printPlan, printPlanAside } from './confirm-plan.ts';
 import { planStack } from './plan-stack.ts';
-import { printNotices } from './print-notices.ts';
 import { readStack } from './read-stack.ts';
 import { listDirectories, withSeeds } from './with-seeds.ts';
 
@@ -26,6 +25,7 @@ export async function deployStack(session: Session, flags: StackDeployFlags, giv
   const built = await buildImages(session, { ...local, document: local.document }, flags);
   const { document: listed, notices } = await listDirectories(local.directory, built);
   const body = {
+    reset: flags.resetOverrides ? {} : undefined,
     prune: flags.prune,
     rollback: flags.rollback,
     pull: flags.pull,
@@ -46,10 +46,11 @@ export async function deployStack(session: Session, flags: StackDeployFlags, giv
   }
 
   // With --detach, stdout has only the operation.
-  if (flags.detach) printNotices(session, plan.notices);
+  if (flags.detach) printPlanAside(session, plan);
   else printPlan(session, plan);
+  const acceptedRisks = await confirmPlan(session, flags, local.name, plan);
   const response = await withSeeds(session, { ...local, document }, plan.seeds, (seeded) =>
-    api.send('deployStack', { params, body: { ...body, document: seeded } }),
+    api.send('deployStack', { params, body: { ...body, acceptedRisks, document: seeded } }),
   );
   await followOperation(session, flags, response, `stack ${local.name} deployed`, {
     extra: flags.detach ? { plan } : undefined,
@@ -67,10 +68,4 @@ export async function deployStack(session: Session, flags: StackDeployFlags, giv
     );
   session.lines(stackUrlLines({ ...stack, services }, session.paint));
   if (stack.expiresAt !== undefined) session.info(`the stack will be removed at ${stack.expiresAt}`);
-}
-
-function printPlan(session: Session, plan: StackPlan): void {
-  if (session.options.json) session.jsonLine(plan);
-  else if (!session.options.quiet && plan.services.length > 0) session.lines(stackPlanLines(plan, session.paint));
-  printNotices(session, plan.notices);
 }

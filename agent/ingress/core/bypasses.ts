@@ -20,7 +20,7 @@ const policiesOf = (route: RouteRecord): readonly RoutePolicy[] => route.options
 const rulesOf = (policy: RoutePolicy) => accessRules.filter((rule) => Boolean(policy[rule]));
 
 /** Returns the part of the app that a policy covers, as a path that the app sees. */
-function appPathOf(route: RouteRecord, policy: RoutePolicy = {}): string {
+export function appPathOf(route: RouteRecord, policy: RoutePolicy = {}): string {
   const path = policyPathOf(policy) || policyPathOf(route);
   return route.options?.stripPrefix === true ? path.slice(policyPathOf(route).length) : path;
 }

@@ -2,6 +2,7 @@ import type { StackSource } from '../../../protocol/compose/source/stack-source.
 import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { StackInventory } from '../../../protocol/schemas/stack.ts';
 import type { StackDocument, StackService } from '../../../protocol/schemas/stack-document.ts';
+import type { Change, Fields } from './overrides/fields.ts';
 import type { Promoted } from './promoted.ts';
 import type { ReleaseTurn } from './release-order.ts';
 
@@ -18,16 +19,22 @@ export type PinnedService = StackService & {
 
 export type Put = CommandOf<'route.put'>;
 
-/** What a stack's file says about a route. */
-export interface DeclaredRoute {
-  readonly settings: Pick<Put, 'default' | 'proxyProtocol' | 'options'>;
-  /** Whether the timeout in `settings` comes from a Compose port. */
-  readonly isTimeoutImplied?: boolean;
-  /** Whether the route redirects to HTTPS automatically if the file says nothing about that. Routes from 0.2.0 do not. */
-  readonly hasAutoRedirect?: boolean;
+/** What a deploy knew about one service. The next deploy finds the overrides with it. */
+export interface Baseline {
+  readonly name: string;
+  /** What the source said. */
+  readonly declared: Fields;
+  /** What Shoal added to that. */
+  readonly implied: readonly Change[];
+  /** What the deploy leaves behind if it fails, and what earlier failures had left. */
+  readonly applied: readonly Change[];
+  /** The names of the overrides that it kept. */
+  readonly kept: readonly string[];
+  /** The number of the version that it deployed. */
+  readonly version: number;
+  /** Whether each route redirects to HTTPS automatically by default. Routes from 0.2.0 do not. */
+  readonly autoRedirects: Readonly<Record<string, boolean>>;
 }
-/** By the id in the stack's inventory. */
-export type DeclaredRoutes = Readonly<Record<string, DeclaredRoute>>;
 
 /** The alternatives for one route, best first. A later one is used if another stack has taken the address since the plan. */
 export type RouteChoices = readonly Put[];
@@ -59,12 +66,14 @@ export interface ChangeSet {
   /** Runs in order, before any service is deployed. */
   readonly setup: readonly Command[];
   readonly services: readonly ServiceChanges[];
-  /** Tells the next deploy which settings came from the file. Absent in the revisions of 0.2.0. */
-  readonly declaredRoutes?: DeclaredRoutes;
   /** The release commands to run, in order. */
   readonly releases?: readonly ReleaseChanges[];
   /** The jobs of release commands that the stack no longer has. */
   readonly staleJobs?: readonly string[];
+  /** The services that have overrides in `document`, as their source has them. */
+  readonly declared?: readonly PinnedService[];
+  /** Absent in the revisions of 0.2.0. */
+  readonly baselines?: readonly Baseline[];
   readonly rollsBack: boolean;
   /** Run before and after the services are reverted. */
   readonly undoFirst: readonly Command[];
@@ -74,3 +83,12 @@ export interface ChangeSet {
   /** The names of the group's volumes before the deploy. Absent in the revisions of 0.2.0. */
   readonly existingVolumes?: readonly string[];
 }
+
+/** Returns the document of a deploy without its overrides. */
+export const declaredDocumentOf = ({
+  document,
+  declared = [],
+}: Pick<ChangeSet, 'document' | 'declared'>): PinnedDocument => ({
+  ...document,
+  services: document.services.map((service) => declared.find(({ name }) => name === service.name) ?? service),
+});

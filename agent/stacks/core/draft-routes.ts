@@ -11,13 +11,14 @@ import type { UsedPorts } from '../../ingress/core/route-decisions.ts';
 import { readRouteTable } from '../../ingress/core/route-table.ts';
 import { normalizeAddress } from '../../ingress/core/route-validation.ts';
 import { routeRecords } from '../../ingress/records.ts';
-import { canonicalJson } from '../../lib/core/canonical-json.ts';
-import type { DeclaredRoutes, Put, RouteChoices } from './change-set.ts';
+import type { Put, RouteChoices } from './change-set.ts';
 import type { Draft } from './draft.ts';
-import { mergePolicies } from './merge-policies.ts';
+import { valueAt } from './overrides/fields.ts';
+import type { Drifts } from './overrides/find-overrides.ts';
+import { isAddedIn, mergeRoute, staysRemoved } from './overrides/merge-route.ts';
+import { routeKeyOf } from './overrides/route-fields.ts';
 import {
   choicesOf,
-  declaredRoutesOf,
   deletionOf,
   draftRoute,
   hasChanged,
@@ -27,14 +28,12 @@ import {
   type WantedRoute,
   wantedRoutes,
 } from './plan-routes.ts';
-import { restorationOf, withRemovals } from './route-changes.ts';
+import { restorationOf } from './route-changes.ts';
 
 export interface RoutesInput {
   readonly group: string;
   readonly usedPorts: UsedPorts;
   readonly autoPorts?: boolean | undefined;
-  /** The routes of the stack's latest revision. */
-  readonly previousRoutes: DeclaredRoutes;
 }
 
 const idOf = ({ app, id }: RouteRecord): string => `${app}/${id}`;
@@ -46,39 +45,25 @@ function replaces(put: Put, old: RouteRecord): boolean {
   return isSameKind && (host !== undefined || put.app === old.app || (put.default === true && old.default === true));
 }
 
-/** Returns what the file says about each route. A route that does not exist yet gets the automatic redirect as its default. */
-function declare(draft: Draft, wanted: readonly WantedRoute[], previous: DeclaredRoutes): DeclaredRoutes {
-  const declared = { ...declaredRoutesOf(wanted) };
-  for (const { first } of wanted) {
-    const route = first && declared[inventoryIdOf(first)];
-    if (first === undefined || route === undefined) continue;
-    const [id, stored] = [inventoryIdOf(first), readRoute(draft.before, first)];
-    const hasAutoRedirect =
-      stored === undefined
-        ? isFeatureUsable(draft.before, ROUTE_POLICIES)
-        : (previous[id]?.hasAutoRedirect ?? stored.options?.autoRedirectHttps === true);
-    declared[id] = { ...route, hasAutoRedirect };
-  }
-  return declared;
+/** Lists the routes of a service's source, without those that stay removed. */
+function routesOf(group: string, service: StackService, drifts: Drifts): WantedRoute[] {
+  const [all, drift] = [wantedRoutes(group, service), drifts.get(service.name)];
+  // A port extends the route of `x-shoal` with the same address. Alone, that route would turn off what the port has set.
+  const complete = (put: Put) =>
+    valueAt(drift?.baseline.declared ?? {}, [routeKeyOf(put), 'default']) === undefined
+      ? put
+      : all.findLast(({ first }) => first && routeKeyOf(first) === routeKeyOf(put))?.first;
+  return all
+    .map((wanted) => ({ ...wanted, first: wanted.first && complete(wanted.first) }))
+    .filter((wanted) => !choicesOf(wanted).some((put) => staysRemoved(put, drift)));
 }
 
-/** Returns the command for a route of the file. It keeps what was set outside the file, even if the route is created again. */
-function commandOf(
-  draft: Draft,
-  put: Put,
-  { now, previous }: Record<'now' | 'previous', DeclaredRoutes>,
-  leaving: readonly RouteRecord[],
-): Put {
-  const [id, stored] = [inventoryIdOf(put), readRoute(draft.before, put)];
-  const declared = now[id] ?? { settings: {} };
-  const command = withRemovals(put, { declared, previous: previous[id], stored });
-  if (stored === undefined) {
-    const old = leaving.find((each) => each.options?.policies !== undefined && replaces(put, each));
-    if (old === undefined) return command;
-    const before = previous[idOf(old)]?.settings.options?.policies;
-    const policies = mergePolicies(old.options?.policies, before, put.options?.policies);
-    return { ...command, options: { ...command.options, policies } };
-  }
+/** Returns the command for a route of the source. It keeps the overrides, even if the route is created again. */
+function commandOf(draft: Draft, put: Put, drifts: Drifts, leaving: readonly RouteRecord[]): Put {
+  const stored = readRoute(draft.before, put);
+  const old = stored ?? leaving.find((each) => each.protocol === 'http' && replaces(put, each));
+  const command = old ? mergeRoute(put, old, drifts.get(old.app)) : put;
+  if (stored === undefined) return command;
   if (stored.appUid === readApp(draft.view, put.group, put.app)?.uid) return command;
   const restored = restorationOf(stored, undefined, isFeatureUsable(draft.before, ROUTE_POLICIES));
   const setsRedirect = command.options?.redirectHttps !== undefined && restored.options?.autoRedirectHttps;
@@ -130,20 +115,22 @@ function reportAccess(draft: Draft, group: string, old: readonly RouteRecord[], 
  */
 export function draftRoutes(
   draft: Draft,
-  { group, usedPorts, autoPorts = false, previousRoutes: previous }: RoutesInput,
+  { group, usedPorts, autoPorts = false, drifts }: RoutesInput & { readonly drifts: Drifts },
   services: readonly StackService[],
   owned: readonly string[],
   pruned: readonly string[],
 ) {
-  const inFile = services.flatMap((service) => wantedRoutes(group, service));
+  const inFile = services.flatMap((service) => routesOf(group, service, drifts));
   const possible = new Set(inFile.flatMap(choicesOf).map(inventoryIdOf));
   const managed = [...pruned, ...services.map(({ name }) => name)];
   const old = draft.before
     .list(routeRecords.prefix(group))
     .map(({ value }) => value)
     .filter(({ app }) => managed.includes(app));
-  const ownedBut = (ids: ReadonlySet<string>) =>
-    old.filter((route) => owned.includes(idOf(route)) && !ids.has(idOf(route)));
+  const isKept = (route: RouteRecord) => !pruned.includes(route.app) && isAddedIn(drifts.get(route.app)?.wanted, route);
+  const isOwned = (route: RouteRecord) =>
+    owned.includes(idOf(route)) || (isAddedIn(drifts.get(route.app)?.overrides, route) && !isKept(route));
+  const ownedBut = (ids: ReadonlySet<string>) => old.filter((route) => isOwned(route) && !ids.has(idOf(route)));
   const current = ({ app, id }: RouteRecord) => draft.view.get(routeRecords.key(group, app, id));
   const deleteAll = (routes: readonly RouteRecord[]) =>
     routes
@@ -152,9 +139,8 @@ export function draftRoutes(
       .filter((command) => draft.apply(command));
   const leaving = ownedBut(possible);
   const unwanted = deleteAll(leaving);
-  const now = declare(draft, inFile, previous);
   const all: RouteChoices[] = inFile.map((wanted) => {
-    const first = wanted.first && commandOf(draft, wanted.first, { now, previous }, leaving);
+    const first = wanted.first && commandOf(draft, wanted.first, drifts, leaving);
     const policies = first && (first.options?.policies ?? readRoute(draft.before, first)?.options?.policies);
     // A free port has no policy, so it must not stand in for a protected route.
     const others = policies?.some(hasAccessRule) ? [] : wanted.others;
@@ -162,25 +148,26 @@ export function draftRoutes(
   });
   const chosen = all.flatMap((choices) => choices.slice(0, 1));
   const deletions = [...unwanted, ...deleteAll(ownedBut(new Set(chosen.map(inventoryIdOf))))];
+  const canUseNewFields = isFeatureUsable(draft.before, ROUTE_POLICIES);
+  // An app that is created again loses its routes, also those that were added by hand.
+  const carried = old
+    .filter(
+      (route) =>
+        isKept(route) && !isOwned(route) && current(route)?.appUid !== readApp(draft.view, group, route.app)?.uid,
+    )
+    .map((route) => restorationOf(route, undefined, canUseNewFields))
+    .filter((put) => draft.apply(put));
   reportAccess(draft, group, old, chosen);
-  // Only a change makes a revision, and the next deploy must know what this file has set.
-  const isRestated = (id: string) =>
-    canonicalJson(previous[id]?.settings ?? {}) !== canonicalJson(now[id]?.settings ?? {});
-  const changed = all
-    .filter(([put]) => put !== undefined && (hasChanged(draft, put) || isRestated(inventoryIdOf(put))))
+  const changed = [...all, ...carried.map((put) => [put])]
+    .filter(([put]) => put !== undefined && hasChanged(draft, put))
     .sort(([a], [b]) => protectedFirst(a, b));
   const added = changed.flat().filter((put) => !old.map(idOf).includes(inventoryIdOf(put)));
-  const canUseNewFields = isFeatureUsable(draft.before, ROUTE_POLICIES);
   const restorations = old.map((route) => restorationOf(route, current(route), canUseNewFields)).sort(protectedFirst);
-  const unmanaged = Object.entries(previous).filter(
-    ([id]) => owned.includes(id) && !managed.includes(id.split('/')[0] ?? ''),
-  );
   return {
     changed,
     protections: changed.flatMap(([put]) => (put ? earlyProtectionOf(draft, put) : [])),
     deletions,
     undo: [...added.map(deletionOf), ...restorations.filter((put) => hasChanged(draft, put))],
     ids: all.flat().map(inventoryIdOf),
-    declared: { ...Object.fromEntries(unmanaged), ...now },
   };
 }

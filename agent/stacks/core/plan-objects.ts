@@ -2,6 +2,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import { readGroup } from '../../apps/core/groups.ts';
+import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import { networkRecords } from '../../network/records.ts';
 import { liveSecret } from '../../secrets/core/usage.ts';
@@ -45,13 +46,15 @@ export function draftObjects(draft: Draft, group: string, { networks = [], volum
   return commands;
 }
 
+/** Returns the encrypted value of a secret. */
+export const currentSecret = (view: CatalogView, group: string, secret: string): string | undefined =>
+  liveSecret(view, group, secret) && view.list(secretVersionRecords.prefix(group, secret)).at(-1)?.value.encrypted;
+
 /** Sets the secrets whose values are new. Returns those commands, and the ones that set the old values again. */
 export function draftSecrets(draft: Draft, group: string, { secrets = [] }: PinnedDocument, codec: SecretCodec) {
   const [commands, undo]: [Command[], Command[]] = [[], []];
   for (const { name: secret, valueBase64, at } of secrets) {
-    const old =
-      liveSecret(draft.view, group, secret) &&
-      draft.view.list(secretVersionRecords.prefix(group, secret)).at(-1)?.value.encrypted;
+    const old = currentSecret(draft.view, group, secret);
     if (valueBase64 === undefined || (old !== undefined && codec.decrypt(secret, old) === valueBase64)) continue;
     commands.push(
       ...applied(draft, { kind: 'secret.set', group, secret, encrypted: codec.encrypt(secret, valueBase64) }, { at }),

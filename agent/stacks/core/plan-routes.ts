@@ -3,13 +3,12 @@ import type { Command } from '../../../protocol/schemas/commands.ts';
 import { NO_TIMEOUT_MS, type RouteRequest, routeLimits } from '../../../protocol/schemas/route.ts';
 import { hasAccessRule } from '../../../protocol/schemas/route-policy.ts';
 import type { SourceLocation, StackService } from '../../../protocol/schemas/stack-document.ts';
-import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { routeIdOf, type UsedPorts } from '../../ingress/core/route-decisions.ts';
 import { routeRecords } from '../../ingress/records.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import { hashHex } from '../../lib/core/hash.ts';
-import type { DeclaredRoutes, Put, RouteChoices } from './change-set.ts';
+import type { Put, RouteChoices } from './change-set.ts';
 import type { Draft } from './draft.ts';
 
 const FREE_PORTS_TRIED = 6;
@@ -24,7 +23,6 @@ export interface WantedRoute {
   readonly isFixed: boolean;
   /** Whether it is left out if its address is taken, as port 80 of a proxy that gets that port by name. */
   readonly isOptional?: boolean;
-  readonly isTimeoutImplied?: boolean;
   /** The name or port in the file. */
   readonly address: string;
   readonly at: SourceLocation | undefined;
@@ -66,7 +64,6 @@ export function wantedRoutes(group: string, { name, routes = [], ports = [] }: S
           asDefault !== undefined &&
           hasTlsRoute &&
           routes.some((route) => route.host && route.targetPort === targetPort),
-        isTimeoutImplied: asDefault !== undefined && same.options?.timeoutMs === undefined,
         address: String(port ?? targetPort),
         at,
       };
@@ -88,20 +85,6 @@ export const deletionOf = (put: Put): Command => ({
 });
 
 export const isProtected = (put: Put | undefined): boolean => put?.options?.policies?.some(hasAccessRule) === true;
-
-/** Returns what a file says about its routes. A port comes after the route in `x-shoal` that it extends. */
-export const declaredRoutesOf = (wanted: readonly WantedRoute[]): DeclaredRoutes =>
-  Object.fromEntries(
-    wanted.flatMap(({ first, isTimeoutImplied = false }) => {
-      if (first === undefined) return [];
-      const settings = withoutUndefined({
-        default: first.default,
-        proxyProtocol: first.proxyProtocol,
-        options: first.options,
-      });
-      return [[inventoryIdOf(first), { settings, isTimeoutImplied }]];
-    }),
-  );
 
 export const hasChanged = ({ before, view }: Draft, put: Put): boolean =>
   canonicalJson(readRoute(before, put) ?? null) !== canonicalJson(readRoute(view, put) ?? null);

@@ -68,7 +68,7 @@ function commandOf(group: string, service: PinnedService): Omit<Deploy, 'spec'> 
 }
 
 /** Returns the command that sets a deployment to what it is now, apart from the version. */
-function settingsOf(app: App, { cluster, replicas, autoscale }: Deployment): Deploy {
+export function settingsOf(app: App, { cluster, replicas, autoscale }: Deployment): Deploy {
   const mode = modeOf(app);
   const cron = app.cron && { schedule: app.cron.schedule, timeZone: app.cron.timeZone };
   return {

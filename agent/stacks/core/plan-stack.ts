@@ -3,19 +3,24 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { ServiceStep } from '../../../protocol/schemas/operation.ts';
 import type { StackInventory, StackRequest } from '../../../protocol/schemas/stack.ts';
+import type { StackReview } from '../../../protocol/schemas/stack-review.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { readApp } from '../../apps/core/apps.ts';
 import { readVersion } from '../../apps/core/versions.ts';
 import { volumeRecords } from '../../volumes/records.ts';
-import type { ChangeSet, PinnedDocument, PinnedService } from './change-set.ts';
+import { type ChangeSet, declaredDocumentOf, type PinnedDocument, type PinnedService } from './change-set.ts';
 import { checkDependencies } from './dependencies.ts';
 import type { Draft } from './draft.ts';
 import { draftRoutes, type RoutesInput } from './draft-routes.ts';
 import { firstStartOf, hasData } from './first-starts.ts';
 import { inventoryOf, union } from './inventory.ts';
+import { STACK } from './overrides/baselines.ts';
+import { fieldNameOf } from './overrides/fields.ts';
+import { type Drifts, findOverrides } from './overrides/find-overrides.ts';
+import { draftAppSettings, mergeService, secretsToSet } from './overrides/merge-service.ts';
 import { type DirectoriesInput, draftDirectories } from './plan-directories.ts';
 import { type Fleet, overlaps, planHosts } from './plan-hosts.ts';
-import { draftObjects, draftSecrets, draftVolumes, type SecretCodec } from './plan-objects.ts';
+import { draftObjects, draftSecrets, draftVolumes } from './plan-objects.ts';
 import { withAwaitedPorts } from './plan-ports.ts';
 import { draftReleases, type ReleasesInput } from './plan-releases.ts';
 import {
@@ -29,21 +34,23 @@ import {
 } from './plan-services.ts';
 import { reportDifferences } from './report-differences.ts';
 import { reportFailing } from './report-failing.ts';
+import { type ReviewInput, reviewPlan } from './review/review-plan.ts';
 import { reportDiscardedWrites, writtenFilesOf } from './written-files.ts';
 
 export interface PlanInput
   extends Pick<StackRequest, 'prune' | 'rollback'>,
     RoutesInput,
     DirectoriesInput,
-    ReleasesInput {
+    ReleasesInput,
+    ReviewInput {
   readonly document: PinnedDocument;
   readonly fleet: Fleet;
-  readonly secrets: SecretCodec;
   readonly readFile: FileReader;
 }
 
 export interface PlannedStack {
   readonly changes: ChangeSet;
+  readonly review: Required<StackReview>;
   readonly steps: Pick<ServiceStep, 'name' | 'change'>[];
   /** Everything that the stack has, or may have once the deploy has begun. */
   readonly inventory: StackInventory;
@@ -56,14 +63,21 @@ export interface PlannedStack {
 export function planStack(draft: Draft, given: PlanInput): PlannedStack {
   const written = writtenFilesOf(draft.before, given.group, given.fleet.containers);
   const directories = draftDirectories(draft, given, written);
-  const input = { ...given, document: directories.document };
+  const drifts = findOverrides(draft.before, given);
+  const input = { ...given, document: directories.document, drifts };
   const { group, document, readFile } = input;
   const before = inventoryOf(draft.before, group);
   draft.notices.push(...checkDependencies(document.services));
   const objects = draftObjects(draft, group, document);
-  const secrets = draftSecrets(draft, group, document, input.secrets);
+  const secrets = draftSecrets(
+    draft,
+    group,
+    { ...document, secrets: secretsToSet(input, document, drifts.get(STACK)) },
+    input.secrets,
+  );
   const { pruned, blocking } = draftOrphans(draft, input, before);
-  const { services, hosts, pins } = draftServices(draft, input, before.pins, blocking);
+  const { services, declared, hosts, pins } = draftServices(draft, input, before.pins, blocking);
+  const settings = services.flatMap((each) => draftAppSettings(draft, each, drifts.get(each.app.name)));
   const volumes = draftVolumes(draft, group, document, services, hosts);
   const routes = draftRoutes(
     draft,
@@ -77,15 +91,23 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
   reportFailing(draft, services, input.fleet);
   reportDiscardedWrites(draft, given, services, written);
   const routesOf = (name: string) => routes.changed.filter(([put]) => put?.app === name);
-  const hasRouteChange = (name: string) =>
-    routesOf(name).length > 0 || routes.deletions.some(({ app }) => app === name);
+  const merged = { document: { ...document, services: services.map(({ service }) => service) }, declared };
+  const { review, baselines, restated } = reviewPlan(draft, input, {
+    document: declaredDocumentOf(merged),
+    drifts,
+    pruned,
+    pins,
+  });
+  // Only a change makes a revision, and the next deploy must know what this source has set.
+  const isUpdated = (name: string) => restated.includes(name) || routesOf(name).length > 0;
   const changes: ChangeSet = {
-    document: { ...document, services: services.map(({ service }) => service) },
+    ...merged,
     setup: [
       ...objects,
       ...volumes.commands,
       ...directories.commands,
       ...secrets.commands,
+      ...settings.map(({ command }) => command),
       ...routes.protections,
       ...routes.deletions,
       ...blocking.map((app): Command => ({ kind: 'app.delete', group, app })),
@@ -99,10 +121,10 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
         undo: undoOf(draft.before, each, readFile),
       }),
     ),
-    declaredRoutes: routes.declared,
     ...releases.changes,
+    baselines,
     rollsBack: input.rollback ?? true,
-    undoFirst: [...secrets.undo, ...directories.undo],
+    undoFirst: [...secrets.undo, ...directories.undo, ...settings.map(({ undo }) => undo)],
     undoLast: [...blocking.flatMap((name) => recreation(draft.before, group, name, readFile)), ...routes.undo],
     before,
     existingVolumes: draft.before.list(volumeRecords.prefix(group)).map(({ value }) => value.name),
@@ -111,12 +133,13 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
   const steps = [
     ...services.map(({ app: { name }, change }) => ({
       name,
-      change: change === 'unchanged' && hasRouteChange(name) ? ('update' as const) : change,
+      change: change === 'unchanged' && isUpdated(name) ? ('update' as const) : change,
     })),
     ...pruned.map((name) => ({ name, change: 'remove' as const })),
   ];
   return {
     changes,
+    review,
     steps,
     inventory: {
       ...withDocument(before, document, objects),
@@ -218,13 +241,23 @@ function withPins(service: PinnedService, pins: StackInventory['pins']): PinnedS
 /** Drafts the services twice: choosing their hosts needs their versions, and a pin to a host becomes part of a version. */
 function draftServices(
   draft: Draft,
-  { group, document, fleet }: PlanInput,
+  input: PlanInput & { readonly drifts: Drifts },
   known: StackInventory['pins'],
   removed: readonly string[],
 ) {
+  const { group, document, fleet, drifts } = input;
   const pins = { ...known };
   const draftAll = (into: Draft) =>
-    document.services.flatMap((service) => draftService(into, group, withPins(service, pins)) ?? []);
+    document.services.flatMap((service) => {
+      const { name, at } = service;
+      const declared = withPins(service, pins);
+      const merged = mergeService(draft.before, input, declared, drifts.get(name));
+      const drafted = draftService(into, group, merged);
+      const fields = drifts.get(name)?.wanted.map(fieldNameOf) ?? [];
+      if (!drafted && merged !== declared)
+        into.report('error', msg('overrides.may-conflict', { stack: group, name, fields }), at);
+      return drafted ? { ...drafted, declared } : [];
+    });
   const trial = draftAll(draft.fork());
   const leaving = [...removed, ...trial.flatMap(({ app, change }) => (change === 'unchanged' ? [] : app.name))];
   const hosts = planHosts(
@@ -239,5 +272,7 @@ function draftServices(
     for (const path of paths) pins[path] = host;
     draft.report('note', msg('stacks.pinned', { name, host, paths }), at);
   }
-  return { services: draftAll(draft), hosts, pins };
+  const services = draftAll(draft);
+  const declared = services.flatMap((each) => (each.declared === each.service ? [] : each.declared));
+  return { services, declared, hosts, pins };
 }

@@ -236,6 +236,8 @@ export function finishWrites(
     (problem === undefined || outcome === 'attempted') &&
     settingsId === view.get(settingsRecords.key(group))?.id;
   const needed = [...revisions.map((revision) => revision.operationId), ...(next.attemptId ? [next.attemptId] : [])];
+  // The next deploy must tell what a failure has left behind from overrides.
+  if (problem !== undefined && !isRemoved) needed.push(operationId);
   const unneeded = view.list(chunkRecords.prefix(group)).filter(({ key }) => needed.every((id) => !key.includes(id)));
   return [
     { key: stackRecords.key(group), value: isRemoved && !hasData ? undefined : next },

@@ -6,6 +6,7 @@ import { hasFiles } from '../../../protocol/compose/source/stack-source.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { SeedItem } from '../../../protocol/seed-archive.ts';
 import type { PlanContext } from '../../apps/api.ts';
+import { declaredDocumentOf } from '../core/change-set.ts';
 import { notice } from '../core/draft.ts';
 import { containerImagesOf, type ImagePin, pinsOf } from '../core/image-pins.ts';
 import type { StacksDeps } from '../deps.ts';
@@ -88,7 +89,13 @@ export async function loadRequest(
   if (document === undefined || (unbuilt.length > 0 && !request.skipsBuilds)) return { source, notices, facts };
   if (changes && !hasFiles(stored))
     notices.push(
-      ...(await checkLostVariables(loader, request, { ...loaded, document }, changes.document, context.signal)),
+      ...(await checkLostVariables(
+        loader,
+        request,
+        { ...loaded, document },
+        declaredDocumentOf(changes),
+        context.signal,
+      )),
     );
   const readDirectory = promoted?.readDirectory ?? directoriesOf(request, loaded);
   const pins = request.pull && !promoted ? [] : (source.promoted?.images ?? []);

@@ -6,6 +6,7 @@ import type { Promotion } from '../../../protocol/schemas/stack-source.ts';
 import { readApp } from '../../apps/core/apps.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import { readOperation } from '../../operations/core/lifecycle.ts';
+import { declaredDocumentOf } from '../core/change-set.ts';
 import { notice } from '../core/draft.ts';
 import { containerImagesOf } from '../core/image-pins.ts';
 import { runningOperationOf } from '../core/stacks.ts';
@@ -34,7 +35,7 @@ export function readOrigin(deps: StacksDeps, { from, revision: wanted, fingerpri
   const revision = stack.revisions.findLast(({ number }) => number === (wanted ?? number));
   if (revision === undefined) throw new ShoalError('not-found', msg('stacks.no-revision', { stack: from }));
   const changes = readChanges(deps, from, revision.operationId);
-  const { source, document } = changes;
+  const [{ source }, document] = [changes, declaredDocumentOf(changes)];
   if (source === undefined || !hasFiles(source)) throw new ShoalError('conflict', msg('sources.none', { stack: from }));
 
   const services = document.services.map(({ name, spec, images }) => {

@@ -12,6 +12,7 @@ import type { ComposeSource, Promotion } from '../../../protocol/schemas/stack-s
 import { type SeedItem, unpackSeed } from '../../../protocol/seed-archive.ts';
 import type { PlanContext } from '../../apps/api.ts';
 import { seedsOf } from '../../snapshots/core/snapshots.ts';
+import { declaredDocumentOf } from '../core/change-set.ts';
 import { planPromoted, withOwnSettings } from '../core/promoted.ts';
 import type { DirectoryReader } from './plan-request.ts';
 import { type Origin, readOrigin } from './promotion-origin.ts';
@@ -169,7 +170,7 @@ export function loadPromotion(loader: StackLoader, promotion: Promotion, compose
   const services = {
     loaded: loaded.document?.services ?? [],
     origin: origin.document.services,
-    previous: changes?.document.services ?? [],
+    previous: changes ? declaredDocumentOf(changes).services : [],
   };
   const promoted = withoutRoutes(planPromoted(services, origin.images), compose);
   const untested = services.loaded.flatMap(({ name }) =>

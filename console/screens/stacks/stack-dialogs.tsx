@@ -6,21 +6,19 @@ import { stackText } from '../../text/stack-text.ts';
 import { t } from '../../text/text.ts';
 import { CheckField } from '../../ui/check-field.tsx';
 import { ConfirmDialog } from '../../ui/confirm-dialog.tsx';
-import { ActionDialog } from '../../ui/dialog.tsx';
+import { PlanDialog } from './plan-dialog.tsx';
 
 /** Deploys an earlier revision of a stack, and opens the operation. */
 export function RollbackDialog({ name, number }: { readonly name: string; readonly number: number }) {
+  const params = { group: name };
   return (
-    <ActionDialog
+    <PlanDialog
       title={stackText('rollbackTitle', { name, number })}
       action={t('kind.rollback')}
-      onSubmit={async () => {
-        const { id } = await call('rollbackStack', { params: { group: name }, body: { to: number } });
-        goTo(linkTo(['operations', id]));
-      }}
-    >
-      <p>{stackText('rollbackDescription')}</p>
-    </ActionDialog>
+      description={stackText('rollbackDescription')}
+      loadPlan={() => call('planStackRollback', { params, body: { to: number } })}
+      deploy={(acceptedRisks) => call('rollbackStack', { params, body: { to: number, acceptedRisks } })}
+    />
   );
 }
 

@@ -13,6 +13,7 @@ import { ProblemBox } from '../../ui/problem-box.tsx';
 import { newDraft, requestOf, type StackDraft } from './stack-draft.ts';
 import { FileFields, OptionFields, SourceFields } from './stack-fields.tsx';
 import { StackPlanView } from './stack-plan-view.tsx';
+import { usePlanConfirmation } from './use-plan-confirmation.tsx';
 
 /** The input by stack name, for a retry or redeploy. The mesh does not store Compose files. */
 const drafts = new DraftStore<StackDraft>();
@@ -29,13 +30,14 @@ export function StackForm({ name }: { readonly name: string }) {
   // An outdated plan stays visible, so that the user can work through its errors.
   const isOutdated = result?.draft !== draft;
   const canDeploy = !isOutdated && result.plan?.notices.every(({ level }) => level !== 'error') === true;
+  const { isConfirmed, acceptedRisks, field } = usePlanConfirmation(canDeploy ? result.plan : undefined);
 
   const send = async (action: 'plan' | 'deploy'): Promise<void> => {
     if (body === undefined) return;
     setBusy(true);
     try {
       if (action === 'plan') return setResult({ draft, plan: await call('planStack', { params, body }) });
-      const { id } = await call('deployStack', { params, body });
+      const { id } = await call('deployStack', { params, body: { ...body, acceptedRisks } });
       drafts.discard(name);
       drafts.save(draft.name, draft);
       goTo(linkTo(['operations', id]));
@@ -70,13 +72,14 @@ export function StackForm({ name }: { readonly name: string }) {
               {result?.problem !== undefined && <ProblemBox problem={result.problem} />}
             </div>
           </Panel>
+          {field}
           <button type="submit" class={canDeploy ? undefined : 'primary'} disabled={isBusy || body === undefined}>
             {isBusy ? t('state.working') : stackText('plan')}
           </button>
           <button
             type="button"
             class={canDeploy ? 'primary' : undefined}
-            disabled={isBusy || !canDeploy}
+            disabled={isBusy || !canDeploy || !isConfirmed}
             onClick={() => void send('deploy')}
           >
             {t('deploy.action')}

@@ -3,12 +3,31 @@ import type { StackPlan } from '../../../protocol/schemas/stack.ts';
 import { stackText } from '../../text/stack-text.ts';
 import { detailText, t } from '../../text/text.ts';
 import { Status } from '../../ui/status.tsx';
+import { FieldChanges } from './field-changes.tsx';
 
 const levels = ['error', 'warning', 'note'] as const;
 const tones = { error: 'bad', warning: 'warn', note: 'idle' } as const;
 
 /** Shows the notices of a plan, errors first, and what happens to each service. */
-export function StackPlanView({ plan: { notices, services } }: { readonly plan: StackPlan }) {
+export function StackPlanView({ plan }: { readonly plan: StackPlan }) {
+  const { services, diff = [], overrides = [], risks = [] } = plan;
+  const unreported = risks.filter(({ detail }) => plan.notices.every((notice) => notice.detail !== detail));
+  const notices: StackPlan['notices'] = [
+    ...unreported.map((risk) => ({ ...risk, level: 'warning' as const })),
+    ...plan.notices,
+  ];
+  const changesOf = (name: string | undefined) => (
+    <>
+      <FieldChanges changes={diff.filter(({ service }) => service === name)} />
+      {overrides
+        .filter(({ service }) => service === name)
+        .map(({ field, outcome }) => (
+          <p key={field} class="muted small">
+            {stackText(`override.${outcome}`, { field })}
+          </p>
+        ))}
+    </>
+  );
   const sorted = levels.flatMap((level) => notices.filter((notice) => notice.level === level));
   return (
     <ul class="plan">
@@ -36,9 +55,16 @@ export function StackPlanView({ plan: { notices, services } }: { readonly plan: 
                 {url}
               </p>
             ))}
+            {changesOf(name)}
           </div>
         </li>
       ))}
+      {[...diff, ...overrides].some(({ service }) => service === undefined) && (
+        <li>
+          <span>{stackText('one')}</span>
+          <div class="wrap">{changesOf(undefined)}</div>
+        </li>
+      )}
     </ul>
   );
 }

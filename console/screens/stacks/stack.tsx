@@ -11,7 +11,9 @@ import { Empty, Facts, PageHead, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { Badge, Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
+import { CompareButton } from './compare-button.tsx';
 import { formatExpiry, stackTones } from './display.ts';
+import { OverridesPanel } from './overrides-panel.tsx';
 import { ServicesPanel } from './services-panel.tsx';
 import { RemoveDialog, RollbackDialog } from './stack-dialogs.tsx';
 
@@ -33,6 +35,7 @@ function StackView({ stack }: { readonly stack: Stack }) {
         }
         actions={
           <IfAllowed permission="stack.deploy">
+            <CompareButton name={name} />
             <a class="button primary" href={linkTo(['deploy-stack', name])}>
               {stackText('redeploy')}
             </a>
@@ -41,6 +44,7 @@ function StackView({ stack }: { readonly stack: Stack }) {
       />
       <div class="stack">
         <ServicesPanel stack={name} />
+        <OverridesPanel stack={stack} />
         <div class="columns">
           <RevisionsPanel stack={stack} />
           <Panel

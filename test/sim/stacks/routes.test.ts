@@ -7,46 +7,11 @@ import { canonicalJson } from '../../../agent/lib/core/canonical-json.ts';
 import { FEATURES } from '../../../protocol/features.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
 import { LEGACY_MAX_BODY_BYTES } from '../../../protocol/route-options.ts';
-import { NO_TIMEOUT_MS, type RouteRequest } from '../../../protocol/schemas/route.ts';
-import type { MemoryMesh } from '../../framework/memory-mesh.ts';
-import { begin, deployed, onMesh } from '../framework/agent-scenario.ts';
+import { NO_TIMEOUT_MS } from '../../../protocol/schemas/route.ts';
+import { begin, deployed } from '../framework/agent-scenario.ts';
+import { context, named, routed, scenario, stackOn, withPassword } from './stack-scenario.ts';
 
-// Loading a library takes real time, during which the virtual clock would run on.
-await Promise.all([
-  import('bcryptjs'),
-  import('../../../protocol/compose/load-project.ts'),
-  import('../../../protocol/compose/map-project.ts'),
-  import('../../../protocol/compose/memory-files.ts'),
-]);
-
-const context = { actor: { id: 'admin', role: 'admin' as const }, signal: new AbortController().signal };
 const hash = '$apr1$H6uskkkW$IgXLP6ewTrSuBkTrqE8wj/';
-
-/** Deploys and inspects a stack. Each service is given as the keys of a flow mapping. */
-function stackOn(mesh: MemoryMesh, name = 'shop') {
-  const { stacks, ingress } = mesh.host(1).platform;
-  const requestOf = (services: Record<string, string>) => {
-    const lines = Object.entries(services).map(([key, keys]) => `  ${key}: { image: "test:1", ${keys} }`);
-    return { compose: { files: { 'compose.yaml': ['services:', ...lines].join('\n') } }, autoPorts: true, prune: true };
-  };
-  const commandOf = (services: Record<string, string>) =>
-    mesh.settle(stacks.deployCommand(name, requestOf(services), context));
-  return {
-    commandOf,
-    up: async (services: Record<string, string>) => deployed(mesh, 1, await commandOf(services)),
-    plan: (services: Record<string, string>) => mesh.settle(stacks.plan(name, requestOf(services), context)),
-    rollBack: async () => deployed(mesh, 1, await mesh.settle(stacks.rollbackCommand(name, undefined, context))),
-    put: (route: RouteRequest) => mesh.run(1, { kind: 'route.put', group: name, app: 'web', ...route }),
-    routes: () => ingress.routes({ group: name }),
-    options: () => ingress.routes({ group: name })[0]?.options,
-  };
-}
-
-const scenario = (play: (stack: ReturnType<typeof stackOn>, mesh: MemoryMesh) => Promise<void>) => () =>
-  onMesh({ hosts: 2, latencyMs: 2 }, (mesh) => play(stackOn(mesh), mesh));
-const routed = (settings = '', route = 'a.test:80') => `x-shoal: { routes: [{ route: "${route}", ${settings} }] }`;
-const named = { host: 'a.test', targetPort: 80 };
-const withPassword = 'policies: [{ basicAuth: [{ name: al, password: hunter2 }] }]';
 const labelled = (middleware: string) =>
   `expose: [80], labels: ["traefik.http.routers.a.rule=Host(\`a.test\`)", traefik.http.routers.a.middlewares=m, "traefik.http.middlewares.m.${middleware}"]`;
 const labelledUser = labelled(`basicauth.users=al:${hash.replaceAll('$', '$$$$')}`);

@@ -239,6 +239,21 @@ test('stack ls, show, logs and rollback work on a deployed stack', async () => {
   expect(bodies(`POST ${PATH}/rollback`)).toEqual([{ to: 2 }]);
 });
 
+test.each([
+  ['up', DEPLOY],
+  ['stack reset shop web replicas', DEPLOY],
+  ['stack rollback shop', `POST ${PATH}/rollback`],
+])('%s prints its differences, and needs --yes for a removal', async (command, route) => {
+  const risks = [{ id: 'a', needsConfirmation: true, detail: 'The route a.test:80 of web is removed.' }];
+  const risky = { ...plan, risks, diff: [{ service: 'web', field: 'replicas', from: '3', to: '2' }] };
+  api.json(PLAN, risky).json(`POST ${PATH}/rollback/plan`, risky).json(route, {}, 202, accepted);
+  const start = command === 'up' ? compose : run;
+  expect(await start(command)).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(/a.test:80.*--yes/s) });
+  const { stdout, stderr } = await start(`${command} --yes`);
+  expect(stdout + stderr).toContain('web:\n  ~ replicas: 3 -> 2');
+  expect(bodies(route)).toMatchObject([{ acceptedRisks: ['a'] }]);
+});
+
 test('stack rm asks before it deletes what an app wrote to a file', async () => {
   api.json('GET /v1/containers', { items: [{ app: 'web' }, { app: 'db', changedFiles: ['0'] }] });
   expect(await run('stack rm shop')).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('what db wrote') });

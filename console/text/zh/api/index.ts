@@ -42,6 +42,7 @@ import { metrics } from './metrics.ts';
 import { network } from './network.ts';
 import { notifications } from './notifications.ts';
 import { operations } from './operations.ts';
+import { overrides } from './overrides.ts';
 import { placement } from './placement.ts';
 import { policies } from './policies.ts';
 import { policySettings } from './policy-settings.ts';
@@ -113,6 +114,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...network,
   ...notifications,
   ...operations,
+  ...overrides,
   ...placement,
   ...policies,
   ...policySettings,

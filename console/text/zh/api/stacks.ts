@@ -58,7 +58,6 @@ export const stacks = {
   'stacks.last-output': '最后的输出：{output}',
   'stacks.clash': '{reason}\n如需改用空闲端口，请使用 shoal stack deploy --auto-ports。',
   'stacks.protected-route-removed': '{app} 的路由 {route} 及其访问策略将被删除。请确认没有开放的路由处理它的请求。',
-  'stacks.revision-unreadable': '无法读取上一个修订版本，因此不会删除仅存在于该版本中的路由设置。{reason}',
   'stacks.parity-needs-upgrade':
     '部分主机仍在运行 Shoal 0.2.0，因此沿用其规则：挂载的文件只读，目录只复制一次，退出或不健康的服务会被重启，dnsrr 不生效。请在升级后重新部署。',
   'stacks.parity-begins':

@@ -1,0 +1,50 @@
+import type { StackPlan } from '../../../protocol/schemas/stack.ts';
+import { type ConfirmFlags, confirm } from '../flags/confirm.ts';
+import type { Session } from '../session.ts';
+import { printableLine } from '../view/format.ts';
+import { reviewLines } from '../view/stack-review.ts';
+import { stackPlanLines } from '../view/stacks.ts';
+import { printNotices } from './print-notices.ts';
+
+export function printPlan(session: Session, plan: StackPlan): void {
+  if (session.options.json) session.jsonLine(plan);
+  else if (!session.options.quiet && plan.services.length > 0)
+    session.lines([...stackPlanLines(plan, session.paint), ...reviewLines(plan, session.paint)]);
+  printRemarks(session, plan);
+}
+
+/** Prints the differences and notices of a plan to stderr, for commands whose stdout has only the operation. */
+export function printPlanAside(session: Session, plan: StackPlan): void {
+  for (const line of reviewLines(plan, session.paint).slice(1)) session.info(line);
+  printRemarks(session, plan);
+}
+
+function printRemarks(session: Session, { notices, risks = [] }: StackPlan): void {
+  const others = risks.filter(({ detail }) => notices.every((notice) => notice.detail !== detail));
+  printNotices(session, [...notices, ...others.map(({ detail }) => ({ level: 'warning' as const, detail }))]);
+}
+
+/**
+ * Asks before a plan removes a route, a service or a mount.
+ *
+ * @returns the `acceptedRisks` of the request. An agent of 0.2.0 lists no risks, and refuses that field
+ * @throws CliError with exit code 2 if the plan is not confirmed
+ */
+export async function confirmPlan(
+  session: Session,
+  flags: ConfirmFlags,
+  stack: string,
+  { risks }: StackPlan,
+): Promise<string[] | undefined> {
+  const losses = (risks ?? []).flatMap(({ needsConfirmation, detail }) =>
+    needsConfirmation ? `  ${printableLine(detail)}` : [],
+  );
+  if (losses.length > 0 || flags.confirm !== undefined)
+    await confirm(
+      session,
+      flags,
+      stack,
+      [`This change to stack ${stack} needs your confirmation:`, ...losses].join('\n'),
+    );
+  return risks?.map(({ id }) => id);
+}

@@ -1,0 +1,98 @@
+import type { StackSource } from '../../protocol/compose/source/stack-source.ts';
+import { ShoalError } from '../../protocol/errors.ts';
+import type { StackRecord } from '../../protocol/schemas/stack.ts';
+import type { FieldChange } from '../../protocol/schemas/stack-review.ts';
+import { localContext } from '../apps/local-decisions.ts';
+import { compareText } from '../lib/core/order.ts';
+import { baselinesOf, type Scope } from './core/overrides/baselines.ts';
+import { findOverrides, type History } from './core/overrides/find-overrides.ts';
+import { compareStacks } from './core/review/compare-stacks.ts';
+import { describeChange } from './core/review/describe-changes.ts';
+import { createMask, joinMasks, type Mask } from './core/review/mask.ts';
+import type { ReviewInput } from './core/review/review-plan.ts';
+import { runningOperationOf } from './core/stacks.ts';
+import type { StacksDeps } from './deps.ts';
+import { chunkRecords, stackRecords } from './records.ts';
+import { keyedHash } from './resolve-document.ts';
+import { latestChanges, readChanges } from './stored-changes.ts';
+import { existingStack } from './stored-revisions.ts';
+
+type Past = { readonly history: History; readonly mask: Mask };
+
+const NO_HISTORY: History = { baselines: [], attempted: [], isUndone: true, isUnreadable: false };
+
+/** Reading a revision means decrypting it, and the console reloads a stack whenever a container changes. */
+const cache = new WeakMap<StackRecord, Past>();
+
+function maskOf({ files = [], variables = [], composeFiles = [] }: Partial<StackSource> = {}): Mask {
+  const isCompose = (path: string) => composeFiles.includes(path) || /compose[^/]*\.ya?ml$/.test(path);
+  return createMask(
+    variables.flatMap(({ value = '', fileValue = '' }) => [value, fileValue]),
+    files.flatMap(({ path, holds, contentBase64 = '' }) =>
+      holds === undefined && isCompose(path) ? Buffer.from(contentBase64, 'base64').toString() : [],
+    ),
+  );
+}
+
+/** @throws ShoalError not-ready */
+function readPast(deps: StacksDeps, scope: Scope, stack: StackRecord): Past {
+  const { records } = deps;
+  const { name, operationId, revisions, isIncomplete = false } = stack;
+  const latest = latestChanges(deps, name);
+  const isStored =
+    operationId !== revisions.at(-1)?.operationId && records.list(chunkRecords.prefix(name, operationId)).length > 0;
+  const attempt = isStored ? readChanges(deps, name, operationId) : undefined;
+  const mask = joinMasks(maskOf(latest?.source), maskOf(attempt?.source));
+  // 0.2.0 kept no record of a failed deploy, so what it has left cannot be told from overrides.
+  if (isIncomplete && attempt?.baselines === undefined)
+    return { history: { ...NO_HISTORY, isUnreadable: latest !== undefined }, mask };
+  const history = {
+    baselines: latest ? baselinesOf(records, scope, latest) : [],
+    attempted: attempt?.baselines ?? [],
+    isUndone: !isIncomplete && runningOperationOf(records, stack) === undefined,
+    isUnreadable: false,
+  };
+  cache.set(stack, { history, mask });
+  return { history, mask };
+}
+
+function pastOf(deps: StacksDeps, scope: Scope): Past {
+  const stack = deps.records.get(stackRecords.key(scope.group));
+  if (stack === undefined || stack.isRemoved) return { history: NO_HISTORY, mask: maskOf() };
+  try {
+    return cache.get(stack) ?? readPast(deps, scope, stack);
+  } catch (error) {
+    if (!(error instanceof ShoalError)) throw error;
+    return { history: { ...NO_HISTORY, isUnreadable: true }, mask: maskOf() };
+  }
+}
+
+/** Collects what is needed to find and show a stack's overrides. `source` is the one that is being deployed. */
+export function reviewInputOf(deps: StacksDeps, group: string, source?: StackSource): ReviewInput {
+  const { secretValues } = deps;
+  const scope = { group, context: localContext(deps, { id: 'shoal', role: 'guest' }) };
+  const { history, mask } = pastOf(deps, scope);
+  return {
+    ...scope,
+    history,
+    mask: source ? joinMasks(mask, maskOf(source)) : mask,
+    keyedHash: (value) => keyedHash(deps, [group, value]),
+    secrets: {
+      encrypt: (name, value) => secretValues.encrypt(group, name, Buffer.from(value, 'base64')),
+      decrypt: (name, encrypted) => secretValues.decrypt({ group, name, encrypted }).toString('base64'),
+    },
+  };
+}
+
+export function listOverrides(deps: StacksDeps, group: string): FieldChange[] {
+  const input = reviewInputOf(deps, group);
+  return [...findOverrides(deps.records, input)].flatMap(([name, { overrides }]) =>
+    overrides.map((change) => describeChange(name, change, input.mask)).sort((a, b) => compareText(a.field, b.field)),
+  );
+}
+
+/** @throws ShoalError not-found */
+export function diffStacks(deps: StacksDeps, from: string, to: string): FieldChange[] {
+  for (const stack of [from, to]) existingStack(deps, stack);
+  return compareStacks(deps.records, reviewInputOf(deps, from), reviewInputOf(deps, to));
+}

@@ -1,0 +1,72 @@
+import { useState } from 'preact/hooks';
+import { useStacks } from '../../store/lists.ts';
+import { useItem } from '../../store/resource.ts';
+import { stackText } from '../../text/stack-text.ts';
+import { t } from '../../text/text.ts';
+import { closeDialog, openDialog } from '../../ui/dialog.tsx';
+import { Field } from '../../ui/field.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
+import { ResourceView } from '../../ui/resource-view.tsx';
+import { FieldChanges } from './field-changes.tsx';
+
+/** Opens the comparison of a stack with another one. */
+export const CompareButton = ({ name }: { readonly name: string }) => (
+  <IfAllowed permission="config.read">
+    <button type="button" onClick={() => openDialog(() => <CompareDialog name={name} />)}>
+      {stackText('compare')}
+    </button>
+  </IfAllowed>
+);
+
+function CompareDialog({ name }: { readonly name: string }) {
+  const stacks = useStacks();
+  const others = (stacks.value ?? []).map((stack) => stack.name).filter((each) => each !== name);
+  const [to = others[0], setTo] = useState<string>();
+  return (
+    <form>
+      <h2 id="dialog-title">{stackText('compareTitle', { name })}</h2>
+      <ResourceView of={stacks}>
+        {() =>
+          to === undefined ? (
+            <p>{stackText('compareNone')}</p>
+          ) : (
+            <Field label={stackText('compareWith')} hint={stackText('compareHint', { from: name, to })}>
+              {(input) => (
+                <select {...input} value={to} onChange={({ currentTarget }) => setTo(currentTarget.value)}>
+                  {others.map((other) => (
+                    <option key={other}>{other}</option>
+                  ))}
+                </select>
+              )}
+            </Field>
+          )
+        }
+      </ResourceView>
+      {to !== undefined && <Differences group={name} to={to} />}
+      <footer>
+        <button type="button" onClick={closeDialog}>
+          {t('action.close')}
+        </button>
+      </footer>
+    </form>
+  );
+}
+
+function Differences({ group, to }: { readonly group: string; readonly to: string }) {
+  return (
+    <ResourceView of={useItem('diffStacks', { params: { group }, query: { to }, topics: ['apps'] })}>
+      {({ changes }) =>
+        changes.length === 0 ? (
+          <p>{stackText('compareSame')}</p>
+        ) : (
+          [...new Set(changes.map(({ service }) => service))].map((service) => (
+            <div key={service}>
+              <strong>{service ?? stackText('one')}</strong>
+              <FieldChanges changes={changes.filter((change) => change.service === service)} />
+            </div>
+          ))
+        )
+      }
+    </ResourceView>
+  );
+}

@@ -1,0 +1,16 @@
+import type { FieldChange } from '../../../protocol/schemas/stack-review.ts';
+
+/** Lists changes with `+` for added, `-` for removed and `~` for changed. */
+export const FieldChanges = ({ changes }: { readonly changes: readonly FieldChange[] }) => (
+  <div class="diff wrap">
+    {changes.map(({ field, from, to }) =>
+      from === undefined ? (
+        <p key={field} class="added">{`+ ${field}: ${to}`}</p>
+      ) : to === undefined ? (
+        <p key={field} class="removed">{`- ${field}: ${from}`}</p>
+      ) : (
+        <p key={field}>{`~ ${field}: ${from} → ${to}`}</p>
+      ),
+    )}
+  </div>
+);
