@@ -43,4 +43,6 @@ export const pushes = {
   'pushes.event-deployed': 'Deployed commit {commit} to stack {stack}',
   'pushes.event-not-deployed': 'Commit {commit} is not deployed to stack {stack}: {reason}',
   'pushes.internal': "An internal error occurred. Search the agent's log on {host} for {id} to see the details.",
+  'pushes.operation-gone':
+    'The result of operation {id} is unknown. Deploy the commit again with: shoal stack deploy {stack}',
 } as const;

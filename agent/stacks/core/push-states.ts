@@ -21,10 +21,11 @@ export function generatedKeyOf(stack: GitStackRecord | undefined): GitAuth | und
 /** Checks whether a push may still be deployed. Only the newest one can be open. */
 export const isOpen = ({ state }: Push): boolean => state === 'queued' || state === 'building' || state === 'waiting';
 
-/** Changes one push. Its earlier reason is dropped. */
+/** Changes one push. Its earlier reason is dropped, and so is its confirmation if it waits again. */
 export function withPush(state: PushState, id: string, change: Partial<Push>, reason?: Message): PushState {
-  const changed = ({ detail: _text, codedDetail: _coded, ...push }: Push): Push => ({
+  const changed = ({ detail: _text, codedDetail: _coded, confirmedBy, ...push }: Push): Push => ({
     ...push,
+    ...(confirmedBy && change.state !== 'waiting' && { confirmedBy }),
     ...change,
     ...(reason && toDetail(reason, DETAIL_LENGTH)),
   });

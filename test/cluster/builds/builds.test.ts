@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { BuildWebhook } from '../../../protocol/schemas/build-trigger.ts';
-import { deployed } from '../../framework/deploys.ts';
+import type { GitStack } from '../../../protocol/schemas/git-stack.ts';
+import { deployed, itemsOf } from '../../framework/deploys.ts';
 import { Forge } from '../../framework/forge.ts';
 import { exposeOnHost, type PortForward } from '../../framework/port-forward.ts';
 import { buildEnded, defineBuild, deliverPush, logOf, pushBaseImage } from '../../framework/real-builds.ts';
@@ -101,6 +102,76 @@ describe('a push to a private repository', () => {
     });
     await serves('first');
   });
+});
+
+describe('a stack from git', () => {
+  it('deploys a commit with one request, and each push as one revision, also after its agents restart', async () => {
+    const [host, path] = [cluster.host(1), '/v1/stacks/shop/git'];
+    const repository = forge.repository('shop');
+    const Dockerfile = 'FROM shop/base:1\nCOPY page /www/\n';
+    const first = repository.commit({
+      'deploy/compose.yaml': `x-common: &common { mem_limit: 16m, stop_grace_period: 1s }
+services:
+  web: { <<: *common, build: ../web, volumes: ['./note:/www/note:ro', './site:/www/site'] }
+  api: { <<: *common, build: ../api }`,
+      'deploy/note': 'one',
+      'deploy/site/logo': repository.lfs('one'),
+      'deploy/site/link': { mode: '120000', content: 'logo' },
+      '.gitattributes': 'logo filter=lfs',
+      'web/Dockerfile': Dockerfile,
+      'web/page': 'one',
+      'api/Dockerfile': Dockerfile,
+      'api/page': 'api',
+    });
+    const pushed = async (commit: string) => {
+      const poll = async () =>
+        (await host.api<GitStack>('GET', path)).body.pushes.find((push) => push.commit === commit && push.finishedAt);
+      const { state, detail, builds } = await waitFor(`the push of ${commit}`, poll, 120_000);
+      expect(state, detail).toBe('succeeded');
+      return builds.flatMap(({ services }) => services);
+    };
+    const pages = () => host.exec('curl', '-sm3', '-HHost: shop.test', `http://${host.ip}/{page,note,site/link}`);
+    const serves = (text: string) =>
+      waitFor(`the stack to serve "${text}"`, async () => (await pages()) === text.repeat(3));
+    const apiContainers = async () =>
+      (await itemsOf<{ id: string; app: string }>(host, '/v1/containers')).flatMap(({ id, app }) =>
+        app === 'api' ? id : [],
+      );
+
+    repository.token = 'shop-token';
+    await pushBaseImage(host, 'shop/base');
+    await host.api('PUT', '/v1/groups/shop/secrets/git', { body: { value: repository.token } });
+    const body = {
+      url: `${forward.baseUrl}/shop.git`,
+      auth: { type: 'token', secret: 'git' },
+      composeFiles: ['deploy/compose.yaml'],
+      routes: ['web=shop.test:80'],
+      buildLimits: limits,
+    };
+    expect(await host.api('PUT', path, { body })).toMatchObject({ status: 200 });
+    const webhook = (await host.api<BuildWebhook>('PUT', `${path}/webhook`)).body;
+    expect((await pushed(first)).sort()).toEqual(['api', 'web']);
+    await serves('one');
+    const before = await apiContainers();
+    expect(before).toHaveLength(1);
+
+    const second = repository.commit({ 'web/page': 'two', 'deploy/note': 'two', 'deploy/site/logo': 'two' });
+    expect((await deliverPush(cluster.host(2), webhook)).body).toEqual({ status: 'accepted' });
+    expect(await pushed(second)).toEqual(['web']);
+    await serves('two');
+    await host.exec('shoal', 'stack', 'rollback', 'shop');
+    await serves('one');
+
+    await Promise.all(cluster.hosts.map((each) => each.stop('agent')));
+    const third = repository.commit({ README: 'pushed while no agent ran' });
+    await Promise.all(cluster.hosts.map((each) => each.start('agent')));
+    expect(await pushed(third)).toEqual([]);
+    await serves('two');
+    expect(await apiContainers()).toEqual(before);
+    expect(await host.exec('sh', '-c', 'shoal exec shop/api/0 -- env </dev/null')).toContain(
+      `SHOAL_GIT_COMMIT=${first}`,
+    );
+  }, 300_000);
 });
 
 describe('a build step', () => {

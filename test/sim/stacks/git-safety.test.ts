@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { eventRecords } from '../../../agent/events/records.ts';
 import { failureOf } from '../../../agent/notifications/core/incidents.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
@@ -64,6 +64,27 @@ it("refuses a bad commit with a developer's rights, before it builds or changes 
     expect(JSON.stringify([shop.git(), eventsOf(mesh)])).not.toMatch(/hunter|root:x/i);
   }));
 
+it("reads a new stack's repository as the team that will own it", () =>
+  onShop(async ({ mesh, platform, via, ...shop }) => {
+    await giveTo(mesh, 'acme', 'other');
+    const context = {
+      ...asAdmin,
+      actor: { id: 'ann', role: 'member', teams: [{ team: 'acme', role: 'developer' }] },
+    } as const;
+    const findRef = vi.spyOn(mesh.git, 'findRef');
+    const request = { url, set: { A: 'b' } };
+    shop.repository.commit(api({ environment: ['A=$A'], networks: ['back'] }, { networks: { back: {} } }));
+    const { plan } = await mesh.settle(platform.gitStacks.plan('shop', request, context));
+    expect([plan.notices.filter(({ level }) => level === 'error'), findRef.mock.calls[0]?.[0].team]).toEqual([
+      [],
+      'acme',
+    ]);
+    for (const command of await mesh.settle(platform.gitStacks.connectCommands('shop', request, context)))
+      await mesh.run(via, command, context);
+    expect(await shop.reached()).toMatchObject(succeeded);
+    expect(shop.stack()?.revisions).toMatchObject([{ createdBy: 'git:acme/push' }]);
+  }));
+
 it('stops deploying when the stack changes owner, until the new one connects it', () =>
   onShop(async ({ mesh, ...shop }) => {
     await giveTo(mesh, 'acme');
@@ -99,7 +120,7 @@ describe('a stack without a team', () => {
         needs: ['domain:www.bank.test', 'network:bank'],
       });
       const image = await shop.push(api({ build: undefined, image: '127.0.0.1:5000/vault/core:1' }));
-      expect(image).toMatchObject({ state: 'failed', notices: [{ at: { key: 'services.api.image' } }] });
+      expect(image).toMatchObject({ state: 'failed', detail: expect.stringContaining('vault/core:1 was not found') });
 
       const waiting = await shop.push(api({ privileged: true }));
       expect([waiting.needs, shop.spec('api')?.privileged]).toEqual([['host-access'], undefined]);

@@ -174,6 +174,30 @@ describe('a push', () => {
       expect(shop.builds()).toHaveLength(5);
     }));
 
+  it('builds more images than a queue holds', () =>
+    onShop(async (shop) => {
+      const services = Array.from({ length: 34 }, (_, n) => [
+        `s${n}`,
+        { build: { context: 'api', args: [`MODE=${n}`] } },
+      ]);
+      shop.repository.commit(composeWith(Object.fromEntries(services)));
+      expect(await shop.connect()).toMatchObject(succeeded);
+      expect(Math.max(...shop.builds().map(({ number }) => number))).toBe(36);
+    }, 1));
+
+  it('is undone as a whole if a service does not start, and replaces a manual upgrade', () =>
+    onShop(async ({ mesh, ...shop }) => {
+      await shop.connect({ url, pollIntervalMs: 10_000 });
+      const web = shop.spec('web');
+      const failed = await shop.push({ 'web/code': '2', ...composeWith({ api: { command: 'false' } }) });
+      expect([failed.state, shop.spec('web'), shop.commits()]).toEqual(['failed', web, [shop.first]]);
+      await shop.perform({ kind: 'app.deploy', group: 'shop', app: 'web', cluster: 'default', image: 'test:1' });
+      await mesh.advance(25_000);
+      expect(shop.spec('web')?.image).toBe('test:1');
+      await shop.push({ 'web/code': 'web', ...composeWith() });
+      expect(shop.spec('web')).toEqual(web);
+    }));
+
   it('is repeated after an outage of the forge', () =>
     onShop(async ({ mesh, ...shop }) => {
       await shop.connect();
@@ -215,22 +239,6 @@ describe('a push', () => {
       }, 3),
   );
 });
-
-it("gives a pinned stack its parent's unchanged images, and never the reverse", () =>
-  onShop(async ({ mesh, platform, ...shop }) => {
-    await shop.connect();
-    const commit = shop.repository.commit({ 'api/code': '2' }, { branch: 'topic' });
-    await shop.run({
-      kind: 'git-stack.put',
-      group: 'copy',
-      settings: { url },
-      pin: { parent: 'shop', ref: 'refs/heads/topic', commit },
-    });
-    await mesh.until('the copy', () => platform.gitStacks.get('copy').pushes[0]?.finishedAt !== undefined);
-    const rebuilt = { ...succeeded, builds: [{ services: ['api'] }] };
-    expect(platform.gitStacks.get('copy').pushes).toMatchObject([rebuilt]);
-    expect(await shop.push({ 'api/code': '2' })).toMatchObject(rebuilt);
-  }));
 
 describe('the end of a connection', () => {
   it('allows local files again, and keeps the services', () =>

@@ -20,11 +20,18 @@ type Step = { readonly push: Push } & (
 /** Decides what a stack's pushes need next, from records alone. Returns undefined while they wait for a build, a deploy or a member. */
 export function nextStep(view: CatalogView, state: PushState): Step | undefined {
   const { group, pushes, work } = state;
+  const stack = view.get(stackRecords.key(group));
   for (const push of pushes) {
-    const operation = push.state === 'deploying' && push.operationId && readOperation(view, push.operationId);
-    if (!operation || operation.state === 'running') continue;
-    if (operation.problem === undefined) return { type: 'end', push, outcome: 'succeeded' };
-    return { type: 'end', push, outcome: 'deploy-failed', reason: fromDetail(operation.problem) };
+    const { operationId: id } = push;
+    if (push.state !== 'deploying' || id === undefined) continue;
+    const operation = readOperation(view, id);
+    if (operation?.state === 'running') continue;
+    if (operation?.problem)
+      return { type: 'end', push, outcome: 'deploy-failed', reason: fromDetail(operation.problem) };
+    // The record of an operation expires, and may be missing after a restore.
+    if (operation || stack?.revisions.some(({ operationId }) => operationId === id))
+      return { type: 'end', push, outcome: 'succeeded' };
+    return { type: 'end', push, outcome: 'failed', reason: msg('pushes.operation-gone', { id, stack: group }) };
   }
   const [push] = pushes;
   if (push?.state !== 'queued' && push?.state !== 'building') return undefined;
@@ -32,7 +39,7 @@ export function nextStep(view: CatalogView, state: PushState): Step | undefined 
   const reason = buildFailureOf(view, group, push);
   if (reason !== undefined) return { type: 'end', push, outcome: 'build-failed', reason };
   if (work.builds.some((build) => isUnderWay(view, group, build))) return undefined;
-  const running = runningOperationOf(view, view.get(stackRecords.key(group)));
+  const running = runningOperationOf(view, stack);
   return running
     ? { type: 'pause', push, reason: msg('pushes.after-operation', { id: running.id }) }
     : { type: 'plan', push };

@@ -21,7 +21,8 @@ interface Review {
 
 /** Returns the risks that make a push wait for a member. */
 export const blockingRisks = (risks: readonly StackRisk[], { acceptedRisks, isTakeover }: Review): StackRisk[] =>
-  risks.filter(({ id, blocksPush, needsConfirmation }) => {
+  risks.filter(({ id, kind, blocksPush, needsConfirmation }) => {
     if (acceptedRisks?.includes(id)) return false;
-    return blocksPush || (needsConfirmation && (isTakeover || acceptedRisks !== undefined));
+    const isRemoval = needsConfirmation || kind === 'service-removed';
+    return blocksPush || (isRemoval && (isTakeover || acceptedRisks !== undefined));
   });

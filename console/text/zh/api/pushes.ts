@@ -35,4 +35,5 @@ export const pushes = {
   'pushes.event-deployed': '已将提交 {commit} 部署到堆栈 {stack}',
   'pushes.event-not-deployed': '提交 {commit} 未部署到堆栈 {stack}：{reason}',
   'pushes.internal': '发生内部错误。请在 {host} 的 agent 日志中搜索 {id} 查看详情。',
+  'pushes.operation-gone': '操作 {id} 的结果未知。重新部署该提交：shoal stack deploy {stack}',
 };
