@@ -8,7 +8,7 @@ import { extraImagesOf } from './core/overrides/merge-service.ts';
 import type { StacksDeps } from './deps.ts';
 import { stackRecords } from './records.ts';
 import { deployedVersion } from './resolve-document.ts';
-import { readableSource, sourceAfterRollback } from './source/stored-source.ts';
+import { readableSource, reportRestored, sourceAfterRollback } from './source/stored-source.ts';
 import { readChanges } from './stored-changes.ts';
 
 /** @throws ShoalError not-found */
@@ -28,11 +28,13 @@ export function revisionToRestore(deps: StacksDeps, group: string, to: number | 
   const document = declaredDocumentOf(changes);
   // That revision has run before, so it needs no canary.
   const services = document.services.map(({ canary: _canary, traffic: _traffic, ...service }) => service);
+  const current = readableSource(deps, group);
+  const source = sourceAfterRollback(changes.source, current);
   return {
     document: { ...document, services },
-    source: sourceAfterRollback(changes.source, readableSource(deps, group)),
+    source,
     facts: { revision: revision.number },
-    notices: [],
+    notices: reportRestored(source, current),
   };
 }
 

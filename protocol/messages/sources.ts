@@ -40,6 +40,8 @@ export const sources = {
     'No value is left for {names}, so the default in the Compose file applies, or else an empty string.',
   'sources.unused':
     'Stored, but no service gets {names}. Name the variable in the environment of a service, or give the service env_file: .env',
+  'sources.values-restored':
+    'The earlier value of {names} is restored, or the default if it had none. Later deploys use it too.',
   'sources.value-lost':
     'This deploy has no value for {names}, which would change the running stack. The earlier deploy stored no variables, so give the value once more. To do without it, use shoal stack deploy {stack} --unset NAME',
   'sources.value-unknown':
@@ -50,6 +52,7 @@ export const sources = {
   'sources.files-dropped': 'The previous deploy used {names}, and this one does not.',
   'sources.files-unread':
     'Neither deployed nor stored, because no Compose file reads them, or their directory was copied by the CLI: {names}',
+  'sources.image-kept': '{service} keeps its stored image, because {path} has nothing to build.',
   'sources.image-stale':
     'The image of {service} was built with other arguments or settings, so it must be built again. In the directory of the project, run: shoal stack deploy {stack} --env NAME=VALUE',
   'sources.invalid-promotion':

@@ -15,6 +15,7 @@ import { containerTable } from './container.ts';
 import { type LogFlags, printLogs, withLogFlags } from './logs.ts';
 import { addPreviewCommands } from './stack-previews.ts';
 import { addStackReview } from './stack-review.ts';
+import { addSourceCommands } from './stack-source.ts';
 
 export const stackCommands: CommandModule = {
   add: addStack,
@@ -48,8 +49,9 @@ function addStack(program: Command, handle: Handle): void {
     withLogFlags(named('logs', "Show the logs of a stack's services").argument('[service...]', 'Default: all')),
     showLogs,
   );
+  addSourceCommands(stack, handle);
   addStackReview(stack, handle);
-  const remove = named('rm', "Remove a stack's services, networks and secrets");
+  const remove = named('rm', "Remove a stack's services, networks, secrets and stored variables");
   handle(
     withConfirmFlags(withDetachFlag(remove.option('--volumes', 'Also delete its volumes and their data'))),
     removeStack,
@@ -149,5 +151,8 @@ async function removeStack(
   }
   const response = await api.send('deleteStack', { params: { group }, query: { volumes } });
   await followOperation(session, flags, response, `stack ${group} removed`);
-  if (!volumes) session.info(`any volumes are kept; to delete them: shoal stack rm ${group} --volumes`);
+  if (!volumes)
+    session.info(
+      `its stored variables are deleted, and any volumes are kept; to delete those: shoal stack rm ${group} --volumes`,
+    );
 }

@@ -1,4 +1,8 @@
 import type { Command } from 'commander';
+import type { StackSettings } from '../../../protocol/schemas/stack-source.ts';
+import { usageError } from '../cli-error.ts';
+import type { Io } from '../io.ts';
+import { parseEnv } from '../parse/container.ts';
 import { parseDuration, parseMemory } from '../parse/values.ts';
 import { type ConfirmFlags, withConfirmFlags } from './confirm.ts';
 import { type DetachFlag, withDetachFlag } from './detach.ts';
@@ -16,7 +20,18 @@ export interface ConfigFlags extends ComposeFlags {
   readonly showSecrets?: boolean;
 }
 
-export interface StackDeployFlags extends ComposeFlags, ConfirmFlags, DetachFlag, VerboseFlag {
+export interface ValuesFlag {
+  readonly withValues?: boolean;
+}
+
+export interface SettingsFlags extends Pick<ComposeFlags, 'profile' | 'route'> {
+  readonly env?: readonly string[];
+  readonly unset?: readonly string[];
+  readonly removeProfile?: readonly string[];
+  readonly removeRoute?: readonly string[];
+}
+
+export interface ApplyFlags extends ConfirmFlags, DetachFlag, VerboseFlag {
   readonly resetOverrides?: boolean;
   readonly prune?: boolean;
   readonly rollback: boolean;
@@ -27,12 +42,23 @@ export interface StackDeployFlags extends ComposeFlags, ConfirmFlags, DetachFlag
   readonly ttl?: number;
   /** Milliseconds. */
   readonly healthyDeadline?: number;
+  readonly dryRun?: boolean;
+}
+
+export interface StackDeployFlags extends ComposeFlags, SettingsFlags, ApplyFlags {
   readonly localBuild?: boolean;
   /** Bytes. */
   readonly buildMemory?: number;
   readonly registry?: string;
-  readonly dryRun?: boolean;
 }
+
+export const profileOption = () => repeatable('--profile <name>', 'Include the services of this profile');
+
+export const routeOption = () =>
+  repeatable(
+    '--route <service=name:port>',
+    "Serve a service's port over HTTPS at this host name; service=tls/name:port passes TLS through to it",
+  );
 
 /** Adds the flags that select Compose files and their variables. */
 export const withComposeFlags = (command: Command): Command =>
@@ -41,13 +67,41 @@ export const withComposeFlags = (command: Command): Command =>
       repeatable('-f, --file <file>', 'Compose file to use instead of compose.yaml; later files override earlier ones'),
     )
     .addOption(repeatable('--env-file <file>', 'File of variables to use instead of .env'))
-    .addOption(repeatable('--profile <name>', 'Include the services of this profile'))
+    .addOption(profileOption())
+    .addOption(routeOption());
+
+/** Adds the flags that change what a stack has stored. */
+export const withSettingsFlags = (command: Command): Command =>
+  command
     .addOption(
       repeatable(
-        '--route <service=name:port>',
-        "Serve a service's port over HTTPS at this host name; service=tls/name:port passes TLS through to it",
+        '-e, --env <variable>',
+        'Store a variable: NAME=VALUE, or NAME to take it from the environment',
+        parseEnv,
       ),
-    );
+    )
+    .addOption(repeatable('--unset <variable>', 'Remove a stored variable, or accept its default'))
+    .addOption(repeatable('--remove-route <name>', 'Remove a route that an earlier deploy has stored'))
+    .addOption(repeatable('--remove-profile <name>', 'Remove a profile that an earlier deploy has stored'));
+
+/** Returns the change that flags make to a stack's stored variables and options. */
+export function settingsOf(
+  { env, unset, profile, route, removeProfile, removeRoute }: SettingsFlags,
+  shell: Io['env'],
+): StackSettings {
+  const set = env && Object.fromEntries(env.map((text) => parseEnv(text, shell)));
+  const both =
+    unset?.find((name) => Object.hasOwn(set ?? {}, name)) ?? removeProfile?.find((name) => profile?.includes(name));
+  if (both !== undefined) throw usageError(`${both} is both added and removed`, 'remove one of the flags');
+  return {
+    ...(set && { set }),
+    ...(unset && { unset: [...unset] }),
+    ...(profile && { profiles: [...profile] }),
+    ...(route && { routes: [...route] }),
+    ...(removeProfile && { removeProfiles: [...removeProfile] }),
+    ...(removeRoute && { removeRoutes: [...removeRoute] }),
+  };
+}
 
 export const healthyDeadlineOption = () =>
   option(
@@ -56,18 +110,30 @@ export const healthyDeadlineOption = () =>
     parseDuration,
   );
 
-/** Adds the flags that `shoal stack deploy` and `shoal up` share. */
-export const withStackDeployFlags = (command: Command): Command =>
-  withVerboseFlag(withDetachFlag(withConfirmFlags(withComposeFlags(command))))
-    .option('--reset-overrides', "Undo all changes that were made outside the stack's source")
-    .option('--prune', 'Remove the services that are no longer in the files')
+/** Adds the flags of every command that plans and deploys a stack. */
+export const withApplyFlags = (command: Command, dryRun = 'Show the plan without deploying'): Command =>
+  withVerboseFlag(withDetachFlag(withConfirmFlags(command)))
     .option('--no-rollback', 'Keep the other changes if a service fails')
     .addOption(healthyDeadlineOption())
+    .option('--dry-run', dryRun);
+
+/** Adds the flags of the commands that give a stack other files. */
+export const withChangeFlags = (command: Command): Command =>
+  command
+    .option('--reset-overrides', "Undo all changes that were made outside the stack's source")
+    .option('--prune', 'Remove the services that are no longer in the files')
     .addOption(
       repeatable('--overwrite <directory>', 'Copy this mounted directory even if the app has changed its files'),
     )
+    .option('--auto-ports', 'Use a free port in place of a port or route name that is taken');
+
+/** Adds the flags that `shoal stack deploy` and `shoal up` share. */
+export const withStackDeployFlags = (command: Command): Command =>
+  withApplyFlags(
+    withChangeFlags(withSettingsFlags(withComposeFlags(command))),
+    'Show the plan without deploying; images are still built and pushed',
+  )
     .option('--pull', 'Look up the tags of upstream images again')
-    .option('--auto-ports', 'Use a free port in place of a port or route name that is taken')
     .addOption(
       option('--ttl <duration>', "Remove the stack and its new volumes after this time; 'none' cancels that", (text) =>
         text === 'none' ? 0 : parseDuration(text),
@@ -84,5 +150,4 @@ export const withStackDeployFlags = (command: Command): Command =>
     .option(
       '--registry <host:port>',
       "The mesh's registry; implies --local-build (default: the local one, or port 5443 of a remote API's host)",
-    )
-    .option('--dry-run', 'Show the plan without deploying; images are still built and pushed');
+    );

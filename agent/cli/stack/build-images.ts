@@ -1,29 +1,40 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Build } from '../../../protocol/compose/map-project.ts';
+import { notice } from '../../../protocol/compose/notices.ts';
+import { settingsHashOf } from '../../../protocol/compose/source/built-images.ts';
+import type { LoadedSource } from '../../../protocol/compose/source/load-source.ts';
+import { SUMMARY_PATH } from '../../../protocol/exported-files.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Build as MeshBuild } from '../../../protocol/schemas/build.ts';
-import type { StackDocument } from '../../../protocol/schemas/stack-document.ts';
+import type { BuiltImage } from '../../../protocol/schemas/stack-source.ts';
 import type { StackDeployFlags } from '../flags/stack.ts';
 import { followBuild } from '../follow-build.ts';
 import type { Session } from '../session.ts';
 import { uploadBuild } from '../upload-build.ts';
 import { buildLocally } from './build-locally.ts';
+import { printNotices } from './print-notices.ts';
 
 /** Not `latest`, so that a build never replaces an image that a user pushed to the same repository. */
 const TAG = 'compose-build';
 
-/** Builds the images of a stack, on the mesh where possible. Returns the document with their digests. */
+/** Builds the images of a stack, on the mesh where possible. A service whose code is not on this machine keeps its stored image. */
 export async function buildImages(
   session: Session,
-  {
-    name,
-    document,
-    builds,
-  }: { readonly name: string; readonly document: StackDocument; readonly builds: readonly Build[] },
+  name: string,
+  { builds, source }: LoadedSource,
   flags: StackDeployFlags,
-): Promise<StackDocument> {
+): Promise<BuiltImage[]> {
   const isLocal = flags.localBuild || flags.registry !== undefined;
   const pushed = new Map<string, string>();
   for (const build of builds) {
+    if (source.images.some(({ service }) => service === build.service) && !hasCode(build, source)) {
+      printNotices(session, [
+        notice('warning', msg('sources.image-kept', { service: build.service, path: build.context })),
+      ]);
+      continue;
+    }
     // Services often share one build, and differ only in their command.
     const first = builds.find((other) =>
       isDeepStrictEqual({ ...other, service: build.service, image: build.image }, build),
@@ -40,19 +51,24 @@ export async function buildImages(
       : buildOnMesh(session, name, build, flags));
     pushed.set(build.image, `${build.image}@${digest}`);
   }
-  const pin = <T extends { readonly image: string }>(container: T): T => ({
-    ...container,
-    image: pushed.get(container.image) ?? container.image,
+  return builds.flatMap((build) => {
+    const image = pushed.get(build.image);
+    return image ? { service: build.service, image, settingsHash: settingsHashOf(build, source.root) } : [];
   });
-  const services = document.services.map(({ spec, ...service }) => ({
-    ...service,
-    spec: {
-      ...pin(spec),
-      ...(spec.sidecars && { sidecars: spec.sidecars.map(pin) }),
-      ...(spec.initContainers && { initContainers: spec.initContainers.map(pin) }),
-    },
-  }));
-  return { ...document, services };
+}
+
+/** Checks whether a build's context has a Dockerfile, or anything besides the files that an export of the stack has. */
+function hasCode({ context, dockerfile, dockerfileInline }: Build, { root, files }: LoadedSource['source']): boolean {
+  if (!context.startsWith('/')) return true;
+  if (!existsSync(context)) return false;
+  if (
+    dockerfileInline
+      ? !/^\s*(COPY|ADD)\s/im.test(dockerfileInline)
+      : existsSync(resolve(context, dockerfile ?? 'Dockerfile'))
+  )
+    return true;
+  const exported = new Set([SUMMARY_PATH, ...files.map(({ path }) => path)].map((path) => resolve(root, path)));
+  return readdirSync(context).some((name) => !name.startsWith('.') && !exported.has(resolve(context, name)));
 }
 
 /** Names a setting that builds on the mesh do not support. */

@@ -1,71 +1,68 @@
+import { withBuiltImages } from '../../../protocol/compose/source/built-images.ts';
+import { hasFiles } from '../../../protocol/compose/source/stack-source.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import { listWithPorts, warnOfClosedPorts } from '../deploy-routes.ts';
-import { followOperation } from '../flags/detach.ts';
-import type { StackDeployFlags } from '../flags/stack.ts';
-import { deployUrls } from '../flags/verbose.ts';
+import type { StackDocument, StackNotice } from '../../../protocol/schemas/stack-document.ts';
+import { type StackDeployFlags, settingsOf } from '../flags/stack.ts';
 import type { Session } from '../session.ts';
-import { stackUrlLines } from '../view/stacks.ts';
+import { applyPlan, applyRequest, type Content, requestPlan } from './apply-request.ts';
 import { buildImages } from './build-images.ts';
-import { confirmPlan, printPlan, printPlanAside } from './confirm-plan.ts';
+import { printPlan } from './confirm-plan.ts';
+import { findSource } from './fetch-source.ts';
+import { composePathsOf, type LocalStack, loadLocalProject } from './local-project.ts';
 import { planStack } from './plan-stack.ts';
-import { readStack } from './read-stack.ts';
+import { findProject } from './read-stack.ts';
+import { readVariables } from './stack-env.ts';
 import { listDirectories, withSeeds } from './with-seeds.ts';
 
-/** Runs `shoal stack deploy` and `shoal up`. With --json, it prints the plan, each update of the operation, and the stack. */
+/** Runs `shoal stack deploy` and `shoal up`. Without a Compose file, it deploys the stored source. */
 export async function deployStack(session: Session, flags: StackDeployFlags, given: string | undefined): Promise<void> {
-  const local = readStack(given, flags, session.io.env);
-  if (local.document === undefined) {
-    session.exitCode = exitCodes.usage;
-    return printPlan(session, { services: [], seeds: [], notices: [...local.notices] });
-  }
-  const api = await session.api();
-  const params = { group: local.name };
-  // Builds take long, so first check the address and the token.
-  if (local.builds.length > 0) await api.find('getStack', { params });
-  const built = await buildImages(session, { ...local, document: local.document }, flags);
-  const { document: listed, notices } = await listDirectories(local.directory, built);
-  const body = {
-    reset: flags.resetOverrides ? {} : undefined,
-    prune: flags.prune,
-    rollback: flags.rollback,
-    pull: flags.pull,
-    overwrite: flags.overwrite && [...flags.overwrite],
-    autoPorts: flags.autoPorts,
-    ttlMs: flags.ttl,
-    healthyDeadlineMs: flags.healthyDeadline,
-  };
-  const { document, planned } = await planStack(session, listed, (each) =>
-    api.call('planStack', { params, body: { ...body, document: each }, isSafeToRetry: true }),
-  );
-  const plan = { ...planned, notices: [...local.notices, ...notices, ...planned.notices] };
-  const isRefused = plan.notices.some(({ level }) => level === 'error');
-  if (isRefused) session.exitCode = exitCodes.failed;
-  if (isRefused || flags.dryRun) {
-    printPlan(session, plan);
-    return session.info('nothing was deployed');
-  }
-
-  // With --detach, stdout has only the operation.
-  if (flags.detach) printPlanAside(session, plan);
-  else printPlan(session, plan);
-  const acceptedRisks = await confirmPlan(session, flags, local.name, plan);
-  const response = await withSeeds(session, { ...local, document }, plan.seeds, (seeded) =>
-    api.send('deployStack', { params, body: { ...body, acceptedRisks, document: seeded } }),
-  );
-  await followOperation(session, flags, response, `stack ${local.name} deployed`, {
-    extra: flags.detach ? { plan } : undefined,
+  const { name, usage, notices } = findProject(given, flags, session.io.env);
+  if (name === undefined) return refuse(session, notices);
+  const { stored, isSupported } = await findSource(session, name);
+  const stack = { name, usage, stored, settings: settingsOf(flags, session.io.env) };
+  const isMissing = notices.some(({ codedDetail }) => codedDetail?.code === 'loader.no-file');
+  // A stored copy must not stand in for a file that the user has named and misspelled.
+  if (usage.name === undefined && !isMissing) return refuse(session, notices);
+  const paths = composePathsOf(session, flags, stack);
+  if (paths.length > 0) return deployFiles(session, flags, { ...stack, isSupported }, paths);
+  if (stored === undefined || !hasFiles(stored)) return refuse(session, notices);
+  session.info(`no Compose file is here, so the stored files of stack ${name} are deployed`);
+  await applyRequest(session, flags, name, {
+    compose: { ...stack.settings, ...(await readVariables(session, flags.envFile)) },
   });
-  if (flags.detach || session.options.quiet) return;
-  const stack = await api.call('getStack', { params });
-  if (session.options.json) return session.jsonLine(stack);
-  const routes = await listWithPorts(api, params);
-  const routesOf = ({ name }: { readonly name: string }) => routes.filter(({ app }) => app === name);
-  warnOfClosedPorts(session, stack.services.flatMap(routesOf));
-  const services = stack.services
-    .toSorted((a, b) => Number(routesOf(b).some(({ host }) => host)) - Number(routesOf(a).some(({ host }) => host)))
-    .map((service) =>
-      routesOf(service).length === 0 ? service : { ...service, urls: deployUrls(routesOf(service), flags) },
+}
+
+function refuse(session: Session, notices: readonly StackNotice[]): void {
+  session.exitCode = exitCodes.usage;
+  printPlan(session, { services: [], seeds: [], notices: [...notices] });
+}
+
+async function deployFiles(
+  session: Session,
+  flags: StackDeployFlags,
+  stack: LocalStack & { readonly isSupported: boolean },
+  paths: readonly string[],
+): Promise<void> {
+  const { name, isSupported } = stack;
+  const { loaded, compose } = await loadLocalProject(session, flags, stack, paths);
+  // Only the agent knows what the stack has stored.
+  const own = loaded.notices.filter(({ codedDetail }) => !isSupported || !codedDetail?.code.startsWith('sources.'));
+  if (loaded.document === undefined || loaded.project === undefined) return refuse(session, own);
+  const { directory } = loaded.project;
+  const images = await buildImages(session, name, loaded, flags);
+  const listed = await listDirectories(directory, withBuiltImages(loaded.document, loaded.builds, images));
+  const contentOf = (document: StackDocument): Content => {
+    const directories = (document.volumes ?? []).flatMap(({ source, seed }) =>
+      source ? { ...source, ...(seed?.snapshot && { snapshot: seed.snapshot }) } : [],
     );
-  session.lines(stackUrlLines({ ...stack, services }, session.paint));
-  if (stack.expiresAt !== undefined) session.info(`the stack will be removed at ${stack.expiresAt}`);
+    return isSupported ? { compose: { ...compose, images, directories } } : { document };
+  };
+  const request = (document: StackDocument) => requestPlan(session, flags, name, contentOf(document));
+  const { document, planned } = await planStack(session, listed.document, request);
+  // The agent gets no mounted directories to search, so some advice is only here.
+  const all = [...own, ...listed.notices, ...planned.notices];
+  const notices = [...new Map(all.map((each) => [[each.at?.line, each.at?.key, each.detail].join(), each])).values()];
+  await applyPlan(session, flags, name, { ...planned, notices }, (send) =>
+    withSeeds(session, { name, directory, document }, planned.seeds, (seeded) => send(contentOf(seeded))),
+  );
 }

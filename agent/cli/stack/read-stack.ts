@@ -5,29 +5,31 @@ import type { ComposeFlags } from '../flags/stack.ts';
 import type { Io } from '../io.ts';
 import { parseName } from '../parse/values.ts';
 
-/** Loads and maps Compose files. Without `given`, the stack is named after the project. `document` is absent if a notice is an error. */
-export function readStack(given: string | undefined, flags: ComposeFlags, env: Io['env']) {
-  const { project, notices } = loadProject({
+export const environmentOf = (env: Io['env']): Record<string, string> =>
+  Object.fromEntries(Object.entries(env).map(([key, value = '']) => [key, value]));
+
+/** Loads Compose files without a stored source. Without `given`, the stack is named after the project. */
+export function findProject(given: string | undefined, flags: ComposeFlags, env: Io['env']) {
+  const loaded = loadProject({
     files: diskFiles,
     workingDirectory: process.cwd(),
     composeFiles: flags.file ?? [],
-    variables: Object.fromEntries(Object.entries(env).map(([key, value = '']) => [key, value])),
+    variables: environmentOf(env),
+    stackVariables: new Map(),
     ...(flags.envFile && { envFiles: flags.envFile }),
     ...(flags.profile && { profiles: flags.profile }),
     ...(given === undefined ? {} : { name: parseName(given, 'stack') }),
   });
-  if (project === undefined) return { notices };
-  const name = given ?? stackNameOf(project.name);
+  const { name } = loaded.usage;
+  return { ...loaded, name: given ?? (name === undefined ? undefined : stackNameOf(name)) };
+}
+
+/** Loads and maps Compose files. `document` is absent if a notice is an error. */
+export function readStack(given: string | undefined, flags: ComposeFlags, env: Io['env']) {
+  const { name, project, notices } = findProject(given, flags, env);
+  if (project === undefined || name === undefined) return { notices };
   const mapped = mapProject(project, { stack: name, files: diskFiles, routes: [...(flags.route ?? [])] });
-  const { document, builds } = mapped;
-  return {
-    name,
-    directory: project.directory,
-    model: project.model,
-    document,
-    builds,
-    notices: [...notices, ...mapped.notices],
-  };
+  return { name, model: project.model, document: mapped.document, notices: [...notices, ...mapped.notices] };
 }
 
 /** A project's name may contain underscores, but a stack's name is a DNS label. */

@@ -67,8 +67,8 @@ export function deployStack(command: CommandOf<'stack.deploy'>, view: CatalogVie
   const running = runningOperationOf(view, before);
   if (running?.digest === digest && command.pushId === undefined) return accepted(running, []);
   if (running !== undefined) return refuse('in-progress', msg('stacks.in-progress', { stack: group, id: running.id }));
-  const lacksSettings =
-    source?.sourceDigest && !command.isRollback && source.settingsId !== view.get(settingsRecords.key(group))?.id;
+  const savedId = view.get(settingsRecords.key(group))?.id ?? '';
+  const lacksSettings = (source?.settingsId ?? savedId) !== savedId;
   if (before?.operationId !== command.basedOn || content === '' || lacksSettings)
     return refuse('conflict', msg('stacks.changed', { stack: group }));
   const operation = newOperation(

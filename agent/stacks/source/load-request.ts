@@ -105,7 +105,7 @@ export async function loadRequest(
     facts,
     readDirectory,
     document: await withListings(document, request.compose?.directories ?? [], readDirectory),
-    settingsId: saved.id,
+    settingsId: saved.id ?? '',
     pins: [...runningImagesOf(loader, request), ...pins],
     unbuilt: unbuilt.map(({ image }) => image),
   };

@@ -26,7 +26,7 @@ export interface LoadedRequest {
   readonly document?: StackDocument | undefined;
   readonly notices: readonly StackNotice[];
   readonly source: StoredSource;
-  /** The saved settings that `source` includes. */
+  /** The saved settings that `source` includes. Empty if there are none, and absent if they do not apply, as in a rollback. */
   readonly settingsId?: string | undefined;
   /** The first one that fits a container applies. */
   readonly pins?: readonly ImagePin[];

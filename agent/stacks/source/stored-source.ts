@@ -1,6 +1,9 @@
+import { noticeOf } from '../../../protocol/compose/notices.ts';
 import { EMPTY_SOURCE, hasFiles, type StackSource } from '../../../protocol/compose/source/stack-source.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../protocol/route-syntax.ts';
+import type { StackNotice } from '../../../protocol/schemas/stack-document.ts';
 import type { StackSettings } from '../../../protocol/schemas/stack-source.ts';
 import type { ChangeSet, StoredSource } from '../core/change-set.ts';
 import type { StacksDeps } from '../deps.ts';
@@ -47,7 +50,7 @@ export function summaryOf(deps: StacksDeps, source: StoredSource, settingsId: st
   return {
     sourceDigest: keyedHash(deps, { ...source, root: '', files }),
     ...(commit && { commit }),
-    ...(settingsId && { settingsId }),
+    ...(settingsId !== undefined && { settingsId }),
   };
 }
 
@@ -75,6 +78,13 @@ export function sourceAfterRollback(old: StoredSource | undefined, current: Stac
     return { ...variable, origin, isUsed: false };
   });
   return { ...old, variables: [...restored, ...newer].sort((a, b) => (a.name < b.name ? -1 : 1)) };
+}
+
+/** Says which values a rollback changes, because later deploys go on with them. */
+export function reportRestored({ variables }: StackSource, current: StackSource): StackNotice[] {
+  const now = new Map(current.variables.map(({ name, value }) => [name, value]));
+  const changed = variables.flatMap(({ name, value }) => (now.has(name) && now.get(name) !== value ? name : []));
+  return noticeOf('warning', changed, (names) => msg('sources.values-restored', { names }));
 }
 
 const contextOf = (group: string): string => `stack settings ${group}`;

@@ -24,7 +24,7 @@ export function loadOptionsOf(
   const set = stored.filter(({ origin, isSealed, isPending }) => origin === 'set' && (!isSealed || isPending));
   return {
     variables: Object.fromEntries([...valuesOf(stored.filter(isExplicit)), ...environment]),
-    stackVariables: valuesOf(set),
+    stackVariables: new Map(set.map(({ name, value = '' }) => [name, environment.get(name) ?? value])),
     keptVariables: valuesOf(stored.filter(({ isKeepable }) => isKeepable)),
   };
 }
@@ -55,7 +55,12 @@ export function variablesAfter(stored: Variables, environment: ReadonlyMap<strin
   const names = [...new Set([...before.keys(), ...inFiles.keys(), ...lookups.keys()])].sort();
   return names.flatMap((name): StoredVariable | [] => {
     const [old, fileValue, uses = []] = [before.get(name), inFiles.get(name), lookups.get(name)];
-    const found = currentValue(old, uses.length > 0 ? environment.get(name) : undefined, fileValue, uses);
+    const found = currentValue(
+      old,
+      uses.length > 0 || old?.origin === 'set' ? environment.get(name) : undefined,
+      fileValue,
+      uses,
+    );
     if (found.origin === 'unset' && uses.every(({ value }) => value !== undefined)) return [];
     const isSecret = usage.secretVariables.has(name) || old?.isSecret === true;
     const isShown = usage.passed.has(name) || uses.some(({ purpose }) => !purpose);

@@ -149,7 +149,8 @@ it(
     for (const copy of mesh.hosts.flatMap(({ files }) => [...files.copies.values()]))
       Object.assign(copy, { content: Buffer.from('live'), changedAtMs: 1 });
     await mesh.advance(3_000);
-    await expect(up({}, single)).rejects.toThrow('would discard what web has written');
+    expect(await up({}, single)).toMatch(/^unchanged.*stored copy is used: data\/db/s);
+    await expect(up({ 'db/x': '' }, single)).rejects.toThrow('would discard what web has written');
     const plan = await up({ db: '1' }, { mounts: './data/db:/db, ./data:/data' });
     expect(plan).toContain('stays separate');
     expect(plan).not.toContain('discards');

@@ -29,6 +29,7 @@ export const sources = {
     '以下变量已不在环境文件中，因此保留已存储的值：{names}。要移除，请运行：shoal stack env rm {stack} NAME',
   'sources.default-applies': '{names} 已没有值，因此使用 Compose 文件中的默认值；没有默认值则为空字符串。',
   'sources.unused': '{names} 已存储，但没有服务使用。请在服务的 environment 中引用该变量，或为服务添加 env_file: .env',
+  'sources.values-restored': '{names} 将恢复为之前的值；如果当时没有值，则使用默认值。之后的部署也将沿用。',
   'sources.value-lost':
     '此次部署没有 {names} 的值，这会改变正在运行的堆栈。之前的部署未存储变量，请再提供一次。如不需要该值，请使用 shoal stack deploy {stack} --unset NAME',
   'sources.value-unknown': '此次部署没有 {names} 的值。之前的部署未存储变量，请确认当时也没有设置。',
@@ -37,6 +38,7 @@ export const sources = {
   'sources.files-kept': '此次部署中没有以下文件，因此使用已存储的副本：{names}',
   'sources.files-dropped': '上次部署使用了 {names}，而此次没有。',
   'sources.files-unread': '以下文件既不部署也不存储，因为没有 Compose 文件读取它们，或其目录由 CLI 复制：{names}',
+  'sources.image-kept': '{path} 中没有可构建的内容，因此 {service} 保留已存储的镜像。',
   'sources.image-stale':
     '{service} 的镜像使用其他参数或设置构建，必须重新构建。请在项目目录中运行：shoal stack deploy {stack} --env NAME=VALUE',
   'sources.invalid-promotion': '晋级从另一个堆栈获取文件和镜像。请指定两个不同的堆栈，且不要发送文件或镜像。',

@@ -1,0 +1,98 @@
+import { exitCodes } from '../../../protocol/errors.ts';
+import type { StackPlan, StackRequest } from '../../../protocol/schemas/stack.ts';
+import type { ApiResult } from '../client/api.ts';
+import { listWithPorts, warnOfClosedPorts } from '../deploy-routes.ts';
+import { followOperation } from '../flags/detach.ts';
+import type { ApplyFlags } from '../flags/stack.ts';
+import { deployUrls } from '../flags/verbose.ts';
+import type { Session } from '../session.ts';
+import { stackUrlLines } from '../view/stacks.ts';
+import { confirmPlan, printPlan, printPlanAside } from './confirm-plan.ts';
+
+/** The part of a request that says what to deploy. */
+export type Content = Pick<StackRequest, 'compose' | 'document' | 'promote'>;
+
+const optionsOf = (flags: ApplyFlags) => ({
+  reset: flags.resetOverrides ? {} : undefined,
+  prune: flags.prune,
+  rollback: flags.rollback,
+  pull: flags.pull,
+  overwrite: flags.overwrite && [...flags.overwrite],
+  autoPorts: flags.autoPorts,
+  ttlMs: flags.ttl,
+  healthyDeadlineMs: flags.healthyDeadline,
+});
+
+export const requestPlan = async (
+  session: Session,
+  flags: ApplyFlags,
+  group: string,
+  content: Content,
+): Promise<StackPlan> =>
+  (await session.api()).call('planStack', {
+    params: { group },
+    body: { ...optionsOf(flags), ...content },
+    isSafeToRetry: true,
+  });
+
+/** Plans and deploys a request that needs nothing from this machine. */
+export async function applyRequest(
+  session: Session,
+  flags: ApplyFlags,
+  group: string,
+  content: Content,
+): Promise<void> {
+  const plan = await requestPlan(session, flags, group, content);
+  await applyPlan(session, flags, group, plan, (send) =>
+    send({ ...content, ...(plan.promotion && { promote: plan.promotion }) }),
+  );
+}
+
+/**
+ * Shows a plan, asks for a confirmation if it needs one, and deploys it. With --json, it prints the plan, each update of the operation, and the stack.
+ *
+ * @param deploy calls `send`, after any uploads
+ */
+export async function applyPlan(
+  session: Session,
+  flags: ApplyFlags,
+  group: string,
+  plan: StackPlan,
+  deploy: (send: (content: Content) => Promise<ApiResult>) => Promise<ApiResult>,
+): Promise<void> {
+  const isRefused = plan.notices.some(({ level }) => level === 'error');
+  if (isRefused) session.exitCode = exitCodes.failed;
+  if (isRefused || flags.dryRun) {
+    printPlan(session, plan);
+    return session.info('nothing was deployed');
+  }
+
+  // With --detach, stdout has only the operation.
+  if (flags.detach) printPlanAside(session, plan);
+  else printPlan(session, plan);
+  const acceptedRisks = await confirmPlan(session, flags, group, plan);
+  const api = await session.api();
+  const response = await deploy((content) =>
+    api.send('deployStack', { params: { group }, body: { ...optionsOf(flags), ...content, acceptedRisks } }),
+  );
+  await followOperation(session, flags, response, `stack ${group} deployed`, {
+    extra: flags.detach ? { plan } : undefined,
+  });
+  if (!flags.detach && !session.options.quiet) await printUrls(session, flags, group);
+}
+
+async function printUrls(session: Session, flags: ApplyFlags, group: string): Promise<void> {
+  const [api, params] = [await session.api(), { group }];
+  const stack = await api.call('getStack', { params });
+  if (session.options.json) return session.jsonLine(stack);
+  const routes = await listWithPorts(api, params);
+  const routesOf = ({ name }: { readonly name: string }) => routes.filter(({ app }) => app === name);
+  warnOfClosedPorts(session, stack.services.flatMap(routesOf));
+  const services = stack.services
+    .toSorted((a, b) => Number(routesOf(b).some(({ host }) => host)) - Number(routesOf(a).some(({ host }) => host)))
+    .map((service) =>
+      routesOf(service).length === 0 ? service : { ...service, urls: deployUrls(routesOf(service), flags) },
+    );
+  session.lines(stackUrlLines({ ...stack, services }, session.paint));
+  if (stack.expiresAt !== undefined) session.info(`the stack will be removed at ${stack.expiresAt}`);
+}

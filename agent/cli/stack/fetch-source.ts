@@ -1,0 +1,29 @@
+import { exitCodes } from '../../../protocol/errors.ts';
+import { formatMessage, msg } from '../../../protocol/messages/message.ts';
+import type { StackExport } from '../../../protocol/schemas/stack-source.ts';
+import { ApiError, CliError } from '../cli-error.ts';
+import type { ValuesFlag } from '../flags/stack.ts';
+import type { Session } from '../session.ts';
+
+export const fetchSource = async (
+  session: Session,
+  group: string,
+  { withValues }: ValuesFlag = {},
+): Promise<StackExport> =>
+  (await session.api()).call(withValues ? 'getStackValues' : 'getStackSource', { params: { group } });
+
+/** Returns a stack's source, if it has one. An agent of 0.2.0 does not know the route, and takes only documents. */
+export async function findSource(
+  session: Session,
+  group: string,
+): Promise<{ stored?: StackExport; isSupported: boolean }> {
+  try {
+    return { stored: await fetchSource(session, group), isSupported: true };
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.problem.status !== 404) throw error;
+    return { isSupported: ['stacks.not-found', 'access.not-found'].includes(error.problem.codedDetail?.code ?? '') };
+  }
+}
+
+export const noSourceError = (stack: string): CliError =>
+  new CliError(exitCodes.failed, formatMessage(msg('sources.none', { stack })));

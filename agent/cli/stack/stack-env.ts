@@ -1,0 +1,99 @@
+import { formatVariable } from '../../../protocol/exported-files.ts';
+import { limits } from '../../../protocol/limits.ts';
+import type { StackSettings, StackVariable } from '../../../protocol/schemas/stack-source.ts';
+import { ask, canAsk } from '../ask.ts';
+import { usageError } from '../cli-error.ts';
+import { repetitionCheck } from '../flags/repeated-flags.ts';
+import type { ApplyFlags, ValuesFlag } from '../flags/stack.ts';
+import { readText } from '../local-file.ts';
+import { parsePair } from '../parse/values.ts';
+import type { Session } from '../session.ts';
+import { applyRequest } from './apply-request.ts';
+import { fetchSource, noSourceError } from './fetch-source.ts';
+
+export interface EnvFlags extends ApplyFlags {
+  readonly deploy: boolean;
+  readonly envFile?: readonly string[];
+  readonly fromFile?: readonly string[];
+}
+
+const VALUE_BYTES_MAX = 65_536;
+const ORIGINS: Readonly<Record<StackVariable['origin'], string>> = {
+  set: 'stack env set',
+  deploy: 'environment of a deploy',
+  file: 'env file',
+  kept: 'earlier deploy',
+  unset: 'not set',
+};
+
+/** Runs `shoal stack env ls`. */
+export async function listVariables(session: Session, flags: ValuesFlag, stack: string): Promise<void> {
+  const { variables, files, revision } = await fetchSource(session, stack, flags);
+  if (revision !== undefined && files.length + variables.length === 0) throw noSourceError(stack);
+  const shown = ({ value, isSecret }: StackVariable) =>
+    isSecret ? '(secret)' : value === undefined ? undefined : formatVariable('', value).slice(1);
+  session.table<StackVariable>(
+    [
+      { title: 'VARIABLE', cell: ({ name }) => name },
+      { title: 'FROM', cell: ({ origin }) => ORIGINS[origin] },
+      { title: 'STATUS', cell: ({ isPending, isUsed }) => (isPending ? 'not deployed' : isUsed ? 'used' : 'unused') },
+      ...(flags.withValues ? [{ title: 'VALUE', cell: shown }] : []),
+    ],
+    variables,
+    ({ name }) => name,
+    `stack ${stack} has no variables; to add one: shoal stack env set ${stack} NAME=VALUE`,
+  );
+}
+
+/** Reads env files, of which one may be stdin. The agent parses them. */
+export async function readVariables(session: Session, paths: readonly string[] = []): Promise<StackSettings> {
+  const texts = await Promise.all(paths.map((path) => readText(session.io.in, path, limits.fileBytes)));
+  return texts.length === 0 ? {} : { setFromText: texts.join('\n') };
+}
+
+/** Runs `shoal stack env set`. */
+export async function setVariables(
+  session: Session,
+  flags: EnvFlags,
+  stack: string,
+  args: readonly string[],
+): Promise<void> {
+  const { envFile = [], fromFile = [] } = flags;
+  if (args.length + envFile.length + fromFile.length === 0)
+    throw usageError('no variable is given', `shoal stack env set ${stack} NAME=VALUE`);
+  const files = fromFile.map((text) => parsePair(text, '--from-file'));
+  const bare = args.filter((text) => !text.includes('='));
+  const readers = [...envFile, ...files.map(([, path]) => path)].filter((path) => path === '-').length;
+  if (readers + (canAsk(session) ? 0 : bare.length) > 1)
+    throw usageError('stdin can give only one value or one env file', `shoal stack env set ${stack} --env-file -`);
+  const pairs = args.filter((text) => !bare.includes(text)).map((text) => parsePair(text, 'variable'));
+  for (const [name, path] of files) pairs.push([name, await readText(session.io.in, path, VALUE_BYTES_MAX)]);
+  for (const name of bare) pairs.push([name, await readValue(session, name)]);
+  const check = repetitionCheck();
+  for (const pair of pairs) check(...pair);
+  await changeVariables(session, flags, stack, {
+    ...(await readVariables(session, envFile)),
+    set: Object.fromEntries(pairs),
+  });
+}
+
+async function readValue(session: Session, name: string): Promise<string> {
+  const value = canAsk(session)
+    ? await ask(session, `Value of ${name}: `, { isHidden: true })
+    : (await readText(session.io.in, '-', VALUE_BYTES_MAX)).replace(/\r?\n$/, '');
+  if (value === '') throw usageError(`no value is given for ${name}`, `to store an empty value, write ${name}=`);
+  return value;
+}
+
+/** Deploys a change of variables, or only saves it. */
+export async function changeVariables(
+  session: Session,
+  flags: EnvFlags,
+  stack: string,
+  settings: StackSettings,
+): Promise<void> {
+  if (flags.deploy) return applyRequest(session, flags, stack, { compose: settings });
+  await (await session.api()).call('saveStackSettings', { params: { group: stack }, body: settings });
+  if (session.options.json) session.json(await fetchSource(session, stack));
+  session.info(`saved; the next deploy of stack ${stack} applies the change`);
+}

@@ -1,0 +1,117 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, expect, vi } from 'vitest';
+import type { Actor } from '../../agent/catalog/core/permission.ts';
+import { createApi } from '../../agent/daemon/api.ts';
+import { silentLog } from '../../agent/lib/log.ts';
+import { hashedName } from '../../protocol/compose/mapping/names.ts';
+import type { StackRequest } from '../../protocol/schemas/stack.ts';
+import { asAdmin, push, testImage } from '../sim/images/image-scenario.ts';
+import { shoal } from '../unit/cli/io-fake.ts';
+import { MemoryMesh } from './memory-mesh.ts';
+// These are loaded on demand, which would take real time while the virtual clock runs.
+import '../../agent/cli/stack/deploy-stack.ts';
+import '../../agent/stacks/source/load-request.ts';
+import 'tar-stream';
+
+const actors: readonly Actor[] = [
+  { id: 'root', role: 'admin' },
+  { id: 'guest', role: 'guest' },
+  { id: 'outsider', role: 'member', teams: [{ team: 'blue', role: 'developer' }] },
+];
+
+interface Machine {
+  /** The content of a new working directory. */
+  readonly files?: Readonly<Record<string, string | Uint8Array>>;
+  readonly directory?: string;
+  readonly env?: Readonly<Record<string, string>>;
+  readonly input?: string;
+  readonly user?: string;
+}
+
+/** Starts a simulated host for a test file, and runs the real CLI against its API. Each command runs as if on another machine. */
+export async function startStackCli() {
+  const registry: string[] = [];
+  const mesh = await MemoryMesh.start({ hosts: 1, registry });
+  const { platform, secretFiles, engine } = mesh.host(1);
+  await mesh.run(1, { kind: 'team.put', team: 'blue' });
+  const authenticate = async (token: string) => actors.find(({ id }) => token === `shoal_${id}`);
+  const api = await createApi({ platform: { ...platform, authenticate, isRevoked: () => false }, log: silentLog });
+  const address = await api.listen({ host: '127.0.0.1', port: 0 });
+  const folder = mkdtempSync(join(tmpdir(), 'shoal-stacks-'));
+  for (const { id } of actors) writeFileSync(join(folder, id), `shoal_${id}`);
+  afterAll(async () => {
+    await api.close();
+    mesh.stop();
+    rmSync(folder, { recursive: true });
+  });
+
+  /** Runs the virtual clock until work that needs real I/O has ended. */
+  async function finish<T>(work: Promise<T>): Promise<T> {
+    let isDone = false;
+    void Promise.allSettled([work]).then(() => {
+      isDone = true;
+    });
+    while (!isDone) await Promise.all([mesh.advance(50), new Promise((resolve) => setTimeout(resolve, 1))]);
+    return work;
+  }
+
+  async function attempt(line: string, { files = {}, env, input = '', user = 'root', ...machine }: Machine = {}) {
+    const { directory = mkdtempSync(join(folder, 'machine-')) } = machine;
+    for (const [name, content] of Object.entries(files)) {
+      mkdirSync(dirname(join(directory, name)), { recursive: true });
+      writeFileSync(join(directory, name), content);
+    }
+    using _cwd = vi.spyOn(process, 'cwd').mockReturnValue(directory);
+    const result = await finish(
+      shoal(address, line.split(' '), { input, env: { ...env, SHOAL_TOKEN_FILE: join(folder, user) } }),
+    );
+    return { ...result, output: result.stdout + result.stderr };
+  }
+  const outputOf = (isSuccess: boolean) => async (line: string, machine?: Machine) => {
+    const { exitCode, output } = await attempt(line, machine);
+    expect(exitCode === 0, `${line}\n${output}`).toBe(isSuccess);
+    return output;
+  };
+  const deployment = (group: string, app = 'web') => platform.app(group, app)?.item.deployments[0];
+  const version = (group: string, app = 'web') =>
+    platform.versions(group, app).find(({ number }) => number === deployment(group, app)?.version) ??
+    expect.unreachable();
+  return {
+    mesh,
+    folder,
+    deployment,
+    version,
+    cli: outputOf(true),
+    fails: outputOf(false),
+    json: async (line: string, machine?: Machine) => JSON.parse((await attempt(`${line} --json`, machine)).stdout),
+    envOf: (group: string) => version(group).spec.env ?? {},
+    hostsOf: (group: string) =>
+      platform.ingress
+        .routes({ group })
+        .map(({ host }) => host)
+        .sort(),
+    secretsOf: (group: string) =>
+      platform
+        .containers({ group })
+        .flatMap(({ id, ready }) =>
+          [...secretFiles.files].flatMap(([path, text]) => (ready && path.includes(id) ? text : [])),
+        ),
+    volumeOf: (group: string, path: string) =>
+      engine.volumes.get(`${group}.${hashedName(path)}`)?.files ?? expect.unreachable(),
+    /** Plans a request as an API client would, and returns its command. */
+    commandOf: (group: string, request: StackRequest) => finish(platform.stacks.deployCommand(group, request, asAdmin)),
+    async pushImage(repository: string, content: string): Promise<string> {
+      const image = testImage(content, 10);
+      await push(mesh, 1, image, repository, 'latest');
+      registry.push(`127.0.0.1:5000/${repository}@${image.digest}`);
+      return image.digest;
+    },
+  };
+}
+
+/** Returns a Compose file with the service `web`. `%{` stands for `${`. */
+export const composeOf = (web: string, { others = '', top = '', image = 'test:1' } = {}) => ({
+  'compose.yaml': `services: { web: { image: "${image}", ${web} }, ${others} }\n${top}`.replaceAll('%{', '${'),
+});
