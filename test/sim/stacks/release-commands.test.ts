@@ -139,6 +139,31 @@ it.for([true, false])(
     }),
 );
 
+it("gets the service's overrides, and runs again in the target of a promotion, without them", () =>
+  scenario(async ({ mesh, up, platform }) => {
+    await up(shop(1));
+    const { spec } = platform().versions('shop', 'web')[0] ?? expect.unreachable();
+    await deployed(mesh, 1, {
+      kind: 'app.deploy',
+      group: 'shop',
+      app: 'web',
+      cluster: 'default',
+      spec: { ...spec, env: { MODE: 'test' } },
+    });
+    await up(shop(2));
+    await deployed(
+      mesh,
+      1,
+      await mesh.settle(platform().stacks.deployCommand('live', { promote: { from: 'shop' } }, context)),
+    );
+    const jobs = ['shop', 'live'].map((group) => platform().versions(group, 'web-release').at(-1)?.spec);
+    expect(jobs.map((job) => [job?.image, job?.env?.MODE])).toEqual([
+      ['app:2', 'test'],
+      ['app:2', undefined],
+    ]);
+    expect(platform().runs({ group: 'live' })).toMatchObject([{ state: 'succeeded' }]);
+  }));
+
 it('keeps the job of a failed first deploy until the stack is removed', () =>
   scenario(async ({ mesh, up, runs, platform }) => {
     expect((await up(shop(1, 'exit 1', { depends_on: [], secrets: ['key'] }))).problem).toContain(
