@@ -140,8 +140,8 @@ it('defines a build of a private repository, follows its log, and finds it again
   repository.commit({ Dockerfile: 'FROM scratch' }, { subject: 'Add a cart' });
   repository.accepts = (login) => JSON.stringify(login ?? '').includes('forge-token');
   const finish = Promise.withResolvers<void>();
-  mesh.buildSteps = async ({ onLog }) => {
-    onLog('<b>compiling</b>\n');
+  mesh.buildSteps = async ({ onLog, noCache }) => {
+    if (noCache) onLog('<b>compiling</b>\n');
     await finish.promise;
     onLog('linked\n');
   };
@@ -157,6 +157,7 @@ it('defines a build of a private repository, follows its log, and finds it again
   await page.getByLabel('Branch').and(page.locator('[aria-invalid=true]')).fill('main');
   await click('Save');
   await click('Build now');
+  await page.getByLabel('Run every step again').check();
   await click('Build');
   await page.getByRole('log').getByText('<b>compiling</b>').waitFor();
   finish.resolve();
