@@ -43,3 +43,12 @@ export const deployStateOf = (build: Build): BuildDeploy['state'] | undefined =>
   (['failed', 'deploying', 'pending', 'skipped', 'succeeded'] as const).find((state) =>
     deploysOf(build).some((each) => each.state === state),
   );
+
+/** The tag of a stack's uploads. It is not `latest`, so that a build never replaces an image that a user pushed. */
+export const COMPOSE_BUILD_TAG = 'compose-build';
+
+/** Names the earlier build whose image a build has kept, such as `#3 (4f2a9c1)`. */
+export function reusedBuildOf({ result }: Build): string | undefined {
+  const earlier = result?.reusedFrom;
+  return earlier && `#${earlier.number}${earlier.commit ? ` (${earlier.commit.slice(0, 7)})` : ''}`;
+}

@@ -1,4 +1,4 @@
-import { queueName } from '../../protocol/build-summary.ts';
+import { COMPOSE_BUILD_TAG, queueName } from '../../protocol/build-summary.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import { STACK_SOURCES } from '../../protocol/features.ts';
 import type { Build, BuildResult } from '../../protocol/schemas/build.ts';
@@ -18,6 +18,7 @@ import type { BuildsDeps } from './deps.ts';
 import { readSecrets, remoteOf } from './git-remote.ts';
 import { hashSource } from './input-hashes.ts';
 import { detectUpload } from './source/detect-upload.ts';
+import { indexUpload } from './source/index-upload.ts';
 import { selectSource } from './source/select-source.ts';
 import { type GitBuild, reusableBuilds } from './triggers/core/build-history.ts';
 
@@ -79,11 +80,28 @@ export async function executeBuild(
     isUnconfined: isUnconfined(deps, build),
   };
   if (source.type === 'git') return buildCommit(deps, { ...build, source }, job);
+  return buildUpload(deps, build, job, () => deps.uploads.open(source, signal));
+}
+
+/** A stack uploads all its services with each deploy, so those whose inputs are unchanged keep their image. */
+async function buildUpload(
+  deps: BuildsDeps,
+  build: Build,
+  job: Job,
+  open: () => AsyncIterable<Uint8Array>,
+): Promise<BuildResult> {
   const tag = build.tag ?? `upload-${build.number}`;
-  const open = () => deps.uploads.open(source, signal);
-  const selected = await detectUpload(open, recipe);
-  if (selected.detection) onLog(describe(selected.detection, true));
-  return push(deps, { ...job, recipe: selected.recipe, tag, context: open(), annotations: {} });
+  const { recipe, detection } = await detectUpload(open, build.recipe);
+  if (detection) job.onLog(describe(detection, true));
+  const isHashed = tag === COMPOSE_BUILD_TAG && isFeatureUsable(deps.records, STACK_SOURCES);
+  // The builder reports an archive that cannot be read.
+  const indexed = isHashed ? await indexUpload(open(), recipe).catch(() => undefined) : undefined;
+  const hashes = indexed ? await hashSource(deps.engine, { ...job, ...indexed }, job.signal) : [];
+  const last = build.trigger === 'rerun' ? undefined : cacheSourceOf(deps.records, build);
+  const isSame =
+    last?.source.type === 'upload' && last.cluster === build.cluster && hashes.includes(last.result?.inputHash ?? '');
+  const kept = await keepImage(deps, build, isSame ? last : undefined, { ...job, tag });
+  return kept ?? push(deps, hashes, { ...job, recipe, tag, context: open(), annotations: {} });
 }
 
 /** @param isAlone whether the build may have no stack that runs the Procfile's other processes */
@@ -106,42 +124,43 @@ async function buildCommit(deps: BuildsDeps, build: GitBuild, job: Job): Promise
   const hashes = canStoreHash ? await hashSource(deps.engine, { ...job, entries, recipe, commit }, signal) : [];
   const tag = build.tag ?? imageTag({ ref: source.ref, commit, nearestTag }, build.revision ?? build.number);
   const same = reusableBuilds(deps.records, build).find(({ result }) => hashes.includes(result?.inputHash ?? ''));
-  const kept = await keepImage(deps, same, { ...job, tag });
+  const kept = await keepImage(deps, build, same, { ...job, tag });
   if (kept !== undefined) return { ...kept, commit, subject, committedAt };
-  let [inputHash] = hashes;
-  const image = await push(deps, {
+  const image = await push(deps, hashes, {
     ...job,
     tag,
     commit,
     recipe: { ...recipe, args: { ...recipe.args, [COMMIT_VARIABLE]: commit } },
     context: checkout.archive(entries),
     annotations: { 'org.opencontainers.image.source': source.url, 'org.opencontainers.image.revision': commit },
-    onBaseTrigger: () => {
-      inputHash = hashes.at(-1);
-    },
   });
-  return { ...image, commit, subject, committedAt, ...(inputHash && { inputHash }) };
+  return { ...image, commit, subject, committedAt };
 }
 
 /** Gives the new tag to the image of an earlier build, if that image still exists. */
 async function keepImage(
   { images }: BuildsDeps,
-  earlier: GitBuild | undefined,
+  build: Build,
+  earlier: Build | undefined,
   job: Job & { readonly tag: string },
 ): Promise<BuildResult | undefined> {
   if (earlier?.result === undefined) return undefined;
   const { result, number, source } = earlier;
-  const { digest, reusedFrom = { number, commit: source.commit } } = result;
+  const { digest, reusedFrom = { number, ...(source.type === 'git' && { commit: source.commit }) } } = result;
   if (!(await images.pushes.addTag(job, digest, job.signal))) return undefined;
-  job.onLog(
-    `No input has changed since build #${reusedFrom.number}. To build anyway: shoal build run ${queueName(earlier)} --no-cache\n`,
-  );
+  const name = queueName(build);
+  const command = build.definition ? `shoal build run ${name} --no-cache` : `shoal build rerun ${name} ${build.number}`;
+  job.onLog(`No input has changed since build #${reusedFrom.number}. To build anyway: ${command}\n`);
   job.onLog(`Tagged its image as ${job.repository}:${job.tag} (${digest})\n`);
   return { ...result, tag: job.tag, reusedFrom };
 }
 
-async function push(deps: BuildsDeps, job: ImageJob): Promise<BuildResult> {
-  const image = await buildImage(deps, job);
+async function push(deps: BuildsDeps, hashes: readonly string[], job: ImageJob): Promise<BuildResult> {
+  let [inputHash] = hashes;
+  const onBaseTrigger = () => {
+    inputHash = hashes.at(-1);
+  };
+  const image = await buildImage(deps, { ...job, onBaseTrigger });
   job.onLog(`Pushed ${job.repository}:${job.tag} (${image.digest})\n`);
-  return { tag: job.tag, ...image };
+  return { tag: job.tag, ...image, ...(inputHash && { inputHash }) };
 }

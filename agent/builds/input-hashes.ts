@@ -28,7 +28,7 @@ type Deps = Pick<BuildsDeps, 'records' | 'images' | 'engine' | 'secretValues'>;
 type InputHashes = readonly string[];
 
 interface Job extends SelectedSource {
-  readonly commit: string;
+  readonly commit?: string;
   readonly secretIds: readonly (string | undefined)[];
   readonly resolveBase: ResolveBase;
 }
@@ -87,8 +87,8 @@ export async function hashSource(
   }
 }
 
-function inputsOf(recipe: ResolvedRecipe, commit: string): DockerfileInputs | undefined {
-  const settings = { args: { ...recipe.args, [COMMIT_VARIABLE]: commit }, platform: PLATFORM };
+function inputsOf(recipe: ResolvedRecipe, commit: string | undefined): DockerfileInputs | undefined {
+  const settings = { args: { ...recipe.args, ...(commit && { [COMMIT_VARIABLE]: commit }) }, platform: PLATFORM };
   if (recipe.type !== 'script')
     return dockerfileInputs(recipe.dockerfileInline ?? '', { ...settings, target: recipe.target });
   // A script has no ARG instructions. It declares the commit by naming it.

@@ -72,7 +72,7 @@ export const BuildResult = Type.Object({
   }),
   reusedFrom: Type.Optional(
     Type.Object(
-      { number: Type.Integer({ minimum: 1 }), commit: GitCommit },
+      { number: Type.Integer({ minimum: 1 }), commit: Type.Optional(GitCommit) },
       {
         description: 'No input has changed, so the image is that of this earlier build.',
         ...requiresFeature(STACK_SOURCES),

@@ -6,7 +6,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 
 const NAME_CHARACTERS_MAX = 255;
 const DEPTH_MAX = 128;
-const PATH_CHARACTERS_TOTAL_MAX = 16 * 1_024 ** 2;
+export const PATH_CHARACTERS_TOTAL_MAX = 16 * 1_024 ** 2;
 
 /** A file tree whose paths are held in memory. */
 export class IndexedTree implements FileTree {

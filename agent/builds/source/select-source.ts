@@ -7,7 +7,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { BuildRecipe } from '../../../protocol/schemas/build-definition.ts';
 import type { Detection } from '../../../protocol/schemas/build-detection.ts';
 
-const DOCKERFILE_BYTES_MAX = 128 * 1_024;
+export const DOCKERFILE_BYTES_MAX = 128 * 1_024;
 
 /** What the builder gets of a commit. */
 export interface SelectedSource {

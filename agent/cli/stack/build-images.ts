@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { COMPOSE_BUILD_TAG as TAG } from '../../../protocol/build-summary.ts';
 import type { Build } from '../../../protocol/compose/map-project.ts';
 import { notice } from '../../../protocol/compose/notices.ts';
 import { settingsHashOf } from '../../../protocol/compose/source/built-images.ts';
@@ -15,9 +16,6 @@ import type { Session } from '../session.ts';
 import { uploadBuild } from '../upload-build.ts';
 import { buildLocally } from './build-locally.ts';
 import { printNotices } from './print-notices.ts';
-
-/** Not `latest`, so that a build never replaces an image that a user pushed to the same repository. */
-const TAG = 'compose-build';
 
 /** Builds the images of a stack, on the mesh where possible. A service whose code is not on this machine keeps its stored image. */
 export async function buildImages(

@@ -7,6 +7,7 @@ import {
   deploysOf,
   queueName,
   refName,
+  reusedBuildOf,
 } from '../../../protocol/build-summary.ts';
 import type { Build } from '../../../protocol/schemas/build.ts';
 import type { BuildDefinition } from '../../../protocol/schemas/build-definition.ts';
@@ -46,8 +47,7 @@ export function buildLines(build: Build, nowMs: number, paint: Paint): string[] 
     message: result?.subject,
     image: imageOf(build),
     digest: result?.digest,
-    'unchanged since':
-      result?.reusedFrom && `#${result.reusedFrom.number} (commit ${result.reusedFrom.commit.slice(0, 7)})`,
+    'unchanged since': reusedBuildOf(build),
     'base images': result?.baseImages.map(({ image }) => image).join(', '),
     host: build.attempts.map(({ hostName }) => hostName).join(', then '),
     duration: durationOf(build, nowMs),

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { deploysOf, queueName } from '../../../protocol/build-summary.ts';
+import { deploysOf, queueName, reusedBuildOf } from '../../../protocol/build-summary.ts';
 import type { Build, BuildDeploy } from '../../../protocol/schemas/build.ts';
 import { formatBytes, writeCores } from '../../../protocol/units.ts';
 import { call } from '../../api/client.ts';
@@ -119,10 +119,7 @@ function Details({ build }: { readonly build: Build }) {
       t('column.image'),
       result && <a href={linkTo(['images', repository, result.digest])}>{`${repository}:${result.tag}`}</a>,
     ],
-    [
-      buildText('reusedFrom'),
-      result?.reusedFrom && `#${result.reusedFrom.number} (${result.reusedFrom.commit.slice(0, 7)})`,
-    ],
+    [buildText('reusedFrom'), reusedBuildOf(build)],
     [buildText('baseImage'), bases?.length !== 0 && bases],
     [buildText('revision'), build.revision],
     [buildText('trigger'), buildText(`trigger.${build.trigger}`)],

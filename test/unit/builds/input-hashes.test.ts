@@ -1,7 +1,10 @@
-import { expect, it } from 'vitest';
+import { assert, expect, it } from 'vitest';
 import { hashSource } from '../../../agent/builds/input-hashes.ts';
 import { FakeGit, type FakeRepository } from '../../../agent/builds/source/git-fake.ts';
+import { indexUpload } from '../../../agent/builds/source/index-upload.ts';
 import { selectSource } from '../../../agent/builds/source/select-source.ts';
+import { memoryFile } from '../../../protocol/build-context/file-tree.ts';
+import { packContext } from '../../../protocol/build-context/pack-context.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 
 const url = 'https://git.test/app.git';
@@ -100,4 +103,18 @@ it.each([edit('README.md'), { args: { B: '1' } }])('counts %j for a base image w
 
 it.each(['ADD https://example.com/a /a', 'FROM unknown', 'FROM'])('always builds %j', async (steps) => {
   expect(await hashesOf(steps)).toEqual([]);
+});
+
+it('hashes an upload by the content that it copies, not by modification times', async () => {
+  async function hashOf(files: Record<string, string>, year: number) {
+    const all = Object.entries({ Dockerfile: 'FROM scratch\nCOPY web /', ...files });
+    const entries = new Map(all.map(([path, text]) => [path, { ...memoryFile(text), modifiedAt: new Date(year, 0) }]));
+    const source = await indexUpload(packContext(entries), { type: 'dockerfile' });
+    assert(source);
+    const none = async () => undefined;
+    return (await hashSource({ findImage: none }, { ...source, secretIds: [], resolveBase: none }, signal))[0];
+  }
+  const first = await hashOf({ web: '1', api: '1' }, 2020);
+  expect(await hashOf({ web: '1', api: '2' }, 2021)).toBe(first);
+  expect(await hashOf({ web: '2', api: '1' }, 2020)).not.toBe(first);
 });
