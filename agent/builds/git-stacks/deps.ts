@@ -13,6 +13,8 @@ export interface GitStackHooks {
 
 export type GitStacksModuleDeps = StacksModuleDeps &
   Pick<BuildsModuleDeps, 'git' | 'images' | 'engine'> & {
+    /** The name of this host. */
+    readonly name: string;
     /** Lists what a stack uses beyond its own group. The later `teams` module provides it. */
     readonly needsOfStack: (view: CatalogView, group: string, document: StackDocument) => string[];
   };
