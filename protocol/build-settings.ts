@@ -25,7 +25,12 @@ export function settingsOf(spec?: BuildDefinitionSpec) {
 }
 export type BuildSettings = Readonly<ReturnType<typeof settingsOf>>;
 
-const gitSettings = ({
+export type LoginSettings = Pick<BuildSettings, 'auth' | 'authSecret' | 'authUser'>;
+
+/** Checks whether the login is a token that no secret holds yet. */
+export const hasNewToken = ({ auth, authSecret }: LoginSettings): boolean => auth === 'token' && authSecret === '';
+
+export const gitSettings = ({
   url = '',
   branch = '',
   tag = '',
@@ -126,8 +131,8 @@ export function specOf(settings: BuildSettings, before?: BuildDefinitionSpec): B
   };
 }
 
-function authOf(
-  { auth: type, authSecret: secret, authUser: username }: BuildSettings,
+export function authOf(
+  { auth: type, authSecret: secret, authUser: username }: LoginSettings,
   before?: GitAuth,
 ): GitAuth | undefined {
   if (type === 'none') return undefined;

@@ -1,6 +1,9 @@
 import type { Build, BuildDeploy } from './schemas/build.ts';
 import type { BuildDefinition, BuildDefinitionSpec } from './schemas/build-definition.ts';
 
+/** How often a git stack looks for a new commit by default. */
+export const STACK_POLL_MS = 60_000;
+
 /** The path parameters of a build definition. */
 export type DefinitionName = { readonly group: string; readonly definition: string };
 

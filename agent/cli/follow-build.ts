@@ -9,13 +9,15 @@ import { watchOperation } from './watch.ts';
 
 const POLL_MS = 250;
 
-export const buildParams = ({ group, id }: Build) => ({ group, build: id });
+type BuildName = Pick<Build, 'group' | 'id'>;
 
-const reload = async (session: Session, build: Build) =>
+export const buildParams = ({ group, id }: BuildName) => ({ group, build: id });
+
+const reload = async (session: Session, build: BuildName) =>
   (await session.api()).call('getBuild', { params: buildParams(build) });
 
 /** Yields the lines of a build's log. With `isFollowing`, it continues until the build ends, and explains any wait. */
-export async function* buildLogLines(session: Session, build: Build, isFollowing: boolean): AsyncGenerator<string> {
+export async function* buildLogLines(session: Session, build: BuildName, isFollowing: boolean): AsyncGenerator<string> {
   const api = await session.api();
   let after: string | undefined;
   let partial = '';

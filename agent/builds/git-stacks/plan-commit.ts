@@ -4,6 +4,7 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { GitHead, Push } from '../../../protocol/schemas/git-stack.ts';
 import type { GitStackPlan } from '../../../protocol/schemas/git-stack-requests.ts';
 import type { StackNotice } from '../../../protocol/schemas/stack-document.ts';
+import type { StackRisk } from '../../../protocol/schemas/stack-review.ts';
 import type { BuiltImage, StackSettings } from '../../../protocol/schemas/stack-source.ts';
 import { notice } from '../../stacks/core/draft.ts';
 import { pushRecords } from '../../stacks/git-records.ts';
@@ -104,10 +105,21 @@ export async function planCommit(
   const planDigest = keyedHash(deps, [push.commit, basedOn ?? '', risks.map(({ id }) => id).sort(), used]);
   const all = [...plan.notices, ...notices, ...ofNeeds.map((message) => notice('warning', message))];
   return {
-    shown: { ...facts, builds, planDigest, plan: { ...plan, notices: all } },
+    shown: {
+      ...facts,
+      builds,
+      planDigest,
+      plan: { ...plan, notices: all, risks: (plan.risks ?? []).map(confirmedByHand) },
+    },
     work: { choices, needs, planDigest, command, concerns: [...ofNeeds, ...blocking.map(fromDetail)] },
   };
 }
+
+/** Whoever deploys a commit by hand accepts all its risks, so they are asked about what a push would prune or wait for. */
+const confirmedByHand = (risk: StackRisk): StackRisk => ({
+  ...risk,
+  needsConfirmation: risk.needsConfirmation || risk.blocksPush || risk.kind === 'service-removed',
+});
 
 async function chooseImages(
   deps: GitStacksDeps,

@@ -1,3 +1,4 @@
+import { STACK_POLL_MS } from '../../../protocol/build-summary.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { isRestoreWaiting } from '../../apps/core/restore-pause.ts';
@@ -12,7 +13,6 @@ import type { GitStacksDeps } from './deps.ts';
 import { findHead } from './repository.ts';
 import { changePushes, groupIn, onStackSteward, RETRY } from './steward.ts';
 
-const DEFAULT_POLL_MS = 60_000;
 /** One failed request is not worth an alert. */
 const FAILURES_BEFORE_PROBLEM = 3;
 
@@ -59,7 +59,7 @@ function pauseOf({ records }: GitStacksDeps, stack: GitStackRecord, { failures }
     return failures === 0 ? 0 : backoffMs(failures, RETRY.firstMs, RETRY.maxMs);
   if (pushes.length === 0) return undefined;
   // Even without polling, a commit that was missed is deployed when the repository responds again.
-  return (stack.settings.pollIntervalMs ?? DEFAULT_POLL_MS) || (problem || !head ? DEFAULT_POLL_MS : undefined);
+  return (stack.settings.pollIntervalMs ?? STACK_POLL_MS) || (problem || !head ? STACK_POLL_MS : undefined);
 }
 
 async function checkHead(deps: GitStacksDeps, stack: GitStackRecord, schedule: Schedule, signal: AbortSignal) {

@@ -31,6 +31,8 @@ interface RequestOptions {
   readonly lastEventId?: string | undefined;
   /** Allows retrying a POST whose route takes no `Idempotency-Key`. Set it only if running it twice is harmless. */
   readonly isSafeToRetry?: boolean;
+  /** Lifts the time limit, for a request during which the agent fetches a repository. */
+  readonly isTransfer?: boolean;
 }
 
 type Args<N extends RouteName> = ApiArgs<N, RequestOptions>;
@@ -165,7 +167,10 @@ export class Api {
       ...(ifMatch === undefined ? {} : { 'if-match': ifMatch }),
       ...(lastEventId === undefined ? {} : { 'last-event-id': lastEventId }),
     };
-    return this.transport.send({ method, path, body, headers }, isSafeToRetry);
+    return this.transport.send(
+      { method, path, body, headers, isTransfer: request?.isTransfer ?? false },
+      isSafeToRetry,
+    );
   }
 }
 

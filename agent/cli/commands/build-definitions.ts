@@ -1,5 +1,5 @@
-import { type Command, Option } from 'commander';
-import { deployedApps, deployKeyOf, refName, refPatterns } from '../../../protocol/build-summary.ts';
+import type { Command } from 'commander';
+import { deployedApps, deployKeyOf, refPatterns } from '../../../protocol/build-summary.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { BuildDefinition } from '../../../protocol/schemas/build-definition.ts';
 import { CliError } from '../cli-error.ts';
@@ -8,12 +8,12 @@ import { publicUrl } from '../client/public-url.ts';
 import type { Handle, Handler } from '../command-module.ts';
 import { applyFlags, type DefinitionFlags, withDefinitionFlags } from '../flags/build-definition.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
+import { printWebhook, type WebhookFlags, withWebhookFlags } from '../flags/webhook.ts';
 import { parseDefinition } from '../parse/build-name.ts';
 import { parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { buildLines, definitionLines } from '../view/builds.ts';
 import { formatAge, printableLine } from '../view/format.ts';
-import { fieldLines } from '../view/table.ts';
 
 /** Adds the subcommands of `shoal build` that manage build definitions. */
 export function addBuildDefinitions(build: Command, handle: Handle): void {
@@ -36,12 +36,7 @@ export function addBuildDefinitions(build: Command, handle: Handle): void {
     withConfirmFlags(named('delete', 'Delete a build definition and its builds; images are kept').alias('rm')),
     remove,
   );
-  handle(
-    named('webhook', "Show a definition's webhook and its latest deliveries")
-      .option('--enable', 'Generate and print a secret; an earlier secret stops working')
-      .addOption(new Option('--disable', 'Refuse all deliveries').conflicts('enable')),
-    webhook,
-  );
+  handle(withWebhookFlags(named('webhook', "Show a definition's webhook and its latest deliveries")), webhook);
 }
 
 const create: Handler<DefinitionFlags> = async (session, flags, [name = '']) => {
@@ -126,11 +121,7 @@ const remove: Handler<ConfirmFlags> = async (session, flags, [name = '']) => {
   session.done(`build definition ${name} deleted`);
 };
 
-const webhook: Handler<{ readonly enable?: boolean; readonly disable?: boolean }> = async (
-  session,
-  flags,
-  [name = ''],
-) => {
+const webhook: Handler<WebhookFlags> = async (session, flags, [name = '']) => {
   const params = parseDefinition(name);
   const api = await session.api();
   if (flags.disable) {
@@ -139,28 +130,5 @@ const webhook: Handler<{ readonly enable?: boolean; readonly disable?: boolean }
   }
   const origin = await publicUrl(api);
   const hook = await api.call(flags.enable ? 'setBuildWebhook' : 'getBuildWebhook', { params });
-  const url = `${origin}${hook.path}`;
-  if (session.options.json === true) return session.json({ ...hook, url });
-  const fields = {
-    webhook: hook.isEnabled ? 'enabled' : 'disabled',
-    url,
-    secret: hook.secret,
-    'last poll': hook.pollProblem?.detail,
-  };
-  session.lines([...fieldLines(Object.entries(fields), session.paint), '']);
-  if (!hook.isEnabled) return session.suggest(`shoal build webhook ${name} --enable`);
-  if (flags.enable)
-    return session.info('the secret is shown only once; in the URL, use any host that the git server can reach');
-  session.table(
-    [
-      { title: 'DELIVERY', cell: ({ id }) => id },
-      { title: 'REFS', cell: ({ refs }) => refs.map(refName).join(' ') },
-      { title: 'RESULT', cell: ({ state }) => state, isState: true },
-      { title: 'AGE', cell: ({ receivedAt }) => formatAge(receivedAt, Date.now()), isNumber: true },
-      { title: 'DETAIL', cell: ({ detail }) => detail },
-    ],
-    hook.deliveries,
-    ({ id }) => id,
-    'no deliveries yet',
-  );
+  printWebhook(session, hook, origin ?? '', `shoal build webhook ${name}`);
 };

@@ -5,14 +5,17 @@ import { type CommandModule, type Handle, type Handler, positionals } from '../c
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detach.ts';
 import { type ConfigFlags, type StackDeployFlags, withComposeFlags, withStackDeployFlags } from '../flags/stack.ts';
+import { GIT_FLAGS, type GitDeployFlags, withGitFlags } from '../flags/stack-git.ts';
 import { parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { formatAge } from '../view/format.ts';
+import { commitColumn, gitColumns, pushLines, repositoryFields } from '../view/git-stacks.ts';
 import { overrideLines } from '../view/stack-review.ts';
 import { stackServiceLines } from '../view/stacks.ts';
 import { fieldLines, tableLines } from '../view/table.ts';
 import { containerTable } from './container.ts';
 import { type LogFlags, printLogs, withLogFlags } from './logs.ts';
+import { addGitCommands } from './stack-git.ts';
 import { addPreviewCommands } from './stack-previews.ts';
 import { addStackReview } from './stack-review.ts';
 import { addSourceCommands } from './stack-source.ts';
@@ -24,18 +27,30 @@ export const stackCommands: CommandModule = {
 
 const DEFAULT_NAME = "Stack name (default: the file's 'name', or the name of its directory)";
 
-// The Compose loader is large, so only these two handlers load it.
+// The Compose loader is large, so only these handlers load it.
 const deploy: Handler<StackDeployFlags> = async (session, flags, [name]) =>
   (await import('../stack/deploy-stack.ts')).deployStack(session, flags, name);
 const config: Handler<ConfigFlags> = async (session, flags, [name]) =>
   (await import('../stack/show-config.ts')).showConfig(session, flags, name);
+
+const deployNamed: Handler<GitDeployFlags> = async (session, flags, args) => {
+  const params = paramsOf(args);
+  const { item: git } = await (await session.api()).find('getGitStack', { params });
+  if (git === undefined && GIT_FLAGS.every((flag) => flags[flag] === undefined)) return deploy(session, flags, args);
+  return (await import('../stack/deploy-git.ts')).deployGit(session, flags, params.group, git);
+};
 
 function addStack(program: Command, handle: Handle): void {
   const up = program.command('up').description("Deploy the current directory's Compose file as a stack");
   handle(withStackDeployFlags(up.argument('[stack]', DEFAULT_NAME)), deploy);
   const stack = program.command('stack').description('Manage stacks, which are deployed from Compose files');
   const named = (name: string, description: string) => stack.command(name).description(description).argument('<stack>');
-  handle(withStackDeployFlags(named('deploy', 'Create or update a stack from Compose files')), deploy);
+  handle(
+    withStackDeployFlags(
+      withGitFlags(named('deploy', 'Create or update a stack from Compose files or a git repository')),
+    ),
+    deployNamed,
+  );
   handle(
     withComposeFlags(stack.command('config').description('Check Compose files and print the result; needs no mesh'))
       .argument('[stack]', DEFAULT_NAME)
@@ -43,7 +58,7 @@ function addStack(program: Command, handle: Handle): void {
     config,
   );
   handle(stack.command('ls').description('List stacks'), listStacks);
-  handle(named('show', "Show a stack's services, URLs, overrides and revisions"), showStack);
+  handle(named('show', "Show a stack's services, URLs, overrides, revisions and pushes"), showStack);
   handle(named('ps', "List a stack's containers"), listContainers);
   handle(
     withLogFlags(named('logs', "Show the logs of a stack's services").argument('[service...]', 'Default: all')),
@@ -56,6 +71,7 @@ function addStack(program: Command, handle: Handle): void {
     withConfirmFlags(withDetachFlag(remove.option('--volumes', 'Also delete its volumes and their data'))),
     removeStack,
   );
+  addGitCommands(named, handle);
   addPreviewCommands(stack, handle);
 }
 
@@ -65,6 +81,7 @@ const getStack = async (session: Session, args: readonly string[]) =>
 const ageOf = ({ createdAt }: { readonly createdAt: string }): string => formatAge(createdAt, Date.now());
 
 async function listStacks(session: Session): Promise<void> {
+  const stacks = await (await session.api()).list('listStacks');
   session.table(
     [
       { title: 'STACK', cell: ({ name }) => name },
@@ -73,23 +90,34 @@ async function listStacks(session: Session): Promise<void> {
       { title: 'REVISION', cell: ({ revisions }) => revisions.at(-1)?.number, isNumber: true },
       { title: 'AGE', cell: ageOf, isNumber: true },
       { title: 'EXPIRES', cell: ({ expiresAt }) => expiresAt },
+      ...(stacks.some(({ git }) => git) ? gitColumns : []),
     ],
-    await (await session.api()).list('listStacks'),
+    stacks,
     ({ name }) => name,
-    'no stacks; to create one: shoal stack deploy NAME -f compose.yaml',
+    'no stacks; to create one: shoal stack deploy NAME --git URL (or -f compose.yaml)',
   );
 }
 
 async function showStack(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const stack = await getStack(session, args);
-  if (session.options.json === true) return session.json(stack);
+  const [api, params] = [await session.api(), paramsOf(args)];
+  const git = stack.git && (await api.call('getGitStack', { params }));
+  if (session.options.json === true) return session.json({ ...stack, git: git && { ...stack.git, ...git } });
+  const webhook = git && !stack.preview ? await api.call('getStackWebhook', { params }) : undefined;
   const { paint } = session;
-  const fields = { stack: stack.name, status: stack.status, operation: stack.operationId, expires: stack.expiresAt };
+  const fields = {
+    stack: stack.name,
+    status: stack.status,
+    operation: stack.operationId,
+    expires: stack.expiresAt,
+    ...(git && repositoryFields(git, webhook)),
+  };
   const revisions = tableLines(
     [
       { title: 'REVISION', cell: ({ number }) => number },
       { title: 'AGE', cell: ageOf, isNumber: true },
       { title: 'CREATED BY', cell: ({ createdBy }) => createdBy },
+      ...(stack.revisions.some(({ commit }) => commit) ? [commitColumn] : []),
     ],
     stack.revisions,
     paint,
@@ -101,6 +129,7 @@ async function showStack(session: Session, _flags: object, args: readonly string
     ...overrideLines(stack.overrides ?? [], paint),
     '',
     ...revisions,
+    ...(git ? ['', ...pushLines(git, Date.now(), paint)] : []),
   ]);
   if (stack.overrides?.length) session.info(`to undo an override: shoal stack reset ${stack.name} SERVICE FIELD`);
 }

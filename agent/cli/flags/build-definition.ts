@@ -1,4 +1,4 @@
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import {
   type BuildSettings,
   SETTING_EXAMPLES,
@@ -10,6 +10,7 @@ import { limits } from '../../../protocol/limits.ts';
 import type { BuildDefinitionSpec } from '../../../protocol/schemas/build-definition.ts';
 import { usageError } from '../cli-error.ts';
 import { readLocal } from '../local-file.ts';
+import { applyLoginFlags, withGitLoginFlags } from './git-login.ts';
 import { repeatable } from './option.ts';
 
 export type DefinitionFlags = Partial<BuildSettings> & { readonly detect?: boolean };
@@ -45,12 +46,8 @@ export function withDefinitionFlags(command: Command): Command {
   command
     .option('--git <url>', 'HTTP(S) or SSH URL of the git repository')
     .option('--branch <pattern>', "Branches to build; '*' matches anything (default: main, unless --git-tag is set)")
-    .option('--git-tag <pattern>', "Git tags to build, such as 'v*'")
-    .option('--submodules', 'Also check out submodules')
-    .option('--no-submodules', 'Do not check out submodules')
-    .addOption(new Option('--auth <type>', 'Login for a private repository').choices(['none', 'deploy-key', 'token']))
-    .option('--auth-secret <name>', 'Secret of the group that holds the token or key (default: generate a deploy key)')
-    .option('--auth-user <name>', 'User name to send with the token')
+    .option('--git-tag <pattern>', "Git tags to build, such as 'v*'");
+  withGitLoginFlags(command)
     .option('--context-dir <path>', "Directory to build (default: the repository's root)")
     .option('--repository <name>', 'Image repository to push to (default: GROUP/NAME)')
     .addOption(
@@ -73,9 +70,8 @@ export function applyFlags(name: string, flags: DefinitionFlags, before?: BuildD
   const current = settingsOf(before);
   const settings: BuildSettings = {
     ...current,
-    // A private key must never be sent as a token.
-    ...(flags.auth !== undefined && flags.auth !== current.auth && { authSecret: '', authUser: '' }),
     ...flags,
+    ...applyLoginFlags(current, flags),
     ...recipeSettings(flags, current),
   };
   if (!settings.deploy.some(Boolean) && (flags.deployCluster || flags.canary || flags.canaryWeight))
@@ -128,12 +124,8 @@ function recipeType(flags: DefinitionFlags, current: BuildSettings): BuildSettin
 }
 
 function checkSettings(settings: BuildSettings): void {
-  const { recipe, baseImage, auth, authSecret, authUser } = settings;
+  const { recipe, baseImage } = settings;
   if (recipe === 'script' && baseImage === '') throw usageError('--build-script and --start-script need --base-image');
-  if (auth === 'token' && authSecret === '')
-    throw usageError('--auth token needs --auth-secret', 'store the token with: shoal secret set GROUP/NAME');
-  if (auth === 'none' && authSecret !== '') throw usageError('--auth-secret needs --auth token or --auth deploy-key');
-  if (auth !== 'token' && authUser !== '') throw usageError('--auth-user needs --auth token');
   const [name] = unreadableSettings(settings);
   if (name !== undefined)
     throw usageError(

@@ -131,7 +131,7 @@ export const withChangeFlags = (command: Command): Command =>
 export const withStackDeployFlags = (command: Command): Command =>
   withApplyFlags(
     withChangeFlags(withSettingsFlags(withComposeFlags(command))),
-    'Show the plan without deploying; images are still built and pushed',
+    'Show the plan without deploying; images from local files are still built and pushed',
   )
     .option('--pull', 'Look up the tags of upstream images again')
     .addOption(

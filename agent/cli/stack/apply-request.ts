@@ -4,7 +4,7 @@ import type { ApiResult } from '../client/api.ts';
 import { listWithPorts, warnOfClosedPorts } from '../deploy-routes.ts';
 import { followOperation } from '../flags/detach.ts';
 import type { ApplyFlags } from '../flags/stack.ts';
-import { deployUrls } from '../flags/verbose.ts';
+import { deployUrls, type VerboseFlag } from '../flags/verbose.ts';
 import type { Session } from '../session.ts';
 import { stackUrlLines } from '../view/stacks.ts';
 import { confirmPlan, printPlan, printPlanAside } from './confirm-plan.ts';
@@ -12,7 +12,7 @@ import { confirmPlan, printPlan, printPlanAside } from './confirm-plan.ts';
 /** The part of a request that says what to deploy. */
 export type Content = Pick<StackRequest, 'compose' | 'document' | 'promote'>;
 
-const optionsOf = (flags: ApplyFlags) => ({
+export const optionsOf = (flags: ApplyFlags) => ({
   reset: flags.resetOverrides ? {} : undefined,
   prune: flags.prune,
   rollback: flags.rollback,
@@ -81,7 +81,7 @@ export async function applyPlan(
   if (!flags.detach && !session.options.quiet) await printUrls(session, flags, group);
 }
 
-async function printUrls(session: Session, flags: ApplyFlags, group: string): Promise<void> {
+export async function printUrls(session: Session, flags: VerboseFlag, group: string): Promise<void> {
   const [api, params] = [await session.api(), { group }];
   const stack = await api.call('getStack', { params });
   if (session.options.json) return session.jsonLine(stack);

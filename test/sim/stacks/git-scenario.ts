@@ -30,19 +30,23 @@ export function composeWith(changes: Record<string, object | null> = {}, top: ob
   return { 'compose.yaml': stringify({ services: Object.fromEntries(services), ...top }) };
 }
 
-/** Drives the stack `shop` through a host that is not its steward. */
-function shopOn(mesh: MemoryMesh, pullable: string[]) {
-  const steward = mesh.stewardOf(stackRecords.key('shop'));
-  const via = (steward % mesh.hosts.length) + 1;
-  const { platform } = mesh.host(via);
-  const repository = mesh.git.repository(url);
-  // A fake engine pulls only the images that it is told about.
+/** A fake engine pulls only the images that it is told about. */
+export function pullBuiltImages(mesh: MemoryMesh, pullable: string[]): void {
   for (const host of mesh.hosts)
     host.services.catalog.onChange((keys) => {
       for (const key of keys)
         if (key.startsWith('manifests/'))
           pullable.push(key.replace('manifests', '127.0.0.1:5000').replace('/sha256', '@sha256'));
     });
+}
+
+/** Drives the stack `shop` through a host that is not its steward. */
+function shopOn(mesh: MemoryMesh, pullable: string[]) {
+  const steward = mesh.stewardOf(stackRecords.key('shop'));
+  const via = (steward % mesh.hosts.length) + 1;
+  const { platform } = mesh.host(via);
+  const repository = mesh.git.repository(url);
+  pullBuiltImages(mesh, pullable);
   let secret = '';
   let sent = 0;
   const shop = {

@@ -1,0 +1,141 @@
+import { exitCodes } from '../../../protocol/errors.ts';
+import type { GitStack } from '../../../protocol/schemas/git-stack.ts';
+import type { GitStackPlan, GitStackRequest } from '../../../protocol/schemas/git-stack-requests.ts';
+import { CliError, usageError } from '../cli-error.ts';
+import { isAgreed } from '../flags/confirm.ts';
+import { GIT_FLAGS, type GitDeployFlags } from '../flags/stack-git.ts';
+import type { Session } from '../session.ts';
+import { printable, printableLine } from '../view/format.ts';
+import { arrivalText, commitText, publicKeyOf } from '../view/git-stacks.ts';
+import { printUrls } from './apply-request.ts';
+import { confirmPlan, printPlan, printPlanAside } from './confirm-plan.ts';
+import { confirmPush, followPush, type PushFlags } from './follow-push.ts';
+import { gitRequestOf } from './git-request.ts';
+
+/** Runs `shoal stack deploy` for a repository. With --json, it prints the plan, each update of the push and its operation, and the stack. */
+export async function deployGit(
+  session: Session,
+  flags: GitDeployFlags,
+  name: string,
+  before: GitStack | undefined,
+): Promise<void> {
+  if (before === undefined && flags.git === undefined) {
+    const flag = GIT_FLAGS.find((each) => flags[each] !== undefined)
+      ?.replace(/[A-Z]/, '-$&')
+      .toLowerCase();
+    throw usageError(`--${flag} needs --git, because stack ${name} follows no repository`);
+  }
+  const body = gitRequestOf(name, flags, before?.settings, session.io.env);
+  if (body.auth?.type === 'deploy-key' && body.auth.secret === undefined) await generateKey(session, flags, name, body);
+  const isDeployed = await deployHead(session, flags, name, body, before);
+  if (!isDeployed || (flags.git === undefined && before?.pushes.length)) return;
+  const api = await session.api();
+  const params = { group: name };
+  const [{ settings }, webhook] = await Promise.all([
+    api.call('getGitStack', { params }),
+    api.call('getStackWebhook', { params }),
+  ]);
+  session.info(`new commits: ${arrivalText(settings, webhook)}`);
+  if (!webhook.isEnabled) session.suggest(`shoal stack webhook ${name} --enable   (to deploy each push at once)`);
+}
+
+/** Plans, confirms and follows the deploy of a commit. Returns whether it has been deployed. @throws CliError if the push fails */
+export async function deployHead(
+  session: Session,
+  flags: PushFlags,
+  name: string,
+  body: GitStackRequest,
+  before?: GitStack,
+): Promise<boolean> {
+  const api = await session.api();
+  const request = { params: { group: name }, body, isSafeToRetry: true, isTransfer: true };
+  const planned = await api.call('planGitStack', request);
+  const isRefused = planned.plan.notices.some(({ level }) => level === 'error');
+  printGitPlan(session, planned, { ...flags, detach: flags.detach === true && !isRefused && !flags.dryRun });
+  if (isRefused || flags.dryRun) {
+    session.info('nothing was deployed');
+    if (planned.missingVariables.length > 0)
+      session.suggest(
+        printableLine(`to set ${planned.missingVariables.join(', ')}, add --env-file FILE or --env NAME`),
+      );
+    if (isRefused) session.exitCode = exitCodes.failed;
+    return false;
+  }
+  let [push] = before?.pushes ?? [];
+  if (push?.state === 'waiting' && push.commit === planned.commit && Object.keys(body).length === 0) {
+    push = await confirmPush(session, flags, name, push, planned);
+  } else {
+    const acceptedRisks = await confirmPlan(session, flags, name, pruned(planned, flags));
+    [push] = (await api.call('connectStack', { ...request, body: { ...body, acceptedRisks } })).pushes;
+  }
+  if (push === undefined)
+    throw new CliError(exitCodes.failed, `stack ${name} has no push`, { next: `shoal stack show ${name}` });
+  if (flags.detach) {
+    if (session.options.json) session.json({ ...push, plan: planned.plan });
+    else session.print(printableLine(push.id));
+    session.suggest(`shoal stack show ${name}`);
+    return false;
+  }
+  await followPush(session, flags, name, push, planned);
+  if (!session.options.quiet) await printUrls(session, flags, name);
+  return true;
+}
+
+/** --prune confirms the removal of services, unless a push would have to wait for it. */
+function pruned({ plan }: GitStackPlan, { prune }: PushFlags): GitStackPlan['plan'] {
+  const { risks = [] } = plan;
+  const removed = risks.flatMap(({ kind, service }) => (prune && kind === 'service-removed' ? [service] : []));
+  return {
+    ...plan,
+    risks: risks.map((risk) =>
+      removed.includes(risk.service) ? { ...risk, needsConfirmation: risk.blocksPush } : risk,
+    ),
+  };
+}
+
+function printGitPlan(session: Session, { plan, ...commit }: GitStackPlan, { detach, dryRun }: PushFlags): void {
+  session.info(printableLine(`commit ${commitText(commit)}`));
+  const generated = [
+    ['compose.yaml', commit.generatedCompose],
+    ...commit.builds.map(({ services, generatedDockerfile }) => [
+      `Dockerfile of ${services.join(', ')}`,
+      generatedDockerfile,
+    ]),
+  ];
+  for (const [title, text] of generated)
+    if (dryRun && text !== undefined)
+      session.info(printable(`generated ${title}:\n${text.trimEnd().replace(/^/gm, '  ')}`));
+  if (session.options.json && !detach) session.jsonLine({ ...commit, plan });
+  (detach || session.options.json ? printPlanAside : printPlan)(session, plan);
+  const built = commit.builds.flatMap(({ services, isNeeded }) => (isNeeded ? services : []));
+  if (built.length > 0) session.info(printableLine(`images to build: ${built.join(', ')}`));
+}
+
+/** Saves the settings, prints the new deploy key, and returns once the user has added it to the repository. */
+async function generateKey(
+  session: Session,
+  flags: GitDeployFlags,
+  name: string,
+  body: GitStackRequest,
+): Promise<void> {
+  if (flags.dryRun)
+    throw usageError(
+      '--dry-run stores no deploy key, so it cannot read the repository',
+      'run the command without --dry-run to get the key',
+    );
+  const saved = await (await session.api()).call('connectStack', {
+    params: { group: name },
+    body: { ...body, deploy: false },
+  });
+  session.info('add this read-only deploy key to the git repository:');
+  if (session.options.json) session.jsonLine(saved);
+  else session.print(printableLine(publicKeyOf(saved.settings) ?? ''));
+  if (!session.options.json && (await isAgreed(session, 'Have you added it?'))) return;
+  throw new CliError(
+    exitCodes.denied,
+    'nothing was deployed, because the repository does not know the deploy key yet',
+    {
+      next: 'add the key, and run the same command again',
+    },
+  );
+}

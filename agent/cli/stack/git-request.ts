@@ -1,0 +1,67 @@
+import { authOf, gitSettings } from '../../../protocol/build-settings.ts';
+import { limits } from '../../../protocol/limits.ts';
+import type { GitSettings } from '../../../protocol/schemas/git-stack.ts';
+import type { GitStackRequest } from '../../../protocol/schemas/git-stack-requests.ts';
+import { usageError } from '../cli-error.ts';
+import { applyLoginFlags } from '../flags/git-login.ts';
+import { settingsOf } from '../flags/stack.ts';
+import type { GitDeployFlags } from '../flags/stack-git.ts';
+import type { Io } from '../io.ts';
+import { readLocal } from '../local-file.ts';
+import { parsePair } from '../parse/values.ts';
+import { optionsOf } from './apply-request.ts';
+
+const read = (path: string): string => readLocal(path, limits.fileBytes).toString();
+const orReset = (text: string | undefined) => (text === '' ? null : text);
+
+/** Converts flags to a request that has only what they change. @throws CliError */
+export function gitRequestOf(
+  name: string,
+  flags: GitDeployFlags,
+  before: GitSettings | undefined,
+  env: Io['env'],
+): GitStackRequest {
+  refuseLocalFlags(name, flags);
+  const hasLogin = (flags.auth ?? flags.authSecret ?? flags.authUser) !== undefined;
+  // The stored token must not go to another server unless the user names it again.
+  const stored = flags.git === undefined || flags.git === before?.url ? before : undefined;
+  const request = {
+    ...settingsOf(flags, env),
+    setFromText: flags.envFile?.map(read).join('\n'),
+    url: flags.git,
+    branch: orReset(flags.branch),
+    auth: hasLogin ? (authOf(applyLoginFlags(gitSettings(stored), flags), stored?.auth) ?? null) : undefined,
+    submodules: flags.submodules,
+    composeFiles: flags.file?.filter((path) => path !== ''),
+    compose: orReset(flags.composeInline && read(flags.composeInline)),
+    dockerfiles: flags.dockerfileInline && changeDockerfiles(before?.dockerfiles, flags.dockerfileInline),
+    pollIntervalMs: flags.poll,
+    buildLimits: flags.buildMemory && { ...before?.buildLimits, memoryBytes: flags.buildMemory },
+    buildCluster: orReset(flags.buildCluster),
+    ...optionsOf(flags),
+    // A push prunes and rolls back by default.
+    prune: undefined,
+    rollback: flags.rollback ? undefined : false,
+  } satisfies Partial<Record<keyof GitStackRequest | 'prune', unknown>>;
+  return Object.fromEntries(Object.entries(request).filter(([, value]) => value !== undefined));
+}
+
+function refuseLocalFlags(name: string, flags: GitDeployFlags): void {
+  if (flags.localBuild || flags.registry !== undefined)
+    throw usageError('--local-build and --registry need local files; a git repository is built on the mesh');
+  // A script that means its local file must not deploy the repository's file of the same name.
+  if (flags.file !== undefined && flags.git === undefined)
+    throw usageError(
+      `stack ${name} follows a git repository, so it takes no local Compose files`,
+      `to choose files in the repository, add --git URL; to use local files, first run: shoal stack disconnect ${name}`,
+    );
+}
+
+function changeDockerfiles(before: GitSettings['dockerfiles'], pairs: readonly string[]) {
+  const texts = new Map(Object.entries(before ?? {}));
+  for (const [service, path] of pairs.map((pair) => parsePair(pair, '--dockerfile-inline'))) {
+    if (path !== '') texts.set(service, read(path));
+    else if (!texts.delete(service)) throw usageError(`--dockerfile-inline: ${service} has no edited Dockerfile`);
+  }
+  return Object.fromEntries(texts);
+}

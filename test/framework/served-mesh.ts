@@ -1,0 +1,41 @@
+import { createApi } from '../../agent/daemon/api.ts';
+import { silentLog } from '../../agent/lib/log.ts';
+import { pullBuiltImages } from '../sim/stacks/git-scenario.ts';
+import { MemoryMesh } from './memory-mesh.ts';
+
+const TICK_MS = 20;
+
+/** Serves the API of one simulated agent on loopback, for a real client. Its clock runs by itself, and its builds can be deployed. */
+export async function serveMesh(options: Pick<Parameters<typeof createApi>[0], 'console'> = {}) {
+  await using cleanup = new AsyncDisposableStack();
+  const registry: string[] = [];
+  const mesh = await MemoryMesh.start({ hosts: 1, registry, memoryBytes: 2 ** 34 });
+  cleanup.defer(() => mesh.stop());
+  pullBuiltImages(mesh, registry);
+  const tokenOf = async (role: 'admin' | 'guest') =>
+    ((await mesh.run(1, { kind: 'credential.create', credential: `test-${role}`, role })).body as { token: string })
+      .token;
+  const tokens = { admin: await tokenOf('admin'), guest: await tokenOf('guest') };
+  const ticks = setInterval(() => void mesh.clock.advance(TICK_MS), TICK_MS);
+  cleanup.defer(() => clearInterval(ticks));
+  const { platform } = mesh.host(1);
+  const api = await createApi({ platform, log: silentLog, ...options });
+  cleanup.defer(() => api.close());
+  const url = await api.listen({ port: 0, host: '127.0.0.1' });
+  const started = cleanup.move();
+  return {
+    mesh,
+    url,
+    tokens,
+    /** Returns the spec that an app runs. */
+    specOf(group: string, app: string) {
+      const number = platform.app(group, app)?.item.deployments[0]?.version;
+      return platform.versions(group, app).find((version) => version.number === number)?.spec;
+    },
+    /** Does what a poll does when it finds this commit. */
+    announce: (group: string, commit: string) =>
+      mesh.begin(1, { kind: 'git-stack.push', group, trigger: 'poll', ref: 'refs/heads/main', commit }),
+    [Symbol.asyncDispose]: () => started.disposeAsync(),
+  };
+}
+export type ServedMesh = Awaited<ReturnType<typeof serveMesh>>;

@@ -1,0 +1,153 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { type ServedMesh, serveMesh } from '../../framework/served-mesh.ts';
+import { shoal } from './io-fake.ts';
+
+let served: ServedMesh;
+let directory: string;
+
+beforeAll(async () => {
+  served = await serveMesh();
+  directory = mkdtempSync(join(tmpdir(), 'shoal-git-'));
+  write('token', served.tokens.admin);
+});
+
+beforeEach(() => {
+  served.mesh.buildSteps = async ({ onLog }) => onLog('compiling\n');
+});
+
+afterAll(async () => {
+  rmSync(directory, { recursive: true });
+  await served[Symbol.asyncDispose]();
+});
+
+function write(name: string, text: string): string {
+  writeFileSync(join(directory, name), text, { mode: 0o600 });
+  return join(directory, name);
+}
+
+const run = (line: string, options: Parameters<typeof shoal>[2] = {}) =>
+  shoal(served.url, line.split(' '), {
+    ...options,
+    env: { NO_COLOR: '1', SHOAL_TOKEN_FILE: join(directory, 'token') },
+  });
+
+/** Checks the exit code of a command, and returns its output. */
+async function exits(exitCode: number, ...args: Parameters<typeof run>) {
+  const result = await run(...args);
+  expect(result.exitCode, result.stderr).toBe(exitCode);
+  return result;
+}
+
+const compose = (keys = '') =>
+  `services: { web: { build: ., restart: always, mem_limit: 16m, ${keys} } }\nvolumes: { one: {}, two: {} }`;
+const platform = () => served.mesh.host(1).platform;
+const latestPush = (name: string) => platform().gitStacks.get(name).pushes[0];
+
+function repositoryOf(name: string, keys = '', url = `https://git.test/${name}.git`) {
+  const repository = served.mesh.git.repository(url);
+  const commit = repository.commit({
+    'compose.yaml': compose(keys),
+    Dockerfile: 'FROM scratch\nCOPY code /\n',
+    code: '1',
+  });
+  return { repository, commit: commit.slice(0, 7), deploy: `stack deploy ${name} --git ${url}` };
+}
+
+it('deploys a repository in one step, once its variables are given, and then deploys its head with no flags', async () => {
+  const { repository, commit, deploy } = repositoryOf('shop', `environment: ["KEY=\${KEY:?}"]`);
+  expect((await exits(1, deploy)).stderr).toMatch(/compose.yaml:1.*to set KEY/s);
+  const full = `${deploy} --env-file ${write('env', 'KEY="open sesame"')} --route web=shop.test:80`;
+  expect((await exits(0, `${full} --dry-run`)).stderr).toContain('images to build: web');
+  await exits(3, 'stack show shop');
+
+  const { stdout, stderr } = await exits(0, full);
+  expect(stdout).toMatch(/web +https:\/\/shop.test\/?\n$/);
+  expect(stderr).toMatch(/web \| compiling.*polling every 1m.*shoal stack webhook shop --enable/s);
+  expect(stdout + stderr).not.toContain('sesame');
+  expect((await run('stack ls')).stdout).toMatch(new RegExp(`shop .*${commit} +succeeded`));
+
+  const head = repository.commit({ README: 'Hello' });
+  const lines = (await exits(0, 'stack deploy shop --json')).stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  expect(lines[0]).toMatchObject({ commit: head, plan: { services: [{ change: 'unchanged' }] } });
+  expect(lines.findLast(({ trigger }) => trigger)).toMatchObject({ commit: head, state: 'succeeded' });
+  expect(lines.at(-1)).toMatchObject({ name: 'shop' });
+  expect(served.specOf('shop', 'web')?.env).toMatchObject({ KEY: 'open sesame' });
+  expect((await exits(2, 'stack deploy shop -f compose.yaml')).stderr).toContain('shoal stack disconnect shop');
+});
+
+it('fails with the log and the reason of a build, but not because a log is lost', async () => {
+  const { deploy } = repositoryOf('broken');
+  const { buildSteps } = served.mesh;
+  served.mesh.buildSteps = async ({ onLog }) => {
+    onLog('syntax error\u001b]0;title\u0007\n');
+    throw new ShoalError('invalid-request', msg('build-source.no-context', { path: 'src' }));
+  };
+  const { stderr } = await exits(1, deploy);
+  expect(stderr).toMatch(/web \| syntax error.*was not deployed: Build .* failed/s);
+  expect(stderr).not.toContain('\u001b');
+  const [, advice = ''] = /shoal (build logs .*)/.exec((await run('stack show broken')).stdout) ?? [];
+  expect((await run(advice)).stdout).toContain('syntax error');
+
+  served.mesh.buildSteps = buildSteps;
+  using _log = vi.spyOn(platform().builds, 'log').mockRejectedValue(new Error('gone'));
+  expect((await exits(0, 'stack deploy broken')).stderr).toContain('lost the build log of web');
+});
+
+it.each([
+  ['volume', 'volumes: ["one:/data"]', 'volumes: ["two:/data"]', '/data'],
+  [
+    'policy',
+    'x-shoal: { routes: [{ route: "80", policies: [{ allow: [10.0.0.0/8] }] }] }',
+    'x-shoal: { routes: [80] }',
+    'allow',
+  ],
+])('asks before it deploys a commit that a push could not: %s', async (name, before, after, reason) => {
+  const { repository, deploy } = repositoryOf(name, before);
+  await exits(0, `${deploy} --poll none`);
+  const commit = repository.commit({ 'compose.yaml': compose(after) });
+  expect((await exits(2, `stack deploy ${name} --prune`)).stderr).toContain('needs your confirmation');
+  await served.announce(name, commit);
+  await expect.poll(() => latestPush(name)?.state).toBe('waiting');
+  expect((await run(`stack show ${name}`)).stdout).toMatch(new RegExp(`waiting: .*${reason}.*shoal stack deploy`, 's'));
+  await exits(2, `stack deploy ${name}`);
+  expect(latestPush(name)?.state).toBe('waiting');
+  await exits(0, `stack deploy ${name}`, { isTty: true, input: `${name}\n` });
+  expect(latestPush(name)).toMatchObject({ state: 'succeeded', confirmedBy: expect.any(String) });
+});
+
+it('prints a deploy key, and uses that key when the command is repeated', async () => {
+  const { repository, deploy } = repositoryOf('private', '', 'git@git.test:team/private.git');
+  repository.accepts = (login) => login !== undefined;
+  const { stdout: key } = await exits(6, `${deploy} --auth deploy-key`);
+  expect(key).toMatch(/^ssh-ed25519 .*\n$/);
+  expect((await exits(0, `${deploy} --auth deploy-key --detach`)).stdout).toBe(`${latestPush('private')?.id}\n`);
+  expect((await run('stack show private')).stdout).toContain(key);
+  expect((await run('stack webhook private --enable')).stdout).toMatch(/\/v1\/webhooks\/private\nsecret/);
+  expect((await run('stack webhook private')).stdout).not.toContain('secret');
+  await exits(2, 'stack disconnect private');
+  await exits(0, 'stack disconnect private --yes');
+  expect((await exits(2, 'stack deploy private --branch next')).stderr).toContain('--branch needs --git');
+});
+
+it('leaves a push running after Ctrl-C, and does not report a superseded one as deployed', async () => {
+  const { repository, deploy } = repositoryOf('slow');
+  served.mesh.buildSteps = () => new Promise(() => {});
+  await exits(130, `${deploy} --json`, { onOutput: (text, io) => text.includes('"building"') && io.interrupt() });
+  const first = latestPush('slow');
+  expect(first?.state).toBe('building');
+  const started = Promise.withResolvers<void>();
+  const second = exits(4, 'stack deploy slow --json', {
+    onOutput: (text) => text.includes('"ps_') && started.resolve(),
+  });
+  await started.promise;
+  await served.announce('slow', repository.commit({ code: '2' }));
+  expect((await second).stderr).toContain('A later push');
+});
