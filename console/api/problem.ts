@@ -55,3 +55,7 @@ export function isProblem(value: unknown): value is Problem {
     typeof value.title === 'string'
   );
 }
+
+/** Returns the response of a request, or undefined if what it asks for does not exist. */
+export const unlessMissing = <T>(request: Promise<T>): Promise<T | undefined> =>
+  request.catch((error: unknown) => (problemOf(error).code === 'not-found' ? undefined : Promise.reject(error)));

@@ -1,6 +1,6 @@
 /** The messages of the stack screens. They are separate from `en.ts` to keep them out of the first load. */
 export const enStacks = {
-  acceptLosses: 'I confirm these removals',
+  acceptLosses: 'I confirm these changes',
   addFiles: 'Add files',
   all: 'All stacks',
   attempt: 'Attempt {count}.',
@@ -20,7 +20,7 @@ export const enStacks = {
   compareTitle: 'Compare {name}',
   compareWith: 'Other stack',
   compose: 'Compose file',
-  composeHint: 'Paste or upload the file. To build images or copy a directory into a volume, use the CLI.',
+  composeHint: 'Paste or upload the file. To build images, use a git repository or the CLI.',
   deploy: 'Deploy a stack',
   expires: 'Expires',
   field: 'Field',
@@ -37,8 +37,8 @@ export const enStacks = {
   releaseCommand: 'Release command',
   noServices: 'No services',
   none: 'No stacks',
-  noneDescription: 'A stack is a group of apps that is deployed from a Compose file.',
   notSet: 'not set',
+  noneDescription: 'A stack is a group of apps that is deployed from a git repository or a Compose file.',
   one: 'Stack',
   'override.kept': 'Override kept: {field}',
   'override.replaced': 'Override replaced by the source: {field}',
@@ -51,15 +51,13 @@ export const enStacks = {
   pathError: 'Enter a relative path that no other file has',
   pathHint: 'Relative to the Compose file',
   plan: 'Show plan',
-  planHint: 'Enter a name and a Compose file, then review the plan. Nothing changes until you deploy.',
+  planHint: 'Fill in the form, then review the plan. No service changes until you deploy.',
   planOutdated: 'The form has changed. Show the plan again before you deploy.',
   profiles: 'Profiles',
   profilesHint: 'Separated by commas or spaces',
   prune: 'Remove services that are no longer in the file',
   ready: '{ready} of {replicas} ready',
-  redeploy: 'Redeploy',
-  redeployHint:
-    'Provide all files, variables and routes on every deploy. Shoal does not store the Compose file. Unchanged services keep running.',
+  redeploy: 'Edit and deploy',
   removeDescription:
     'Removes the services, networks and secrets of the stack. Its volumes are kept by default. What the services wrote to single mounted files is deleted.',
   removeTitle: 'Remove {name}?',
@@ -101,5 +99,5 @@ export const enStacks = {
   unreadable: 'Cannot read {name}. Choose a UTF-8 text file of at most {size}, or use the CLI.',
   upload: 'Upload a Compose file',
   variables: 'Variables',
-  variablesHint: 'The content of the .env file. One NAME=value per line.',
+  variablesHint: 'One NAME=value per line, as in a .env file. They are stored encrypted.',
 } as const;

@@ -70,7 +70,7 @@ it.each([
   { place: 'settings?tab=domains', hides: ['Edit'], keeps: [] },
   { place: 'builds', hides: ['New build definition'], keeps: [] },
   { place: 'stacks', hides: ['Deploy a stack'], keeps: [] },
-  { place: 'stacks/shop', hides: ['Redeploy', 'Roll back', 'Remove stack'], keeps: [] },
+  { place: 'stacks/shop', hides: ['Edit and deploy', 'Roll back', 'Remove stack'], keeps: [] },
   { place: 'volumes', hides: ['New volume'], keeps: [] },
   { place: 'volumes/shop/uploads', hides: ['Settings', 'Move', 'Reset', 'Delete volume'], keeps: [] },
   { place: 'hosts/h001', hides: ['Cordon', 'Drain', 'Edit'], keeps: [] },

@@ -4,6 +4,8 @@ import { createApi } from '../../agent/daemon/api.ts';
 import { readConsoleFiles } from '../../agent/daemon/console-files.ts';
 import type { Api } from '../../agent/http/typed.ts';
 import { silentLog } from '../../agent/lib/log.ts';
+import { ShoalError } from '../../protocol/errors.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { ServiceStep, StackOperationRecord } from '../../protocol/schemas/operation.ts';
 import { brokenRules, openBrowser, openPage, signIn } from '../framework/browser.ts';
 import { ADMIN_TOKEN } from '../framework/platform-fake.ts';
@@ -48,6 +50,9 @@ function report(web: ServiceStep['state'], change: Partial<StackOperationRecord>
 
 beforeAll(async () => {
   addSampleStack(mesh);
+  mesh.gitStacks.get = (stack) => {
+    throw new ShoalError('not-found', msg('pushes.not-connected', { stack }));
+  };
   report('running');
   api = await createApi({ platform: mesh, log: silentLog, console: await readConsoleFiles() });
   url = await api.listen({ host: '127.0.0.1', port: 0 });
@@ -79,7 +84,7 @@ it('deploys a Compose file only after a current plan without errors, and shows t
   mesh.stacks.plan = async (_, request) => ({
     seeds: [],
     services: [{ name: 'web', change: 'update', mode: 'replicated', image: 'shop/web:1', replicas: 3, urls: [] }],
-    notices: request.compose?.files?.['.env'] ? [] : [{ level: 'error', at, detail: 'TAG is <b>not</b> set' }],
+    notices: request.compose?.setFromText ? [] : [{ level: 'error', at, detail: 'TAG is <b>not</b> set' }],
   });
   const deploy = vi.spyOn(mesh.stacks, 'deployCommand');
   await link('Stacks').click();
@@ -111,8 +116,9 @@ it('deploys a Compose file only after a current plan without errors, and shows t
   await page.getByRole('row', { name: 'web update in progress' }).waitFor();
   expect(deploy.mock.lastCall?.[1]).toEqual({
     compose: {
-      files: { 'shop.yml': compose, '.env': 'TAG=1', 'conf/web.conf': 'listen 80;', 'compose.override.yaml': '{}' },
+      files: { 'shop.yml': compose, 'conf/web.conf': 'listen 80;', 'compose.override.yaml': '{}' },
       composeFiles: ['shop.yml', 'compose.override.yaml'],
+      setFromText: 'TAG=1',
       profiles: ['debug', 'tools'],
       routes: ['web=shop.example.com:80'],
     },
@@ -201,8 +207,14 @@ it('resets an override once its removal is confirmed, and compares stacks', asyn
   await dialog.getByText('Override kept: replicas').waitFor();
   await expectAccessible('reset');
   expect(await dialog.getByRole('button', { name: 'Reset' }).isDisabled()).toBe(true);
-  await dialog.getByLabel('I confirm these removals').check();
+  await dialog.getByLabel('I confirm these changes').check();
   await dialog.getByRole('button', { name: 'Reset' }).click();
   await page.getByRole('region', { name: 'Steps' }).waitFor();
   expect(deploy.mock.lastCall?.[1]).toEqual({ reset, acceptedRisks: ['a'] });
+});
+
+it('explains that a stack of 0.2.0 has no stored source', async () => {
+  await page.goto(`${url}/#/stacks/shop/source`);
+  await page.getByText('Shoal has no files of this stack').waitFor();
+  expect(await button('Promote').or(button('Export')).count()).toBe(0);
 });

@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Build } from '../../../protocol/schemas/build.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
@@ -47,8 +48,14 @@ function useBuildLog({ group, id }: Build) {
   return { text, problem };
 }
 
+interface BuildLogPanelProps {
+  readonly build: Build;
+  readonly title?: string;
+  readonly actions?: ComponentChildren;
+}
+
 /** Shows the live log of a build. */
-export function BuildLogPanel({ build }: { readonly build: Build }) {
+export function BuildLogPanel({ build, title = buildText('log'), actions }: BuildLogPanelProps) {
   const { text, problem } = useBuildLog(build);
   const view = useRef<HTMLDivElement>(null);
   const isFollowing = useRef(true);
@@ -64,11 +71,14 @@ export function BuildLogPanel({ build }: { readonly build: Build }) {
   const download = () => saveFile(new Blob([lines.map(plain).join('\n')]), `${build.id}.log`);
   return (
     <Panel
-      title={buildText('log')}
+      title={title}
       actions={
-        <button type="button" disabled={text === ''} onClick={download}>
-          {buildText('download')}
-        </button>
+        <>
+          {actions}
+          <button type="button" disabled={text === ''} onClick={download}>
+            {buildText('download')}
+          </button>
+        </>
       }
       isFlush
     >
@@ -78,7 +88,7 @@ export function BuildLogPanel({ build }: { readonly build: Build }) {
         class="build-log"
         role="log"
         aria-live="off"
-        aria-label={buildText('log')}
+        aria-label={title}
         // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users must be able to scroll the log
         tabIndex={0}
         onScroll={({ currentTarget: { scrollHeight, scrollTop, clientHeight } }) => {

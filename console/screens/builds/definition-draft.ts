@@ -1,5 +1,6 @@
 import {
   type BuildSettings,
+  hasNewToken,
   SETTING_EXAMPLES,
   settingAt,
   settingErrors,
@@ -12,7 +13,7 @@ import { isName } from '../../../protocol/names.ts';
 import type { BuildDefinition } from '../../../protocol/schemas/build-definition.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import { call } from '../../api/client.ts';
-import { problemOf } from '../../api/problem.ts';
+import { unlessMissing } from '../../api/problem.ts';
 import { buildText } from '../../text/build-text.ts';
 import { detailText, t } from '../../text/text.ts';
 
@@ -33,8 +34,6 @@ export const draftOf = (before?: BuildDefinition): Draft => ({
   definition: before?.name ?? '',
   token: '',
 });
-
-export const hasNewToken = ({ auth, authSecret }: Draft): boolean => auth === 'token' && authSecret === '';
 
 export const tokenSecretName = ({ definition }: Draft): string => `${definition}-git-token`;
 
@@ -58,7 +57,7 @@ export const errorsIn = (problem: Problem): DraftErrors =>
 export async function saveDraft(draft: Draft, original?: Original): Promise<boolean> {
   const { group, definition } = draft;
   const params = { group, definition };
-  if (original === undefined && (await exists(call('getBuildDefinition', { params })))) return false;
+  if (original === undefined && (await unlessMissing(call('getBuildDefinition', { params })))) return false;
   const authSecret = hasNewToken(draft) ? tokenSecretName(draft) : draft.authSecret;
   if (hasNewToken(draft))
     await call('setSecret', { params: { group, secret: authSecret }, body: { value: draft.token } });
@@ -68,14 +67,4 @@ export async function saveDraft(draft: Draft, original?: Original): Promise<bool
   );
   await call('putBuildDefinition', { params, body, headers: original ? { 'if-match': original.etag } : {} });
   return true;
-}
-
-async function exists(request: Promise<unknown>): Promise<boolean> {
-  try {
-    await request;
-    return true;
-  } catch (error) {
-    if (problemOf(error).code === 'not-found') return false;
-    throw error;
-  }
 }

@@ -7,9 +7,10 @@ import { t } from '../../text/text.ts';
 import { CheckField } from '../../ui/check-field.tsx';
 import { Collapsible } from '../../ui/collapsible.tsx';
 import { Panel } from '../../ui/panel.tsx';
-import { ChoiceField, TextField } from '../../ui/text-field.tsx';
-import { type Draft, type DraftErrors, hasNewToken, tokenSecretName } from './definition-draft.ts';
+import { TextField } from '../../ui/text-field.tsx';
+import { type Draft, type DraftErrors, tokenSecretName } from './definition-draft.ts';
 import { DockerfileEditor } from './dockerfile-editor.tsx';
+import { GitLoginFields } from './git-login-fields.tsx';
 
 interface Form {
   readonly draft: Draft;
@@ -21,8 +22,8 @@ type Props = { readonly form: Form };
 type TextName = { [K in keyof Draft]: string extends Draft[K] ? K : never }[keyof Draft];
 
 /** Connects a text field to a value of the draft. Only scripts may have surrounding spaces. */
-const bind = ({ draft, errors, onChange }: Form, name: TextName) => ({
-  label: name === 'definition' ? t('form.name') : buildText(name === 'token' ? 'auth.token' : name),
+const bind = ({ draft, errors, onChange }: Form, name: Exclude<TextName, 'token'>) => ({
+  label: name === 'definition' ? t('form.name') : buildText(name),
   value: draft[name],
   error: errors[name],
   onText: (text: string) => onChange({ [name]: name.endsWith('Script') ? text : text.trim() }),
@@ -47,16 +48,13 @@ export function SourceFields({ form, isNew }: Props & { readonly isNew: boolean 
         />
         <TextField {...bind(form, 'branch')} placeholder={draft.gitTag === '' ? 'main' : ''} />
         <TextField {...bind(form, 'gitTag')} hint={buildText('patternHint')} />
-        <ChoiceField
-          label={buildText('auth')}
-          value={draft.auth}
-          choices={(['none', 'deploy-key', 'token'] as const).map((value) => ({
-            value,
-            label: buildText(`auth.${value}`),
-          }))}
-          onChoice={(auth) => onChange({ auth: auth as Draft['auth'], authSecret: '', token: '' })}
+        <GitLoginFields
+          group={draft.group}
+          login={draft}
+          errors={form.errors}
+          tokenSecret={tokenSecretName(draft)}
+          onChange={onChange}
         />
-        {draft.auth !== 'none' && <LoginFields form={form} />}
         <div class="whole">
           <CheckField
             label={buildText('submodules')}
@@ -66,27 +64,6 @@ export function SourceFields({ form, isNew }: Props & { readonly isNew: boolean 
         </div>
       </div>
     </Panel>
-  );
-}
-
-function LoginFields({ form }: Props) {
-  const { draft, onChange } = form;
-  const secrets = useList('listSecrets', { topics: ['apps'], keyOf: ({ group, name }) => `${group}/${name}` });
-  const names = new Set(['', ...namesIn(draft.group, secrets.value), draft.authSecret]);
-  const create = buildText(draft.auth === 'token' ? 'newToken' : 'generateKey');
-  return (
-    <>
-      <ChoiceField
-        label={buildText('authSecret')}
-        value={draft.authSecret}
-        choices={[...names].map((value) => ({ value, label: value || create }))}
-        onChoice={(authSecret) => onChange({ authSecret })}
-      />
-      {hasNewToken(draft) && (
-        <TextField {...bind(form, 'token')} hint={buildText('tokenHint', { name: tokenSecretName(draft) })} isSecret />
-      )}
-      {draft.auth === 'token' && <TextField {...bind(form, 'authUser')} />}
-    </>
   );
 }
 

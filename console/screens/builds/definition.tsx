@@ -46,7 +46,7 @@ export function DefinitionScreen(params: DefinitionName) {
                       <CopyField label={buildText('keyHint')} value={key} />
                     </Panel>
                   )}
-                  <WebhookPanel {...params} />
+                  <DefinitionWebhook {...params} />
                 </div>
                 <Settings definition={definition} />
               </div>
@@ -57,6 +57,15 @@ export function DefinitionScreen(params: DefinitionName) {
     </>
   );
 }
+
+const DefinitionWebhook = (params: DefinitionName) => (
+  <WebhookPanel
+    result={useItem('getBuildWebhook', { params, topics: ['builds'] })}
+    permission="build-webhook.set"
+    enable={() => call('setBuildWebhook', { params })}
+    disable={() => call('deleteBuildWebhook', { params })}
+  />
+);
 
 interface ActionsProps {
   readonly params: DefinitionName;

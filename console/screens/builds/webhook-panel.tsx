@@ -1,9 +1,9 @@
-import { type DefinitionName, refName } from '../../../protocol/build-summary.ts';
+import type { AccessAction } from '../../../protocol/actions.ts';
+import { refName } from '../../../protocol/build-summary.ts';
 import { publicOrigin } from '../../../protocol/public-origin.ts';
 import type { BuildWebhook, WebhookDelivery } from '../../../protocol/schemas/build-trigger.ts';
-import { call } from '../../api/client.ts';
 import { useHosts } from '../../store/lists.ts';
-import { useItem } from '../../store/resource.ts';
+import type { ResourceState } from '../../store/resource.ts';
 import { buildText } from '../../text/build-text.ts';
 import { detailText, t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
@@ -16,9 +16,18 @@ import { BuildStatus } from './build-table.tsx';
 import { CopyField } from './copy-field.tsx';
 import { DialogButton } from './dialog-button.tsx';
 
-/** Shows a definition's webhook, its latest deliveries, and any problem with polling. */
-export function WebhookPanel(params: DefinitionName) {
-  const result = useItem('getBuildWebhook', { params, topics: ['builds'] });
+interface WebhookActions {
+  readonly permission: AccessAction;
+  /** Generates a new secret. */
+  readonly enable: () => Promise<BuildWebhook>;
+  readonly disable: () => Promise<unknown>;
+}
+
+/** Shows the webhook of a definition or a stack, its latest deliveries, and any problem with polling. */
+export function WebhookPanel({
+  result,
+  ...actions
+}: WebhookActions & { readonly result: ResourceState<BuildWebhook> }) {
   return (
     <ResourceView of={result}>
       {({ path, isEnabled, deliveries, pollProblem }) => (
@@ -28,11 +37,7 @@ export function WebhookPanel(params: DefinitionName) {
               {buildText('trigger.poll')}: {detailText(pollProblem)}
             </p>
           )}
-          <Panel
-            title={buildText('trigger.webhook')}
-            actions={<Actions params={params} isEnabled={isEnabled} />}
-            isFlush
-          >
+          <Panel title={buildText('trigger.webhook')} actions={<Actions {...actions} isEnabled={isEnabled} />} isFlush>
             <div class="panel-body stack-tight">
               {isEnabled && <WebhookUrl path={path} />}
               {(!isEnabled || deliveries.length === 0) && (
@@ -49,26 +54,26 @@ export function WebhookPanel(params: DefinitionName) {
   );
 }
 
-function Actions({ params, isEnabled }: { readonly params: DefinitionName; readonly isEnabled: boolean }) {
+function Actions({ permission, enable, disable, isEnabled }: WebhookActions & { readonly isEnabled: boolean }) {
   const label = buildText(isEnabled ? 'rotate' : 'enable');
   const generate = async (): Promise<void> => {
-    const webhook = await call('setBuildWebhook', { params });
+    const webhook = await enable();
     openDialog(() => <NewSecret {...webhook} />);
   };
   return (
     <>
-      <DialogButton permission="build-webhook.set" label={label}>
+      <DialogButton permission={permission} label={label}>
         <ActionDialog title={label} action={label} isDanger={isEnabled} onSubmit={generate}>
           <p>{buildText(isEnabled ? 'rotateHint' : 'webhookHint')}</p>
         </ActionDialog>
       </DialogButton>
       {isEnabled && (
-        <DialogButton permission="build-webhook.delete" label={buildText('disable')}>
+        <DialogButton permission={permission} label={buildText('disable')}>
           <ConfirmDialog
             title={buildText('trigger.webhook')}
             action={buildText('disable')}
             description={buildText('disableHint')}
-            onSubmit={() => call('deleteBuildWebhook', { params })}
+            onSubmit={disable}
           />
         </DialogButton>
       )}
@@ -76,10 +81,13 @@ function Actions({ params, isEnabled }: { readonly params: DefinitionName; reado
   );
 }
 
-function WebhookUrl({ path }: { readonly path: string }) {
-  const host = useHosts().value?.find(({ status }) => status === 'alive');
-  return <CopyField label={buildText('webhookUrl')} value={publicOrigin(location.origin, host?.api) + path} />;
-}
+/** Returns an address of the API that other machines can reach. */
+export const usePublicOrigin = (): string =>
+  publicOrigin(location.origin, useHosts().value?.find(({ status }) => status === 'alive')?.api);
+
+const WebhookUrl = ({ path }: { readonly path: string }) => (
+  <CopyField label={buildText('webhookUrl')} value={usePublicOrigin() + path} />
+);
 
 const NewSecret = ({ path, secret = '' }: BuildWebhook) => (
   <div>

@@ -1,6 +1,7 @@
 import type { Stack } from '../../../protocol/schemas/stack.ts';
 import { formatDateTime } from '../../format/time.ts';
 import type { Tone } from '../../format/tone.ts';
+import { linkTo } from '../../store/link.ts';
 import { stackText } from '../../text/stack-text.ts';
 import { language } from '../../text/text.ts';
 
@@ -15,3 +16,5 @@ export const stackTones: Readonly<Record<Stack['status'], Tone>> = {
 /** Formats the time at which a stack is removed automatically. */
 export const formatExpiry = ({ expiresAt }: Stack): string =>
   expiresAt === undefined ? stackText('never') : formatDateTime(expiresAt, language.value);
+
+export const pushLink = (stack: string, push: string): string => linkTo(['stacks', stack, 'pushes', push]);

@@ -1,25 +1,46 @@
 import { isName } from '../../../protocol/names.ts';
+import type { GitSettings } from '../../../protocol/schemas/git-stack.ts';
+import type { GitStackRequest } from '../../../protocol/schemas/git-stack-requests.ts';
 import type { StackRequest } from '../../../protocol/schemas/stack.ts';
+import type { ComposeSource, StackExport, StackSettings } from '../../../protocol/schemas/stack-source.ts';
 import { parseDuration } from '../../../protocol/units.ts';
 import { lines } from '../../format/rules.ts';
+import { type GitDraft, gitDraftOf, isComplete, settingsOfDraft } from './git/git-draft.ts';
+import { textOf } from './source/file-content.ts';
+import { variableSettings } from './source/variable-edits.ts';
 
-/** An uploaded file, other than the main Compose file. */
+/** A stored or uploaded file, other than the main Compose file. */
 export interface DraftFile {
-  /** The name on the user's disk. Browsers do not reveal the directory, so the user can edit `path`. */
-  readonly name: string;
+  /** The name of an upload on the user's disk. Browsers do not reveal the directory, so the user can edit `path`. */
+  readonly uploadName?: string;
   readonly path: string;
-  readonly text: string;
+  /** Undefined for a stored file that is binary, or holds values or a secret. */
+  readonly text: string | undefined;
   /** True for a further Compose file, as with a second `-f`. */
   readonly isMerged: boolean;
 }
 
-/** The values of the stack form. */
-export interface StackDraft {
-  readonly name: string;
+/** What the mesh remembered of a stack when the form was opened. */
+export interface StoredStack {
+  readonly source?: StackExport | undefined;
+  readonly settings?: GitSettings | undefined;
+}
+
+interface DraftFiles {
   readonly composePath: string;
   readonly compose: string;
   readonly files: readonly DraftFile[];
+}
+
+/** The values of the stack form. */
+export interface StackDraft extends DraftFiles {
+  readonly name: string;
+  readonly stored: StoredStack;
+  readonly git: GitDraft;
+  /** In the syntax of `.env`. */
   readonly variables: string;
+  /** The values of the variables that a plan has reported as missing. */
+  readonly values: Readonly<Record<string, string>>;
   readonly profiles: string;
   readonly routes: string;
   readonly overwrite: string;
@@ -33,65 +54,119 @@ export interface DraftProps {
   readonly onChange: (change: Partial<StackDraft>) => void;
 }
 
-const ENV_PATH = '.env';
+const normalize = (path: string): string => path.trim().replace(/^\.\//, '');
+const without = (all: readonly string[], others: readonly string[]) => all.filter((each) => !others.includes(each));
 
-export const newDraft = (name: string): StackDraft => ({
+export const isOverrideFile = (path: string): boolean => /^(docker-)?compose\.override\.ya?ml$/.test(path);
+
+/** Returns the stored files, with the Compose files first and in the order in which they are merged. */
+function storedFiles({ source }: StoredStack): DraftFiles {
+  const texts = new Map(source?.files.flatMap((file) => (file.kind === 'file' ? [[file.path, textOf(file)]] : [])));
+  const paths = [...texts.keys()];
+  const main =
+    paths.find((path) => /^(docker-)?compose\.ya?ml$/.test(path)) ?? paths.find((path) => /\.ya?ml$/.test(path));
+  const [composePath = '', ...merged] = source?.composeFiles.length
+    ? source.composeFiles.map(normalize)
+    : [main ?? 'compose.yaml', ...paths.filter(isOverrideFile)];
+  const others = without([...new Set([...merged, ...paths])], [composePath]);
+  return {
+    composePath,
+    compose: texts.get(composePath) ?? '',
+    files: others.map((path) => ({ path, text: texts.get(path), isMerged: merged.includes(path) })),
+  };
+}
+
+export const newDraft = (name: string, stored: StoredStack = {}): StackDraft => ({
   name,
-  composePath: 'compose.yaml',
-  compose: '',
-  files: [],
+  stored,
+  ...storedFiles(stored),
+  git: gitDraftOf(stored.settings),
   variables: '',
-  profiles: '',
-  routes: '',
+  values: {},
+  profiles: stored.source?.profiles.join(', ') ?? '',
+  routes: stored.source?.routes.join('\n') ?? '',
   overwrite: '',
   ttl: '',
   healthyDeadline: '',
   options: { prune: false, rollback: true, autoPorts: false, pull: false },
 });
 
-const normalize = (path: string): string => path.trim().replace(/^\.\//, '');
+export const isFromGit = ({ git, stored }: StackDraft): boolean => git.url !== '' || stored.settings !== undefined;
 
-/** Returns every file of the request as a path and a text. The agent parses the variables, so they follow Compose's syntax. */
-const entriesOf = ({ composePath, compose, variables, files }: StackDraft): (readonly [string, string])[] => [
-  [composePath, compose],
-  ...(variables.trim() === '' ? [] : [[ENV_PATH, variables] as const]),
-  ...files.map(({ path, text }) => [normalize(path), text] as const),
-];
-
-/** Checks that a file's path is relative, and that no other file has it. */
-export function hasValidPath(draft: StackDraft, file: DraftFile): boolean {
+/** Checks that a file's path is relative, and that no other upload has it. An upload may replace a stored file. */
+export function hasValidPath({ composePath, files }: StackDraft, file: DraftFile): boolean {
+  if (file.uploadName === undefined) return true;
   const path = normalize(file.path);
-  return /^[^/]/.test(path) && entriesOf(draft).filter(([other]) => other === path).length === 1;
+  const others = files.flatMap((other) =>
+    other === file || other.uploadName === undefined ? [] : normalize(other.path),
+  );
+  return /^[^/]/.test(path) && ![composePath, ...others].includes(path);
 }
 
 export const isOptionalDuration = (text: string): boolean => text.trim() === '' || parseDuration(text) !== undefined;
 
-/** Converts the form to a request. Returns undefined while it is incomplete or invalid. */
-export function requestOf(draft: StackDraft): StackRequest | undefined {
-  if (
-    !isName(draft.name) ||
-    draft.compose.trim() === '' ||
-    ![draft.ttl, draft.healthyDeadline].every(isOptionalDuration)
-  )
-    return undefined;
-  if (!draft.files.every((file) => hasValidPath(draft, file))) return undefined;
-  const healthyDeadlineMs = parseDuration(draft.healthyDeadline);
-  const ttlMs = parseDuration(draft.ttl);
-  const profiles = draft.profiles.match(/[^\s,]+/g);
+export function isValid(draft: StackDraft): boolean {
+  if (!isName(draft.name) || ![draft.ttl, draft.healthyDeadline].every(isOptionalDuration)) return false;
+  if (isFromGit(draft)) return isComplete(draft.git);
+  return draft.compose.trim() !== '' && draft.files.every((file) => hasValidPath(draft, file));
+}
+
+const textsOf = ({ composePath, compose, files }: DraftFiles) =>
+  new Map([[composePath, compose], ...files.map(({ path, text }) => [normalize(path), text] as const)]);
+
+const composeFilesOf = ({ composePath, files }: DraftFiles): string[] => [
+  ...new Set([composePath, ...files.flatMap(({ path, isMerged }) => (isMerged ? normalize(path) : []))]),
+];
+
+/** Returns only the files that the user has changed, so that binary files and secrets stay as they are. */
+function fileChanges(draft: StackDraft): ComposeSource {
+  const stored = storedFiles(draft.stored);
+  const [before, after, composeFiles] = [textsOf(stored), textsOf(draft), composeFilesOf(draft)];
+  const files = Object.fromEntries(
+    [...after].flatMap(([path, text]) => (text === undefined || text === before.get(path) ? [] : [[path, text]])),
+  );
+  if (stored.compose === '') return { files, composeFiles };
+  const ifRevision = draft.stored.source?.revision;
   return {
-    compose: {
-      files: Object.fromEntries(entriesOf(draft)),
-      composeFiles: [
-        draft.composePath,
-        ...draft.files.flatMap(({ path, isMerged }) => (isMerged ? normalize(path) : [])),
-      ],
-      // Without profiles in the request, COMPOSE_PROFILES applies.
-      ...(profiles === null ? {} : { profiles }),
-      routes: lines(draft.routes),
-    },
-    ...draft.options,
-    ...(healthyDeadlineMs === undefined ? {} : { healthyDeadlineMs }),
-    ...(draft.overwrite.trim() === '' ? {} : { overwrite: lines(draft.overwrite) }),
-    ...(ttlMs === undefined ? {} : { ttlMs }),
+    files,
+    keepFiles: true,
+    removeFiles: without([...before.keys()], [...after.keys()]),
+    ...(composeFiles.join() !== composeFilesOf(stored).join() && { composeFiles }),
+    ...(ifRevision !== undefined && { ifRevision }),
   };
+}
+
+function settingChanges({ stored: { source }, ...draft }: StackDraft): StackSettings {
+  const [profiles, routes] = [draft.profiles.match(/[^\s,]+/g) ?? [], lines(draft.routes)];
+  const lists = {
+    profiles: without(profiles, source?.profiles ?? []),
+    removeProfiles: without(source?.profiles ?? [], profiles),
+    routes: without(routes, source?.routes ?? []),
+    removeRoutes: without(source?.routes ?? [], routes),
+  };
+  const filled = <T extends { length: number }>(all: Record<string, T>) =>
+    Object.fromEntries(Object.entries(all).filter(([, { length }]) => length > 0));
+  return { ...filled(lists), ...variableSettings(filled(draft.values), draft.variables) };
+}
+
+function optionsOf(draft: StackDraft) {
+  const [healthyDeadlineMs, ttlMs] = [parseDuration(draft.healthyDeadline), parseDuration(draft.ttl)];
+  return {
+    ...draft.options,
+    ...(healthyDeadlineMs !== undefined && { healthyDeadlineMs }),
+    ...(draft.overwrite.trim() !== '' && { overwrite: lines(draft.overwrite) }),
+    ...(ttlMs !== undefined && { ttlMs }),
+  };
+}
+
+/** Converts a valid form with Compose files to a request. */
+export const requestOf = (draft: StackDraft): StackRequest => ({
+  compose: { ...fileChanges(draft), ...settingChanges(draft) },
+  ...optionsOf(draft),
+});
+
+/** Converts a valid form with a repository to a request. A push always prunes. */
+export function gitRequestOf(draft: StackDraft): GitStackRequest {
+  const { prune: _, ...options } = optionsOf(draft);
+  return { ...settingChanges(draft), ...settingsOfDraft(draft.git, draft.stored.settings), ...options };
 }

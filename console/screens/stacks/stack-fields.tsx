@@ -1,59 +1,128 @@
 import { isName } from '../../../protocol/names.ts';
+import { useGroups, useStacks } from '../../store/lists.ts';
+import { buildText } from '../../text/build-text.ts';
+import { sourceText } from '../../text/source-text.ts';
 import { stackText } from '../../text/stack-text.ts';
 import { t } from '../../text/text.ts';
 import { CheckField } from '../../ui/check-field.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { TextField } from '../../ui/text-field.tsx';
-import { type DraftFile, type DraftProps, hasValidPath, isOptionalDuration } from './stack-draft.ts';
+import { suggestName, withUrl } from './git/git-draft.ts';
+import { BranchFields } from './git/git-fields.tsx';
+import { ValueField } from './source/variable-fields.tsx';
+import {
+  type DraftFile,
+  type DraftProps,
+  hasValidPath,
+  isFromGit,
+  isOptionalDuration,
+  isOverrideFile,
+} from './stack-draft.ts';
 import { type Upload, UploadField } from './upload-field.tsx';
 
 const EXAMPLE = 'services:\n  web:\n    image: nginx\n    ports:\n      - "8080:80"';
 
-/** Edits the name, the main Compose file and its variables. */
-export function SourceFields({ draft, onChange }: DraftProps) {
+interface SourceFieldsProps extends DraftProps {
+  readonly isNew: boolean;
+  /** The variables that have no value in the latest plan. */
+  readonly missing: readonly string[];
+}
+
+/** Edits the name, the repository or the main Compose file, the variables and the routes. */
+export function SourceFields({ isNew, missing, ...props }: SourceFieldsProps) {
+  const { draft, onChange } = props;
+  const { name, git, values, stored } = draft;
+  const taken = useGroups().value?.map((group) => group.name) ?? [];
+  const isTaken = useStacks().value?.some((stack) => stack.name === name);
+  const setUrl = (url: string): void => {
+    const isSuggested = isNew && (name === '' || name === suggestName(git.url, taken));
+    onChange({ git: withUrl(git, url), name: isSuggested ? suggestName(url, taken) : name });
+  };
+  const kept = stored.source?.variables.flatMap((each) => (each.origin === 'unset' ? [] : each.name)) ?? [];
   return (
     <Panel title={stackText('one')}>
       <div class="stack">
         <TextField
-          label={t('form.name')}
-          error={draft.name === '' || isName(draft.name) ? undefined : t('deploy.nameError')}
-          value={draft.name}
-          onText={(name) => onChange({ name })}
+          label={buildText('git')}
+          hint={sourceText(isFromGit(draft) ? 'urlHint' : 'noUrlHint')}
+          placeholder="https://git.example.com/team/shop.git"
+          value={git.url}
+          onText={(text) => setUrl(text.trim())}
         />
         <TextField
-          label={stackText('compose')}
-          hint={stackText('composeHint')}
-          rows={14}
-          placeholder={EXAMPLE}
-          value={draft.compose}
-          onText={(compose) => onChange({ compose })}
+          label={t('form.name')}
+          hint={isNew && isTaken ? sourceText('nameTaken') : undefined}
+          error={name === '' || isName(name) ? undefined : t('deploy.nameError')}
+          isReadOnly={!isNew}
+          value={name}
+          onText={(text) => onChange({ name: text })}
         />
-        <UploadField
-          label={stackText('upload')}
-          onUpload={([file]) => file && onChange({ composePath: file.name, compose: file.text })}
-        />
+        {isFromGit(draft) ? <BranchFields {...props} /> : <ComposeFields {...props} />}
+        {[...new Set([...missing, ...Object.keys(values)])].sort().map((variable) => (
+          <ValueField
+            key={variable}
+            label={variable}
+            hint={sourceText('missingHint')}
+            value={values[variable] ?? ''}
+            onText={(text) => onChange({ values: { ...values, [variable]: text } })}
+          />
+        ))}
         <TextField
           label={stackText('variables')}
-          hint={stackText('variablesHint')}
+          hint={
+            kept.length === 0 ? stackText('variablesHint') : sourceText('variablesKept', { names: kept.join(', ') })
+          }
           rows={3}
           value={draft.variables}
           onText={(variables) => onChange({ variables })}
+        />
+        <TextField
+          label={stackText('routes')}
+          hint={stackText('routesHint')}
+          placeholder="web=shop.example.com:80"
+          rows={2}
+          value={draft.routes}
+          onText={(routes) => onChange({ routes })}
         />
       </div>
     </Panel>
   );
 }
 
-/** Edits the other files. Their content is not shown, because it may be secret. */
+function ComposeFields({ draft, onChange }: DraftProps) {
+  // Relative paths start at the Compose file, so an upload takes the place of the stored one.
+  const isStored = draft.stored.source?.files.some(({ path }) => path === draft.composePath);
+  return (
+    <>
+      <TextField
+        label={stackText('compose')}
+        hint={stackText('composeHint')}
+        rows={14}
+        placeholder={EXAMPLE}
+        value={draft.compose}
+        onText={(compose) => onChange({ compose })}
+      />
+      <UploadField
+        label={stackText('upload')}
+        onUpload={([file]) =>
+          file && onChange({ composePath: isStored ? draft.composePath : file.name, compose: file.text })
+        }
+      />
+    </>
+  );
+}
+
+/** Edits the other files. The content of an upload is not shown, because it may be secret. */
 export function FileFields({ draft, onChange }: DraftProps) {
   const { files } = draft;
   const change = (file: DraftFile, to: Partial<DraftFile>): void =>
     onChange({ files: files.map((one) => (one === file ? { ...one, ...to } : one)) });
   const add = (uploads: readonly Upload[]): void => {
-    const added = uploads.map((one) => ({
-      ...one,
-      path: one.name,
-      isMerged: /compose\.override\.ya?ml$/.test(one.name),
+    const added = uploads.map(({ name, text }) => ({
+      uploadName: name,
+      path: name,
+      text,
+      isMerged: isOverrideFile(name),
     }));
     onChange({ files: [...files, ...added] });
   };
@@ -62,18 +131,22 @@ export function FileFields({ draft, onChange }: DraftProps) {
       <div class="stack">
         {files.map((file, index) => (
           <div key={index} class="stack-tight">
-            <TextField
-              label={stackText('path', { name: file.name })}
-              hint={stackText('pathHint')}
-              error={hasValidPath(draft, file) ? undefined : stackText('pathError')}
-              value={file.path}
-              onText={(path) => change(file, { path })}
-            />
+            {file.uploadName === undefined ? (
+              <StoredFileField file={file} onText={(text) => change(file, { text })} />
+            ) : (
+              <TextField
+                label={stackText('path', { name: file.uploadName })}
+                hint={stackText('pathHint')}
+                error={hasValidPath(draft, file) ? undefined : stackText('pathError')}
+                value={file.path}
+                onText={(path) => change(file, { path })}
+              />
+            )}
             <div class="row">
               <button type="button" onClick={() => onChange({ files: files.filter((one) => one !== file) })}>
                 {t('deploy.fileRemove')}
               </button>
-              {/\.ya?ml$/.test(file.name) && (
+              {/\.ya?ml$/.test(file.path) && (
                 <CheckField
                   label={stackText('merge')}
                   isChecked={file.isMerged}
@@ -89,8 +162,26 @@ export function FileFields({ draft, onChange }: DraftProps) {
   );
 }
 
-/** Edits the profiles, the routes and the options of the request. */
+const StoredFileField = ({
+  file: { path, text },
+  onText,
+}: {
+  readonly file: DraftFile;
+  readonly onText: (text: string) => void;
+}) =>
+  text === undefined ? (
+    <p class="wrap">
+      <code>{path}</code> <span class="muted small">{sourceText('fileKept')}</span>
+    </p>
+  ) : (
+    <TextField label={path} rows={5} value={text} onText={onText} />
+  );
+
+/** Edits the profiles and the options of the request. */
 export function OptionFields({ draft, onChange }: DraftProps) {
+  const options = (['rollback', 'prune', 'autoPorts', 'pull'] as const).filter(
+    (each) => each !== 'prune' || !isFromGit(draft),
+  );
   return (
     <Panel title={stackText('options')}>
       <div class="form-grid">
@@ -116,15 +207,6 @@ export function OptionFields({ draft, onChange }: DraftProps) {
           onText={(healthyDeadline) => onChange({ healthyDeadline })}
         />
         <TextField
-          label={stackText('routes')}
-          hint={stackText('routesHint')}
-          placeholder="web=shop.example.com:80"
-          rows={2}
-          isWide
-          value={draft.routes}
-          onText={(routes) => onChange({ routes })}
-        />
-        <TextField
           label={stackText('overwrite')}
           hint={stackText('overwriteHint')}
           placeholder="./config"
@@ -134,7 +216,7 @@ export function OptionFields({ draft, onChange }: DraftProps) {
           onText={(overwrite) => onChange({ overwrite })}
         />
         <div class="whole stack-tight">
-          {(['rollback', 'prune', 'autoPorts', 'pull'] as const).map((option) => (
+          {options.map((option) => (
             <CheckField
               key={option}
               label={stackText(option)}

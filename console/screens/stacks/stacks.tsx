@@ -2,6 +2,7 @@ import { mainUrl } from '../../../protocol/main-url.ts';
 import type { Stack } from '../../../protocol/schemas/stack.ts';
 import { linkTo } from '../../store/link.ts';
 import { useStacks } from '../../store/lists.ts';
+import { sourceText } from '../../text/source-text.ts';
 import { stackText } from '../../text/stack-text.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
@@ -10,18 +11,51 @@ import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
-import { formatExpiry, stackTones } from './display.ts';
+import { formatExpiry, pushLink, stackTones } from './display.ts';
+import { CommitId, PushStatus } from './git/push-status.tsx';
 import { StackUrls } from './stack-urls.tsx';
+import '../../style/stacks.css';
+
+const familyOf = ({ name, preview }: Stack): string => preview?.parent ?? name;
+
+const withPreviewsUnderParents = (stacks: readonly Stack[]): Stack[] =>
+  stacks.toSorted(
+    (a, b) => familyOf(a).localeCompare(familyOf(b)) || (a.preview?.number ?? 0) - (b.preview?.number ?? 0),
+  );
+
+/** Shows the commit that a stack runs, and its latest push unless that has succeeded. */
+function Source({ stack: { name, git, preview, revisions } }: { readonly stack: Stack }) {
+  const commit = revisions.at(-1)?.commit;
+  if (git === undefined && commit === undefined) return <span class="muted">{stackText('compose')}</span>;
+  return (
+    <span class="row" title={git?.url}>
+      {preview ? sourceText('previewOf', preview) : git?.branch} {commit && <CommitId commit={commit} />}
+      {git?.push && git.push.state !== 'succeeded' && (
+        <a href={pushLink(name, git.push.id)}>
+          <PushStatus push={git.push} />
+        </a>
+      )}
+    </span>
+  );
+}
 
 /** Lists all stacks. */
 export function StacksScreen() {
   const result = useStacks();
   const columns: readonly Column<Stack>[] = [
-    { label: t('form.name'), cell: ({ name }) => <a href={linkTo(['stacks', name])}>{name}</a> },
+    {
+      label: t('form.name'),
+      cell: ({ name, preview }) => (
+        <a class={preview && 'preview-name'} href={linkTo(['stacks', name])}>
+          {name}
+        </a>
+      ),
+    },
     {
       label: t('column.state'),
       cell: ({ status }) => <Status tone={stackTones[status]}>{stackText(`status.${status}`)}</Status>,
     },
+    { label: sourceText('tab.source'), cell: (stack) => <Source stack={stack} /> },
     { label: stackText('services'), cell: ({ services }) => services.length, isNumber: true },
     {
       label: t('route.urls'),
@@ -51,7 +85,12 @@ export function StacksScreen() {
             {stacks.length === 0 ? (
               <Empty title={stackText('none')}>{stackText('noneDescription')}</Empty>
             ) : (
-              <Table caption={t('nav.stacks')} columns={columns} items={stacks} keyOf={({ name }) => name} />
+              <Table
+                caption={t('nav.stacks')}
+                columns={columns}
+                items={withPreviewsUnderParents(stacks)}
+                keyOf={({ name }) => name}
+              />
             )}
           </Panel>
         )}
