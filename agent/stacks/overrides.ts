@@ -46,13 +46,15 @@ function readPast(deps: StacksDeps, scope: Scope, stack: StackRecord): Past {
   // 0.2.0 kept no record of a failed deploy, so what it has left cannot be told from overrides.
   if (isIncomplete && attempt?.baselines === undefined)
     return { history: { ...NO_HISTORY, isUnreadable: latest !== undefined }, mask };
+  const isRunning = runningOperationOf(records, stack) !== undefined;
   const history = {
     baselines: latest ? baselinesOf(records, scope, latest) : [],
     attempted: attempt?.baselines ?? [],
-    isUndone: !isIncomplete && runningOperationOf(records, stack) === undefined,
+    isUndone: !isIncomplete && !isRunning,
     isUnreadable: false,
   };
-  cache.set(stack, { history, mask });
+  // A running operation can end before the stack's record changes on this member.
+  if (!isRunning) cache.set(stack, { history, mask });
   return { history, mask };
 }
 

@@ -40,6 +40,7 @@ function* openedUrls(sides: Sides, domain: string): Generator<Risk> {
     const olds = (site === '*' ? oldDefault : candidates(before)) ?? [];
     if (olds.every((route) => policiesOf(route).length === 0)) continue;
     const news = [...candidates(after), ...(olds[0]?.internal ? [] : (newDefault ?? []))];
+    if (isSame(olds, news.slice(0, olds.length)) && candidates(after).length <= olds.length) continue;
     const paths = [...olds, ...news].flatMap((route) => [route.path ?? '', ...policiesOf(route).map(policyPathOf)]);
     for (const path of new Set(paths)) {
       const serving = (routes: readonly RouteRecord[]) =>

@@ -2,11 +2,15 @@ import { contains } from '../../../../protocol/ipv4.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/route-policy.ts';
 import { isSame } from '../overrides/fields.ts';
 
-/** IPv6 ranges must be equal. That errs on the safe side. */
-const covers = (outer: readonly string[] = [], inner: readonly string[] = []): boolean =>
-  inner.every((range) =>
-    outer.some((each) => each === range || (!`${each}${range}`.includes(':') && contains(each, range))),
-  );
+const RANGES_COMPARED = 8;
+
+/** Only a few IPv4 ranges may differ, which bounds the work. Any other difference counts as not covered. */
+function covers(outer: readonly string[] = [], inner: readonly string[] = []): boolean {
+  const listed = new Set(outer);
+  const others = inner.filter((range) => !listed.has(range));
+  const isInside = (range: string) => outer.some((each) => !`${each}${range}`.includes(':') && contains(each, range));
+  return others.length <= RANGES_COMPARED && others.every(isInside);
+}
 
 type Rules = Required<RoutePolicy>;
 
@@ -14,7 +18,8 @@ type Rules = Required<RoutePolicy>;
 const IS_AS_STRICT: { readonly [Rule in keyof Rules]?: (old: Rules[Rule], next: Rules[Rule]) => boolean } = {
   allow: (old, next) => covers(old, next),
   deny: (old, next) => covers(next, old),
-  basicAuth: (old, next) => next.every((user) => old.some((each) => isSame(each, user))),
+  basicAuth: (old, next) =>
+    next.every((user) => old.some((each) => each.name === user.name && each.passwordHash === user.passwordHash)),
   // Clients could forge a header that is no longer copied.
   forwardAuth: ({ copyHeaders: before = [], ...old }, { copyHeaders = [], ...next }) =>
     isSame(old, next) && before.every((header) => copyHeaders.includes(header)),
