@@ -11,7 +11,7 @@ import { selectSource } from './source/select-source.ts';
 export async function detectBuild(
   deps: BuildsDeps,
   group: string,
-  { git, ref, recipe = { type: 'dockerfile' } }: DetectBuildRequest,
+  { git, recipe = { type: 'dockerfile' } }: DetectBuildRequest,
   actor: Actor,
   signal: AbortSignal,
 ): Promise<Detection> {
@@ -19,9 +19,7 @@ export async function detectBuild(
   if (actor.role !== 'admin' && readGroup(deps.records, group) === undefined)
     throw new ShoalError('not-found', msg('detect.no-group', { group }));
   const remote = await remoteOf(deps, group, git, signal);
-  const head =
-    (ref === 'HEAD' && (await deps.git.findRef(remote, ref, signal))) ||
-    (await resolveRef(deps, { group, spec: { git } }, ref, signal));
+  const head = await resolveRef(deps, { group, spec: { git } }, undefined, signal);
   const { detection } = await deps.git.readCommit(remote, { ...head, submodules: git.submodules }, signal, ({ tree }) =>
     selectSource(tree, recipe),
   );

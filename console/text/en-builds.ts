@@ -76,7 +76,7 @@ export const enBuilds = {
   detectedHint: 'Leave it empty to use what Shoal detects.',
   showGenerated: 'Show generated Dockerfile',
   generatedHint: 'Shoal generates it again for each build, unless you edit it.',
-  editedHint: 'Builds use this text, even if the source changes or gets its own Dockerfile.',
+  editedHint: 'Shoal uses your text, and no longer updates it when the source changes.',
   discardEdits: 'Discard edits',
   saveLoginFirst: 'Save the definition first, so that Shoal can log in to the repository.',
   'recipe.script': 'Base image and scripts',

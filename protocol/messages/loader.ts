@@ -2,7 +2,8 @@
 export const loader = {
   'loader.ill-formed':
     'This text contains half of a UTF-16 surrogate pair, which is not valid Unicode. Write the whole character.',
-  'loader.no-file': 'No Compose file was found. Name one, or create one of these: {names}.',
+  'loader.no-file':
+    'No Compose file was found. Name one, or create one of these: {names}. To generate one for the app in this directory, run: shoal build detect --compose > compose.yaml',
   'loader.unreadable': 'The file {file} does not exist or cannot be read.',
   'loader.no-services': 'The project has no services. Add them under the top-level key "services".',
   'loader.too-large':

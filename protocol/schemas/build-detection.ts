@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { BuildDefinitionSpec, BuildRecipe, gitRefName } from './build-definition.ts';
+import { BuildDefinitionSpec, BuildRecipe } from './build-definition.ts';
 import { requestBody } from './request.ts';
 
 const Language = Type.Union([
@@ -29,7 +29,6 @@ export type Detection = Type.Static<typeof Detection>;
 
 export const DetectBuildRequest = requestBody('DetectBuildRequest', {
   git: BuildDefinitionSpec.properties.git,
-  ref: Type.Optional(gitRefName('A branch, a tag, or `HEAD` for the default branch. Default: what `git` selects.')),
   recipe: Type.Optional(BuildRecipe),
 });
 export type DetectBuildRequest = Type.Static<typeof DetectBuildRequest>;

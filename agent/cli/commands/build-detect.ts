@@ -1,9 +1,10 @@
 import { statSync } from 'node:fs';
 import { type Command, Option } from 'commander';
+import { settingsOf, specOf } from '../../../protocol/build-settings.ts';
 import type { Detection } from '../../../protocol/schemas/build-detection.ts';
 import { usageError } from '../cli-error.ts';
 import type { Handle, Handler } from '../command-module.ts';
-import { applyFlags, type DefinitionFlags, uploadSettings, withScriptFlags } from '../flags/build-definition.ts';
+import { type DefinitionFlags, uploadSettings, withScriptFlags } from '../flags/build-definition.ts';
 import { detectDirectory, readingDirectory, sourceTree } from '../local-source.ts';
 import { parseDefinition } from '../parse/build-name.ts';
 import type { Session } from '../session.ts';
@@ -42,9 +43,8 @@ const detect: Handler<DefinitionFlags & { readonly compose?: boolean }> = async 
     const text = await readingDirectory(source, () => generateCompose(sourceTree(source)));
     return print(text, { compose: text });
   }
-  const detection = await (isDirectory
-    ? detectDirectory(source, uploadSettings('', flags).recipe)
-    : detectDefinition(session, source, flags));
+  const { recipe } = uploadSettings('', flags);
+  const detection = await (isDirectory ? detectDirectory(source, recipe) : detectDefinition(session, source, flags));
   print(detection.dockerfile, detection);
   if (session.options.json === true) return;
   if (isDirectory)
@@ -55,6 +55,7 @@ const detect: Handler<DefinitionFlags & { readonly compose?: boolean }> = async 
 async function detectDefinition(session: Session, name: string, flags: DefinitionFlags): Promise<Detection> {
   const params = parseDefinition(name);
   const api = await session.api();
-  const { git, recipe } = applyFlags(name, flags, (await api.call('getBuildDefinition', { params })).spec);
+  const { spec } = await api.call('getBuildDefinition', { params });
+  const { git, recipe } = specOf({ ...settingsOf(spec), ...flags, recipe: 'detect' }, spec);
   return api.call('detectBuild', { params: { group: params.group }, body: { git, recipe } });
 }

@@ -77,7 +77,7 @@ export const zhBuilds: typeof enBuilds = {
   detectedHint: '留空则使用 Shoal 识别的结果。',
   showGenerated: '显示生成的 Dockerfile',
   generatedHint: '除非您进行编辑，否则 Shoal 会在每次构建时重新生成。',
-  editedHint: '即使源代码发生变化或添加了自己的 Dockerfile，构建仍使用此文本。',
+  editedHint: 'Shoal 将使用您的文本，源代码变化时不再更新。',
   discardEdits: '放弃编辑',
   saveLoginFirst: '请先保存构建定义，以便 Shoal 登录仓库。',
   'recipe.script': '基础镜像和脚本',

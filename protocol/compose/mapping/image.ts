@@ -43,9 +43,25 @@ export function mapImage(context: Context, service: Field): string {
   return name;
 }
 
+const PATTERNS_MAX = 64;
+
+/** Returns the variables of a service that match a name, or a prefix with `*`. */
+function selectVariables(service: Field, field: Field): Record<string, string> {
+  const patterns = field.texts();
+  if (patterns.length > PATTERNS_MAX || !patterns.every((pattern) => /^\w+\*?$/.test(pattern))) {
+    field.error(msg('detect.invalid-patterns', { max: PATTERNS_MAX }));
+    return {};
+  }
+  const isSelected = (name: string) =>
+    patterns.some((pattern) => (pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern));
+  return Object.fromEntries(Object.entries(service.get('environment').record()).filter(([name]) => isSelected(name)));
+}
+
 /** Returns how to build the image of a service, if it has `build`. */
 export function mapBuild(context: Context, service: Field): Build | undefined {
   const build = service.get('build');
+  const patterns = service.get('x-shoal', 'buildVariables');
+  if (!build.isSet && patterns.isSet) patterns.ignore(msg('detect.no-build'));
   if (!build.isSet) return undefined;
   const [platform = service.get('platform'), second] = build.get('platforms').items();
   second?.refuse(msg('mapping.why-build'));
@@ -53,7 +69,7 @@ export function mapBuild(context: Context, service: Field): Build | undefined {
     service: service.key,
     image: repositoryOf(context, service),
     context: build.get('context').text() ?? context.project.directory,
-    args: build.get('args').record(),
+    args: { ...(patterns.isSet && selectVariables(service, patterns)), ...build.get('args').record() },
     ...compact({
       dockerfile: build.get('dockerfile').text(),
       dockerfileInline: build.get('dockerfile_inline').text(),

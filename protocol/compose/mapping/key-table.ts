@@ -163,7 +163,9 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
       refused('subpath', noOption),
     ],
     'services.*.x-shoal': [
-      supported('routes canary traffic autoscale schedule timeZone cluster release releaseTimeout restartUnhealthy'),
+      supported(
+        'routes canary traffic autoscale schedule timeZone cluster release releaseTimeout restartUnhealthy buildVariables',
+      ),
     ],
     'networks.*': [
       supported('name external internal ipam'),

@@ -45,10 +45,12 @@ export function nodeStage(files: SourceFiles, options: DetectOptions, stage?: st
     pathsLike(files, /^(pnpm-workspace\.yaml|\.pnpmfile\.cjs|binding\.gyp|\.yarn|patches\/|prisma\/)/).length > 0;
   const { name, setUp, install } = packageManager(files, manifest);
   const script = buildScriptOf(manifest);
+  const runsBun = ['start', 'build'].some((each) => /(^| )bunx? /.test(textAt(manifest, 'scripts', each) ?? ''));
   return [
     ...from(options.baseImage ?? `node:${nodeVersion(files, manifest)}${needsTools ? '' : '-slim'}`, options, stage),
     ...declareArgs(options),
     setUp && run(options, `npm install --global --force ${setUp}`),
+    runsBun && name !== 'bun' && run(options, 'npm install --global bun@1'),
     ...AS_APP_USER,
     'ENV PATH=/app/node_modules/.bin:$PATH',
     ...installAndCopy(
@@ -94,11 +96,18 @@ function packageManager(files: SourceFiles, manifest: unknown): { name: string; 
   if (name === 'bun') return { name, setUp: `bun@${version ?? 1}`, install: `bun install${frozen}` };
   if (name === 'pnpm') {
     const format = /^lockfileVersion: '?(\d+)/m.exec(files.get('pnpm-lock.yaml') ?? '')?.[1] ?? '';
-    const major = textAt(manifest, 'engines', 'pnpm')?.match(/^[~^]?(\d\d?)\b/)?.[1] ?? { 5: 7, 6: 8 }[format] ?? 10;
-    return { name, setUp: `pnpm@${version ?? major}`, install: `NODE_ENV=development pnpm install${frozen}` };
+    const wanted =
+      textAt(manifest, 'engines', 'pnpm')?.match(/^[~^]?(\d\d?(\.\d{1,3}){0,2})\b/)?.[1] ??
+      { 5: 7, 6: 8 }[format] ??
+      10;
+    return { name, setUp: `pnpm@${version ?? wanted}`, install: `NODE_ENV=development pnpm install${frozen}` };
   }
-  if (isModernYarn(files) || (version !== undefined && !version.startsWith('1.')))
-    return { name, setUp: `@yarnpkg/cli-dist@${version ?? 4}`, install: `yarn install${frozen && ' --immutable'}` };
+  if (isModernYarn(files) || (version !== undefined && !version.startsWith('1.'))) {
+    const format = /^ {2}version: (\d+)$/m.exec(files.get('yarn.lock') ?? '')?.[1] ?? '';
+    // Some patch releases are not on npm.
+    const wanted = version?.replace(/\.\d+$/, '') ?? { 4: '2', 5: '3.1', 6: '3', 8: '4.9' }[format] ?? '4';
+    return { name, setUp: `@yarnpkg/cli-dist@${wanted}`, install: `yarn install${frozen && ' --immutable'}` };
+  }
   return {
     name,
     // The official images include Yarn 1 until Node.js 25.

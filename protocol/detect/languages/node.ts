@@ -54,14 +54,15 @@ export function planNode(files: SourceFiles, options: DetectOptions, command?: s
   });
   const server = Object.entries(SERVERS).find(([name]) => dependencies.has(name))?.[1];
   const hasServer = files.has('server.js') || SERVER_LIBRARIES.some((name) => valueAt(manifest, 'dependencies', name));
+  const program = server ?? mainProgram(files, manifest, isBuilt);
   if ((command ?? script ?? server) === undefined) {
     const output = isBuilt ? siteOutput(files, dependencies) : undefined;
-    if (output !== undefined && !(hasServer && files.has('server.js'))) return site(...output);
+    if (output !== undefined && !files.has('server.js')) return site(...output);
     const root = hasServer ? undefined : siteRoot(files);
-    if (root !== undefined)
+    // A script beside index.html is for the browser. One outside the site's directory may be its server.
+    if (root !== undefined && (root === '.' || program === undefined || (isBuilt && program.includes('/'))))
       return isBuilt || entriesAt(manifest, 'dependencies').length > 0 ? site(root, false) : planStatic(files, options);
   }
-  const program = server ?? mainProgram(files, manifest, isBuilt);
   // Yarn's Plug'n'Play has no node_modules, so only Yarn can start a program.
   const start = isModernYarn(files)
     ? (script ?? program) && `yarn ${script ?? program}`

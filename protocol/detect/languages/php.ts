@@ -73,7 +73,7 @@ export function planPhp(files: SourceFiles, options: DetectOptions): LanguagePla
     lines: [
       ...from(`php:${version}-apache`, options, assets.length > 0 ? 'app' : undefined),
       ...installExtensions(files, manifest, version),
-      hasComposer && 'COPY --from=composer:2 /usr/bin/composer /usr/local/bin/composer',
+      hasComposer && 'COPY --from=composer:2 /usr/bin/composer /usr/bin/',
       ...configureApache(files, root ?? 'public'),
       ...AS_APP_USER,
       ...declareArgs(options),

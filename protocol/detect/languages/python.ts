@@ -36,6 +36,14 @@ export function planPython(files: SourceFiles, options: DetectOptions, command?:
   const requirements = requirementsOf(files, project);
   const server = findServer(files, requirements);
   const [script] = existing(files, 'main.py', 'app.py', 'server.py');
+  // A Node.js project may have a helper script.
+  if (
+    server === undefined &&
+    command === undefined &&
+    textAt(readManifest(files, 'package.json'), 'scripts', 'start') &&
+    requirements === ''
+  )
+    return undefined;
   const missing = ['gunicorn', 'uvicorn'].filter(
     (name) =>
       [server, command].some((each) => each?.includes(`${name} `)) &&

@@ -78,7 +78,7 @@ export const languageProjects: Readonly<Record<string, LanguageProject>> = {
   },
   fastapi: {
     images: [PYTHON],
-    files: { 'requirements.txt': 'fastapi\n', 'app/main.py': 'from fastapi import FastAPI\napi = FastAPI()\n' },
+    files: { 'requirements.txt': 'uvicorn\n', 'app/main.py': 'from fastapi import FastAPI\napi = FastAPI()\n' },
     responses: { '/openapi.json': 'FastAPI' },
   },
   django: {

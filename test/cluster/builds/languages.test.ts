@@ -1,7 +1,10 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { labelKeys } from '../../../agent/runtime/labels.ts';
+import type { GitStackPlan } from '../../../protocol/schemas/git-stack-requests.ts';
+import { Forge } from '../../framework/forge.ts';
+import { exposeOnHost } from '../../framework/port-forward.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import { languageProjects } from './language-projects.ts';
 
@@ -24,7 +27,7 @@ for (const [name, { images, files, responses }] of Object.entries(languageProjec
   }, async () => {
     const host = cluster.host(1);
     const folder = join(cluster.diskOf(host), 'projects', name);
-    for (const [path, text] of Object.entries({ '.env': '', ...files })) {
+    for (const [path, text] of Object.entries(files)) {
       await mkdir(dirname(join(folder, path)), { recursive: true });
       await writeFile(join(folder, path), text);
     }
@@ -57,3 +60,46 @@ for (const [name, { images, files, responses }] of Object.entries(languageProjec
     }
     await host.exec('shoal', 'stack', 'rm', name, '--yes');
   });
+
+it('the git project follows its pushes, its variables and an edited Dockerfile', {
+  tags: 'long',
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const host = cluster.host(1);
+  await using forge = await Forge.start();
+  const forward = await exposeOnHost(cluster, host, 3_000, forge.port);
+  onTestFinished(() => forward.close());
+  await cluster.script('registry', 'push', 'node:24-slim');
+  const server = (version: string) => `const { PORT, KEY, EDIT } = process.env;
+    const page = ['${version}', require('fs').readFileSync('page'), KEY, EDIT].join();
+    require('http').createServer((_, response) => response.end(page)).listen(PORT);`;
+  forge.repository('app').commit({
+    'package.json': JSON.stringify({ scripts: { build: 'printf "$VITE_API$KEY" > page' } }),
+    'server.js': server('one'),
+    Procfile: 'worker: sleep 1d\nrelease: test -f page\n',
+  });
+  const deploy = (...flags: string[]) =>
+    host.exec('shoal', 'stack', 'deploy', 'app', '--git', `${forward.baseUrl}/app.git`, ...flags);
+  const url = (await deploy()).match(/http:\/\/[\d.]+:3\d{4}/)?.[0];
+  const serves = (page: string) =>
+    expect.poll(() => host.exec('curl', '-s', `${url}`), { timeout: 240_000, interval: 1_000 }).toBe(page);
+  const running = async () =>
+    (await host.docker.listContainers({ filters: { label: [`${labelKeys.group}=app`] } })).map(({ Id }) => Id).sort();
+  await serves('one,,,');
+
+  const before = await running();
+  expect(before).toHaveLength(2);
+  await cluster.script('restart', host.name, 'agent');
+  await deploy();
+  expect(await running()).toEqual(before);
+
+  await host.exec('shoal', 'stack', 'env', 'set', 'app', 'VITE_API=public', 'KEY=secret');
+  await serves('one,public,secret,');
+
+  forge.repository('app').commit({ 'server.js': server('two') });
+  const { body } = await host.api<GitStackPlan>('POST', '/v1/stacks/app/git/plan', { body: {} });
+  const edited = join(cluster.diskOf(host), 'Dockerfile.web');
+  await writeFile(edited, `${body.builds[0]?.generatedDockerfile}ENV EDIT=edited\n`);
+  await deploy('--dockerfile-inline', `web=${edited}`);
+  await serves('two,public,secret,edited');
+});

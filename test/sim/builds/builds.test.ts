@@ -358,3 +358,11 @@ describe('the builds of two teams', () => {
     }),
   );
 });
+
+it('a member cannot read a repository through a group that does not exist, which has no allow-list', () =>
+  onMesh(one, async (mesh) => {
+    mesh.git.repository(url).commit({ 'index.html': '' });
+    const detect = (role: Actor['role']) =>
+      mesh.settle(mesh.host(1).platform.builds.detect('new', { git: { url } }, { id: 'ann', role }, signal));
+    await expect(detect('member')).rejects.toThrow('does not exist yet');
+  }));

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { loadProject } from '../../../protocol/compose/load-project.ts';
+import { mapProject } from '../../../protocol/compose/map-project.ts';
 import { memoryFiles } from '../../../protocol/compose/memory-files.ts';
 import { exposedPort } from '../../../protocol/detect/exposed-port.ts';
 import { generateCompose } from '../../../protocol/detect/generate-compose.ts';
@@ -55,6 +56,14 @@ describe('a generated Compose file', () => {
       web: { environment: { PORT: '8000', KEY: '1' }, 'x-shoal': { routes: ['8000'], release: 'migrate $KEY' } },
       'mail-queue': { entrypoint: ['/bin/sh', '-c', 'exec python q.py "$KEY: #"'], environment: { KEY: '1' } },
     });
+  });
+
+  it("passes only a front end's public variables to the build", async () => {
+    const compose = await generateCompose(treeOf({ 'package.json': {}, 'server.js': '' }));
+    const files = memoryFiles({ 'compose.yaml': compose, '.env': 'KEY=1\nVITE_API=/api' });
+    const { project } = loadProject({ files, variables: {}, workingDirectory: '/project', composeFiles: [] });
+    const { builds } = mapProject(project ?? expect.fail('not loaded'), { stack: 'shop', files, routes: [] });
+    expect(builds.map(({ args }) => args)).toEqual([{ VITE_API: '/api' }]);
   });
 
   it('has no web service for a bot', async () => {

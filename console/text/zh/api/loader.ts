@@ -2,7 +2,8 @@ import type { loader as english } from '../../../../protocol/messages/loader.ts'
 
 export const loader: Record<keyof typeof english, string> = {
   'loader.ill-formed': '此文本包含半个 UTF-16 代理对，这不是有效的 Unicode。请写出完整的字符。',
-  'loader.no-file': '未找到 Compose 文件。请指定一个文件，或创建以下文件之一：{names}。',
+  'loader.no-file':
+    '未找到 Compose 文件。请指定一个文件，或创建以下文件之一：{names}。如需为当前目录中的应用生成，请运行：shoal build detect --compose > compose.yaml',
   'loader.unreadable': '文件 {file} 不存在或无法读取。',
   'loader.no-services': '项目中没有服务。请在顶层键 "services" 下添加。',
   'loader.too-large': '展开文件、别名、变量和端口范围后，项目过大。请精简或拆分项目。',
