@@ -16,9 +16,6 @@ import { readDomain } from './core/settings.ts';
 import type { PreviewsDeps } from './deps.ts';
 import { CONTROLLER, changePreviews } from './steward.ts';
 
-/** The name of a secret may also have dots and dashes. */
-const VARIABLE_NAME = /^[A-Za-z_]\w*$/;
-
 export const variablePurposeOf = (group: string): string => `preview variable ${group}`;
 
 interface Deploy {
@@ -48,7 +45,7 @@ async function setupOf(deps: PreviewsDeps, { record, entry }: Deploy, group: str
   const decrypt = (name: string) => cipher.decrypt(record.variables[name] ?? '', variablePurposeOf(record.group));
   const [own, saved] = [currentSource(deps, group), savedSettings(deps, group).settings];
   const { profiles } = currentSource(deps, record.group);
-  const names = Object.keys(record.variables).filter((name) => VARIABLE_NAME.test(name));
+  const names = Object.keys(record.variables);
   const present = [
     ...own.variables.flatMap(({ name, origin }) => (origin === 'set' ? name : [])),
     ...Object.keys(saved.set ?? {}),

@@ -18,7 +18,7 @@ export const divided = `
   terminal/tickets:TICKETS_MAX volumes/task-runner:AT_ONCE_MAX
   audit/chain-writer:PENDING_MAX audit/segments:CHAIN_BYTES_MAX builds/build-logs:FOLDER_BYTES_MAX
   runtime/supervisor:COMPLETED_MAX runtime/supervisor:FAILED_MAX
-  previews/http-forges:REQUESTS_AT_ONCE previews/http-forges:WAITING_MAX`;
+  previews/http-forges:REQUESTS_MAX previews/http-forges:WAITING_MAX`;
 
 /** Pools that are used before authentication, and are divided between client addresses. */
 export const dividedByAddress = `
@@ -48,7 +48,7 @@ export const notShared = {
   'applies to one group, team or user': `
     builds/definitions:DEFINITIONS_PER_GROUP_MAX builds/queue:queueLimits builds/trigger-controller:RUNNING_PER_GROUP_MAX
     files/mesh-files:SESSIONS_PER_ACTOR_MAX quotas/quota-guard:MAX_WAITING_PER_TEAM ssh/keys:KEYS_PER_OWNER_MAX ssh/listen-ssh:PER_ACTOR_MAX
-    ssh/port-forwards:PER_ACTOR_MAX`,
+    ssh/port-forwards:PER_ACTOR_MAX previews/http-forges:PAGES_MAX previews/http-forges:PAGE_ITEMS_MAX previews/send-statuses:REFUSALS_MAX`,
   'only mesh admins and hosts use it': `
     network/default-bridge:WAITING_MAX network/port-filter:WAITING_MAX network/host-resolvers:RESOLVERS_MAX runtime/disk-pressure:LOW_MARK_MAX
     audit/segment-store:WAITING_MAX

@@ -65,6 +65,7 @@ export const notShared = {
     health.detailLength health.listeningPorts policy.policiesPerRoute policy.ranges policy.users policy.headers
     policy.sizeBytes route.routesPerApp`,
   'applies to one group, team, user or address': `apiFailedLogins appsPerGroup sessionsPerUser accessTokensPerOwner
+    preview.previews preview.pullRequests preview.unapproved preview.variables preview.variablesLength
     invitationsPerTeam signInsPerAddress signInFailuresPerAddress signInFailuresPerUser secretsPerGroup snapshotsPerGroup
     upstreams volumesPerGroup team.membersPerTeam team.teamsPerUser team.claims team.namesPerTeam`,
   'only mesh admins and hosts use it': `nonMemberConnections members addresses quarantine joinTokens credentials team.teams

@@ -4,7 +4,7 @@
  */
 export const publicFiles: Readonly<Record<string, string>> = {
   access: `access-control api-token credentials destination core/access core/allow-lists core/hide-config core/roles
-    core/push-actors core/root-tokens core/ssh-key-actor core/suspension core/tenants core/token-actor core/users`,
+    core/push-actors core/root-tokens core/ssh-key-actor core/suspension core/tenants core/token-actor core/users pinned-lookup`,
   apps: `capacity commands local-decisions submit-with-group controller/define-per-app controller/observe-roster
     controller/operation-writer controller/ready-times core/apps core/autoscale-policy core/capabilities
     core/command-spec core/delete-versions core/deploy/lifecycle core/deploy/version-volumes core/deployments

@@ -1,13 +1,14 @@
 import { type Command, Option } from 'commander';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { limits } from '../../../protocol/limits.ts';
 import type { ForgeType, Previews } from '../../../protocol/schemas/preview.ts';
 import { formatDuration } from '../../../protocol/units.ts';
 import { usageError } from '../cli-error.ts';
 import { type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { option, repeatable } from '../flags/option.ts';
-import { readFileOrDirectory } from '../local-directory.ts';
+import { readText } from '../local-file.ts';
 import { parseEnv } from '../parse/container.ts';
-import { environment } from '../parse/spec.ts';
 import { parseDuration, parseName, wholeNumber } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { fieldLines, tableLines } from '../view/table.ts';
@@ -51,7 +52,7 @@ const withSettingFlags = (command: Command): Command =>
         parseEnv,
       ),
     )
-    .addOption(repeatable('--env-file <file>', 'Read variables from a file of KEY=VALUE lines'))
+    .addOption(repeatable('--env-file <file>', "Set the variables of this file ('-' for stdin)"))
     .addOption(repeatable('--unset <name>', 'Remove a variable'));
 
 /** Adds `shoal stack preview` and `shoal stack forge`. */
@@ -93,8 +94,19 @@ export function addPreviewCommands(stack: Command, handle: Handle): void {
 
 const paramsOf = (args: readonly string[]) => ({ group: parseName(positionals(args)[0], 'stack') });
 
-function variablesOf({ io }: Session, { env = [], envFile = [], unset = [] }: SettingFlags) {
-  const set = Object.entries(environment({ env, envFile }, { env: io.env, readFile: readFileOrDirectory }));
+/** Reads an env file as Compose does. That loader is large, so it is imported on demand. */
+async function readVariables(io: Session['io'], path: string): Promise<[string, string][]> {
+  const { parseVariables } = await import('../../../protocol/compose/source/settings.ts');
+  try {
+    return Object.entries(parseVariables(await readText(io.in, path, limits.fileBytes)));
+  } catch (error) {
+    throw error instanceof ShoalError ? usageError(`${path}: ${error.message}`) : error;
+  }
+}
+
+async function variablesOf({ io }: Session, { env = [], envFile = [], unset = [] }: SettingFlags) {
+  const fromFiles = await Promise.all(envFile.map((path) => readVariables(io, path)));
+  const set = [...fromFiles.flat(), ...env.map((text) => parseEnv(text, io.env))];
   const both = unset.find((name) => set.some(([key]) => key === name));
   if (both !== undefined) throw usageError(`the variable ${both} is both set and removed`);
   return Object.fromEntries<string | null>([...set, ...unset.map((name) => [name, null] as const)]);
@@ -102,7 +114,7 @@ function variablesOf({ io }: Session, { env = [], envFile = [], unset = [] }: Se
 
 async function change(session: Session, flags: SettingFlags, args: readonly string[], isEnabled?: true): Promise<void> {
   const params = paramsOf(args);
-  const body = { isEnabled, maxPreviews: flags.max, ttlMs: flags.ttl, variables: variablesOf(session, flags) };
+  const body = { isEnabled, maxPreviews: flags.max, ttlMs: flags.ttl, variables: await variablesOf(session, flags) };
   const previews = await (await session.api()).call('setPreviews', { params, body });
   session.done(`settings saved; previews of stack ${params.group} are ${previews.isEnabled ? 'on' : 'off'}`, previews);
   session.suggest(`shoal stack preview show ${params.group}`);

@@ -114,8 +114,7 @@ const SPEC_FLAGS = [
   'description',
 ] as const satisfies readonly (keyof SpecFlags)[];
 
-/** Returns the variables of `--env-file` and `--env`. */
-export function environment(flags: Pick<SpecFlags, 'env' | 'envFile'>, sources: SpecSources): Record<string, string> {
+function environment(flags: SpecFlags, sources: SpecSources): Record<string, string> {
   const files = (flags.envFile ?? []).flatMap(
     forFlag('--env-file', (path) => parseEnvFile(textOf(sources.readFile(path)), sources.env)),
   );

@@ -29,7 +29,11 @@ export const routeColumns: readonly Column<Route>[] = [
   { title: 'ROUTE', cell: routeText },
   { title: 'URL', cell: ({ urls }) => urls[0] },
   { title: 'STATE', cell: ({ state, problem }) => (problem ? 'degraded' : state), isState: true },
-  { title: 'POLICIES', cell: ({ options }) => [...new Set(options?.policies?.flatMap(ruleNamesOf))].join(',') },
+  {
+    title: 'POLICIES',
+    cell: ({ options, inheritedRules = [] }) =>
+      [...new Set(inheritedRules.concat(options?.policies?.flatMap(ruleNamesOf) ?? []))].join(','),
+  },
   { title: 'ENDPOINTS', cell: endpointsText },
   { title: 'REQ/S', cell: ({ stats }) => rate(stats?.requestsPerSecond), isNumber: true },
   { title: 'ERR/S', cell: ({ stats }) => rate(stats?.errorsPerSecond), isNumber: true },

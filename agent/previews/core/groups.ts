@@ -19,7 +19,7 @@ import { hashHex } from '../../lib/core/hash.ts';
 import { isPreviewHost, isPreviewNetwork, previewNameOf } from '../../stacks/core/preview-names.ts';
 import { stackRecords } from '../../stacks/records.ts';
 import { acquireName } from '../../teams/core/acquire-name.ts';
-import { isFree, isInUse, releaseWrites } from '../../teams/core/names.ts';
+import { isFree, isInUse, releaseWrites, usedNameWrite } from '../../teams/core/names.ts';
 import { usedNameRecords } from '../../teams/records.ts';
 
 /** A preview has a group, and a namespace of the same name for its images. */
@@ -60,7 +60,8 @@ export function createGroup(
   if (name === undefined) return refuse('conflict', msg('teams.name-taken', { kind: 'group', name: plain }));
   const created = putGroup({ kind: 'group.put', group: name }, view, context);
   if (!created.ok) return created;
-  const owners: Write[] = [];
+  // Without an owner, a team could claim the namespace before the first build, and read the images.
+  const owners: Write[] = team === undefined ? [usedNameWrite('namespace', name, team, context.nowMs)] : [];
   for (const type of KINDS) {
     const claim =
       team === undefined ? undefined : acquireName({ kind: 'owner.claim', type, name, team }, view, context);

@@ -5,7 +5,7 @@ import { appRecords } from '../../apps/records.ts';
 import { buildRecords, definitionRecords } from '../../builds/records.ts';
 import type { KeyPrefix } from '../../catalog/core/record-kind.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-import { repositoryRecords } from '../../images/records.ts';
+import { manifestRecords, repositoryRecords } from '../../images/records.ts';
 import { liveSecret } from '../../secrets/core/usage.ts';
 import { secretRecords } from '../../secrets/records.ts';
 import { snapshotRecords } from '../../snapshots/records.ts';
@@ -43,10 +43,11 @@ export const objectDeletions = (view: CatalogView, group: string): Command[] => 
     .map(({ name: secret }): Command => ({ kind: 'secret.delete', group, secret })),
 ];
 
-export const imageDeletions = (view: CatalogView, group: string): Command[] =>
-  ownerOf(view, 'namespace', group) === ownerOf(view, 'group', group)
-    ? valuesOf(view, repositoryRecords.prefix(group)).map(({ name }) => ({
-        kind: 'repository.delete',
-        repository: name,
-      }))
-    : [];
+export function imageDeletions(view: CatalogView, group: string): Command[] {
+  if (ownerOf(view, 'namespace', group) !== ownerOf(view, 'group', group)) return [];
+  const names = new Set([
+    ...valuesOf(view, repositoryRecords.prefix(group)).map(({ name }) => name),
+    ...valuesOf(view, manifestRecords.prefix(group)).map(({ repository }) => repository),
+  ]);
+  return [...names].map((repository) => ({ kind: 'repository.delete', repository }));
+}

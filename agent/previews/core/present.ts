@@ -36,7 +36,11 @@ export function urlOf(view: CatalogView, group: string): string | undefined {
 /** Says why a push has failed, without the output of a build or container, because anyone may be able to read a forge. */
 export function publicReasonOf(view: CatalogView, stack: string, push: Push): Message {
   const error = push.notices.find(({ level }) => level === 'error');
-  if (error?.at) return msg('common.labelled', { label: `${error.at.file}:${error.at.line}`, text: fromDetail(error) });
+  if (error?.at)
+    return msg('common.labelled', {
+      label: `${error.at.file}:${error.at.line} ${error.at.key}`.trim(),
+      text: fromDetail(error),
+    });
   if (error) return fromDetail(error);
   const build = push.builds.find(
     ({ buildId: id }) => view.get(buildRecords.key({ group: stack, id }))?.state === 'failed',

@@ -10,7 +10,7 @@ import { type JsonResponse, sendJson } from './send-json.ts';
 
 const PAGES_MAX = 10;
 const PAGE_ITEMS_MAX = 100;
-const REQUESTS_AT_ONCE = 4;
+const REQUESTS_MAX = 4;
 const WAITING_MAX = 512;
 /** GitHub asks for at least a minute if it names no time. */
 const PAUSE_MS = { least: 1_000, usual: 60_000, most: 3_600_000 };
@@ -55,7 +55,7 @@ function bodyOf({ status, body, request }: JsonResponse & { readonly request: st
 /** Implements the port with the REST APIs of the forges, under the same address rules as git. */
 export class HttpForges implements Forges {
   readonly #options: HttpForgesOptions;
-  readonly #limiter = new Limiter(REQUESTS_AT_ONCE, WAITING_MAX);
+  readonly #limiter = new Limiter(REQUESTS_MAX, WAITING_MAX);
 
   constructor(options: HttpForgesOptions) {
     this.#options = options;

@@ -1,8 +1,7 @@
-import { lookup as systemLookup } from 'node:dns';
 import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { Agent, request as httpsRequest } from 'node:https';
-import { isIP, type LookupFunction } from 'node:net';
 import { msg } from '../../../protocol/messages/message.ts';
+import { pinnedLookup, systemError } from '../../access/pinned-lookup.ts';
 import { tryJson } from '../../lib/core/try-json.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import { ForgeError } from './forges.ts';
@@ -28,26 +27,12 @@ export interface JsonResponse {
   readonly body: unknown;
 }
 
-const failure = (code: string) => Object.assign(new Error(code), { code });
-
-const pinnedLookup =
-  ({ url, addresses }: JsonRequest): LookupFunction =>
-  (name, options, done) => {
-    const [first] = addresses;
-    if (name !== url.hostname) systemLookup(name, options, done);
-    else if (first === undefined) setImmediate(done, failure('ENOTFOUND'), []);
-    else {
-      const all = addresses.map((address) => ({ address, family: isIP(address) }));
-      setImmediate(done, null, options.all ? all : first, isIP(first));
-    }
-  };
-
 /** Sends one request, and follows no redirect. As with git, only HTTPS uses the proxy. @throws ForgeError git-unavailable */
 export async function sendJson(request: JsonRequest, signal: AbortSignal): Promise<JsonResponse> {
   const { method, url, body, proxies } = request;
   const headers = { 'user-agent': 'shoal', ...(body && { 'content-type': 'application/json' }), ...request.headers };
   const deadline = AbortSignal.any([signal, deadlineAfter(TIMEOUT_MS)]);
-  const options = { method, headers, lookup: pinnedLookup(request), signal: deadline };
+  const options = { method, headers, lookup: pinnedLookup(url.hostname, request.addresses), signal: deadline };
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       // A request reports no abort while it waits for a proxy's tunnel.
@@ -66,7 +51,7 @@ export async function sendJson(request: JsonRequest, signal: AbortSignal): Promi
     let sizeBytes = 0;
     for await (const chunk of response as AsyncIterable<Buffer>) {
       sizeBytes += chunk.length;
-      if (sizeBytes > RESPONSE_BYTES_MAX) throw failure('RESPONSE_TOO_LARGE');
+      if (sizeBytes > RESPONSE_BYTES_MAX) throw systemError('RESPONSE_TOO_LARGE');
       chunks.push(chunk);
     }
     const { statusCode: status = 0 } = response;

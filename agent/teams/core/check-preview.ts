@@ -71,8 +71,9 @@ export function refuseInPreview(command: AnyCommand, view: CatalogView): Refused
       return refuse('forbidden', msg('previews.no-grants', { privilege: command.nfs ? 'nfs' : 'adopt-volumes' }));
     case 'git-stack.put':
       return command.pin ? undefined : refuse('conflict', msg('previews.managed-group'));
-    // The next push would create the group again, without these rules.
+    // After a deletion, the next push would create the group without these rules. The others would remove the preview.
     case 'group.delete':
+    case 'git-stack.delete':
     case 'owner.set':
     case 'owner.delete':
       return refuse('conflict', msg('previews.managed-group'));

@@ -81,7 +81,8 @@ export const hasUnrecordedHistory = (view: CatalogView, group: string): boolean 
   (view.list(operationRecords.prefix()).some(({ value }) => 'group' in value && value.group === group) ||
     view.list(eventRecords.prefix()).some(({ value }) => value.group === group && !value.kind.endsWith('-refused')));
 
-const usedNameWrite = (kind: OwnedKind, name: string, team: string | undefined, nowMs: number): Write => ({
+/** Returns the write that keeps a name for a team, or for the mesh admins. */
+export const usedNameWrite = (kind: OwnedKind, name: string, team: string | undefined, nowMs: number): Write => ({
   key: usedNameRecords.key(kind, name),
   value: { kind, name, ...(team && { team }), usedAt: timestamp({ nowMs }) },
 });

@@ -13,7 +13,7 @@ import type { StackSource, StoredFile } from './stack-source.ts';
 const VARIABLE_NAME = /^[\p{L}\p{N}_.[\]-]{1,256}$/u;
 
 /** Parses text in the syntax of `.env`. A reference to an unknown variable is refused, because it is often a `$` in a password. */
-function parseVariables(text: string): Record<string, string> {
+export function parseVariables(text: string): Record<string, string> {
   const files = memoryFiles({ '.env': text });
   const context = new LoadContext({ files, workingDirectory: DEFAULT_ROOT, composeFiles: [], variables: {} });
   const invalid = (line = 0) => new ShoalError('invalid-request', msg('sources.invalid-line', { line }));

@@ -63,7 +63,7 @@ describe.runIf(giteaProgram)('a pull request on Gitea', () => {
       url: repository.url,
       auth: { type: 'token', secret: 'git' },
       routes: ['web=shop.test:80'],
-      variables: { MODE: 'live' },
+      setFromText: 'MODE=live',
       pollIntervalMs: 0,
       buildLimits,
     });

@@ -1,10 +1,9 @@
-import { lookup } from 'node:dns';
 import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
-import { isIP, type LookupFunction } from 'node:net';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { serverOf } from '../../../access/destination.ts';
+import { pinnedLookup, systemError } from '../../../access/pinned-lookup.ts';
 import type { ConnectionOptions } from '../git-connection.ts';
 
 const REDIRECTS_MAX = 5;
@@ -78,18 +77,3 @@ export class LfsHttp implements Disposable {
     });
   }
 }
-
-const systemError = (code: string) => Object.assign(new Error(code), { code });
-
-/** Gives the server its checked addresses. Any other name is that of the proxy. */
-const pinnedLookup =
-  (host: string, addresses: readonly string[]): LookupFunction =>
-  (name, options, done) => {
-    if (name !== host) return lookup(name, options, done);
-    const all = addresses.map((address) => ({ address, family: isIP(address) }));
-    // Node.js listens for the socket's errors only after this call has returned.
-    setImmediate(() => {
-      if (all[0] === undefined) done(systemError('ENOTFOUND'), []);
-      else done(null, options.all ? all : all[0].address, all[0].family);
-    });
-  };
