@@ -1,6 +1,6 @@
 import { notificationLimits } from '../../protocol/schemas/notification.ts';
 import { ownerOf } from '../access/core/access.ts';
-import { appRecords } from '../apps/records.ts';
+import { appRecords, groupRecords } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import { operationRecords } from '../catalog/records.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
@@ -10,6 +10,7 @@ import type { HostsServices } from '../hosts/index.ts';
 import { routeRecords } from '../ingress/records.ts';
 import { watch } from '../lib/controllers/controller.ts';
 import { fairShare } from '../lib/core/fair-share.ts';
+import { isPreviewName } from '../stacks/core/preview-names.ts';
 import { type Incident, warnAtMs } from './core/incidents.ts';
 import { findIncidents, type GroupIncident, type IncidentSources } from './find-incidents.ts';
 import { channelRecords, STEWARD_KEY } from './records.ts';
@@ -32,6 +33,12 @@ export function trackIncidents(deps: TrackerDeps): () => Incident[] {
     'routes',
     ...[...apps].map((app) => appRecords.prefix() + app),
   ];
+
+  /** A broken pull request concerns only its author. Its events outlast its group. */
+  function isOfPreview(name = ''): boolean {
+    const group = catalog.get(groupRecords.key(name))?.value;
+    return group === undefined ? isPreviewName(name) : group.preview !== undefined;
+  }
 
   function delayOf(subject: string): number | undefined {
     if (subject === 'snapshots') return found.has(subject) ? CHECK_MS : CHECK_SNAPSHOTS_MS;
@@ -69,7 +76,7 @@ export function trackIncidents(deps: TrackerDeps): () => Incident[] {
     const all = ['hosts', ...apps, ...OTHER_SUBJECTS].flatMap((subject) => found.get(subject) ?? []);
     // An app that is down is not also reported as degraded.
     const covered = new Set(all.map(({ id }) => `degraded/${id}`));
-    const shown = all.filter(({ id }) => !covered.has(id));
+    const shown = all.filter(({ id, group }) => !covered.has(id) && !isOfPreview(group));
     // Teams take turns, so that none can hide the others' incidents.
     const teamOf = ({ group }: GroupIncident) => group && ownerOf(catalogViewOf(catalog), 'group', group);
     return fairShare(shown, teamOf, notificationLimits.incidents).map(({ group: _group, ...incident }) => incident);

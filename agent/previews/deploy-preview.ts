@@ -14,7 +14,7 @@ import { currentSource, savedSettings } from '../stacks/source/stored-source.ts'
 import { pullRefOf } from './core/pull-request.ts';
 import { readDomain } from './core/settings.ts';
 import type { PreviewsDeps } from './deps.ts';
-import { CONTROLLER, changePreviews } from './steward.ts';
+import { CONTROLLER, changePullRequests } from './steward.ts';
 
 export const variablePurposeOf = (group: string): string => `preview variable ${group}`;
 
@@ -72,7 +72,7 @@ export async function deployPreview(deps: PreviewsDeps, deploy: Deploy, signal: 
   const { parent, record, entry, commit, inputs } = deploy;
   const { number, sent } = entry;
   const update = (fields: Partial<TrackedPullRequest>) =>
-    changePreviews(deps, parent.group, (current) => ({
+    changePullRequests(deps, parent.group, (current) => ({
       ...current,
       pullRequests: current.pullRequests.map((each) => {
         const { problem: _, removedCommit: __, ...kept } = each;

@@ -12,4 +12,4 @@ export interface PreviewsAdapters {
 export type PreviewsModuleDeps = PreviewsAdapters &
   StacksModuleDeps & { readonly gitStackHooks: GitStackHooks; readonly platform: GitStacksApi };
 
-export type PreviewsDeps = PreviewsModuleDeps & { readonly records: CatalogView };
+export type PreviewsDeps = PreviewsModuleDeps & { readonly records: CatalogView; readonly mayAct: () => boolean };

@@ -9,22 +9,24 @@ import { readForge, readParent, readPreviews } from './core/settings.ts';
 import type { PreviewsModuleDeps } from './deps.ts';
 import { ForgeConnections } from './forge-connections.ts';
 import { createPreviews } from './previews.ts';
-import { forgeRecords, previewRecords, statusRecords } from './records.ts';
+import { forgeRecords, previewRecords, pullRequestRecords, statusRecords } from './records.ts';
 import { forgeRoutes, previewRoutes } from './routes.ts';
 import { runPreviews } from './run-previews.ts';
 import { sendStatuses } from './send-statuses.ts';
+import { guardOf } from './steward.ts';
 import { watchPullRequests } from './watch-pull-requests.ts';
 
 export const previewsModule = {
-  records: [previewRecords, forgeRecords, statusRecords],
+  records: [previewRecords, pullRequestRecords, forgeRecords, statusRecords],
   commands: previewCommands,
   routes: [previewRoutes, forgeRoutes],
 };
 
 /** Creates the services that give each pull request a copy of its stack, and that send commit statuses. */
 export function createPreviewsModule(base: PreviewsModuleDeps) {
-  const deps = { ...base, records: catalogViewOf(base.catalog) };
-  const { records, runner } = deps;
+  const records = catalogViewOf(base.catalog);
+  const deps = { ...base, records, mayAct: guardOf({ ...base, records }) };
+  const { runner } = deps;
   const connections = new ForgeConnections(deps);
   watchPullRequests(deps, connections);
   runPreviews(deps);

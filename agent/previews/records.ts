@@ -2,7 +2,7 @@ import Type from 'typebox';
 import { GitCommit } from '../../protocol/schemas/build.ts';
 import { Name } from '../../protocol/schemas/common.ts';
 import { detailOf } from '../../protocol/schemas/message.ts';
-import { ForgeRecord, PreviewsRecord } from '../../protocol/schemas/preview.ts';
+import { ForgeRecord, PreviewSettingsRecord, PullRequestsRecord } from '../../protocol/schemas/preview.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 const perStack = {
@@ -11,8 +11,11 @@ const perStack = {
   topics: ['apps'],
 } as const;
 
-/** The preview settings and the pull requests of a stack. The steward of this key does all of the stack's work with its forge. */
-export const previewRecords = defineRecordKind({ ...perStack, name: 'previews', schema: PreviewsRecord });
+/** The preview settings of a stack. The steward of this key does all of the stack's work with its forge. */
+export const previewRecords = defineRecordKind({ ...perStack, name: 'previews', schema: PreviewSettingsRecord });
+
+/** Apart from the settings, so that a change of those during a partition does not forget the other side's previews. */
+export const pullRequestRecords = defineRecordKind({ ...perStack, name: 'pullrequests', schema: PullRequestsRecord });
 
 export const forgeRecords = defineRecordKind({ ...perStack, name: 'forges', schema: ForgeRecord });
 

@@ -14,9 +14,9 @@ import { expiryOf, planDeploys, type StackCondition, withoutEnded } from './core
 import { readParent, readPreviews } from './core/settings.ts';
 import { deployPreview, inputsOf } from './deploy-preview.ts';
 import type { PreviewsDeps } from './deps.ts';
-import { previewRecords } from './records.ts';
+import { previewRecords, pullRequestRecords } from './records.ts';
 import { removePreview } from './remove-preview.ts';
-import { changePreviews, mayAct, onParentSteward, parentIn, WAIT_MS } from './steward.ts';
+import { changePullRequests, onParentSteward, parentIn, WAIT_MS } from './steward.ts';
 
 const REMOVAL_CHECK_MS = 1_000;
 const EXPIRY_CHECK_MS = 3_600_000;
@@ -49,24 +49,21 @@ export function runPreviews(deps: PreviewsDeps): void {
     name: 'previews',
     debounceMs: 10,
     watches: [
-      watchRecords(catalog, [previewRecords, gitStackRecords, stackRecords], ifUsed),
+      watchRecords(catalog, [previewRecords, pullRequestRecords, gitStackRecords, stackRecords], ifUsed),
       watchRecords(catalog, [ownerRecords], (key) => ifUsed(key.slice(ownerRecords.prefix().length))),
       watchRecords(catalog, [ingressSettingsRecord]),
     ],
     keys: () => [...catalog.keys(previewRecords.prefix()).flatMap(ifUsed), ...groups.terms()],
     async reconcile(group, signal) {
-      if (!mayAct(deps)) return { requeueAfterMs: WAIT_MS };
-      await changePreviews(
-        deps,
-        group,
-        (record) =>
-          readParent(records, group) &&
-          withoutEnded(
-            record,
-            (stack) => conditionOf(records, group, stack),
-            (start) => nowSinceMs(clock, start),
-          ),
-      );
+      if (!deps.mayAct()) return { requeueAfterMs: WAIT_MS };
+      await changePullRequests(deps, group, (tracked) => ({
+        ...tracked,
+        pullRequests: withoutEnded(
+          readPreviews(records, group),
+          (stack) => conditionOf(records, group, stack),
+          (start) => nowSinceMs(clock, start),
+        ),
+      }));
       const [parent, record] = [readParent(records, group), readPreviews(records, group)];
       const unwanted = groupsOf(group).filter(({ name }) => record.pullRequests.every(({ stack }) => stack !== name));
       // One preview that fails must not hold up the others.

@@ -10,8 +10,8 @@ import { readForge, readParent } from './core/settings.ts';
 import { planStatuses, type WantedStatus, withSent } from './core/statuses.ts';
 import type { PreviewsDeps } from './deps.ts';
 import { type ForgeConnections, tokenSecretOf } from './forge-connections.ts';
-import { forgeRecords, previewRecords, type SentStatus, statusRecords } from './records.ts';
-import { mayAct, onParentSteward, parentIn, WAIT_MS } from './steward.ts';
+import { forgeRecords, previewRecords, pullRequestRecords, type SentStatus, statusRecords } from './records.ts';
+import { onParentSteward, parentIn, WAIT_MS } from './steward.ts';
 
 const RETRY_MS = { first: 2_000, max: 300_000 };
 /** After this many refusals, only a new status or a change of settings causes another request. The server may be no forge at all. */
@@ -58,7 +58,7 @@ export function sendStatuses(deps: PreviewsDeps, connections: ForgeConnections):
     name: 'commit-statuses',
     debounceMs: 100,
     watches: [
-      watchRecords(catalog, [gitStackRecords, forgeRecords, pushRecords, previewRecords], stackIn),
+      watchRecords(catalog, [gitStackRecords, forgeRecords, pushRecords, previewRecords, pullRequestRecords], stackIn),
       watchRecords(catalog, [secretRecords, routeRecords], (key) =>
         stackIn(key).filter((group) => readParent(records, group)),
       ),
@@ -66,7 +66,7 @@ export function sendStatuses(deps: PreviewsDeps, connections: ForgeConnections):
     keys: () => own.flatMap((kind) => catalog.keys(kind.prefix())).flatMap(stackIn),
     forget,
     async reconcile(group, signal) {
-      if (!mayAct(deps)) return { requeueAfterMs: WAIT_MS };
+      if (!deps.mayAct()) return { requeueAfterMs: WAIT_MS };
       const [stack, key] = [readParent(records, group), statusRecords.key(group)];
       const before = records.get(key);
       if (stack === undefined || readForge(records, stack).statuses === false || !tokenSecretOf(records, stack)) {

@@ -1,13 +1,15 @@
 import { limits } from '../../protocol/limits.ts';
-import type { PreviewsRecord } from '../../protocol/schemas/preview.ts';
+import type { PullRequestsRecord } from '../../protocol/schemas/preview.ts';
 import { previewParentOf } from '../apps/core/groups.ts';
 import { isRestoreWaiting } from '../apps/core/restore-pause.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
+import type { StacksDeps } from '../stacks/deps.ts';
 import { hasHalf } from '../stacks/stack-controllers.ts';
+import { readParent, readPullRequests } from './core/settings.ts';
 import type { PreviewsDeps } from './deps.ts';
-import { previewRecords } from './records.ts';
+import { previewRecords, pullRequestRecords } from './records.ts';
 
 /** Creates and empties the groups of previews. Nothing from a repository is deployed with its rights. */
 export const CONTROLLER: Actor = { id: 'shoal', role: 'admin' };
@@ -20,10 +22,23 @@ export const onParentSteward = {
 } as const;
 
 /** How long work waits for something that no watch reports. */
-export const WAIT_MS = 30_000;
+export const WAIT_MS = 15_000;
 
-/** A minority would create each preview a second time, and a mesh that is being restored has old records. */
-export const mayAct = (deps: PreviewsDeps): boolean => hasHalf(deps) && !isRestoreWaiting(deps.records);
+/**
+ * Returns a function that says whether the controllers may act. A minority would create each preview a second time. Until the
+ * majority's records have arrived after a partition, or while the mesh is being restored, previews would look removed.
+ */
+export function guardOf(deps: StacksDeps): () => boolean {
+  const { view, clock, hostChanges, records } = deps;
+  let [wasCutOff, settledAtMs] = [false, 0];
+  hostChanges.liveness.on(() => {
+    const isCutOff =
+      view.aliveIds().length * 2 <= view.memberIds().length && view.hosts().some(({ status }) => status === 'dead');
+    if (wasCutOff && !isCutOff) settledAtMs = clock.monotonicMs() + WAIT_MS;
+    wasCutOff = isCutOff;
+  });
+  return () => hasHalf(deps) && clock.monotonicMs() >= settledAtMs && !isRestoreWaiting(records);
+}
 
 /** Returns the group in the key of a record, or its parent if it is a preview. */
 export function parentIn(view: CatalogView, key: string): string {
@@ -31,16 +46,20 @@ export function parentIn(view: CatalogView, key: string): string {
   return previewParentOf(view, group) ?? group;
 }
 
-/** Changes the current record of a stack's previews. Undefined deletes it. */
-export function changePreviews(
+/** Changes the tracked pull requests of a stack. If its previews are off, it deletes them, and with the stack also the settings. */
+export const changePullRequests = (
   { steward, records }: PreviewsDeps,
   group: string,
-  change: (record: PreviewsRecord) => PreviewsRecord | undefined,
-): Promise<void> {
-  const key = previewRecords.key(group);
-  return steward.change(key, () => {
-    const before = records.get(key);
-    const value = before && change(before);
-    return canonicalJson(value ?? null) === canonicalJson(before ?? null) ? [] : [{ key, value }];
+  change: (record: PullRequestsRecord) => PullRequestsRecord,
+): Promise<void> =>
+  steward.change(previewRecords.key(group), () => {
+    const [key, settingsKey] = [pullRequestRecords.key(group), previewRecords.key(group)];
+    const [parent, settings] = [readParent(records, group), records.get(settingsKey)];
+    if (parent === undefined || !settings?.isEnabled) {
+      const unused = [...(records.get(key) ? [key] : []), ...(settings && !parent ? [settingsKey] : [])];
+      return unused.map((each) => ({ key: each, value: undefined }));
+    }
+    const before = readPullRequests(records, group);
+    const value = change(before);
+    return canonicalJson(value) === canonicalJson(before) ? [] : [{ key, value }];
   });
-}

@@ -11,7 +11,7 @@ import type { PreviewsDeps } from './deps.ts';
 import type { ForgeConnections } from './forge-connections.ts';
 import type { ForgeRepository } from './forges/forges.ts';
 import { forgeRecords, previewRecords } from './records.ts';
-import { changePreviews, mayAct, onParentSteward, parentIn, WAIT_MS } from './steward.ts';
+import { changePullRequests, onParentSteward, parentIn, WAIT_MS } from './steward.ts';
 
 /** Even a stack that does not poll must learn of a close whose webhook was lost. */
 const POLL_MS = { usual: 60_000, fallback: 600_000 };
@@ -65,13 +65,13 @@ export function watchPullRequests(deps: PreviewsDeps, connections: ForgeConnecti
         observe(deps, { group, branch, repository }, signal),
       );
       signal.throwIfAborted();
-      await changePreviews(deps, group, (record) => withObservation(record, seen));
+      await changePullRequests(deps, group, (record) => withObservation(record, seen));
       const pollMs = (settings.pollIntervalMs ?? POLL_MS.usual) || POLL_MS.fallback;
       const gapMs = Math.max(GAP_MS.least, seen.open.length * GAP_MS.perPullRequest);
       return after(gapMs, last?.inputs === inputs ? pollMs : RECHECK_MS);
     } catch (error) {
       if (!(error instanceof ShoalError) || signal.aborted) throw error;
-      await changePreviews(deps, group, (record) => ({ ...record, problem: toDetail(error.codedMessage, 512) }));
+      await changePullRequests(deps, group, (record) => ({ ...record, problem: toDetail(error.codedMessage, 512) }));
       const failures = (last?.failures ?? 0) + 1;
       return after(GAP_MS.least, backoffMs(failures, RETRY_MS.first, RETRY_MS.max), failures);
     }
@@ -90,7 +90,7 @@ export function watchPullRequests(deps: PreviewsDeps, connections: ForgeConnecti
       const branch =
         stack && (stack.settings.branch ?? readPushState(records, stack).head?.ref.replace('refs/heads/', ''));
       if (stack === undefined || branch === undefined || !isEnabled) return void schedules.delete(group);
-      if (!mayAct(deps)) return { requeueAfterMs: WAIT_MS };
+      if (!deps.mayAct()) return { requeueAfterMs: WAIT_MS };
       const inputs = [refreshes, branch, stack.updatedAt, connections.settingsOf(stack)].join();
       const last = schedules.get(group);
       const dueMs = last === undefined ? 0 : last.inputs === inputs ? last.nextMs : last.earliestMs;

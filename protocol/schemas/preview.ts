@@ -146,7 +146,7 @@ const TrackedPullRequest = Type.Object({
 });
 export type TrackedPullRequest = Type.Static<typeof TrackedPullRequest>;
 
-export const PreviewsRecord = Type.Object(
+export const PreviewSettingsRecord = Type.Object(
   {
     group: Name,
     ...settingFields,
@@ -158,6 +158,14 @@ export const PreviewsRecord = Type.Object(
     variablesVersion: Type.Integer(),
     /** Counts the requests to read the pull requests again. */
     refreshes: Type.Integer(),
+  },
+  since,
+);
+export type PreviewSettingsRecord = Type.Static<typeof PreviewSettingsRecord>;
+
+export const PullRequestsRecord = Type.Object(
+  {
+    group: Name,
     /** The repository that the pull requests belong to. */
     gitUrl: Type.Optional(Type.String()),
     repository: Type.Optional(Type.Object({ type: ForgeType, webUrl: Type.String() })),
@@ -168,7 +176,10 @@ export const PreviewsRecord = Type.Object(
   },
   since,
 );
-export type PreviewsRecord = Type.Static<typeof PreviewsRecord>;
+export type PullRequestsRecord = Type.Static<typeof PullRequestsRecord>;
+
+/** Both records of a stack's previews. */
+export type PreviewsRecord = PreviewSettingsRecord & PullRequestsRecord;
 
 const inGroup = <Kind extends string, Fields extends Type.TProperties>(kind: Kind, fields: Fields) =>
   Object.assign(command(kind, { group: Name, ...fields }), since);

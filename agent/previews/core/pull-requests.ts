@@ -1,4 +1,9 @@
-import { type PreviewsRecord, previewLimits, type TrackedPullRequest } from '../../../protocol/schemas/preview.ts';
+import {
+  type PreviewsRecord,
+  type PullRequestsRecord,
+  previewLimits,
+  type TrackedPullRequest,
+} from '../../../protocol/schemas/preview.ts';
 import type { PullRequest } from './pull-request.ts';
 
 /** What a forge has said about a stack's pull requests. */
@@ -21,7 +26,10 @@ export const needsConfirmation = ({ stack, approval, removedCommit }: TrackedPul
   (stack ?? approval ?? removedCommit) !== undefined;
 
 /** Brings the tracked pull requests up to date. Forks that were never approved have their own limit, so they displace nothing. */
-export function withObservation({ problem: _solved, ...record }: PreviewsRecord, seen: Observation): PreviewsRecord {
+export function withObservation(
+  { problem: _solved, ...record }: PullRequestsRecord,
+  seen: Observation,
+): PullRequestsRecord {
   const { gitUrl, repository, gone } = seen;
   // The same number in another repository is another pull request.
   const before = record.gitUrl === gitUrl || record.repository?.webUrl === repository.webUrl ? record.pullRequests : [];
@@ -61,11 +69,9 @@ export function withoutEnded(
   record: PreviewsRecord,
   conditionOf: (stack: string) => StackCondition,
   nowSinceMs: (start: string) => number,
-): PreviewsRecord {
-  const { problem: _, isPartial: __, ...settings } = record;
-  if (!record.isEnabled) return { ...settings, pullRequests: [] };
+): TrackedPullRequest[] {
   let kept = 0;
-  const pullRequests = record.pullRequests.map((entry) => {
+  return record.pullRequests.map((entry) => {
     const { stack, sent, problem: _, ...detached } = entry;
     if (stack === undefined) return entry;
     if (conditionOf(stack) === 'lost') return detached;
@@ -73,7 +79,6 @@ export function withoutEnded(
       return { ...detached, removedCommit: sent.commit };
     return ++kept > record.maxPreviews ? detached : entry;
   });
-  return { ...record, pullRequests };
 }
 
 /**

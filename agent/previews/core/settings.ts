@@ -2,7 +2,9 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import {
   type ForgeRecord,
+  type PreviewSettingsRecord,
   type PreviewsRecord,
+  type PullRequestsRecord,
   previewDefaults,
   previewLimits,
 } from '../../../protocol/schemas/preview.ts';
@@ -17,10 +19,11 @@ import {
   refuse,
   refuseField,
   type Verdict,
+  type Write,
 } from '../../catalog/core/verdict.ts';
 import { ingressSettingsRecord } from '../../ingress/records.ts';
 import { type GitStackRecord, gitStackRecords } from '../../stacks/git-records.ts';
-import { forgeRecords, previewRecords } from '../records.ts';
+import { forgeRecords, previewRecords, pullRequestRecords } from '../records.ts';
 
 export const readDomain = (view: CatalogView): string | undefined => view.get(ingressSettingsRecord.key())?.domain;
 
@@ -31,7 +34,7 @@ export function readParent(view: CatalogView, group: string): GitStackRecord | u
   return stack?.pin === undefined && (stack?.team ?? owner) === owner ? stack : undefined;
 }
 
-export const readPreviews = (view: CatalogView, group: string): PreviewsRecord =>
+const readSettings = (view: CatalogView, group: string): PreviewSettingsRecord =>
   view.get(previewRecords.key(group)) ?? {
     group,
     isEnabled: false,
@@ -40,8 +43,15 @@ export const readPreviews = (view: CatalogView, group: string): PreviewsRecord =
     removedVariables: [],
     variablesVersion: 0,
     refreshes: 0,
-    pullRequests: [],
   };
+
+export const readPullRequests = (view: CatalogView, group: string): PullRequestsRecord =>
+  view.get(pullRequestRecords.key(group)) ?? { group, pullRequests: [] };
+
+export const readPreviews = (view: CatalogView, group: string): PreviewsRecord => ({
+  ...readSettings(view, group),
+  ...readPullRequests(view, group),
+});
 
 /** Returns a stack's forge settings. They lapse when its repository moves to another server. */
 export function readForge(view: CatalogView, { group, settings }: GitStackRecord): ForgeRecord {
@@ -59,9 +69,15 @@ export function refuseParent(view: CatalogView, group: string): Refused | undefi
 const withoutNulls = <T>(values: Readonly<Record<string, T | null>>): Record<string, T> =>
   Object.fromEntries(Object.entries(values).flatMap(([name, value]) => (value === null ? [] : [[name, value]])));
 
-/** Stores a record, and makes the controller read the pull requests again. */
-const refreshed = (record: PreviewsRecord): Verdict =>
-  accept({}, { key: previewRecords.key(record.group), value: { ...record, refreshes: record.refreshes + 1 } });
+/** Makes the controller read the pull requests again. It never overrides a change of the settings. */
+function refreshWrite(view: CatalogView, group: string): Write {
+  const settings = readSettings(view, group);
+  return {
+    key: previewRecords.key(group),
+    value: { ...settings, refreshes: settings.refreshes + 1 },
+    isFollowUp: true,
+  };
+}
 
 export function setForge({ kind: _, ...change }: CommandOf<'stack-forge.set'>, view: CatalogView): Verdict {
   const [key, stack] = [forgeRecords.key(change.group), readParent(view, change.group)];
@@ -73,7 +89,7 @@ export function setForge({ kind: _, ...change }: CommandOf<'stack-forge.set'>, v
 
 export function setPreviews({ kind: _, encrypted, ...change }: CommandOf<'previews.set'>, view: CatalogView): Verdict {
   if (change.isEnabled && readDomain(view) === undefined) return refuse('conflict', msg('previews.no-domain'));
-  const before = readPreviews(view, change.group);
+  const before = readSettings(view, change.group);
   const names = Object.keys(encrypted);
   const removed = names.filter((name) => encrypted[name] === null);
   const name = removed.find((each) => !Object.hasOwn(before.variables, each));
@@ -82,20 +98,21 @@ export function setPreviews({ kind: _, encrypted, ...change }: CommandOf<'previe
   const { variables: max, variablesLength } = previewLimits;
   if (Object.keys(variables).length > max || JSON.stringify(variables).length > variablesLength)
     return refuseField('too-large', '/variables', msg('previews.too-many-variables', { max }));
-  return refreshed({
+  const value: PreviewSettingsRecord = {
     ...before,
     ...change,
     variables,
     removedVariables: [...before.removedVariables.filter((each) => !names.includes(each)), ...removed].slice(-max),
     variablesVersion: before.variablesVersion + Number(names.length > 0),
-  });
+    refreshes: before.refreshes + 1,
+  };
+  return accept({}, { key: previewRecords.key(change.group), value });
 }
 
 const turnedOff = (stack: string): Refused => refuse('conflict', msg('previews.turned-off', { stack }));
 
 export function refreshPreviews({ group }: CommandOf<'previews.refresh'>, view: CatalogView): Verdict {
-  const record = readPreviews(view, group);
-  return record.isEnabled ? refreshed(record) : turnedOff(group);
+  return readSettings(view, group).isEnabled ? accept({}, refreshWrite(view, group)) : turnedOff(group);
 }
 
 /** Lets one commit of a fork be built. A pull request that a partial list lacks is built only after the forge has confirmed it. */
@@ -104,8 +121,8 @@ export function approve(
   view: CatalogView,
   { actor }: DecideContext,
 ): Verdict {
-  const record = readPreviews(view, group);
-  if (!record.isEnabled) return turnedOff(group);
+  if (!readSettings(view, group).isEnabled) return turnedOff(group);
+  const record = readPullRequests(view, group);
   const known = record.pullRequests.find((each) => each.number === number);
   const params = { stack: group, number: String(number) };
   if (known === undefined && !record.isPartial) return refuse('not-found', msg('previews.no-pull-request', params));
@@ -115,5 +132,12 @@ export function approve(
   if (!known?.approval && others.filter((each) => each.approval).length >= previewLimits.previews * 2)
     return refuse('quota-exceeded', msg('previews.too-many-approved'));
   const entry = known ?? { number, title: '', author: '', commit: '0'.repeat(40), isFork: true };
-  return refreshed({ ...record, pullRequests: [...others, { ...entry, approval: { commit, by: actor.id } }] });
+  const pullRequests = [...others, { ...entry, approval: { commit, by: actor.id } }].sort(
+    (a, b) => a.number - b.number,
+  );
+  return accept(
+    {},
+    { key: pullRequestRecords.key(group), value: { ...record, pullRequests } },
+    refreshWrite(view, group),
+  );
 }

@@ -11,6 +11,9 @@ const cut = (text: string, length: number): string => text.slice(0, length).repl
 export const previewNameOf = (parent: string, number: number, suffix?: string): string =>
   `${cut(parent, PARENT_LENGTH_MAX)}-pr-${number}${suffix === undefined ? '' : `-${suffix}`}`;
 
+/** Checks whether `previewNameOf` could have returned a name. */
+export const isPreviewName = (group: string): boolean => /-pr-\d+(-[0-9a-f]{5})?$/.test(group);
+
 /** Returns a DNS label for a further site of a preview. `count` tells apart those that would get the same one. */
 export function siteLabelOf(group: string, service: string, count: number): string {
   const end = `${count > 1 ? `-${count}` : ''}-${group}`;

@@ -38,8 +38,12 @@ describe.runIf(giteaProgram)('a pull request on Gitea', () => {
     const response = await cluster.host(1).api(method, path, { body });
     expect(response.status, JSON.stringify(response.body)).toBeLessThan(300);
   }
-  const shows = (commit: string, status: object) =>
-    expect.poll(() => repository.statusesOf(commit), { timeout: 120_000, interval: 300 }).toMatchObject([status]);
+  async function shows(commit: string, expected: object): Promise<void> {
+    const outcome = async () =>
+      (await repository.statusesOf(commit)).find(({ description }) => !description.startsWith('Building'));
+    const status = await waitFor(`the outcome of ${commit}`, outcome, 120_000);
+    expect(status, status.description).toMatchObject(expected);
+  }
   const saying = (status: string, text: string) => ({ status, description: expect.stringContaining(text) });
 
   beforeAll(async () => {
@@ -58,12 +62,15 @@ describe.runIf(giteaProgram)('a pull request on Gitea', () => {
     const commit = await repository.push('main', { ...files, 'web/page': 'production' });
     await shoal('ingress set --domain apps.test');
     await send('PUT', '/v1/groups/shop', {});
+    await shoal('team create red');
+    for (const name of ['group shop', 'namespace team', 'domain shop.test']) await shoal(`team transfer ${name} red`);
+    await shoal('team grant red host-access');
     await send('PUT', '/v1/groups/shop/secrets/git', { value: gitea.token });
     await send('PUT', '/v1/stacks/shop/git', {
       url: repository.url,
       auth: { type: 'token', secret: 'git' },
       routes: ['web=shop.test:80'],
-      setFromText: 'MODE=live',
+      set: { MODE: 'live' },
       pollIntervalMs: 0,
       buildLimits,
     });

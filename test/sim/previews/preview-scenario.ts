@@ -89,7 +89,7 @@ export function withPreviews(
     shop.repository.accepts = (login) => login !== undefined;
     const commit = shop.repository.commit({ 'compose.yaml': composeOf(), 'web/Dockerfile': Dockerfile });
     const auth = { type: 'token', secret: 'git' } as const;
-    const request = { url, auth, pollIntervalMs: 10_000, routes: ['web=shop.test:80'], setFromText: 'MODE=live' };
+    const request = { url, auth, pollIntervalMs: 10_000, routes: ['web=shop.test:80'], set: { MODE: 'live' } };
     for (const command of await mesh.settle(mesh.host(1).platform.gitStacks.connectCommands('shop', request, asAdmin)))
       await mesh.run(1, command);
     await shop.shows(commit, 'succeeded');

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ForgeError } from '../../../agent/previews/forges/forges.ts';
 import { previewRecords } from '../../../agent/previews/records.ts';
+import { copyRecords } from '../../../agent/volumes/records.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { deployed, deployOf, seeds } from '../framework/agent-scenario.ts';
 import { composeOf, withPreviews } from './preview-scenario.ts';
@@ -42,6 +43,34 @@ describe('a pull request', () => {
       await removed();
       await shows(commit, 'cancelled');
     }));
+
+  it('notifies nobody if it fails', () =>
+    withPreviews({}, async ({ mesh, repository, push, edit, shows, removed }) => {
+      const bodies: string[] = [];
+      mesh.postWebhook = async (_url, body) => void bodies.push(body);
+      const encryptedUrl = mesh.host(1).platform.notifications.encrypt('ops', 'https://hooks.test');
+      await mesh.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
+      await shows(push(1, { 'compose.yaml': '[' }), 'failed');
+      edit(1, { isOpen: false });
+      await removed();
+      repository.commit({ 'compose.yaml': '[' });
+      await mesh.until("production's failure", () => bodies.length > 0);
+      expect(bodies.join()).not.toContain('shop-pr-1');
+    }));
+
+  it.each(seeds(3))('keeps its data through a partition in which the minority changes a setting (seed %i)', (seed) =>
+    withPreviews({ hosts: 3, seed }, async ({ mesh, push, shows, configure, leftovers, envOf }) => {
+      const copies = () => leftovers(/^volumecopies.shop-pr-/);
+      mesh.partition([1], [2, 3]);
+      await mesh.advance(40_000);
+      await shows(push(1), 'succeeded');
+      const before = mesh.host(2).services.catalog.keys(copyRecords.prefix('shop-pr-1'));
+      await configure({ variables: { MODE: 'later' } });
+      mesh.heal();
+      await mesh.until('the new value', () => envOf('shop-pr-1')?.MODE === 'later', 180_000);
+      expect(copies()).toEqual(before);
+    }),
+  );
 
   it('keeps its preview while the forge fails or does not list it, and respects a rate limit', () =>
     withPreviews({}, async ({ mesh, push, shows, previews }) => {
@@ -116,7 +145,7 @@ describe('a pull request', () => {
         await shows(push(1), 'succeeded');
         await mesh.run(1, { kind: 'stack.delete', group: 'shop' });
         await removed();
-        expect(leftovers(/^(previews|forge)/)).toEqual([]);
+        expect(leftovers(/^(previews|pullrequests|forge)/)).toEqual([]);
       }),
   );
 });

@@ -49,7 +49,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('groups apps versions files runs ticks routes vips secrets secretversions stacks stackchunks', byGroup),
   ...each('builddefs builds buildhooks buildtriggers gitstacks stackpushes stacksettings', byGroup),
   ...each('volumes volumecopies volumedeletions snapshots snapshotschedules snapshotticks', byGroup),
-  ...each('previews forges forgestatuses', byGroup),
+  ...each('previews pullrequests forges forgestatuses', byGroup),
   ...each('namespaces', ([name]) => account('namespace', name)),
   ...each('repositories', (path) => ofRepository(path.join('/'))),
   ...each('tags manifests', (path) => ofRepository(path.slice(0, -1).join('/'))),
