@@ -1,4 +1,5 @@
 import { formatVariable } from '../../../protocol/exported-files.ts';
+import { headAwaitsVariables } from '../../../protocol/head-awaits-variables.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { StackSettings, StackVariable } from '../../../protocol/schemas/stack-source.ts';
 import { ask, canAsk } from '../ask.ts';
@@ -8,7 +9,8 @@ import type { ApplyFlags, ValuesFlag } from '../flags/stack.ts';
 import { readText } from '../local-file.ts';
 import { parsePair } from '../parse/values.ts';
 import type { Session } from '../session.ts';
-import { applyRequest } from './apply-request.ts';
+import { applyPlan, optionsOf, requestPlan } from './apply-request.ts';
+import { deployHead } from './deploy-git.ts';
 import { fetchSource, noSourceError } from './fetch-source.ts';
 
 export interface EnvFlags extends ApplyFlags {
@@ -92,8 +94,24 @@ export async function changeVariables(
   stack: string,
   settings: StackSettings,
 ): Promise<void> {
-  if (flags.deploy) return applyRequest(session, flags, stack, { compose: settings });
+  if (flags.deploy) return deployVariables(session, flags, stack, settings);
   await (await session.api()).call('saveStackSettings', { params: { group: stack }, body: settings });
   if (session.options.json) session.json(await fetchSource(session, stack));
   session.info(`saved; the next deploy of stack ${stack} applies the change`);
+}
+
+/** For a stack that follows a repository, a new build argument needs a push, which builds. */
+async function deployVariables(
+  session: Session,
+  flags: EnvFlags,
+  group: string,
+  compose: StackSettings,
+): Promise<void> {
+  const { item: stack } = await (await session.api()).find('getStack', { params: { group } });
+  const push = async (keepCommit: boolean) =>
+    void (await deployHead(session, flags, group, { ...optionsOf(flags), ...compose, keepCommit }));
+  if (stack && headAwaitsVariables(stack, compose)) return push(false);
+  const plan = await requestPlan(session, flags, group, { compose });
+  if (stack?.git && plan.builds?.length) return push(true);
+  await applyPlan(session, flags, group, plan, (send) => send({ compose }));
 }

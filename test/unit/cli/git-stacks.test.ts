@@ -151,3 +151,17 @@ it('leaves a push running after Ctrl-C, and does not report a superseded one as 
   await served.announce('slow', repository.commit({ code: '2' }));
   expect((await second).stderr).toContain('A later push');
 });
+
+it('deploys a push that lacked a variable when it is set, and rebuilds when a build argument changes', async () => {
+  const { repository, deploy } = repositoryOf('args');
+  await exits(0, deploy);
+  const commit = repository.commit({
+    'compose.yaml': compose().replace('build: .', `build: { context: ., args: ["MODE=\${MODE:?}"] }`),
+    Dockerfile: 'FROM scratch\nARG MODE\n',
+  });
+  await served.announce('args', commit);
+  await vi.waitFor(() => expect(latestPush('args')?.state).toBe('failed'), 30_000);
+  await exits(0, `stack env set args --env-file ${write('env', 'MODE=a')}`);
+  expect((await exits(0, 'stack env set args MODE=b')).stderr).toContain('images to build: web');
+  expect(latestPush('args')).toMatchObject({ commit, trigger: 'variables', state: 'succeeded' });
+});

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import { headAwaitsVariables } from '../../../../protocol/head-awaits-variables.ts';
 import type { Problem } from '../../../../protocol/schemas/common.ts';
 import type { Stack } from '../../../../protocol/schemas/stack.ts';
 import type { StackSettings, StackVariable } from '../../../../protocol/schemas/stack-source.ts';
@@ -49,11 +50,9 @@ const describe = ({ origin, isUsed, isSecret, isPending }: StackVariable): strin
     .join(' ');
 
 /** Keeps the deployed commit, unless the latest one failed for lack of these variables. New build arguments need a push, which builds. */
-async function reviewVariables({ name, git, hasSource }: Stack, settings: StackSettings): Promise<Review> {
-  const isAwaited =
-    git?.push?.state === 'failed' &&
-    git.push.missingVariables?.some((each) => each in (settings.set ?? {}) || settings.setFromText?.includes(each));
-  if (git !== undefined && (!hasSource || isAwaited)) return reviewHead(name, settings);
+async function reviewVariables(stack: Stack, settings: StackSettings): Promise<Review> {
+  const { name, git } = stack;
+  if (headAwaitsVariables(stack, settings)) return reviewHead(name, settings);
   const review = await reviewSource(name, { compose: settings });
   return git !== undefined && review.plan.builds?.length ? reviewHead(name, { ...settings, keepCommit: true }) : review;
 }
