@@ -28,5 +28,6 @@ run_node() { # BUNDLE SOURCE NODE-OPTION ARGUMENT...
   # MALLOC_ARENA_MAX (one malloc arena for all threads) and --max-semi-space-size (a small young generation) each reduce the memory
   # of an idle agent by about 10 % (scripts/bench/run agent).
   export MALLOC_ARENA_MAX=1
-  exec "$node" "$option" --max-semi-space-size=1 "$entry" "$@"
+  # Without the --, Node.js takes an --env-file among the arguments as its own.
+  exec "$node" "$option" --max-semi-space-size=1 -- "$entry" "$@"
 }

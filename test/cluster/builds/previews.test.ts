@@ -75,7 +75,7 @@ describe.runIf(giteaProgram)('a pull request on Gitea', () => {
       buildLimits,
     });
     await send('PUT', '/v1/stacks/shop/forge/webhook', { origin: 'http://127.0.0.1:7420' });
-    await shoal('stack preview enable shop --env MODE=sandbox');
+    await cluster.host(1).exec('sh', '-c', 'echo MODE=sandbox | shoal stack preview enable shop --env-file -');
     await shows(commit, { context: 'shoal/shop', status: 'success', target_url: 'https://shop.test' });
   });
 
