@@ -36,9 +36,13 @@ export function createPreviewsModule(base: PreviewsModuleDeps) {
     await runner.submit({ kind: 'previews.refresh', group: stack.group }, { actor: pushActor(records, stack), signal });
     return true;
   };
-  runner.check('secret.delete', ({ group, secret }) => {
+  const forgeSecretOf = (group: string) => {
     const stack = readParent(records, group);
-    if (stack !== undefined && readForge(records, stack).tokenSecret === secret)
+    return stack && readForge(records, stack).tokenSecret;
+  };
+  deps.gitStackHooks.forgeSecretOf = forgeSecretOf;
+  runner.check('secret.delete', ({ group, secret }) => {
+    if (forgeSecretOf(group) === secret)
       throw new ShoalError('conflict', msg('forges.secret-in-use', { stack: group }));
   });
   const api: PreviewsApi = { previews: createPreviews(deps) };

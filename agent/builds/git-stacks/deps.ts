@@ -9,6 +9,8 @@ import type { WebhookRequest } from '../triggers/webhook-request.ts';
 export interface GitStackHooks {
   /** Gets each webhook request with a valid signature, and returns whether it has handled it. */
   onDelivery?: (stack: GitStackRecord, request: WebhookRequest, signal: AbortSignal) => Promise<boolean>;
+  /** Returns the secret with a stack's own token for the API of its forge. A push may not mount it. */
+  forgeSecretOf?: (group: string) => string | undefined;
 }
 
 export type GitStacksModuleDeps = StacksModuleDeps &

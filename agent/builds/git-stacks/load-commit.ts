@@ -52,6 +52,7 @@ export async function loadCommit(
           dockerfileInline: (await tree.stat('Dockerfile')) ? undefined : Object.values(dockerfiles)[0],
         })));
   const project = generatedCompose === undefined ? tree : withComposeFile(tree, generatedCompose);
+  const logins = [stack.settings.auth?.secret, deps.hooks.forgeSecretOf?.(stack.group)];
   const load = await stackLoader(deps, stack.group);
   const sizes: DirectorySizes = new Map();
   return withProjectFiles(project, DEFAULT_ROOT, (files) => {
@@ -62,7 +63,7 @@ export async function loadCommit(
       itemsOf: (path) => directoryItems(tree, path, sizes),
     };
     const loaded = load(request);
-    return { ...loaded, request, generatedCompose, notices: [...loaded.notices, ...checkReach(stack, loaded)] };
+    return { ...loaded, request, generatedCompose, notices: [...loaded.notices, ...checkReach(logins, loaded)] };
   });
 }
 
@@ -72,7 +73,7 @@ const withComposeFile = (tree: FileTree, text: string): FileTree => ({
 });
 
 /** Refuses a mount from above the repository, which would be an empty volume, and any use of the repository's own login. */
-function checkReach({ settings }: Connection, { document, project }: LoadedStack): StackNotice[] {
+function checkReach(logins: readonly (string | undefined)[], { document, project }: LoadedStack): StackNotice[] {
   if (document === undefined || project === undefined) return [];
   const isOutside = (path: string) => !`${posix.resolve(project.directory, path)}/`.startsWith(`${DEFAULT_ROOT}/`);
   return document.services.flatMap(({ spec, localMounts = [], at }) => [
@@ -80,7 +81,7 @@ function checkReach({ settings }: Connection, { document, project }: LoadedStack
       isOutside(path) ? notice('error', msg('pushes.mount-outside', { path }), mount.at) : [],
     ),
     ...fromAllContainers(spec, ({ secrets }) => secrets).flatMap(({ name }) =>
-      name === settings.auth?.secret ? notice('error', msg('pushes.login-used', { name }), at) : [],
+      logins.includes(name) ? notice('error', msg('pushes.login-used', { name }), at) : [],
     ),
   ]);
 }

@@ -1,4 +1,5 @@
 import { msg } from '../../messages/message.ts';
+import { isPreviewVariable } from '../../names.ts';
 import type { StackNotice } from '../../schemas/stack-document.ts';
 import { noticeOf } from '../notices.ts';
 import type { LoadOptions, Usage } from '../project.ts';
@@ -123,7 +124,9 @@ export function reportVariables(
     ),
     'sources.value-kept': used((now, old) => now.origin === 'kept' && old.origin !== 'kept'),
     'sources.default-applies': used((now, old) => !now.value && (old.value || old.isPending)),
-    'sources.unused': where((now, old) => old.isPending && now.origin === 'set' && !now.isUsed),
+    'sources.unused': where(
+      (now, old) => old.isPending && now.origin === 'set' && !now.isUsed && !isPreviewVariable(now.name),
+    ),
   };
   return (Object.keys(warnings) as (keyof typeof warnings)[]).flatMap((code) =>
     noticeOf('warning', warnings[code], (names) => msg(code, { names, stack })),

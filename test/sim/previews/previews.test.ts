@@ -12,6 +12,7 @@ describe('a pull request', () => {
       await configure({ variables: { MODE: 'test' } });
       expect(await shows(push(7), 'succeeded')).toMatchObject({ url: 'https://shop-pr-7.apps.test' });
       expect(envOf('shop-pr-7')).toMatchObject({ MODE: 'test', SHOAL_PULL_REQUEST: '7' });
+      expect(mesh.host(1).platform.gitStacks.get('shop-pr-7').pushes).toMatchObject([{ notices: [] }]);
       await shows(push(7, { 'compose.yaml': composeOf('x-shoal: { release: sleep 1 }') }), 'succeeded');
       expect(mesh.host(1).platform.runs({ group: 'shop-pr-7' })).toMatchObject([{ state: 'succeeded' }]);
       await configure({ variables: { MODE: null } });
@@ -59,15 +60,16 @@ describe('a pull request', () => {
     }));
 
   it.each(seeds(3))('keeps its data through a partition in which the minority changes a setting (seed %i)', (seed) =>
-    withPreviews({ hosts: 3, seed }, async ({ mesh, push, shows, configure, leftovers, envOf }) => {
+    withPreviews({ hosts: 3, seed }, async ({ mesh, push, shows, configure, leftovers }) => {
       const copies = () => leftovers(/^volumecopies.shop-pr-/);
       mesh.partition([1], [2, 3]);
       await mesh.advance(40_000);
       await shows(push(1), 'succeeded');
       const before = mesh.host(2).services.catalog.keys(copyRecords.prefix('shop-pr-1'));
-      await configure({ variables: { MODE: 'later' } });
+      await configure({ maxPreviews: 2 });
       mesh.heal();
-      await mesh.until('the new value', () => envOf('shop-pr-1')?.MODE === 'later', 180_000);
+      await mesh.advance(40_000);
+      await shows(push(1), 'succeeded');
       expect(copies()).toEqual(before);
     }),
   );
@@ -151,6 +153,14 @@ describe('a pull request', () => {
 });
 
 describe('a push to the branch', () => {
+  it("cannot mount the forge's token", () =>
+    withPreviews({}, async ({ mesh, repository, shows, setSecret }) => {
+      await setSecret('api-token');
+      await mesh.run(1, { kind: 'stack-forge.set', group: 'shop', tokenSecret: 'api-token' });
+      const file = `${composeOf('secrets: [api-token]')}secrets: { api-token: { external: true } }`;
+      expect((await shows(repository.commit({ 'compose.yaml': file }), 'failed')).description).toContain('api-token');
+    }));
+
   it('has a status that says why it failed, which outlasts an outage and has no output', () =>
     withPreviews({}, async ({ mesh, repository, shows }) => {
       const forge = () => mesh.host(1).platform.previews.forge('shop');

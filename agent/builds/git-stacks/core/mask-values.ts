@@ -1,4 +1,5 @@
 import { fromDetail, type Message, toDetail } from '../../../../protocol/messages/message.ts';
+import { isPreviewVariable } from '../../../../protocol/names.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stack-document.ts';
 
 /** A shorter value is part of many texts by chance. */
@@ -12,7 +13,7 @@ export type Values = readonly (readonly [name: string, value: string])[];
 /** Replaces the values of variables with their names. An error quotes what a file says after interpolation, and guests can read it. */
 export function maskValues(message: Message, values: Values): Message {
   const hidden = values
-    .filter(([, value]) => value.length >= VALUE_LENGTH_MIN)
+    .filter(([name, value]) => value.length >= VALUE_LENGTH_MIN && !isPreviewVariable(name))
     .sort(([, a], [, b]) => b.length - a.length);
   const maskItem = (item: Item): Item => {
     if (typeof item === 'object') return mask(item);
