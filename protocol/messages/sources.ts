@@ -52,6 +52,8 @@ export const sources = {
   'sources.files-dropped': 'The previous deploy used {names}, and this one does not.',
   'sources.files-unread':
     'Neither deployed nor stored, because no Compose file reads them, or their directory was copied by the CLI: {names}',
+  'sources.directory-exported':
+    'Nothing is copied from {path}, because an export has only a part of it. If it is complete here, delete shoal-stack.txt.',
   'sources.image-kept': '{service} keeps its stored image, because {path} has nothing to build.',
   'sources.image-stale':
     'The image of {service} was built with other arguments or settings, so it must be built again. In the directory of the project, run: shoal stack deploy {stack} --env NAME=VALUE',

@@ -15,11 +15,11 @@ import '../../agent/cli/stack/deploy-stack.ts';
 import '../../agent/stacks/source/load-request.ts';
 import 'tar-stream';
 
-const actors: readonly Actor[] = [
-  { id: 'root', role: 'admin' },
-  { id: 'guest', role: 'guest' },
-  { id: 'outsider', role: 'member', teams: [{ team: 'blue', role: 'developer' }] },
-];
+const actors: Readonly<Record<string, Actor>> = {
+  root: { id: 'root', role: 'admin' },
+  guest: { id: 'guest', role: 'guest' },
+  developer: { id: 'robot:blue/ci', role: 'member', teams: [{ team: 'blue', role: 'developer' }] },
+};
 
 interface Machine {
   /** The content of a new working directory. */
@@ -33,14 +33,15 @@ interface Machine {
 /** Starts a simulated host for a test file, and runs the real CLI against its API. Each command runs as if on another machine. */
 export async function startStackCli() {
   const registry: string[] = [];
-  const mesh = await MemoryMesh.start({ hosts: 1, registry });
+  const mesh = await MemoryMesh.start({ hosts: 1, registry, memoryBytes: 2 ** 34 });
   const { platform, secretFiles, engine } = mesh.host(1);
   await mesh.run(1, { kind: 'team.put', team: 'blue' });
-  const authenticate = async (token: string) => actors.find(({ id }) => token === `shoal_${id}`);
+  await mesh.run(1, { kind: 'robot.create', name: 'ci', team: 'blue', role: 'developer', secretHash: '0'.repeat(64) });
+  const authenticate = async (token: string) => actors[token.replace('shoal_', '')];
   const api = await createApi({ platform: { ...platform, authenticate, isRevoked: () => false }, log: silentLog });
   const address = await api.listen({ host: '127.0.0.1', port: 0 });
   const folder = mkdtempSync(join(tmpdir(), 'shoal-stacks-'));
-  for (const { id } of actors) writeFileSync(join(folder, id), `shoal_${id}`);
+  for (const id of Object.keys(actors)) writeFileSync(join(folder, id), `shoal_${id}`);
   afterAll(async () => {
     await api.close();
     mesh.stop();
@@ -81,6 +82,8 @@ export async function startStackCli() {
   return {
     mesh,
     folder,
+    /** The images that the fake engine can pull. */
+    registry,
     deployment,
     version,
     cli: outputOf(true),

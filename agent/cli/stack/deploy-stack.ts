@@ -44,13 +44,13 @@ async function deployFiles(
   paths: readonly string[],
 ): Promise<void> {
   const { name, isSupported } = stack;
-  const { loaded, compose } = await loadLocalProject(session, flags, stack, paths);
+  const { loaded, compose, partial } = await loadLocalProject(session, flags, stack, paths);
   // Only the agent knows what the stack has stored.
   const own = loaded.notices.filter(({ codedDetail }) => !isSupported || !codedDetail?.code.startsWith('sources.'));
   if (loaded.document === undefined || loaded.project === undefined) return refuse(session, own);
   const { directory } = loaded.project;
   const images = await buildImages(session, name, loaded, flags);
-  const listed = await listDirectories(directory, withBuiltImages(loaded.document, loaded.builds, images));
+  const listed = await listDirectories(directory, withBuiltImages(loaded.document, loaded.builds, images), partial);
   const contentOf = (document: StackDocument): Content => {
     const directories = (document.volumes ?? []).flatMap(({ source, seed }) =>
       source ? { ...source, ...(seed?.snapshot && { snapshot: seed.snapshot }) } : [],

@@ -5,6 +5,7 @@ import type { ProjectFiles, Usage } from '../../../protocol/compose/project.ts';
 import { type LoadedSource, loadSource } from '../../../protocol/compose/source/load-source.ts';
 import { EMPTY_SOURCE, type StackSource } from '../../../protocol/compose/source/stack-source.ts';
 import { fileValuesOf } from '../../../protocol/compose/source/variables.ts';
+import { SUMMARY_PATH } from '../../../protocol/exported-files.ts';
 import type { ComposeSource, StackExport, StackSettings } from '../../../protocol/schemas/stack-source.ts';
 import { usageError } from '../cli-error.ts';
 import { diskFiles } from '../disk-files.ts';
@@ -148,9 +149,15 @@ export async function loadLocalProject(
   if (envFiles.length > 0)
     session.info(printableLine(`using the variables of ${envFiles.join(', ')}, as in the last deploy`));
   const hidden = envFiles.flatMap((path) => (isOutside(root, path) ? resolve(root, path) : []));
+  // Copying what an export has of a directory would delete the other files from its volume.
+  const exported = existsSync(resolve(root, SUMMARY_PATH)) ? (stored?.files ?? []) : [];
+  const partial = new Set(exported.flatMap(({ path, isPartial }) => (isPartial ? resolve(root, path) : [])));
   const tree: ProjectFiles = {
     ...diskFiles,
-    stat: (path) => (hidden.includes(path) ? undefined : diskFiles.stat(path)),
+    stat(path) {
+      const stat = hidden.includes(path) ? undefined : diskFiles.stat(path);
+      return stat && { ...stat, isPartial: partial.has(path) };
+    },
   };
   const isLocal = (path: string) => tree.stat(resolve(root, path)) !== undefined;
   const load = (variables: Record<string, string>) =>
@@ -173,5 +180,5 @@ export async function loadLocalProject(
   const compose = { ...settings, ...place, variables, entries };
   if (stored !== stack.stored || entries.length < loaded.source.files.length)
     checkPaths(loaded, compose, environment.HOME);
-  return { loaded, compose };
+  return { loaded, compose, partial };
 }

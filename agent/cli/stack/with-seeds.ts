@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, posix, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
+import { notice } from '../../../protocol/compose/notices.ts';
 import { messageOfError } from '../../../protocol/errors.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { StackDocument, StackNotice } from '../../../protocol/schemas/stack-document.ts';
@@ -31,8 +32,8 @@ function* itemsOf(directory: string): Generator<SeedItem> {
   }
 }
 
-/** Adds what each mounted directory holds to a document. One that this checkout lacks is left as it is on the mesh. */
-export async function listDirectories(project: string, given: StackDocument) {
+/** Adds what each mounted directory holds to a document. One that this checkout lacks, or has only a part of, is left as it is on the mesh. */
+export async function listDirectories(project: string, given: StackDocument, partial: ReadonlySet<string>) {
   const document = structuredClone(given);
   const notices: StackNotice[] = [];
   const sources = (document.volumes ?? []).flatMap(({ source }) =>
@@ -40,6 +41,10 @@ export async function listDirectories(project: string, given: StackDocument) {
   );
   for (const source of sources) {
     const { path } = source;
+    if (partial.has(resolve(project, path))) {
+      notices.push(notice('warning', msg('sources.directory-exported', { path })));
+      continue;
+    }
     try {
       source.listing = listingOf(await hashSeed(itemsOf(resolve(project, path))), sources.length);
     } catch (error) {

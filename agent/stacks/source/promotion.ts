@@ -37,21 +37,34 @@ function treeOf({ source }: Origin, own: ReadonlyMap<string, StoredFile>): Proje
   };
 }
 
-/** Adds what the target needs to load the files: env files that list only names, and the variables in the names of images. */
-function withStandIns(target: StackSource, { source }: Origin): StackSource {
+/** Adds what the target needs to load the files: the names in the origin's env files, and the variables in the names of images. */
+function withStandIns(target: StackSource, { source }: Origin, { set = {} }: ComposeSource): StackSource {
   const own = privateFilesOf(target);
+  const textOf = (file: StoredFile | undefined) => Buffer.from(file?.contentBase64 ?? '', 'base64').toString();
+  const given = new Set([
+    ...Object.keys(set),
+    ...target.variables.flatMap(({ name, origin }) => (origin === 'set' ? name : [])),
+  ]);
+  const listed = new Set<string>();
   const envFiles = source.files.flatMap((file) => {
-    if (!file.isOfService || file.holds !== 'values' || own.has(file.path)) return [];
-    const names = entryNamesOf(Buffer.from(file.contentBase64 ?? '', 'base64').toString());
-    return { ...file, contentBase64: Buffer.from(names.join('\n')).toString('base64') };
+    const old = own.get(file.path);
+    if (!file.isOfService || old?.holds === 'secret') return [];
+    const present = new Set(entryNamesOf(textOf(old)));
+    const names = entryNamesOf(textOf(file)).filter((name) => !old || (given.has(name) && !present.has(name)));
+    for (const name of names) listed.add(name);
+    return { ...(old ?? file), contentBase64: Buffer.from([textOf(old), ...names].join('\n')).toString('base64') };
   });
+  // If an env file was renamed, its names get the values of the target's old one.
+  const variables = target.variables.map((each) =>
+    each.origin === 'file' && listed.has(each.name) ? { ...each, isKeepable: true } : each,
+  );
   const isSet = (name: string) => target.variables.some((each) => each.name === name && each.origin !== 'unset');
   const tags = source.variables.flatMap(({ name, value, isImageOnly, isSecret }) =>
     isImageOnly && !isSecret && value && !isSet(name)
       ? ({ name, value, origin: 'kept', isUsed: true, isKeepable: true } as const)
       : [],
   );
-  return { ...target, files: [...target.files, ...envFiles], variables: [...target.variables, ...tags] };
+  return { ...target, files: [...target.files, ...envFiles], variables: [...variables, ...tags] };
 }
 
 /** Reads directories as the user supplied them to the origin, without what its apps wrote, and with the target's private files. */
@@ -164,7 +177,7 @@ export function loadPromotion(loader: StackLoader, promotion: Promotion, compose
     },
   };
   const loaded = loader.load(request, {
-    ...withStandIns(stored, origin),
+    ...withStandIns(stored, origin, loader.check(compose)),
     ...(!changes && stored.profiles.length === 0 && { profiles }),
   });
   const services = {

@@ -62,11 +62,16 @@ export class StackLoader {
       : new ShoalError('not-found', msg('sources.not-deployed', { stack }));
   }
 
+  /** Parses and checks the settings of a request. @throws ShoalError invalid-request */
+  check<T extends StackSettings>(settings: T): T {
+    const { routes, profiles, promoted } = this.stored;
+    return checkSettings({ profiles, routes: [...routes, ...keptRoutesOf(promoted)] }, settings);
+  }
+
   /** Loads the source with the changes of a request. Problems of the files are notices. @throws ShoalError if the request is invalid */
   load({ compose = {}, tree, commit }: PlanRequest, stored = this.stored): LoadedStack {
     const { group: stack, deps } = this;
-    const removable = { ...stored, routes: [...stored.routes, ...keptRoutesOf(stored.promoted)] };
-    const change = { ...checkSettings(removable, compose), tree, commit };
+    const change = { ...this.check(compose), tree, commit };
     if (!replacesFiles(change) && !hasFiles(stored)) throw this.noFiles();
     const hasSecret = (name: string) => liveSecret(deps.records, stack, name) !== undefined;
     const { changes, document, ...loaded } = loadSource(stored, change, { stack, hasSecret });
@@ -120,10 +125,17 @@ export class StackLoader {
       };
     });
     const secrets = new Set(variables.flatMap((variable) => ('isSecret' in variable ? variable.name : [])));
+    const secretFiles = new Set<string | undefined>(
+      stored.files.flatMap((file) => (file.holds === 'secret' && file.contentBase64) || []),
+    );
     const files = stored.files.map((each) => {
       const { contentBase64, isSealed: _sealed, isOfService: _ofService, ...file } = withoutVariables(each, secrets);
       const isShown = file.holds === undefined ? level !== 'names' : file.holds === level;
-      return { ...file, ...(isShown && contentBase64 !== undefined && { contentBase64 }) };
+      // A comment can repeat a secret, and a link can give its file another name.
+      const isCopy = file.holds
+        ? contents.some((text) => Buffer.from(contentBase64 ?? '', 'base64').includes(text))
+        : secretFiles.has(contentBase64);
+      return { ...file, ...(isShown && !isCopy && contentBase64 !== undefined && { contentBase64 }) };
     });
     const revision = this.deps.records.get(stackRecords.key(stack))?.revisions.at(-1)?.number;
     return {

@@ -1,9 +1,24 @@
 import { expect, it } from 'vitest';
 import { composeOf, startStackCli } from '../../framework/stack-cli.ts';
 import { deployed } from '../framework/agent-scenario.ts';
+import { asAdmin, testImage } from '../images/image-scenario.ts';
+import { composeWith, onShop } from './git-scenario.ts';
 
-const { mesh, cli, fails, json, envOf, hostsOf, version, deployment, secretsOf, volumeOf, pushImage, commandOf } =
-  await startStackCli();
+const {
+  mesh,
+  registry,
+  cli,
+  fails,
+  json,
+  envOf,
+  hostsOf,
+  version,
+  deployment,
+  secretsOf,
+  volumeOf,
+  pushImage,
+  commandOf,
+} = await startStackCli();
 
 const project = (stage: string, code: string, replicas: number) => ({
   ...composeOf(
@@ -66,7 +81,7 @@ it('creates a target once it has values and secrets of its own', async () => {
   expect([mounted('fresh'), [...volumeOf('fresh', './data').keys()]]).toEqual([['new'], ['page']]);
   expect(await cli('stack export fresh --with-values')).not.toContain('=first');
   expect(await cli('stack promote beta fresh')).toMatch(/db +unchanged.*web +unchanged/s);
-  expect(await fails('stack promote beta mine', { user: 'outsider' })).toMatch(/beta.*does not exist/);
+  expect(await fails('stack promote beta mine', { user: 'developer' })).toMatch(/beta.*does not exist/);
 });
 
 it('promotes the image that runs, or that of a given revision, and never another than was planned', async () => {
@@ -86,3 +101,54 @@ it('promotes the image that runs, or that of a given revision, and never another
   await cli('stack promote live last --unset ARG');
   expect([version('last').resolvedImage, deployment('live')?.replicas]).toEqual([`qa/web@${built}`, 3]);
 });
+
+it("follows a renamed env file and a new entry, with the target's values", async () => {
+  const up = (stack: string, name: string, text: string) =>
+    cli(`up ${stack}`, { files: { ...composeOf(`env_file: ${name}`), [name]: text } });
+  await up('to', 'old.env', 'A=own');
+  await up('from', 'new.env', 'A=other');
+  await cli('stack promote from to');
+  await up('from', 'new.env', 'A=other\nB=other');
+  expect(await cli('stack promote from to')).toContain('has a value for B, and to has none');
+  await cli('stack promote from to -e B=own');
+  expect(envOf('to')).toEqual({ A: 'own', B: 'own' });
+});
+
+it("lets a team's developer promote the digests of upstream images, also those of sidecars", async () => {
+  const publish = (content: string) => {
+    const { config, layers, manifest, mediaType, digest } = testImage(content, 10);
+    for (const bytes of [config, ...layers]) mesh.upstream.addBlob(bytes);
+    mesh.upstream.addManifest('https://registry-1.docker.io', 'library/nginx', 'latest', manifest, mediaType);
+    registry.push(`127.0.0.1:5000/blue.team.shoal/docker.io/library/nginx@${digest}`);
+    return expect.stringContaining(digest);
+  };
+  const user = 'developer';
+  const files = composeOf('environment: [A]', {
+    image: 'nginx',
+    others: 'side: { image: nginx, network_mode: "service:web" }',
+  });
+  const tested = publish('tested');
+  await cli('up blue-qa -e A=qa', { files, user });
+  const newer = publish('newer');
+  await mesh.advance(120_000);
+  await cli('stack env set blue-live A=live --no-deploy', { user });
+  await cli('stack promote blue-qa blue-live', { user });
+  expect(version('blue-live')).toMatchObject({
+    spec: { image: 'nginx', env: { A: 'live' } },
+    resolvedImage: tested,
+    extraImages: { side: tested },
+  });
+  await cli('up blue-live --pull', { user });
+  expect(version('blue-live').resolvedImage).toEqual(newer);
+});
+
+it('promotes the commit of a stack that follows git, without a build', () =>
+  onShop(async (shop) => {
+    const commit = shop.repository.commit({ ...composeWith({ api: { volumes: ['./data:/data'] } }), 'data/a': '1' });
+    await shop.connect();
+    const { stacks, builds } = shop.platform;
+    await shop.perform(await shop.mesh.settle(stacks.deployCommand('prod', { promote: { from: 'shop' } }, asAdmin)));
+    const services = shop.stack()?.services.map(({ image }) => ({ image }));
+    expect(stacks.list().find(({ name }) => name === 'prod')).toMatchObject({ services, revisions: [{ commit }] });
+    expect(builds.list('prod')).toEqual([]);
+  }));

@@ -43,6 +43,13 @@ it('redeploys from a machine that has fewer files and variables, or none', async
   expect([envOf('all').C, volumeOf('all', './data').get('sub/d'), secretsOf('all')]).toEqual(['new', 'new', ['k']]);
 });
 
+it('does not empty a volume with the part of its directory that an export has', async () => {
+  await cli('up part', { files: { ...composeOf('volumes: [".:/app"]'), code: '1' } });
+  await cli(`stack export part -o ${folder}/part`);
+  expect(await cli('up part', { directory: `${folder}/part` })).toMatch(/web +unchanged.*only a part/s);
+  expect(volumeOf('part', './').get('code')).toBe('1');
+});
+
 it('counts a mounted file once towards the size of a revision', async () => {
   const files = {
     ...composeOf('volumes: ["./conf:/conf:ro"]'),

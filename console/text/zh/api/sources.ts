@@ -38,6 +38,8 @@ export const sources = {
   'sources.files-kept': '此次部署中没有以下文件，因此使用已存储的副本：{names}',
   'sources.files-dropped': '上次部署使用了 {names}，而此次没有。',
   'sources.files-unread': '以下文件既不部署也不存储，因为没有 Compose 文件读取它们，或其目录由 CLI 复制：{names}',
+  'sources.directory-exported':
+    '导出内容只包含 {path} 的一部分，因此不会复制。如果此处的目录是完整的，请删除 shoal-stack.txt。',
   'sources.image-kept': '{path} 中没有可构建的内容，因此 {service} 保留已存储的镜像。',
   'sources.image-stale':
     '{service} 的镜像使用其他参数或设置构建，必须重新构建。请在项目目录中运行：shoal stack deploy {stack} --env NAME=VALUE',
