@@ -176,6 +176,8 @@ function localSourceOf(context: Context, mount: Mount<LocalPath>, all: readonly 
   }
   const files = isWritten ? undefined : listDirectory(context, source);
   if (files !== undefined && files.length > 0) {
+    // A stored source needs the whole directory, including the files that another mount hides.
+    for (const file of files) context.files.read(file);
     note(msg('mapping.shipped-directory', { path, count: files.length }));
     return { kind: 'directory', path: source, files };
   }

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { diskFiles } from '../../../agent/cli/disk-files.ts';
 import { loadProject } from '../../../protocol/compose/load-project.ts';
 import { mapProject } from '../../../protocol/compose/map-project.ts';
+import { memoryFiles } from '../../../protocol/compose/memory-files.ts';
 import { loadSource } from '../../../protocol/compose/source/load-source.ts';
 import { EMPTY_SOURCE } from '../../../protocol/compose/source/stack-source.ts';
 import { exportedFiles } from '../../../protocol/exported-files.ts';
@@ -27,6 +28,13 @@ it.each(globSync('{examples,test/apps/projects}/*/compose.yaml'))(
     expect([again.document, again.builds, again.source]).toEqual([document, builds, source]);
   },
 );
+
+it('stores a read-only directory of which another mount hides a part', () => {
+  const compose = 'services: { web: { image: a, volumes: ["./d:/d:ro", "./f:/d/b:ro"], tmpfs: /d/c } }';
+  const tree = memoryFiles({ 'compose.yaml': compose, f: '', 'd/a': '', 'd/b': '', 'd/c/e': '' });
+  const { source, document = expect.unreachable() } = loadSource(EMPTY_SOURCE, { tree }, target);
+  expect(loadSource(source, {}, target).document).toEqual(document);
+});
 
 it('writes no file of an export outside its directory', () => {
   const files = ['compose.yaml', '../shared/a', '/etc/b'].map((path) => ({
