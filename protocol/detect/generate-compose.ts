@@ -69,7 +69,7 @@ function render(
       ...(command.length > 0 && { entrypoint: command.map(literal) }),
       ...((needsInit || command.length > 0) && { init: true }),
       restart: 'always',
-      env_file: '.env',
+      env_file: [{ path: '.env', required: false }],
       ...(name === 'web' && { environment: { PORT: portVariable } }),
       'x-shoal': {
         ...(name === 'web' && { routes: [portVariable] }),
