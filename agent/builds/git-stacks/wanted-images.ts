@@ -58,8 +58,11 @@ export async function wantedImages(
 }
 
 /** Returns the Dockerfile that Shoal would generate for a build, if it recognizes the source. */
-export const generatedDockerfileOf = ({ tree }: Commit, { context = '.' }: BuildRecipe): Promise<string | undefined> =>
-  selectSource(tree, { type: 'dockerfile', context }).then(
+export const generatedDockerfileOf = (
+  { tree }: Commit,
+  { context = '.', args = {}, secrets = [] }: BuildRecipe,
+): Promise<string | undefined> =>
+  selectSource(tree, { type: 'dockerfile', context, args, secrets }).then(
     ({ detection }) => detection?.dockerfile,
     (error: unknown) => (error instanceof ShoalError ? undefined : Promise.reject(error)),
   );

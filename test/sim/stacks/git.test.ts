@@ -48,10 +48,10 @@ describe('connecting a repository', () => {
 
   it('generates the files that it lacks, and uses an edited Dockerfile until the repository has one', () =>
     onShop(async ({ mesh, platform, ...shop }) => {
-      shop.repository.commit({ 'compose.yaml': null, 'index.html': 'hello' });
+      shop.repository.commit({ 'compose.yaml': null, 'package.json': '{}', 'server.js': '', '.env': 'VITE_API=1' });
       expect(await mesh.settle(platform.gitStacks.plan('shop', { url }, asAdmin))).toMatchObject({
         generatedCompose: expect.stringContaining('web:'),
-        builds: [{ hasDockerfile: false, generatedDockerfile: expect.stringContaining('FROM') }],
+        builds: [{ hasDockerfile: false, generatedDockerfile: expect.stringContaining('ARG VITE_API') }],
       });
       expect(await shop.connect({ url, dockerfiles: { web: Dockerfile } })).toMatchObject(succeeded);
       expect(shop.builds()[0]?.recipe).toMatchObject({ dockerfileInline: Dockerfile });
