@@ -153,7 +153,9 @@ it('promotes the stack, and edits the remembered files of the target without its
   await inDialog('Show plan').click();
   await page.getByRole('dialog').getByText('PASSWORD').first().waitFor();
   await inDialog('Change the settings').click();
-  await field('Variables to set in the target').fill('PASSWORD=other\nMODE=own\nKEY=k');
+  await field('PASSWORD').fill('other');
+  await page.getByLabel('Leave MODE unset').check();
+  await field('Variables to set in the target').fill('KEY=k');
   await field('Routes to add to the target').fill('web=production.test:80');
   await check('promote');
   await planAndDeploy('promote-plan');
@@ -165,7 +167,7 @@ it('promotes the stack, and edits the remembered files of the target without its
   await field('Compose file').fill(compose('two').replace('KEY', 'KEY, NEW=1'));
   await planAndDeploy('edit');
   await link(/^https:\/\/production.test/).waitFor();
-  expect(envOf('production')).toEqual({ PASSWORD: 'other', MODE: 'own', KEY: 'k', NEW: '1' });
+  expect(envOf('production')).toEqual({ PASSWORD: 'other', MODE: 'test', KEY: 'k', NEW: '1' });
 });
 
 it("previews a fork's commit once it is approved, with the variables of previews", async () => {
@@ -184,7 +186,7 @@ it("previews a fork's commit once it is approved, with the variables of previews
   await open('stacks/shop/previews');
   await button('Turn on previews').click();
   await button('Add a variable').click();
-  await field('Variable name').fill('PASSWORD');
+  await field('Name').fill('PASSWORD');
   await field('Value').fill('for-tests');
   await check('preview-settings');
   await inDialog('Turn on previews').click();
@@ -207,6 +209,10 @@ it('generates a deploy key and a Dockerfile, and builds the edited one', async (
   await link('Deploy a stack').click();
   await field('Git URL').fill(url);
   expect(await field('Name').inputValue()).toBe('shop-2');
+  await field('Name').fill('shop');
+  await link('Edit shop').waitFor();
+  expect(await button('Generate a key').isDisabled()).toBe(true);
+  await field('Name').fill('shop-2');
   await button('Generate a key').click();
   expect(await page.getByLabel('Add this public key').inputValue()).toMatch(/^ssh-ed25519 /);
   await button('Show plan').click();
@@ -215,6 +221,16 @@ it('generates a deploy key and a Dockerfile, and builds the edited one', async (
   await planAndDeploy('generated');
   await page.getByRole('log').waitFor();
   expect(served.mesh.host(1).platform.builds.list('shop-2')).toMatchObject([{ recipe: { dockerfileInline: edited } }]);
+});
+
+it('changes the branch of a stack, and keeps its login, variables and routes', async () => {
+  shop().commit({ code: '3' }, { branch: 'next', subject: 'Try the next version' });
+  await open('deploy-stack/shop');
+  await field('Branch').fill('next');
+  await planAndDeploy('branch');
+  await link(/^https:\/\/shop.test/).waitFor();
+  await page.getByText('Try the next version').waitFor();
+  expect(envOf('shop')).toMatchObject({ PASSWORD, MODE: 'live' });
 });
 
 it('shows a guest every tab, with no controls and no errors', async () => {

@@ -1,13 +1,13 @@
 import type { Stack } from '../../../protocol/schemas/stack.ts';
 import type { FieldChange, OverrideSelector } from '../../../protocol/schemas/stack-review.ts';
-import { call } from '../../api/client.ts';
 import { stackText } from '../../text/stack-text.ts';
 import { t } from '../../text/text.ts';
 import { openDialog } from '../../ui/dialog.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
-import { PlanDialog } from './plan-dialog.tsx';
+import { reviewSource } from './review.ts';
+import { ReviewDialog } from './review-dialog.tsx';
 
 const textOf = (value: string | undefined) =>
   value === undefined ? <span class="muted">{stackText('notSet')}</span> : <code class="wrap">{value}</code>;
@@ -39,16 +39,15 @@ export function OverridesPanel({ stack: { name, overrides = [] } }: { readonly s
 }
 
 function ResetButton({ name, reset }: { readonly name: string; readonly reset: OverrideSelector }) {
-  const params = { group: name };
   const action = stackText(reset.field ? 'reset' : 'resetAll');
   const dialog = () => (
-    <PlanDialog
+    <ReviewDialog
       title={stackText('resetTitle', { name: reset.field ?? name })}
       action={action}
-      description={stackText('resetDescription')}
-      loadPlan={() => call('planStack', { params, body: { reset } })}
-      deploy={(acceptedRisks) => call('deployStack', { params, body: { reset, acceptedRisks } })}
-    />
+      load={() => reviewSource(name, { reset })}
+    >
+      <p>{stackText('resetDescription')}</p>
+    </ReviewDialog>
   );
   return (
     <IfAllowed permission="stack.deploy">

@@ -12,19 +12,20 @@ import { usePlanConfirmation } from './use-plan-confirmation.tsx';
 
 interface ReviewDialogProps {
   readonly title: string;
+  readonly action?: string;
   readonly load: () => Promise<Review>;
   readonly children?: ComponentChildren;
 }
 
 /** Shows a plan, deploys it once the user has confirmed its risks, and opens its progress. */
-export function ReviewDialog({ title, load, children }: ReviewDialogProps) {
+export function ReviewDialog({ title, action = t('deploy.action'), load, children }: ReviewDialogProps) {
   const result = useAsync(title, load);
   const { value: review } = result;
   const { isConfirmed, acceptedRisks, field } = usePlanConfirmation(review?.plan);
   return (
     <ActionDialog
       title={title}
-      action={t('deploy.action')}
+      action={action}
       canSubmit={review !== undefined && isDeployable(review) && isConfirmed}
       onSubmit={async () => review && goTo(await review.deploy(acceptedRisks))}
     >

@@ -12,7 +12,7 @@ export interface Review {
   readonly plan: StackPlan;
   readonly git?: GitStackPlan;
   /** Starts the deploy, and returns the link to its progress. @throws ApiProblem */
-  readonly deploy: (acceptedRisks: string[] | undefined) => Promise<string>;
+  readonly deploy: (acceptedRisks: string[]) => Promise<string>;
 }
 
 export const isDeployable = ({ plan }: Review): boolean => plan.notices.every(({ level }) => level !== 'error');
@@ -27,6 +27,15 @@ export async function reviewSource(group: string, body: StackRequest): Promise<R
       const { id } = await call('deployStack', { params, body: { ...body, promote: plan.promotion, acceptedRisks } });
       return linkTo(['operations', id]);
     },
+  };
+}
+
+export async function reviewRollback(group: string, to: number): Promise<Review> {
+  const params = { group };
+  return {
+    plan: await call('planStackRollback', { params, body: { to } }),
+    deploy: async (acceptedRisks) =>
+      linkTo(['operations', (await call('rollbackStack', { params, body: { to, acceptedRisks } })).id]),
   };
 }
 

@@ -6,19 +6,19 @@ import { stackText } from '../../text/stack-text.ts';
 import { t } from '../../text/text.ts';
 import { CheckField } from '../../ui/check-field.tsx';
 import { ConfirmDialog } from '../../ui/confirm-dialog.tsx';
-import { PlanDialog } from './plan-dialog.tsx';
+import { reviewRollback } from './review.ts';
+import { ReviewDialog } from './review-dialog.tsx';
 
 /** Deploys an earlier revision of a stack, and opens the operation. */
 export function RollbackDialog({ name, number }: { readonly name: string; readonly number: number }) {
-  const params = { group: name };
   return (
-    <PlanDialog
+    <ReviewDialog
       title={stackText('rollbackTitle', { name, number })}
       action={t('kind.rollback')}
-      description={stackText('rollbackDescription')}
-      loadPlan={() => call('planStackRollback', { params, body: { to: number } })}
-      deploy={(acceptedRisks) => call('rollbackStack', { params, body: { to: number, acceptedRisks } })}
-    />
+      load={() => reviewRollback(name, number)}
+    >
+      <p>{stackText('rollbackDescription')}</p>
+    </ReviewDialog>
   );
 }
 

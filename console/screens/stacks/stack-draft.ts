@@ -7,7 +7,7 @@ import { parseDuration } from '../../../protocol/units.ts';
 import { lines } from '../../format/rules.ts';
 import { type GitDraft, gitDraftOf, isComplete, settingsOfDraft } from './git/git-draft.ts';
 import { textOf } from './source/file-content.ts';
-import { variableSettings } from './source/variable-edits.ts';
+import { answersOf, type MissingValues, variableSettings } from './source/variable-edits.ts';
 
 /** A stored or uploaded file, other than the main Compose file. */
 export interface DraftFile {
@@ -39,8 +39,7 @@ export interface StackDraft extends DraftFiles {
   readonly git: GitDraft;
   /** In the syntax of `.env`. */
   readonly variables: string;
-  /** The values of the variables that a plan has reported as missing. */
-  readonly values: Readonly<Record<string, string>>;
+  readonly values: MissingValues;
   readonly profiles: string;
   readonly routes: string;
   readonly overwrite: string;
@@ -82,7 +81,7 @@ export const newDraft = (name: string, stored: StoredStack = {}): StackDraft => 
   ...storedFiles(stored),
   git: gitDraftOf(stored.settings),
   variables: '',
-  values: {},
+  values: new Map(),
   profiles: stored.source?.profiles.join(', ') ?? '',
   routes: stored.source?.routes.join('\n') ?? '',
   overwrite: '',
@@ -144,9 +143,8 @@ function settingChanges({ stored: { source }, ...draft }: StackDraft): StackSett
     routes: without(routes, source?.routes ?? []),
     removeRoutes: without(source?.routes ?? [], routes),
   };
-  const filled = <T extends { length: number }>(all: Record<string, T>) =>
-    Object.fromEntries(Object.entries(all).filter(([, { length }]) => length > 0));
-  return { ...filled(lists), ...variableSettings(filled(draft.values), draft.variables) };
+  const changed = Object.entries(lists).filter(([, { length }]) => length > 0);
+  return { ...Object.fromEntries(changed), ...variableSettings(answersOf(draft.values), draft.variables) };
 }
 
 function optionsOf(draft: StackDraft) {

@@ -1,5 +1,6 @@
 import { isName } from '../../../protocol/names.ts';
-import { useGroups, useStacks } from '../../store/lists.ts';
+import { linkTo } from '../../store/link.ts';
+import { useGroups } from '../../store/lists.ts';
 import { buildText } from '../../text/build-text.ts';
 import { sourceText } from '../../text/source-text.ts';
 import { stackText } from '../../text/stack-text.ts';
@@ -9,7 +10,7 @@ import { Panel } from '../../ui/panel.tsx';
 import { TextField } from '../../ui/text-field.tsx';
 import { suggestName, withUrl } from './git/git-draft.ts';
 import { BranchFields } from './git/git-fields.tsx';
-import { ValueField } from './source/variable-fields.tsx';
+import { MissingVariables } from './source/missing-variables.tsx';
 import {
   type DraftFile,
   type DraftProps,
@@ -24,16 +25,17 @@ const EXAMPLE = 'services:\n  web:\n    image: nginx\n    ports:\n      - "8080:
 
 interface SourceFieldsProps extends DraftProps {
   readonly isNew: boolean;
+  /** Whether a stack with the form's name exists. */
+  readonly isTaken: boolean;
   /** The variables that have no value in the latest plan. */
   readonly missing: readonly string[];
 }
 
 /** Edits the name, the repository or the main Compose file, the variables and the routes. */
-export function SourceFields({ isNew, missing, ...props }: SourceFieldsProps) {
+export function SourceFields({ isNew, isTaken, missing, ...props }: SourceFieldsProps) {
   const { draft, onChange } = props;
   const { name, git, values, stored } = draft;
   const taken = useGroups().value?.map((group) => group.name) ?? [];
-  const isTaken = useStacks().value?.some((stack) => stack.name === name);
   const setUrl = (url: string): void => {
     const isSuggested = isNew && (name === '' || name === suggestName(git.url, taken));
     onChange({ git: withUrl(git, url), name: isSuggested ? suggestName(url, taken) : name });
@@ -51,22 +53,23 @@ export function SourceFields({ isNew, missing, ...props }: SourceFieldsProps) {
         />
         <TextField
           label={t('form.name')}
-          hint={isNew && isTaken ? sourceText('nameTaken') : undefined}
           error={name === '' || isName(name) ? undefined : t('deploy.nameError')}
           isReadOnly={!isNew}
           value={name}
           onText={(text) => onChange({ name: text })}
         />
+        {isNew && isTaken && (
+          <p class="note">
+            {sourceText('nameTaken')} <a href={linkTo(['deploy-stack', name])}>{buildText('edit', { name })}</a>
+          </p>
+        )}
         {isFromGit(draft) ? <BranchFields {...props} /> : <ComposeFields {...props} />}
-        {[...new Set([...missing, ...Object.keys(values)])].sort().map((variable) => (
-          <ValueField
-            key={variable}
-            label={variable}
-            hint={sourceText('missingHint')}
-            value={values[variable] ?? ''}
-            onText={(text) => onChange({ values: { ...values, [variable]: text } })}
-          />
-        ))}
+        <MissingVariables
+          names={missing}
+          values={values}
+          canUnset={isTaken}
+          onChange={(next) => onChange({ values: next })}
+        />
         <TextField
           label={stackText('variables')}
           hint={

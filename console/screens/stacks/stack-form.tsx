@@ -5,6 +5,7 @@ import { call } from '../../api/client.ts';
 import { problemOf, unlessMissing } from '../../api/problem.ts';
 import { DraftStore } from '../../store/draft-store.ts';
 import { linkTo } from '../../store/link.ts';
+import { useStacks } from '../../store/lists.ts';
 import { useAsync } from '../../store/resource.ts';
 import { goTo } from '../../store/router.ts';
 import { buildText } from '../../text/build-text.ts';
@@ -78,7 +79,15 @@ function Form({ name, initial }: { readonly name: string; readonly initial: Stac
   const [draft, setDraft] = useState(initial);
   const [result, setResult] = useState<{ draft: StackDraft; review?: Review; problem?: Problem }>();
   const [isBusy, setBusy] = useState(false);
-  useEffect(() => drafts.save(name, draft), [draft]);
+  // Generating a deploy key creates the stack, and the draft then belongs to that stack.
+  const isNew = name === '' && draft.stored.settings === undefined;
+  useEffect(() => {
+    drafts.discard(name);
+    drafts.save(isNew ? '' : draft.name, draft);
+  }, [draft]);
+  const isTaken = useStacks().value?.some((stack) => stack.name === draft.name) ?? false;
+  // An empty form would reset the git settings of an existing stack.
+  const canPlan = isValid(draft) && !(isNew && isTaken && isFromGit(draft));
   const onChange = (change: Partial<StackDraft>): void => setDraft((before) => ({ ...before, ...change }));
   const { review, problem } = result ?? {};
   // An outdated plan stays visible, so that the user can work through its errors.
@@ -101,7 +110,8 @@ function Form({ name, initial }: { readonly name: string; readonly initial: Stac
     const link = await ready.deploy(acceptedRisks);
     drafts.discard(name);
     // A git stack keeps its settings even if the push fails.
-    if (!isFromGit(draft)) drafts.save(draft.name, draft);
+    if (isFromGit(draft)) drafts.discard(draft.name);
+    else drafts.save(draft.name, draft);
     goTo(link);
   });
 
@@ -110,8 +120,10 @@ function Form({ name, initial }: { readonly name: string; readonly initial: Stac
   return (
     <form class="deploy" onSubmit={plan}>
       <div class="stack">
-        {name !== '' && initial.compose === '' && !isFromGit(initial) && <p class="note">{sourceText('noSource')}</p>}
-        <SourceFields {...props} isNew={name === '' && draft.stored.settings === undefined} missing={missing} />
+        {name !== '' && isTaken && initial.compose === '' && !isFromGit(initial) && (
+          <p class="note">{sourceText('noSource')}</p>
+        )}
+        <SourceFields {...props} isNew={isNew} isTaken={isTaken} missing={missing} />
         {isFromGit(draft) && <GeneratedFields {...props} plan={review?.git} />}
         {isFromGit(draft) ? <RepositoryFields {...props} /> : <FileFields {...props} />}
         <OptionFields {...props} />
@@ -125,7 +137,7 @@ function Form({ name, initial }: { readonly name: string; readonly initial: Stac
           </div>
         </Panel>
         {field}
-        <button type="submit" class={ready ? undefined : 'primary'} disabled={isBusy || !isValid(draft)}>
+        <button type="submit" class={ready ? undefined : 'primary'} disabled={isBusy || !canPlan}>
           {isBusy ? t('state.working') : needsKey(draft) ? buildText('generateKey') : stackText('plan')}
         </button>
         <button type="button" class={ready && 'primary'} disabled={isBusy || !ready || !isConfirmed} onClick={deploy}>

@@ -1,5 +1,6 @@
 import { isJob } from '../../../protocol/run-state.ts';
 import type { StackPlan } from '../../../protocol/schemas/stack.ts';
+import { formatImage } from '../../format/image.ts';
 import { stackText } from '../../text/stack-text.ts';
 import { detailText, t } from '../../text/text.ts';
 import { Status } from '../../ui/status.tsx';
@@ -48,7 +49,7 @@ export function StackPlanView({ plan }: { readonly plan: StackPlan }) {
           <div class="wrap">
             <strong>{name}</strong>{' '}
             <span class="muted small">
-              {image} · {isJob({ mode }) ? t('app.job') : t('plan.gets', { count: replicas })}
+              {formatImage(image)} · {isJob({ mode }) ? t('app.job') : t('plan.gets', { count: replicas })}
             </span>
             {urls.map((url) => (
               <p key={url} class="small">

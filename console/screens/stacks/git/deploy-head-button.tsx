@@ -1,6 +1,5 @@
 import type { Push } from '../../../../protocol/schemas/git-stack.ts';
 import { sourceText } from '../../../text/source-text.ts';
-import { detailText } from '../../../text/text.ts';
 import { DialogButton } from '../../builds/dialog-button.tsx';
 import { reviewHead, reviewPush } from '../review.ts';
 import { ReviewDialog } from '../review-dialog.tsx';
@@ -9,9 +8,7 @@ import { ReviewDialog } from '../review-dialog.tsx';
 export const DeployHeadButton = ({ name, push }: { readonly name: string; readonly push: Push | undefined }) =>
   push?.state === 'waiting' ? (
     <DialogButton permission="git-stack.confirm" label={sourceText('reviewPush')} isPrimary>
-      <ReviewDialog title={sourceText('reviewPush')} load={() => reviewPush(name, push.id)}>
-        {push.needs?.length ? <p class="note wrap">{detailText(push)}</p> : null}
-      </ReviewDialog>
+      <ReviewDialog title={sourceText('reviewPush')} load={() => reviewPush(name, push.id)} />
     </DialogButton>
   ) : (
     <DialogButton permission="git-stack.put" label={sourceText('deployHead')} isPrimary>

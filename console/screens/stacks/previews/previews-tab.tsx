@@ -89,12 +89,17 @@ const columns = (group: string): readonly Column<Preview>[] => [
   {
     label: previewText('pullRequest'),
     cell: (preview) => (
-      <div class="wrap">
+      <span class="wrap">
         <PullRequestLink {...preview} />
-        <p class="muted small">
-          {preview.author} · <CommitId commit={preview.commit} /> {preview.isFork && `· ${previewText('fork')}`}
-        </p>
-      </div>
+      </span>
+    ),
+  },
+  {
+    label: sourceText('commit'),
+    cell: ({ commit, author, isFork }) => (
+      <span class="wrap">
+        <CommitId commit={commit} /> {author} {isFork && `(${previewText('fork')})`}
+      </span>
     ),
   },
   {

@@ -31,3 +31,8 @@ export function variableSettings(changes: Readonly<Record<string, string | null>
     ...(text.trim() !== '' && { setFromText: text }),
   };
 }
+
+/** The answers for the variables that a plan has reported as missing. Null accepts the default, and an empty text is no answer. */
+export type MissingValues = ReadonlyMap<string, string | null>;
+
+export const answersOf = (values: MissingValues) => Object.fromEntries([...values].filter(([, value]) => value !== ''));

@@ -1,5 +1,6 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { sourceText } from '../../../text/source-text.ts';
+import { t } from '../../../text/text.ts';
 import { Field } from '../../../ui/field.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 import { isNewName, type VariableEdits } from './variable-edits.ts';
@@ -46,7 +47,7 @@ export function VariableFields({ rows, edits, isRevealed = false, onChange }: Va
       {added.map(({ name, value }, index) => (
         <div key={index} ref={index === added.length - 1 ? lastAdded : null} class="variable">
           <TextField
-            label={sourceText('variableName')}
+            label={t('form.name')}
             error={name + value === '' || isNewName(name, edits, rows) ? undefined : sourceText('variableNameError')}
             value={name}
             onText={(text) => setAdded(added.with(index, { name: text.trim(), value }))}

@@ -91,7 +91,8 @@ function Editor({ stack, variables: stored }: { readonly stack: Stack; readonly 
     name: each.name,
     hint: describe(each),
     hasValue: each.origin !== 'unset',
-    canRemove: each.origin !== 'unset' && each.origin !== 'file',
+    // The next push would bring back what a repository's env file has.
+    canRemove: each.origin !== 'unset' && !(stack.git && each.origin === 'file'),
     value: revealed?.find(({ name }) => name === each.name)?.value,
   }));
   return (
