@@ -100,4 +100,5 @@ export const enStacks = {
   upload: 'Upload a Compose file',
   variables: 'Variables',
   variablesHint: 'One NAME=value per line, as in a .env file. They are stored encrypted.',
+  withPreview: 'when closed or idle',
 } as const;

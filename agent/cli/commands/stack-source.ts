@@ -5,6 +5,7 @@ import {
   type ApplyFlags,
   type ComposeFlags,
   profileOption,
+  readVariables,
   routeOption,
   type SettingsFlags,
   settingsOf,
@@ -16,7 +17,7 @@ import {
 import { parseName, wholeNumber } from '../parse/values.ts';
 import { applyRequest } from '../stack/apply-request.ts';
 import { type ExportFlags, exportStack } from '../stack/export-stack.ts';
-import { changeVariables, type EnvFlags, listVariables, readVariables, setVariables } from '../stack/stack-env.ts';
+import { changeVariables, type EnvFlags, listVariables, setVariables } from '../stack/stack-env.ts';
 
 const nameOf = (args: readonly string[]) => parseName(positionals(args)[0], 'stack');
 

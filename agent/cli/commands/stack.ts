@@ -94,7 +94,7 @@ async function listStacks(session: Session): Promise<void> {
     ],
     stacks,
     ({ name }) => name,
-    'no stacks; to create one: shoal stack deploy NAME --git URL (or -f compose.yaml)',
+    'no stacks; to create one: shoal stack deploy NAME --git URL, or shoal up',
   );
 }
 

@@ -12,11 +12,15 @@ import { flagNameOf } from '../parse/container-options.ts';
 /** API fields whose flag has a different name. Other fields match their flag once the unit suffix is removed. */
 const FLAGS_BY_FIELD: ReadonlyMap<string, string> = new Map([
   ...optionNames.map((name) => [name, flagNameOf(name)] as const),
+  ['buildLimits/memory', 'buildMemory'],
   ['canary/count', 'canary'],
   ['caPem', 'caFile'],
   ['certPem', 'cert'],
+  ['compose', 'composeInline'],
+  ['composeFiles', 'file'],
   ['constraints', 'constraint'],
   ['cpuPercent', 'cpu'],
+  ['dockerfiles', 'dockerfileInline'],
   ['expiresIn', 'expires'],
   ['files', 'configFile'],
   ['health/command', 'healthCmd'],
@@ -115,7 +119,7 @@ function flagFor(pointer: string, command: Command): string | undefined {
   );
   const nested = FLAGS_BY_FIELD.get(`${outer}/${inner}`) ?? outer + inner.charAt(0).toUpperCase() + inner.slice(1);
   const name = [
-    settingAt(pointer) ?? nested,
+    settingAt(pointer) ?? settingAt(`/git${pointer}`) ?? nested,
     nested,
     FLAGS_BY_FIELD.get(outer) ?? outer,
     ...(outer === 'traffic' ? [inner] : []),

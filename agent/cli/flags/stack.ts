@@ -1,9 +1,12 @@
 import type { Command } from 'commander';
+import { limits } from '../../../protocol/limits.ts';
 import type { StackSettings } from '../../../protocol/schemas/stack-source.ts';
 import { usageError } from '../cli-error.ts';
 import type { Io } from '../io.ts';
+import { readText } from '../local-file.ts';
 import { parseEnv } from '../parse/container.ts';
 import { parseDuration, parseMemory } from '../parse/values.ts';
+import type { Session } from '../session.ts';
 import { type ConfirmFlags, withConfirmFlags } from './confirm.ts';
 import { type DetachFlag, withDetachFlag } from './detach.ts';
 import { option, repeatable } from './option.ts';
@@ -101,6 +104,12 @@ export function settingsOf(
     ...(removeProfile && { removeProfiles: [...removeProfile] }),
     ...(removeRoute && { removeRoutes: [...removeRoute] }),
   };
+}
+
+/** Reads env files, of which one may be stdin. The agent parses them. */
+export async function readVariables(session: Session, paths: readonly string[] = []): Promise<StackSettings> {
+  const texts = await Promise.all(paths.map((path) => readText(session.io.in, path, limits.fileBytes)));
+  return texts.length === 0 ? {} : { setFromText: texts.join('\n') };
 }
 
 export const healthyDeadlineOption = () =>

@@ -1,8 +1,9 @@
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { GitStack } from '../../../protocol/schemas/git-stack.ts';
 import type { GitStackPlan, GitStackRequest } from '../../../protocol/schemas/git-stack-requests.ts';
-import { CliError, usageError } from '../cli-error.ts';
+import { ApiError, CliError, usageError } from '../cli-error.ts';
 import { isAgreed } from '../flags/confirm.ts';
+import { readVariables } from '../flags/stack.ts';
 import { GIT_FLAGS, type GitDeployFlags } from '../flags/stack-git.ts';
 import type { Session } from '../session.ts';
 import { printable, printableLine } from '../view/format.ts';
@@ -25,7 +26,10 @@ export async function deployGit(
       .toLowerCase();
     throw usageError(`--${flag} needs --git, because stack ${name} follows no repository`);
   }
-  const body = gitRequestOf(name, flags, before?.settings, session.io.env);
+  const body = {
+    ...gitRequestOf(name, flags, before?.settings, session.io.env),
+    ...(await readVariables(session, flags.envFile)),
+  };
   if (body.auth?.type === 'deploy-key' && body.auth.secret === undefined) await generateKey(session, flags, name, body);
   const isDeployed = await deployHead(session, flags, name, body, before);
   if (!isDeployed || (flags.git === undefined && before?.pushes.length)) return;
@@ -49,15 +53,23 @@ export async function deployHead(
 ): Promise<boolean> {
   const api = await session.api();
   const request = { params: { group: name }, body, isSafeToRetry: true, isTransfer: true };
-  const planned = await api.call('planGitStack', request);
+  const planned = await api.call('planGitStack', request).catch((error: unknown) => {
+    if (!(error instanceof ApiError) || error.problem.codedDetail?.code !== 'build-source.denied') throw error;
+    throw new ApiError(
+      error.problem,
+      `for a private repository, store a token with 'shoal secret set ${name}/git-token', and use: shoal stack deploy ${name} --git URL --auth token --auth-secret git-token   (or an SSH URL with --auth deploy-key)`,
+    );
+  });
   const isRefused = planned.plan.notices.some(({ level }) => level === 'error');
   printGitPlan(session, planned, { ...flags, detach: flags.detach === true && !isRefused && !flags.dryRun });
   if (isRefused || flags.dryRun) {
     session.info('nothing was deployed');
-    if (planned.missingVariables.length > 0)
-      session.suggest(
-        printableLine(`to set ${planned.missingVariables.join(', ')}, add --env-file FILE or --env NAME`),
-      );
+    // The others have defaults.
+    const needed = planned.missingVariables.filter((each) =>
+      planned.plan.notices.some(({ detail }) => detail.includes(each)),
+    );
+    if (needed.length > 0)
+      session.suggest(printableLine(`to set ${needed.join(', ')}, add --env-file FILE or --env NAME`));
     if (isRefused) session.exitCode = exitCodes.failed;
     return false;
   }

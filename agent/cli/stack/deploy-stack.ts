@@ -2,7 +2,7 @@ import { withBuiltImages } from '../../../protocol/compose/source/built-images.t
 import { hasFiles } from '../../../protocol/compose/source/stack-source.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { StackDocument, StackNotice } from '../../../protocol/schemas/stack-document.ts';
-import { type StackDeployFlags, settingsOf } from '../flags/stack.ts';
+import { readVariables, type StackDeployFlags, settingsOf } from '../flags/stack.ts';
 import type { Session } from '../session.ts';
 import { applyPlan, applyRequest, type Content, requestPlan } from './apply-request.ts';
 import { buildImages } from './build-images.ts';
@@ -11,7 +11,6 @@ import { findSource } from './fetch-source.ts';
 import { composePathsOf, type LocalStack, loadLocalProject } from './local-project.ts';
 import { planStack } from './plan-stack.ts';
 import { findProject } from './read-stack.ts';
-import { readVariables } from './stack-env.ts';
 import { listDirectories, withSeeds } from './with-seeds.ts';
 
 /** Runs `shoal stack deploy` and `shoal up`. Without a Compose file, it deploys the stored source. */

@@ -60,7 +60,10 @@ async function watchPush(
   started: Push,
   shown: GitStackPlan,
 ): Promise<Push> {
-  const logs = new Map<string, Promise<void>>();
+  // The builds of a push that has waited are over, so their logs are left out.
+  const logs = new Map(
+    started.builds.flatMap(({ buildId }) => (started.confirmedBy ? [[buildId, Promise.resolve()]] : [])),
+  );
   let last: Push | undefined;
   for await (const push of reconnecting(() => pollPush(session, name, started.id), session.signal)) {
     const { state, operationId, finishedAt } = push;

@@ -27,7 +27,6 @@ export function gitRequestOf(
   const stored = flags.git === undefined || flags.git === before?.url ? before : undefined;
   const request = {
     ...settingsOf(flags, env),
-    setFromText: flags.envFile?.map(read).join('\n'),
     url: flags.git,
     branch: orReset(flags.branch),
     auth: hasLogin ? (authOf(applyLoginFlags(gitSettings(stored), flags), stored?.auth) ?? null) : undefined,
@@ -49,6 +48,9 @@ export function gitRequestOf(
 function refuseLocalFlags(name: string, flags: GitDeployFlags): void {
   if (flags.localBuild || flags.registry !== undefined)
     throw usageError('--local-build and --registry need local files; a git repository is built on the mesh');
+  const outside = flags.file?.find((path) => /^\/|(^|\/)\.\.(\/|$)/.test(path));
+  if (outside !== undefined && flags.git !== undefined)
+    throw usageError(`--file: with --git, give a path in the repository instead of ${outside}`);
   // A script that means its local file must not deploy the repository's file of the same name.
   if (flags.file !== undefined && flags.git === undefined)
     throw usageError(

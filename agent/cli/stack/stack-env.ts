@@ -1,11 +1,10 @@
 import { formatVariable } from '../../../protocol/exported-files.ts';
 import { headAwaitsVariables } from '../../../protocol/head-awaits-variables.ts';
-import { limits } from '../../../protocol/limits.ts';
 import type { StackSettings, StackVariable } from '../../../protocol/schemas/stack-source.ts';
 import { ask, canAsk } from '../ask.ts';
 import { usageError } from '../cli-error.ts';
 import { repetitionCheck } from '../flags/repeated-flags.ts';
-import type { ApplyFlags, ValuesFlag } from '../flags/stack.ts';
+import { type ApplyFlags, readVariables, type ValuesFlag } from '../flags/stack.ts';
 import { readText } from '../local-file.ts';
 import { parsePair } from '../parse/values.ts';
 import type { Session } from '../session.ts';
@@ -45,12 +44,6 @@ export async function listVariables(session: Session, flags: ValuesFlag, stack: 
     ({ name }) => name,
     `stack ${stack} has no variables; to add one: shoal stack env set ${stack} NAME=VALUE`,
   );
-}
-
-/** Reads env files, of which one may be stdin. The agent parses them. */
-export async function readVariables(session: Session, paths: readonly string[] = []): Promise<StackSettings> {
-  const texts = await Promise.all(paths.map((path) => readText(session.io.in, path, limits.fileBytes)));
-  return texts.length === 0 ? {} : { setFromText: texts.join('\n') };
 }
 
 /** Runs `shoal stack env set`. */

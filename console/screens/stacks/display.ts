@@ -14,7 +14,7 @@ export const stackTones: Readonly<Record<Stack['status'], Tone>> = {
 };
 
 /** Formats the time at which a stack is removed automatically. */
-export const formatExpiry = ({ expiresAt }: Stack): string =>
-  expiresAt === undefined ? stackText('never') : formatDateTime(expiresAt, language.value);
+export const formatExpiry = ({ expiresAt, preview }: Pick<Stack, 'expiresAt' | 'preview'>): string =>
+  expiresAt === undefined ? stackText(preview ? 'withPreview' : 'never') : formatDateTime(expiresAt, language.value);
 
 export const pushLink = (stack: string, push: string): string => linkTo(['stacks', stack, 'pushes', push]);

@@ -95,6 +95,7 @@ export const zhStacks: Readonly<Record<keyof typeof enStacks, string>> = {
   ttlHint: '例如 8h。新建的卷也会被删除。0 表示取消到期。',
   unreadable: '无法读取 {name}。请选择不超过 {size} 的 UTF-8 文本文件，或使用 CLI。',
   upload: '上传 Compose 文件',
+  withPreview: '关闭或闲置后',
   variables: '变量',
   variablesHint: '每行一个 NAME=value，格式与 .env 文件相同。它们会被加密保存。',
 };

@@ -165,3 +165,29 @@ it('deploys a push that lacked a variable when it is set, and rebuilds when a bu
   expect((await exits(0, 'stack env set args MODE=b')).stderr).toContain('images to build: web');
   expect(latestPush('args')).toMatchObject({ commit, trigger: 'variables', state: 'succeeded' });
 });
+
+it("lets a team's developer create a stack from a private repository, and names the flag that is missing or wrong", async () => {
+  const { repository, deploy } = repositoryOf('blog', 'environment: [KEY]');
+  repository.accepts = (login) => login !== undefined;
+  const token = join(directory, 'developer');
+  await exits(0, 'team create blue');
+  await exits(0, `access-token create ci --robot --team blue --role developer --out ${token}`);
+  const as = `--token-file ${token}`;
+  await exits(0, `${repositoryOf('public').deploy} ${as}`);
+  expect((await exits(2, `${deploy} ${as}`)).stderr).toContain('--auth token');
+  expect((await exits(2, `${deploy}ü ${as}`)).stderr).toContain('error: --git');
+  await exits(0, `secret set blog/git-token ${as}`, { input: 'password' });
+  await exits(0, `${deploy} --auth token --auth-secret git-token --env-file - ${as}`, { input: 'KEY=piped' });
+  expect(served.specOf('blog', 'web')?.env).toEqual({ KEY: 'piped' });
+});
+
+it('prints the generated files in a dry run, and builds with an edited Dockerfile', async () => {
+  const [url, edited] = ['https://git.test/site.git', 'FROM scratch\nCOPY index.html /\n'];
+  served.mesh.git.repository(url).commit({ 'index.html': 'Hello' });
+  const deploy = `stack deploy site --git ${url}`;
+  expect((await exits(0, `${deploy} --dry-run`)).stderr).toMatch(
+    /generated compose.yaml.*Dockerfile of web.*FROM nginx/s,
+  );
+  await exits(0, `${deploy} --dockerfile-inline web=${write('Dockerfile', edited)} --detach`);
+  await expect.poll(() => platform().builds.list('site')).toMatchObject([{ recipe: { dockerfileInline: edited } }]);
+});

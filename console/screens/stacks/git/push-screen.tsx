@@ -7,7 +7,6 @@ import { detailText, t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Empty, PageHead, Panel } from '../../../ui/panel.tsx';
-import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { BuildLogPanel } from '../../builds/build-log-panel.tsx';
 import { BuildStatus, buildLink } from '../../builds/build-table.tsx';
@@ -100,16 +99,9 @@ function Rollout({ id }: { readonly id: string }) {
   const { value: operation } = useOperation(id);
   if (operation === undefined || !isStackOperation(operation)) return null;
   return (
-    <>
-      {operation.problem !== undefined && <ProblemBox problem={operation.problem} />}
-      <Panel
-        title={t('operation.steps')}
-        actions={<a href={linkTo(['operations', id])}>{t('column.detail')}</a>}
-        isFlush
-      >
-        <ServiceSteps operation={operation} />
-      </Panel>
-    </>
+    <Panel title={t('operation.steps')} actions={<a href={linkTo(['operations', id])}>{t('column.detail')}</a>} isFlush>
+      <ServiceSteps operation={operation} />
+    </Panel>
   );
 }
 

@@ -15,6 +15,7 @@ import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { DialogButton } from '../../builds/dialog-button.tsx';
+import { formatExpiry } from '../display.ts';
 import { CommitId } from '../git/push-status.tsx';
 import { StackUrls } from '../stack-urls.tsx';
 import { ForgePanel } from './forge-panel.tsx';
@@ -113,6 +114,7 @@ const columns = (group: string): readonly Column<Preview>[] => [
   },
   { label: t('route.urls'), cell: ({ url }) => <StackUrls urls={url === undefined ? [] : [url]} /> },
   { label: stackText('one'), cell: ({ stack }) => (stack ? <a href={linkTo(['stacks', stack])}>{stack}</a> : '–') },
+  { label: stackText('expires'), cell: (preview) => (preview.expiresAt ? formatExpiry(preview) : '–') },
   {
     label: t('column.actions'),
     isActions: true,

@@ -6,7 +6,7 @@ import { TextField } from '../../../ui/text-field.tsx';
 import { isNewName, type VariableEdits } from './variable-edits.ts';
 import '../../../style/stacks.css';
 
-export interface VariableRow {
+interface VariableRow {
   readonly name: string;
   readonly hasValue: boolean;
   readonly canRemove: boolean;
