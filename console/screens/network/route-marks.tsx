@@ -23,6 +23,11 @@ export function RouteMarks({ route }: { readonly route: Route }) {
   return (
     <span class="labels">
       {mark('protected', 'ok', (policy) => restrictions.some((rule) => policy[rule]))}
+      {route.previewOf !== undefined && Boolean(route.inheritedRules?.length) && (
+        <Badge tone="ok" title={route.inheritedRules?.join(', ')}>
+          {routeText('mark.inherited', { stack: route.previewOf })}
+        </Badge>
+      )}
       {mark('maintenance', 'warn', ({ maintenance }) => maintenance)}
       {route.warnings !== undefined && <Badge tone="bad">{routeText('mark.bypass')}</Badge>}
     </span>
