@@ -233,6 +233,21 @@ it('changes the branch of a stack, and keeps its login, variables and routes', a
   expect(envOf('shop')).toMatchObject({ PASSWORD, MODE: 'live' });
 });
 
+it("adds the webhook with a token for the forge's API, and disconnects a stack", async () => {
+  await open('stacks/shop-2/source');
+  await button('Edit').click();
+  await field('Access token').fill('api-token');
+  await check('forge');
+  await inDialog('Save').click();
+  await button('Add the webhook').click();
+  await field('API address').fill('https://mesh.test');
+  await inDialog('Add the webhook').click();
+  await button('Disconnect').click();
+  expect([...served.mesh.forges.webhooks.keys()]).toEqual(['https://mesh.test/v1/webhooks/shop-2']);
+  await inDialog('Disconnect').click();
+  await page.getByRole('region', { name: 'Pushes' }).waitFor({ state: 'hidden' });
+});
+
 it('shows a guest every tab, with no controls and no errors', async () => {
   await page.close();
   ({ page, errors } = await openPage(browser));

@@ -57,7 +57,7 @@ export async function deployHead(
     if (!(error instanceof ApiError) || error.problem.codedDetail?.code !== 'build-source.denied') throw error;
     throw new ApiError(
       error.problem,
-      `for a private repository, store a token with 'shoal secret set ${name}/git-token', and use: shoal stack deploy ${name} --git URL --auth token --auth-secret git-token   (or an SSH URL with --auth deploy-key)`,
+      `for a private repository, store a token with 'shoal secret set ${name}/git-token', and use: shoal stack deploy ${name} --git URL --auth token --auth-secret git-token   (or: shoal stack deploy ${name} --git SSH-URL --auth deploy-key)`,
     );
   });
   const isRefused = planned.plan.notices.some(({ level }) => level === 'error');
@@ -69,7 +69,11 @@ export async function deployHead(
       planned.plan.notices.some(({ detail }) => detail.includes(each)),
     );
     if (needed.length > 0)
-      session.suggest(printableLine(`to set ${needed.join(', ')}, add --env-file FILE or --env NAME`));
+      session.suggest(
+        printableLine(
+          `to set ${needed.join(', ')}, use shoal stack deploy --env NAME=VALUE, or shoal stack deploy --env-file FILE`,
+        ),
+      );
     if (isRefused) session.exitCode = exitCodes.failed;
     return false;
   }
