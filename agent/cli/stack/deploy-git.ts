@@ -1,3 +1,4 @@
+import type { ApiRequest } from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { GitStack } from '../../../protocol/schemas/git-stack.ts';
 import type { GitStackPlan, GitStackRequest } from '../../../protocol/schemas/git-stack-requests.ts';
@@ -48,7 +49,7 @@ export async function deployHead(
   session: Session,
   flags: PushFlags,
   name: string,
-  body: GitStackRequest,
+  body: NonNullable<ApiRequest<'connectStack'>['body']>,
   before?: GitStack,
 ): Promise<boolean> {
   const api = await session.api();
