@@ -10,7 +10,7 @@ import { currentSource, savedSettings } from '../../stacks/source/stored-source.
 import { maskValues, storedNotices, type Values } from './core/mask-values.ts';
 import type { Outcome } from './core/next-step.ts';
 import { pushActor } from './core/push-rights.ts';
-import { endPush, shortCommit, withRetry } from './core/pushes.ts';
+import { endPush, isOutage, shortCommit, withRetry } from './core/pushes.ts';
 import type { GitStacksDeps } from './deps.ts';
 import type { CommitPlan } from './plan-commit.ts';
 import { startBuilds } from './push-builds.ts';
@@ -59,9 +59,10 @@ export class PushTask {
   /** @param isTransient whether the same commit may succeed later */
   async end(outcome: Outcome, cause?: Message, isTransient = false): Promise<void> {
     const reason = cause && maskValues(cause, this.#values());
+    const mayRetry = isTransient || (cause !== undefined && outcome !== 'deploy-failed' && isOutage(cause));
     const isEnded = await this.#change((state) => {
       const ended = endPush(state, this.#push.id, reason ? 'failed' : 'succeeded', this.#deps.clock.nowMs(), reason);
-      return isTransient ? withRetry(ended, this.#push) : ended;
+      return mayRetry ? withRetry(ended, this.#push) : ended;
     });
     if (isEnded) this.#report(outcome, reason);
   }

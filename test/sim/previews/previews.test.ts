@@ -34,6 +34,16 @@ describe('a pull request', () => {
     }),
   );
 
+  it("runs its parent's unchanged images, and never gives its own to the parent", () =>
+    withPreviews({}, async ({ repository, push, shows, specOf }) => {
+      await shows(push(7, { 'web/page': null, README: 'text' }), 'succeeded');
+      expect(specOf('shop-pr-7')?.image).toMatch(/^shop\/web@/);
+      await shows(push(7, { 'web/page': 'new' }), 'succeeded');
+      expect(specOf('shop-pr-7')?.image).toMatch(/^shop-pr-7\/web@/);
+      await shows(repository.commit({ 'web/page': 'new' }), 'succeeded');
+      expect(specOf('shop')?.image).toMatch(/^shop\/web@/);
+    }));
+
   it('is removed if it is closed during its build', () =>
     withPreviews({}, async ({ mesh, push, edit, shows, removed }) => {
       mesh.buildSteps = ({ signal }) =>

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { pushRecords } from '../../../agent/stacks/git-records.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { verbatim } from '../../../protocol/messages/message.ts';
+import { msg, verbatim } from '../../../protocol/messages/message.ts';
 import { asAdmin } from '../images/image-scenario.ts';
 import { composeWith, Dockerfile, onShop, url } from './git-scenario.ts';
 
@@ -206,7 +206,12 @@ describe('a push', () => {
       const { commit, ...failed } = await shop.push({ 'api/code': '2' });
       expect(failed).toMatchObject({ state: 'failed', detail: '502' });
       mesh.git.readCommit = readCommit;
+      mesh.buildSteps = async () => {
+        mesh.buildSteps = async () => {};
+        throw new ShoalError('git-unavailable', msg('build-source.fetch-failed', { url, reason: '502' }));
+      };
       await shop.reached(commit, ['succeeded']);
+      expect(shop.git().pushes.map(({ state }) => state)).toEqual(['succeeded', 'failed', 'failed', 'succeeded']);
     }, 1));
 
   it('rebuilds the commit that runs when a variable feeds a build argument', () =>

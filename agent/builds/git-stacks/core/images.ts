@@ -40,7 +40,7 @@ interface Known {
   readonly isSamePush: boolean;
 }
 
-export const readBuild = (view: CatalogView, group: string, { buildId: id }: PushBuild): Build | undefined =>
+const readBuild = (view: CatalogView, group: string, { buildId: id }: PushBuild): Build | undefined =>
   view.get(buildRecords.key({ group, id }));
 
 export function isUnderWay(view: CatalogView, group: string, started: PushBuild): boolean {

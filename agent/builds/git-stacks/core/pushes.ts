@@ -1,4 +1,5 @@
 import { newId } from '../../../../protocol/ids.ts';
+import type { MessageCode } from '../../../../protocol/messages/english.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { GitHead, Push } from '../../../../protocol/schemas/git-stack.ts';
@@ -61,6 +62,23 @@ export function addPush(
   // New variables apply to the commit that runs, which after a rollback is not the head.
   return { ...state, ...(origin.trigger !== 'variables' && { head: { ref, commit } }), pushes: [push, ...older] };
 }
+
+/** A plan or a build keeps only the message of such a failure, not its error code. */
+const OUTAGES: ReadonlySet<string> = new Set<MessageCode>([
+  'apps.resolve-timed-out',
+  'build-source.fetch-failed',
+  'build-source.lfs-connection',
+  'build-source.unknown-host',
+  'registry.upstream-unreachable',
+  'volumes.host-down',
+]);
+
+/** Checks whether a reason says that a forge, a registry or a host did not respond. */
+export const isOutage = ({ code, params }: Message): boolean =>
+  OUTAGES.has(code) ||
+  Object.values(params)
+    .flat()
+    .some((param) => typeof param === 'object' && isOutage(param));
 
 /** Forgets the head of a push that failed through no fault of its commit, so that the next poll queues it again. */
 export function withRetry(state: PushState, push: Push): PushState {
