@@ -1,6 +1,7 @@
 import { formatVariable } from '../../../protocol/exported-files.ts';
 import { headAwaitsVariables } from '../../../protocol/head-awaits-variables.ts';
 import type { StackSettings, StackVariable } from '../../../protocol/schemas/stack-source.ts';
+import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import { ask, canAsk } from '../ask.ts';
 import { usageError } from '../cli-error.ts';
 import { repetitionCheck } from '../flags/repeated-flags.ts';
@@ -102,7 +103,7 @@ async function deployVariables(
 ): Promise<void> {
   const { item: stack } = await (await session.api()).find('getStack', { params: { group } });
   const push = async (keepCommit: boolean) =>
-    void (await deployHead(session, flags, group, { ...optionsOf(flags), ...compose, keepCommit }));
+    void (await deployHead(session, flags, group, { ...withoutUndefined(optionsOf(flags)), ...compose, keepCommit }));
   if (stack && headAwaitsVariables(stack, compose)) return push(false);
   const plan = await requestPlan(session, flags, group, { compose });
   if (stack?.git && plan.builds?.length) return push(true);
