@@ -137,9 +137,11 @@ it('takes three bare hosts through the getting-started guide', { timeout: 900_00
   expect(await traffic.endPhase('first deploy')).toEqual([]);
   await runStep(4, (line) => `${line} ${acmeFlags}`);
   await expectInvitationToWork(await runStep(5));
-  await runStep(6, atForge);
-  forge.repository('shop').commit({ 'app/web.py': example('app/web.py').replace('Cats or dogs?', 'Vote now') });
+  const commit = forge
+    .repository('shop')
+    .commit({ 'app/web.py': example('app/web.py').replace('Cats or dogs?', 'Vote now') });
   await expectPage(ACME_ROOT, 'Vote now');
+  expect(await runStep(6)).toContain(commit.slice(0, 7));
   const containers = async () => (await first.sh('shoal stack ps shop -q')).trim().split('\n');
   await expect.poll(containers, SLOW).toHaveLength(4);
   const [drained, redisHost] = await Promise.all([hostOf('votes'), hostOf('queue')]);
