@@ -35,7 +35,7 @@ async function checkRights({ records, clock }: BuildsDeps, build: Build, signal:
   }
 }
 
-/** A preview uses no grants. Whoever pushes to a stack's repository is no mesh admin, even if the stack has no team. */
+/** A preview uses no grants. A push never has a mesh admin's rights, even if the stack has no team. */
 function isUnconfined(
   { records, mayBuildUnconfined }: BuildsDeps,
   { group, cluster, definition, source }: Build,

@@ -26,7 +26,7 @@ export function may(actor: Actor, action: AccessAction, resource: Resource, reco
   if (suspended !== undefined) return suspended;
   if (actor.scope === 'registry' && !isRegistryAction(action)) return forbidden(msg('access.registry-only'));
   if (actor.isDelegated && isIssuingAction(action)) return forbidden(msg('users.session-required'));
-  // Whoever can push to the repository of a mesh admin's stack must not get at the images of teams.
+  // Anyone who can push to the repository of a mesh admin's stack must not get at the images of teams.
   if (
     actor.id === TEAMLESS_PUSH &&
     resource.type === 'namespace' &&

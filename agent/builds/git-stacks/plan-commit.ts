@@ -115,7 +115,7 @@ export async function planCommit(
   };
 }
 
-/** Whoever deploys a commit by hand accepts all its risks, so they are asked about what a push would prune or wait for. */
+/** A user who deploys a commit by hand accepts all its risks, so they are asked about what a push would prune or wait for. */
 const confirmedByHand = (risk: StackRisk): StackRisk => ({
   ...risk,
   needsConfirmation: risk.needsConfirmation || risk.blocksPush || risk.kind === 'service-removed',

@@ -133,7 +133,7 @@ export class PushTask {
     return changePushes(this.#deps, this.#stack, (state) => (this.#isLive(state) ? change(state) : state));
   }
 
-  /** Returns the values that users have given. Those in the repository's env files are known to whoever can read it. */
+  /** Returns the values that users have given. Those in the repository's env files are known to all its readers. */
   #values(): Values {
     const { group } = this.#stack;
     const { commit, variables } = currentSource(this.#deps, group);

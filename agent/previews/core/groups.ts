@@ -25,7 +25,7 @@ import { usedNameRecords } from '../../teams/records.ts';
 /** A preview has a group, and a namespace of the same name for its images. */
 const KINDS = ['group', 'namespace'] as const;
 
-/** Checks that a preview would take nothing over, and that nobody holds a name that it needs. */
+/** Checks that a preview would take nothing over, and that the names it needs are free. */
 function isAvailable(view: CatalogView, group: string, team: string | undefined): boolean {
   const isUnused = (kind: 'group' | 'namespace' | 'network', name: string) =>
     team === undefined

@@ -49,7 +49,7 @@ export function adaptToPreview(
   const added = ofParent.filter(({ app, id }) => !declared.includes(`${app}/${id}`));
   const { routesOf, notices } = previewRoutes(document.services, added, { group, domain });
   if (ofParent.length === 0) notices.push(notice('warning', msg('previews.parent-has-no-route', { parent })));
-  // Nobody would promote a canary.
+  // A preview deploys unattended, so a canary would never be promoted.
   const services = document.services.map(({ canary: _, traffic: __, ports = [], ...service }): StackService => {
     const { ports: onHost = [], ...spec } = service.spec;
     if (ports.length + onHost.length > 0)

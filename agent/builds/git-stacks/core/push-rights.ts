@@ -6,7 +6,7 @@ import type { CatalogView } from '../../../catalog/core/verdict.ts';
 import type { GitStackRecord } from '../../../stacks/git-records.ts';
 import { buildActor } from '../../core/rights.ts';
 
-/** Returns the actor of a stack's pushes, whoever has connected it. Without a team, `needsOfStack` limits what it may do. */
+/** Returns the actor of a stack's pushes, regardless of who connected it. Without a team, `needsOfStack` limits what it may do. */
 export function pushActor(view: CatalogView, stack: Pick<GitStackRecord, 'group' | 'team'>): Actor {
   const owner = ownerOf(view, 'group', stack.group);
   return buildActor(view, stack, owner === undefined ? TEAMLESS_PUSH : teamPushActor(owner).id);

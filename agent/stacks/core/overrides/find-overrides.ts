@@ -103,7 +103,7 @@ function driftOf(view: CatalogView, input: OverridesInput, name: string): Drift 
     const [key] = change.path;
     const wasKept = baseline.kept.includes(fieldNameOf(change));
     if (live && isSpecKey(key) && isRolledBack(live, baseline) && !wasKept) return false;
-    // A spec that was written from scratch, as by `shoal deploy --image`, lacks fields that nobody chose to remove.
+    // A spec that was written from scratch, as by `shoal deploy --image`, lacks fields that the user did not mean to remove.
     if (declared.compose && !fields.compose && isSpecKey(key) && change.to === undefined && !wasKept) return false;
     if (fields.mode !== declared.mode && !isSpecKey(key) && !isRouteKey(key)) return false;
     return isByUser(change, fields, pinnedHosts) && !isExplained(change, implied);
