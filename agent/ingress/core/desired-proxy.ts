@@ -72,6 +72,7 @@ export function desiredProxy(input: DesiredProxyInput): ProxyState {
     ...(servesNames ? certificates : { certificates: [] }),
     ...(trustedProxies && { trustedProxies }),
     ...(servesNames && proxyProtocolPorts && { proxyProtocolPorts }),
+    ...(servesNames && domain !== undefined && { domain }),
     ...(input.isDraining && { isDraining: true }),
     ...(passthroughs.length > 0 && { passthroughs }),
     ...(hasSignIn && consoleUrl && key && { signIn: { consoleUrl, key } }),

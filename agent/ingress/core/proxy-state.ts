@@ -14,6 +14,8 @@ export interface ProxyState {
   readonly trustedProxies?: readonly string[];
   /** Ports that act as 80 and 443 for connections with the PROXY protocol. */
   readonly proxyProtocolPorts?: { readonly http?: number; readonly https?: number };
+  /** The mesh's domain. The names of previews under it never lead to the default route. */
+  readonly domain?: string;
   /** Makes the health URL fail. */
   readonly isDraining?: boolean;
   readonly passthroughs?: readonly ProxyPassthrough[];

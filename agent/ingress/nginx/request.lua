@@ -35,6 +35,8 @@ local function find_route(ctx, port, path)
   if current.has_passthroughs then
     ctx.passthrough = current.passthroughs[host] or (not exact and router.by_name(current.passthroughs, host))
   end
+  -- A test that is run against a preview that has ended must not reach production.
+  if not routes and router.is_preview(host, current.domain) then return nil end
   return router.by_path(routes or current.index.defaults, path)
 end
 

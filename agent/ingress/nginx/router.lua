@@ -50,6 +50,13 @@ function router.by_name(entries, name)
   return entries[name] or entries[router.wildcard_of(name) or ""]
 end
 
+--- Checks whether a name has the form that stacks/core/preview-names.ts gives to previews.
+function router.is_preview(name, domain)
+  local label, rest = name:match("^([^.]+)%.(.+)$")
+  if not domain or rest ~= domain then return false end
+  return label:find("%-pr%-%d+$") ~= nil or label:find("%-pr%-%d+%-%x%x%x%x%x$") ~= nil
+end
+
 --- Returns the first of the routes whose prefix matches whole segments of the path.
 function router.by_path(routes, path)
   for position = 1, routes and #routes or 0 do

@@ -71,6 +71,7 @@ local function compile(text)
     passthroughs = passthroughs,
     has_passthroughs = next(passthroughs) ~= nil,
     listeners = listeners_of(decoded.proxyProtocolPorts),
+    domain = decoded.domain,
     trusted_proxies = addresses.ranges(decoded.trustedProxies),
     sign_in = decoded.signIn,
     is_draining = decoded.isDraining,

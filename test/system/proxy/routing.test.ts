@@ -79,6 +79,16 @@ it('gives the default route only the names that no route has', async () => {
   expect(await world.tally(1, 'shop.test')).toEqual({ 404: 1 });
 });
 
+it('keeps the name of a missing preview from the default route', async () => {
+  const routes = [route('rest', backendOf(a), { isDefault: true }), route('shop-pr-1.apps', backendOf(b))];
+  await world.apply(routes, { domain: 'apps.test' });
+  expect(await world.tally(1, 'shop-pr-1.apps.test')).toEqual({ [b.address]: 1 });
+  for (const label of ['shop-pr-2', 'api-shop-pr-2-0a1b2'])
+    expect(await world.tally(1, `${label}.apps.test`)).toEqual({ 404: 1 });
+  for (const name of ['shop.apps.test', 'shop-pr-2.other.test'])
+    expect(await world.tally(1, name)).toEqual({ [a.address]: 1 });
+});
+
 it('replaces the forwarding headers that a client sends', async () => {
   await world.apply([route('shop', backendOf(a))]);
   const names = ['for', 'proto', 'host', 'port', 'prefix'].map((name) => `X-Forwarded-${name}`);
