@@ -6,7 +6,7 @@ import { measureMemory } from './lib/network/memory.ts';
 import { measureRollout } from './lib/network/rollout.ts';
 import { measureRouting } from './lib/network/routing.ts';
 import { measureTunnel } from './lib/network/tunnel.ts';
-import { writeResults } from './lib/results.ts';
+import { chosenParts, writeResults } from './lib/results.ts';
 
 /**
  * Measures the container network and the ingress. BENCH_PARTS selects parts; each file in `lib/network` describes its method.
@@ -22,8 +22,7 @@ const CLUSTER_PARTS = {
 };
 const ALL_PARTS = ['ingress', ...Object.keys(CLUSTER_PARTS)];
 
-const parts = process.env.BENCH_PARTS?.split(',') ?? ALL_PARTS;
-if (!parts.every((part) => ALL_PARTS.includes(part))) throw new Error(`BENCH_PARTS accepts ${ALL_PARTS.join(', ')}`);
+const parts = chosenParts(ALL_PARTS);
 
 const results: Record<string, object> = {};
 if (parts.includes('ingress')) results.ingress = await measureIngress();

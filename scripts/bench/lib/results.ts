@@ -10,6 +10,13 @@ export const isQuick = process.env.BENCH_QUICK === '1';
 /** Returns the number of runs: the value of `--runs`, else at most 2 with `--quick`, else `usual`. */
 export const runs = (usual: number): number => Number(process.env.BENCH_RUNS ?? (isQuick ? Math.min(2, usual) : usual));
 
+/** Returns the parts of a benchmark that `BENCH_PARTS` selects. @throws Error if it names an unknown one */
+export function chosenParts(all: readonly string[], usual = all): readonly string[] {
+  const parts = process.env.BENCH_PARTS?.split(',') ?? usual;
+  if (parts.some((part) => !all.includes(part))) throw new Error(`BENCH_PARTS accepts ${all.join(', ')}`);
+  return parts;
+}
+
 /** Returns the median. For an even count, that is the mean of the two middle values. */
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);

@@ -1,0 +1,148 @@
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { BuildWebhook } from '../../../protocol/schemas/build-trigger.ts';
+import type { GitStack } from '../../../protocol/schemas/git-stack.ts';
+import { deployed, itemsOf } from '../../../test/framework/deploys.ts';
+import { Forge } from '../../../test/framework/forge.ts';
+import { startGitea } from '../../../test/framework/gitea.ts';
+import { exposeOnHost } from '../../../test/framework/port-forward.ts';
+import { buildEnded, defineBuild, deliverPush, pushBaseImage } from '../../../test/framework/real-builds.ts';
+import { RealCluster } from '../../../test/framework/real-cluster.ts';
+import type { RealHost } from '../../../test/framework/real-host.ts';
+import { waitFor } from '../../../test/framework/wait.ts';
+import { waitUntilAllAlive } from './agent-process.ts';
+import { median, round, runs, spread, table, waitForIdle } from './results.ts';
+import { pageOf, timeUntil } from './time-until.ts';
+
+const SERVICES = ['web', 'api', 'admin', 'mail', 'search'];
+const Dockerfile = 'FROM 127.0.0.1:5000/bench/base:1\nCOPY page /www/\n';
+const limits = { memoryBytes: 256 * 2 ** 20, diskBytes: 2 ** 30 };
+
+async function put<T>(host: RealHost, path: string, body?: object): Promise<T> {
+  const response = await host.api<T>('PUT', path, body && { body });
+  if (response.status >= 400) throw new Error(`PUT ${path}: ${JSON.stringify(response.body)}`);
+  return response.body;
+}
+
+async function pushEnded(host: RealHost, stack: string, commit: string) {
+  const poll = async () =>
+    (await host.api<GitStack>('GET', `/v1/stacks/${stack}/git`)).body.pushes.find(
+      (push) => push.commit === commit && push.finishedAt,
+    );
+  const push = await waitFor(`the push of ${commit}`, poll, 300_000);
+  if (push.state !== 'succeeded') throw new Error(`the push failed: ${push.detail}`);
+  return push;
+}
+
+/**
+ * Measures a push that changes one of a stack's five services, from the webhook until its deploy has ended. The same service alone is an
+ * app with a build definition. The first pair warms the caches.
+ */
+export async function measurePush() {
+  await using cleanup = new AsyncDisposableStack();
+  const forge = cleanup.use(await Forge.start());
+  const cluster = cleanup.adopt(await RealCluster.up({ purpose: 'b', hosts: 3 }), (started) => started.down());
+  const host = cluster.host(1);
+  const { baseUrl } = cleanup.adopt(await exposeOnHost(cluster, host, 3_000, forge.port), (open) => open.close());
+  await waitUntilAllAlive(cluster.hosts);
+  await pushBaseImage(host, 'bench/base');
+
+  const service = (name: string) => ({ build: name, mem_limit: '16m', stop_grace_period: '1s' });
+  const first = forge.repository('five').commit({
+    'compose.yaml': JSON.stringify({ services: Object.fromEntries(SERVICES.map((name) => [name, service(name)])) }),
+    ...Object.fromEntries(SERVICES.map((name) => [`${name}/Dockerfile`, Dockerfile])),
+    ...Object.fromEntries(SERVICES.map((name) => [`${name}/page`, name])),
+  });
+  await put(host, '/v1/stacks/five/git', { url: `${baseUrl}/five.git`, pollIntervalMs: 0, buildLimits: limits });
+  const stackHook = await put<BuildWebhook>(host, '/v1/stacks/five/git/webhook');
+  await pushEnded(host, 'five', first);
+  await deployed(host, 'bench/web', { spec: { stopGraceMs: 1_000 } });
+  const appHook = await defineBuild(cluster, 'bench/web', {
+    git: { url: `${baseUrl}/one.git` },
+    recipe: { type: 'dockerfile' },
+    repository: 'bench/web',
+    limits,
+    deploy: { app: 'web' },
+  });
+  const containers = () => itemsOf<{ id: string; group: string; app: string }>(host, '/v1/containers');
+
+  async function measure(page: string) {
+    const before = new Set((await containers()).map(({ id }) => id));
+    const ofStack = forge.repository('five').commit({ 'web/page': `stack ${page}` });
+    await waitForIdle();
+    let startMs = performance.now();
+    await deliverPush(host, stackHook);
+    const { builds } = await pushEnded(host, 'five', ofStack);
+    const stackMs = performance.now() - startMs;
+    const replaced = (await containers()).filter(({ id, group }) => group === 'five' && !before.has(id));
+
+    const alone = forge.repository('one').commit({ Dockerfile, page: `alone ${page}` });
+    await waitForIdle();
+    startMs = performance.now();
+    await deliverPush(host, appHook);
+    const { deploy } = await buildEnded(host, alone);
+    if (deploy?.state !== 'succeeded') throw new Error(`the deploy failed: ${deploy?.detail}`);
+    return { stackMs, aloneMs: performance.now() - startMs, builds: builds.length, rollouts: replaced.length };
+  }
+
+  const samples = [];
+  for (let run = 0; run <= runs(5); run++) samples.push(await measure(`${run}`));
+  samples.shift();
+  const [stackMs, aloneMs] = [samples.map((each) => each.stackMs), samples.map((each) => each.aloneMs)];
+  const overheadMs = round(median(stackMs) - median(aloneMs));
+  table('a push to one of five services', {
+    'stack, ms': spread(stackMs),
+    'service alone, ms': spread(aloneMs),
+    'overhead, ms': { p50: overheadMs },
+    builds: spread(samples.map(({ builds }) => builds)),
+    rollouts: spread(samples.map(({ rollouts }) => rollouts)),
+  });
+  return { overheadMs, samples };
+}
+
+/**
+ * Measures the time from opening a pull request on Gitea until its preview of `examples/voting` shows the page, which needs the database.
+ * Each pull request changes the app's code. The first one warms the caches.
+ */
+export async function measurePreview() {
+  await using cleanup = new AsyncDisposableStack();
+  const cluster = cleanup.adopt(await RealCluster.up({ purpose: 'b', hosts: 3 }), (started) => started.down());
+  const host = cluster.host(1);
+  await waitUntilAllAlive(cluster.hosts);
+  await cluster.pushImages('python', 'redis', 'postgres');
+  const gitea = cleanup.use(await startGitea(cluster));
+  const repository = await gitea.createRepository('voting');
+  const read = (path: string) => readFileSync(resolve(import.meta.dirname, '../../../examples/voting', path), 'utf8');
+  const paths = ['compose.yaml', 'app/Dockerfile', 'app/web.py', 'app/worker.py'];
+  const first = await repository.push('main', {
+    ...Object.fromEntries(paths.map((path) => [path, read(path)])),
+    '.env': ['python', 'redis', 'postgres']
+      .map((name) => `${name.toUpperCase()}_IMAGE=127.0.0.1:5000/test/${name}:1\n`)
+      .join(''),
+  });
+  await host.exec('shoal', 'ingress', 'set', '--domain', 'apps.test');
+  await put(host, '/v1/groups/voting', {});
+  await put(host, '/v1/groups/voting/secrets/git', { value: gitea.token });
+  const auth = { type: 'token', secret: 'git' };
+  await put(host, '/v1/stacks/voting/git', { url: repository.url, auth, pollIntervalMs: 0, buildLimits: limits });
+  await put(host, '/v1/stacks/voting/forge/webhook', { origin: 'http://127.0.0.1:7420' });
+  await pushEnded(host, 'voting', first);
+  await host.exec('shoal', 'stack', 'preview', 'enable', 'voting');
+
+  const servedMs: number[] = [];
+  for (let run = 0; run <= runs(5); run++) {
+    await repository.push(`change-${run}`, { 'app/web.py': `${read('app/web.py')}# ${run}\n` });
+    await waitForIdle();
+    const startMs = performance.now();
+    const number = await repository.openPullRequest(`change-${run}`);
+    servedMs.push(await timeUntil(startMs, () => pageOf(host, `voting-pr-${number}.apps.test`, '/')));
+    await repository.setPullRequest(number, 'closed');
+    await timeUntil(
+      performance.now(),
+      async () => (await host.api('GET', `/v1/groups/voting-pr-${number}`)).status === 404,
+    );
+  }
+  const [coldMs] = servedMs.splice(0, 1);
+  table('a preview of the voting app, ms', { served: spread(servedMs), 'first one': { p50: round(coldMs ?? 0) } });
+  return { medianMs: round(median(servedMs)), coldMs, servedMs };
+}
