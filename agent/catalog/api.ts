@@ -26,6 +26,8 @@ export interface CommandContext {
   readonly ifMatch?: string;
   /** SHA-256 of a new token's secret, in hex. The secret itself never leaves the member that took the request. */
   readonly tokenSecretHash?: string;
+  /** Marks a step of an operation or the enforcement of a rule. Unlike an edit, it is accepted while its stack is being deployed. */
+  readonly isAutomatic?: boolean;
   readonly signal: AbortSignal;
 }
 

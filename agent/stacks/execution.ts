@@ -126,7 +126,13 @@ export class Execution {
   async send(key: string, command: Command): Promise<OperationId | undefined> {
     const idempotencyKey = `${this.operation.id} ${key}`;
     try {
-      const context = { actor: this.#actor, idempotencyKey, originalRequest: key, signal: this.signal };
+      const context = {
+        actor: this.#actor,
+        idempotencyKey,
+        originalRequest: key,
+        isAutomatic: true,
+        signal: this.signal,
+      };
       // The operation itself decides whether a release command runs.
       const hasRelease = command.kind === 'app.deploy' && inventoryOf(this.deps.records, this.group).releases?.length;
       const sent = hasRelease ? { ...command, skipRelease: true } : command;

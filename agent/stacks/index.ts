@@ -1,6 +1,7 @@
 import { isStackOperation } from '../../protocol/schemas/operation.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { StacksApi } from './api.ts';
+import { checkNotDeploying, checkNotEdited } from './check-edits.ts';
 import { checkReleaseNotSkipped } from './check-release.ts';
 import { stackCommands } from './commands.ts';
 import { withGitStacks } from './core/push-states.ts';
@@ -26,6 +27,8 @@ export function createStacksModule(base: StacksModuleDeps) {
   const planner = new StackPlanner(deps);
   defineStackControllers(deps);
   deps.runner.check('app.deploy', (command) => checkReleaseNotSkipped(deps, command));
+  deps.runner.check('stack.deploy', (command) => checkNotEdited(deps, command));
+  deps.runner.prepare(async (command, context) => checkNotDeploying(deps, command, context));
   deps.presentOperations((record) => (isStackOperation(record) ? presentOperation(deps, record) : undefined));
   const api: StacksApi = {
     stacks: {

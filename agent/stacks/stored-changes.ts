@@ -39,12 +39,15 @@ export function encodeChanges({ cipher }: StacksDeps, stack: string, changes: Ch
   return content;
 }
 
-/** Reads the change set of an operation. Decryption proves that a member wrote it. @throws ShoalError not-ready */
-export function readChanges({ cipher, records }: Reader, stack: string, operationId: string): ChangeSet {
-  const chunks = records.list(chunkRecords.prefix(stack, operationId)).map(({ value }) => value);
+/** Reverses `encodeChanges`. Decryption proves that a member wrote the content. */
+export const decodeChanges = ({ cipher }: Reader, stack: string, content: string): ChangeSet =>
+  deserialize(gunzipSync(Buffer.from(cipher.decrypt(content, `stack ${stack}`), 'base64')).toString());
+
+/** Reads the change set of an operation. @throws ShoalError not-ready */
+export function readChanges(deps: Reader, stack: string, operationId: string): ChangeSet {
+  const chunks = deps.records.list(chunkRecords.prefix(stack, operationId)).map(({ value }) => value);
   if (chunks.length !== chunks[0]?.count) throw new ShoalError('not-ready', msg('catalog.not-synced'));
-  const compressed = cipher.decrypt(chunks.map(({ text }) => text).join(''), `stack ${stack}`);
-  return deserialize(gunzipSync(Buffer.from(compressed, 'base64')).toString());
+  return decodeChanges(deps, stack, chunks.map(({ text }) => text).join(''));
 }
 
 /** Returns the change set of a stack's latest revision, if the group is a stack. @throws ShoalError not-ready */

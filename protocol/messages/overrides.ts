@@ -25,4 +25,12 @@ export const overrides = {
   'overrides.access-loosened':
     'The route {route} admits more requests to {path}, because these rules are weaker or gone: {rules}.',
   'overrides.access-bypassed': '{way} reaches {name} without the access policy of {route}.',
+  'overrides.access-copied':
+    '{way} reaches {name}, which runs the same image as {original}, without the access policy of {route}.',
+  'overrides.edited-since-plan':
+    '{name} was changed after the deploy of stack "{stack}" was planned, so nothing was deployed. Deploy again.',
+  'overrides.being-deployed':
+    'Nothing was changed, because the running deploy of stack "{stack}" could overwrite this change. Try again when it has ended. To end it now, run: shoal op cancel {id}',
+  'overrides.being-removed':
+    'Nothing was changed, because operation {id} is removing this service from stack "{stack}". To keep the service, add it to the Compose file and deploy again.',
 } as const;

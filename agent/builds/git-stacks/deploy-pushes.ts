@@ -49,7 +49,8 @@ export function deployPushes(deps: GitStacksDeps): void {
         return task.end('failed', msg('pushes.internal', { id: pushId, host: deps.name }));
       }
       if (task.isOutdated) return;
-      const isTransient = transient.has(error.code) || error.code === 'git-unavailable';
+      const isEdited = error.codedMessage.code === 'overrides.edited-since-plan';
+      const isTransient = transient.has(error.code) || error.code === 'git-unavailable' || isEdited;
       if (!isTransient || clock.monotonicMs() - sinceMs > RETRY_FOR_MS)
         return task.end('failed', error.codedMessage, isTransient);
       const requeueAfterMs = backoffMs(count + 1, FIRST_RETRY_MS, RETRY.maxMs);

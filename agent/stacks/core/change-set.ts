@@ -74,6 +74,8 @@ export interface ChangeSet {
   readonly declared?: readonly PinnedService[];
   /** Absent in the revisions of 0.2.0. */
   readonly baselines?: readonly Baseline[];
+  /** The digests of `editableStateOf` when the deploy was planned. Absent in the revisions of 0.2.0. */
+  readonly plannedOn?: Readonly<Record<string, string>>;
   readonly rollsBack: boolean;
   /** Run before and after the services are reverted. */
   readonly undoFirst: readonly Command[];

@@ -7,6 +7,7 @@ import { isAppOperation, type ServiceStep } from '../../../protocol/schemas/oper
 import type { Version } from '../../../protocol/schemas/version.ts';
 import { readApp } from '../../apps/core/apps.ts';
 import { modeOf } from '../../apps/core/modes.ts';
+import { runningOperation } from '../../apps/core/operations.ts';
 import { runsOf } from '../../apps/core/runs.ts';
 import { readVersion } from '../../apps/core/versions.ts';
 import { appRecords, fileRecords, versionRecords } from '../../apps/records.ts';
@@ -121,6 +122,21 @@ export function draftService(draft: Draft, group: string, service: PinnedService
   return { service, deploy, change, app, deployment, version };
 }
 
+/** Leaves the replica count and the autoscaling policy out of a command if the deploy changes neither. Users can then scale meanwhile. */
+export function withoutKeptScaling(
+  before: CatalogView,
+  { app, deployment, change }: DraftedService,
+  command: Omit<Deploy, 'spec'>,
+): Omit<Deploy, 'spec'> {
+  const old = readApp(before, app.group, app.name)?.deployments.find(({ cluster }) => cluster === deployment.cluster);
+  const scalingOf = ({ replicas, autoscale }: Deployment) => canonicalJson([replicas, autoscale ?? null]);
+  if (old === undefined || change === 'recreate' || scalingOf(old) !== scalingOf(deployment)) return command;
+  // The deployment may be gone when the command is sent.
+  if (runningOperation(before, old)?.kind === 'undeploy') return command;
+  const { replicas: _replicas, autoscale: _autoscale, ...rest } = command;
+  return rest;
+}
+
 /** Returns the commands that bring back an app after it was deleted. A job is not brought back, because that would run it again. */
 export function recreation(view: CatalogView, group: string, name: string, readFile: FileReader): Command[] {
   const app = readApp(view, group, name);
@@ -164,7 +180,11 @@ export function undoOf(before: CatalogView, service: DraftedService, readFile: F
   const deployment = old.deployments.find((each) => each.cluster === cluster);
   return [
     deployment
-      ? { ...settingsOf(old, deployment), version: deployment.version, ...stopFirst }
+      ? withoutKeptScaling(before, service, {
+          ...settingsOf(old, deployment),
+          version: deployment.version,
+          ...stopFirst,
+        })
       : { kind: 'app.undeploy', group, app, cluster },
   ];
 }

@@ -9,6 +9,7 @@ import { readApp } from '../../apps/core/apps.ts';
 import { readVersion } from '../../apps/core/versions.ts';
 import { volumeRecords } from '../../volumes/records.ts';
 import { type ChangeSet, declaredDocumentOf, type PinnedDocument, type PinnedService } from './change-set.ts';
+import { editableStateOf } from './concurrent-edits.ts';
 import { checkDependencies } from './dependencies.ts';
 import type { Draft } from './draft.ts';
 import { draftRoutes, type RoutesInput } from './draft-routes.ts';
@@ -31,6 +32,7 @@ import {
   recreation,
   replacedRunsOf,
   undoOf,
+  withoutKeptScaling,
 } from './plan-services.ts';
 import { reportDifferences } from './report-differences.ts';
 import { reportFailing } from './report-failing.ts';
@@ -115,7 +117,7 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     services: services.map((each) =>
       withAwaitedPorts(draft, each.service, {
         name: each.app.name,
-        deploy: each.deploy,
+        deploy: withoutKeptScaling(draft.before, each, each.deploy),
         replacedRuns: replacedRunsOf(draft.before, each),
         routes: routesOf(each.app.name),
         undo: undoOf(draft.before, each, readFile),
@@ -138,7 +140,7 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     ...pruned.map((name) => ({ name, change: 'remove' as const })),
   ];
   return {
-    changes,
+    changes: { ...changes, plannedOn: editableStateOf(draft.before, group, changes, input.keyedHash) },
     review,
     steps,
     inventory: {

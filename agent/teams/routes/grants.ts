@@ -100,7 +100,7 @@ export const grantRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
       for (const { stop, group, name, id } of steps) {
         // One that cannot be stopped must not keep the others running.
         await platform
-          .run(stop, { actor: actorOf(request), signal: deadlineAfter(limits.apiCommandMs) })
+          .run(stop, { actor: actorOf(request), isAutomatic: true, signal: deadlineAfter(limits.apiCommandMs) })
           .catch((error: unknown) => {
             if (!(error instanceof ShoalError)) throw error;
             if (error.code !== 'not-found')

@@ -170,6 +170,24 @@ describe('a push waits for a member', () => {
       expect(await shop.confirm({ ...plan, id: waiting.id })).toMatchObject(succeeded);
     }));
 
+  it('if it adds an open service with the build of a protected one', () =>
+    onShop(async (shop) => {
+      const routed = (route: string, rest?: object) => ({ 'x-shoal': { routes: [{ route, ...rest }] } });
+      const services = {
+        web: routed('shop.test:80', { policies: [{ allow: ['10.0.0.0/8'] }] }),
+        worker: routed('open.test:80'),
+      };
+      shop.repository.commit(composeWith(services));
+      await shop.connect();
+      const unrelated = { ...services, api: routed('api.test:80') };
+      expect(await shop.push({ ...composeWith(unrelated), 'web/code': '2' })).toMatchObject(succeeded);
+      const copy = { build: 'web', ...routed('copy.test:80') };
+      const waiting = await shop.push({ ...composeWith({ ...unrelated, copy }), 'web/code': '3' });
+      expect(waiting).toMatchObject({ state: 'waiting', detail: expect.stringContaining('same image as web') });
+      expect(shop.spec('copy')).toBeUndefined();
+      expect(await shop.confirm(waiting)).toMatchObject(succeeded);
+    }));
+
   it('if it removes a service that no commit defined, or deletes the Compose file', () =>
     onShop(async ({ mesh, platform, ...shop }) => {
       const compose = { files: { 'compose.yaml': 'services: { old: { image: "test:1" } }' } };

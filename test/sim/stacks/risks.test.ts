@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { routed, type Services, scenario, type TestStack, withPassword } from './stack-scenario.ts';
 
+const unrelated = 'image: "other:1"';
+
 async function expectPushes(stack: TestStack, waiting: readonly Services[], passing: readonly Services[]) {
   for (const services of [...waiting, ...passing]) {
     const { risks = [], notices } = await stack.plan(services);
@@ -30,8 +32,8 @@ it(
         { web: `${web}, ports: ["8080:80"]` },
         { web: `${web}, ports: [{ target: 80, published: 8080, mode: host }]` },
         { web: `${web}, network_mode: host` },
-        { web, other: routed('', 'a.test/admin:80') },
-        { web, other: routed('fallback: "web:80"', 'b.test:80') },
+        { web, other: `${unrelated}, ${routed('', 'a.test/admin:80')}` },
+        { web, other: `${unrelated}, ${routed('fallback: "web:80"', 'b.test:80')}` },
         { web: web.replace('basicAuth', 'path: /admin, basicAuth') },
         { web: web.replace('hunter2', 'other') },
         { web: web.replace('hunter2 }', 'hunter2 }, { name: bo, password: x }') },
@@ -42,7 +44,41 @@ it(
         { other: '' },
         { web: routed(withPassword, 'b.test:81') },
         { web: and(`{ route: "b.test:80", ${withPassword} }`) },
-        { web, other: routed('', 'b.test:80') },
+        { web, other: `${unrelated}, ${routed('', 'b.test:80')}` },
+      ],
+    );
+  }),
+);
+
+it(
+  'a push waits if it opens a copy of a protected service, unless that was open',
+  scenario(async (stack) => {
+    const open = routed('', 'b.test:80');
+    const blog = routed('', 'blog.test:80');
+    const site = routed('', 'site.test:80');
+    const all = { web: routed(withPassword), worker: '', blog: `${unrelated}, ${blog}`, site };
+    const { site: _, ...withoutSite } = all;
+    await stack.up(all);
+    await expectPushes(
+      stack,
+      [
+        { ...all, copy: open },
+        { ...all, copy: 'ports: ["8080:80"]' },
+        { ...all, copy: 'ports: [{ target: 80, published: 8080, mode: host }]' },
+        { ...all, copy: 'network_mode: host' },
+        { ...all, copy: routed(withPassword.replace('hunter2', 'other'), 'b.test:80') },
+        { ...all, copy: open, web: `${unrelated}, ${all.web}` },
+        { ...all, worker: open },
+        { ...all, blog },
+        { ...all, blog: `${unrelated}, ${routed('fallback: "worker:80"', 'blog.test:80')}` },
+      ],
+      [
+        all,
+        { ...all, copy: '' },
+        { ...all, copy: routed(withPassword, 'b.test:80') },
+        { ...all, other: `${unrelated}, ${open}` },
+        { ...all, site: `${open}, ports: ["8080:81"]` },
+        { ...withoutSite, renamed: site },
       ],
     );
   }),

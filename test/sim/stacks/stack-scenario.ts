@@ -12,11 +12,13 @@ export const context = { actor: { id: 'admin', role: 'admin' as const }, signal:
 export type Services = Record<string, string>;
 export type TestStack = ReturnType<typeof stackOn>;
 
-/** Deploys and inspects a stack. Each service is given as the keys of a flow mapping. */
+/** Deploys and inspects a stack. Each service is given as the keys of a flow mapping. They may start with an image. */
 export function stackOn(mesh: MemoryMesh, name = 'shop') {
   const { stacks, ingress } = mesh.host(1).platform;
   const requestOf = (services: Services, options?: StackRequest) => {
-    const lines = Object.entries(services).map(([key, keys]) => `  ${key}: { image: "test:1", ${keys} }`);
+    const lines = Object.entries(services).map(
+      ([key, keys]) => `  ${key}: { ${keys.startsWith('image:') ? '' : 'image: "test:1",'} ${keys} }`,
+    );
     return {
       compose: { files: { 'compose.yaml': ['volumes: { one: {}, two: {} }', 'services:', ...lines].join('\n') } },
       autoPorts: true,
@@ -46,7 +48,7 @@ export function stackOn(mesh: MemoryMesh, name = 'shop') {
 }
 
 export const scenario = (play: (stack: TestStack, mesh: MemoryMesh) => Promise<void>) => () =>
-  onMesh({ hosts: 2, latencyMs: 2 }, (mesh) => play(stackOn(mesh), mesh));
+  onMesh({ hosts: 2, latencyMs: 2, localImages: ['other:1'] }, (mesh) => play(stackOn(mesh), mesh));
 export const routed = (settings = '', route = 'a.test:80') =>
   `x-shoal: { routes: [{ route: "${route}", ${settings} }] }`;
 export const named = { host: 'a.test', targetPort: 80 };

@@ -1,3 +1,4 @@
+import { MAIN } from '../../../../protocol/extra-containers.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { isWithin, policyPathOf } from '../../../../protocol/route-policies.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
@@ -9,7 +10,9 @@ import { nameOf } from '../../../ingress/core/route-table.ts';
 import { ingressSettingsRecord } from '../../../ingress/records.ts';
 import { networkRecords } from '../../../network/records.ts';
 import type { Draft } from '../draft.ts';
-import { isSame } from '../overrides/fields.ts';
+import { containerImagesOf } from '../image-pins.ts';
+import { isSame, parseValue } from '../overrides/fields.ts';
+import type { Drifts } from '../overrides/find-overrides.ts';
 import type { LiveService } from '../overrides/service-fields.ts';
 import type { Risk, Sides } from './risk.ts';
 import { weakenedRules } from './weakened-rules.ts';
@@ -62,7 +65,7 @@ function* openedUrls(sides: Sides, domain: string): Generator<Risk> {
 interface Entrance {
   readonly app: string;
   readonly address: string;
-  readonly port?: number;
+  readonly port?: number | undefined;
   readonly path: string;
   readonly policies: readonly RoutePolicy[];
 }
@@ -107,10 +110,10 @@ function avoids(next: Entrance, policy: RoutePolicy, earlier: readonly Entrance[
   return !earlier.some(wasAsOpen) && admitsMore(next, path, [policy]);
 }
 
+type Entrances = Readonly<Record<keyof Sides, readonly Entrance[]>>;
+
 /** Finds the new ways to a protected service. If it loses its route, every new service may be the same one under another name. */
-function* openedServices(draft: Draft, sides: Sides): Generator<Risk> {
-  const before = [...sides.before.values()].flatMap((service) => entrancesOf(draft.before, service));
-  const after = [...sides.after.values()].flatMap((service) => entrancesOf(draft.view, service));
+function* openedServices(sides: Sides, { before, after }: Entrances): Generator<Risk> {
   for (const [app, own] of Map.groupBy(before, (entrance) => entrance.app)) {
     const guarded = own.filter(({ policies }) => policies.some(hasAccessRule));
     const remaining = after.filter((next) => next.app === app);
@@ -134,10 +137,55 @@ function* openedServices(draft: Draft, sides: Sides): Generator<Risk> {
   }
 }
 
+/** Returns the names and digests of a service's main image, and optionally those of its sidecars. */
+function imagesOf(service: LiveService | undefined, withSidecars = false): string[] {
+  if (service === undefined) return [];
+  const { app, version } = service;
+  const sidecars = (withSidecars && version.spec.sidecars) || [];
+  return containerImagesOf(app.name, version)
+    .filter(({ container }) => container === MAIN || sidecars.some(({ name }) => name === container))
+    .flatMap(({ image, digest }) => [image, digest ?? image]);
+}
+
+/** Finds the new ways to other services that run the image of a protected one. A copy that was as open before is not new. */
+function* openedCopies(sides: Sides, { before, after }: Entrances, drifts: Drifts): Generator<Risk> {
+  // With the image of the previous source, because an upgrade or a rollback of one app holds only until this deploy.
+  const declaredImageOf = (app: string) => [drifts.get(app)?.baseline.declared.image ?? []].flat().map(parseValue);
+  const oldImagesOf = (app: string, withSidecars?: boolean) => [
+    ...imagesOf(sides.before.get(app), withSidecars),
+    ...declaredImageOf(app),
+  ];
+  const protectedOnes = before.filter(({ policies }) => policies.some(hasAccessRule));
+  for (const [original, guarded] of Map.groupBy(protectedOnes, ({ app }) => app)) {
+    const oldImages = oldImagesOf(original);
+    const images = [...oldImages, ...imagesOf(sides.after.get(original))];
+    const wasCopy = (app: string) => oldImagesOf(app, true).some((image) => oldImages.includes(image));
+    const isCopy = (app: string) => imagesOf(sides.after.get(app), true).some((image) => images.includes(image));
+    for (const next of after.filter(({ app }) => app !== original && isCopy(app))) {
+      const isRenamed = (old: Entrance) => !sides.after.has(old.app) && old.address === next.address;
+      const earlier = before
+        .filter((old) => (old.app === next.app || isRenamed(old)) && wasCopy(old.app))
+        .map((old) => ({ ...old, port: next.port }));
+      const avoided = guarded.find(({ policies }) => policies.some((policy) => avoids(next, policy, earlier)));
+      if (avoided === undefined) continue;
+      const params = { way: next.address, name: next.app, original, route: avoided.address };
+      yield { ...loosened, service: next.app, terms: next.policies, message: msg('overrides.access-copied', params) };
+    }
+  }
+}
+
 /** Lists the ways in which a deploy admits requests that a route's policy refuses now. */
-export function accessRisks(draft: Draft, sides: Sides): Risk[] {
+export function accessRisks(draft: Draft, sides: Sides, drifts: Drifts): Risk[] {
   const ofUrls = [...openedUrls(sides, draft.before.get(ingressSettingsRecord.key())?.domain ?? 'invalid')];
   const isRepeated = ({ message: { params } }: Risk) =>
     params.way === params.route && ofUrls.some(({ message }) => message.params.route === params.route);
-  return [...ofUrls, ...[...openedServices(draft, sides)].filter((risk) => !isRepeated(risk))];
+  const entrances = {
+    before: [...sides.before.values()].flatMap((service) => entrancesOf(draft.before, service)),
+    after: [...sides.after.values()].flatMap((service) => entrancesOf(draft.view, service)),
+  };
+  const ofServices = [...openedServices(sides, entrances)];
+  const ofCopies = [...openedCopies(sides, entrances, drifts)].filter(({ message: { params } }) =>
+    ofServices.every(({ message }) => message.params.way !== params.way || message.params.name !== params.name),
+  );
+  return [...ofUrls, ...[...ofServices, ...ofCopies].filter((risk) => !isRepeated(risk))];
 }

@@ -81,8 +81,11 @@ export function findRisks(draft: Draft, input: RisksInput): Risk[] {
           ),
     ),
   };
-  return [...removals(sides, input), ...mountRisks(draft, group, sides, input.pins), ...accessRisks(draft, sides)].map(
-    (risk) =>
-      input.isPruneConfirmed && pruned.includes(risk.service ?? '') ? { ...risk, needsConfirmation: false } : risk,
+  return [
+    ...removals(sides, input),
+    ...mountRisks(draft, group, sides, input.pins),
+    ...accessRisks(draft, sides, drifts),
+  ].map((risk) =>
+    input.isPruneConfirmed && pruned.includes(risk.service ?? '') ? { ...risk, needsConfirmation: false } : risk,
   );
 }

@@ -20,4 +20,10 @@ export const overrides = {
   'overrides.mount-hidden': '{path} 处的新挂载会使 {name} 看不到 {source} 的一部分。',
   'overrides.access-loosened': '路由 {route} 将放行更多对 {path} 的请求，因为这些规则被放宽或移除：{rules}。',
   'overrides.access-bypassed': '{way} 可绕过 {route} 的访问策略到达 {name}。',
+  'overrides.access-copied': '{way} 可绕过 {route} 的访问策略到达 {name}，而它与 {original} 运行相同的镜像。',
+  'overrides.edited-since-plan': '规划堆栈“{stack}”的部署之后，{name} 已被修改，因此未部署。请重新部署。',
+  'overrides.being-deployed':
+    '堆栈“{stack}”正在进行的部署可能覆盖此更改，因此未做任何更改。请在部署结束后重试。要立即结束部署，请运行：shoal op cancel {id}',
+  'overrides.being-removed':
+    '操作 {id} 正在从堆栈“{stack}”中移除此服务，因此未做任何更改。要保留该服务，请将其加入 Compose 文件并重新部署。',
 } as const;
