@@ -1,6 +1,7 @@
 import { COMPOSE_BUILD_TAG, queueName } from '../../protocol/build-summary.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import { STACK_SOURCES } from '../../protocol/features.ts';
+import { formatMessage, msg } from '../../protocol/messages/message.ts';
 import type { Build, BuildResult } from '../../protocol/schemas/build.ts';
 import type { Detection } from '../../protocol/schemas/build-detection.ts';
 import { ownerOf } from '../access/core/access.ts';
@@ -117,7 +118,8 @@ async function buildCommit(deps: BuildsDeps, build: GitBuild, job: Job): Promise
   onLog(`Fetching ${source.ref} (${source.commit.slice(0, 7)}) from ${source.url}\n`);
   const remote = await remoteOf(deps, source.parentGroup ?? group, source, signal);
   await using checkout = await deps.git.checkout(remote, { ...source, maxBytes: limits.diskBytes }, signal);
-  const { commit, subject, committedAt, nearestTag } = checkout;
+  const { commit, subject, committedAt, nearestTag, skippedSubmodules: paths } = checkout;
+  if (paths.length > 0) onLog(`Warning: ${formatMessage(msg('build-source.submodules-skipped', { paths }))}\n`);
   const { entries, recipe, detection } = await selectSource(checkout.tree, build.recipe, limits.diskBytes);
   if (detection) onLog(describe(detection, build.definition !== undefined));
   const canStoreHash = isFeatureUsable(deps.records, STACK_SOURCES);

@@ -18,6 +18,7 @@ export const forges = {
     'Stack "{stack}" calls its forge with this secret. First run: shoal stack forge {stack} --reset',
   'forges.deploying': 'Building and deploying.',
   'forges.deployed': 'Deployed to stack "{stack}".',
+  'forges.deployed-with-warnings': 'Deployed with {count} {count|warning|warnings}. See: shoal stack show {stack}',
   'forges.preview-ready': 'The preview is at {url}',
   'forges.waiting': 'Waiting for a member to confirm the plan. See: shoal stack show {stack}',
   'forges.build-failed': 'The build of {services} failed. See: shoal stack show {stack}',

@@ -89,6 +89,8 @@ export const stacks = {
   'stacks.together': '{names} run together on {host}, because they share volume "{volume}".',
   'stacks.pinned':
     '{name} is pinned to {host}, because it uses {paths} there. If the data is on another host, add the constraint node.hostname == HOST.',
+  'stacks.inactive':
+    'Disabled by a profile or by 0 replicas, so left running and not updated: {names}. Use shoal stack deploy --profile NAME, or shoal rm {stack}/SERVICE',
   'stacks.orphans':
     'No longer in the stack, but left running: {names}. To remove {names|it|them}, use shoal stack deploy --prune.',
   'stacks.waiting-for': 'needs {names}',

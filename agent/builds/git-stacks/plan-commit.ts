@@ -59,8 +59,10 @@ export async function planCommit(
     missingVariables,
     ...(generatedCompose && { generatedCompose }),
   };
+  const { skippedSubmodules: paths } = commit;
+  const ofTree = paths.length > 0 ? [notice('warning', msg('build-source.submodules-skipped', { paths }))] : [];
   const invalid = (...notices: StackNotice[]) => ({
-    shown: { ...facts, builds: [], plan: { services: [], seeds: [], notices } },
+    shown: { ...facts, builds: [], plan: { services: [], seeds: [], notices: [...ofTree, ...notices] } },
   });
   if (document === undefined || loaded.notices.some(isError)) return invalid(...loaded.notices);
   const { choices, notices } = await chooseImages(deps, stack, push, commit, loaded, signal);
@@ -103,7 +105,7 @@ export async function planCommit(
   const ofNeeds = needs.length > 0 ? [msg('pushes.needs-admin', { needs })] : [];
   const blocking = blockingRisks(risks, { acceptedRisks, isTakeover: isTakeover(deps, stack, loaded) });
   const planDigest = keyedHash(deps, [push.commit, basedOn ?? '', risks.map(({ id }) => id).sort(), used]);
-  const all = [...plan.notices, ...notices, ...ofNeeds.map((message) => notice('warning', message))];
+  const all = [...ofTree, ...plan.notices, ...notices, ...ofNeeds.map((message) => notice('warning', message))];
   return {
     shown: {
       ...facts,

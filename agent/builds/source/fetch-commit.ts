@@ -9,6 +9,7 @@ import { FILES, type Origin } from './origin.ts';
 /** The repository that holds commits and tags, without files. */
 export const HISTORY = 'history';
 const SUBMODULES_MAX = 64;
+const SKIPPED_NAMED = 5;
 const SUBJECT_CHARACTERS_MAX = 256;
 /** The end of the year 2099. A commit can state any time. */
 const LATEST_SECONDS = 4_102_444_799;
@@ -26,6 +27,12 @@ export async function checkOut(origin: Origin, request: CommitRequest): Promise<
   };
 }
 
+const shortLine = (text: string): string =>
+  text
+    .slice(0, SUBJECT_CHARACTERS_MAX)
+    .replace(/\p{Cc}/gu, ' ')
+    .toWellFormed();
+
 /** Fetches the files of a commit. */
 export async function fetchCommit(origin: Origin, request: CommitRequest) {
   const { workspace } = origin;
@@ -41,16 +48,15 @@ export async function fetchCommit(origin: Origin, request: CommitRequest) {
   const [commit = '', seconds, subject = ''] = description.split('\n');
   const committedAt = new Date(Math.min(Number(seconds) || 0, LATEST_SECONDS) * 1_000);
   const tree = new CommitTree(workspace, committedAt);
-  if (request.submodules) await addWithSubmodules(tree, origin, commit);
-  else await tree.addCommit(origin, commit, '');
+  const skipped = request.submodules
+    ? await addWithSubmodules(tree, origin, commit)
+    : await tree.addCommit(origin, commit, '');
   return {
     commit,
-    subject: subject
-      .slice(0, SUBJECT_CHARACTERS_MAX)
-      .replace(/\p{Cc}/gu, ' ')
-      .toWellFormed(),
+    subject: shortLine(subject),
     committedAt: committedAt.toISOString(),
     tree,
+    skippedSubmodules: [...(skipped?.keys().take(SKIPPED_NAMED) ?? [])].map(shortLine),
   };
 }
 
@@ -92,7 +98,7 @@ async function findNearestTag(origin: Origin, { ref, commit }: CommitRequest): P
 }
 
 /** Fetches submodules itself, so that each URL gets the same checks as that of the repository. */
-async function addWithSubmodules(tree: CommitTree, root: Origin, rootCommit: string): Promise<void> {
+async function addWithSubmodules(tree: CommitTree, root: Origin, rootCommit: string): Promise<undefined> {
   const queue = [{ origin: root, commit: rootCommit, prefix: '' }];
   for (const { origin: parent, commit: parentCommit, prefix } of queue) {
     const commits = await tree.addCommit(parent, parentCommit, prefix);

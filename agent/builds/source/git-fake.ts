@@ -7,8 +7,8 @@ import { parseGitUrl } from '../core/git-url.ts';
 import type { Checkout, Commit, CommitRequest, Git, GitLogin, GitRef, GitRemote } from './git.ts';
 import { IndexedTree } from './indexed-tree.ts';
 
-/** Content, or content with the git mode of an executable or a symlink. */
-type File = string | { readonly mode: '100755' | '120000'; readonly content: string };
+/** Content, or content with the git mode of an executable, a symlink or a submodule. A submodule has no files. */
+type File = string | { readonly mode: '100755' | '120000' | '160000'; readonly content: string };
 /** Null deletes a file. */
 type Files = Readonly<Record<string, File | null>>;
 
@@ -102,8 +102,12 @@ export class FakeGit implements Git {
     const found = commits.get(request.commit);
     if (found === undefined) throw new ShoalError('not-found', msg('build-source.commit-gone', { url: remote.url }));
     const { files, history, subject, committedAt } = found;
+    const submodules = Object.entries(files).flatMap(([path, file]) =>
+      typeof file === 'object' && file?.mode === '160000' ? path : [],
+    );
     const tree = new IndexedTree(new Date(committedAt));
-    for (const [path, file] of Object.entries(files)) if (file !== null) tree.add(path, entryOf(file));
+    for (const [path, file] of Object.entries(files))
+      if (file !== null && !submodules.includes(path)) tree.add(path, entryOf(file));
     const names = [request.ref, ...history.flatMap((id) => [...refs.keys()].filter((ref) => refs.get(ref) === id))];
     this.openCheckouts += 1;
     return {
@@ -112,6 +116,7 @@ export class FakeGit implements Git {
       committedAt,
       nearestTag: names.find((ref) => ref.startsWith('refs/tags/'))?.slice('refs/tags/'.length),
       tree,
+      skippedSubmodules: request.submodules ? [] : submodules,
       archive: packContext,
       [Symbol.asyncDispose]: async () => {
         this.openCheckouts -= 1;

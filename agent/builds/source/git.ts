@@ -38,6 +38,8 @@ export interface Commit {
   readonly subject: string;
   readonly committedAt: string;
   readonly tree: FileTree;
+  /** The paths of the first submodules that were not requested. They are empty directories. */
+  readonly skippedSubmodules: readonly string[];
 }
 
 /** A fetched commit. Disposing of it deletes its files. */

@@ -1,4 +1,5 @@
 import { refName, STACK_POLL_MS } from '../../../protocol/build-summary.ts';
+import { formatNotice } from '../../../protocol/compose/format-notice.ts';
 import type { BuildWebhook } from '../../../protocol/schemas/build-trigger.ts';
 import type { GitSettings, GitStack, Push } from '../../../protocol/schemas/git-stack.ts';
 import type { Stack } from '../../../protocol/schemas/stack.ts';
@@ -58,7 +59,7 @@ export const repositoryFields = (
   problem: problem?.detail,
 });
 
-/** Formats the pushes, oldest first, and then why the latest one waits or has failed. */
+/** Formats the pushes, oldest first, and then the warnings of the latest one, and why it waits or has failed. */
 export function pushLines({ name, pushes }: GitStack, nowMs: number, paint: Paint): string[] {
   const [latest] = pushes;
   if (latest === undefined) return [`no commit is deployed yet; to deploy one: shoal stack deploy ${name}`];
@@ -74,9 +75,12 @@ export function pushLines({ name, pushes }: GitStack, nowMs: number, paint: Pain
     pushes.toReversed(),
     paint,
   );
-  const { commit, state, detail, builds, operationId } = latest;
+  const { commit, state, detail, builds, notices, operationId } = latest;
   const hasLogs = state === 'building' || (state === 'failed' && operationId === undefined);
   const remarks = [
+    ...notices
+      .filter(({ level }) => level === 'warning')
+      .map((each) => `${commit.slice(0, 7)} warning: ${formatNotice(each).replaceAll('\n', '\n  ')}`),
     ...(detail === undefined ? [] : [`${commit.slice(0, 7)} ${state}: ${detail.replaceAll('\n', '\n  ')}`]),
     ...(hasLogs ? builds : []).map(
       ({ services, buildId }) => `build log of ${services[0]}: shoal build logs ${name} ${buildId}`,

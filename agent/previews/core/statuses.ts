@@ -20,7 +20,13 @@ function describe(message: Message): string {
 
 function outcomeOf(view: CatalogView, stack: string, push: Push): readonly [CommitStatus['state'], Message] {
   const { state, detail } = push;
-  if (state === 'succeeded') return [state, msg('forges.deployed', { stack })];
+  // Nobody has read the plan of a push. The texts stay in the mesh, because they can name the app's data.
+  const count = push.notices.filter(({ level }) => level === 'warning').length;
+  if (state === 'succeeded')
+    return [
+      state,
+      count > 0 ? msg('forges.deployed-with-warnings', { stack, count }) : msg('forges.deployed', { stack }),
+    ];
   if (state === 'failed') return [state, publicReasonOf(view, stack, push)];
   if (state === 'waiting') return [state, detail ? fromDetail({ ...push, detail }) : msg('forges.waiting', { stack })];
   return ['running', msg('forges.deploying')];

@@ -207,6 +207,11 @@ function draftOrphans(draft: Draft, { group, document, prune }: PlanInput, befor
     kept.includes(name) ? [] : (readApp(draft.view, group, name) ?? []),
   );
   const names = orphans.map(({ name }) => name);
+  const stale = (document.inactive ?? []).filter((name) => {
+    const app = before.services.includes(name) ? readApp(draft.view, group, name) : undefined;
+    return app !== undefined && app.mode !== 'job';
+  });
+  if (stale.length > 0) draft.report('warning', msg('stacks.inactive', { names: stale, stack: group }));
   if (prune !== true && names.length > 0) draft.report('warning', msg('stacks.orphans', { names }));
   if (prune !== true) return { pruned: [], blocking: [] };
   const exclusiveResourcesOf = (spec: VersionSpec) => [

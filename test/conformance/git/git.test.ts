@@ -297,6 +297,10 @@ describe('the git program', () => {
     );
     expect(await filesOf(files, { submodules: true })).toMatchObject({ 'lib/lib/Dockerfile': Dockerfile });
     expect(Object.keys(await filesOf(files))).toEqual(['.gitmodules', 'Dockerfile']);
+    const commit = forge.repository('skipping').commit({ Dockerfile, ...files });
+    const skipped = async (submodules: boolean) =>
+      (await read(real, { url: urlOf('skipping'), login }, commit, { submodules })).skippedSubmodules;
+    expect([await skipped(false), await skipped(true)]).toEqual([['lib'], []]);
   });
 
   it.each([

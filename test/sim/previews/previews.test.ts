@@ -191,3 +191,11 @@ describe('a push to the branch', () => {
       expect(forge()).toEqual({});
     }));
 });
+
+it('counts the warnings of a push in its status', () =>
+  withPreviews({}, async (shop) => {
+    const commit = shop.repository.commit({ 'compose.yaml': composeOf('working_dir: "/app/$UNSET"') });
+    expect(await shop.shows(commit, 'succeeded')).toMatchObject({
+      description: 'Deployed with 1 warning. See: shoal stack show shop',
+    });
+  }));

@@ -83,6 +83,22 @@ it('deploys a repository in one step, once its variables are given, and then dep
   expect((await exits(2, 'stack deploy shop -f compose.yaml')).stderr).toContain('shoal stack disconnect shop');
 });
 
+it('shows the warnings of a push that has succeeded', async () => {
+  const { repository, deploy } = repositoryOf('warned');
+  const withWorker = (keys: string) =>
+    compose().replace('{ web:', `{ worker: { build: ., mem_limit: 16m, ${keys} }, web:`);
+  repository.commit({ 'compose.yaml': withWorker('') });
+  await exits(0, deploy);
+  expect((await run('stack show warned')).stdout).not.toContain('warning');
+
+  const lib = { mode: '160000', content: '1'.repeat(40) } as const;
+  repository.commit({ 'compose.yaml': withWorker('profiles: [jobs]'), lib, code: '2' });
+  expect((await exits(0, 'stack deploy warned')).stderr).toContain('web | Warning: Submodules are not checked out');
+  const { stdout } = await run('stack show warned');
+  expect(stdout).toMatch(/warning: Submodules are not checked out.*: lib\./);
+  expect(stdout).toMatch(/warning: .*left running and not updated: worker\./);
+});
+
 it('fails with the log and the reason of a build, but not because a log is lost', async () => {
   const { deploy } = repositoryOf('broken');
   const { buildSteps } = served.mesh;

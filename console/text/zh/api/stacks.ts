@@ -72,6 +72,8 @@ export const stacks = {
   'stacks.together': '{names} 共享卷“{volume}”，因此一起运行在 {host} 上。',
   'stacks.pinned':
     '{name} 使用 {host} 上的 {paths}，因此固定在该主机上。如果数据在其他主机上，请添加约束 node.hostname == HOST。',
+  'stacks.inactive':
+    '以下服务因 profile 或副本数为 0 而被禁用，因此保持运行且不会更新：{names}。请使用 shoal stack deploy --profile NAME，或 shoal rm {stack}/SERVICE',
   'stacks.orphans': '以下服务已不在堆栈中，但仍保持运行：{names}。使用 shoal stack deploy --prune 可将其移除。',
   'stacks.waiting-for': '需要 {names}',
   'stacks.left-starting':
