@@ -48,6 +48,8 @@ export const sources = {
     'This deploy has no value for {names}. The earlier deploy stored no variables, so check that it had none either.',
   'sources.route-orphaned':
     'The files have no service for the stored route {names}. Give it to another service, or use shoal stack deploy {stack} --remove-route NAME',
+  'sources.values-left-over':
+    'An env file is not in this commit, but its stored values still apply: {names}. Remove them with shoal stack env rm {stack} NAME, or keep them with shoal stack env set {stack} --env-file FILE',
   'sources.files-kept': 'Not in this deploy, so the stored copy is used: {names}',
   'sources.files-dropped': 'The previous deploy used {names}, and this one does not.',
   'sources.files-unread':

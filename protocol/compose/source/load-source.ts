@@ -145,6 +145,11 @@ export function loadSource(stored: StackSource, change: SourceChange, target: Ta
 
   const paths = new Set(source.files.flatMap(({ path, kind }) => (kind === 'file' ? path : [])));
   const kept = source.files.filter(({ path }) => isReplaced && paths.has(path) && !files.isGiven(path));
+  // Deleting an env file from a repository may be meant to hide its values or to remove them, so the user must say which.
+  const deleted = change.tree && change.commit ? [...usage.envFiles].filter(([path]) => !files.isGiven(path)) : [];
+  const leftOver = source.variables.flatMap(({ name, origin }) =>
+    origin === 'file' && deleted.some(([, values]) => values.has(name)) ? name : [],
+  );
   const unread = isReplaced ? [] : sent.flatMap(({ path }) => (paths.has(path) ? [] : path));
   const dropped = stored.composeFiles.filter((path) => !paths.has(posix.normalize(path)));
   const changes = [
@@ -155,6 +160,7 @@ export function loadSource(stored: StackSource, change: SourceChange, target: Ta
       kept.map(({ path }) => path),
       (names) => msg('sources.files-kept', { names }),
     ),
+    ...noticeOf('warning', leftOver, (names) => msg('sources.values-left-over', { names, stack })),
     ...noticeOf('warning', dropped, (names) => msg('sources.files-dropped', { names })),
     ...noticeOf('warning', unread, (names) => msg('sources.files-unread', { names })),
   ];

@@ -99,6 +99,17 @@ it('shows the warnings of a push that has succeeded', async () => {
   expect(stdout).toMatch(/warning: .*left running and not updated: worker\./);
 });
 
+it('warns of the values of a deleted env file, until they are set or removed', async () => {
+  const { repository, deploy } = repositoryOf('tidy', 'env_file: app.env');
+  repository.commit({ 'app.env': 'DEBUG=1\nKEY=k\n' });
+  expect((await exits(0, deploy)).stderr).not.toContain('still apply');
+  repository.commit({ 'app.env': null });
+  expect((await exits(0, 'stack deploy tidy')).stderr).toMatch(/warning: .*still apply: DEBUG, KEY\./);
+  await exits(0, 'stack env rm tidy DEBUG');
+  expect((await exits(0, 'stack deploy tidy -e KEY=k')).stderr).not.toContain('still apply');
+  expect(served.specOf('tidy', 'web')?.env).toEqual({ KEY: 'k' });
+});
+
 it('fails with the log and the reason of a build, but not because a log is lost', async () => {
   const { deploy } = repositoryOf('broken');
   const { buildSteps } = served.mesh;

@@ -35,6 +35,8 @@ export const sources = {
   'sources.value-unknown': '此次部署没有 {names} 的值。之前的部署未存储变量，请确认当时也没有设置。',
   'sources.route-orphaned':
     '文件中没有与已存储路由 {names} 对应的服务。请将其指定给其他服务，或使用 shoal stack deploy {stack} --remove-route NAME',
+  'sources.values-left-over':
+    '此提交中没有某个环境文件，但其已存储的值仍然生效：{names}。请用 shoal stack env rm {stack} NAME 移除，或用 shoal stack env set {stack} --env-file FILE 保留',
   'sources.files-kept': '此次部署中没有以下文件，因此使用已存储的副本：{names}',
   'sources.files-dropped': '上次部署使用了 {names}，而此次没有。',
   'sources.files-unread': '以下文件既不部署也不存储，因为没有 Compose 文件读取它们，或其目录由 CLI 复制：{names}',
