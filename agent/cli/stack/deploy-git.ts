@@ -32,6 +32,8 @@ export async function deployGit(
     ...(await readVariables(session, flags.envFile)),
   };
   if (body.auth?.type === 'deploy-key' && body.auth.secret === undefined) await generateKey(session, flags, name, body);
+  const once = [body.rollback === false && '--no-rollback', body.healthyDeadlineMs && '--healthy-deadline'];
+  for (const flag of once.filter(Boolean)) session.info(`${flag} applies to this deploy only, not to later pushes`);
   const isDeployed = await deployHead(session, flags, name, body, before);
   if (!isDeployed || (flags.git === undefined && before?.pushes.length)) return;
   const api = await session.api();

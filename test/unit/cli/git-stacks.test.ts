@@ -65,7 +65,8 @@ it('deploys a repository in one step, once its variables are given, and then dep
   expect((await exits(0, `${full} --dry-run`)).stderr).toContain('images to build: web');
   await exits(3, 'stack show shop');
 
-  const { stdout, stderr } = await exits(0, full);
+  const { stdout, stderr } = await exits(0, `${full} --healthy-deadline 9m`);
+  expect(stderr).toContain('--healthy-deadline applies to this deploy only');
   expect(stdout).toMatch(/web +https:\/\/shop.test\/?\n$/);
   expect(stderr).toMatch(/web \| compiling.*polling every 1m.*shoal stack webhook shop --enable/s);
   expect(stdout + stderr).not.toContain('sesame');
