@@ -12,6 +12,21 @@ export const HARDENING = 'hardening';
 /** The feature of stored stack sources, overrides, git stacks, previews, release commands and generated Dockerfiles. */
 export const STACK_SOURCES = 'stack-sources';
 
+/** The feature of stacks that are installed from a template, and of template catalogs. */
+export const TEMPLATES = 'templates';
+
+/** The feature of the databases that `shoal db` manages, and of their links. */
+export const DATABASES = 'databases';
+
+/** The feature of role checks, and of the names and routes that follow a role. */
+export const REPLICA_ROLES = 'replica-roles';
+
+/** The feature of volumes that a Docker volume plugin provides. */
+export const VOLUME_PLUGINS = 'volume-plugins';
+
+/** The feature of the bucket behind the registry, and of replication to other registries. */
+export const REGISTRY_STORAGE = 'registry-storage';
+
 /**
  * The features of this build: additions to commands and records since the first release that an older agent would misread.
  * Never remove or rename one. See "Change a format" in CONTRIBUTING.md.
@@ -22,6 +37,11 @@ export const FEATURES: readonly string[] = [
   GRACEFUL_SHUTDOWN,
   HARDENING,
   STACK_SOURCES,
+  TEMPLATES,
+  DATABASES,
+  REPLICA_ROLES,
+  VOLUME_PLUGINS,
+  REGISTRY_STORAGE,
 ];
 
 const PREFIX = 'Requires the feature ';
