@@ -44,6 +44,8 @@ export interface UpstreamAccess {
   readonly isUntrusted?: boolean;
   /** The allow-list of the team whose cache is filled. It applies only to an untrusted registry. */
   readonly allowList?: AllowList | undefined;
+  /** The presigned URL of the one blob that is wanted, if the server is a bucket and not a registry. */
+  readonly blobUrl?: string;
 }
 
 export interface FetchOrigin {

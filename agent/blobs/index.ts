@@ -24,7 +24,8 @@ import { TrackerService, type TrackerServiceDeps } from './swarm/tracker-service
 export const blobsModule = { records: [hiddenBlobRecords] };
 
 /** What this module needs from `images`. These functions are not called before the agent starts. */
-export type BlobsUpcalls = Pick<ReplicaReconcilerDeps, 'blobReferences'> & Pick<TrackerServiceDeps, 'originOf'>;
+export type BlobsUpcalls = Pick<ReplicaReconcilerDeps, 'blobReferences' | 'blobBucket'> &
+  Pick<TrackerServiceDeps, 'originOf'>;
 
 interface BlobsModuleDeps extends BlobsUpcalls, MeshModuleDeps, MeshServices, CatalogServices, HostsServices {
   readonly hostId: HostId;

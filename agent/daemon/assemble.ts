@@ -40,6 +40,7 @@ export function assemble(adapters: Adapters): Services {
     isCopyChanged: (...request) => services.fileCopies.isChanged(...request),
     acquireNamespace: (name, context) => services.ownership.acquire('namespace', name, context),
     blobReferences: () => services.images.catalog,
+    blobBucket: () => services.images.bucket,
     originOf: (repository) => services.images.upstreamConfigs.of(repository),
     images: () => services.images,
     containerNetwork: () => services.containerNetwork,

@@ -14,6 +14,7 @@ import { DockerEngine } from '../docker/dockerode/docker-engine.ts';
 import { listenHttps } from '../http/https-listener.ts';
 import { listenSocket } from '../http/socket-listener.ts';
 import type { Api } from '../http/typed.ts';
+import { S3Buckets } from '../images/bucket/s3-buckets.ts';
 import type { ListenAt } from '../images/thread/image-thread-contract.ts';
 import { type ImageThread, startImageThread } from '../images/thread/start-image-thread.ts';
 import { NginxProxy } from '../ingress/nginx-proxy.ts';
@@ -123,6 +124,8 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       log,
       blobs: thread.blobs,
       upstream: thread.upstream,
+      pusher: thread.outbound,
+      buckets: new S3Buckets(thread.outbound),
       registryHost: thread.registryAddress && hostOf(thread.registryAddress),
       meshKey: await readMeshKey(config.dataDir),
       openFolder: (folder) => new DiskFolder(join(config.dataDir, folder)),

@@ -86,6 +86,13 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   collectImages: {},
   changeImageSettings: { uploadBytesPerS: 50 * MiB },
   putNamespace: { quotaBytes: 20 * GiB },
+  setImageBucket: {
+    endpoint: 'https://s3.example.com',
+    name: 'images',
+    accessKeyId: 'YOUR_KEY_ID',
+    secretAccessKey: 'YOUR_SECRET_KEY',
+  },
+  putReplication: { url: 'https://ghcr.io', targetRepository: 'acme/web', username: 'ann', password: 'YOUR_PASSWORD' },
   putUpstream: { username: 'ann', password: 'YOUR_PASSWORD' },
   putBuildDefinition: {
     git: { url: 'https://git.example.com/shop.git', branch: 'main' },

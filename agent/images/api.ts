@@ -1,4 +1,5 @@
 import type { Digest } from '../../protocol/digest.ts';
+import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type {
   BaseImage,
   BlobLocation,
@@ -12,6 +13,12 @@ import type {
   Transfer,
   Upstream,
 } from '../../protocol/schemas/image.ts';
+import type {
+  BucketRequest,
+  BucketStatus,
+  Replication,
+  ReplicationRequest,
+} from '../../protocol/schemas/registry-storage.ts';
 import type { ImageResolution } from '../apps/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { HostsApi } from '../hosts/api.ts';
@@ -41,9 +48,30 @@ export interface ImagePlatform extends ImageResolution {
   encrypt(password: string, host: string): string;
 }
 
+/** The bucket behind the registry. */
+export interface BucketPlatform {
+  status(): Promise<BucketStatus>;
+  /** Checks a bucket and its key, and returns the command that sets it. @throws ShoalError invalid-request */
+  prepare(request: BucketRequest, signal: AbortSignal): Promise<CommandOf<'bucket.set'>>;
+}
+
+/** Replication to other registries. */
+export interface ReplicationPlatform {
+  list(isVisible: (repository: string) => boolean): readonly Replication[];
+  /** Checks that a target accepts pushes, and returns the command that sets it. @throws ShoalError invalid-request */
+  prepare(
+    repository: string,
+    request: ReplicationRequest,
+    actor: Actor,
+    signal: AbortSignal,
+  ): Promise<CommandOf<'replication.put'>>;
+}
+
 /** What routes use of the images module. */
 export interface ImagesApi {
   readonly images: ImagePlatform;
+  readonly imageBucket: BucketPlatform;
+  readonly replications: ReplicationPlatform;
 }
 
 /** What the routes of this module need. */

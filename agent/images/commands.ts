@@ -5,11 +5,13 @@ import { teamRecords } from '../access/records.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource } from '../catalog/core/permission.ts';
 import { operationRecords } from '../catalog/records.ts';
+import { BUCKETS_KEY, forgetBuckets, retireBucket, setBucket } from './core/buckets.ts';
 import { repositoryResource, upstreamResource } from './core/image-access.ts';
 import { cancelImageOperation, collect, preheat, verify } from './core/image-operations.ts';
 import { setImages } from './core/image-settings.ts';
 import { deleteImage, pushImage } from './core/images.ts';
 import { putNamespace } from './core/quotas.ts';
+import { deleteReplication, putReplication } from './core/replications.ts';
 import { deleteRepository, putRepository } from './core/repositories.ts';
 import { untagImage } from './core/tags.ts';
 import { deleteUpstream, putUpstream } from './core/upstreams.ts';
@@ -17,6 +19,7 @@ import {
   imageSettingsRecord,
   manifestRecords,
   namespaceRecords,
+  replicationRecords,
   repositoryRecords,
   tagRecords,
   upstreamRecords,
@@ -35,6 +38,13 @@ const onRepository = {
 
 /** All image operations share one steward, because each host works through them as one queue. */
 const onAllImages = { resource: meshResource, stewardKey: () => imageSettingsRecord.key(), references: () => [] };
+
+const onBuckets = { resource: meshResource, stewardKey: () => BUCKETS_KEY, references: () => [] };
+
+const onReplication = {
+  ...onRepository,
+  references: ({ repository }: OnRepository) => [replicationRecords.key(repository)],
+};
 
 type OnUpstream = Pick<UpstreamRecord, 'host' | 'team'>;
 
@@ -150,6 +160,42 @@ export const imageCommands = [
     references: () => [imageSettingsRecord.key()],
     decide: setImages,
     event: () => ({ kind: 'images.set', message: msg('images.limits-updated') }),
+  }),
+  defineCommand('bucket.set', {
+    ...onBuckets,
+    action: 'bucket.set',
+    decide: setBucket,
+    event: ({ name }) => ({ kind: 'bucket.set', message: msg('storage.bucket-set', { name }) }),
+  }),
+  defineCommand('bucket.retire', {
+    ...onBuckets,
+    action: 'bucket.retire',
+    decide: retireBucket,
+    event: () => ({ kind: 'bucket.retired', message: msg('storage.bucket-retired') }),
+  }),
+  defineCommand('bucket.forget', {
+    ...onBuckets,
+    action: 'bucket.forget',
+    decide: forgetBuckets,
+    event: () => ({ kind: 'bucket.forgotten', message: msg('storage.buckets-forgotten') }),
+  }),
+  defineCommand('replication.put', {
+    ...onReplication,
+    action: 'replication.put',
+    decide: putReplication,
+    event: ({ repository, url, targetRepository }) => ({
+      kind: 'replication.set',
+      message: msg('storage.replication-set', { repository, target: `${url}/${targetRepository}` }),
+    }),
+  }),
+  defineCommand('replication.delete', {
+    ...onReplication,
+    action: 'replication.delete',
+    decide: deleteReplication,
+    event: ({ repository }) => ({
+      kind: 'replication.deleted',
+      message: msg('storage.replication-deleted', { repository }),
+    }),
   }),
   defineCommand('upstream.put', {
     ...onUpstream,

@@ -12,6 +12,8 @@ import type { UsageReporter } from '../blobs/replication/usage-reporter.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Controllers } from '../lib/controllers/controller.ts';
 import type { RunningOperations } from '../operations/running-operations.ts';
+import type { BucketObjects } from './bucket/bucket-objects.ts';
+import type { BucketSweeper } from './bucket/bucket-sweeper.ts';
 import type { GarbageCollector } from './garbage-collector.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 
@@ -32,6 +34,8 @@ export interface ImageTasksDeps {
   readonly runningOperations: RunningOperations;
   readonly blobs: Pick<Blobs, 'list' | 'verify'>;
   readonly collector: Pick<GarbageCollector, 'collect'>;
+  readonly sweeper: Pick<BucketSweeper, 'collect' | 'verify'>;
+  readonly objects: Pick<BucketObjects, 'has'>;
   readonly replication: Pick<Replication, 'locate'>;
   readonly images: Pick<ImageCatalog, 'isReferenced'>;
   readonly usage: Pick<UsageReporter, 'sample'>;
@@ -115,7 +119,7 @@ export class ImageTasks {
 
   /** Runs a task. Resolves with its findings, or undefined if there is nothing to report. */
   async #perform(operation: ImageOperationRecord, running: Running): Promise<Message | undefined> {
-    const { collector, pull } = this.#deps;
+    const { collector, sweeper, pull } = this.#deps;
     const { signal } = running.cancel;
     switch (operation.kind) {
       case 'preheat': {
@@ -124,10 +128,15 @@ export class ImageTasks {
         await pull(operation.image, (progress) => this.#reportIfAhead(running, progress), signal);
         return undefined;
       }
-      case 'verify':
-        return this.#verify(running, signal);
+      case 'verify': {
+        if (!operation.isBucket) return this.#verify(running, signal);
+        const onProgress = (bytes: number, totalBytes: number) =>
+          this.#report(running, { bytes, totalBytes, peers: 0 });
+        return sweeper.verify(operation.hosts, onProgress, signal);
+      }
       case 'collect': {
         const { freedBytes, blobs } = await collector.collect(operation.graceMs);
+        await sweeper.collect(operation.hosts, operation.graceMs, signal);
         this.#report(running, { bytes: freedBytes, totalBytes: freedBytes, peers: 0 });
         return blobs === 0 ? undefined : msg('images.blobs-removed', { count: blobs });
       }
@@ -149,7 +158,7 @@ export class ImageTasks {
     if (damaged.length === 0) return msg('images.blobs-intact', { count: stored.length });
     const located = await replication.locate(damaged);
     const isElsewhere = (digest: Digest): boolean =>
-      (located.get(digest)?.holders ?? []).some((holder) => holder.hostId !== hostId);
+      this.#deps.objects.has(digest) || (located.get(digest)?.holders ?? []).some((holder) => holder.hostId !== hostId);
     const lost = damaged.filter((digest) => images.isReferenced(digest) && !isElsewhere(digest));
     if (lost.length > 0) throw new ShoalError('blob-unknown', msg('images.blobs-lost', { digests: lost.join(' ') }));
     return msg('images.blobs-corrupt', { count: damaged.length, total: stored.length, digests: damaged.join(' ') });

@@ -23,6 +23,7 @@ import { ownerRecords } from '../access/records.ts';
 import type { ImageUser, ResolvedImage } from '../apps/api.ts';
 import { transfersCall } from '../blobs/blob-calls.ts';
 import { type BlobPeers, COPIES } from '../blobs/blob-peers.ts';
+import type { BlobBucket } from '../blobs/blob-references.ts';
 import type { Replication } from '../blobs/replication/replication.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Actor } from '../catalog/core/permission.ts';
@@ -54,6 +55,7 @@ const BASE_TAGS_MAX = 20;
 export interface ImageViewsDeps extends Pick<ImageResolverDeps, 'records' | 'ownHosts'> {
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly images: ImageCatalog;
+  readonly bucket: Pick<BlobBucket, 'mayEvict' | 'canRead'>;
   readonly replication: Pick<Replication, 'locate'>;
   readonly resolver: ImageResolver;
   readonly cipher: SecretCipher;
@@ -164,7 +166,7 @@ export class ImageViews implements ImagePlatform {
   }
 
   async locations(repository: string, digest: Digest): Promise<readonly BlobLocation[]> {
-    const { images, replication, peers } = this.#deps;
+    const { images, replication, peers, bucket } = this.#deps;
     const manifest = images.manifest(repository, digest);
     if (manifest === undefined)
       throw new ShoalError('not-found', msg('images.manifest-not-found', { repository, digest }));
@@ -177,7 +179,8 @@ export class ImageViews implements ImagePlatform {
     const wantedCopies = upstreamOf(repository) === undefined ? Math.min(COPIES, peers.alive().length) : 0;
     return [...blobs.values()].map((blob) => ({
       ...blob,
-      wantedCopies,
+      wantedCopies: bucket.mayEvict(blob.digest) ? 0 : wantedCopies,
+      ...(bucket.canRead(blob.digest) && { isInBucket: true }),
       holders: (located.get(blob.digest)?.holders ?? []).map(({ hostId, isPinned }) => ({
         hostId,
         hostName: peers.nameOf(hostId),

@@ -1,5 +1,6 @@
 import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
+import type { MeshId } from '../../protocol/ids.ts';
 import { nameInPath, parseResolvedImage, resolvedImage } from '../../protocol/image-reference.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { HostBlobs, HostTask, PullProgress } from '../../protocol/schemas/host.ts';
@@ -21,6 +22,12 @@ import type { Identity } from '../mesh/identity.ts';
 import type { HostImages } from '../runtime/options.ts';
 import type { ImagePlatform } from './api.ts';
 import { AuditedGate, type AuditedGateDeps } from './audited-gate.ts';
+import { BucketObjects } from './bucket/bucket-objects.ts';
+import { BucketSweeper } from './bucket/bucket-sweeper.ts';
+import { BucketViews } from './bucket/bucket-views.ts';
+import type { Buckets } from './bucket/buckets.ts';
+import { defineBucketUploads } from './bucket/define-bucket-uploads.ts';
+import { MeshBucket } from './bucket/mesh-bucket.ts';
 import { neededOnHosts } from './core/image-use.ts';
 import { EnginePushes } from './engine-pushes.ts';
 import { GarbageCollector } from './garbage-collector.ts';
@@ -30,10 +37,12 @@ import { ImageTasks, type ImageTasksDeps } from './image-tasks.ts';
 import { ImageViews } from './image-views.ts';
 import { LayerProgress } from './layer-progress.ts';
 import { MeshRegistry } from './mesh-registry.ts';
+import type { RegistryPusher } from './outbound/outbound.ts';
 import { Prefetch } from './prefetch.ts';
 import { imageSettingsRecord } from './records.ts';
 import type { Caller } from './registry-backend.ts';
 import { type RegistryAccounts, RegistryGate } from './registry-gate.ts';
+import { Replicator } from './replication/replicator.ts';
 import type { Upstream } from './upstream/upstream.ts';
 import { UpstreamConfigs } from './upstream-configs.ts';
 import { UpstreamImages } from './upstream-images.ts';
@@ -42,6 +51,9 @@ export interface ImagesDeps extends BlobsServices, Pick<ImageTasksDeps, 'control
   readonly identity: Identity;
   readonly blobs: Blobs;
   readonly upstream: Upstream;
+  readonly pusher: RegistryPusher;
+  readonly buckets: Buckets;
+  readonly meshId: MeshId;
   readonly calls: Calls;
   readonly catalog: Catalog;
   readonly view: MeshView;
@@ -72,6 +84,9 @@ export class Images implements HostImages {
   readonly catalog: ImageCatalog;
   readonly upstreamConfigs: UpstreamConfigs;
   readonly pushes: EnginePushes;
+  readonly bucket: MeshBucket;
+  readonly bucketViews: BucketViews;
+  readonly replicator: Replicator;
   readonly #deps: ImagesDeps;
   readonly #gate: RegistryGate;
   readonly #tasks: ImageTasks;
@@ -84,7 +99,13 @@ export class Images implements HostImages {
     const log = deps.log.child({ part: 'images' });
     const images = new ImageCatalog(catalog, () => privateBlobs.kept());
     const records = catalogViewOf(catalog);
-    const common = { ...deps, ...meshBlobs, hostId: identity.hostId, log, images, records };
+    const objects = new BucketObjects({ ...deps, log, records });
+    const common = { ...deps, ...meshBlobs, hostId: identity.hostId, log, images, records, objects };
+    this.bucket = new MeshBucket(common);
+    this.bucketViews = new BucketViews(common);
+    defineBucketUploads(common);
+    const sweeper = new BucketSweeper(common);
+    this.replicator = new Replicator(common);
     this.#gate = new RegistryGate(common);
     this.catalog = images;
     this.upstreamConfigs = new UpstreamConfigs(catalog, cipher);
@@ -101,12 +122,12 @@ export class Images implements HostImages {
       isOnOwnEngine: (reference, signal) => this.#isOnOwnEngine(reference, signal),
     });
     this.#progress = new LayerProgress(images, meshBlobs.localIndex, meshBlobs.swarm);
-    this.#tasks = new ImageTasks({ ...common, collector, pull: (...args) => this.#pull(...args) });
+    this.#tasks = new ImageTasks({ ...common, collector, sweeper, pull: (...args) => this.#pull(...args) });
     this.#prefetch = new Prefetch(common);
     const gate = new AuditedGate({ ...common, gate: this.#gate });
     this.registry = new MeshRegistry({ ...common, gate, prefetch: this.#prefetch, upstreams });
     this.pushes = new EnginePushes(this.#gate, this.registry, deps.registryHost);
-    this.platform = new ImageViews({ ...common, resolver, ownHosts });
+    this.platform = new ImageViews({ ...common, bucket: this.bucket, resolver, ownHosts });
     deps.controllers.define({
       name: 'transfer-limits',
       watches: [watchRecords(catalog, [imageSettingsRecord])],

@@ -16,25 +16,42 @@ import { composeImageOperation } from './core/image-operation-view.ts';
 import { defineImageOperations } from './image-operations.ts';
 import { Images, type ImagesDeps } from './images.ts';
 import {
+  bucketObjectRecords,
+  bucketRecords,
   imageSettingsRecord,
   manifestRecords,
   namespaceRecords,
+  replicatedTagRecords,
+  replicationRecords,
   repositoryRecords,
   tagRecords,
   upstreamRecords,
 } from './records.ts';
 import type { RegistryAccounts } from './registry-gate.ts';
+import { bucketRoutes } from './routes/bucket.ts';
 import { imageOperationRoutes } from './routes/image-operations.ts';
 import { imageSettingsRoutes } from './routes/image-settings.ts';
 import { imageRoutes } from './routes/images.ts';
 import { namespaceRoutes } from './routes/namespaces.ts';
+import { replicationRoutes } from './routes/replications.ts';
 import { repositoryRoutes } from './routes/repositories.ts';
 import { transferRoutes } from './routes/transfers.ts';
 import { upstreamRoutes } from './routes/upstreams.ts';
 import { defineTagConflictResolver } from './tag-conflict-resolver.ts';
 
 export const imagesModule = {
-  records: [repositoryRecords, namespaceRecords, tagRecords, manifestRecords, upstreamRecords, imageSettingsRecord],
+  records: [
+    repositoryRecords,
+    namespaceRecords,
+    tagRecords,
+    manifestRecords,
+    upstreamRecords,
+    imageSettingsRecord,
+    bucketRecords,
+    bucketObjectRecords,
+    replicationRecords,
+    replicatedTagRecords,
+  ],
   commands: imageCommands,
   routes: [
     repositoryRoutes,
@@ -44,11 +61,16 @@ export const imagesModule = {
     imageSettingsRoutes,
     namespaceRoutes,
     upstreamRoutes,
+    bucketRoutes,
+    replicationRoutes,
   ],
 };
 
 /** What the images module needs from the machine and from the agent's configuration. */
-export type ImagesAdapters = Pick<ImagesDeps, 'blobs' | 'upstream' | 'engine' | 'registryHost'>;
+export type ImagesAdapters = Pick<
+  ImagesDeps,
+  'blobs' | 'upstream' | 'pusher' | 'buckets' | 'meshId' | 'engine' | 'registryHost'
+>;
 
 export type ImagesModuleDeps = ImagesAdapters &
   MeshModuleDeps &
@@ -91,7 +113,7 @@ export function createImagesModule(deps: ImagesModuleDeps) {
     );
     return hasSteps ? operation : { ...operation, steps: [] };
   });
-  const api: ImagesApi = { images: images.platform };
+  const api: ImagesApi = { images: images.platform, imageBucket: images.bucketViews, replications: images.replicator };
 
   return {
     services: { images },

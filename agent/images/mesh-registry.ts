@@ -25,11 +25,12 @@ import { compareNames, compareText } from '../lib/core/order.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
 import type { Log } from '../lib/log.ts';
 import type { AuditedGate } from './audited-gate.ts';
+import type { BucketObjects } from './bucket/bucket-objects.ts';
 import { checkTeamStorage } from './check-team-storage.ts';
 import { mayPull } from './core/image-access.ts';
 import { artifactTypeOf, platformText, revisionOfConfig } from './core/manifest-facts.ts';
 import { isImageConfig } from './core/media-types.ts';
-import { blobsOf } from './core/sizes.ts';
+import { blobsOf, type SizedBlob } from './core/sizes.ts';
 import type { ImageCatalog } from './image-catalog.ts';
 import { PENDING_KEPT_MS, PendingBlobs } from './pending-blobs.ts';
 import type { Prefetch } from './prefetch.ts';
@@ -65,6 +66,7 @@ export interface MeshRegistryDeps {
   readonly localIndex: LocalBlobIndex;
   readonly swarm: Pick<Swarm, 'download'>;
   readonly replication: Replication;
+  readonly objects: Pick<BucketObjects, 'has' | 'find' | 'confirm'>;
   readonly prefetch: Prefetch;
   readonly commands: Pick<CommandService, 'run'>;
   readonly commandTable: CommandTable;
@@ -149,10 +151,13 @@ export class MeshRegistry implements RegistryBackend {
       this.#held.set(tag, put);
       return { digest, subject: undefined };
     }
-    const { blobs, replication } = this.#deps;
+    const { blobs, replication, objects } = this.#deps;
     const pushed = await replication.find(read.optionalLayers.map((layer) => layer.digest));
     // Non-distributable layers are always the base layers of an image.
-    const layers = [...read.optionalLayers.filter((layer) => pushed.has(layer.digest)), ...read.facts.layers];
+    const layers = [
+      ...read.optionalLayers.filter((layer) => pushed.has(layer.digest) || objects.has(layer.digest)),
+      ...read.facts.layers,
+    ];
     const facts = { ...read.facts, layers };
     await this.#ensureReferences(repository, facts, caller.actor);
     await blobs.write(bytes, digest);
@@ -227,7 +232,7 @@ export class MeshRegistry implements RegistryBackend {
 
   async blobSize(repository: string, digest: Digest, from = repository): Promise<number | undefined> {
     if (!this.#has(from, digest)) return undefined;
-    const { localIndex, replication, blobs } = this.#deps;
+    const { localIndex, replication, blobs, objects } = this.#deps;
     const isUpstream = upstreamOf(repository) !== undefined;
     const own = localIndex.sizeOf(digest);
     if (own !== undefined) {
@@ -235,7 +240,8 @@ export class MeshRegistry implements RegistryBackend {
       await blobs.touch([digest]);
     }
     if (isUpstream) return own ?? this.#sizeInRecords(repository, digest);
-    const sizeBytes = own ?? (await replication.lease(digest));
+    // While the bucket is down, a blob that only it has counts as absent. The client then uploads it again.
+    const sizeBytes = own ?? (await replication.lease(digest)) ?? (await objects.confirm(digest));
     // Track it even if a manifest references it now. That manifest may be deleted before the new one is pushed.
     if (sizeBytes !== undefined) this.#pending.found(repository, digest);
     return sizeBytes;
@@ -363,14 +369,17 @@ export class MeshRegistry implements RegistryBackend {
 
   /** Ensures that everything a manifest references exists and is replicated, before the manifest is stored. */
   async #ensureReferences(repository: string, facts: ManifestFacts, actor: Actor) {
-    const { images, replication } = this.#deps;
+    const { images, replication, objects } = this.#deps;
     const blobs = [...(facts.config === undefined ? [] : [facts.config]), ...facts.layers];
     const missingManifests = facts.manifests.filter(({ digest }) => images.manifest(repository, digest) === undefined);
     // After a restart, the repository of an uploaded blob is unknown. Only a mesh admin's push may continue with it.
     const isResumed = (digest: Digest) =>
       actor.role === 'admin' && this.#pending.has(undefined, digest) && !images.isPrivate(digest);
     const hidden = blobs.filter(({ digest }) => !this.#has(repository, digest) && !isResumed(digest));
-    const absent = await replication.ensureReplicated(blobs.filter((blob) => !hidden.includes(blob)));
+    const onHosts: SizedBlob[] = [];
+    for (const blob of blobs.filter((each) => !hidden.includes(each)))
+      if (!objects.find(blob.digest) || (await objects.confirm(blob.digest)) !== blob.sizeBytes) onHosts.push(blob);
+    const absent = await replication.ensureReplicated(onHosts);
     const missing = [...[...missingManifests, ...hidden].map(({ digest }) => digest), ...absent];
     if (missing.length === 0) return;
     const fieldErrors = missing.map((digest) => ({ pointer: digest, detail: msg('images.field-blob-missing') }));

@@ -7,6 +7,12 @@ import {
   TagRecord,
   UpstreamRecord,
 } from '../../protocol/schemas/image.ts';
+import {
+  BucketObject,
+  BucketRecord,
+  ReplicatedTag,
+  ReplicationRecord,
+} from '../../protocol/schemas/registry-storage.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 /** Settings of repositories. A repository that has images but no settings has no record. */
@@ -61,4 +67,42 @@ export const imageSettingsRecord = defineRecordKind({
   name: 'settings/images',
   schema: ImageSettings,
   topics: ['images'],
+});
+
+/** The bucket behind the registry, and the previous ones that are still read. */
+export const bucketRecords = defineRecordKind({
+  name: 'buckets',
+  schema: BucketRecord,
+  path: (id: string) => id,
+  idOf: ({ id }) => [id] as const,
+  topics: ['images'],
+});
+
+/** The blobs that were written to a bucket. */
+export const bucketObjectRecords = defineRecordKind({
+  name: 'bucketobjects',
+  schema: BucketObject,
+  path: (digest: Digest) => digest,
+  idOf: ({ digest }) => [digest] as const,
+  topics: ['images'],
+  retention: { isBulk: true, isOnDisk: true },
+});
+
+/** The registries to which repositories are replicated. */
+export const replicationRecords = defineRecordKind({
+  name: 'replications',
+  schema: ReplicationRecord,
+  path: (repository: string) => repository,
+  idOf: ({ repository }) => [repository] as const,
+  topics: ['images'],
+});
+
+/** The result of replicating each tag. */
+export const replicatedTagRecords = defineRecordKind({
+  name: 'replicatedtags',
+  schema: ReplicatedTag,
+  path: (repository: string, tag: string) => `${repository}/${tag}`,
+  idOf: ({ repository, tag }) => [repository, tag] as const,
+  topics: ['images'],
+  retention: { isBulk: true, isOnDisk: true },
 });

@@ -1,6 +1,7 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { DOCKER_HUB, type UpstreamName, upstreamOf } from '../../protocol/image-reference.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { HUB_URL } from '../../protocol/replication-target.ts';
 import type { UpstreamRecord } from '../../protocol/schemas/image.ts';
 import { parseCachedName } from '../../protocol/upstream-cache.ts';
 import { allowListOf } from '../access/core/allow-lists.ts';
@@ -8,9 +9,6 @@ import type { UpstreamAccess } from '../blobs/blobs.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { SecretCipher } from '../catalog/secret-cipher.ts';
 import { upstreamRecords } from './records.ts';
-
-/** Docker Hub's registry is not served at `docker.io`, the host in image names. */
-const HUB_URL = 'https://registry-1.docker.io';
 
 /** Looks up the URL and login of upstream registries. Passwords are decrypted only here, on the host that makes the request. */
 export class UpstreamConfigs {

@@ -18,6 +18,8 @@ interface Schemas {
   Autoscaler: Static<typeof import('../schemas/autoscale.ts').Autoscaler>;
   BaseImage: Static<typeof import('../schemas/image.ts').BaseImage>;
   BlobLocation: Static<typeof import('../schemas/image.ts').BlobLocation>;
+  BucketRequest: Static<typeof import('../schemas/registry-storage.ts').BucketRequest>;
+  BucketStatus: Static<typeof import('../schemas/registry-storage.ts').BucketStatus>;
   Build: Static<typeof import('../schemas/build.ts').Build>;
   BuildContext: Static<typeof import('../schemas/build-context.ts').BuildContext>;
   BuildDefinition: Static<typeof import('../schemas/build-definition.ts').BuildDefinition>;
@@ -131,6 +133,8 @@ interface Schemas {
   ReleaseArchive: Static<typeof import('../schemas/release.ts').ReleaseArchive>;
   ReleaseKey: Static<typeof import('../schemas/release.ts').ReleaseKey>;
   ReleaseSignature: Static<typeof import('../schemas/release.ts').ReleaseSignature>;
+  Replication: Static<typeof import('../schemas/registry-storage.ts').Replication>;
+  ReplicationRequest: Static<typeof import('../schemas/registry-storage.ts').ReplicationRequest>;
   Repository: Static<typeof import('../schemas/image.ts').Repository>;
   RepositoryChange: Static<typeof import('../schemas/image-requests.ts').RepositoryChange>;
   RestartRequest: Static<typeof import('../schemas/app.ts').RestartRequest>;
@@ -436,6 +440,10 @@ export interface RouteTypes {
     request: { params: { recording: string | number }; query?: never; body?: never };
     response: undefined;
   };
+  deleteReplication: {
+    request: { params: { repository: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
   deleteRepository: {
     request: { params: { repository: string | number }; query?: { force?: boolean }; body?: never };
     response: undefined;
@@ -564,6 +572,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['RestoreStatus'];
   };
+  forgetImageBuckets: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['BucketStatus'];
+  };
   forwardPort: {
     request: { params: { container: string | number }; query: { port: number }; body?: never };
   };
@@ -657,6 +669,10 @@ export interface RouteTypes {
   getImage: {
     request: { params: { repository: string | number; reference: string | number }; query?: never; body?: never };
     response: Schemas['ImageDetail'];
+  };
+  getImageBucket: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['BucketStatus'];
   };
   getImageLineage: {
     request: { params: { repository: string | number; reference: string | number }; query?: never; body?: never };
@@ -983,6 +999,11 @@ export interface RouteTypes {
     response: { items: Array<Schemas['ReleaseArchive']>; nextCursor?: string };
     item: Schemas['ReleaseArchive'];
   };
+  listReplications: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; repository?: string }; body?: never };
+    response: { items: Array<Schemas['Replication']>; nextCursor?: string };
+    item: Schemas['Replication'];
+  };
   listRepositories: {
     request: { params?: never; query?: { limit?: number; cursor?: string; prefix?: string }; body?: never };
     response: { items: Array<Schemas['Repository']>; nextCursor?: string };
@@ -1157,6 +1178,10 @@ export interface RouteTypes {
     request: { params: { team: string | number }; query?: never; body?: Schemas['QuotaChange'] };
     response: Schemas['Quota'];
   };
+  putReplication: {
+    request: { params: { repository: string | number }; query?: never; body: Schemas['ReplicationRequest'] };
+    response: Schemas['Replication'];
+  };
   putTeam: {
     request: { params: { team: string | number }; query?: never; body?: Schemas['TeamChange'] };
     response: Schemas['Team'];
@@ -1256,6 +1281,10 @@ export interface RouteTypes {
     request: { params: { operation: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Operation'];
   };
+  retireImageBucket: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['BucketStatus'];
+  };
   revokeAccessToken: {
     request: { params: { accessToken: string | number }; query?: never; body?: never };
     response: undefined;
@@ -1324,6 +1353,10 @@ export interface RouteTypes {
   setGrant: {
     request: { params: { team: string | number; cluster: string | number }; query?: never; body: Schemas['GrantChange'] };
     response: { team: string; cluster: string; privileges: Array<string>; uses: Array<Schemas['GrantUse']> };
+  };
+  setImageBucket: {
+    request: { params?: never; query?: never; body: Schemas['BucketRequest'] };
+    response: Schemas['BucketStatus'];
   };
   setIngress: {
     request: { params?: never; query?: never; body?: Schemas['IngressChange'] };
@@ -1529,6 +1562,7 @@ export const routes = {
   deleteOidc: { method: 'DELETE', path: '/v1/oidc' },
   deleteOwner: { method: 'DELETE', path: '/v1/owners/{kind}/{name}' },
   deleteRecording: { method: 'DELETE', path: '/v1/recordings/{recording}' },
+  deleteReplication: { method: 'DELETE', path: '/v1/repositories/{repository}/replication' },
   deleteRepository: { method: 'DELETE', path: '/v1/repositories/{repository}' },
   deleteRoute: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/routes/{route}' },
   deleteSecret: { method: 'DELETE', path: '/v1/groups/{group}/secrets/{secret}' },
@@ -1562,6 +1596,7 @@ export const routes = {
   exportUsageReport: { method: 'GET', path: '/v1/usage-report/csv' },
   finishOidcSignIn: { method: 'POST', path: '/v1/sessions/oidc', hasBody: true },
   finishRestore: { method: 'POST', path: '/v1/restore/finish', hasIdempotencyKey: true },
+  forgetImageBuckets: { method: 'DELETE', path: '/v1/image-bucket/previous' },
   forwardPort: { method: 'GET', path: '/v1/containers/{container}/port-forward' },
   getAcme: { method: 'GET', path: '/v1/acme' },
   getApp: { method: 'GET', path: '/v1/groups/{group}/apps/{app}' },
@@ -1586,6 +1621,7 @@ export const routes = {
   getHost: { method: 'GET', path: '/v1/hosts/{host}' },
   getHostMetrics: { method: 'GET', path: '/v1/hosts/{host}/metrics' },
   getImage: { method: 'GET', path: '/v1/repositories/{repository}/images/{reference}' },
+  getImageBucket: { method: 'GET', path: '/v1/image-bucket' },
   getImageLineage: { method: 'GET', path: '/v1/repositories/{repository}/images/{reference}/lineage' },
   getImageSettings: { method: 'GET', path: '/v1/image-settings' },
   getIngress: { method: 'GET', path: '/v1/ingress' },
@@ -1661,6 +1697,7 @@ export const routes = {
   listQuotas: { method: 'GET', path: '/v1/quotas' },
   listRecordings: { method: 'GET', path: '/v1/recordings' },
   listReleases: { method: 'GET', path: '/v1/releases' },
+  listReplications: { method: 'GET', path: '/v1/replications' },
   listRepositories: { method: 'GET', path: '/v1/repositories' },
   listRoutes: { method: 'GET', path: '/v1/routes' },
   listRuns: { method: 'GET', path: '/v1/runs' },
@@ -1700,6 +1737,7 @@ export const routes = {
   putNotificationChannel: { method: 'PUT', path: '/v1/notification-channels/{channel}', hasBody: true },
   putPrices: { method: 'PUT', path: '/v1/prices', hasBody: true },
   putQuota: { method: 'PUT', path: '/v1/teams/{team}/quota', hasBody: true },
+  putReplication: { method: 'PUT', path: '/v1/repositories/{repository}/replication', hasBody: true },
   putTeam: { method: 'PUT', path: '/v1/teams/{team}', hasBody: true },
   putTeamMember: { method: 'PUT', path: '/v1/teams/{team}/members/{user}', hasBody: true },
   putUpstream: { method: 'PUT', path: '/v1/upstreams/{host}', hasBody: true },
@@ -1724,6 +1762,7 @@ export const routes = {
   restartContainer: { method: 'POST', path: '/v1/containers/{container}/restart', hasBody: true, hasIdempotencyKey: true },
   restoreSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/restore', hasBody: true, hasIdempotencyKey: true },
   resumeMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operation}/resume', hasBody: true, hasIdempotencyKey: true },
+  retireImageBucket: { method: 'DELETE', path: '/v1/image-bucket' },
   revokeAccessToken: { method: 'DELETE', path: '/v1/access-tokens/{accessToken}' },
   revokeCredential: { method: 'DELETE', path: '/v1/credentials/{credential}' },
   revokeInvitation: { method: 'DELETE', path: '/v1/invitations/{invitation}' },
@@ -1741,6 +1780,7 @@ export const routes = {
   setBuildWebhook: { method: 'PUT', path: '/v1/groups/{group}/build-definitions/{definition}/webhook' },
   setConsole: { method: 'PUT', path: '/v1/console', hasBody: true },
   setGrant: { method: 'PUT', path: '/v1/teams/{team}/grants/{cluster}', hasBody: true },
+  setImageBucket: { method: 'PUT', path: '/v1/image-bucket', hasBody: true },
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
   setNetworkEgress: { method: 'PUT', path: '/v1/networks/{network}/egress', hasBody: true },
   setNetworkExceptions: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/network-exceptions', hasBody: true },

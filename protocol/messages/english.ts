@@ -61,6 +61,7 @@ import { snapshots } from './snapshots.ts';
 import { sources } from './sources.ts';
 import { ssh } from './ssh.ts';
 import { stacks } from './stacks.ts';
+import { storage } from './storage.ts';
 import { teams } from './teams.ts';
 import { terminal } from './terminal.ts';
 import { triggers } from './triggers.ts';
@@ -133,6 +134,7 @@ export const english = {
   ...sources,
   ...ssh,
   ...stacks,
+  ...storage,
   ...teams,
   ...terminal,
   ...triggers,

@@ -25,6 +25,7 @@ import { notificationCommands } from './notification.ts';
 import { previewCommands } from './preview.ts';
 import { quotaCommands } from './quota.ts';
 import { shellCommands } from './recording.ts';
+import { registryStorageCommands } from './registry-storage.ts';
 import { releaseCommands } from './release.ts';
 import { routeCommands } from './route.ts';
 import { runCommands } from './run-request.ts';
@@ -64,6 +65,7 @@ export const Command = Type.Union([
   ...previewCommands,
   ...quotaCommands,
   ...shellCommands,
+  ...registryStorageCommands,
   ...releaseCommands,
   ...routeCommands,
   ...runCommands,

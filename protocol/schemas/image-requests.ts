@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { REGISTRY_STORAGE, requiresFeature } from '../features.ts';
 import { limits } from '../limits.ts';
 import { Bytes, Description, EncryptedSecret, HostIdSchema, Name, OperationIdSchema } from './common.ts';
 import {
@@ -68,7 +69,18 @@ export const PreheatRequest = requestBody(
   'Pulls an image onto the given hosts, or onto the hosts of a cluster. Default: all hosts.',
 );
 
-export const VerifyRequest = requestBody('VerifyRequest', { hosts }, 'Verifies stored blobs. Default: on all hosts.');
+const isBucket = Type.Optional(
+  Type.Boolean({
+    description: "Reads all objects of the bucket, instead of the hosts' blobs.",
+    ...requiresFeature(REGISTRY_STORAGE),
+  }),
+);
+
+export const VerifyRequest = requestBody(
+  'VerifyRequest',
+  { hosts, isBucket },
+  'Verifies stored blobs. Default: on all hosts.',
+);
 
 export const CollectRequest = requestBody(
   'CollectRequest',
@@ -100,7 +112,7 @@ export const imageCommands = [
     image: PreheatRequest.properties.image,
     hosts: hostIds,
   }),
-  command('image.verify', { hosts: hostIds }),
+  command('image.verify', { hosts: hostIds, isBucket }),
   command('image.gc', { graceMs: CollectRequest.properties.graceMs, hosts: hostIds }),
   command('image-operation.cancel', { operationId: OperationIdSchema }),
   command('repository.put', { repository, ...RepositoryChange.properties }),

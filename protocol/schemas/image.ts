@@ -297,6 +297,7 @@ export const BlobLocation = Type.Object(
     holders: Type.Array(Type.Object({ hostId: HostIdSchema, hostName: Name, isPinned: Type.Boolean() })),
     /** The number of replicas that the mesh maintains. It is 0 for a blob that is only cached. */
     wantedCopies: Type.Integer({ minimum: 0 }),
+    isInBucket: Type.Optional(Type.Boolean()),
   },
   { $id: 'BlobLocation' },
 );

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { requiresFeature, STACK_SOURCES } from '../features.ts';
+import { REGISTRY_STORAGE, requiresFeature, STACK_SOURCES } from '../features.ts';
 import { limits } from '../limits.ts';
 import {
   AppName,
@@ -221,6 +221,8 @@ export const ImageOperationRecord = Type.Object({
   ),
   /** `collect` only: content younger than this is kept. If absent, the default grace period applies. */
   graceMs: Type.Optional(Type.Integer({ minimum: 0, maximum: 365 * 86_400_000 })),
+  /** `verify` only: the hosts share the objects of the bucket, instead of reading their own blobs. */
+  isBucket: Type.Optional(Type.Boolean(requiresFeature(REGISTRY_STORAGE))),
   hosts: Type.Array(HostIdSchema, { minItems: 1, maxItems: limits.members }),
   /** One result per host. Empty until the operation ends. */
   results: Type.Array(HostResult, { maxItems: limits.members }),

@@ -18,6 +18,7 @@ export const divided = `
   terminal/tickets:TICKETS_MAX volumes/task-runner:AT_ONCE_MAX
   audit/chain-writer:PENDING_MAX audit/segments:CHAIN_BYTES_MAX builds/build-logs:FOLDER_BYTES_MAX
   runtime/supervisor:COMPLETED_MAX runtime/supervisor:FAILED_MAX
+  images/replicator:CHECKS_MAX images/replicator:COPIES_MAX
   previews/http-forges:REQUESTS_MAX previews/http-forges:WAITING_MAX`;
 
 /** Pools that are used before authentication, and are divided between client addresses. */
@@ -51,7 +52,7 @@ export const notShared = {
     ssh/port-forwards:PER_ACTOR_MAX previews/http-forges:PAGES_MAX previews/http-forges:PAGE_ITEMS_MAX previews/send-statuses:REFUSALS_MAX`,
   'only mesh admins and hosts use it': `
     network/default-bridge:WAITING_MAX network/port-filter:WAITING_MAX network/host-resolvers:RESOLVERS_MAX runtime/disk-pressure:LOW_MARK_MAX
-    audit/segment-store:WAITING_MAX
+    audit/segment-store:WAITING_MAX images/buckets:PREVIOUS_MAX
     audit/verifier:PROBLEMS_PER_HOST_MAX backups/archive:ENTRY_MAX_BYTES backups/read-backup:RECORDS_MAX_BYTES daemon/config:CORES_MAX
     daemon/config:PEERS_MAX daemon/config:STARTUP_LABELS_MAX daemon/console-files:LEVELS_MAX daemon/open-store:PAGES_MAX
     hosts/token-issuer:MAX_ADDRESSES integrity/routes:REPORTED_MAX keys/key-ring:WAITING_WRITES_MAX mesh/check-record:ANCESTORS_MAX
@@ -59,7 +60,7 @@ export const notShared = {
     mesh/stream-opening:PREFIX_BYTES_MAX mesh/sync-limits:syncLimits mesh/tombstone-packer:NUMBERED_MAX network/control-server:CONNECTIONS_MAX
     network/network-service:WAITING_ROUNDS_MAX network/peer-prober:PROBES_MAX releases/host-upgrader:WAITING_MAX`,
   'the size of one batch of work': `
-    runtime/disk-pressure:SCANS_MAX
+    runtime/disk-pressure:SCANS_MAX images/replicator:TAGS_MAX
     builds/plan-poll:BUILDS_PER_POLL_MAX images/garbage-collector:WRITES_MAX
     blobs/replica-reconciler:HANDED_OFF_MAX blobs/replica-reconciler:RELEASED_MAX ingress/route-maintenance:WRITES_MAX
     ingress/traffic-monitor:EVENTS_MAX integrity/next-repair:RESTORED_MAX integrity/versions:ADOPTED_MAX

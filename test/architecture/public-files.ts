@@ -12,7 +12,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/restore-pause core/rollout/rollout core/rollouts core/runs core/team-quota core/versions
     cron/tick-votes routes/resolve-image`,
   audit: 'audit-log core/attempt',
-  blobs: `blob-calls blob-peers blobs private-blobs blob-store/append-bytes blob-store/blob-store blob-store/digests
+  blobs: `blob-calls blob-peers blob-references blobs private-blobs blob-store/append-bytes blob-store/blob-store blob-store/digests
     blob-store/disk-store blob-store/read-whole core/pieces core/tenant-of-repository pieces/buffer-pool
     pieces/certificate pieces/piece-client pieces/piece-server replication/local-blob-index
     replication/replication replication/usage-reporter swarm/swarm`,
@@ -68,7 +68,7 @@ export const daemonOnlyFiles: Readonly<Record<string, string>> = {
   certificates: 'http-acme x509-signer',
   hosts: 'recovery-service',
   http: 'console-routes https-listener server socket-listener',
-  images: 'thread/image-thread-contract thread/start-image-thread',
+  images: 'bucket/s3-buckets thread/image-thread-contract thread/start-image-thread',
   ingress: 'nginx-proxy',
   logs: 'forwarding/net-collectors',
   mesh: 'codec/gossip level/ libp2p/',

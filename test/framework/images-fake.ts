@@ -1,5 +1,6 @@
 import type { ImageUser, ResolvedImage } from '../../agent/apps/api.ts';
-import type { ImagePlatform } from '../../agent/images/api.ts';
+import type { BucketPlatform, ImagePlatform, ReplicationPlatform } from '../../agent/images/api.ts';
+import { replicationView } from '../../agent/images/core/replications.ts';
 import { manifestsOf, tagsOf } from '../../agent/images/core/repository-contents.ts';
 import { blobsOf, uniqueSizeBytes } from '../../agent/images/core/sizes.ts';
 import { upstreamView } from '../../agent/images/core/upstreams.ts';
@@ -7,6 +8,7 @@ import {
   imageSettingsRecord,
   manifestRecords,
   namespaceRecords,
+  replicationRecords,
   repositoryRecords,
   upstreamRecords,
 } from '../../agent/images/records.ts';
@@ -144,3 +146,30 @@ export class FakeImages implements ImagePlatform {
     };
   }
 }
+
+const SEALED = Buffer.alloc(48).toString('base64');
+
+/** A mesh without a bucket, in which every key passes the check. */
+export const fakeImageBucket = (): BucketPlatform => ({
+  status: async () => ({ previous: [], backlog: { count: 0, sizeBytes: 0 }, damaged: [], problems: [] }),
+  prepare: async ({ secretAccessKey: _key, ...address }) => ({
+    kind: 'bucket.set',
+    ...address,
+    meshId: 'mesh',
+    sealedSecretKey: SEALED,
+  }),
+});
+
+/** Reads the replications of a `World`. Every target passes the check. */
+export const fakeReplications = (world: World): ReplicationPlatform => ({
+  list: (isVisible) =>
+    world
+      .list(replicationRecords.prefix())
+      .flatMap(({ value }) => (isVisible(value.repository) ? replicationView(world, value) : [])),
+  prepare: async (repository, { password, ...target }) => ({
+    kind: 'replication.put',
+    repository,
+    ...target,
+    ...(password && { sealedPassword: SEALED }),
+  }),
+});

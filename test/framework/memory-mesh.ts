@@ -291,6 +291,8 @@ export class MemoryMesh {
       api: () => '127.0.0.1:7420',
       blobs: process.wrap(blobs),
       upstream: this.upstream,
+      pusher: process.wrap(this.upstream.pusherOf(blobs)),
+      buckets: process.wrap(this.upstream.s3.clientOf(blobs)),
       registryHost: '127.0.0.1:5000',
       meshKey: MESH_KEY,
       openFolder: (name) => host.folder(name),

@@ -60,7 +60,7 @@ import type { Stack } from '../../protocol/schemas/stack.ts';
 import type { Version } from '../../protocol/schemas/version.ts';
 import type { Volume } from '../../protocol/schemas/volume.ts';
 import { fakeAudit } from './audit-fake.ts';
-import { FakeImages } from './images-fake.ts';
+import { FakeImages, fakeImageBucket, fakeReplications } from './images-fake.ts';
 import { hostA, newWorld, type World } from './model-world.ts';
 
 export const ADMIN_TOKEN = 'shoal_secret-of-the-admin';
@@ -92,6 +92,8 @@ export class FakePlatform implements Platform {
   readonly world: World = worldWithCredentials();
   readonly access = new AccessControl(this.world);
   readonly images = new FakeImages(this.world);
+  readonly imageBucket = fakeImageBucket();
+  readonly replications = fakeReplications(this.world);
   readonly users = createUsersApi({
     tryWrite: async () => undefined,
     records: this.world,

@@ -86,6 +86,8 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'repository.put',
     'repository.delete',
     'namespace.put',
+    'replication.put',
+    'replication.delete',
     'upstream.put',
     'upstream.delete',
     'recording.read',

@@ -4,7 +4,7 @@ import type { Clock } from '../../lib/clock.ts';
 import type { Controller, Controllers } from '../../lib/controllers/controller.ts';
 import { createPacer } from '../../lib/pacer.ts';
 import type { BlobPeers } from '../blob-peers.ts';
-import type { BlobReferences } from '../blob-references.ts';
+import type { BlobBucket, BlobReferences } from '../blob-references.ts';
 import type { PrivateBlobs } from '../private-blobs.ts';
 import type { LocalBlobIndex } from './local-blob-index.ts';
 
@@ -15,6 +15,7 @@ export const DEBOUNCE_MS = 1_000;
 
 export interface ReplicaBacklogDeps {
   readonly blobReferences: () => BlobReferences;
+  readonly blobBucket: () => BlobBucket;
   readonly privateBlobs: Pick<PrivateBlobs, 'kept'>;
   readonly peers: Pick<BlobPeers, 'hostId' | 'holdersOf' | 'placement'>;
   readonly localIndex: Pick<LocalBlobIndex, 'isPinned' | 'pinChanged'>;
@@ -81,6 +82,11 @@ export class ReplicaBacklog {
     return this.#collect(pace);
   }
 
+  /** Makes the next update read the repositories of these blobs again. */
+  blobsChanged(digests: Iterable<Digest>): void {
+    for (const digest of digests) this.#changedPins.add(digest);
+  }
+
   /** Queues a repository to be read again. */
   changed(repository: string, delayMs = 0): void {
     this.#dirty.set(repository, (this.#dirty.get(repository) ?? 0) + 1);
@@ -89,7 +95,7 @@ export class ReplicaBacklog {
   }
 
   async #review(repository: string): Promise<void> {
-    const { blobReferences, privateBlobs, peers, localIndex, clock } = this.#deps;
+    const { blobReferences, blobBucket, privateBlobs, peers, localIndex, clock } = this.#deps;
     const pace = createPacer(clock);
     const changes = this.#dirty.get(repository);
     const blobs = repository === PRIVATE ? privateBlobs.kept() : blobReferences().blobsIn(repository);
@@ -97,7 +103,7 @@ export class ReplicaBacklog {
     const watched = new Map<Digest, number>();
     for (const [digest, sizeBytes] of blobs) {
       await pace();
-      const isAssigned = isPushed && peers.holdersOf(digest).includes(peers.hostId);
+      const isAssigned = isPushed && peers.holdersOf(digest).includes(peers.hostId) && !blobBucket().mayEvict(digest);
       if (isAssigned !== localIndex.isPinned(digest)) watched.set(digest, sizeBytes);
     }
     if (watched.size > 0) this.#watched.set(repository, watched);

@@ -69,6 +69,12 @@ export class ReplicaReconciler {
     this.#backlog.changed(repository, DEBOUNCE_MS);
   }
 
+  /** Call it when the bucket has gained or lost blobs, or app versions have begun or ceased to use them. */
+  blobsChanged(digests: Iterable<Digest>): void {
+    this.#backlog.blobsChanged(digests);
+    this.wake();
+  }
+
   async #reconcile(signal: AbortSignal) {
     const { blobReferences, replication, localIndex } = this.#deps;
     const missing: SizedBlob[] = [];
@@ -169,6 +175,7 @@ export class ReplicaReconciler {
     // Start at a random position, so that replicas that cannot be released yet do not block the rest.
     const first = Math.floor(clock.random() * all.length);
     const digests = [...all.slice(first), ...all.slice(0, first)].slice(0, RELEASED_MAX);
+    await this.#releaseToBucket(digests);
     const located = await replication.locate(digests);
     const safe = digests.filter((digest) => {
       const wanted = peers.holdersOf(digest);
@@ -178,6 +185,20 @@ export class ReplicaReconciler {
       return isSurplus(digest, peers.hostId, wanted, pinnedHosts);
     });
     await this.#unpin(safe);
+  }
+
+  /** Unpins the replicas that the bucket replaces. A record is not enough: the bucket must confirm each one now. */
+  async #releaseToBucket(digests: readonly Digest[]): Promise<void> {
+    const { blobBucket, replication, clock } = this.#deps;
+    const mayRelease = (digest: Digest) => blobBucket().mayEvict(digest) && !replication.isLeased(digest);
+    // A slow bucket must not delay the repair of replicas.
+    const untilMs = clock.monotonicMs() + ROUND_MS;
+    const confirmed: Digest[] = [];
+    for (const digest of digests.filter(mayRelease)) {
+      if (clock.monotonicMs() > untilMs) break;
+      if ((await blobBucket().confirm(digest)) !== undefined) confirmed.push(digest);
+    }
+    await this.#unpin(confirmed.filter(mayRelease));
   }
 
   async #unpin(digests: readonly Digest[]): Promise<void> {

@@ -10,6 +10,7 @@ import type { Calls } from '../../mesh/calls.ts';
 import { pieceStatement, type SwarmMessage } from '../../mesh/core/swarm-messages.ts';
 import type { Identity } from '../../mesh/identity.ts';
 import type { BlobPeers } from '../blob-peers.ts';
+import { type BlobBucket, BUCKET_ORIGIN } from '../blob-references.ts';
 import type { BlobPieces } from '../blob-store/blob-store.ts';
 import type { Blobs, FetchedPiece, FetchPiece, PieceSource } from '../blobs.ts';
 import type { PeerEffect, PeerEvent } from '../core/swarm/events.ts';
@@ -27,6 +28,7 @@ const DOWNLOADS_MAX = 240;
 
 export interface SwarmDeps {
   readonly blobs: Blobs;
+  readonly blobBucket: () => Pick<BlobBucket, 'canRead'>;
   readonly records: CatalogView;
   readonly peers: BlobPeers;
   readonly calls: Calls;
@@ -100,7 +102,7 @@ export class Swarm {
     const download = this.#downloads.get(blob.digest) ?? this.#begin(blob);
     download.users += 1;
     if (blob.isForOthers !== true) download.isOwn = true;
-    download.origin ??= blob.origin;
+    download.origin ??= blob.origin ?? (this.#deps.blobBucket().canRead(blob.digest) ? BUCKET_ORIGIN : undefined);
     this.#trackerClient.begin(download);
     if (blob.holder !== undefined && download.isOpen) this.#addPeer(download, blob.holder);
     const aborted = Promise.withResolvers<never>();
@@ -286,7 +288,7 @@ export class Swarm {
     const download = this.#downloads.get(digest);
     try {
       const isAllFromOrigin = download?.originBytes === download?.blob.sizeBytes;
-      const mismatchError = isAllFromOrigin ? upstreamMismatch(digest) : peerMismatch(digest);
+      const mismatchError = isAllFromOrigin ? upstreamMismatch(digest, download?.origin) : peerMismatch(digest);
       const { ok } = await blobs.complete(digest, mismatchError);
       if (!ok && isAllFromOrigin) throw mismatchError;
       if (ok && download !== undefined && this.#downloads.get(digest) === download) this.#settle(digest, download);
@@ -380,8 +382,13 @@ const asShoalError = (error: unknown): ShoalError => {
 /** The error code for corrupt data from the upstream. No member caused it, and a retry would get the same data. */
 export const UPSTREAM_MISMATCH = 'image-not-found';
 
-const upstreamMismatch = (digest: Digest): ShoalError =>
-  new ShoalError(UPSTREAM_MISMATCH, msg('images.upstream-blob-corrupt', { digest }));
+const upstreamMismatch = (digest: Digest, origin: string | undefined): ShoalError =>
+  new ShoalError(
+    UPSTREAM_MISMATCH,
+    origin === BUCKET_ORIGIN
+      ? msg('storage.object-corrupt', { digest })
+      : msg('images.upstream-blob-corrupt', { digest }),
+  );
 
 /** The code is retryable, so waiting clients try again. */
 const peerMismatch = (digest: Digest): ShoalError =>

@@ -10,7 +10,8 @@ import type { Calls } from '../../mesh/calls.ts';
 import type { RequestOf, ResponseOf } from '../../mesh/define-call.ts';
 import { announceCall, joinCall, leaveCall, locateCall } from '../blob-calls.ts';
 import type { BlobPeers } from '../blob-peers.ts';
-import type { Blobs, UpstreamAccess } from '../blobs.ts';
+import { type BlobBucket, type BlobOrigin, BUCKET_ORIGIN } from '../blob-references.ts';
+import type { Blobs } from '../blobs.ts';
 import type { OriginFailure, TrackerEffect, TrackerEvent } from '../core/swarm/events.ts';
 import { SWARM_TICK_MS } from '../core/swarm/limits.ts';
 import { createTracker, isTrackerIdle, stepTracker } from '../core/swarm/tracker.ts';
@@ -27,7 +28,8 @@ export interface TrackerServiceDeps {
   readonly peers: BlobPeers;
   readonly calls: Calls;
   /** Returns the registry that an upstream repository is fetched from, and its name there. */
-  readonly originOf: (repository: string) => { access: UpstreamAccess; name: { repository: string } };
+  readonly originOf: (repository: string) => BlobOrigin;
+  readonly blobBucket: () => Pick<BlobBucket, 'originOf'>;
   readonly swarm: Pick<Swarm, 'download' | 'originPiece'>;
   readonly clock: Clock;
   readonly log: Log;
@@ -123,15 +125,18 @@ export class TrackerService {
     const { digest } = effect;
     const cancel = new AbortController();
     this.#originFetches.set(digest, cancel);
+    let source: BlobOrigin | undefined;
     try {
-      const { completed } = await this.#downloadFromOrigin(effect, cancel.signal);
+      const { originOf, blobBucket } = this.#deps;
+      source = effect.origin === BUCKET_ORIGIN ? await blobBucket().originOf(digest) : originOf(effect.origin);
+      const { completed } = await this.#downloadFromOrigin(effect, source, cancel.signal);
       this.#step({ type: 'origin-ended', digest, failure: undefined });
       // Keep the blob open until it is complete, because peers need the pieces that only this host has.
       await completed;
     } catch (error) {
       // The tracker cancelled this fetch and expects no result. It may have started another one since.
       if (cancel.signal.aborted) return;
-      const failure = this.#failureOf(digest, error);
+      const failure = this.#failureOf(digest, error, source);
       this.#step({ type: failure.code === UPSTREAM_MISMATCH ? 'origin-mismatch' : 'origin-ended', digest, failure });
     } finally {
       if (this.#originFetches.get(digest) === cancel) this.#originFetches.delete(digest);
@@ -142,10 +147,10 @@ export class TrackerService {
   /** Resolves when the upstream has sent the requested pieces. `completed` resolves when the whole blob is on this host. */
   async #downloadFromOrigin(
     { digest, sizeBytes, origin, pieces }: Extract<TrackerEffect, { type: 'fetch-origin' }>,
+    { access, name }: BlobOrigin,
     signal: AbortSignal,
   ): Promise<{ readonly completed: Promise<void> }> {
-    const { blobs, originOf, swarm } = this.#deps;
-    const { access, name } = originOf(origin);
+    const { blobs, swarm } = this.#deps;
     const download = swarm.download({ digest, sizeBytes, repository: origin, isForOthers: true }, signal);
     await download.opened;
     const onPiece = (piece: number, sha256: string) => {
@@ -162,8 +167,9 @@ export class TrackerService {
     return { completed: download.done };
   }
 
-  #failureOf(digest: Digest, error: unknown): OriginFailure {
-    if (!(error instanceof ShoalError)) throw error;
+  #failureOf(digest: Digest, thrown: unknown, source: BlobOrigin | undefined): OriginFailure {
+    if (!(thrown instanceof ShoalError)) throw thrown;
+    const error = source?.explain?.(thrown) ?? thrown;
     this.#deps.log.debug({ digest, error }, 'could not fetch a blob from the upstream registry');
     return { code: error.code, ...toDetail(error.codedMessage, 2_048) };
   }

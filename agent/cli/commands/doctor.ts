@@ -19,6 +19,7 @@ import { readEngineInfo } from '../engine/engine-info.ts';
 import { type MeshRegistry, pullPathOf } from '../engine/pull-path.ts';
 import { portChecks } from '../port-checks.ts';
 import type { Session } from '../session.ts';
+import { storageProblems } from '../storage-problems.ts';
 import { formatBytes, printableLine } from '../view/format.ts';
 import { hostStatusText } from '../view/host-status.ts';
 
@@ -277,6 +278,7 @@ async function meshChecks(api: Api): Promise<Check[]> {
       })),
       ...catalogChecks(mesh.catalogFullness),
       ...(await ifPermitted(api.list('listImageUsage'), [])).flatMap(storageChecks),
+      ...(await storageProblems(api)).map((problem) => ({ ok: false, ...problem })),
       ...(await networkChecks(api, hosts)),
       ...ingressChecks(await api.call('getIngress')),
       ...routeChecks(await listWithPorts(api, {})),

@@ -24,6 +24,7 @@ export function addImageMaintenance(image: Command, handle: Handle): void {
     preheatImage,
   );
   const verify = image.command('verify').description('Verify stored blobs against their digests');
+  verify.option('--bucket', "Read all objects of the bucket, instead of the hosts' blobs");
   handle(withDetachFlag(withHostFlag(verify)), verifyImages);
   const gc = image.command('gc').description('Garbage-collect unreferenced images');
   handle(
@@ -56,9 +57,9 @@ async function preheatImage(
   await followOperation(session, flags, response, `${image}: nothing to do`);
 }
 
-async function verifyImages(session: Session, flags: HostFlags): Promise<void> {
+async function verifyImages(session: Session, flags: HostFlags & { readonly bucket?: boolean }): Promise<void> {
   const api = await session.api();
-  const response = await api.send('verifyImages', { body: hostsOf(flags) });
+  const response = await api.send('verifyImages', { body: { ...hostsOf(flags), isBucket: flags.bucket } });
   await followOperation(session, flags, response, 'nothing to do');
 }
 

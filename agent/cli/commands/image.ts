@@ -12,8 +12,10 @@ import {
   lineageColumns,
   repositoryColumns,
 } from '../view/images.ts';
+import { addImageBucket } from './image-bucket.ts';
 import { addImageChanges } from './image-change.ts';
 import { addImageMaintenance } from './image-maintenance.ts';
+import { addImageReplication } from './image-replication.ts';
 import { addImageTraffic } from './image-traffic.ts';
 
 const DEFAULT_TAG = 'latest';
@@ -37,6 +39,8 @@ function addImage(program: Command, handle: Handle): void {
   addImageMaintenance(image, handle);
   addImageTraffic(image, handle);
   addImageChanges(image, handle);
+  addImageBucket(image, handle);
+  addImageReplication(image, handle);
 }
 
 async function listImages(

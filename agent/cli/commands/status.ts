@@ -6,6 +6,7 @@ import type { Container, Host } from '../../../protocol/schemas/host.ts';
 import { nextStep } from '../cli-error.ts';
 import type { CommandModule, Handle } from '../command-module.ts';
 import type { Session } from '../session.ts';
+import { storageProblems } from '../storage-problems.ts';
 import { count, formatBytes } from '../view/format.ts';
 import { hostStatusText } from '../view/host-status.ts';
 import { operationTitle } from '../view/operation-frame.ts';
@@ -24,7 +25,7 @@ function addStatus(program: Command, handle: Handle): void {
 
 async function showStatus(session: Session): Promise<void> {
   const api = await session.api();
-  const [mesh, hosts, apps, containers, operations, volumes, routes] = await Promise.all([
+  const [mesh, hosts, apps, containers, operations, volumes, routes, storage] = await Promise.all([
     api.call('getMesh'),
     api.list('listHosts'),
     api.list('listApps'),
@@ -32,6 +33,7 @@ async function showStatus(session: Session): Promise<void> {
     api.list('listOperations'),
     relatedVolumes(session),
     api.list('listRoutes'),
+    storageProblems(api),
   ]);
   const failing = routes.flatMap(({ group, app, problem }) =>
     problem ? { app: `${group}/${app}`, detail: problem.detail } : [],
@@ -53,6 +55,7 @@ async function showStatus(session: Session): Promise<void> {
       apps: apps.length,
       ...(failing.length > 0 && { degraded: failing }),
       ...(unhealthy.length > 0 && { unhealthy }),
+      ...(storage.length > 0 && { imageProblems: storage.map(({ what }) => what) }),
       containers: tally(containers, phaseOf),
       ready: countReadyReplicas(containers),
       wanted,
@@ -87,6 +90,7 @@ async function showStatus(session: Session): Promise<void> {
     ],
     ...hosts.flatMap(hostProblems).map((problem) => ['unhealthy', problem] as const),
     ...failing.map(({ detail }) => ['degraded', detail] as const),
+    ...storage.map(({ what }) => ['warning', what] as const),
     ...volumeProblems(volumes).map((problem) => ['warning', problem] as const),
   ] as const;
   session.lines(fieldLines(fields, session.paint));

@@ -3,7 +3,7 @@ import type { ApiBody } from '../../../protocol/api-client.ts';
 import { usageError } from '../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
-import { readText } from '../local-file.ts';
+import { readPassword } from '../read-password.ts';
 import type { Session } from '../session.ts';
 import { formatAge } from '../view/format.ts';
 
@@ -22,7 +22,6 @@ interface UpstreamFlags extends TeamFlag {
 }
 
 const TEAM_HELP = 'Team that owns the login (default: the mesh admins)';
-const PASSWORD_MAX_BYTES = 4_096;
 
 export const upstreamCommands: CommandModule = {
   add: addUpstream,
@@ -111,18 +110,6 @@ async function loginOf(
   if (username === undefined || passwordFile === undefined)
     throw usageError('--username and --password-file must be used together');
   return { username, password: await readPassword(session, passwordFile) };
-}
-
-/** Reads the password from a file. It is never an argument, because other users can see those. */
-async function readPassword(session: Session, file: string): Promise<string> {
-  const text = await readText(session.io.in, file, PASSWORD_MAX_BYTES + 2);
-  const password = text.replace(/\r?\n$/, '');
-  if (password === '' || password.length > PASSWORD_MAX_BYTES || /[\r\n]/.test(password)) {
-    throw usageError(
-      `--password-file: ${file === '-' ? 'standard input' : file} must contain exactly one line with the password`,
-    );
-  }
-  return password;
 }
 
 async function removeUpstream(

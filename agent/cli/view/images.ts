@@ -7,6 +7,7 @@ import type {
   Repository,
   Transfer,
 } from '../../../protocol/schemas/image.ts';
+import type { Replication } from '../../../protocol/schemas/registry-storage.ts';
 import { formatAge, formatBytes, shortHex } from './format.ts';
 import type { Paint } from './paint.ts';
 import { amount } from './progress.ts';
@@ -118,7 +119,7 @@ export const LOCATION_COLUMNS: readonly Column<BlobLocation>[] = [
   { title: 'TYPE', cell: (blob) => shortType(blob.mediaType) },
   { title: 'COPIES', cell: copies, isNumber: true },
   { title: 'PINNED ON', cell: (blob) => holders(blob, true) },
-  { title: 'CACHED ON', cell: (blob) => holders(blob, false) },
+  { title: 'CACHED ON', cell: (blob) => [holders(blob, false), blob.isInBucket ? '(bucket)' : ''].join(' ').trim() },
 ];
 
 /** Returns pinned and desired copies, such as `2/3`. For a blob that is only cached, returns the number of copies. */
@@ -152,3 +153,7 @@ function sourcesOf({ peers, originBytes }: Transfer): string {
   const from = peers.map(({ hostName, doneBytes }) => `${hostName} ${formatBytes(doneBytes)}`);
   return [...from, ...(originBytes === 0 ? [] : [`upstream ${formatBytes(originBytes)}`])].join(', ');
 }
+
+/** Returns one line for each failure of a replication. */
+export const replicationProblems = ({ repository, failures }: Replication): string[] =>
+  failures.map(({ tag, detail }) => `cannot replicate ${repository}${tag === undefined ? '' : `:${tag}`}: ${detail}`);

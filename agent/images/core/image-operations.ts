@@ -21,8 +21,11 @@ export function preheat(command: CommandOf<'image.preheat'>, view: CatalogView, 
 }
 
 /** Starts an operation in which hosts check their stored blobs against their digests. */
-export const verify = ({ hosts }: CommandOf<'image.verify'>, view: CatalogView, context: DecideContext): Verdict =>
-  start({ kind: 'verify', hosts }, view, context);
+export const verify = (
+  { hosts, isBucket }: CommandOf<'image.verify'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict => start({ kind: 'verify', hosts, ...(isBucket && { isBucket }) }, view, context);
 
 /** Starts an operation in which hosts garbage-collect unreferenced blobs. */
 export const collect = (
@@ -40,7 +43,7 @@ export function cancelImageOperation(command: CommandOf<'image-operation.cancel'
   return requestCancel(before);
 }
 
-type OperationRequest = Pick<ImageOperationRecord, 'kind' | 'image' | 'graceMs' | 'hosts'>;
+type OperationRequest = Pick<ImageOperationRecord, 'kind' | 'image' | 'graceMs' | 'isBucket' | 'hosts'>;
 
 /** Creates an operation. If an identical one is already running, returns that one and writes nothing. */
 function start(request: OperationRequest, view: CatalogView, context: DecideContext): Verdict {
@@ -75,6 +78,7 @@ const isSame = (running: ImageOperationRecord, requested: OperationRequest): boo
   running.kind === requested.kind &&
   running.image?.repository === requested.image?.repository &&
   running.image?.digest === requested.image?.digest &&
+  running.isBucket === requested.isBucket &&
   running.graceMs === requested.graceMs &&
   isSameList(running.hosts, requested.hosts);
 

@@ -4,7 +4,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { RepositoryRecord } from '../../../protocol/schemas/image.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
-import { manifestRecords, repositoryRecords, tagRecords } from '../records.ts';
+import { manifestRecords, replicationRecords, repositoryRecords, tagRecords } from '../records.ts';
 import { versionsUsing } from './image-use.ts';
 import { refuseImmutable } from './immutable-tags.ts';
 import { manifestsOf, tagsOf } from './repository-contents.ts';
@@ -53,6 +53,7 @@ export function deleteRepository(command: CommandOf<'repository.delete'>, view: 
   if (refusal !== undefined) return refusal;
   const found = [
     ...(record === undefined ? [] : [key]),
+    ...(view.get(replicationRecords.key(name)) === undefined ? [] : [replicationRecords.key(name)]),
     ...tags.map(({ tag }) => tagRecords.key(name, tag)),
     ...manifests.map(({ digest }) => manifestRecords.key(name, digest)),
   ];

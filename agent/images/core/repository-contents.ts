@@ -14,7 +14,7 @@ export const manifestsOf = (records: Records, repository: string): readonly Mani
   directlyUnder(records, manifestRecords.prefix(repository));
 
 /** Tags and digests contain no slash, so a further slash means a nested repository. */
-const directlyUnder = <T>(records: Records, prefix: KeyPrefix<T>): readonly T[] =>
+export const directlyUnder = <T>(records: Records, prefix: KeyPrefix<T>): readonly T[] =>
   records.list(prefix).flatMap(({ key, value }) => (key.includes('/', prefix.length) ? [] : [value]));
 
 /** Returns the repository in the key of a tag or a manifest. */

@@ -55,7 +55,11 @@ export const imageOperationRoutes: Routes<ImagesPlatform> = (app, { platform }) 
     },
     (request, reply) => {
       const hosts = selectHosts(platform, request);
-      return runOperation(platform, request, reply, { kind: 'image.verify', hosts });
+      return runOperation(platform, request, reply, {
+        kind: 'image.verify',
+        hosts,
+        ...(request.body.isBucket && { isBucket: true }),
+      });
     },
   );
 

@@ -1,5 +1,6 @@
 import type { BlobStoreEvent } from '../../blobs/blob-store/blob-store.ts';
 import type { Blobs } from '../../blobs/blobs.ts';
+import type { Outbound } from '../outbound/outbound.ts';
 import type { Upstream } from '../upstream/upstream.ts';
 import type { MethodOf } from './caller.ts';
 
@@ -40,3 +41,13 @@ export const upstreamMethods = [
   'proveBlob',
   'list',
 ] as const satisfies readonly MethodOf<Upstream>[];
+
+export const outboundMethods = [
+  'checkTarget',
+  'hasBlob',
+  'pushBlob',
+  'hasManifest',
+  'pushManifest',
+  'send',
+  'hashParts',
+] as const satisfies readonly MethodOf<Outbound>[];

@@ -55,6 +55,7 @@ export interface ImageThreadPorts {
   readonly control: MessagePort;
   readonly blobs: MessagePort;
   readonly upstream: MessagePort;
+  readonly outbound: MessagePort;
   readonly backend: MessagePort;
   readonly tls: MessagePort;
   readonly log: MessagePort;

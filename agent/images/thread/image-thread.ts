@@ -9,11 +9,12 @@ import type { Log } from '../../lib/log.ts';
 import { systemClock } from '../../lib/system-clock.ts';
 import type { TlsSource } from '../../lib/tls-source.ts';
 import { TokenBucket } from '../../lib/token-bucket.ts';
+import { OutboundClient } from '../outbound/outbound-client.ts';
 import { createRegistry, type Registry } from '../registry/registry.ts';
 import type { RegistryBackend } from '../registry-backend.ts';
 import { OriginFetcher } from '../upstream/origin-fetcher.ts';
 import { UpstreamClient } from '../upstream/upstream-client.ts';
-import { blobMethods, upstreamMethods } from './blob-calls.ts';
+import { blobMethods, outboundMethods, upstreamMethods } from './blob-calls.ts';
 import { callerOf } from './caller.ts';
 import {
   backendMethods,
@@ -109,6 +110,13 @@ class ImageThread implements ImageThreadControl {
 
     serve(ports.blobs, new LocalBlobs({ store, server, client, origin, caps }), blobMethods, log);
     serve(ports.upstream, upstream, upstreamMethods, log);
+    const outbound = new OutboundClient({ store, clock, proxies: settings.proxies });
+    serve(
+      ports.outbound,
+      this.#started.adopt(outbound, (each) => each.close()),
+      outboundMethods,
+      log,
+    );
     return { piecePort: server.port, registry: registryAt, mirror: mirrorAt };
   }
 

@@ -5,9 +5,10 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { Blobs } from '../../blobs/blobs.ts';
 import type { Log } from '../../lib/log.ts';
 import type { TlsSource } from '../../lib/tls-source.ts';
+import type { Outbound } from '../outbound/outbound.ts';
 import type { RegistryBackend } from '../registry-backend.ts';
 import type { Upstream } from '../upstream/upstream.ts';
-import { upstreamMethods } from './blob-calls.ts';
+import { outboundMethods, upstreamMethods } from './blob-calls.ts';
 import { callerOf } from './caller.ts';
 import {
   backendMethods,
@@ -49,6 +50,7 @@ export interface ImageThreadOptions extends ImageThreadSettings {
 export interface ImageThread {
   readonly blobs: Blobs;
   readonly upstream: Upstream;
+  readonly outbound: Outbound;
   readonly piecePort: number;
   readonly registryAddress: ImageThreadAddresses['registry'];
   /** Connects the registry to its backend. Registry requests wait until then. Call it only once. */
@@ -103,6 +105,7 @@ export async function startImageThread(options: ImageThreadOptions): Promise<Ima
   return {
     blobs: remoteBlobs({ ...here, piecePort: addresses.piecePort }),
     upstream: callerOf<Upstream>(here.upstream, upstreamMethods),
+    outbound: callerOf<Outbound>(here.outbound, outboundMethods),
     piecePort: addresses.piecePort,
     registryAddress: addresses.registry,
     serveBackend: (backend) => serve(here.backend, backend, backendMethods, log),
@@ -123,16 +126,18 @@ function makePorts(): { readonly here: ImageThreadPorts; readonly there: ImageTh
     control: channel(),
     blobs: channel(),
     upstream: channel(),
+    outbound: channel(),
     backend: channel(),
     tls: channel(),
     log: channel(),
   };
-  const { control, blobs, upstream, backend, tls, log } = pairs;
+  const { control, blobs, upstream, outbound, backend, tls, log } = pairs;
   return {
     here: {
       control: control.port1,
       blobs: blobs.port1,
       upstream: upstream.port1,
+      outbound: outbound.port1,
       backend: backend.port1,
       tls: tls.port1,
       log: log.port1,
@@ -141,6 +146,7 @@ function makePorts(): { readonly here: ImageThreadPorts; readonly there: ImageTh
       control: control.port2,
       blobs: blobs.port2,
       upstream: upstream.port2,
+      outbound: outbound.port2,
       backend: backend.port2,
       tls: tls.port2,
       log: log.port2,

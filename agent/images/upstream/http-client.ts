@@ -18,11 +18,22 @@ const REDIRECTS_MAX = 10;
 const CONNECT_MS = 10_000;
 const REDIRECT_STATUS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 const URL_LENGTH_MAX = 8_192;
+/** How long an upload may make no progress. A registry may hash a large blob before it responds. */
+const UPLOAD_IDLE_MS = 5 * 60_000;
+
+/** The body of a request. It is opened again for a retry, and a chunk is valid only until the next one. */
+export interface RequestBody {
+  readonly sizeBytes: number;
+  open(): AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+}
 
 /** A request to a registry, its token service or a redirect target. */
 export interface HttpRequest {
-  readonly method: 'GET' | 'HEAD';
+  readonly method: 'GET' | 'HEAD' | 'PUT' | 'POST' | 'DELETE';
   readonly url: URL;
+  readonly body?: RequestBody | undefined;
+  /** Returns a redirect instead of following it. */
+  readonly isRedirectReturned?: boolean;
   /** The registry that the request is for. It decides which addresses are allowed. */
   readonly access: UpstreamAccess;
   readonly headers: Readonly<Record<string, string>>;
@@ -85,12 +96,13 @@ export class HttpClient {
     let isSameOrigin = true;
     for (let hops = 0; hops <= REDIRECTS_MAX; hops++) {
       const response = await this.#sendWithRetry({ ...spec, url }, isSameOrigin, signal, overdue);
+      if (spec.isRedirectReturned) return response;
       // Following another origin's challenge would send our credentials to any URL that it names.
       const isForeignChallenge = response.statusCode === 401 && !isSameOrigin;
       if (!REDIRECT_STATUS.has(response.statusCode ?? 0) && !isForeignChallenge) return response;
       response.destroy();
       if (isForeignChallenge) throw statusFailure(401, spec.resource);
-      url = redirectOf(response, url, spec.resource);
+      url = locationOf(response, url, spec.resource);
       // After leaving the origin, never send credentials again. Otherwise a third party could choose a path to use them on.
       isSameOrigin &&= url.origin === spec.url.origin;
     }
@@ -137,7 +149,7 @@ export class HttpClient {
   }
 
   #request(
-    { method, url, headers, authorization }: HttpRequest,
+    { method, url, headers, authorization, body }: HttpRequest,
     isSameOrigin: boolean,
     lookup: LookupFunction,
   ): ClientRequest {
@@ -150,6 +162,7 @@ export class HttpClient {
         // The digest covers the bytes as stored, so they must not be re-encoded.
         'accept-encoding': 'identity',
         ...headers,
+        ...(body && { 'content-length': body.sizeBytes }),
         ...(authorization !== undefined && isSameOrigin ? { authorization } : {}),
       },
     };
@@ -162,7 +175,7 @@ export class HttpClient {
 /** Sends a request and resolves with the response. */
 function responseOf(
   request: ClientRequest,
-  { resource, timeoutMs }: HttpRequest,
+  { resource, timeoutMs, body }: HttpRequest,
   signal: AbortSignal,
   overdue: AbortSignal,
 ): Promise<IncomingMessage> {
@@ -191,11 +204,32 @@ function responseOf(
   });
   if (signal.aborted) onAbort();
   else if (overdue.aborted) onLate();
-  else request.end();
+  else if (body === undefined) request.end();
+  else writeBody(request, body, resource).catch((error: Error) => request.destroy(error));
   return promise;
 }
 
-function redirectOf(response: IncomingMessage, from: URL, resource: string): URL {
+/** Waits for each write, because the blob store reuses its buffer. */
+async function writeBody(request: ClientRequest, body: RequestBody, resource: string): Promise<void> {
+  let endWrite = () => {};
+  request.once('close', () => endWrite());
+  request.setTimeout(UPLOAD_IDLE_MS, () => request.destroy(timedOut(resource, UPLOAD_IDLE_MS)));
+  let leftBytes = body.sizeBytes;
+  // After an early refusal, the rest of the body is not wanted.
+  request.once('response', (response) => response.once('close', () => leftBytes > 0 && request.destroy()));
+  for await (const chunk of body.open()) {
+    if (request.destroyed) return;
+    leftBytes -= chunk.length;
+    await new Promise<void>((resolve) => {
+      endWrite = resolve;
+      request.write(chunk, () => resolve());
+    });
+  }
+  request.end();
+}
+
+/** Returns the URL in a response's `Location` header. @throws ShoalError upstream-unavailable if it is invalid or insecure */
+export function locationOf(response: IncomingMessage, from: URL, resource: string): URL {
   const { location } = response.headers;
   const url = location !== undefined && location.length <= URL_LENGTH_MAX ? URL.parse(location, from.href) : null;
   // Never downgrade from HTTPS to HTTP.

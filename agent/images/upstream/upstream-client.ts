@@ -19,7 +19,7 @@ const HEADERS_MS = 60_000;
 const MANIFEST_MS = 60_000;
 const PROOF_MS = 30 * 60_000;
 const MEDIA_TYPE = /^[a-z0-9][a-z0-9.+-]{0,126}\/[a-z0-9][a-z0-9.+-]{0,126}$/;
-const MANIFEST_TYPES = [
+export const MANIFEST_TYPES = [
   'application/vnd.oci.image.index.v1+json',
   'application/vnd.oci.image.manifest.v1+json',
   'application/vnd.docker.distribution.manifest.list.v2+json',
@@ -209,6 +209,10 @@ export class UpstreamClient implements Upstream {
     signal: AbortSignal,
   ): Promise<IncomingMessage> {
     const resource = resourceOf(access, repository, reference);
+    if (access.blobUrl !== undefined) {
+      const request = { method, url: new URL(access.blobUrl), access, headers, resource, timeoutMs: HEADERS_MS };
+      return this.#trusted.http.send({ ...request, authorization: undefined }, signal);
+    }
     if (!isRepository(repository) || (!isTag(reference) && !isDigest(reference)))
       throw new ShoalError('invalid-request', msg('registry.upstream-invalid-name', { resource }));
     const root = `${access.url.replace(/\/+$/, '')}/v2/`;

@@ -2,10 +2,12 @@ import { createHash } from 'node:crypto';
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { UpstreamAccess } from '../../blobs/blobs.ts';
+import type { Blobs, UpstreamAccess } from '../../blobs/blobs.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { pause } from '../../lib/pause.ts';
+import { FakeS3 } from '../bucket/buckets-fake.ts';
 import type { SizedBlob } from '../core/sizes.ts';
+import type { PushTarget, RegistryPusher } from '../outbound/outbound.ts';
 import type { ListPath, Upstream, UpstreamList, UpstreamManifest } from './upstream.ts';
 
 export interface FakeUpstreamOptions {
@@ -17,7 +19,7 @@ export interface FakeUpstreamOptions {
 
 /** A recorded request. */
 export interface UpstreamRequest {
-  readonly kind: 'resolve' | 'manifest' | 'list' | 'blob';
+  readonly kind: 'resolve' | 'manifest' | 'list' | 'blob' | 'push';
   /** `https://registry.example/library/nginx:1` or `...@sha256:...` */
   readonly name: string;
 }
@@ -35,6 +37,10 @@ export class FakeUpstream implements Upstream {
   readonly #logins = new Map<string, NonNullable<Login>>();
   readonly #down = new Set<string>();
   #freeMs = 0;
+  /** Serves the blob requests that have a presigned URL. */
+  readonly s3 = new FakeS3();
+  /** Tags that cannot be pushed. */
+  readonly refusedTags = new Set<string>();
   readonly requests: UpstreamRequest[] = [];
   /** Blob bytes sent, including those sent to clients that had already disconnected. */
   sentBytes = 0;
@@ -118,8 +124,42 @@ export class FakeUpstream implements Upstream {
     return { bytes: new TextEncoder().encode(JSON.stringify({ name: repository, tags })), next: undefined };
   }
 
+  /** Returns the client with which one host pushes. Like a real registry, this one refuses a manifest whose parts it lacks. */
+  pusherOf(blobs: Pick<Blobs, 'readAll'>): RegistryPusher {
+    const request = ({ access, repository }: PushTarget, reference: string, signal: AbortSignal) =>
+      this.#request('push', access, repository, reference, signal);
+    const find = ({ access, repository }: PushTarget, reference: string) =>
+      this.#manifests.get(nameOf(access.url, repository, reference));
+    return {
+      checkTarget: (target, signal) => request(target, 'uploads', signal),
+      hasBlob: (target, digest, signal) => request(target, digest, signal).then(() => this.#blobs.has(digest)),
+      pushBlob: async (target, { digest, sizeBytes }, signal) => {
+        await request(target, digest, signal);
+        this.addBlob(await blobs.readAll(digest, sizeBytes));
+      },
+      hasManifest: (target, reference, digest, signal) =>
+        request(target, reference, signal).then(() => find(target, reference)?.digest === digest),
+      pushManifest: async (target, reference, { bytes, mediaType }, signal) => {
+        await request(target, reference, signal);
+        const { layers = [], manifests = [] }: Record<string, { digest: Digest }[]> = JSON.parse(
+          String(Buffer.from(bytes)),
+        );
+        const isComplete =
+          layers.every(({ digest }) => this.#blobs.has(digest)) &&
+          manifests.every(({ digest }) => find(target, digest));
+        if (!isComplete || this.refusedTags.has(reference))
+          throw new ShoalError(
+            'conflict',
+            msg('registry.upstream-status', { resource: target.repository, status: 400 }),
+          );
+        this.addManifest(target.access.url, target.repository, reference, bytes, mediaType);
+      },
+    };
+  }
+
   /** @internal Simulates one blob request for `FakeBlobs`. */
   async openBlob(access: UpstreamAccess, repository: string, digest: Digest, signal: AbortSignal): Promise<Uint8Array> {
+    if (access.blobUrl !== undefined) return this.s3.read(access.blobUrl);
     await this.#request('blob', access, repository, digest, signal);
     const bytes = this.#blobs.get(digest);
     if (bytes === undefined)

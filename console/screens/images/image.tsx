@@ -3,6 +3,7 @@ import type { BlobLocation, ImageDetail } from '../../../protocol/schemas/image.
 import { formatBytes } from '../../../protocol/units.ts';
 import { linkTo } from '../../store/link.ts';
 import { useItem, useList } from '../../store/resource.ts';
+import { storageText } from '../../text/storage-text.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { Facts, PageHead, Panel } from '../../ui/panel.tsx';
@@ -106,8 +107,9 @@ const columns = (): readonly Column<BlobLocation>[] => [
   { label: t('column.size'), isNumber: true, cell: ({ sizeBytes }) => formatBytes(sizeBytes) },
   {
     label: t('images.copies'),
-    cell: ({ holders, wantedCopies }) => {
+    cell: ({ holders, wantedCopies, isInBucket }) => {
       const kept = holders.filter(({ isPinned }) => isPinned).length;
+      if (wantedCopies === 0 && isInBucket) return <Status tone="ok">{storageText('inBucket')}</Status>;
       if (wantedCopies === 0) return <Status tone="idle">{t('images.cached')}</Status>;
       return <Status tone={kept >= wantedCopies ? 'ok' : 'warn'}>{`${kept}/${wantedCopies}`}</Status>;
     },

@@ -8,6 +8,7 @@ import { Age } from '../../ui/age.tsx';
 import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
+import { ReplicationPanel } from './replication-panel.tsx';
 import { describeRetention, RepositoryActions } from './repository-actions.tsx';
 import { Tags } from './tags.tsx';
 
@@ -52,6 +53,7 @@ export function RepositoryScreen({ name }: { readonly name: string }) {
             </Panel>
           )}
         </ResourceView>
+        {repository.value?.origin === 'mesh' && <ReplicationPanel repository={name} />}
       </div>
     </>
   );

@@ -13,6 +13,7 @@ import { Facts, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { TextField } from '../../ui/text-field.tsx';
+import { BucketPanel } from './bucket-panel.tsx';
 import { ImageOperationDialog } from './image-operation-dialog.tsx';
 
 const operations = [
@@ -64,6 +65,7 @@ export function StorageTab() {
           </Panel>
         )}
       </ResourceView>
+      <BucketPanel />
     </div>
   );
 }

@@ -91,6 +91,18 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'upstream.put', host: 'ghcr.io' },
   { kind: 'upstream.delete', host: 'ghcr.io' },
   { kind: 'images.set' },
+  {
+    kind: 'bucket.set',
+    endpoint: 'https://s3.test',
+    name: 'images',
+    accessKeyId: 'key',
+    meshId: 'mesh',
+    sealedSecretKey: 'c2VhbGVkIHNlY3JldCBrZXkgb2YgYSBidWNrZXQgaW4gdGVzdHMu',
+  },
+  { kind: 'bucket.retire' },
+  { kind: 'bucket.forget' },
+  { kind: 'replication.put', repository, url: 'https://ghcr.io', targetRepository: 'acme/web' },
+  { kind: 'replication.delete', repository },
   { kind: 'snapshot.create', group: 'shop', volume: 'data' },
   {
     kind: 'snapshot.add',

@@ -51,8 +51,8 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('volumes volumecopies volumedeletions snapshots snapshotschedules snapshotticks', byGroup),
   ...each('previews pullrequests forges forgestatuses', byGroup),
   ...each('namespaces', ([name]) => account('namespace', name)),
-  ...each('repositories', (path) => ofRepository(path.join('/'))),
-  ...each('tags manifests', (path) => ofRepository(path.slice(0, -1).join('/'))),
+  ...each('repositories replications', (path) => ofRepository(path.join('/'))),
+  ...each('tags manifests replicatedtags', (path) => ofRepository(path.slice(0, -1).join('/'))),
   ...each('networks leases', ([name]) => account('network', name)),
   ...each('clusters hostrequests', ([name]) => account('cluster', name)),
   ...each('teams teaminvitations', ([team]) => account('team', team)),
@@ -68,6 +68,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('settings credentials removedusers quotas grants usage forwards channels notified', byAdmins),
   ...each('members evictions tokens hosts restarts moves features subnets adoptions releases upgrades', byAdmins),
   ...each('authorities uploadedcerts meshkeys sshhostkey allowlists networkexceptions', byAdmins),
+  ...each('buckets bucketobjects', byAdmins),
   // These are small, and there is one per user or route, or a fixed number.
   ...each('passwords certificates orders hiddenblobs', byAdmins),
   ...each('secondfactors codeattempts usedrecoverycodes lastsignins sessionorigins', byAdmins),

@@ -62,6 +62,7 @@ import { snapshots } from './snapshots.ts';
 import { sources } from './sources.ts';
 import { ssh } from './ssh.ts';
 import { stacks } from './stacks.ts';
+import { storage } from './storage.ts';
 import { teams } from './teams.ts';
 import { terminal } from './terminal.ts';
 import { triggers } from './triggers.ts';
@@ -134,6 +135,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...sources,
   ...ssh,
   ...stacks,
+  ...storage,
   ...teams,
   ...terminal,
   ...triggers,

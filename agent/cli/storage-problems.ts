@@ -1,0 +1,23 @@
+import { CliError } from './cli-error.ts';
+import type { Api } from './client/api.ts';
+import { replicationProblems } from './view/images.ts';
+
+/** Returns the problems of the image bucket and of replication, as far as the user may see them. */
+export async function storageProblems(api: Api): Promise<{ readonly what: string; readonly next: string }[]> {
+  const [bucket, replications] = await Promise.all([
+    api.call('getImageBucket').catch(ignoreRefusal),
+    api.list('listReplications').catch(ignoreRefusal),
+  ]);
+  return [
+    ...(bucket?.problems ?? []).map(({ detail }) => ({ what: detail, next: 'shoal image bucket show' })),
+    ...(replications ?? [])
+      .flatMap((replication) => replicationProblems(replication).slice(0, 1))
+      .map((what) => ({ what, next: 'shoal image replication ls' })),
+  ];
+}
+
+/** An older member does not have these routes. */
+function ignoreRefusal(error: unknown): undefined {
+  if (error instanceof CliError && ['forbidden', 'not-found'].includes(error.problem?.code ?? '')) return undefined;
+  throw error;
+}
