@@ -37,6 +37,7 @@ export const storage = {
   'storage.objects-lost':
     'These objects in the bucket are corrupt or missing, and no host has them. Push their images again: {digests}',
   'storage.target-check-failed': 'The target does not accept pushes: {reason} Check its address and the login.',
+  'storage.target-private': 'The target has a private address. Only a mesh admin can set such a target.',
   'storage.target-refused': '{resource}: the registry returned HTTP {status} ({code}).',
   'storage.target-changed-digest': '{resource}: the registry stored the manifest under another digest.',
   'storage.invalid-target': '{name} is not a repository name. Give the registry separately, as the URL.',

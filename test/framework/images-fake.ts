@@ -30,6 +30,7 @@ import type {
   Upstream,
   UpstreamRecord,
 } from '../../protocol/schemas/image.ts';
+import type { ReplicationRecord } from '../../protocol/schemas/registry-storage.ts';
 import type { World } from './model-world.ts';
 import { hostA } from './model-world.ts';
 
@@ -164,7 +165,7 @@ export const fakeImageBucket = (): BucketPlatform => ({
 export const fakeReplications = (world: World): ReplicationPlatform => ({
   list: (isVisible) =>
     world
-      .list(replicationRecords.prefix())
+      .list<ReplicationRecord>(replicationRecords.prefix())
       .flatMap(({ value }) => (isVisible(value.repository) ? replicationView(world, value) : [])),
   prepare: async (repository, { password, ...target }) => ({
     kind: 'replication.put',

@@ -54,6 +54,8 @@ export class Download {
   origin: string | undefined;
   /** The bytes that this host fetched from the upstream. */
   originBytes = 0;
+  /** When a caller last named a host that has the blob, in monotonic time. */
+  holderNamedAtMs = Number.NEGATIVE_INFINITY;
   stopJoining: (() => void) | undefined;
   /** The interval between joins that the tracker asked for. */
   rejoinMs = REJOIN_MS;

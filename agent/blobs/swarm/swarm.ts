@@ -103,6 +103,7 @@ export class Swarm {
     download.users += 1;
     if (blob.isForOthers !== true) download.isOwn = true;
     download.origin ??= blob.origin ?? (this.#deps.blobBucket().canRead(blob.digest) ? BUCKET_ORIGIN : undefined);
+    if (blob.holder !== undefined) download.holderNamedAtMs = this.#deps.clock.monotonicMs();
     this.#trackerClient.begin(download);
     if (blob.holder !== undefined && download.isOpen) this.#addPeer(download, blob.holder);
     const aborted = Promise.withResolvers<never>();

@@ -14,6 +14,8 @@ import type { Download } from './download.ts';
 const JOINS_MAX = 4;
 /** How long readers wait for the tracker's first response, which may say that the blob is unavailable. */
 const OPEN_MS = 2_000;
+/** How long a new holder may take to announce a blob to its tracker. */
+const ANNOUNCED_MS = 3_000;
 
 export interface TrackerClientDeps {
   readonly peers: BlobPeers;
@@ -156,6 +158,9 @@ export class TrackerClient {
 
   /** Handles a failure from the tracker. If its disk is full, it cannot fetch the blob, so the next member in rank is tried. */
   #refused(download: Download, tracker: HostId, { code, ...detail }: { readonly code: string } & Detail): void {
+    // The blob has just been pushed again, and the tracker still remembers that the bucket could not provide it.
+    const hasNewHolder = this.#deps.clock.monotonicMs() - download.holderNamedAtMs < ANNOUNCED_MS;
+    if (hasNewHolder && code !== 'not-stored') return;
     download.fullTrackers = [...download.fullTrackers, tracker];
     const isTrackerFull = code === 'not-stored' && tracker !== this.#deps.peers.hostId;
     if (isTrackerFull && download.fullTrackers.length <= SKIPPED_TRACKERS_MAX) void this.join(download);

@@ -169,7 +169,7 @@ export class OutboundClient implements Outbound {
     const timeoutMs = RESPONSE_MS + transferMs(body?.sizeBytes ?? 0);
     const spec = { method: request.method, headers: request.headers ?? {}, url, access, body, resource, timeoutMs };
     const send = (authorization: string | undefined) =>
-      http.send({ ...spec, authorization, isRedirectReturned: true }, signal);
+      http.send({ ...spec, authorization, isRedirectReturned: true }, signal).catch(explainPrivateAddress);
     // An upload may be on another server, which must not get the login.
     const isRegistry = url.origin === new URL(access.url).origin;
     let response = await send(isRegistry ? auth.cached(access, scope) : undefined);
@@ -223,3 +223,9 @@ function urlOf(target: PushTarget, to: string | URL): URL {
 
 const resourceOf = ({ access, repository }: PushTarget): string =>
   `${URL.parse(access.url)?.host ?? 'registry'}/${repository}`;
+
+/** The usual advice, to add the registry as an upstream, does not allow pushes to it. */
+function explainPrivateAddress(error: unknown): never {
+  const isPrivate = error instanceof ShoalError && error.codedMessage.code === 'image-access.private-address';
+  throw isPrivate ? new ShoalError(error.code, msg('storage.target-private')) : error;
+}

@@ -22,6 +22,7 @@ export interface UpstreamRequest {
   readonly kind: 'resolve' | 'manifest' | 'list' | 'blob' | 'push';
   /** `https://registry.example/library/nginx:1` or `...@sha256:...` */
   readonly name: string;
+  readonly isUntrusted?: boolean;
 }
 
 type Login = UpstreamAccess['login'];
@@ -198,14 +199,18 @@ export class FakeUpstream implements Upstream {
 
   async #request(
     kind: UpstreamRequest['kind'],
-    { url, login }: UpstreamAccess,
+    { url, login, isUntrusted }: UpstreamAccess,
     repository: string,
     reference: string,
     signal: AbortSignal,
   ): Promise<void> {
     if (this.delayMs > 0 && !(await pause(this.#options.clock, this.delayMs, signal))) throw cancelled();
     const { clock, roundTripMs = 0 } = this.#options;
-    this.requests.push({ kind, name: nameOf(url, repository, reference) });
+    this.requests.push({
+      kind,
+      name: nameOf(url, repository, reference),
+      ...(kind === 'push' && isUntrusted && { isUntrusted }),
+    });
     if (!(await pause(clock, roundTripMs, signal))) throw cancelled();
     this.#assertUp(url);
     const wanted = this.#logins.get(url);

@@ -32,6 +32,7 @@ export const storage: Record<keyof typeof english, string> = {
   'storage.objects-repairable': '存储桶的 {total} 个对象中有 {count} 个损坏或丢失，将重新上传：{digests}',
   'storage.objects-lost': '存储桶中的这些对象损坏或丢失，且没有主机持有。请重新推送其镜像：{digests}',
   'storage.target-check-failed': '目标不接受推送：{reason} 请检查其地址和登录凭据。',
+  'storage.target-private': '目标使用私有地址。只有网格管理员可以设置这样的目标。',
   'storage.target-refused': '{resource}：镜像仓库返回 HTTP {status}（{code}）。',
   'storage.target-changed-digest': '{resource}：镜像仓库以不同的摘要保存了清单。',
   'storage.invalid-target': '{name} 不是仓库名称。请通过 URL 单独给出镜像仓库。',
