@@ -80,16 +80,22 @@ export function tagCopiesOf(view: CatalogView, { repository, id }: ReplicationRe
   const bySubject = Map.groupBy(all, ({ subject }) => subject);
   const attempts = new Map(attemptsOf(view, repository).map((attempt) => [attempt.tag, attempt]));
   const newestFirst = tagsOf(view, repository).toSorted((a, b) => compareText(b.pushedAt, a.pushedAt));
+  /** Many tags may name the same large index. */
+  const ordered = new Map<ManifestRecord, readonly ManifestRecord[]>();
+  const orderFrom = (root: ManifestRecord): readonly ManifestRecord[] => {
+    const found = new Set<ManifestRecord>();
+    addInOrder(root, byDigest, found);
+    for (const { digest } of found) for (const each of bySubject.get(digest) ?? []) addInOrder(each, byDigest, found);
+    return [...found];
+  };
   return newestFirst.flatMap((tag) => {
     const root = byDigest.get(tag.digest);
     if (root === undefined) return [];
-    const ordered = new Set<ManifestRecord>();
-    addInOrder(root, byDigest, ordered);
-    for (const { digest } of ordered)
-      for (const each of bySubject.get(digest) ?? []) addInOrder(each, byDigest, ordered);
+    const manifests = ordered.get(root) ?? orderFrom(root);
+    ordered.set(root, manifests);
     const last = attempts.get(tag.tag);
-    const isSame = last?.replicationId === id && last.digest === tag.digest && last.manifestCount === ordered.size;
-    return { tag, manifests: [...ordered], attempt: isSame ? last : undefined };
+    const isSame = last?.replicationId === id && last.digest === tag.digest && last.manifestCount === manifests.length;
+    return { tag, manifests, attempt: isSame ? last : undefined };
   });
 }
 
