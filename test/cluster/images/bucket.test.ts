@@ -189,11 +189,12 @@ describe.runIf(minioProgram)('a mesh with a bucket in MinIO', { timeout: 600_000
     await corrupt(old);
     expect(await shoal('image verify --bucket')).toMatchObject({ exitCode: 0 });
     await waitFor('the repair', async () => (await shoal('event ls')).out.includes('is intact again'));
-    // Both hosts evict the other layer when they read this one.
-    await (await h1.registry()).pull('shop/old', '1');
+    // The hosts have pinned that layer for the repair, which leaves no space for the other.
+    await unpinned('shop/old', old);
     await waitFor('the eviction', async () => (await holdersOf('shop/recent', recent))?.length === 0);
     await corrupt(recent);
     expect((await docker(cluster, h2, 'pull', `${MESH_REGISTRY}/shop/recent:1`)).exitCode).toBe(1);
+    await waitFor('the report', async () => (await status()).damaged.length > 0);
     expect((await status()).damaged).toEqual([
       { digest: recent.layers[0]?.digest, damage: 'corrupt', repositories: ['shop/recent'] },
     ]);
