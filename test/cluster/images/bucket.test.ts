@@ -27,6 +27,8 @@ if (minioProgram === undefined)
 
 const ENDPOINT = 'http://registry.test:9000';
 const SECRET = 'a secret/key+1';
+const CURL = ['curl', '-so', '/dev/null', '-w', '%{http_code}', '-H', 'x-amz-content-sha256: UNSIGNED-PAYLOAD'];
+const SIGNATURE = ['--aws-sigv4', 'aws:amz:us-east-1:s3', '-u', `shoal:${SECRET}`];
 const INDEX_TYPE = 'application/vnd.oci.image.index.v1+json';
 /** Only one of these fits in a host's quota. Each takes two parts. */
 const old = imageOf([randomLayer('old', 50 * MB)]);
@@ -55,20 +57,7 @@ const uploaded = (count: number) =>
 
 /** Sends a request to the S3 server with curl's own signature, and returns the status. */
 const s3 = (path: string, ...args: string[]) =>
-  upstream.machine.exec(
-    ...[
-      'curl',
-      '-so',
-      '/dev/null',
-      '-w',
-      '%{http_code}',
-      '--aws-sigv4',
-      'aws:amz:us-east-1:s3',
-      '-u',
-      `shoal:${SECRET}`,
-    ],
-    ...['-H', 'x-amz-content-sha256: UNSIGNED-PAYLOAD', ...args, `http://127.0.0.1:9000/${path}`],
-  );
+  upstream.machine.exec(...CURL, ...SIGNATURE, ...args, `http://127.0.0.1:9000/${path}`);
 const objectPath = async (digest = '') =>
   `${(await status()).bucket?.location.slice(5)}/blobs/${digest.replace(':', '/')}`;
 
