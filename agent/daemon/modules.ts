@@ -44,6 +44,7 @@ import { mayBuildUnconfined } from '../teams/core/grants.ts';
 import { isolationGuard } from '../teams/core/isolation-guard.ts';
 import { needsOfStack } from '../teams/core/stack-needs.ts';
 import { createTeamsModule, teamsModule } from '../teams/index.ts';
+import { createTemplatesModule, templatesModule } from '../templates/index.ts';
 import { createTerminalModule, terminalModule } from '../terminal/index.ts';
 import { createUsersModule, usersModule } from '../users/index.ts';
 import { createVolumesModule, type VolumesAdapters, volumesModule } from '../volumes/index.ts';
@@ -116,7 +117,7 @@ export const modules = ModuleList.of<Base>()
   )
   .add('autoscaling', autoscalingModule, createAutoscalingModule)
   .add('stacks', stacksModule, (deps, _earlier, platform) =>
-    createStacksModule({ ...deps, platform, isDeployedByBuild }),
+    createStacksModule({ ...deps, needsOfStack, platform, isDeployedByBuild }),
   )
   .add('builds', buildsModule, (deps) =>
     createBuildsModule({ ...deps, acquireNamespace: deps.upcalls.acquireNamespace, mayBuildUnconfined }),
@@ -125,8 +126,9 @@ export const modules = ModuleList.of<Base>()
     createBuildTriggersModule({ ...deps, platform }),
   )
   .add('builds/git-stacks', gitStacksModule, (deps, _earlier, platform) =>
-    createGitStacksModule({ ...deps, needsOfStack, platform, isDeployedByBuild }),
+    createGitStacksModule({ ...deps, platform, isDeployedByBuild }),
   )
+  .add('templates', templatesModule, createTemplatesModule)
   .add('quotas', quotasModule, createQuotasModule)
   .add('integrity', integrityModule, createIntegrityModule)
   .add('teams', teamsModule, createTeamsModule)

@@ -77,6 +77,7 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   openShell: { command: ['sh'], tty: true, cols: 80, rows: 24 },
   changeShellSettings: { recordShells: 'on' },
   putLogForward: { url: 'https://logs.example.com/ingest', scope: { group: 'shop' } },
+  putTemplateCatalog: { url: 'https://git.example.com/platform/templates.git' },
   putNotificationChannel: { url: 'https://hooks.example.com/shoal', format: 'json' },
 
   // Images and builds

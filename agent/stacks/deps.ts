@@ -1,3 +1,4 @@
+import type { StackDocument } from '../../protocol/schemas/stack-document.ts';
 import type { AppsPlatform } from '../apps/api.ts';
 import type { AppsModuleDeps } from '../apps/index.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
@@ -17,6 +18,8 @@ export type StacksModuleDeps = AppsModuleDeps &
     readonly seeds: Pick<Seeds, 'compare'>;
     /** Checks whether a resolved image of an app comes from a build definition. The `builds` module provides it. */
     readonly isDeployedByBuild: (view: CatalogView, group: string, app: string, image: string) => boolean;
+    /** Lists what a stack uses beyond its own group. The later `teams` module provides it. */
+    readonly needsOfStack: (view: CatalogView, group: string, document: StackDocument) => string[];
   };
 
 export type StacksDeps = StacksModuleDeps & { readonly records: CatalogView };

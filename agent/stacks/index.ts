@@ -53,5 +53,5 @@ export function createStacksModule(base: StacksModuleDeps) {
     const stack = deps.records.get(stackRecords.key(group));
     return (stack && dependenciesOf(deps, stack).get(app)) ?? [];
   };
-  return { services: { dependenciesOfApp }, api };
+  return { services: { dependenciesOfApp, needsOfStack: deps.needsOfStack }, api };
 }

@@ -117,12 +117,12 @@ export class StackPlanner {
 
   async #resolve(group: string, request: PlanRequest, context: PlanContext): Promise<Resolved> {
     const deps = this.#deps;
-    const { document: given, compose, promote, tree, itemsOf: _, ...options } = request;
-    if (options.reset && !(given ?? compose ?? promote ?? tree))
+    const { document: given, compose, promote, tree, template, itemsOf: _, ...options } = request;
+    if (options.reset && !(given ?? compose ?? promote ?? tree ?? template))
       return { ...this.#stateOf(group), ...revisionToReset(deps, group), options: { ...options, isRollback: true } };
-    if ((given === undefined) === ((compose ?? promote ?? tree) === undefined))
+    if ((given === undefined) === ((compose ?? promote ?? tree ?? template) === undefined))
       throw new ShoalError('invalid-request', msg('stacks.one-source'));
-    const hasOwnFiles = given ?? promote ?? compose?.files ?? compose?.entries ?? compose?.removeFiles;
+    const hasOwnFiles = given ?? promote ?? template ?? compose?.files ?? compose?.entries ?? compose?.removeFiles;
     if (hasOwnFiles && deps.records.get(gitStackRecords.key(group)))
       throw new ShoalError('conflict', msg('pushes.local-files', { stack: group }));
     const state = this.#stateOf(group);
@@ -177,7 +177,7 @@ export class StackPlanner {
     };
   }
 
-  async #draft({ group, options: request, source }: Resolved, document: PinnedDocument, sender: PlanContext) {
+  async #draft({ group, options: request, source, risks }: Resolved, document: PinnedDocument, sender: PlanContext) {
     const { records, runner, platform, view, usedPorts: findUsedPorts, volumePlacement } = this.#deps;
     const usedPorts = await findUsedPorts(
       document.services.flatMap((service) => wantedRoutes(group, service)).flatMap(choicesOf),
@@ -193,6 +193,7 @@ export class StackPlanner {
       ...request,
       ...reviewInputOf(this.#deps, group, source),
       document: withDeadline(document, request),
+      sourceRisks: risks,
       usedPorts,
       comparisons,
       fleet: {

@@ -9,7 +9,12 @@ import { navGroups } from './nav-groups.ts';
 /** The main navigation, with a count of the running operations. */
 export function Nav() {
   const [noun = 'overview'] = route.value.parts;
-  const current = noun === 'deploy' || noun === 'containers' ? 'apps' : noun === 'deploy-stack' ? 'stacks' : noun;
+  const current =
+    noun === 'deploy' || noun === 'containers'
+      ? 'apps'
+      : noun === 'deploy-stack' || noun === 'templates'
+        ? 'stacks'
+        : noun;
   const row = useScrollToCurrent(current);
   const { value: running } = useList('listOperations', {
     query: { state: 'running' },

@@ -31,6 +31,7 @@ const StackScreen = lazy(async () => (await import('../screens/stacks/stack.tsx'
 const StacksScreen = lazy(async () => (await import('../screens/stacks/stacks.tsx')).StacksScreen);
 const TeamScreen = lazy(async () => (await import('../screens/teams/team.tsx')).TeamScreen);
 const TeamsScreen = lazy(async () => (await import('../screens/teams/teams.tsx')).TeamsScreen);
+const TemplateScreens = lazy(async () => (await import('../screens/stacks/templates/templates.tsx')).TemplateScreens);
 const TopologyScreen = lazy(async () => (await import('../screens/topology/topology.tsx')).TopologyScreen);
 const UsersScreen = lazy(async () => (await import('../screens/users/users.tsx')).UsersScreen);
 const VolumeScreen = lazy(async () => (await import('../screens/volumes/volume.tsx')).VolumeScreen);
@@ -60,6 +61,8 @@ export function Screen() {
       );
     case 'stacks':
       return first === undefined ? <StacksScreen /> : <StackScreen key={first} name={first} />;
+    case 'templates':
+      return <TemplateScreens key={route.value.parts.join('/')} />;
     case 'builds':
       return <BuildScreens key={route.value.parts.join('/')} />;
     case 'teams':

@@ -187,6 +187,10 @@ interface Schemas {
   Team: Static<typeof import('../schemas/team-requests.ts').Team>;
   TeamChange: Static<typeof import('../schemas/team-requests.ts').TeamChange>;
   TeamInvitation: Static<typeof import('../schemas/team-requests.ts').TeamInvitation>;
+  Template: Static<typeof import('../schemas/template.ts').Template>;
+  TemplateCatalog: Static<typeof import('../schemas/template.ts').TemplateCatalog>;
+  TemplateCatalogChange: Static<typeof import('../schemas/template.ts').TemplateCatalogChange>;
+  TemplateSummary: Static<typeof import('../schemas/template.ts').TemplateSummary>;
   Token: Static<typeof import('../schemas/join-token.ts').Token>;
   TokenRequest: Static<typeof import('../schemas/join-token.ts').TokenRequest>;
   TotpSecret: Static<typeof import('../schemas/second-factor.ts').TotpSecret>;
@@ -482,6 +486,10 @@ export interface RouteTypes {
   };
   deleteTeamMember: {
     request: { params: { team: string | number; user: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteTemplateCatalog: {
+    request: { params: { catalog: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteUpstream: {
@@ -822,6 +830,10 @@ export interface RouteTypes {
     request: { params: { team: string | number }; query?: never; body?: never };
     response: Schemas['Team'];
   };
+  getTemplate: {
+    request: { params: { catalog: string | number; template: string | number }; query?: never; body?: never };
+    response: Schemas['Template'];
+  };
   getUsage: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['Usage'];
@@ -1064,6 +1076,16 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Team']>; nextCursor?: string };
     item: Schemas['Team'];
   };
+  listTemplateCatalogs: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['TemplateCatalog']>; nextCursor?: string };
+    item: Schemas['TemplateCatalog'];
+  };
+  listTemplates: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; search?: string }; body?: never };
+    response: { items: Array<Schemas['TemplateSummary']>; nextCursor?: string };
+    item: Schemas['TemplateSummary'];
+  };
   listTokens: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Token']>; nextCursor?: string };
@@ -1189,6 +1211,10 @@ export interface RouteTypes {
   putTeamMember: {
     request: { params: { team: string | number; user: string | number }; query?: never; body: Schemas['MembershipChange'] };
     response: Schemas['Membership'] | Schemas['TeamInvitation'];
+  };
+  putTemplateCatalog: {
+    request: { params: { catalog: string | number }; query?: never; body?: Schemas['TemplateCatalogChange'] };
+    response: Schemas['TemplateCatalog'];
   };
   putUpstream: {
     request: { params: { host: string | number }; query?: { team?: string }; body?: Schemas['UpstreamChange'] };
@@ -1573,6 +1599,7 @@ export const routes = {
   deleteStackWebhook: { method: 'DELETE', path: '/v1/stacks/{group}/git/webhook' },
   deleteTeam: { method: 'DELETE', path: '/v1/teams/{team}' },
   deleteTeamMember: { method: 'DELETE', path: '/v1/teams/{team}/members/{user}' },
+  deleteTemplateCatalog: { method: 'DELETE', path: '/v1/template-catalogs/{catalog}' },
   deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{host}' },
   deleteUser: { method: 'DELETE', path: '/v1/users/{user}' },
   deleteVersion: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
@@ -1660,6 +1687,7 @@ export const routes = {
   getStackValues: { method: 'GET', path: '/v1/stacks/{group}/source/values' },
   getStackWebhook: { method: 'GET', path: '/v1/stacks/{group}/git/webhook' },
   getTeam: { method: 'GET', path: '/v1/teams/{team}' },
+  getTemplate: { method: 'GET', path: '/v1/templates/{catalog}/{template}' },
   getUsage: { method: 'GET', path: '/v1/usage' },
   getUsageReport: { method: 'GET', path: '/v1/usage-report' },
   getVersion: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
@@ -1710,6 +1738,8 @@ export const routes = {
   listStacks: { method: 'GET', path: '/v1/stacks' },
   listTeamInvitations: { method: 'GET', path: '/v1/me/team-invitations' },
   listTeams: { method: 'GET', path: '/v1/teams' },
+  listTemplateCatalogs: { method: 'GET', path: '/v1/template-catalogs' },
+  listTemplates: { method: 'GET', path: '/v1/templates' },
   listTokens: { method: 'GET', path: '/v1/tokens' },
   listTransfers: { method: 'GET', path: '/v1/transfers' },
   listUpstreams: { method: 'GET', path: '/v1/upstreams' },
@@ -1740,6 +1770,7 @@ export const routes = {
   putReplication: { method: 'PUT', path: '/v1/repositories/{repository}/replication', hasBody: true },
   putTeam: { method: 'PUT', path: '/v1/teams/{team}', hasBody: true },
   putTeamMember: { method: 'PUT', path: '/v1/teams/{team}/members/{user}', hasBody: true },
+  putTemplateCatalog: { method: 'PUT', path: '/v1/template-catalogs/{catalog}', hasBody: true },
   putUpstream: { method: 'PUT', path: '/v1/upstreams/{host}', hasBody: true },
   readAccessLog: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/access-log' },
   readAppLogs: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/logs' },

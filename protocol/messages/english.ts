@@ -63,6 +63,7 @@ import { ssh } from './ssh.ts';
 import { stacks } from './stacks.ts';
 import { storage } from './storage.ts';
 import { teams } from './teams.ts';
+import { templates } from './templates.ts';
 import { terminal } from './terminal.ts';
 import { triggers } from './triggers.ts';
 import { trust } from './trust.ts';
@@ -136,6 +137,7 @@ export const english = {
   ...stacks,
   ...storage,
   ...teams,
+  ...templates,
   ...terminal,
   ...triggers,
   ...trust,

@@ -35,6 +35,7 @@ import { snapshotCommands } from './snapshot.ts';
 import { sshCommands } from './ssh.ts';
 import { stackCommands } from './stack.ts';
 import { teamCommands } from './team-requests.ts';
+import { templateCommands } from './template.ts';
 import { userCommands } from './user.ts';
 import { volumeCommands } from './volume.ts';
 
@@ -75,6 +76,7 @@ export const Command = Type.Union([
   ...sshCommands,
   ...stackCommands,
   ...teamCommands,
+  ...templateCommands,
   ...userCommands,
   ...volumeCommands,
 ]);

@@ -3,6 +3,7 @@ import { limits } from '../limits.ts';
 import { Name } from './common.ts';
 import { requestBody } from './request.ts';
 import { SeedListing } from './seed.ts';
+import { InstalledTemplate } from './template.ts';
 
 const closed = { additionalProperties: false } as const;
 const Path = Type.String({ maxLength: 1_024 });
@@ -155,6 +156,7 @@ export const StackExport = Type.Object(
     routes: Type.Array(Type.String()),
     variables: Type.Array(StackVariable),
     images: Type.Array(Type.Pick(BuiltImage, ['service', 'image', 'commit'])),
+    template: Type.Optional(InstalledTemplate),
   },
   { $id: 'StackExport' },
 );

@@ -11,6 +11,7 @@ import { StackDocument, StackNotice } from './stack-document.ts';
 import { deployOptions } from './stack-options.ts';
 import { acceptedRisks, StackOverrides, StackReview } from './stack-review.ts';
 import { ComposeSource, Promotion } from './stack-source.ts';
+import { TemplateChoice } from './template.ts';
 
 const { ttlMs, healthyDeadlineMs } = deployOptions;
 
@@ -20,11 +21,12 @@ export const StackRequest = requestBody(
     document: Type.Optional(StackDocument),
     compose: Type.Optional(ComposeSource),
     promote: Type.Optional(Promotion),
+    template: Type.Optional(TemplateChoice),
     prune: Type.Optional(Type.Boolean({ description: 'Remove the services that are no longer in the stack.' })),
     ...deployOptions,
     acceptedRisks,
   },
-  '`compose` and `promote` change the stored source, and keep what they omit. The alternative is the `document` that `shoal stack config --json` prints.',
+  '`compose`, `promote` and `template` change the stored source, and keep what they omit. The alternative is the `document` that `shoal stack config --json` prints.',
 );
 export type StackRequest = Type.Static<typeof StackRequest>;
 

@@ -1,20 +1,26 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { measureApplications } from './lib/applications.ts';
 import { measureCorpus } from './lib/compose-corpus.ts';
 import { chosenParts, writeResults } from './lib/results.ts';
+import { measureTemplates } from './lib/template-corpus.ts';
 import { measureVotingApp } from './lib/voting-app.ts';
 
 /** Compares Shoal with Docker Compose. */
-const PARTS = ['corpus', 'voting', 'apps'];
+const PARTS = ['corpus', 'templates', 'voting', 'apps'];
 const dockerCompose = process.env.BENCH_COMPOSE ?? 'docker-compose';
 const directory = process.env.BENCH_CORPUS;
+const isCatalog = directory !== undefined && existsSync(join(directory, 'templates/compose'));
 const parts = chosenParts(
   PARTS,
-  PARTS.filter((part) => part !== 'corpus' || directory),
+  PARTS.filter((part) => (part === 'templates' ? isCatalog : part !== 'corpus' || (directory && !isCatalog))),
 );
-if (parts.includes('corpus') && !directory) throw new Error('The corpus needs scripts/bench/run compose DIR.');
+if ((parts.includes('corpus') || parts.includes('templates')) && !directory)
+  throw new Error('The corpus and the templates need scripts/bench/run compose DIR.');
 
 writeResults('compose', {
   corpus: parts.includes('corpus') && directory ? measureCorpus(directory, dockerCompose) : undefined,
+  templates: parts.includes('templates') && directory ? measureTemplates(directory) : undefined,
   voting: parts.includes('voting') ? await measureVotingApp(dockerCompose) : undefined,
   apps: parts.includes('apps') ? await measureApplications(dockerCompose) : undefined,
 });

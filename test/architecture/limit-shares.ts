@@ -63,13 +63,14 @@ export const notShared = {
     versionFileBytes appFileBytes appFileRecords commandArgs memoryBytesMin memoryBytesMax certificate.names
     certificate.pemLength certificate.issuerLength certificate.detailLength network.networksPerContainer network.aliases
     health.detailLength health.listeningPorts policy.policiesPerRoute policy.ranges policy.users policy.headers
-    policy.sizeBytes route.routesPerApp`,
+    policy.sizeBytes route.routesPerApp template.sizeBytes template.skippedListed`,
   'applies to one group, team, user or address': `apiFailedLogins appsPerGroup sessionsPerUser accessTokensPerOwner
     preview.previews preview.pullRequests preview.unapproved preview.variables preview.variablesLength
     invitationsPerTeam signInsPerAddress signInFailuresPerAddress signInFailuresPerUser secretsPerGroup snapshotsPerGroup
     upstreams volumesPerGroup team.membersPerTeam team.teamsPerUser team.claims team.namesPerTeam`,
   'only mesh admins and hosts use it': `nonMemberConnections members addresses quarantine joinTokens credentials team.teams
     certificate.uploads logForward.forwards meshKey.keys meshKey.excluded notification.channels release.archives
-    release.archiveBytes inventory.textLength inventory.disks inventory.interfaces`,
+    release.archiveBytes inventory.textLength inventory.disks inventory.interfaces
+    template.catalogs template.perCatalog template.catalogBytes template.packedLength`,
   'anti-entropy repairs an overflow': 'gossipQueueBytes gossipOfflineQueueBytes',
 };

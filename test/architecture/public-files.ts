@@ -17,7 +17,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     pieces/certificate pieces/piece-client pieces/piece-server replication/local-blob-index
     replication/replication replication/usage-reporter swarm/swarm`,
   builds: `git-remote core/git-url core/rights git-stacks/deps git-stacks/repository git-stacks/webhooks
-    git-stacks/core/push-rights`,
+    git-stacks/core/push-rights source/git`,
   catalog: `catalog command-runner command-service record-body record-index record-validator replicator secret-cipher
     steward watch-records watchers core/`,
   certificates: 'certificate-source core/names',

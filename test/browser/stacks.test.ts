@@ -218,3 +218,30 @@ it('explains that a stack of 0.2.0 has no stored source', async () => {
   await page.getByText('Shoal has no files of this stack').waitFor();
   expect(await button('Promote').or(button('Export')).count()).toBe(0);
 });
+
+it('finds a template, asks for its host name and variables, and installs it after its plan', async () => {
+  mesh.stacks.plan = async () => ({ seeds: [], services: [], notices: [] });
+  const deploy = vi.spyOn(mesh.stacks, 'deployCommand').mockClear();
+  await page.goto(`${url}/#/stacks`);
+  await link('Install a template').click();
+  await field('Search templates').fill('blog');
+  await link('gitea').waitFor({ state: 'detached' });
+  await expectAccessible('templates');
+  await link('wordpress').click();
+  await field('Name').fill('blog');
+  await field('Host name of wordpress, port 80').fill('not a name');
+  expect(await button('Show plan').isDisabled()).toBe(true);
+  await field('Host name of wordpress, port 80').fill('blog.example.com');
+  await field('WORDPRESS_VERSION').fill('6.8');
+  await expectAccessible('template form');
+  await button('Show plan').click();
+  await button('Deploy').click();
+  await page.waitForURL(/operations/);
+  expect(deploy.mock.lastCall?.slice(0, 2)).toMatchObject([
+    'blog',
+    {
+      template: { id: 'shoal/wordpress', text: expect.stringContaining('SERVICE_PASSWORD_DB') },
+      compose: { routes: ['wordpress=blog.example.com:80'], set: { WORDPRESS_VERSION: '6.8' } },
+    },
+  ]);
+});

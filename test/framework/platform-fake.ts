@@ -62,6 +62,7 @@ import type { Volume } from '../../protocol/schemas/volume.ts';
 import { fakeAudit } from './audit-fake.ts';
 import { FakeImages, fakeImageBucket, fakeReplications } from './images-fake.ts';
 import { hostA, newWorld, type World } from './model-world.ts';
+import { fakeTemplates } from './templates-fake.ts';
 
 export const ADMIN_TOKEN = 'shoal_secret-of-the-admin';
 export const GUEST_TOKEN = 'shoal_secret-of-a-guest';
@@ -207,6 +208,7 @@ export class FakePlatform implements Platform {
     export: (group, id) => Promise.reject(new ShoalError('not-found', msg('snapshots.not-found', { group, id }))),
     import: () => Promise.reject(new ShoalError('invalid-request', msg('snapshots.invalid-file'))),
   };
+  templates: Platform['templates'] = fakeTemplates();
   stacks: Platform['stacks'] = {
     list: () => this.allStacks,
     plan: async () => ({ services: [], seeds: [], notices: [] }),

@@ -13,6 +13,8 @@ import { MemoryMesh } from './memory-mesh.ts';
 // These are loaded on demand, which would take real time while the virtual clock runs.
 import '../../agent/cli/stack/deploy-stack.ts';
 import '../../agent/stacks/source/load-request.ts';
+import '../../agent/templates/fetch-catalog.ts';
+import '../../agent/templates/find-templates.ts';
 import 'tar-stream';
 
 const actors: Readonly<Record<string, Actor>> = {

@@ -1,4 +1,3 @@
-import type { StackDocument } from '../../../protocol/schemas/stack-document.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import type { StacksModuleDeps } from '../../stacks/deps.ts';
 import type { GitStackRecord } from '../../stacks/git-records.ts';
@@ -17,8 +16,6 @@ export type GitStacksModuleDeps = StacksModuleDeps &
   Pick<BuildsModuleDeps, 'git' | 'images' | 'engine'> & {
     /** The name of this host. */
     readonly name: string;
-    /** Lists what a stack uses beyond its own group. The later `teams` module provides it. */
-    readonly needsOfStack: (view: CatalogView, group: string, document: StackDocument) => string[];
   };
 
 export type GitStacksDeps = GitStacksModuleDeps & { readonly records: CatalogView; readonly hooks: GitStackHooks };

@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { CliError } from '../cli-error.ts';
 import { type CommandModule, type Handle, type Handler, positionals } from '../command-module.ts';
@@ -8,6 +8,8 @@ import { type ConfigFlags, type StackDeployFlags, withComposeFlags, withStackDep
 import { GIT_FLAGS, type GitDeployFlags, withGitFlags } from '../flags/stack-git.ts';
 import { parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
+import { deployTemplate } from '../stack/deploy-template.ts';
+import { hasUpdate, installedTemplateOf } from '../stack/fetch-template.ts';
 import { formatAge } from '../view/format.ts';
 import { commitColumn, gitColumns, pushLines, repositoryFields } from '../view/git-stacks.ts';
 import { overrideLines } from '../view/stack-review.ts';
@@ -19,6 +21,7 @@ import { addGitCommands } from './stack-git.ts';
 import { addPreviewCommands } from './stack-previews.ts';
 import { addStackReview } from './stack-review.ts';
 import { addSourceCommands } from './stack-source.ts';
+import { addTemplateCommands } from './stack-templates.ts';
 
 export const stackCommands: CommandModule = {
   add: addStack,
@@ -33,8 +36,12 @@ const deploy: Handler<StackDeployFlags> = async (session, flags, [name]) =>
 const config: Handler<ConfigFlags> = async (session, flags, [name]) =>
   (await import('../stack/show-config.ts')).showConfig(session, flags, name);
 
-const deployNamed: Handler<GitDeployFlags> = async (session, flags, args) => {
+const templateOption = (text: string) =>
+  new Option('--template <template>', `${text}: NAME, CATALOG/NAME or a YAML file`).conflicts('file');
+
+const deployNamed: Handler<GitDeployFlags & { readonly template?: string }> = async (session, flags, args) => {
   const params = paramsOf(args);
+  if (flags.template !== undefined) return deployTemplate(session, flags, params.group, flags.template);
   const { item: git } = await (await session.api()).find('getGitStack', { params });
   if (git === undefined && GIT_FLAGS.every((flag) => flags[flag] === undefined)) return deploy(session, flags, args);
   return (await import('../stack/deploy-git.ts')).deployGit(session, flags, params.group, git);
@@ -47,13 +54,16 @@ function addStack(program: Command, handle: Handle): void {
   const named = (name: string, description: string) => stack.command(name).description(description).argument('<stack>');
   handle(
     withStackDeployFlags(
-      withGitFlags(named('deploy', 'Create or update a stack from Compose files or a git repository')),
+      withGitFlags(
+        named('deploy', 'Create or update a stack from Compose files, a git repository or a template'),
+      ).addOption(templateOption('Install this template, or its current version').conflicts([...GIT_FLAGS])),
     ),
     deployNamed,
   );
   handle(
     withComposeFlags(stack.command('config').description('Check Compose files and print the result; needs no mesh'))
       .argument('[stack]', DEFAULT_NAME)
+      .addOption(templateOption('Check this template instead, with example values'))
       .option('--show-secrets', 'Include the values of secrets in the document that --json prints'),
     config,
   );
@@ -72,6 +82,7 @@ function addStack(program: Command, handle: Handle): void {
     removeStack,
   );
   addGitCommands(named, handle);
+  addTemplateCommands(stack, handle);
   addPreviewCommands(stack, handle);
 }
 
@@ -102,7 +113,9 @@ async function showStack(session: Session, _flags: object, args: readonly string
   const stack = await getStack(session, args);
   const [api, params] = [await session.api(), paramsOf(args)];
   const git = stack.git && (await api.call('getGitStack', { params }));
-  if (session.options.json === true) return session.json({ ...stack, git: git && { ...stack.git, ...git } });
+  const installed = stack.hasSource && !git ? await installedTemplateOf(session, stack.name) : undefined;
+  const template = installed && { id: installed.id, hasUpdate: await hasUpdate(session, installed) };
+  if (session.options.json === true) return session.json({ ...stack, template, git: git && { ...stack.git, ...git } });
   const webhook = git && !stack.preview ? await api.call('getStackWebhook', { params }) : undefined;
   const { paint } = session;
   const fields = {
@@ -111,6 +124,7 @@ async function showStack(session: Session, _flags: object, args: readonly string
     operation: stack.operationId,
     expires: stack.expiresAt,
     ...(git && repositoryFields(git, webhook)),
+    ...(template && { template: template.id }),
   };
   const revisions = tableLines(
     [
@@ -131,6 +145,8 @@ async function showStack(session: Session, _flags: object, args: readonly string
     ...revisions,
     ...(git ? ['', ...pushLines(git, Date.now(), paint)] : []),
   ]);
+  if (template?.hasUpdate)
+    session.info(`the template has changed; to take it: shoal stack deploy ${stack.name} --template ${template.id}`);
   if (stack.overrides?.length) session.info(`to undo an override: shoal stack reset ${stack.name} SERVICE FIELD`);
 }
 
@@ -176,7 +192,12 @@ async function removeStack(
     const containers = await api.list('listContainers', { query: { group } });
     const writers = [...new Set(containers.flatMap(({ app, changedFiles }) => (changedFiles ? app : [])))].join(', ');
     const loss = `This deletes what ${writers} wrote to mounted files, which are not volumes. Save them first with shoal cp.`;
-    if (writers !== '') await confirm(session, flags, group, loss);
+    const template = await installedTemplateOf(session, group);
+    const lockout = `This deletes the generated passwords that the data in its volumes may need. Save them first with: shoal stack env ls ${group} --with-values`;
+    const losses = [writers && loss, template?.variables.some(({ kind }) => kind === 'generated') && lockout].filter(
+      Boolean,
+    );
+    if (losses.length > 0) await confirm(session, flags, group, losses.join('\n'));
   }
   const response = await api.send('deleteStack', { params: { group }, query: { volumes } });
   await followOperation(session, flags, response, `stack ${group} removed`);

@@ -21,6 +21,7 @@ export interface ComposeFlags {
 
 export interface ConfigFlags extends ComposeFlags {
   readonly showSecrets?: boolean;
+  readonly template?: string;
 }
 
 export interface ValuesFlag {

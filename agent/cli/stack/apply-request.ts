@@ -10,7 +10,7 @@ import { stackUrlLines } from '../view/stacks.ts';
 import { confirmPlan, printPlan, printPlanAside } from './confirm-plan.ts';
 
 /** The part of a request that says what to deploy. */
-export type Content = Pick<StackRequest, 'compose' | 'document' | 'promote'>;
+export type Content = Pick<StackRequest, 'compose' | 'document' | 'promote' | 'template'>;
 
 export const optionsOf = (flags: ApplyFlags) => ({
   reset: flags.resetOverrides ? {} : undefined,

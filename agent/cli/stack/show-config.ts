@@ -1,19 +1,31 @@
+import { checkSettings } from '../../../protocol/compose/source/settings.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { StackDocument } from '../../../protocol/schemas/stack-document.ts';
 import { isMapping } from '../../../protocol/setting-reader.ts';
-import type { ConfigFlags } from '../flags/stack.ts';
+import { checkTemplate } from '../../../protocol/templates/check-template.ts';
+import { type ConfigFlags, readVariables, settingsOf } from '../flags/stack.ts';
+import { parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { printable } from '../view/format.ts';
 import { stringify } from '../yaml.ts';
+import { chooseTemplate } from './fetch-template.ts';
 import { printNotices } from './print-notices.ts';
 import { readStack } from './read-stack.ts';
 
 /** This is not valid base64, so the API refuses a document that contains it. */
 const MASK = '(hidden; use --show-secrets)';
 
-/** Runs `shoal stack config`, which needs no mesh. */
-export function showConfig(session: Session, flags: ConfigFlags, given: string | undefined): void {
-  const local = readStack(given, flags, session.io.env);
+async function readTemplate(session: Session, flags: ConfigFlags, template: string, stack = 'example') {
+  const settings = { ...settingsOf(flags, session.io.env), ...(await readVariables(session, flags.envFile)) };
+  const { text } = await chooseTemplate(session, template);
+  return checkTemplate(text, parseName(stack, 'stack'), checkSettings({ routes: [], profiles: [] }, settings));
+}
+
+/** Runs `shoal stack config`. It needs a mesh only for the template of a catalog. */
+export async function showConfig(session: Session, flags: ConfigFlags, given: string | undefined): Promise<void> {
+  const local = flags.template
+    ? await readTemplate(session, flags, flags.template, given)
+    : readStack(given, flags, session.io.env);
   const { name, notices } = local;
   const { model, document } = flags.showSecrets ? local : withoutPasswords(local);
   if (document === undefined) session.exitCode = exitCodes.usage;
@@ -26,7 +38,7 @@ export function showConfig(session: Session, flags: ConfigFlags, given: string |
 }
 
 /** Replaces the passwords of basic authentication with a hash that the API refuses. */
-function withoutPasswords({ model, document }: ReturnType<typeof readStack>) {
+function withoutPasswords({ model, document }: Pick<ReturnType<typeof checkTemplate>, 'model' | 'document'>) {
   const mask = (user: unknown) =>
     isMapping(user) && 'password' in user ? { name: user.name, passwordHash: MASK } : user;
   const text = JSON.stringify({ model, document }, (key, value: unknown) =>

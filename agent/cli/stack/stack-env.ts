@@ -30,16 +30,22 @@ const ORIGINS: Readonly<Record<StackVariable['origin'], string>> = {
 
 /** Runs `shoal stack env ls`. */
 export async function listVariables(session: Session, flags: ValuesFlag, stack: string): Promise<void> {
-  const { variables, files, revision } = await fetchSource(session, stack, flags);
+  const { variables, files, revision, template } = await fetchSource(session, stack, flags);
   if (revision !== undefined && files.length + variables.length === 0) throw noSourceError(stack);
   const shown = ({ value, isSecret }: StackVariable) =>
     isSecret ? '(secret)' : value === undefined ? undefined : formatVariable('', value).slice(1);
+  const describedBy = ({ name }: StackVariable) => template?.variables.find((each) => each.name === name);
+  const originOf = (variable: StackVariable) =>
+    /generated|url/.test(describedBy(variable)?.kind ?? '') && variable.origin === 'set'
+      ? 'template'
+      : ORIGINS[variable.origin];
   session.table<StackVariable>(
     [
       { title: 'VARIABLE', cell: ({ name }) => name },
-      { title: 'FROM', cell: ({ origin }) => ORIGINS[origin] },
+      { title: 'FROM', cell: originOf },
       { title: 'STATUS', cell: ({ isPending, isUsed }) => (isPending ? 'not deployed' : isUsed ? 'used' : 'unused') },
       ...(flags.withValues ? [{ title: 'VALUE', cell: shown }] : []),
+      ...(template ? [{ title: 'DESCRIPTION', cell: (each: StackVariable) => describedBy(each)?.description }] : []),
     ],
     variables,
     ({ name }) => name,

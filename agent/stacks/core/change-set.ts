@@ -5,6 +5,7 @@ import type { StackDocument, StackService } from '../../../protocol/schemas/stac
 import type { Change, Fields } from './overrides/fields.ts';
 import type { Promoted } from './promoted.ts';
 import type { ReleaseTurn } from './release-order.ts';
+import type { TemplateState } from './template-state.ts';
 
 export type Deploy = CommandOf<'app.deploy'>;
 type PinnedImages = Pick<Deploy, 'resolvedImage' | 'platforms' | 'extraImages' | 'extraPlatforms'>;
@@ -56,7 +57,10 @@ export interface ReleaseChanges extends ReleaseTurn {
 
 type Objects = Pick<StackInventory, 'services' | 'networks' | 'secrets'>;
 
-export type StoredSource = StackSource & { readonly promoted?: Promoted | undefined };
+export type StoredSource = StackSource & {
+  readonly promoted?: Promoted | undefined;
+  readonly template?: TemplateState | undefined;
+};
 
 /** Everything that a deploy does, and how to undo it. Any steward can perform it without planning again. */
 export interface ChangeSet {

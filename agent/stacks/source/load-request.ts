@@ -13,6 +13,7 @@ import type { StacksDeps } from '../deps.ts';
 import { withListings } from '../directories.ts';
 import { stackRecords } from '../records.ts';
 import { deployedVersion } from '../resolve-document.ts';
+import { applyTemplate } from './apply-template.ts';
 import { checkLostVariables } from './lost-variables.ts';
 import type { DirectoryReader, LoadedRequest, PlanRequest } from './plan-request.ts';
 import { loadPromotion } from './promotion.ts';
@@ -50,12 +51,12 @@ function directoriesOf(request: PlanRequest, { source, project }: LoadedStack): 
 /** A change of variables must not also deploy a tag that has moved, or undo a manual upgrade. */
 function runningImagesOf(
   { deps, group, changes }: StackLoader,
-  { compose = {}, tree, promote, pull }: PlanRequest,
+  { compose = {}, tree, promote, pull, template }: PlanRequest,
 ): ImagePin[] {
   const { set = {}, setFromText, unset = [] } = compose;
   const isEdit = Object.keys(set).length + unset.length > 0 || setFromText;
   const isSettled = deps.records.get(stackRecords.key(group))?.attemptId === undefined;
-  if (!isEdit || !isSettled || promote || pull || replacesFiles({ ...compose, tree })) return [];
+  if (!isEdit || !isSettled || promote || pull || template || replacesFiles({ ...compose, tree })) return [];
   return (changes?.document.services ?? []).flatMap(({ name, spec, imageInFile: image = spec.image }) => {
     const version = deployedVersion(deps, group, name);
     return version ? pinsOf([{ name, spec: { ...spec, image } }], containerImagesOf(name, version)) : [];
@@ -66,13 +67,14 @@ function runningImagesOf(
 export async function loadRequest(
   deps: StacksDeps,
   group: string,
-  request: PlanRequest,
+  given: PlanRequest,
   context: PlanContext,
 ): Promise<LoadedRequest> {
   const loader = new StackLoader(deps, group);
+  const { request, review } = await applyTemplate(loader, given, context);
   const { changes, stored, saved } = loader;
   const promoted = request.promote && loadPromotion(loader, request.promote, request.compose ?? {}, context);
-  const loaded: LoadedStack = promoted?.loaded ?? loader.load(request);
+  const loaded = review(promoted?.loaded ?? loader.load(request));
   const { source, document, project, unsetVariables } = loaded;
   const notices = [...loaded.notices];
   const unbuilt = loaded.builds.filter((build) => !source.images.some(({ service }) => service === build.service));
@@ -103,10 +105,11 @@ export async function loadRequest(
     source: { ...source, promoted: source.promoted && { ...source.promoted, images: pins } },
     notices,
     facts,
+    risks: loaded.risks,
     readDirectory,
     document: await withListings(document, request.compose?.directories ?? [], readDirectory),
     settingsId: saved.id ?? '',
-    pins: [...runningImagesOf(loader, request), ...pins],
+    pins: [...runningImagesOf(loader, given), ...pins],
     unbuilt: unbuilt.map(({ image }) => image),
   };
 }

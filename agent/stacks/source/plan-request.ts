@@ -4,6 +4,7 @@ import type { StackDocument, StackNotice } from '../../../protocol/schemas/stack
 import type { SeedItem } from '../../../protocol/seed-archive.ts';
 import type { StoredSource } from '../core/change-set.ts';
 import type { ImagePin } from '../core/image-pins.ts';
+import type { Risk } from '../core/review/risk.ts';
 
 /** Returns the content of a mounted directory, outermost entries first, or undefined if the request does not have it. */
 export type DirectoryReader = (path: string) => AsyncIterable<SeedItem> | Iterable<SeedItem> | undefined;
@@ -26,6 +27,7 @@ export interface LoadedRequest {
   readonly document?: StackDocument | undefined;
   readonly notices: readonly StackNotice[];
   readonly source: StoredSource;
+  readonly risks?: readonly Risk[] | undefined;
   /** The saved settings that `source` includes. Empty if there are none, and absent if they do not apply, as in a rollback. */
   readonly settingsId?: string | undefined;
   /** The first one that fits a container applies. */

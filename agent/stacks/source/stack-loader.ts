@@ -42,8 +42,8 @@ export class StackLoader {
   readonly group: string;
   readonly changes: ChangeSet | undefined;
   readonly saved: ReturnType<typeof savedSettings>;
-  /** The current source, with the saved settings. */
-  readonly stored: StoredSource;
+  /** The current source, with the saved settings. `applyTemplate` adds what a template needs. */
+  stored: StoredSource;
 
   /** @throws ShoalError not-ready */
   constructor(deps: StacksDeps, group: string) {
@@ -86,7 +86,7 @@ export class StackLoader {
     return {
       ...loaded,
       ...(document && errors.length === 0 && { document: promoted ? withOwnSettings(document, promoted) : document }),
-      source: { ...loaded.source, promoted },
+      source: { ...loaded.source, promoted, template: stored.template },
       notices: [...loaded.notices, ...changes, ...errors],
       unsetVariables: variables.flatMap(({ name, origin }) => (origin === 'unset' ? name : [])),
     };
@@ -138,7 +138,13 @@ export class StackLoader {
       return { ...file, ...(isShown && !isCopy && contentBase64 !== undefined && { contentBase64 }) };
     });
     const revision = this.deps.records.get(stackRecords.key(stack))?.revisions.at(-1)?.number;
+    const { template } = stored;
+    // Descriptions are part of the files.
+    const described = template?.variables.map((each) =>
+      level === 'names' ? { name: each.name, kind: each.kind } : each,
+    );
     return {
+      ...(template && described && { template: { id: template.id, digest: template.digest, variables: described } }),
       ...(revision && { revision }),
       ...(stored.commit && { commit: stored.commit }),
       files,

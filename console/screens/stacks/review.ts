@@ -5,7 +5,7 @@ import { linkTo } from '../../store/link.ts';
 import { pushLink } from './display.ts';
 
 /** The agent fetches a commit before it can answer, and limits that time itself. */
-const GIT_TIMEOUT_MS = 300_000;
+export const GIT_TIMEOUT_MS = 300_000;
 
 /** A plan, with the request that applies it. */
 export interface Review {

@@ -3,11 +3,13 @@ import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
 import { goTo } from '../../store/router.ts';
 import { stackText } from '../../text/stack-text.ts';
+import { templateText } from '../../text/template-text.ts';
 import { t } from '../../text/text.ts';
 import { CheckField } from '../../ui/check-field.tsx';
 import { ConfirmDialog } from '../../ui/confirm-dialog.tsx';
 import { reviewRollback } from './review.ts';
 import { ReviewDialog } from './review-dialog.tsx';
+import { useSource } from './source/files-panel.tsx';
 
 /** Deploys an earlier revision of a stack, and opens the operation. */
 export function RollbackDialog({ name, number }: { readonly name: string; readonly number: number }) {
@@ -25,6 +27,7 @@ export function RollbackDialog({ name, number }: { readonly name: string; readon
 /** Removes a stack, optionally with its volumes, and opens the operation. */
 export function RemoveDialog({ name }: { readonly name: string }) {
   const [hasVolumes, setVolumes] = useState(false);
+  const hasPasswords = useSource(name).value?.template?.variables.some(({ kind }) => kind === 'generated');
   return (
     <ConfirmDialog
       title={stackText('removeTitle', { name })}
@@ -36,6 +39,7 @@ export function RemoveDialog({ name }: { readonly name: string }) {
         goTo(linkTo(['operations', id]));
       }}
     >
+      {hasPasswords && !hasVolumes && <p class="note">{templateText('losesPasswords')}</p>}
       <CheckField label={stackText('removeVolumes')} isChecked={hasVolumes} onCheck={setVolumes} />
     </ConfirmDialog>
   );

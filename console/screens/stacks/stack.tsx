@@ -28,6 +28,7 @@ import { FilesPanel } from './source/files-panel.tsx';
 import { PromoteDialog } from './source/promote-dialog.tsx';
 import { VariablesTab } from './source/variables-tab.tsx';
 import { RemoveDialog, RollbackDialog } from './stack-dialogs.tsx';
+import { TemplatePanel } from './templates/template-panel.tsx';
 
 type Props = { readonly stack: Stack };
 
@@ -138,6 +139,7 @@ function Overview({ stack }: Props) {
     <>
       <LatestPush stack={stack} />
       <ServicesPanel stack={name} />
+      {stack.hasSource && !stack.git && <TemplatePanel stack={name} />}
       <OverridesPanel stack={stack} />
       <div class="columns">
         <RevisionsPanel stack={stack} />

@@ -4,6 +4,7 @@ import { linkTo } from '../../store/link.ts';
 import { useStacks } from '../../store/lists.ts';
 import { sourceText } from '../../text/source-text.ts';
 import { stackText } from '../../text/stack-text.ts';
+import { templateText } from '../../text/template-text.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
@@ -73,6 +74,9 @@ export function StacksScreen() {
         title={t('nav.stacks')}
         actions={
           <IfAllowed permission="stack.deploy">
+            <a class="button" href={linkTo(['templates'])}>
+              {templateText('fromTemplate')}
+            </a>
             <a class="button primary" href={linkTo(['deploy-stack'])}>
               {stackText('deploy')}
             </a>

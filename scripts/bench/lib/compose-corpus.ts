@@ -57,6 +57,17 @@ function compare(path: string, expected: Services) {
 const reasonOf = ({ at, codedDetail, detail }: StackNotice): string =>
   `${codedDetail?.code ?? detail} (${at?.key.split(/[.[]/)[2] ?? at?.key.split('.')[0]})`;
 
+/** Counts the files that each reason applies to, the most frequent one first. */
+export function countReasons(refused: readonly { readonly errors: readonly StackNotice[] }[]) {
+  const byReason = Map.groupBy(
+    refused.flatMap(({ errors }) => [...new Set(errors.map(reasonOf))]),
+    (reason) => reason,
+  );
+  return Object.fromEntries(
+    [...byReason].sort(([, a], [, b]) => b.length - a.length).map(([reason, all]) => [reason, { files: all.length }]),
+  );
+}
+
 /**
  * Reads each YAML file under `directory` that has a top-level `services` key, on its own and with all profiles. Only the files
  * that the program `dockerCompose` accepts count. Nothing is deployed.
@@ -82,13 +93,7 @@ export function measureCorpus(directory: string, dockerCompose: string) {
     accepted: results.length - refused.length,
     acceptedPercent: round(100 * (1 - refused.length / results.length), 1),
   };
-  const byReason = Map.groupBy(
-    refused.flatMap(({ errors }) => [...new Set(errors.map(reasonOf))]),
-    (reason) => reason,
-  );
-  const reasons = Object.fromEntries(
-    [...byReason].sort(([, a], [, b]) => b.length - a.length).map(([reason, all]) => [reason, { files: all.length }]),
-  );
+  const reasons = countReasons(refused);
   table(`Docker Compose ${version}`, { files: totals });
   table('reason for refusal', reasons);
   return {

@@ -66,6 +66,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('deleted history', (path, fields) => accountOf(path.slice(0, -1).join('/'), fields)),
   // Only mesh admins and hosts add these.
   ...each('settings credentials removedusers quotas grants usage forwards channels notified', byAdmins),
+  ...each('templatecatalogs templatechunks', byAdmins),
   ...each('members evictions tokens hosts restarts moves features subnets adoptions releases upgrades', byAdmins),
   ...each('authorities uploadedcerts meshkeys sshhostkey allowlists networkexceptions', byAdmins),
   ...each('buckets bucketobjects', byAdmins),

@@ -19,6 +19,8 @@ import type { Risk } from './risk.ts';
 export interface ReviewInput extends OverridesInput {
   readonly mask: Mask;
   readonly isRollback?: boolean;
+  /** Those that come from the source, and not from a comparison of states. */
+  readonly sourceRisks?: readonly Risk[] | undefined;
   readonly keyedHash: (value: unknown) => string;
 }
 
@@ -101,14 +103,18 @@ interface Drafted extends Pick<RisksInput, 'drifts' | 'pruned' | 'pins'> {
 }
 
 /** Losses are also warnings, for clients that show only notices. `draftRoutes` warns of changes to access. */
-function reviewRisks(draft: Draft, { history, keyedHash }: ReviewInput, found: readonly Risk[]): StackRisk[] {
+function reviewRisks(
+  draft: Draft,
+  { history, keyedHash, sourceRisks = [] }: ReviewInput,
+  found: readonly Risk[],
+): StackRisk[] {
   const unknown: Risk = {
     kind: 'overrides-unknown',
     needsConfirmation: true,
     blocksPush: true,
     message: msg('overrides.unknown'),
   };
-  const risks = [...found, ...(history.isUnreadable ? [unknown] : [])];
+  const risks = [...sourceRisks, ...found, ...(history.isUnreadable ? [unknown] : [])];
   const byId = new Map(risks.map((risk) => [keyedHash([risk.message, risk.terms]).slice(0, 16), risk]));
   return [...byId].map(([id, { message, terms: _, ...risk }]) => {
     if (risk.kind !== 'access-loosened') draft.report('warning', message);

@@ -3,10 +3,12 @@ import { headAwaitsVariables } from '../../../../protocol/head-awaits-variables.
 import type { Problem } from '../../../../protocol/schemas/common.ts';
 import type { Stack } from '../../../../protocol/schemas/stack.ts';
 import type { StackSettings, StackVariable } from '../../../../protocol/schemas/stack-source.ts';
+import type { InstalledTemplate } from '../../../../protocol/schemas/template.ts';
 import { call } from '../../../api/client.ts';
 import { problemOf } from '../../../api/problem.ts';
 import { sourceText } from '../../../text/source-text.ts';
 import { stackText } from '../../../text/stack-text.ts';
+import { templateText } from '../../../text/template-text.ts';
 import { openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
@@ -23,7 +25,7 @@ import { VariableFields } from './variable-fields.tsx';
 export function VariablesTab({ stack }: { readonly stack: Stack }) {
   return (
     <ResourceView of={useSource(stack.name)}>
-      {({ variables }) => (
+      {({ variables, template }) => (
         <IfAllowed
           permission="stack.deploy"
           fallback={
@@ -33,7 +35,7 @@ export function VariablesTab({ stack }: { readonly stack: Stack }) {
             </Panel>
           }
         >
-          <Editor stack={stack} variables={variables} />
+          <Editor stack={stack} variables={variables} template={template} />
         </IfAllowed>
       )}
     </ResourceView>
@@ -49,6 +51,12 @@ const describe = ({ origin, isUsed, isSecret, isPending }: StackVariable): strin
     .flat()
     .join(' ');
 
+function describeIn(template: InstalledTemplate | undefined, variable: StackVariable): string {
+  const { kind, description } = template?.variables.find(({ name }) => name === variable.name) ?? {};
+  const isFilled = (kind === 'generated' || kind === 'url') && variable.isUsed && !variable.isPending;
+  return [description, isFilled ? templateText(`kind.${kind}`) : describe(variable)].filter(Boolean).join(' · ');
+}
+
 /** Keeps the deployed commit, unless the latest one failed for lack of these variables. New build arguments need a push, which builds. */
 async function reviewVariables(stack: Stack, settings: StackSettings): Promise<Review> {
   const { name, git } = stack;
@@ -57,7 +65,13 @@ async function reviewVariables(stack: Stack, settings: StackSettings): Promise<R
   return git !== undefined && review.plan.builds?.length ? reviewHead(name, { ...settings, keepCommit: true }) : review;
 }
 
-function Editor({ stack, variables: stored }: { readonly stack: Stack; readonly variables: readonly StackVariable[] }) {
+interface EditorProps {
+  readonly stack: Stack;
+  readonly variables: readonly StackVariable[];
+  readonly template: InstalledTemplate | undefined;
+}
+
+function Editor({ stack, variables: stored, template }: EditorProps) {
   const params = { group: stack.name };
   const [edits, setEdits] = useState(NO_EDITS);
   const [text, setText] = useState('');
@@ -89,7 +103,7 @@ function Editor({ stack, variables: stored }: { readonly stack: Stack; readonly 
     ));
   const rows = variables.map((each) => ({
     name: each.name,
-    hint: describe(each),
+    hint: describeIn(template, each),
     hasValue: each.origin !== 'unset',
     // The next push would bring back what a repository's env file has.
     canRemove: each.origin !== 'unset' && !(stack.git && each.origin === 'file'),

@@ -1,0 +1,31 @@
+import type { templates as english } from '../../../../protocol/messages/templates.ts';
+
+export const templates: Record<keyof typeof english, string> = {
+  'templates.not-found': '未找到模板 {id}；可用 shoal stack template ls 列出模板',
+  'templates.invalid': '无法使用模板 {id}：{reason}',
+  'templates.one-document': '模板必须是单个 YAML 文档',
+  'templates.invalid-site': 'SERVICE_URL_{name} 的端口或路径不能用于路由',
+  'templates.with-files': '模板会替换堆栈的文件，因此请求中不能同时包含文件或晋级',
+  'templates.needs-upgrade': '并非所有成员都支持模板，请先升级',
+  'templates.host-access': '模板 {id} 要求访问其堆栈之外的资源：{needs}。请仅在信任其作者时安装',
+  'templates.replaces-files': '模板 {id} 会替换堆栈 {stack} 当前的文件，包括你的修改',
+  'templates.regenerated': '将为 {names} 生成新值。已保存旧值的数据库会拒绝新值',
+  'templates.old-volumes':
+    '之前的堆栈留下了卷 {volumes}，其中的数据可能需要原来的密码。请用 shoal stack deploy --env 提供 {names}，或用 shoal stack rm {stack} --volumes 删除数据',
+  'templates.required': '请为 {names} 提供值，例如使用 shoal stack deploy --env NAME=VALUE',
+  'templates.left-empty': '以下变量既没有值也没有默认值，因此为空：{names}',
+  'templates.needs-name':
+    '多个服务共用一个主机名，而网格没有域名。请用 shoal stack deploy --route {service}=NAME:{port} 指定名称',
+  'templates.by-address':
+    '{service} 没有主机名，因此它得到的 URL 是 {url}。如需指定：shoal stack deploy {stack} --route {service}=NAME:{port}',
+  'templates.catalog-saved': '已从 {url} 的提交 {commit} 读取模板目录 {name}',
+  'templates.catalog-deleted': '已删除模板目录 {name}',
+  'templates.catalog-not-found': '未找到模板目录 {name}',
+  'templates.catalog-reserved': '名称 {name} 属于内置模板，请换一个',
+  'templates.too-many-catalogs': '最多只能有 {max} 个模板目录，请先删除一个',
+  'templates.catalog-needs-http': '模板目录的 URL 必须以 https:// 或 http:// 开头',
+  'templates.no-branch': '{url} 没有分支 {branch}',
+  'templates.catalog-empty':
+    '{url} 的 {directory} 中没有模板；请用 shoal stack template catalog add --directory 指定文件夹',
+  'templates.catalog-too-large': '模板目录太大：最多 {count} 个模板，总计 {size}，压缩后 {packed}',
+};

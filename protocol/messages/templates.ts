@@ -1,0 +1,33 @@
+/** English templates for the messages of stack templates and their catalogs. */
+export const templates = {
+  'templates.not-found': "template {id} not found; list the templates with 'shoal stack template ls'",
+  'templates.invalid': 'template {id} cannot be used: {reason}',
+  'templates.one-document': 'a template must be one YAML document',
+  'templates.invalid-site': 'the port or the path of SERVICE_URL_{name} is not valid in a route',
+  'templates.with-files': 'a template replaces the files of a stack, so send it without files or a promotion',
+  'templates.needs-upgrade': 'not all members support templates yet; upgrade them first',
+  'templates.host-access':
+    'Template {id} asks for access beyond its own stack: {needs}. Install it only if you trust its author',
+  'templates.replaces-files': 'Template {id} replaces the current files of stack {stack}, including your edits',
+  'templates.regenerated':
+    'A new value is generated for {names}. A database that has stored the old one will refuse the new one',
+  'templates.old-volumes':
+    "An earlier stack left the {volumes|volume|volumes} {volumes}, whose data may need its old passwords. Give {names} with 'shoal stack deploy --env', or delete the data with 'shoal stack rm {stack} --volumes'",
+  'templates.required': "Give a value for {names}, for example with 'shoal stack deploy --env NAME=VALUE'",
+  'templates.left-empty': 'These variables have no value and no default, so they are empty: {names}',
+  'templates.needs-name':
+    "Several services share one host name, and the mesh has no domain. Choose a name with 'shoal stack deploy --route {service}=NAME:{port}'",
+  'templates.by-address':
+    "{service} has no host name, so it is told that its URL is {url}. To give it one: 'shoal stack deploy {stack} --route {service}=NAME:{port}'",
+  'templates.catalog-saved': 'template catalog {name} read from {url} at commit {commit}',
+  'templates.catalog-deleted': 'template catalog {name} deleted',
+  'templates.catalog-not-found': 'template catalog {name} not found',
+  'templates.catalog-reserved': 'the name {name} belongs to the built-in templates; choose another one',
+  'templates.too-many-catalogs': 'a mesh can have at most {max} template catalogs; delete one first',
+  'templates.catalog-needs-http': 'the URL of a template catalog must start with https:// or http://',
+  'templates.no-branch': '{url} has no branch {branch}',
+  'templates.catalog-empty':
+    "{url} has no templates in {directory}; name their directory with 'shoal stack template catalog add --directory'",
+  'templates.catalog-too-large':
+    'the catalog is too large: it can have {count} templates, with {size} in total and {packed} after compression',
+} as const;

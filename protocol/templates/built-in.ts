@@ -1,0 +1,4 @@
+import { gitea, minio, rabbitmq, wordpress } from './apps.ts';
+
+/** The text of each template of the catalog `shoal`, by its name. */
+export const builtInTemplates: Readonly<Record<string, string>> = { gitea, minio, rabbitmq, wordpress };

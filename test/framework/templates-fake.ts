@@ -1,0 +1,14 @@
+import type { TemplatesApi } from '../../agent/templates/api.ts';
+import { getTemplate, listTemplates } from '../../agent/templates/find-templates.ts';
+
+/** Serves the built-in templates. A catalog can be added, but has no templates. */
+export function fakeTemplates(): TemplatesApi['templates'] {
+  const deps = { records: { get: () => undefined, list: () => [] } };
+  const fetched = { commit: 'a'.repeat(40), templates: 1, skippedCount: 0, skipped: [], digest: 'a', packed: 'AAAA' };
+  return {
+    list: async () => listTemplates(deps),
+    get: async (...args) => getTemplate(deps, ...args),
+    catalogs: () => [],
+    catalogCommand: async (catalog, { url = '' }) => ({ kind: 'template-catalog.put', catalog, url, ...fetched }),
+  };
+}
