@@ -222,6 +222,10 @@ export const limits = {
   /** Volumes that move together because replicas mount them together. */
   volumesPerMove: 64,
   volumesPerGroup: 2_000,
+  /** The volume plugins that a mesh can allow. */
+  volumePlugins: 16,
+  /** The driver options of one volume, as JSON. */
+  driverOptionsBytes: 16 * 1024,
   /** The files and folders of a directory whose changes are copied to a volume. */
   seedEntries: 200_000,
   /** Those that one stack lists for its plan. The others are compared only when they are copied. */

@@ -45,3 +45,19 @@ export function parseNfsShare(text: string): { server: string; path: string } | 
 /** Formats an NFS share as `SERVER:/PATH`. */
 export const formatNfsShare = ({ server, path }: { readonly server: string; readonly path: string }): string =>
   `${server.includes(':') ? `[${server}]` : server}:${path}`;
+
+/** Checks whether a volume's data is on an NFS server or behind a plugin, so that no host holds a copy of it. */
+export const isRemote = (volume: { readonly nfs?: unknown; readonly plugin?: unknown } | undefined): boolean =>
+  (volume?.nfs ?? volume?.plugin) !== undefined;
+
+/** Parses one driver option per text, as `KEY=VALUE`. If one is invalid or repeated, it returns its index, because it may hold a password. */
+export function parseDriverOptions(texts: readonly string[]): Record<string, string> | number {
+  const options = new Map<string, string>();
+  for (const [index, text] of texts.entries()) {
+    if (/^\s*(#|$)/.test(text)) continue;
+    const [, key, value = ''] = /^\s*([^\s=]+)=(.*)$/s.exec(text) ?? [];
+    if (key === undefined || options.has(key)) return index;
+    options.set(key, value);
+  }
+  return Object.fromEntries(options);
+}

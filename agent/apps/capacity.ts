@@ -12,9 +12,10 @@ import { freeCapacity } from '../placement/core/free-capacity.ts';
 import { requirementOf } from '../placement/core/requirement.ts';
 import type { Requirement } from '../placement/core/types.ts';
 import { countByHost } from './core/count-by-host.ts';
+import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
 import { appRecords, versionRecords } from './records.ts';
 
-export interface CapacityDeps {
+export interface CapacityDeps extends WithVolumePlacement {
   readonly hostId: HostId;
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
   readonly view: Pick<MeshView, 'hosts' | 'containers'>;
@@ -62,7 +63,7 @@ export function capacityOf(deps: CapacityDeps, request: CapacityRequest, version
 }
 
 function requirementFor(
-  { catalog }: CapacityDeps,
+  { catalog, volumePlacement }: CapacityDeps,
   request: CapacityRequest,
   cluster: string,
   selector: Cluster['selector'],
@@ -75,7 +76,7 @@ function requirementFor(
     const version = versions.findLast(({ value }) => (number ?? value.number) === value.number)?.value;
     if (app === undefined || version === undefined)
       throw notFound(msg('apps.capacity-app-not-found', { group, app: name }), '/app');
-    return requirementOf(app, { cluster }, version, selector);
+    return requirementOf(app, { cluster }, version, selector, volumePlacement().pluginsOf(app, version));
   }
   if (request.memoryBytes === undefined) {
     const fieldErrors = [{ pointer: '/memoryBytes', detail: msg('apps.field-size-required') }];

@@ -122,9 +122,11 @@ export class DeploymentPlanner {
 
   /** Asks every eligible host that does not run the version yet, including those that are skipped now. */
   async #predictGlobal(given: DeploymentState, after: CatalogView, signal: AbortSignal): Promise<Prediction> {
+    const inputs = readInputs(given, given.deployment.version, after);
     const roster = observeRoster(this.#deps.view, {
       ...given,
-      ...readInputs(given, given.deployment.version, after),
+      ...inputs,
+      volumePlugins: this.#deps.volumePlacement().pluginsOf(given.app, inputs.version),
       deployment: withSkipped(given.deployment, []),
       origin: undefined,
     });

@@ -2,6 +2,7 @@ import Type from 'typebox';
 import type { HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { AutoscaleStatus } from '../../protocol/schemas/autoscale.ts';
+import type { WithVolumePlacement } from '../apps/core/deploy/version-volumes.ts';
 import type { AppsServices } from '../apps/index.ts';
 import { appRecords } from '../apps/records.ts';
 import type { CatalogServices } from '../catalog/index.ts';
@@ -22,6 +23,7 @@ export type AutoscalingModuleDeps = MeshModuleDeps &
   CatalogServices &
   EventsServices &
   HostsServices &
+  WithVolumePlacement &
   LoadCollectorDeps & { readonly hostId: HostId };
 
 const perAutoscaler = { maxItems: limits.pageItems };

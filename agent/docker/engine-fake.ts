@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg, verbatim } from '../../protocol/messages/message.ts';
+import type { PluginState } from '../../protocol/schemas/volume-plugin.ts';
 import type { Clock } from '../lib/clock.ts';
 import { sortedByKey } from '../lib/core/order.ts';
 import {
@@ -42,6 +43,7 @@ export interface FakeEngineOptions {
 }
 
 interface FakeVolume {
+  readonly plugin?: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly options: Readonly<Record<string, string>>;
   /** File contents by path. */
@@ -72,6 +74,8 @@ export class FakeEngine implements Engine {
   readonly networks = new Set<string>();
   /** All volumes by name. An anonymous volume is named after its container's id and its path. */
   readonly volumes = new Map<string, FakeVolume>();
+  /** The installed volume plugins, by name. `mountError` fails the start of their containers. */
+  readonly plugins = new Map<string, { readonly state: PluginState; readonly mountError?: string }>();
   /** The paths that each image declares as `VOLUME`. */
   readonly imageVolumes = new Map<string, string[]>();
   readonly #clock: Clock;
@@ -292,6 +296,10 @@ export class FakeEngine implements Engine {
     return this.#call('createVolume', 0, signal, () => describeVolume(volume.name, this.#ensureVolume(volume)));
   }
 
+  probeVolumePlugin(driver: string, signal: AbortSignal): Promise<PluginState> {
+    return this.#call('probeVolumePlugin', 0, signal, () => this.plugins.get(driver)?.state ?? 'missing');
+  }
+
   removeVolume(name: string, signal: AbortSignal): Promise<void> {
     return this.#call('removeVolume', 0, signal, () => {
       if (this.#usersOf(name).length > 0)
@@ -304,8 +312,8 @@ export class FakeEngine implements Engine {
     return this.#call('volumeUsers', 0, signal, () => this.#usersOf(name));
   }
 
-  #ensureVolume({ name, labels, options = {} }: CreateVolume): FakeVolume {
-    const volume = this.volumes.get(name) ?? { labels, options, files: new Map() };
+  #ensureVolume({ name, labels, options = {}, plugin }: CreateVolume): FakeVolume {
+    const volume = this.volumes.get(name) ?? { labels, options, files: new Map(), ...(plugin && { plugin }) };
     this.volumes.set(name, volume);
     return volume;
   }
@@ -378,6 +386,10 @@ export class FakeEngine implements Engine {
       const entry = this.#get(engineId);
       if (entry.container.state === 'running') return;
       this.#refusePortsInUse(entry);
+      const [mountError] = entry.request.volumes.flatMap(
+        ({ plugin = '' }) => this.plugins.get(plugin)?.mountError ?? [],
+      );
+      if (mountError !== undefined) throw new ShoalError('create-failed', verbatim(mountError));
       const { network } = entry.request;
       if (
         typeof network === 'object' &&
@@ -623,10 +635,11 @@ export class FakeEngine implements Engine {
   }
 }
 
-const describeVolume = (name: string, { labels, options }: FakeVolume): DockerVolume => ({
+const describeVolume = (name: string, { labels, options, plugin }: FakeVolume): DockerVolume => ({
   name,
   labels: sortedByKey(labels),
-  isPlain: Object.keys(options).length === 0,
+  isPlain: plugin === undefined && Object.keys(options).length === 0,
+  ...(plugin && { plugin }),
 });
 
 const unavailable = () => new ShoalError('engine-unavailable', verbatim('connect ECONNREFUSED /var/run/docker.sock'));

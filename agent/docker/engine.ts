@@ -1,6 +1,7 @@
 import type { Readable } from 'node:stream';
 import type { ShoalError } from '../../protocol/errors.ts';
 import type { ContainerOptions } from '../../protocol/schemas/container-options.ts';
+import type { PluginState } from '../../protocol/schemas/volume-plugin.ts';
 
 /** A published port. */
 interface EnginePort {
@@ -85,10 +86,12 @@ export interface DockerVolume {
   readonly labels: Readonly<Record<string, string>>;
   /** True if it is a plain directory of Docker's: it has the `local` driver and no options. */
   readonly isPlain: boolean;
+  /** Absent for the `local` driver. */
+  readonly plugin?: string;
 }
 
 export interface CreateVolume extends Omit<DockerVolume, 'isPlain'> {
-  /** Options of the `local` driver. They can mount any host path, so they must never come from a user. */
+  /** Driver options. Those of the `local` driver can mount any host path, so they must never come from a user. */
   readonly options?: Readonly<Record<string, string>>;
 }
 
@@ -147,6 +150,8 @@ interface EngineVolume {
   readonly readOnly: boolean;
   /** Stops Docker from copying the image's files and owner into an empty volume, which an NFS server may refuse. */
   readonly noCopy?: boolean;
+  /** The volume's plugin. Without it, Docker would replace a missing volume with an empty local one. */
+  readonly plugin?: string;
   /** Mounts only this part of a plain volume. The container must then start only during `VolumeFiles.holdSubpaths`. */
   readonly subpath?: { readonly path: string; readonly isFile: boolean };
 }
@@ -320,10 +325,15 @@ export interface Engine {
   networkNamespaceOf(engineId: string, signal: AbortSignal): Promise<string | undefined>;
   /** Returns what the engine gave a container on a network, or undefined unless it runs there. The container cannot change the answer. */
   endpointOf(engineId: string, network: string, signal: AbortSignal): Promise<EngineEndpoint | undefined>;
-  /** Returns undefined if the volume does not exist. There is no list of volumes, because one hanging NFS mount blocks it. */
+  /**
+   * Returns undefined if the volume does not exist. There is no list of volumes, because one hanging NFS mount blocks it.
+   * Docker asks all plugins about a name that it does not know, so one that hangs makes such a lookup time out.
+   */
   findVolume(name: string, signal: AbortSignal): Promise<DockerVolume | undefined>;
   /** Creates a volume and returns it. If the name is taken, it returns the existing volume unchanged. */
   createVolume(volume: CreateVolume, signal: AbortSignal): Promise<DockerVolume>;
+  /** Checks whether a volume plugin is installed and responds. It changes nothing. */
+  probeVolumePlugin(driver: string, signal: AbortSignal): Promise<PluginState>;
   /** Deletes a volume with its data. Succeeds if it does not exist. @throws ShoalError conflict if a container mounts it */
   removeVolume(name: string, signal: AbortSignal): Promise<void>;
   /** Lists the containers that mount a volume, including stopped ones. */

@@ -21,7 +21,7 @@ export class HostChanges {
   readonly liveness = new Emitter<[hostId: HostId, status: Liveness, previous: Liveness | undefined]>();
   /** A host was admitted or evicted, or this agent is starting. `evicted` lists every evicted host. */
   readonly members = new Emitter<[evicted: readonly HostId[]]>();
-  /** A host's status for scheduling changed, also by a timeout, or its membership, engine state, labels, cordon or drain did. */
+  /** A host's status for scheduling changed, also by a timeout, or its membership, engine state, labels, volume plugins, cordon or drain did. */
   readonly status = new Emitter<[hostId: HostId]>();
   readonly #deps: HostChangesDeps;
   /** What `status` last announced for each member. */
@@ -59,7 +59,7 @@ export class HostChanges {
   checkStatus(hostId: HostId): boolean {
     const { view } = this.#deps;
     const host = view.host(hostId);
-    const reported = [host?.record?.engine.state, host?.record?.isShuttingDown, host?.labels];
+    const reported = [host?.record?.engine.state, host?.record?.isShuttingDown, host?.labels, host?.record?.volumePlugins];
     const current =
       host && JSON.stringify([host.status, view.effectiveStatusOf(hostId).hostStatus, view.intentOf(hostId), reported]);
     if (current === this.#announced.get(hostId)) return false;

@@ -36,6 +36,7 @@ export function hostItem(host: HostView, self: HostId): Host {
     ...(host.status === 'alive' && record?.proxy?.problem && { proxyProblem: record.proxy.problem }),
     ...(host.status === 'alive' && record?.network?.problem && { networkProblem: record.network.problem }),
     ...(record?.network?.isCutOff && { isCutOff: true }),
+    ...(record?.volumePlugins && { volumePlugins: record.volumePlugins }),
     capacity: record?.capacity ?? unknownCapacity,
     containers: record?.containers.length ?? 0,
     unmanaged: record?.unmanaged ?? [],

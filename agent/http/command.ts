@@ -10,12 +10,17 @@ import type { CatalogApi, CommandResult, Revisioned } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import { deadlineAfter } from '../lib/deadline-after.ts';
 
-/** Runs a command as the request's actor, honouring the `Idempotency-Key` and `If-Match` headers. */
+/**
+ * Runs a command as the request's actor, honouring the `Idempotency-Key` and `If-Match` headers.
+ *
+ * @param body identifies a retry. Its hash is stored, so a route can replace the passwords in it
+ */
 export async function run(
   platform: Pick<CatalogApi, 'run'>,
   request: FastifyRequest,
   reply: FastifyReply,
   command: Command,
+  body: unknown = request.body,
 ): Promise<CommandResult> {
   const actor = actorOf(request);
   const idempotencyKey = idempotencyKeyOf(request);
@@ -23,9 +28,7 @@ export async function run(
   const result = await platform.run(command, {
     actor,
     signal: AbortSignal.any([request.signal, deadlineAfter(limits.apiCommandMs)]),
-    ...(idempotencyKey === undefined
-      ? {}
-      : { idempotencyKey, originalRequest: { url: request.url, body: request.body } }),
+    ...(idempotencyKey === undefined ? {} : { idempotencyKey, originalRequest: { url: request.url, body } }),
     ...(ifMatch === undefined ? {} : { ifMatch }),
   });
   if (result.replayed) reply.header('idempotency-replayed', 'true');

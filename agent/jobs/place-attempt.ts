@@ -3,6 +3,7 @@ import { type ContainerId, type HostId, idPrefix, type ReservationId } from '../
 import { msg } from '../../protocol/messages/message.ts';
 import type { Attempt, Run } from '../../protocol/schemas/run.ts';
 import type { StepContext } from '../apps/controller/define-per-app.ts';
+import type { WithVolumePlacement } from '../apps/core/deploy/version-volumes.ts';
 import type { TickVotes } from '../apps/cron/tick-votes.ts';
 import { appRecords } from '../apps/records.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
@@ -13,7 +14,7 @@ import type { HostCalls } from '../runtime/host-calls.ts';
 import { nextAttemptAtMs, withAttempt } from './core/run-progress.ts';
 import type { RunWriter } from './run-writer.ts';
 
-export interface PlaceAttemptDeps extends StepContext, AuctioneerDeps {
+export interface PlaceAttemptDeps extends StepContext, Omit<AuctioneerDeps, 'volumePlacement'>, WithVolumePlacement {
   readonly view: AuctioneerDeps['view'] & Pick<MeshView, 'nameOf' | 'stewardOf'>;
   readonly hosts: HostCalls;
   readonly writer: RunWriter;

@@ -60,6 +60,7 @@ export interface AuctioneerDeps {
   readonly view: Pick<MeshView, 'hosts' | 'containersOf'>;
   readonly hosts: AuctionCalls;
   readonly teamOf?: (group: string) => string | undefined;
+  readonly volumePlacement?: () => { pluginsOf(app: App, version: Version): readonly string[] };
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -127,8 +128,9 @@ export class Auctioneer {
     }
     const head = { ...headOf(request), team: this.#deps.teamOf?.(request.app.group) };
     const bidders = withAward(hosts, (hostId, award) => hosts.award(hostId, { ...head, ...award }));
+    const plugins = this.#deps.volumePlacement?.().pluginsOf(request.app, request.version);
     const requirement = {
-      ...requirementOf(request.app, request.deployment, request.version, request.selector),
+      ...requirementOf(request.app, request.deployment, request.version, request.selector, plugins),
       ...(request.volumeHost && { hasVolumesHere: true }),
     };
     if (request.hosts === undefined) return this.#run(this.#open(request, requirement), bidders, signal);

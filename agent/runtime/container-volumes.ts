@@ -1,3 +1,4 @@
+import type { PluginReport } from '../../protocol/schemas/volume-plugin.ts';
 import type { CreateContainer } from '../docker/engine.ts';
 import type { ContainerIdentity } from './core/container.ts';
 
@@ -23,4 +24,6 @@ export interface ContainerVolumes {
   ): Promise<void>;
   /** Records what a removed replica left in its volumes, before its replacement is placed. */
   afterRemove(identity: ContainerIdentity): Promise<void>;
+  /** Returns the state of the allowed volume plugins on this host, for its record. */
+  pluginReport(): PluginReport;
 }

@@ -384,6 +384,7 @@ export class HostAgent implements HostService {
       inventory: this.#inventoryPoller.inventory,
       proxy: this.#options.proxyReport?.(),
       network: this.#options.networkReport?.(),
+      volumePlugins: this.#options.containerVolumes?.()?.pluginReport(),
     });
     return this.#engine === 'unknown' ? { ...record, containers: [...this.#previousContainers] } : record;
   }

@@ -46,6 +46,7 @@ export interface HostRecordInput {
   readonly inventory: HostInventory | undefined;
   readonly proxy?: HostRecord['proxy'];
   readonly network?: HostRecord['network'];
+  readonly volumePlugins?: HostRecord['volumePlugins'];
 }
 
 /** Builds the host record. Lists are sorted, so that the same state always gives the same record. */
@@ -80,6 +81,7 @@ export function buildRecord(input: HostRecordInput): HostRecord {
     ...(input.proxy === undefined ? {} : { proxy: input.proxy }),
     ...(input.isShuttingDown && { isShuttingDown: true }),
     ...(input.network === undefined ? {} : { network: input.network }),
+    ...(input.volumePlugins?.length ? { volumePlugins: input.volumePlugins } : {}),
   };
 }
 

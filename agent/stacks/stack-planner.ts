@@ -9,6 +9,7 @@ import type { StackNotice } from '../../protocol/schemas/stack-document.ts';
 import type { PlanContext } from '../apps/api.ts';
 import { localContext, predictVerdict } from '../apps/local-decisions.ts';
 import { isFeatureUsable } from '../hosts/core/usable-feature.ts';
+import { encryptPlugin } from '../volumes/plugin-options.ts';
 import type { PinnedDocument } from './core/change-set.ts';
 import { Draft, notice } from './core/draft.ts';
 import { inventoryOf } from './core/inventory.ts';
@@ -203,6 +204,7 @@ export class StackPlanner {
         nowMs: context.nowMs,
       },
       latestServices: () => deployedServices(this.#deps, group),
+      encryptPlugin: (name, plugin) => encryptPlugin(this.#deps.cipher, group, name, plugin),
       readFile(app, sha256) {
         const content = platform.file(group, app, sha256);
         if (content === undefined) throw new ShoalError('not-ready', msg('catalog.not-synced'));

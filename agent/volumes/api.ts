@@ -1,5 +1,6 @@
 import type { HostId } from '../../protocol/ids.ts';
 import type { Volume } from '../../protocol/schemas/volume.ts';
+import type { PluginRequest, StoredPlugin, VolumePlugin } from '../../protocol/schemas/volume-plugin.ts';
 import type { OperationsPlatform } from '../operations/api.ts';
 
 /** What routes use of the volumes module. */
@@ -21,6 +22,12 @@ export interface VolumesApi {
       signal: AbortSignal,
       options?: { readonly canBeSlow?: boolean },
     ): Promise<HostId>;
+    /** Encrypts the driver options of a new volume. @throws ShoalError too-large */
+    encryptPlugin(group: string, name: string, plugin: PluginRequest): StoredPlugin;
+    /** Lists the allowed volume plugins. */
+    plugins(): readonly VolumePlugin[];
+    /** Returns a plugin once all live hosts have checked it, or after a few seconds. */
+    checkedPlugin(driver: string): Promise<VolumePlugin>;
   };
 }
 

@@ -1,10 +1,11 @@
 import { msg } from '../../protocol/messages/message.ts';
 import { groupRecords } from '../apps/records.ts';
 import { defineCommand } from '../catalog/core/command.ts';
-import type { Resource } from '../catalog/core/permission.ts';
+import { meshResource, type Resource } from '../catalog/core/permission.ts';
 import { operationRecords } from '../catalog/records.ts';
+import { allowPlugin, disallowPlugin } from './core/plugins.ts';
 import { cancelOperation, createVolume, deleteVolume, moveVolume, resetVolume, updateVolume } from './core/volumes.ts';
-import { stewardKeyOf, volumeRecords } from './records.ts';
+import { pluginSettingsRecord, stewardKeyOf, volumeRecords } from './records.ts';
 
 interface OnVolume {
   readonly group: string;
@@ -21,10 +22,35 @@ const eventOf =
   (kind: string, code: `volumes.event-${'created' | 'updated' | 'deleted' | 'reset'}`) =>
   ({ group, volume }: OnVolume) => ({ kind, message: msg(code, { volume: `${group}/${volume}` }), group });
 
+const onPlugins = {
+  resource: meshResource,
+  stewardKey: () => pluginSettingsRecord.key(),
+  references: () => [pluginSettingsRecord.key()],
+};
+
 export const volumeCommands = [
+  defineCommand('volume-plugin.allow', {
+    ...onPlugins,
+    action: 'volume-plugin.allow',
+    decide: allowPlugin,
+    event: ({ driver }) => ({
+      kind: 'volume-plugin.allowed',
+      message: msg('volumes.event-plugin-allowed', { driver }),
+    }),
+  }),
+  defineCommand('volume-plugin.disallow', {
+    ...onPlugins,
+    action: 'volume-plugin.disallow',
+    decide: disallowPlugin,
+    event: ({ driver }) => ({
+      kind: 'volume-plugin.disallowed',
+      message: msg('volumes.event-plugin-disallowed', { driver }),
+    }),
+  }),
   defineCommand('volume.create', {
     ...onVolume,
     action: 'volume.create',
+    references: (command) => [...onVolume.references(command), ...(command.plugin ? onPlugins.references() : [])],
     decide: createVolume,
     event: eventOf('volume.created', 'volumes.event-created'),
   }),

@@ -17,8 +17,10 @@ import { CopyReconciler } from './copy-reconciler.ts';
 import { currentCopy } from './core/copies.ts';
 import { acknowledgeDeletions } from './core/deletions.ts';
 import { planDrain } from './core/drains.ts';
-import { listVolumes } from './core/list-volumes.ts';
+import { listVolumes, type PluginProblems } from './core/list-volumes.ts';
 import { problemOfCopy, versionVolumes } from './core/locations.ts';
+import { pluginsOf } from './core/mounts.ts';
+import { allowedPlugins, problemOfPlugin } from './core/plugins.ts';
 import { checkSharing, writerCommands } from './core/sharing.ts';
 import { createTask } from './create-task.ts';
 import { drainVolumes } from './drain-volumes.ts';
@@ -26,7 +28,10 @@ import { LocalCopies } from './local-copies.ts';
 import { MoveSource } from './move-source.ts';
 import { MoveTarget } from './move-target.ts';
 import { resolveNfsServer } from './nfs-volumes.ts';
-import { copyRecords, deletionRecords, volumeRecords } from './records.ts';
+import { encryptPlugin } from './plugin-options.ts';
+import { pluginRoutes } from './plugin-routes.ts';
+import { PluginVolumes } from './plugin-volumes.ts';
+import { copyRecords, deletionRecords, pluginSettingsRecord, volumeRecords } from './records.ts';
 import { volumeRoutes } from './routes.ts';
 import { StartGuard } from './start-guard.ts';
 import { TaskRunner } from './task-runner.ts';
@@ -35,9 +40,9 @@ import { VolumeMounter } from './volume-mounter.ts';
 export type { VolumesAdapters } from './context.ts';
 
 export const volumesModule = {
-  records: [volumeRecords, copyRecords, deletionRecords],
+  records: [volumeRecords, copyRecords, deletionRecords, pluginSettingsRecord],
   commands: volumeCommands,
-  routes: [volumeRoutes],
+  routes: [volumeRoutes, pluginRoutes],
 };
 
 type LastSnapshotLookup = (group: string, name: string) => string | undefined;
@@ -49,10 +54,11 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   const { records, stateOf } = context;
   const copies = new LocalCopies(context);
   const reconciler = new CopyReconciler(context, copies);
-  const mounter = new VolumeMounter(context, copies, reconciler);
+  const plugins = new PluginVolumes(context);
+  const mounter = new VolumeMounter(context, copies, reconciler, plugins);
   const source: MoveSource = new MoveSource(context, copies, () => target);
   const target = new MoveTarget(context, copies, (id) => source.switchOver(id));
-  const guard = new StartGuard(context, copies, target);
+  const guard = new StartGuard(context, copies, target, plugins);
   const tasks = new TaskRunner(context, copies, target);
   tasks.register('volume-create', createTask(context, copies));
   tasks.register('volume-reset', createTask(context, copies));
@@ -68,15 +74,24 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     mounts: (...args) => mounter.mounts(...args),
     guardStart: (...args) => guard.start(...args),
     afterRemove: ({ group, containerId }) => reconciler.afterRemove(group, containerId),
+    pluginReport: () => plugins.report(),
   };
+  const pluginProblemOf: PluginProblems = (driver, group, apps) =>
+    problemOfPlugin(
+      plugins.describe(driver),
+      apps.flatMap((app) => deps.view.containersOf(group, app)).map(({ hostId }) => hostId),
+    );
   const api: VolumesApi = {
     volumes: {
       list: (group) =>
-        listVolumes(records, stateOf, group).map((volume) => {
+        listVolumes(records, stateOf, pluginProblemOf, group).map((volume) => {
           const lastSnapshotAt = lastSnapshotOf(volume.group, volume.name);
           return { ...volume, ...(lastSnapshotAt && { lastSnapshotAt }) };
         }),
       chooseHost: (...args) => chooseHost(context, ...args),
+      encryptPlugin: (...args) => encryptPlugin(deps.cipher, ...args),
+      plugins: () => allowedPlugins(records).map((driver) => plugins.describe(driver)),
+      checkedPlugin: (driver) => plugins.whenChecked(driver),
     },
   };
   return {
@@ -134,6 +149,7 @@ function placementOf(context: VolumesContext): VolumePlacement {
   const { records, stateOf, movesOfDrain } = context;
   return {
     ofVersion: (app, cluster, version) => versionVolumes(records, app, cluster, version, stateOf),
+    pluginsOf: (app, version) => pluginsOf(records, app, version),
     ofDrain: (drain) => planDrain(records, drain, movesOfDrain(drain.id)),
     movesOf(drain) {
       const latest = new Map(movesOfDrain(drain.id).map((move) => [`${move.group}/${move.volumes[0]}`, move]));

@@ -60,10 +60,8 @@ export class LocalCopies {
     const { engine } = this.#context;
     const copy = this.describe(group, volume, `${group}.${volume.replace('@', '.')}`.slice(0, 240));
     const labels = { [COPY_LABEL]: copy.id };
-    if ((await engine.findVolume(copy.dockerName, signal)) === undefined) {
-      const created = await engine.createVolume({ name: copy.dockerName, labels }, signal);
-      if (created.labels[COPY_LABEL] === copy.id) return copy;
-    }
+    const created = await engine.createVolume({ name: copy.dockerName, labels }, signal);
+    if (created.labels[COPY_LABEL] === copy.id) return copy;
     const { name } = await engine.createVolume(
       { name: `${copy.dockerName}.${copy.id.slice(-10).toLowerCase()}`, labels },
       signal,

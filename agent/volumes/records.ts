@@ -1,5 +1,6 @@
 import { limits } from '../../protocol/limits.ts';
 import { VolumeCopy, VolumeDeletion, VolumeRecord } from '../../protocol/schemas/volume.ts';
+import { VolumePluginSettings } from '../../protocol/schemas/volume-plugin.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 export const volumeRecords = defineRecordKind({
@@ -26,6 +27,12 @@ export const deletionRecords = defineRecordKind({
   path: (group: string, name: string) => `${group}/${name}`,
   idOf: ({ volume }) => [volume.group, volume.name] as const,
   retention: { maxAgeMs: limits.tombstoneMs, maxCount: 10_000 },
+});
+
+export const pluginSettingsRecord = defineRecordKind({
+  name: 'settings/volume-plugins',
+  schema: VolumePluginSettings,
+  topics: ['volumes'],
 });
 
 /** The volumes of a group share one steward, because volumes that a replica mounts together are placed and moved together. */

@@ -84,10 +84,12 @@ export const volumeRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
       },
     },
     async (request, reply) => {
-      const { name, host, ...fields } = request.body;
+      const { name, host, plugin: given, ...fields } = request.body;
       const volume = { group: request.params.group, volume: name };
       const location = host === undefined ? {} : { hostId: await chooseHost(volume, host) };
-      await run(platform, request, reply, { kind: 'volume.create', ...volume, ...location, ...fields });
+      const plugin = given && platform.volumes.encryptPlugin(volume.group, name, given);
+      const command = { kind: 'volume.create', ...volume, ...location, ...fields, ...(plugin && { plugin }) } as const;
+      await run(platform, request, reply, command, { ...request.body, ...(plugin && { plugin: plugin.dockerName }) });
       return reply.code(201).send(find(volume));
     },
   );
@@ -117,7 +119,7 @@ export const volumeRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
       schema: {
         operationId: 'deleteVolume',
         description:
-          'Deletes a volume and its data. It fails with 409 while an app uses the volume. Snapshots, and data on an NFS server, are kept.',
+          'Deletes a volume and its data. It fails with 409 while an app uses the volume. Snapshots, and data on an NFS server or behind a plugin, are kept.',
         tags,
         params,
         response: responses({ 204: Type.Null() }),

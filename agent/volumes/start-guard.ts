@@ -11,12 +11,13 @@ import { isContainerOf, isExclusive, isSoleWriter, normalPath, usesOfAll } from 
 import type { LocalCopies } from './local-copies.ts';
 import type { MoveTarget } from './move-target.ts';
 import { checkNfsVolume } from './nfs-volumes.ts';
+import type { PluginVolumes } from './plugin-volumes.ts';
 import { mountsOf, type NamedMount } from './volume-mounter.ts';
 
 /** How long a start waits for another writer to stop, and a restarted agent for its catalog to sync. */
 const WAIT_MS = 30_000;
 
-/** A mount of a container that exists. `copy` is undefined for NFS. */
+/** A mount of a container that exists. `copy` is undefined for NFS and plugins. */
 interface Mounted {
   readonly mount: NamedMount;
   readonly dockerName: string;
@@ -28,11 +29,13 @@ export class StartGuard {
   readonly #context: VolumesContext;
   readonly #copies: LocalCopies;
   readonly #target: MoveTarget;
+  readonly #plugins: PluginVolumes;
 
-  constructor(context: VolumesContext, copies: LocalCopies, target: MoveTarget) {
+  constructor(context: VolumesContext, copies: LocalCopies, target: MoveTarget, plugins: PluginVolumes) {
     this.#context = context;
     this.#copies = copies;
     this.#target = target;
+    this.#plugins = plugins;
   }
 
   async start(
@@ -47,6 +50,8 @@ export class StartGuard {
     const mounted = await this.#inspect(identity, engineId, signal);
     const copies = mounted.flatMap(({ copy }) => copy ?? []);
     await this.#target.takeOver(copies, signal);
+    const names = mounted.map(({ mount }) => mount.volume);
+    const masked = () => this.#plugins.startMasked(identity.group, names, start);
     const deadlineMs = clock.monotonicMs() + WAIT_MS;
     const tryStart = async (): Promise<boolean> => {
       if (findLocalContainer(identity.containerId)?.phase === 'removing')
@@ -62,10 +67,9 @@ export class StartGuard {
         );
       }
       for (const copy of copies) this.#checkUsable(copy);
-      await this.#target.start(copies, () => this.#withSubpaths(identity, engineId, mounted, start, signal));
+      await this.#target.start(copies, () => this.#withSubpaths(identity, engineId, mounted, masked, signal));
       return true;
     };
-    const names = mounted.map(({ mount }) => mount.volume);
     // A copy is held for as long as its operation runs, which users can cancel.
     await waitUntil(() => this.#copies.exclusively(identity.group, names, tryStart), Number.POSITIVE_INFINITY, signal);
   }
@@ -94,7 +98,7 @@ export class StartGuard {
     await start();
   }
 
-  /** Finds the copies that Docker has mounted in the container, and checks that its NFS servers respond. */
+  /** Finds the copies that Docker has mounted in the container, and checks that its NFS servers and plugins respond. */
   async #inspect(identity: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<Mounted[]> {
     const { engine, records } = this.#context;
     const { group } = identity;
@@ -104,11 +108,13 @@ export class StartGuard {
       const dockerName = dockerNames[normalPath(mount.target)];
       if (dockerName === undefined && mount.subpath) throw outdated({ group, volume: mount.volume });
       if (dockerName === undefined) continue;
-      const nfs = readVolume(records, group, mount.volume)?.nfs;
+      const { nfs, plugin } = readVolume(records, group, mount.volume) ?? {};
+      if (plugin !== undefined && plugin.dockerName !== dockerName) throw outdated({ group, volume: mount.volume });
       let copy: VolumeCopy | undefined;
       for (const each of copiesOf(records, group, mount.volume))
         if (each.dockerName === dockerName && (await this.#copies.exists(each, signal))) copy = each;
-      if (nfs !== undefined) await checkNfsVolume(this.#context, group, dockerName, nfs, signal);
+      if (plugin !== undefined) await this.#plugins.provide(group, mount.volume, plugin, signal);
+      else if (nfs !== undefined) await checkNfsVolume(this.#context, group, dockerName, nfs, signal);
       else if (copy === undefined && mount.isFromImage === true) continue;
       else if (copy === undefined) throw outdated({ group, volume: mount.volume });
       mounted.push({ mount, dockerName, copy });

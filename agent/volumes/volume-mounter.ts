@@ -4,6 +4,7 @@ import { extraNameIn } from '../../protocol/extra-containers.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { VolumeCopy, VolumeRecord } from '../../protocol/schemas/volume.ts';
+import { isRemote } from '../../protocol/volume-mounts.ts';
 import { readApp } from '../apps/core/apps.ts';
 import { timestamp } from '../catalog/core/verdict.ts';
 import type { CreateContainer } from '../docker/engine.ts';
@@ -15,6 +16,7 @@ import { copiesOf, copyKey, currentCopy, readVolume, runningOperationOf } from '
 import { containerMounts, type Mount, volumeNameOf } from './core/mounts.ts';
 import type { LocalCopies } from './local-copies.ts';
 import { createNfsVolume } from './nfs-volumes.ts';
+import type { PluginVolumes } from './plugin-volumes.ts';
 import { stewardKeyOf } from './records.ts';
 import { serveWithRecords } from './volume-calls.ts';
 
@@ -43,12 +45,14 @@ export class VolumeMounter {
   readonly #context: VolumesContext;
   readonly #copies: LocalCopies;
   readonly #reconciler: CopyReconciler;
+  readonly #plugins: PluginVolumes;
   readonly #assign;
 
-  constructor(context: VolumesContext, copies: LocalCopies, reconciler: CopyReconciler) {
+  constructor(context: VolumesContext, copies: LocalCopies, reconciler: CopyReconciler, plugins: PluginVolumes) {
     this.#context = context;
     this.#copies = copies;
     this.#reconciler = reconciler;
+    this.#plugins = plugins;
     const request = Type.Object({ volume: VolumeRecord, copy: VolumeCopy, isJob: Type.Boolean() });
     this.#assign = serveWithRecords(
       context,
@@ -79,14 +83,19 @@ export class VolumeMounter {
       throw new ShoalError('create-failed', msg('catalog.not-synced'));
     const mounts = [];
     for (const mount of mountsOf(this.#context, identity, imagePaths)) {
-      const name = await this.#copies.exclusively(group, [mount.volume], () => this.#provide(identity, mount, signal));
+      const provide = () => this.#provide(identity, mount, signal);
+      // Replicas that wait for a plugin must not wait one after another.
+      const isPlugin = readVolume(records, group, mount.volume)?.plugin !== undefined;
+      const name = await (isPlugin ? provide() : this.#copies.exclusively(group, [mount.volume], provide));
+      const volume = readVolume(records, group, mount.volume);
       // Docker cannot copy the image's files to a share that is exported with root_squash.
-      const noCopy = (mount.noCopy || readVolume(records, group, mount.volume)?.nfs) && { noCopy: true };
+      const noCopy = (mount.noCopy || isRemote(volume)) && { noCopy: true };
       mounts.push({
         name,
         target: mount.target,
         readOnly: mount.readOnly ?? false,
         ...noCopy,
+        ...(volume?.plugin && { plugin: volume.plugin.driver }),
         ...(mount.subpath && { subpath: mount.subpath }),
       });
     }
@@ -98,7 +107,8 @@ export class VolumeMounter {
     const { records } = this.#context;
     const { group } = identity;
     if (!this.#isHere(group, mount.volume)) await this.#askSteward(identity, mount, signal);
-    const nfs = readVolume(records, group, mount.volume)?.nfs;
+    const { nfs, plugin } = readVolume(records, group, mount.volume) ?? {};
+    if (plugin !== undefined) return this.#plugins.provide(group, mount.volume, plugin, signal);
     if (nfs !== undefined) return createNfsVolume(this.#context, group, mount.volume, nfs, signal);
     const copy = this.#arriving(group, mount.volume) ?? (await this.#copies.current(group, mount.volume, signal));
     this.#reconciler.reserve(copy, identity.containerId);
@@ -107,8 +117,8 @@ export class VolumeMounter {
 
   #isHere(group: string, name: string): boolean {
     const { records, hostId } = this.#context;
-    const isNfs = readVolume(records, group, name)?.nfs !== undefined;
-    return isNfs || (this.#arriving(group, name) ?? currentCopy(records, group, name))?.hostId === hostId;
+    if (isRemote(readVolume(records, group, name))) return true;
+    return (this.#arriving(group, name) ?? currentCopy(records, group, name))?.hostId === hostId;
   }
 
   /** Returns the copy that a move to this host has filled. A container can be created on it, but starts only after the switch. */

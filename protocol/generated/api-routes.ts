@@ -212,6 +212,7 @@ interface Schemas {
   Volume: Static<typeof import('../schemas/volume.ts').Volume>;
   VolumeChange: Static<typeof import('../schemas/volume.ts').VolumeChange>;
   VolumeMoveRequest: Static<typeof import('../schemas/volume.ts').VolumeMoveRequest>;
+  VolumePlugin: Static<typeof import('../schemas/volume-plugin.ts').VolumePlugin>;
   VolumeRequest: Static<typeof import('../schemas/volume.ts').VolumeRequest>;
   VolumeResetRequest: Static<typeof import('../schemas/volume.ts').VolumeResetRequest>;
 }
@@ -248,6 +249,10 @@ export interface RouteTypes {
   addSshKey: {
     request: { params?: never; query?: never; body: Schemas['SshKeyRequest'] };
     response: Schemas['SshKey'];
+  };
+  allowVolumePlugin: {
+    request: { params: { driver: string | number }; query?: never; body?: never };
+    response: Schemas['VolumePlugin'];
   };
   approvePreview: {
     request: { params: { group: string | number; number: string | number }; query?: never; body: Schemas['PreviewApproval'] };
@@ -538,6 +543,10 @@ export interface RouteTypes {
   };
   disableSecondFactor: {
     request: { params?: never; query?: never; body: Schemas['CodeRequest'] };
+    response: undefined;
+  };
+  disallowVolumePlugin: {
+    request: { params: { driver: string | number }; query?: never; body?: never };
     response: undefined;
   };
   disconnectStack: {
@@ -1111,6 +1120,11 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Version']>; nextCursor?: string };
     item: Schemas['Version'];
   };
+  listVolumePlugins: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['VolumePlugin']>; nextCursor?: string };
+    item: Schemas['VolumePlugin'];
+  };
   listVolumes: {
     request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; host?: string }; body?: never };
     response: { items: Array<Schemas['Volume']>; nextCursor?: string };
@@ -1539,6 +1553,7 @@ export const routes = {
   addRelease: { method: 'POST', path: '/v1/releases' },
   addRoute: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes', hasBody: true, hasIdempotencyKey: true },
   addSshKey: { method: 'POST', path: '/v1/ssh-keys', hasBody: true, hasIdempotencyKey: true },
+  allowVolumePlugin: { method: 'PUT', path: '/v1/volume-plugins/{driver}' },
   approvePreview: { method: 'POST', path: '/v1/stacks/{group}/previews/{number}/approve', hasBody: true, hasIdempotencyKey: true },
   attachShell: { method: 'GET', path: '/v1/containers/{container}/shells/{session}/stream' },
   buildUpload: { method: 'POST', path: '/v1/groups/{group}/builds', hasBody: true, hasIdempotencyKey: true },
@@ -1612,6 +1627,7 @@ export const routes = {
   diffStacks: { method: 'GET', path: '/v1/stacks/{group}/diff' },
   diffVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{from}/diff/{to}' },
   disableSecondFactor: { method: 'POST', path: '/v1/me/second-factor/disable', hasBody: true },
+  disallowVolumePlugin: { method: 'DELETE', path: '/v1/volume-plugins/{driver}' },
   disconnectStack: { method: 'DELETE', path: '/v1/stacks/{group}/git' },
   downloadContainerFiles: { method: 'GET', path: '/v1/containers/{container}/files' },
   drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
@@ -1745,6 +1761,7 @@ export const routes = {
   listUpstreams: { method: 'GET', path: '/v1/upstreams' },
   listUsers: { method: 'GET', path: '/v1/users' },
   listVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions' },
+  listVolumePlugins: { method: 'GET', path: '/v1/volume-plugins' },
   listVolumes: { method: 'GET', path: '/v1/volumes' },
   moveVolume: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/move', hasBody: true, hasIdempotencyKey: true },
   openShell: { method: 'POST', path: '/v1/containers/{container}/shells', hasBody: true },

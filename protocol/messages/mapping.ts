@@ -4,7 +4,7 @@ export const mapping = {
   'mapping.ignored': 'Ignored. {reason}',
   'mapping.unknown-key': 'Unknown key. Remove it, or start its name with "x-".',
   'mapping.misspelled-key': 'Unknown key. Did you mean "{key}"?',
-  'mapping.extension-misplaced': 'Put x-shoal directly under a service.',
+  'mapping.extension-misplaced': 'Put x-shoal directly under a service or a top-level volume.',
   'mapping.expected-mapping': 'Expected a mapping of keys to values.',
   'mapping.expected-text': 'Expected a single value, not a list or a mapping.',
   'mapping.expected': 'This value is invalid or not supported. Use a value such as: {example}',
@@ -138,7 +138,7 @@ export const mapping = {
   'mapping.why-global-volume':
     'A global service cannot share a local volume with a service that is not global. Use NFS or an absolute path.',
   'mapping.why-volume-driver':
-    'A volume must be local, an NFS share with an address, or a plain bind. Mount other storage on the host, and use its path.',
+    'The options of the local driver must describe an NFS share with an address, or a plain bind. For other storage, use a volume plugin or a path on the host.',
   'mapping.why-network-owner': 'A service can share only the network of another active service in its stack.',
   'mapping.why-network-mode': 'It does not apply in network mode {mode}.',
   'mapping.why-sidecar':

@@ -4,6 +4,38 @@ export const volumes = {
   'volumes.subpath-failed': 'cannot mount a path inside volume {volume}: {reason}',
   'volumes.busy': 'Operation {id} on volume "{volume}" is still running. Wait for it or cancel it.',
   'volumes.is-nfs': 'Volume "{volume}" is on an NFS server. Copy and back up its data there.',
+  'volumes.is-plugin':
+    'Volume "{volume}" is provided by the volume plugin {driver}, so Shoal cannot move, reset, snapshot or restore it. Copy and back up its data in that storage.',
+  'volumes.plugin-not-allowed':
+    'The volume plugin {driver} is not allowed in this mesh. A mesh admin can allow it with: shoal volume plugin allow {driver}',
+  'volumes.plugin-is-local':
+    '"{driver}" is the built-in driver of Docker, whose options can mount any host path. Use a plain volume, NFS or a bind mount.',
+  'volumes.plugin-unknown': 'The volume plugin {driver} is not allowed. List the plugins with: shoal volume plugin ls',
+  'volumes.plugin-in-use':
+    'The volume plugin {driver} still has {count} {count|volume|volumes}: {volumes}. Delete {count|it|them} first.',
+  'volumes.plugin-too-many': 'A mesh can allow at most {max} volume plugins. Disallow one first.',
+  'volumes.plugin-alone':
+    'A plugin volume is available on every host that has the plugin. Omit the host, the NFS share and the Docker volume to adopt.',
+  'volumes.plugin-per-replica':
+    '"{name}" is a plugin volume, which cannot be per-replica. Create a volume for each app instead.',
+  'volumes.plugin-subpath': '"{name}" is a plugin volume, which can be mounted only as a whole. Remove the subpath.',
+  'volumes.plugin-writers':
+    'Several replicas or apps would write to the plugin volume "{name}". If its storage allows that, mount it as {name}:{target}:multi-writer, or set x-shoal.multiWriter on the volume in a Compose file.',
+  'volumes.plugin-options-too-large':
+    'The driver options of volume "{volume}" are larger than {max} bytes. Put large values in the configuration of the plugin.',
+  'volumes.plugin-differs':
+    'Volume "{volume}" exists with another driver or other driver options, which cannot be changed. Give the volume a new name in the file, or declare it as external to keep it as it is.',
+  'volumes.plugin-missing': 'The volume plugin {driver} is not installed or not running on {host}. Start it there.',
+  'volumes.plugin-unresponsive':
+    'The volume plugin {driver} does not respond on {host}. Check its storage, or restart it there.',
+  'volumes.plugin-nowhere':
+    'No live host has a working volume plugin {driver}. Check the hosts with: shoal volume plugin ls',
+  'volumes.plugin-failed': 'The volume plugin {driver} could not provide volume "{volume}": {reason}',
+  'volumes.plugin-name-taken':
+    'Docker volume "{name}" exists on this host, but does not belong to the volume plugin {driver}. Remove it.',
+  'volumes.event-plugin-allowed': 'the volume plugin {driver} was allowed',
+  'volumes.event-plugin-disallowed': 'the volume plugin {driver} was disallowed',
+  'volumes.event-plugin-ready': 'the volume plugin {driver} now works on {host}',
   'volumes.exists': 'Volume "{volume}" already exists.',
   'volumes.no-group': 'Group "{group}" does not exist.',
   'volumes.no-host': 'Host "{host}" does not exist. List the hosts with: shoal host ls',
@@ -24,7 +56,7 @@ export const volumes = {
   'volumes.adopt-not-local':
     'Docker volume "{name}" has a driver or driver options. Only plain local volumes can be adopted.',
   'volumes.adopt-taken': 'Docker volume "{name}" already belongs to volume "{volume}".',
-  'volumes.failover-needs-nfs': 'Only an NFS volume can fail over to another host.',
+  'volumes.failover-needs-nfs': 'Only an NFS or plugin volume can fail over to another host.',
   'volumes.nfs-has-no-host': 'An NFS volume is available on every host. Omit the host.',
   'volumes.nfs-option':
     'The NFS option "{option}" is not allowed. Use options such as nfsvers=4.1, soft, timeo=600 or port=2049; the volumes guide lists them all.',

@@ -38,6 +38,7 @@ import { teamCommands } from './team-requests.ts';
 import { templateCommands } from './template.ts';
 import { userCommands } from './user.ts';
 import { volumeCommands } from './volume.ts';
+import { volumePluginCommands } from './volume-plugin.ts';
 
 /** A change to the desired state. The API turns each write request into one command, and the record's steward accepts or refuses it. */
 export const Command = Type.Union([
@@ -79,6 +80,7 @@ export const Command = Type.Union([
   ...templateCommands,
   ...userCommands,
   ...volumeCommands,
+  ...volumePluginCommands,
 ]);
 export type Command = Type.Static<typeof Command>;
 export type CommandKind = Command['kind'];

@@ -20,6 +20,7 @@ import { containerNetworkFields, Ipv4 } from './network.ts';
 import { NetworkReport } from './network-health.ts';
 import { command, force, requestBody } from './request.ts';
 import { ProxyReport } from './route-health.ts';
+import { PluginReport } from './volume-plugin.ts';
 
 /** The lifecycle phase of a container on its host. */
 export const ContainerPhase = Type.Union([
@@ -234,6 +235,7 @@ export const HostRecord = Type.Object(
     /** Present from the moment that the machine begins to shut down. */
     isShuttingDown: Type.Optional(Type.Boolean()),
     network: Type.Optional(NetworkReport),
+    volumePlugins: Type.Optional(PluginReport),
   },
   { $id: 'HostRecord' },
 );
@@ -286,6 +288,8 @@ export const Host = Type.Object(
     networkProblem: NetworkReport.properties.problem,
     /** Present if its tunnel reaches no other host, and it takes no new replicas that need the tunnel. */
     isCutOff: NetworkReport.properties.isCutOff,
+    /** The state of the allowed volume plugins on this host. */
+    volumePlugins: Type.Optional(PluginReport),
     capacity: Capacity,
     containers: Type.Integer({ minimum: 0 }),
     unmanaged: Type.Array(UnmanagedContainer),

@@ -11,6 +11,7 @@ import { SecretName } from './secret-ref.ts';
 import { SeedListing, Subpath } from './seed.ts';
 import { VersionSpec } from './version.ts';
 import { NfsShare } from './volume.ts';
+import { PluginRequest } from './volume-plugin.ts';
 
 const closed = { additionalProperties: false } as const;
 const list = <Item extends Type.TSchema>(item: Item, maxItems: number = limits.stackItems) =>
@@ -146,6 +147,7 @@ const StackVolume = Type.Object(
     name: AppName,
     external,
     nfs: Type.Optional(NfsShare),
+    plugin: Type.Optional(PluginRequest),
     /** The relative path that the volume stands for. With a `listing`, changes to that directory are copied to the volume. */
     source: Type.Optional(
       Type.Object(

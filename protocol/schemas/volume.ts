@@ -4,6 +4,7 @@ import { AppName, Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, Volum
 import { codedDetail } from './message.ts';
 import { command, PARTIAL_UPDATE, requestBody } from './request.ts';
 import { VolumeSharing } from './version.ts';
+import { DriverName, PluginRequest, StoredPlugin } from './volume-plugin.ts';
 
 const DockerVolumeName = Type.String({ pattern: '^[a-zA-Z0-9][a-zA-Z0-9_.-]+$', maxLength: 255 });
 const hostChoice = (description: string) => Type.String({ minLength: 1, maxLength: 128, description });
@@ -35,7 +36,8 @@ const settings = {
   ),
   failover: Type.Optional(
     Type.Boolean({
-      description: 'NFS only: replace a writer whose host is unreachable, although it may still be running there.',
+      description:
+        'NFS and plugins only: replace a writer whose host is unreachable, although it may still be running there.',
     }),
   ),
 };
@@ -46,6 +48,7 @@ export const VolumeRecord = Type.Object({
   name: VolumeName,
   sharing: VolumeSharing,
   nfs: Type.Optional(NfsShare),
+  plugin: Type.Optional(StoredPlugin),
   ...settings,
   /** Present if the volume was created because the image of this app declares the path as a `VOLUME`. */
   image: Type.Optional(Type.Object({ app: AppName, path: Type.String({ maxLength: 1_024 }) })),
@@ -98,10 +101,11 @@ export type VolumeDeletion = Type.Static<typeof VolumeDeletion>;
 
 const place = Type.Pick(VolumeCopy, ['hostId', 'hostName', 'dockerName', 'sizeBytes']);
 
-/** A volume, as returned by the API. The host is absent for NFS, and until the volume is first used. */
+/** A volume, as returned by the API. The host is absent for NFS and plugins, and until the volume is first used. */
 export const Volume = Type.Object(
   {
-    ...Type.Omit(VolumeRecord, ['isAutomatic', 'plannedHostId', 'operationId']).properties,
+    ...Type.Omit(VolumeRecord, ['isAutomatic', 'plannedHostId', 'operationId', 'plugin']).properties,
+    plugin: Type.Optional(Type.Object({ driver: DriverName, hasOptions: Type.Boolean() })),
     ...Type.Partial(place).properties,
     status: Type.Union(
       [
@@ -113,7 +117,7 @@ export const Volume = Type.Object(
       ],
       {
         description:
-          '`busy`: an operation is running. `unreachable`: its host is down. `missing`: its data or its host is gone.',
+          '`busy`: an operation is running. `unreachable`: its host is down, or its plugin fails. `missing`: its data or its host is gone.',
       },
     ),
     /** Why the volume cannot be used, and what to do. */
@@ -141,6 +145,7 @@ export const VolumeRequest = requestBody('VolumeRequest', {
   name: VolumeName,
   host: Type.Optional(hostChoice('The name or id of a host. Default: the host of the first replica that mounts it.')),
   ...creation,
+  plugin: Type.Optional(PluginRequest),
 });
 export const VolumeChange = requestBody('VolumeChange', settings, PARTIAL_UPDATE);
 export const VolumeMoveRequest = requestBody('VolumeMoveRequest', { to: hostChoice('The name or id of a host.') });
@@ -156,6 +161,7 @@ export const volumeCommands = [
     hostId: Type.Optional(HostIdSchema),
     plannedHostId: Type.Optional(HostIdSchema),
     ...creation,
+    plugin: Type.Optional(StoredPlugin),
   }),
   command('volume.update', { ...volume, ...settings }),
   command('volume.delete', volume),

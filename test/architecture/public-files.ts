@@ -56,7 +56,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     source/stored-source source/plan-request source/stack-loader core/draft core/push-states execution
     resolve-document stack-planner`,
   teams: 'core/acquire-name core/names',
-  volumes: `volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
+  volumes: `plugin-options volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
     core/start-operation`,
 };
 

@@ -1,5 +1,5 @@
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { createApi } from '../../agent/daemon/api.ts';
 import { readConsoleFiles } from '../../agent/daemon/console-files.ts';
 import type { Api } from '../../agent/http/typed.ts';
@@ -137,4 +137,27 @@ it('adds, changes and deletes an NFS share', async () => {
   await button('Delete volume').click();
   await field('to confirm').fill('archive');
   expect(await submit('Delete volume')).toEqual({ kind: 'volume.delete', ...volume });
+});
+
+it('allows a plugin, creates a volume with its options, and disallows it', async () => {
+  const hosts = [{ hostId: idOf('h001'), hostName: 'h001', state: 'unresponsive' as const }];
+  await visit('volumes');
+  await button('Allow a plugin').click();
+  await field('Driver').fill('rclone');
+  using _plugins = vi.spyOn(mesh.volumes, 'plugins').mockReturnValue([{ driver: 'rclone', hosts }]);
+  using encrypt = vi.spyOn(mesh.volumes, 'encryptPlugin');
+  expect(await submit('Save')).toEqual({ kind: 'volume-plugin.allow', driver: 'rclone' });
+  await button('Disallow').click();
+  expect(await submit('Disallow')).toEqual({ kind: 'volume-plugin.disallow', driver: 'rclone' });
+  await button('New volume').click();
+  await field('Group').fill('media');
+  await field('Name').fill('archive');
+  await field('Source').selectOption('plugin');
+  await page.getByRole('combobox', { name: 'Driver' }).selectOption('rclone');
+  await field('Driver options').fill('type=sftp\nsftp-pass=a=b\n');
+  expect(await submit('Save')).toMatchObject({ kind: 'volume.create', plugin: { driver: 'rclone' } });
+  expect(encrypt).toHaveBeenCalledWith('media', 'archive', {
+    driver: 'rclone',
+    options: { type: 'sftp', 'sftp-pass': 'a=b' },
+  });
 });

@@ -231,6 +231,9 @@ export class FakePlatform implements Platform {
   volumes: Platform['volumes'] = {
     list: (group) => this.allVolumes.filter((volume) => (group ?? volume.group) === volume.group),
     chooseHost: async (_group, _name, wanted) => this.host(wanted ?? '')?.id ?? this.hostId,
+    encryptPlugin: (group, name, { driver }) => ({ driver, dockerName: `${group}.${name}` }),
+    plugins: () => [],
+    checkedPlugin: async (driver) => ({ driver, hosts: [] }),
   };
   ingress = {} as Platform['ingress'];
   forwards = {} as Platform['forwards'];

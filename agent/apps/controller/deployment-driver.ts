@@ -103,7 +103,15 @@ export class DeploymentDriver {
     const origin = rollout && this.#version(app, rollout.from.version);
     const roster =
       app.mode === 'global' && operation?.kind !== 'undeploy' && version !== undefined && selector !== undefined
-        ? observeRoster(view, { app, deployment, containers, version, origin, selector })
+        ? observeRoster(view, {
+            app,
+            deployment,
+            containers,
+            version,
+            origin,
+            selector,
+            volumePlugins: this.#deps.volumePlacement().pluginsOf(app, version),
+          })
         : undefined;
     return {
       app,

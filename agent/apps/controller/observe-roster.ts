@@ -19,12 +19,13 @@ interface GlobalDeployment {
   /** The version that a rollout started from. */
   readonly origin: Version | undefined;
   readonly selector: Cluster['selector'];
+  readonly volumePlugins?: readonly string[];
 }
 
 /** Computes the roster of a global deployment from this member's view of the hosts. */
 export function observeRoster(view: RosterView, state: GlobalDeployment): Roster & Pins {
   const { app, deployment, containers, version, origin = version, selector } = state;
-  const requirement = requirementOf(app, deployment, version, selector);
+  const requirement = requirementOf(app, deployment, version, selector, state.volumePlugins);
   const originRequirement = requirementOf(app, deployment, origin, selector);
   const hosts = view.hosts().map((host) => hostItem(host, host.hostId));
   const fits = hosts.map((host) => ({

@@ -7,6 +7,7 @@ import { match } from '../../hosts/core/constraints.ts';
 import type { HostView, MeshView } from '../../hosts/mesh-view.ts';
 import { clusterRecords } from '../../hosts/records.ts';
 import { affinityLimits } from '../../placement/core/affinity.ts';
+import { pluginProblem } from '../../placement/core/filter.ts';
 import { platformMismatch } from '../../placement/core/platforms.ts';
 import { planRebalance, type RebalanceContainer, type RebalanceHost } from '../../placement/core/rebalance.ts';
 import { requirementOf } from '../../placement/core/requirement.ts';
@@ -34,6 +35,7 @@ export function rebalancePlan(
         status === 'alive' && !cordoned && record !== undefined && !record.network?.isCutOff,
     );
   const labels = new Map(taking.map((host) => [host.hostId, host.labels]));
+  const records = new Map(taking.map((host) => [host.hostId, host.record]));
   const hosts = taking.map(({ hostId, name, labels: own, record }): RebalanceHost => {
     const { allocatableBytes = 0, promisedBytes = 0 } = record?.capacity ?? {};
     return { hostId, hostName: name, zone: own.zone ?? record?.zone ?? '', allocatableBytes, promisedBytes };
@@ -59,7 +61,7 @@ export function rebalancePlan(
     const volumes = volumePlacement().ofVersion(app, container.cluster, version);
     if (container.changedFiles !== undefined) return [];
     if (volumes.isExclusive || volumes.of(container.replica).volumeHost !== undefined) return [];
-    const rules = requirementOf(app, container, version, selector);
+    const rules = requirementOf(app, container, version, selector, volumePlacement().pluginsOf(app, version));
     const from = labels.get(container.hostId) ?? {};
     return [
       {
@@ -68,7 +70,9 @@ export function rebalancePlan(
         spreadKey: `${container.group}/${container.app}`,
         hasOwnSpread: (rules.spread ?? []).length > 0,
         memoryReservationBytes: container.memoryBytes,
-        fits: (hostId) => mayMove(rules, from, labels.get(hostId) ?? {}, countOn(hostId)),
+        fits: (hostId) =>
+          pluginProblem(records.get(hostId), rules) === undefined &&
+          mayMove(rules, from, labels.get(hostId) ?? {}, countOn(hostId)),
       },
     ];
   });

@@ -78,7 +78,11 @@ function addStack(program: Command, handle: Handle): void {
   addStackReview(stack, handle);
   const remove = named('rm', "Remove a stack's services, networks, secrets and stored variables");
   handle(
-    withConfirmFlags(withDetachFlag(remove.option('--volumes', 'Also delete its volumes and their data'))),
+    withConfirmFlags(
+      withDetachFlag(
+        remove.option('--volumes', 'Also delete its volumes and their data, but not data on NFS or plugins'),
+      ),
+    ),
     removeStack,
   );
   addGitCommands(named, handle);

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { NfsShare, Volume } from '../../../protocol/schemas/volume.ts';
+import { isRemote } from '../../../protocol/volume-mounts.ts';
 import { usageError } from '../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
@@ -11,6 +12,7 @@ import type { Session } from '../session.ts';
 import { formatAge, formatBytes } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
 import { volumeLocation, volumeName, volumeProblems } from '../view/volumes.ts';
+import { addPluginCommands, type DriverFlags, pluginOfFlags } from './volume-plugins.ts';
 import { addSnapshotCommands } from './volume-snapshots.ts';
 
 interface SettingFlags {
@@ -18,7 +20,7 @@ interface SettingFlags {
   readonly failover?: boolean;
 }
 
-interface CreateFlags extends SettingFlags, DetachFlag {
+interface CreateFlags extends SettingFlags, DriverFlags, DetachFlag {
   readonly host?: string;
   readonly adopt?: string;
   readonly nfs?: NfsShare;
@@ -33,7 +35,7 @@ export const volumeCommands: CommandModule = {
 const withSettingFlags = (command: Command): Command =>
   command
     .option('--multi-writer', 'The data is safe for several writers, so a replica may overlap with its replacement')
-    .option('--failover', 'NFS: replace a writer whose host is unreachable, although it may still be running');
+    .option('--failover', 'NFS, plugins: replace a writer whose host is unreachable, although it may still be running');
 
 function addVolume(program: Command, handle: Handle): void {
   const volume = program.command('volume').description('Manage volumes');
@@ -42,15 +44,23 @@ function addVolume(program: Command, handle: Handle): void {
   const list = volume.command('ls').description('List volumes').argument('[group]');
   handle(list.option('--app <group/app>', 'Filter by app').option('--host <host>', 'Filter by host'), listVolumes);
   handle(subcommand('show', 'Show a volume, the apps that use it and its old copies'), showVolume);
-  const create = subcommand('create', 'Create a volume, adopt a Docker volume, or add an NFS share')
+  const create = subcommand('create', 'Create a volume, adopt a Docker volume, or add an NFS share or a plugin volume')
     .option('--host <host>', 'Host for the data (default: the host of the first replica that mounts it)')
     .option('--adopt <docker-volume>', 'Use an existing Docker volume on --host')
     .addOption(option('--nfs <share>', 'Use an NFS share: SERVER:/PATH', parseNfs).conflicts(['host', 'adopt']))
-    .addOption(repeatable('--nfs-option <option>', 'NFS mount option, such as nfsvers=3'));
+    .addOption(repeatable('--nfs-option <option>', 'NFS mount option, such as nfsvers=3'))
+    .addOption(
+      option('--driver <driver>', 'Use an allowed Docker volume plugin', String).conflicts(['host', 'adopt', 'nfs']),
+    )
+    .addOption(repeatable('--driver-opt <key=value>', 'Driver option; it is stored encrypted'))
+    .option(
+      '--driver-opt-file <file>',
+      'Read driver options from a file, one KEY=VALUE per line; use this for passwords',
+    );
   handle(withDetachFlag(withSettingFlags(create)), createVolume);
   const update = withSettingFlags(subcommand('update', "Change a volume's settings"))
     .option('--no-multi-writer', 'Stop a replica before its replacement starts')
-    .option('--no-failover', "NFS: wait for a writer's host to return");
+    .option('--no-failover', "NFS, plugins: wait for a writer's host to return");
   handle(update, updateVolume);
   const move = subcommand('move', 'Move a volume and its replicas; they stop only while the last changes are copied');
   handle(withDetachFlag(move.requiredOption('--to <host>', 'Host to move to')), moveVolume);
@@ -59,6 +69,7 @@ function addVolume(program: Command, handle: Handle): void {
   handle(withConfirmFlags(withDetachFlag(reset)), resetVolume);
   handle(withConfirmFlags(subcommand('rm', 'Delete a volume that no app uses, with its data')), removeVolume);
   addSnapshotCommands(volume, handle);
+  addPluginCommands(volume, handle);
 }
 
 const sizeOf = ({ sizeBytes }: Pick<Volume, 'sizeBytes'>): string | undefined =>
@@ -101,18 +112,20 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
   const params = parseVolumeName(positionals(args)[0]);
   const volume = await (await session.api()).call('getVolume', { params });
   if (session.options.json === true) return session.json(volume);
-  const { group, nfs, image } = volume;
+  const { group, nfs, plugin, image } = volume;
   const fields = [
     ['volume', volumeName(volume)],
     ['status', volume.status],
     ['problem', volume.detail],
-    [nfs === undefined ? 'host' : 'nfs', volumeLocation(volume)],
+    [nfs === undefined ? 'host' : 'nfs', plugin ? undefined : volumeLocation(volume)],
+    ['driver', plugin?.driver],
+    ['driver options', plugin && (plugin.hasOptions ? 'encrypted' : 'none')],
     ['nfs options', nfs?.options?.join(',')],
     ['docker volume', volume.dockerName],
     ['size', sizeOf(volume)],
     ['sharing', volume.sharing],
     ['multi-writer', volume.multiWriter === true ? 'yes' : 'no'],
-    ['failover', nfs && (volume.failover === true ? 'yes' : 'no')],
+    ['failover', isRemote(volume) ? (volume.failover === true ? 'yes' : 'no') : undefined],
     ['created for', image && `VOLUME ${image.path} in the image of ${group}/${image.app}`],
     ...volume.users.map(
       ({ app, target, readOnly }) =>
@@ -131,11 +144,12 @@ async function createVolume(session: Session, flags: CreateFlags, args: readonly
   const { group, volume } = parseVolumeName(text);
   const { host, adopt, nfsOption, multiWriter, failover } = flags;
   if (adopt !== undefined && host === undefined) throw usageError('--adopt requires --host');
-  if (flags.nfs === undefined && (nfsOption ?? failover) !== undefined)
-    throw usageError(`${nfsOption === undefined ? '--failover' : '--nfs-option'} requires --nfs`);
+  const plugin = pluginOfFlags(flags);
+  if (flags.nfs === undefined && nfsOption !== undefined) throw usageError('--nfs-option requires --nfs');
+  if ((flags.nfs ?? plugin) === undefined && failover) throw usageError('--failover requires --nfs or --driver');
   const options = nfsOption === undefined ? {} : { options: nfsOption.flatMap((list) => list.split(',')) };
   const nfs = flags.nfs && { ...flags.nfs, ...options };
-  const body = { name: volume, host, adopt, nfs, multiWriter, failover };
+  const body = { name: volume, host, adopt, nfs, plugin, multiWriter, failover };
   const response = await (await session.api()).send('createVolume', { params: { group }, body });
   const { operationId } = response.body;
   await followOperation(session, flags, { ...response, operationId }, `volume ${text} created`);
@@ -177,12 +191,14 @@ async function removeVolume(session: Session, flags: ConfirmFlags, args: readonl
   const [text] = positionals(args);
   const params = parseVolumeName(text);
   const api = await session.api();
-  const { nfs, hostName } = await api.call('getVolume', { params });
+  const { nfs, plugin, hostName, dockerName } = await api.call('getVolume', { params });
   const consequence =
     nfs === undefined
       ? `This permanently deletes ${text} and its data${hostName === undefined ? '' : ` on ${hostName}`}. Its snapshots are kept.`
       : `This removes ${text}. The data on the NFS server is kept.`;
-  await confirm(session, flags, text, consequence);
+  const kept = plugin && `Its data is kept, and so is the Docker volume ${dockerName} on the hosts that used it.`;
+  await confirm(session, flags, text, kept ? `This removes ${text}. ${kept}` : consequence);
   await api.call('deleteVolume', { params });
   session.done(`volume ${text} removed`);
+  if (kept) session.info(kept);
 }

@@ -42,6 +42,8 @@ const FLAGS_BY_FIELD: ReadonlyMap<string, string> = new Map([
   ['nfs/options', 'nfsOption'],
   ['onHostLoss/after', 'after'],
   ['operationId', 'operation'],
+  ['plugin/driver', 'driver'],
+  ['plugin/options', 'driverOpt'],
   ['ports', 'publish'],
   ['requestsPerSecond', 'rps'],
   ['schedules', 'schedule'],

@@ -37,13 +37,20 @@ export async function showConfig(session: Session, flags: ConfigFlags, given: st
   printNotices(session, notices);
 }
 
-/** Replaces the passwords of basic authentication with a hash that the API refuses. */
+/** Replaces the passwords of basic authentication, and the options of volume plugins, with values that the API refuses. */
 function withoutPasswords({ model, document }: Pick<ReturnType<typeof checkTemplate>, 'model' | 'document'>) {
   const mask = (user: unknown) =>
     isMapping(user) && 'password' in user ? { name: user.name, passwordHash: MASK } : user;
-  const text = JSON.stringify({ model, document }, (key, value: unknown) =>
-    key !== 'basicAuth' ? value : Array.isArray(value) ? value.map(mask) : mask(value),
-  );
+  const pluginOptions = new Set<unknown>([
+    ...Object.values(isMapping(model?.volumes) ? model.volumes : {}).flatMap((volume) =>
+      isMapping(volume) && (volume.driver || 'local') !== 'local' ? [volume.driver_opts] : [],
+    ),
+    ...(document?.volumes ?? []).map(({ plugin }) => plugin?.options),
+  ]);
+  const text = JSON.stringify({ model, document }, (key, value: unknown) => {
+    if (isMapping(value) && pluginOptions.has(value)) return MASK;
+    return key !== 'basicAuth' ? value : Array.isArray(value) ? value.map(mask) : mask(value);
+  });
   return JSON.parse(text) as { model: typeof model; document: typeof document };
 }
 

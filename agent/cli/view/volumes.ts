@@ -10,9 +10,9 @@ export const volumeName = ({ group, name }: Volume): string => `${group}/${name}
 
 export const volumeNames = (volumes: readonly Volume[]): string => volumes.map(volumeName).join(', ');
 
-/** Returns the host or the NFS share that holds a volume. */
-export const volumeLocation = ({ nfs, hostName }: Volume): string | undefined =>
-  nfs === undefined ? hostName : formatNfsShare(nfs);
+/** Returns the host, the NFS share or the plugin that holds a volume. */
+export const volumeLocation = ({ nfs, plugin, hostName }: Volume): string | undefined =>
+  nfs ? formatNfsShare(nfs) : plugin ? `${plugin.driver} (plugin)` : hostName;
 
 /** Explains each volume that cannot be used. */
 export const volumeProblems = (volumes: readonly Volume[]): string[] =>

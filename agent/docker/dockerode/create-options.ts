@@ -8,7 +8,6 @@ const LOG_FILES = 2;
 const RESOLV_CONF = '/etc/resolv.conf';
 /** Before Docker 25, the mounts below a read-only bind mount stay writable. */
 const NO_SUBMOUNTS = { NonRecursive: true, Propagation: 'rprivate' } as const;
-const NO_COPY = { NoCopy: true, Labels: {}, DriverConfig: { Name: 'local', Options: {} } };
 /**
  * The kernel kills the process with the highest score, which is its share of the host's memory in thousandths plus this
  * adjustment (proc_pid_oom_score_adj(5)). Only the maximum puts a container ahead of all others, whatever their size.
@@ -63,13 +62,13 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
       NanoCpus: cpuMilli * NANOS_PER_MS,
       PortBindings: portBindings(ports),
       Mounts: [
-        ...volumes.map(({ name, target, readOnly, noCopy }) => ({
+        ...volumes.map(({ name, target, readOnly, noCopy, plugin }) => ({
           ...mount('volume', name, target, readOnly),
-          ...(noCopy ? { VolumeOptions: NO_COPY } : {}),
+          VolumeOptions: volumeOptions(noCopy, plugin),
         })),
         ...(container.scratch ?? []).map(({ name, target, readOnly }) => ({
           ...mount('volume', name, target, readOnly),
-          VolumeOptions: NO_COPY,
+          VolumeOptions: volumeOptions(true),
         })),
         // Unlike `Binds`, a mount does not create a directory when the source is missing.
         ...files.map(({ source, target, isWritable }) => mount('bind', source, target, !isWritable)),
@@ -119,6 +118,13 @@ export function networkOptions(network: EngineNetwork | EngineLan): Docker.Netwo
     },
   };
 }
+
+/** Without the name of a driver, Docker asks every plugin about a new volume, and waits for one that hangs. */
+const volumeOptions = (noCopy = false, driver = 'local') => ({
+  NoCopy: noCopy,
+  Labels: {},
+  DriverConfig: { Name: driver, Options: {} },
+});
 
 const mount = (type: 'volume' | 'bind', source: string, target: string, isReadOnly: boolean): Docker.MountSettings => ({
   Type: type,

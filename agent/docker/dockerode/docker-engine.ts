@@ -5,6 +5,7 @@ import Docker from 'dockerode';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { isImageReference } from '../../../protocol/image-reference.ts';
 import { msg, verbatim } from '../../../protocol/messages/message.ts';
+import type { PluginState } from '../../../protocol/schemas/volume-plugin.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { readSlices } from '../../lib/read-slices.ts';
 import type { EngineEndpoint } from '../engine.ts';
@@ -43,6 +44,7 @@ import { failureOf, PullMeter } from './pull-progress.ts';
 import { relabelFiles } from './relabel-files.ts';
 import { type ContainerStorage, storageOf } from './storage.ts';
 import { createOptionsWithSubpaths } from './subpaths.ts';
+import { addressOfManaged, findUnmanaged, type ManagedPlugin, probeAddress } from './volume-plugins.ts';
 import { declaredPaths, isVolumeName, usersOf, volumeOf } from './volumes.ts';
 
 const READ_MS = 10_000;
@@ -359,13 +361,29 @@ export class DockerEngine implements Engine {
     return this.#read(signal, (abortSignal) => this.#docker.getVolume(name).inspect({ abortSignal }));
   }
 
-  async createVolume({ name, labels, options = {} }: CreateVolume, signal: AbortSignal): Promise<DockerVolume> {
-    const existing = await this.findVolume(name, signal);
-    if (existing !== undefined) return existing;
+  async createVolume({ name, labels, options = {}, plugin }: CreateVolume, signal: AbortSignal): Promise<DockerVolume> {
+    // Without `_query` and `_body`, dockerode also puts the options into the URL, which Docker logs.
+    const request = {
+      _query: {},
+      _body: { Name: name, Driver: plugin ?? 'local', Labels: labels, DriverOpts: options },
+    };
+    // A lookup beforehand would wait for every plugin. Docker reports a taken name only if it has another driver.
     await this.#call('create', WRITE_MS, signal, (abortSignal) =>
-      this.#docker.createVolume({ Name: name, Driver: 'local', Labels: labels, DriverOpts: options, abortSignal }),
-    );
+      this.#docker.createVolume({ ...request, abortSignal }),
+    ).catch((error: unknown) => {
+      if (!(error instanceof ShoalError && /volume name must be unique|already exists with/.test(error.message)))
+        throw error;
+    });
     return volumeOf(await this.#inspectVolume(name, signal));
+  }
+
+  async probeVolumePlugin(driver: string, signal: AbortSignal): Promise<PluginState> {
+    // Docker prefers a managed plugin too. One that is disabled has no socket.
+    const managed: ManagedPlugin | undefined = await this.#read(signal, (abortSignal) =>
+      this.#docker.getPlugin(driver, undefined).inspect({ abortSignal }),
+    ).catch((error: unknown) => undefinedIf('not-found', error));
+    const address = managed === undefined ? await findUnmanaged(driver) : addressOfManaged(managed);
+    return address === undefined ? 'missing' : probeAddress(address, signal);
   }
 
   async removeVolume(name: string, signal: AbortSignal): Promise<void> {

@@ -34,7 +34,8 @@ export function storageOf(info: Docker.ContainerInspectInfo & { SizeRw?: number 
       Name && Source && !named.includes(posix.resolve(Destination)) ? Source : [],
     ),
     namedVolumes: (info.HostConfig.Mounts ?? []).flatMap(({ Type, Source, ReadOnly, VolumeOptions }) => {
-      if (Type !== 'volume' || ReadOnly) return [];
+      // Even `stat` hangs while a plugin does.
+      if (Type !== 'volume' || ReadOnly || (VolumeOptions?.DriverConfig?.Name || 'local') !== 'local') return [];
       const path = Source
         ? mounts.find(({ Name }) => Name === Source)?.Source
         : VolumeOptions?.DriverConfig?.Options?.device;

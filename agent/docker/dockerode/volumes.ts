@@ -11,6 +11,7 @@ export const volumeOf = ({ Name, Labels, Driver, Options }: Docker.VolumeInspect
   name: Name,
   labels: sortedByKey(Labels ?? {}),
   isPlain: Driver === 'local' && Object.keys(Options ?? {}).length === 0,
+  ...(Driver !== 'local' && { plugin: Driver }),
 });
 
 /** Selects the listed containers that mount a volume. */

@@ -36,6 +36,7 @@ export type HostView = Pick<
   | 'capacity'
   | 'containers'
   | 'isCutOff'
+  | 'volumePlugins'
 >;
 
 export interface Candidates {
@@ -103,7 +104,22 @@ export function refuseHost(host: HostView, requirement: Requirement, limited: Ho
     return refusal(host, 'engine-unreachable', msg('placement.engine-unreachable'));
   }
   const failure = failedOn?.get(host.id);
-  return unsuitable ?? (failure && refusal(host, 'failed-before', failure));
+  const plugin = pluginProblem(host, requirement);
+  return (
+    unsuitable ?? (plugin && refusal(host, 'volume', plugin)) ?? (failure && refusal(host, 'failed-before', failure))
+  );
+}
+
+/** Returns why a host cannot mount a replica's plugin volumes. A plugin can come back, so this does not make the host unsuitable. */
+export function pluginProblem(
+  host: Pick<HostView, 'volumePlugins'> | undefined,
+  { volumePlugins = [] }: Requirement,
+): Message | undefined {
+  for (const driver of volumePlugins) {
+    const state = host?.volumePlugins?.find((each) => each.driver === driver)?.state ?? 'unchecked';
+    if (state !== 'ready') return msg(`placement.plugin-${state}`, { driver });
+  }
+  return undefined;
 }
 
 /** Returns why a host's labels rule it out, whatever its state: it is outside the cluster, fails a constraint, or has the wrong CPU. */

@@ -12,6 +12,7 @@ export function requirementOf(
   deployment: Pick<Deployment, 'cluster'>,
   version: Version,
   selector: Cluster['selector'],
+  volumePlugins: readonly string[] = [],
 ): Requirement {
   const { spec } = version;
   return {
@@ -32,6 +33,7 @@ export function requirementOf(
     ...(spec.affinity === undefined ? {} : { affinity: spec.affinity.map((rule) => withGroup(rule, app.group)) }),
     ...(spec.spread === undefined ? {} : { spread: spec.spread }),
     ...((spec.networkMode === 'host' || spec.networkMode === 'none') && { canRunCutOff: true }),
+    ...(volumePlugins.length > 0 && { volumePlugins }),
   };
 }
 

@@ -31,6 +31,8 @@ export interface Requirement {
   readonly hasVolumesHere?: boolean;
   /** The replica has the host's network or none, so it does not need the tunnel. Only the auctioneer checks this. */
   readonly canRunCutOff?: boolean;
+  /** The volume plugins that must work on the host. Only the auctioneer checks this. */
+  readonly volumePlugins?: readonly string[];
   /** Affinity rules, with apps named as `group/name`. */
   readonly affinity?: readonly Affinity[];
   /** The labels to spread replicas over, with weights. If absent, replicas are spread over zones. */

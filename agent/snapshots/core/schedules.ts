@@ -15,7 +15,7 @@ import {
   type Write,
 } from '../../catalog/core/verdict.ts';
 import { currentCopy, readVolume, runningOperationOf } from '../../volumes/core/copies.ts';
-import { refuseUnknown } from '../../volumes/core/start-operation.ts';
+import { refuseRemote, refuseUnknown } from '../../volumes/core/start-operation.ts';
 import { volumeRecords } from '../../volumes/records.ts';
 import { scheduleRecords, tickRecords } from '../records.ts';
 
@@ -41,7 +41,8 @@ export function setSchedule(
   if (problem !== undefined) return refuse('invalid-request', problem.message);
   const [first] = volumesNamed(view, group, volume);
   if (first === undefined) return refuseUnknown(group, volume);
-  if (first.nfs !== undefined) return refuse('conflict', msg('volumes.is-nfs', { volume: `${group}/${volume}` }));
+  const remote = refuseRemote(first);
+  if (remote !== undefined) return remote;
   const key = scheduleRecords.key(group, volume);
   if (view.get(key) === undefined && view.list(scheduleRecords.prefix(group)).length >= limits.volumesPerGroup)
     return refuse('conflict', msg('snapshots.too-many-schedules', { max: limits.volumesPerGroup }));

@@ -16,7 +16,7 @@ import {
   type Write,
 } from '../../catalog/core/verdict.ts';
 import { currentCopy, readVolume, runningOperationOf } from '../../volumes/core/copies.ts';
-import { refuseUnknown, startOperation } from '../../volumes/core/start-operation.ts';
+import { refuseRemote, refuseUnknown, startOperation } from '../../volumes/core/start-operation.ts';
 import { volumeRecords } from '../../volumes/records.ts';
 import { snapshotRecords, tickRecords } from '../records.ts';
 import { hasStarted, scheduleOf } from './schedules.ts';
@@ -56,7 +56,8 @@ export function createSnapshot(
   const volume = readVolume(view, group, name);
   if (volume === undefined) return refuseUnknown(group, name);
   const names = { volume: `${group}/${name}` };
-  if (volume.nfs !== undefined) return refuse('conflict', msg('volumes.is-nfs', names));
+  const remote = refuseRemote(volume);
+  if (remote !== undefined) return remote;
   const copy = currentCopy(view, group, name);
   if (copy === undefined || copy.isMissing) return refuse('conflict', msg('snapshots.no-data', names));
   const isScheduled = tickAt !== undefined;

@@ -4,6 +4,7 @@ import { fromDetail, type Message, msg } from '../../../protocol/messages/messag
 import { isJob } from '../../../protocol/run-state.ts';
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
 import { formatBytesRoundedDown } from '../../../protocol/units.ts';
+import { isRemote } from '../../../protocol/volume-mounts.ts';
 import type { ReplicaVolumes, VolumePlacement } from '../../apps/core/deploy/version-volumes.ts';
 import { readCluster } from '../../hosts/core/clusters.ts';
 import { type HostLimits, refuseHost } from '../../placement/core/filter.ts';
@@ -11,6 +12,7 @@ import { portKey } from '../../placement/core/ports.ts';
 import { requirementOf } from '../../placement/core/requirement.ts';
 import type { Requirement } from '../../placement/core/types.ts';
 import { readVolume } from '../../volumes/core/copies.ts';
+import { pluginsOf } from '../../volumes/core/mounts.ts';
 import type { Draft } from './draft.ts';
 import type { DraftedService } from './plan-services.ts';
 
@@ -45,7 +47,7 @@ export const overlaps = (a: string, b: string): boolean => `${a}/`.startsWith(`$
 /** Lists the local volumes that all replicas of a service share. */
 export const sharedVolumesOf = ({ view }: Draft, { app, service }: DraftedService): string[] =>
   fromAllContainers(service.spec, ({ volumes }) => volumes)
-    .filter(({ name, sharing }) => sharing !== 'per-replica' && readVolume(view, app.group, name)?.nfs === undefined)
+    .filter(({ name, sharing }) => sharing !== 'per-replica' && !isRemote(readVolume(view, app.group, name)))
     .map(({ name }) => name);
 
 /** Groups the replicas that must run on one host, because they share a volume or a path, directly or through other services. */
@@ -55,7 +57,7 @@ function unitsOf(draft: Draft, services: readonly DraftedService[], { volumesOf 
   for (const of of services) {
     const { app, deployment, version, service } = of;
     const selector = readCluster(draft.view, deployment.cluster)?.selector ?? [];
-    const requirement = requirementOf(app, deployment, version, selector);
+    const requirement = requirementOf(app, deployment, version, selector, pluginsOf(draft.view, app, version));
     const volumes = volumesOf(app, deployment.cluster, version);
     const links = app.mode === 'global' ? [] : [...sharedVolumesOf(draft, of), ...(service.dataPaths ?? [])];
     const length = app.mode === undefined ? Math.max(deployment.replicas, Math.min(1, links.length)) : 1;
@@ -150,7 +152,12 @@ export function planHosts(
   const sizeOf = (unit: Replica[]) =>
     unit.reduce((sum, { requirement }) => sum + requirement.memoryReservationBytes, 0);
   const isRestricted = (unit: Replica[]) =>
-    Number(unit.some(({ volumeHost, requirement }) => volumeHost !== undefined || requirement.constraints.length > 0));
+    Number(
+      unit.some(
+        ({ volumeHost, requirement }) =>
+          volumeHost !== undefined || requirement.constraints.length > 0 || requirement.volumePlugins !== undefined,
+      ),
+    );
   const chosen = new Map<string, Host>();
   const reported = new Set<DraftedService>();
   for (const unit of unitsOf(draft, services, fleet).sort(

@@ -1,6 +1,7 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
+import type { PluginRequest, StoredPlugin } from '../../../protocol/schemas/volume-plugin.ts';
 import { readGroup } from '../../apps/core/groups.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
@@ -19,11 +20,18 @@ export interface SecretCodec {
   decrypt(name: string, encrypted: string): string;
 }
 
+export type PluginEncryptor = (volume: string, plugin: PluginRequest) => StoredPlugin;
+
 const applied = (draft: Draft, command: Command, origin?: Origin): Command[] =>
   draft.apply(command, origin) ? [command] : [];
 
-/** Creates the group, the networks and the NFS volumes that are missing, and checks that the others are as the file says. */
-export function draftObjects(draft: Draft, group: string, { networks = [], volumes = [] }: PinnedDocument): Command[] {
+/** Creates the group, the networks and the NFS and plugin volumes that are missing, and checks that the others are as the file says. */
+export function draftObjects(
+  draft: Draft,
+  group: string,
+  { networks = [], volumes = [] }: PinnedDocument,
+  encryptPlugin: PluginEncryptor,
+): Command[] {
   const commands = readGroup(draft.view, group) === undefined ? applied(draft, { kind: 'group.put', group }) : [];
   for (const { name, external, at, ...options } of networks) {
     const old = draft.view.get(networkRecords.key(name));
@@ -34,12 +42,21 @@ export function draftObjects(draft: Draft, group: string, { networks = [], volum
     else if (!external && settingsOf(old) !== settingsOf(options))
       draft.report('error', msg('stacks.differs', { name }), at);
   }
-  for (const { name, external, nfs, at } of volumes) {
+  for (const { name, external, nfs, plugin: given, at } of volumes) {
+    const plugin = given && encryptPlugin(name, given);
     const old = readVolume(draft.view, group, name);
     if (old === undefined && external)
       draft.report('error', msg('stacks.no-volume', { volume: `${group}/${name}` }), at);
-    else if (old === undefined && nfs)
-      commands.push(...applied(draft, { kind: 'volume.create', group, volume: name, nfs }, { at }));
+    else if (old === undefined && (nfs || plugin))
+      commands.push(
+        ...applied(
+          draft,
+          { kind: 'volume.create', group, volume: name, ...(nfs && { nfs }), ...(plugin && { plugin }) },
+          { at },
+        ),
+      );
+    else if (old && !external && old.plugin?.dockerName !== plugin?.dockerName)
+      draft.report('error', msg('volumes.plugin-differs', { volume: `${group}/${name}` }), at);
     else if (old && !external && canonicalJson(old.nfs ?? null) !== canonicalJson(nfs ?? null))
       draft.report('error', msg('stacks.differs', { name }), at);
   }

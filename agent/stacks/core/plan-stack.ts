@@ -21,7 +21,7 @@ import { type Drifts, findOverrides } from './overrides/find-overrides.ts';
 import { draftAppSettings, mergeService, secretsToSet } from './overrides/merge-service.ts';
 import { type DirectoriesInput, draftDirectories } from './plan-directories.ts';
 import { type Fleet, overlaps, planHosts } from './plan-hosts.ts';
-import { draftObjects, draftSecrets, draftVolumes } from './plan-objects.ts';
+import { draftObjects, draftSecrets, draftVolumes, type PluginEncryptor } from './plan-objects.ts';
 import { withAwaitedPorts } from './plan-ports.ts';
 import { draftReleases, type ReleasesInput } from './plan-releases.ts';
 import {
@@ -48,6 +48,7 @@ export interface PlanInput
   readonly document: PinnedDocument;
   readonly fleet: Fleet;
   readonly readFile: FileReader;
+  readonly encryptPlugin: PluginEncryptor;
 }
 
 export interface PlannedStack {
@@ -70,7 +71,7 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
   const { group, document, readFile } = input;
   const before = inventoryOf(draft.before, group);
   draft.notices.push(...checkDependencies(document.services));
-  const objects = draftObjects(draft, group, document);
+  const objects = draftObjects(draft, group, document, input.encryptPlugin);
   const secrets = draftSecrets(
     draft,
     group,

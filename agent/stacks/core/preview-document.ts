@@ -13,14 +13,14 @@ import { previewRoutes } from './preview-routes.ts';
 function ownObjectsOf({ networks = [], volumes = [] }: StackDocument, group: string) {
   const shared = [
     ...networks.filter(({ external, macvlan }) => external || macvlan),
-    ...volumes.filter(({ external, nfs }) => external || nfs),
+    ...volumes.filter(({ external, nfs, plugin }) => external || nfs || plugin),
   ];
   return {
     networks: networks.map(({ external: _, macvlan: __, ...network }) => ({
       ...network,
       name: previewNetworkOf(group, network.name),
     })),
-    volumes: volumes.map(({ external: _, nfs: __, ...volume }) => volume),
+    volumes: volumes.map(({ external: _, nfs: __, plugin: ___, ...volume }) => volume),
     notices: shared.map(({ name, at }) => notice('warning', msg('previews.own-copy', { name }), at)),
   };
 }

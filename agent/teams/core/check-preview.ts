@@ -67,6 +67,8 @@ export function refuseInPreview(command: AnyCommand, view: CatalogView): Refused
     case 'route.put':
       return refuseRoute(view, command);
     case 'volume.create':
+      // Even without options, a plugin's storage would outlive the preview.
+      if (command.plugin) return refuse('forbidden', msg('previews.outside', { name: command.plugin.driver }));
       if (command.nfs === undefined && command.adopt === undefined) return undefined;
       return refuse('forbidden', msg('previews.no-grants', { privilege: command.nfs ? 'nfs' : 'adopt-volumes' }));
     case 'git-stack.put':

@@ -2,6 +2,7 @@ import { extrasWithPointers } from '../../../protocol/extra-containers.ts';
 import { GPU_VARIABLE, hasGpuVariable, privilegeOfBind, privilegeOfDevice } from '../../../protocol/host-grants.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import type { VolumeRecord } from '../../../protocol/schemas/volume.ts';
 import type { Privilege } from '../../../protocol/team-values.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import { isDefaultCapability } from '../../apps/core/capabilities.ts';
@@ -83,19 +84,27 @@ export function needsOfSpec(view: CatalogView, spec: VersionSpec, group: string)
     ({ host }) => host !== undefined && (host < FIRST_UNPRIVILEGED_PORT || SHOAL_PORTS.includes(host)),
   );
   const macvlans = pointersWhere(spec.networks, '/spec/networks', ({ name }) => isMacvlan(view, name));
-  const shares = containers.flatMap(({ extra, pointer }) =>
-    pointersWhere(
-      extra.volumes,
-      `${pointer}/volumes`,
-      ({ name }) => view.get(volumeRecords.key(group, name))?.nfs !== undefined,
-    ),
-  );
+  const mounting = (fieldOf: (volume: VolumeRecord | undefined) => unknown) =>
+    containers.flatMap(({ extra, pointer }) =>
+      pointersWhere(
+        extra.volumes,
+        `${pointer}/volumes`,
+        ({ name }) => fieldOf(view.get(volumeRecords.key(group, name))) !== undefined,
+      ),
+    );
   return [
     ...needing('host-access', hostAccess),
     ...narrow,
     ...needing('low-ports', lowPorts),
     ...needing('macvlan', macvlans),
-    ...needing('nfs', shares),
+    ...needing(
+      'nfs',
+      mounting((volume) => volume?.nfs),
+    ),
+    ...needing(
+      'driver-options',
+      mounting((volume) => volume?.plugin?.encryptedOptions),
+    ),
   ];
 }
 

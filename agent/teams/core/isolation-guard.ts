@@ -184,7 +184,10 @@ function refuseForTeam(command: AnyCommand, view: CatalogView, team: string, act
     case 'network.create':
       return refuseUngranted(view, { team }, 'macvlan', command.macvlan ? ['/macvlan'] : []);
     case 'volume.create':
-      return refuseUngranted(view, { team }, 'nfs', command.nfs ? ['/nfs'] : []);
+      return (
+        refuseUngranted(view, { team }, 'nfs', command.nfs ? ['/nfs'] : []) ??
+        refuseUngranted(view, { team }, 'driver-options', command.plugin?.encryptedOptions ? ['/plugin/options'] : [])
+      );
     case 'group.put':
     case 'group.delete': {
       // Those whose shells are recorded must not be able to turn that off.

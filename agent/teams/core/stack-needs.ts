@@ -24,6 +24,7 @@ export function needsOfStack(view: CatalogView, group: string, document: StackDo
     ...networks.flatMap(({ macvlan }) => (macvlan ? 'macvlan' : [])),
     ...networks.flatMap(({ name }) => (isForeign(name) ? `network:${name}` : [])),
     ...volumes.flatMap(({ nfs }) => (nfs ? 'nfs' : [])),
+    ...volumes.flatMap(({ plugin }) => (Object.keys(plugin?.options ?? {}).length > 0 ? 'driver-options' : [])),
     ...foreignDomains(view, group, services).map((name) => `domain:${name}`),
   ];
   return [...new Set(needs)].sort();

@@ -1,4 +1,5 @@
 import type { VolumeCopy, VolumeRecord } from '../../../protocol/schemas/volume.ts';
+import { isRemote } from '../../../protocol/volume-mounts.ts';
 import type { CatalogView, Write } from '../../catalog/core/verdict.ts';
 import { copyWrite, currentCopy, nextGeneration, readVolume, runningOperationOf, volumeWrite } from './copies.ts';
 import { mustRestore } from './deletions.ts';
@@ -24,7 +25,7 @@ export function decideAssignment(
 ): Write[] {
   const { group, name } = volume;
   const record = readVolume(view, group, name) ?? volume;
-  if (record.nfs !== undefined || runningOperationOf(view, record) !== undefined) return [];
+  if (isRemote(record) || runningOperationOf(view, record) !== undefined) return [];
   if (mustRestore(view, group, name)) return [];
   const current = currentCopy(view, group, name);
   if (current !== undefined) {

@@ -4,6 +4,7 @@ import type { App } from '../../../protocol/schemas/app.ts';
 import { REFUSAL_DETAIL_MAX } from '../../../protocol/schemas/operation.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/volume.ts';
+import { isRemote } from '../../../protocol/volume-mounts.ts';
 import { NO_VOLUMES, type ReplicaVolumes, type VersionVolumes } from '../../apps/core/deploy/version-volumes.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { currentCopy, readVolume, runningOperationOf } from './copies.ts';
@@ -111,8 +112,8 @@ export function versionVolumes(
   const mounts = version === undefined ? [] : replicaMounts(view, app, version.spec);
   if (mounts.length === 0) return NO_VOLUMES;
   const { group } = app;
-  const { nfs = [], local = [] } = Object.groupBy(mounts, ({ name }) =>
-    readVolume(view, group, name)?.nfs ? 'nfs' : 'local',
+  const { remote = [], local = [] } = Object.groupBy(mounts, ({ name }) =>
+    isRemote(readVolume(view, group, name)) ? 'remote' : 'local',
   );
   // The replicas of a global app are tied to their hosts anyway.
   const pinning = app.mode === 'global' ? [] : local;
@@ -121,7 +122,7 @@ export function versionVolumes(
     isSoleWriter: mounts.some((mount) => isSoleWriter(view, group, mount)),
     isPerReplica: pinning.some(({ sharing }) => sharing === 'per-replica'),
     isColocated: pinning.some(({ sharing }) => sharing !== 'per-replica'),
-    isFailoverForbidden: nfs.some(
+    isFailoverForbidden: remote.some(
       (mount) => isExclusive(view, group, mount) && readVolume(view, group, mount.name)?.failover !== true,
     ),
     of: (replica) =>

@@ -1,7 +1,8 @@
-import { extrasOf } from '../../../protocol/extra-containers.ts';
+import { extrasOf, fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { isActive, isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Version, VersionSpec, VolumeSpec } from '../../../protocol/schemas/version.ts';
+import { isRemote } from '../../../protocol/volume-mounts.ts';
 import { mountPointsOf, pathParts } from '../../apps/core/file-paths.ts';
 import { runsOf } from '../../apps/core/runs.ts';
 import { readVersion } from '../../apps/core/versions.ts';
@@ -81,13 +82,20 @@ export const replicaMounts = (view: CatalogView, app: AppId, spec: VersionSpec):
   ...extrasOf(spec).flatMap((extra) => containerMounts(view, app, extra, extra.name)),
 ];
 
+/** Lists the volume plugins that the containers of a replica need. */
+export function pluginsOf(view: CatalogView, { group }: AppId, { spec }: Pick<Version, 'spec'>): string[] {
+  const mounts = fromAllContainers(spec, ({ volumes }) => volumes);
+  return [...new Set(mounts.flatMap(({ name }) => readVolume(view, group, name)?.plugin?.driver ?? []))];
+}
+
 /** Checks whether a replica must stop before its replacement may start. */
 export const isExclusive = (view: CatalogView, group: string, mount: Mount): boolean =>
   mount.readOnly !== true && mount.multiWriter !== true && readVolume(view, group, mount.name)?.multiWriter !== true;
 
-/** Checks whether a mount writes without allowing for other writers. */
+/** Checks whether a mount writes without allowing for other writers. A plugin may provide a block device, so `shared` is not enough there. */
 export const isSoleWriter = (view: CatalogView, group: string, mount: Mount): boolean =>
-  isExclusive(view, group, mount) && mount.sharing !== 'shared';
+  isExclusive(view, group, mount) &&
+  (mount.sharing !== 'shared' || readVolume(view, group, mount.name)?.plugin !== undefined);
 
 /** A version with mounts, from which an app may start containers. */
 export interface Workload {
@@ -143,7 +151,7 @@ export function linkedVolumes(view: CatalogView, group: string, name: string): s
   const linked = new Set([name]);
   for (const next of linked) {
     for (const { mounts, numbers, cluster } of usesOf(workloads, next)) {
-      const local = mounts.filter((mount) => readVolume(view, group, mount.name)?.nfs === undefined);
+      const local = mounts.filter((mount) => !isRemote(readVolume(view, group, mount.name)));
       for (const mount of local) for (const replica of numbers) linked.add(volumeNameOf(mount, cluster, replica));
     }
   }

@@ -45,18 +45,25 @@ function mostReplicas(view: CatalogView, command: WriterCommand): number {
 function whyNotDeclared(view: CatalogView, command: WriterCommand, mount: Mount): Message | undefined {
   const { group, app } = command;
   const { name, target, sharing } = mount;
-  const isNfs = readVolume(view, group, name)?.nfs !== undefined;
+  const { nfs, plugin } = readVolume(view, group, name) ?? {};
+  const isNfs = nfs !== undefined;
   const isGlobal = ('mode' in command ? command.mode : readApp(view, group, app)?.mode) === 'global';
   if (isNfs && sharing === 'per-replica') return msg('volumes.nfs-per-replica', { name });
-  if (isGlobal && !isNfs && sharing !== 'per-replica') return msg('volumes.global-sharing', { name, target });
+  if (plugin && sharing === 'per-replica') return msg('volumes.plugin-per-replica', { name });
+  if (plugin && mount.subpath) return msg('volumes.plugin-subpath', { name });
+  if (isGlobal && !isNfs && !plugin && sharing !== 'per-replica')
+    return msg('volumes.global-sharing', { name, target });
   if (!isSoleWriter(view, group, mount)) return undefined;
-  if (sharing === undefined && (isGlobal || mostReplicas(view, command) > 1))
+  const hasReplicas = isGlobal || mostReplicas(view, command) > 1;
+  if (plugin && hasReplicas) return msg('volumes.plugin-writers', { name, target });
+  if (sharing === undefined && hasReplicas)
     return msg(isNfs ? 'volumes.declare-nfs-sharing' : 'volumes.declare-sharing', { name, target });
   const other = workloadsOf(view, group).find(
     (workload) =>
       workload.app.name !== app &&
       workload.mounts.some((each) => each.name === name && isSoleWriter(view, group, each)),
   );
+  if (plugin && other) return msg('volumes.plugin-writers', { name, target });
   return other && msg('volumes.other-writer', { name, target, app: other.app.name });
 }
 

@@ -24,6 +24,13 @@ export function refuseBusy(view: CatalogView, volume: VolumeRecord): Refused | u
   );
 }
 
+/** Refuses what needs a copy of a volume on a host, if its data is on an NFS server or behind a plugin. */
+export function refuseRemote({ group, name, nfs, plugin }: VolumeRecord): Refused | undefined {
+  const volume = `${group}/${name}`;
+  if (plugin !== undefined) return refuse('conflict', msg('volumes.is-plugin', { volume, driver: plugin.driver }));
+  return nfs && refuse('conflict', msg('volumes.is-nfs', { volume }));
+}
+
 /** Starts an operation on local volumes of one group, unless one of them is busy. It writes the volumes, which may be new. */
 export function startOperation(
   volumes: readonly [VolumeRecord, ...VolumeRecord[]],
@@ -31,10 +38,9 @@ export function startOperation(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const [{ group, name, nfs }] = volumes;
-  if (nfs !== undefined) return refuse('conflict', msg('volumes.is-nfs', { volume: `${group}/${name}` }));
-  const [busy] = volumes.flatMap((volume) => refuseBusy(view, volume) ?? []);
-  if (busy !== undefined) return busy;
+  const [{ group, name }] = volumes;
+  const [refused] = volumes.flatMap((volume) => refuseRemote(volume) ?? refuseBusy(view, volume) ?? []);
+  if (refused !== undefined) return refused;
   const operation: VolumeOperationRecord = {
     ...fields,
     ...beginOperation(context),

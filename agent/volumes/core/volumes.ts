@@ -2,6 +2,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { VolumeRecord } from '../../../protocol/schemas/volume.ts';
+import { isRemote } from '../../../protocol/volume-mounts.ts';
 import { readGroup } from '../../apps/core/groups.ts';
 import {
   type CatalogView,
@@ -16,7 +17,8 @@ import { deletionRecords, volumeRecords } from '../records.ts';
 import { copiesOf, copyWrite, currentCopy, readVolume, readVolumeOperation, volumeWrite } from './copies.ts';
 import { baseName, linkedVolumes, usesOfAll } from './mounts.ts';
 import { isAllowedOption } from './nfs.ts';
-import { refuseBusy, refuseUnknown, startOperation } from './start-operation.ts';
+import { whyNotAllowed } from './plugins.ts';
+import { refuseBusy, refuseRemote, refuseUnknown, startOperation } from './start-operation.ts';
 
 const invalid = (pointer: string, detail: Message): Refused => refuse('invalid-request', detail, [{ pointer, detail }]);
 
@@ -27,13 +29,17 @@ function stored(volume: VolumeRecord): Verdict {
 
 export function createVolume(command: CommandOf<'volume.create'>, view: CatalogView, context: DecideContext): Verdict {
   const { kind: _kind, group, volume: name, hostId, adopt, ...settings } = command;
-  const { nfs, failover } = settings;
+  const { nfs, plugin, failover } = settings;
   const isOfReplica = baseName(name) !== name;
   const option = nfs?.options?.find((each) => !isAllowedOption(each));
   if (option !== undefined) return invalid('/nfs/options', msg('volumes.nfs-option', { option }));
   if (nfs !== undefined && hostId !== undefined) return invalid('/host', msg('volumes.nfs-has-no-host'));
   if (nfs !== undefined && isOfReplica) return invalid('/name', msg('volumes.nfs-per-replica', { name }));
-  if (nfs === undefined && failover === true) return invalid('/failover', msg('volumes.failover-needs-nfs'));
+  if (plugin && (nfs ?? hostId ?? adopt)) return invalid('/plugin', msg('volumes.plugin-alone'));
+  if (plugin && isOfReplica) return invalid('/name', msg('volumes.plugin-per-replica', { name }));
+  const notAllowed = plugin && whyNotAllowed(view, plugin.driver);
+  if (notAllowed !== undefined) return invalid('/plugin/driver', notAllowed);
+  if (!isRemote(settings) && failover === true) return invalid('/failover', msg('volumes.failover-needs-nfs'));
   if (adopt !== undefined && hostId === undefined) return invalid('/host', msg('volumes.adopt-needs-host'));
   if (readGroup(view, group) === undefined)
     return { ...invalid('/group', msg('volumes.no-group', { group })), code: 'not-found' };
@@ -58,8 +64,7 @@ export function updateVolume(
 ): Verdict {
   const volume = readVolume(view, group, name);
   if (volume === undefined) return refuseUnknown(group, name);
-  if (volume.nfs === undefined && settings.failover === true)
-    return invalid('/failover', msg('volumes.failover-needs-nfs'));
+  if (!isRemote(volume) && settings.failover === true) return invalid('/failover', msg('volumes.failover-needs-nfs'));
   return stored({ ...volume, ...settings, isAutomatic: false });
 }
 
@@ -102,8 +107,7 @@ export function moveVolume(
   if (record === undefined) return refuseUnknown(group, name);
   const volume = `${group}/${name}`;
   const copy = currentCopy(view, group, name);
-  if (copy === undefined)
-    return refuse('conflict', msg(record.nfs ? 'volumes.is-nfs' : 'volumes.unplaced', { volume }));
+  if (copy === undefined) return refuseRemote(record) ?? refuse('conflict', msg('volumes.unplaced', { volume }));
   const { hostId } = copy;
   if (hostId === toHostId) return refuse('conflict', msg('volumes.already-there', { volume, host: copy.hostName }));
   if (usesOfAll(view, group, [name]).some(({ app }) => app.mode === 'global'))

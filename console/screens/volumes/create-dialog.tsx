@@ -1,28 +1,43 @@
 import { useState } from 'preact/hooks';
 import { isName, isVolumeName } from '../../../protocol/names.ts';
-import { parseNfsShare } from '../../../protocol/volume-mounts.ts';
+import { parseDriverOptions, parseNfsShare } from '../../../protocol/volume-mounts.ts';
 import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
 import { goTo } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog } from '../../ui/dialog.tsx';
 import { ChoiceField, TextField } from '../../ui/text-field.tsx';
+import { useVolumePlugins } from './use-volumes.ts';
 import { HostField, SettingFields, type VolumeSettings } from './volume-fields.tsx';
 
-const sources = ['empty', 'adopt', 'nfs'] as const;
-const blank = { group: '', name: '', source: 'empty', host: '', adopt: '', share: '', options: '' };
+const sources = ['empty', 'adopt', 'nfs', 'plugin'] as const;
+const blank = {
+  group: '',
+  name: '',
+  source: 'empty',
+  host: '',
+  adopt: '',
+  share: '',
+  options: '',
+  driver: '',
+  driverOptions: '',
+};
 type Form = typeof blank & VolumeSettings;
 
 /** Returns the request's fields for the chosen source, or undefined while they are incomplete. */
-function sourceOf({ source, host, adopt, share, options, failover }: Form) {
+function sourceOf({ source, host, adopt, share, options, driver, driverOptions, failover }: Form) {
   if (source === 'empty') return host === '' ? {} : { host };
   if (source === 'adopt') return host === '' || adopt.trim() === '' ? undefined : { host, adopt: adopt.trim() };
+  if (source === 'plugin') {
+    const parsed = parseDriverOptions(driverOptions.split('\n'));
+    return driver === '' || typeof parsed === 'number' ? undefined : { plugin: { driver, options: parsed }, failover };
+  }
   const nfs = parseNfsShare(share.trim());
   const list = options.match(/[^\s,]+/g);
   return nfs && { nfs: list === null ? nfs : { ...nfs, options: [...list] }, failover };
 }
 
-/** Creates an empty volume, adopts a Docker volume, or adds an NFS share. */
+/** Creates an empty volume, adopts a Docker volume, or adds an NFS share or a plugin volume. */
 export function CreateDialog() {
   const [form, setForm] = useState<Form>(blank);
   const change = (fields: Partial<Form>) => setForm((before) => ({ ...before, ...fields }));
@@ -52,7 +67,18 @@ export function CreateDialog() {
         choices={sources.map((value) => ({ value, label: t(`volume.source.${value}`) }))}
         onChoice={(value) => change({ source: value })}
       />
-      {form.source === 'nfs' ? (
+      {form.source === 'plugin' ? (
+        <>
+          <DriverField value={form.driver} onChoice={(driver) => change({ driver })} />
+          <TextField
+            label={t('volume.driverOptions')}
+            hint={t('volume.driverOptionsHint')}
+            rows={4}
+            isWide
+            {...text('driverOptions', typeof parseDriverOptions(form.driverOptions.split('\n')) !== 'number')}
+          />
+        </>
+      ) : form.source === 'nfs' ? (
         <>
           <TextField label={t('volume.source.nfs')} hint="SERVER:/PATH" {...text('share', source !== undefined)} />
           <TextField label={t('volume.nfsOptions')} placeholder="nfsvers=4" {...text('options')} />
@@ -61,7 +87,21 @@ export function CreateDialog() {
         <HostField value={form.host} isRequired={form.source === 'adopt'} onChoice={(host) => change({ host })} />
       )}
       {form.source === 'adopt' && <TextField label={t('volume.dockerName')} {...text('adopt')} />}
-      <SettingFields isNfs={form.source === 'nfs'} value={form} onChange={change} />
+      <SettingFields isRemote={form.source === 'nfs' || form.source === 'plugin'} value={form} onChange={change} />
     </ActionDialog>
+  );
+}
+
+function DriverField({ value, onChoice }: { readonly value: string; readonly onChoice: (driver: string) => void }) {
+  const { value: plugins } = useVolumePlugins();
+  const choices = (plugins ?? []).map(({ driver }) => ({ value: driver, label: driver }));
+  return (
+    <ChoiceField
+      label={t('volume.driver')}
+      hint={plugins?.length === 0 ? t('volume.noPlugins') : undefined}
+      value={value}
+      choices={[{ value: '', label: t('volume.chooseDriver') }, ...choices]}
+      onChoice={onChoice}
+    />
   );
 }

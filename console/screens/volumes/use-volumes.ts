@@ -12,3 +12,5 @@ export const useVolumes = (query: ApiQuery<'listVolumes'> = {}) =>
   useList('listVolumes', { query, topics, keyOf: volumeName });
 
 export const useVolume = (group: string, volume: string) => useItem('getVolume', { params: { group, volume }, topics });
+
+export const useVolumePlugins = () => useList('listVolumePlugins', { topics, keyOf: ({ driver }) => driver });

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Volume } from '../../../protocol/schemas/volume.ts';
+import { isRemote } from '../../../protocol/volume-mounts.ts';
 import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
 import { can } from '../../store/permissions.ts';
@@ -19,8 +20,8 @@ const paramsOf = ({ group, name }: Volume) => ({ group, volume: name });
 
 /** The buttons that change a volume. */
 export function VolumeActions({ volume }: Props) {
-  const { status, nfs } = volume;
-  const hasIdleCopy = nfs === undefined && status !== 'unplaced' && status !== 'busy';
+  const { status } = volume;
+  const hasIdleCopy = !isRemote(volume) && status !== 'unplaced' && status !== 'busy';
   const button = (action: keyof typeof dialogs, className?: string) => {
     const Dialog = dialogs[action];
     return (
@@ -52,7 +53,7 @@ function Settings({ volume }: Props) {
   return (
     <ActionDialog title={volumeName(volume)} action={t('action.save')} onSubmit={onSubmit}>
       <SettingFields
-        isNfs={volume.nfs !== undefined}
+        isRemote={isRemote(volume)}
         value={{ ...volume, ...body }}
         onChange={(change) => setBody({ ...body, ...change })}
       />
@@ -108,7 +109,11 @@ function Delete({ volume }: Props) {
     <ConfirmDialog
       title={t('volume.deleteTitle', { name: volumeName(volume) })}
       action={t('volume.delete')}
-      description={t(volume.nfs === undefined ? 'volume.deleteDescription' : 'volume.deleteNfsDescription')}
+      description={
+        volume.plugin
+          ? t('volume.deletePluginDescription', { name: volume.dockerName ?? '' })
+          : t(volume.nfs === undefined ? 'volume.deleteDescription' : 'volume.deleteNfsDescription')
+      }
       name={volume.name}
       onSubmit={onSubmit}
     />

@@ -26,19 +26,19 @@ export function HostField({ value, onChoice, isRequired, except }: HostFieldProp
 export type VolumeSettings = Pick<Volume, 'multiWriter' | 'failover'>;
 
 interface SettingFieldsProps {
-  readonly isNfs: boolean;
+  readonly isRemote: boolean;
   readonly value: VolumeSettings;
   readonly onChange: (change: VolumeSettings) => void;
 }
 
-export const SettingFields = ({ isNfs, value, onChange }: SettingFieldsProps) => (
+export const SettingFields = ({ isRemote, value, onChange }: SettingFieldsProps) => (
   <>
     <CheckField
       label={t('volume.multiWriter')}
       isChecked={value.multiWriter === true}
       onCheck={(multiWriter) => onChange({ multiWriter })}
     />
-    {isNfs && (
+    {isRemote && (
       <CheckField
         label={t('volume.failover')}
         isChecked={value.failover === true}

@@ -21,7 +21,8 @@ export const volumeLink = (volume: Volume) => (
   <a href={linkTo(['volumes', volume.group, volume.name])}>{volumeName(volume)}</a>
 );
 
-export function locationOf({ nfs, hostId, hostName }: Volume) {
+export function locationOf({ nfs, plugin, hostId, hostName }: Volume) {
+  if (plugin !== undefined) return <span class="wrap">{t('volume.onPlugin', { driver: plugin.driver })}</span>;
   if (nfs !== undefined) return <span class="wrap">{formatNfsShare(nfs)} (NFS)</span>;
   return hostId === undefined ? '–' : <a href={linkTo(['hosts', hostId])}>{hostName}</a>;
 }

@@ -1,4 +1,5 @@
 import type { Volume } from '../../../protocol/schemas/volume.ts';
+import { isRemote } from '../../../protocol/volume-mounts.ts';
 import { linkTo } from '../../store/link.ts';
 import { useOperation } from '../../store/lists.ts';
 import { language, t } from '../../text/text.ts';
@@ -36,7 +37,7 @@ function VolumeView({ volume }: { readonly volume: Volume }) {
         <VolumeProblem volume={volume} />
         {operationId !== undefined && <OperationPanel id={operationId} />}
         <DetailsPanel volume={volume} />
-        {volume.nfs === undefined && <SnapshotsPanel volume={volume} />}
+        {!isRemote(volume) && <SnapshotsPanel volume={volume} />}
         {oldCopies.length > 0 && <OldCopiesPanel copies={oldCopies} />}
       </div>
     </>
@@ -58,17 +59,21 @@ function OperationPanel({ id }: { readonly id: string }) {
 }
 
 function DetailsPanel({ volume }: { readonly volume: Volume }) {
-  const { nfs, image } = volume;
+  const { nfs, plugin, image } = volume;
   const facts = [
     [t('host.one'), locationOf(volume)],
     [t('volume.nfsOptions'), nfs?.options?.join(', ')],
+    [t('volume.driverOptions'), plugin?.hasOptions ? t('volume.driverOptionsHidden') : undefined],
     [t('volume.dockerName'), volume.dockerName],
     [t('column.size'), sizeOf(volume)],
     [t('secret.usedBy'), usersOf(volume)],
     [t('column.image'), image && t('volume.fromImage', { paths: image.path })],
     [t('volume.sharing'), t(`volume.sharing.${volume.sharing}`)],
     [t('volume.writers'), t(volume.multiWriter ? 'volume.multiWriter' : 'volume.singleWriter')],
-    [t('volume.onHostLoss'), nfs && t(volume.failover ? 'volume.failover' : 'volume.noFailover')],
+    [
+      t('volume.onHostLoss'),
+      isRemote(volume) ? t(volume.failover ? 'volume.failover' : 'volume.noFailover') : undefined,
+    ],
     [t('volume.lastSnapshot'), lastSnapshotOf(volume)],
     [t('column.created'), <Age key="created" at={volume.createdAt} />],
   ] as const;

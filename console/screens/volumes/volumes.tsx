@@ -4,6 +4,7 @@ import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { CreateDialog } from './create-dialog.tsx';
+import { PluginsPanel } from './plugins-panel.tsx';
 import { OrphanSnapshotsPanel } from './snapshots-panel.tsx';
 import { useVolumes } from './use-volumes.ts';
 import { VolumeTable } from './volume-table.tsx';
@@ -34,6 +35,7 @@ export function VolumesScreen() {
               )}
             </Panel>
             <OrphanSnapshotsPanel volumes={volumes} />
+            <PluginsPanel />
           </div>
         )}
       </ResourceView>

@@ -184,10 +184,12 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
     'networks.*.ipam.config': [supported('subnet gateway ip_range'), refused('aux_addresses', addresses)],
     'volumes.*': [
       supported('name external', "The name is looked up in the stack's group"),
-      supported('driver', 'Only `local`'),
-      supported('driver_opts', '`type`, `o` and `device`, for NFS or a bind'),
+      supported('driver', '`local`, or an allowed [volume plugin](../guides/volume-plugins.md)'),
+      supported('driver_opts', 'For `local`: `type`, `o` and `device`, for NFS or a bind. For a plugin: all'),
+      supported('x-shoal'),
       ignored('labels', metadata),
     ],
+    'volumes.*.x-shoal': [supported('multiWriter', 'Several replicas and services may write to the volume at once')],
     'secrets.*': [
       supported('file environment name external'),
       ignored('labels', metadata),

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { type Message, msg } from '../../messages/message.ts';
 import type { LocalMount, StackDocument } from '../../schemas/stack-document.ts';
-import { parseNfsShare } from '../../volume-mounts.ts';
+import { isRemote, parseNfsShare } from '../../volume-mounts.ts';
 import { compact } from './compact.ts';
 import { type App, type Context, containersOf, customNameOf } from './context.ts';
 import type { Field } from './field.ts';
@@ -13,7 +13,12 @@ export type Volume = NonNullable<StackDocument['volumes']>[number];
 
 type Source =
   | { readonly kind: 'tmpfs' }
-  | { readonly kind: 'volume'; readonly volume: Volume; readonly isAnonymous?: boolean }
+  | {
+      readonly kind: 'volume';
+      readonly volume: Volume;
+      readonly isAnonymous?: boolean;
+      readonly isMultiWriter?: boolean;
+    }
   | { readonly kind: 'host' | 'file'; readonly path: string }
   | { readonly kind: 'directory'; readonly path: string; readonly files: readonly string[] };
 
@@ -77,7 +82,11 @@ function sourceOf(context: Context, service: Field, field: Field, target: string
       ? { kind: 'volume', isAnonymous: true, volume: { name: hashedName(`${service.key}:${target}`), at: field.at } }
       : (templatedVolumeOf(context, service, source) ?? namedSourceOf(context, context.root.get('volumes', source)));
   const noCopy = field.get('volume', 'nocopy');
-  if (noCopy.flag() && found?.kind === 'volume' && !found.volume.nfs) noCopy.refuse(msg('mapping.why-no-option'));
+  if (noCopy.flag() && found?.kind === 'volume' && !isRemote(found.volume)) noCopy.refuse(msg('mapping.why-no-option'));
+  const multiWriter = context.root.get('volumes', source, 'x-shoal', 'multiWriter');
+  if (!multiWriter.flag() || found === undefined) return found;
+  if (found.kind === 'volume') return { ...found, isMultiWriter: true };
+  multiWriter.refuse(msg('mapping.why-no-option'));
   return found;
 }
 
@@ -85,12 +94,12 @@ function namedSourceOf(context: Context, definition: Field): Source | LocalPath 
   const customName = customNameOf(context, definition);
   const volume = { name: appNameOf(customName ?? definition.key), at: definition.at };
   if (definition.get('external').flag()) return { kind: 'volume', volume: { ...volume, external: true } };
-  if ((definition.get('driver').text() || 'local') !== 'local')
-    return definition.get('driver').refuse(msg('mapping.why-volume-driver'));
+  const driver = definition.get('driver').text() || 'local';
   const field = definition.get('driver_opts');
-  if (field.entries().every((option) => !option.text())) {
+  if (driver !== 'local' || field.entries().every((option) => !option.text())) {
     if (customName !== undefined) definition.get('name').note(msg('mapping.volume-name', { volume: volume.name }));
-    return { kind: 'volume', volume };
+    const plugin = driver !== 'local' && { plugin: { driver, ...compact({ options: field.record() }) } };
+    return { kind: 'volume', volume: { ...volume, ...plugin } };
   }
   const { type, o = '', device = '', ...others } = field.record();
   const options = o

@@ -48,7 +48,7 @@ export function mapMounts(context: Context, service: Field, all: readonly Mount[
       });
     else if (source.kind === 'directory') files.push(...shipDirectory(context, { ...mount, source }, targets));
     else if (source.kind === 'volume') {
-      const sharing = source.isAnonymous ? ({ sharing: 'per-replica' } as const) : sharingOf(mount, source.volume, all);
+      const sharing = source.isAnonymous ? ({ sharing: 'per-replica' } as const) : sharingOf(mount, source, all);
       volumes.push({
         name: source.volume.name,
         target,
@@ -107,9 +107,12 @@ function privateAccessOf(context: Context, { service, field }: Pick<Mount, 'serv
 
 function sharingOf(
   { app, field }: Mount,
-  volume: Volume,
+  { volume, isMultiWriter }: { readonly volume: Volume; readonly isMultiWriter?: boolean },
   all: readonly Mount[],
 ): Pick<VolumeSpec, 'sharing' | 'multiWriter'> {
+  if (isMultiWriter) return { sharing: 'shared', multiWriter: true };
+  // A plugin may provide a block device, which a second writer would corrupt.
+  if (volume.plugin) return {};
   const users = all.filter(({ source }) => source.kind === 'volume' && source.volume.name === volume.name);
   if (app.mode === 'global' && !volume.nfs) {
     if (users.some((user) => user.app.mode !== 'global')) field.refuse(msg('mapping.why-global-volume'));

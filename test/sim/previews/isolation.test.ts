@@ -11,13 +11,14 @@ const greedy = `services:
     build: web
     environment: { MODE: "\${MODE:-default}" }
     ports: ["5432:5432", "127.0.0.1:81:80"]
-    volumes: ["data:/data", "share:/share"]
+    volumes: ["data:/data", "share:/share", "files:/files"]
     networks: [default, production]
     labels: ["traefik.http.routers.a.rule=Host(\`pay.shop.test\`)", "traefik.http.services.a.loadbalancer.server.port=80"]
     x-shoal: { routes: ["shop.test/login:80", "tls/mail.shop.test:443"] }
 volumes:
   data: { external: true, name: data }
   share: { driver_opts: { type: nfs, o: "addr=192.0.2.1", device: ":/production" } }
+  files: { driver: rclone, driver_opts: { remote: "/" } }
 networks:
   default: { name: backend }
   production: { external: true, name: shop_default }
@@ -43,7 +44,12 @@ describe.each([{ team: 'red' }, {}])('a preview of %j', (options) => {
       const { networks = [], ports, env } = specOf(group, 'renamed') ?? {};
       expect(networks.map(({ name }) => name.split('--')[0])).toEqual(['default', group, group]);
       expect([ports, env?.MODE]).toEqual([undefined, 'default']);
-      expect(leftovers(/^volumes\//)).toEqual([`volumes/${group}/data`, `volumes/${group}/share`, 'volumes/shop/data']);
+      expect(leftovers(/^volumes\//)).toEqual([
+        `volumes/${group}/data`,
+        `volumes/${group}/files`,
+        `volumes/${group}/share`,
+        'volumes/shop/data',
+      ]);
       expect(platform.ingress.routes({ group })).toMatchObject([
         { inheritedRules: ['allow'] },
         { inheritedRules: ['allow'] },

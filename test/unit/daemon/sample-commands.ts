@@ -126,6 +126,8 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'snapshot.unschedule', group: 'shop', volume: 'data' },
   { kind: 'secret.set', group: 'shop', secret: 'db', encrypted: 'AAAA' },
   { kind: 'secret.delete', group: 'shop', secret: 'db' },
+  { kind: 'volume-plugin.allow', driver: 'rclone' },
+  { kind: 'volume-plugin.disallow', driver: 'rclone' },
   { kind: 'volume.create', group: 'shop', volume: 'data' },
   { kind: 'volume.update', group: 'shop', volume: 'data' },
   { kind: 'volume.delete', group: 'shop', volume: 'data' },

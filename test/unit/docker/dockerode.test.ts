@@ -169,7 +169,13 @@ describe('the create request', () => {
         NanoCpus: 250e6,
         PortBindings: { '80/tcp': [{ HostPort: '8080' }, { HostPort: '8081' }] },
         Mounts: [
-          { Type: 'volume', Source: 'g.v', Target: '/v', ReadOnly: true },
+          {
+            Type: 'volume',
+            Source: 'g.v',
+            Target: '/v',
+            ReadOnly: true,
+            VolumeOptions: { NoCopy: false, Labels: {}, DriverConfig: { Name: 'local', Options: {} } },
+          },
           { Type: 'bind', Source: '/var/lib/shoal/files/x', Target: '/etc/app.conf', ReadOnly: true },
         ],
         Init: true,

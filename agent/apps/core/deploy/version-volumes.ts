@@ -22,7 +22,7 @@ export interface VersionVolumes {
   readonly isPerReplica: boolean;
   /** All replicas must run on one host. */
   readonly isColocated: boolean;
-  /** A replica on an unreachable host may still be writing to an NFS volume, so it must not be replaced. */
+  /** A replica on an unreachable host may still be writing to an NFS or plugin volume, so it must not be replaced. */
   readonly isFailoverForbidden: boolean;
   of(replica: number): ReplicaVolumes;
 }
@@ -44,6 +44,8 @@ export type DrainVolumes =
 /** What the controllers of apps, jobs and drains need from the volumes module. */
 export interface VolumePlacement {
   ofVersion(app: App, cluster: string, version: Version | undefined): VersionVolumes;
+  /** Lists the volume plugins that a host needs to run a version. */
+  pluginsOf(app: App, version: Version): readonly string[];
   ofDrain(drain: MoveOperationRecord): DrainVolumes;
   movesOf(drain: MoveOperationRecord): VolumeOperation[];
 }

@@ -59,9 +59,9 @@ const hasSameData = (old: Storage, next: Storage): boolean =>
  */
 export function* mountRisks({ before, view }: Draft, group: string, sides: Sides, pins: Pins): Generator<Risk> {
   // A volume that a user has named counts even if it was empty when its host last looked.
-  const withData = before.list(volumeRecords.prefix(group)).flatMap(({ value: { name, nfs, image } }) => {
+  const withData = before.list(volumeRecords.prefix(group)).flatMap(({ value: { name, nfs, plugin, image } }) => {
     const copy = currentCopy(before, group, name);
-    return nfs || (copy && !(image && copy.isDisposable)) ? baseName(name) : [];
+    return nfs || plugin || (copy && !(image && copy.isDisposable)) ? baseName(name) : [];
   });
   const oldPins = { ...pins, ...inventoryOf(before, group).pins };
   for (const [name, service] of sides.before) {

@@ -3,7 +3,7 @@ export const mapping = {
   'mapping.ignored': '已忽略。{reason}',
   'mapping.unknown-key': '未知的键。请删除它，或让名称以“x-”开头。',
   'mapping.misspelled-key': '未知的键。是否应为“{key}”？',
-  'mapping.extension-misplaced': '请将 x-shoal 直接放在服务下。',
+  'mapping.extension-misplaced': '请将 x-shoal 直接放在服务或顶层卷下。',
   'mapping.expected-mapping': '应为键值映射。',
   'mapping.expected-text': '应为单个值，而不是列表或映射。',
   'mapping.expected': '该值无效或不受支持。可用的值如：{example}',
@@ -115,7 +115,8 @@ export const mapping = {
   'mapping.why-global-seed':
     '全局服务在每台主机上各有一个卷，无法用目录初始化。请以 :ro 挂载较小的目录，或使用命名卷。',
   'mapping.why-global-volume': '全局服务不能与非全局服务共享本地卷。请使用 NFS 或绝对路径。',
-  'mapping.why-volume-driver': '卷必须是本地卷、带地址的 NFS 共享或普通绑定。其他存储请先挂载到主机，再使用其路径。',
+  'mapping.why-volume-driver':
+    'local 驱动的选项必须描述带地址的 NFS 共享或普通绑定。其他存储请使用卷插件或主机上的路径。',
   'mapping.why-network-owner': '服务只能共用同一堆栈中另一个已启用服务的网络。',
   'mapping.why-network-mode': '它不适用于网络模式 {mode}。',
   'mapping.why-sidecar': '该服务作为“{service}”的边车运行，沿用后者的网络、副本数、重启策略和健康检查。',
