@@ -35,3 +35,8 @@ export const HEADER_NAME = "^[A-Za-z0-9!#$%&'*+.^_`|~-]{1,128}$";
 
 /** Checks for a variable that Shoal gives to previews. Every service gets those, and their values are public. */
 export const isPreviewVariable = (text: string): boolean => /^SHOAL_(PULL_REQUEST|PREVIEW_(HOST|URL))$/.test(text);
+
+/** The name of a replica role. `tasks.APP` is another DNS name, and `none` removes the role of a route. */
+export const ROLE_PATTERN = '^(?!(tasks|none)$)[a-z]([a-z0-9-]{0,29}[a-z0-9])?$';
+
+export const isRoleName = (text: string): boolean => new RegExp(ROLE_PATTERN).test(text);

@@ -1,7 +1,9 @@
 import type { AppOperationRecord } from './schemas/operation.ts';
 import type { RouteRecord } from './schemas/route.ts';
 
-type PortFacts = Pick<RouteRecord, 'protocol' | 'host' | 'default' | 'path' | 'options' | 'targetPort'>;
+type PortFacts = Pick<RouteRecord, 'protocol' | 'host' | 'default' | 'path' | 'options' | 'targetPort'> & {
+  readonly role?: string | null;
+};
 
 /** Checks whether a route sends TCP connections to its app. One that only redirects or shows a maintenance page does not. */
 export function usesTcpPort({ protocol, path: prefix = '/', options }: PortFacts): boolean {
@@ -14,10 +16,11 @@ export function usesTcpPort({ protocol, path: prefix = '/', options }: PortFacts
 
 /**
  * Checks whether a deploy waits for the port of a route. A default route without a name is what the Compose port `80:80` becomes,
- * so it counts only if the deploy itself names it.
+ * so it counts only if the deploy itself names it. Replicas without a route's role need not listen.
  */
 export const isAwaitedRoute = (route: PortFacts, isNamedByDeploy = false): boolean =>
   route.protocol === 'http' &&
+  !route.role &&
   usesTcpPort(route) &&
   (isNamedByDeploy || route.host !== undefined || route.default !== true);
 

@@ -1,7 +1,7 @@
 /** The settings of a route, as typed in the CLI's flags, in spec files and in the console. */
 import { NO_TIMEOUT_MS } from './limits.ts';
 import { type Message, msg } from './messages/message.ts';
-import { isAppName } from './names.ts';
+import { isAppName, isRoleName } from './names.ts';
 import { isEmptyPolicy, readPolicy } from './policy-settings.ts';
 import { parseRoute } from './route-syntax.ts';
 import type { RouteRequest } from './schemas/route.ts';
@@ -20,6 +20,7 @@ const switches = [
   'proxyProtocol',
 ] as const;
 const texts = [
+  'role',
   'maxBody',
   'connectTimeout',
   'idleTimeout',
@@ -64,6 +65,10 @@ const statuses = like('502,503 or 5xx', (text) => {
 });
 const accessLog = like('on, off, with-query', (text) =>
   (['on', 'off', 'with-query'] as const).find((mode) => mode === ({ true: 'on', false: 'off' }[text] ?? text)),
+);
+const roleName = orNone<string | null>(
+  like('primary', (text) => (isRoleName(text) ? text : undefined)),
+  null,
 );
 const fallbackApp: Reader<{ app: string; port: number } | null> = {
   parse(text) {
@@ -113,13 +118,14 @@ export function readRoute(text: string, settings: RouteSettings = {}, policies?:
       ? { status: status ?? 503, ...withoutUndefined({ body, contentType }) }
       : read('fallback', fallbackApp),
   });
+  const role = read('role', roleName);
   const parsed = parseRoute(text);
   if (!parsed.ok) return { ok: false, errors: [{ message: parsed.message }, ...errors] };
   const [error, ...others] = errors;
   if (error !== undefined) return { ok: false, errors: [error, ...others] };
   const request = {
     ...parsed.route,
-    ...withoutUndefined({ internal: settings.internal, default: settings.default, proxyProtocol }),
+    ...withoutUndefined({ internal: settings.internal, default: settings.default, proxyProtocol, role }),
     ...(Object.keys(options).length === 0 ? {} : { options }),
   };
   return { ok: true, request };

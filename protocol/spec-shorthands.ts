@@ -1,6 +1,9 @@
 import { extraFields } from './extra-containers.ts';
+import { formatMessage } from './messages/message.ts';
 import { parsePortMapping } from './port-mapping.ts';
+import { readRole } from './role-settings.ts';
 import { parseSecretRef } from './secret-refs.ts';
+import { isMapping } from './setting-reader.ts';
 import { parseScratchMount, parseVolumeMount } from './volume-mounts.ts';
 
 /** Maps each shorthand that users may write in a spec to its API field. */
@@ -33,7 +36,7 @@ const isShorthand = (key: string): key is Shorthand => Object.hasOwn(shorthands,
 
 /**
  * Expands the shorthands of a YAML spec, such as `memory: 256m`, `cpu: 0.5` and `stopGrace: 5s`, into API fields. A network
- * may be a name, a port may be written like `8080:80`, and a secret or a mount like its flag. Sidecars and init containers
+ * may be a name, a port may be written like `8080:80`, and a secret or a mount like its flag. Roles may be a mapping by name. Sidecars and init containers
  * have the same shorthands. All other fields are left unchanged for the schema to validate.
  *
  * @param read a parser for the value of each shorthand
@@ -57,6 +60,19 @@ export function expandShorthands(
     const items = spec[field];
     if (Array.isArray(items))
       spec[field] = items.map((item: unknown) => (typeof item === 'string' ? (parse(item) ?? item) : item));
+  }
+  if (isMapping(spec.roles)) {
+    const roles = [];
+    for (const [name, settings] of Object.entries(spec.roles)) {
+      const role = readRole(name, settings);
+      if (!role.ok)
+        return {
+          ok: false,
+          detail: `${['roles', name, role.setting ?? []].flat().join('.')}: ${formatMessage(role.message)}`,
+        };
+      roles.push(role.role);
+    }
+    spec.roles = roles;
   }
   for (const field of extraFields) {
     const extras = spec[field];

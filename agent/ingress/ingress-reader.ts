@@ -11,6 +11,7 @@ import type { CertificateSource } from '../certificates/certificate-source.ts';
 import { wildcardOf } from '../certificates/core/names.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
+import { inRole } from '../network/core/network-state.ts';
 import type { NetworkHandle } from '../network/network-extension.ts';
 import type { IngressReader } from './api.ts';
 import { awaitedPortsField, portsToAwait, routesOfApp } from './core/awaited-ports.ts';
@@ -92,7 +93,10 @@ export function createIngressReader({
       const { appUid: _, ...fields } = record;
       const conflict = conflicts.get(record.id);
       const isServed = conflict === undefined || conflict.field === 'default';
-      const endpoints = network.services().get(serviceOf(record))?.endpoints ?? [];
+      const [service, { role }] = [network.services().get(serviceOf(record)), record];
+      const endpoints = inRole(service, role)?.endpoints ?? [];
+      const isRoleGone =
+        role && service && !pending.includes(record) && !service.roles?.some(({ name }) => name === role);
       const warnings = bypasses.filter(({ routeIds }) => routeIds.includes(record.id)).slice(0, WARNINGS_MAX);
       const [problem, endpointWarning] = [findings.problemOf(record), findings.skippedEndpointOf(record)];
       const urls = isServed ? urlsOf(record, settings.domain, hosts, hasTrustedCertificate) : [];
@@ -104,6 +108,7 @@ export function createIngressReader({
         ...(record.options && { options: shownOptions(record.options) }),
         ...(warnings.length > 0 && { warnings: warnings.map(({ message }) => toDetail(message, 1_024)) }),
         ...(problem && { problem }),
+        ...(isRoleGone && { problem: toDetail(msg('roles.undeclared', { app: serviceOf(record), role }), 1_024) }),
         ...(endpointWarning && { endpointWarning }),
         state: isServed ? 'active' : 'conflict',
         ...(conflict && toDetail(describeConflict(conflict), 1_024)),

@@ -28,6 +28,9 @@ export function createNetworkApi(
       networks: [...deployedAttachments(catalog, app)],
       ...(routed?.isDnsrr && { endpointMode: 'dnsrr' }),
       endpoints: [...(routed?.endpoints ?? [])],
+      ...(routed?.roles && {
+        roles: routed.roles.map(({ isShared: _, ...role }) => ({ ...role, endpoints: [...role.endpoints] })),
+      }),
       ...exceptionsOf(catalog, { group, app: name, appUid: app.uid }),
     };
   };

@@ -185,9 +185,13 @@ export class DesiredServices {
     if (!isCurrent) this.#displaced.delete(key);
     let spec: ServiceSpec | undefined = isCurrent ? before.service : undefined;
     if (app !== undefined && spec === undefined) {
-      const winner = this.#deps.addresses.winnerFor(app);
-      spec = serviceSpecOf(catalog, app, winner?.appUid === app.uid ? winner.address : undefined);
-      if (spec.address !== winner?.address) this.#displaced.add(key);
+      const addressOf = (role?: string) => {
+        const winner = this.#deps.addresses.winnerFor(app, role);
+        if (winner === undefined || (winner.appUid === app.uid && winner.role === role)) return winner?.address;
+        this.#displaced.add(key);
+        return undefined;
+      };
+      spec = serviceSpecOf(catalog, app, addressOf, before.service);
     }
     const containers = found.toSorted(byId);
     const service = app && spec && networkServiceOf(app, spec, containers, this.hosts);

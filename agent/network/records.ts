@@ -22,12 +22,13 @@ export const subnetRecords = defineRecordKind({
   topics: ['hosts'],
 });
 
-/** The virtual IP address allocated to each app. */
+/** The virtual IP address allocated to each app, and to each of its roles. */
 export const serviceAddressRecords = defineRecordKind({
   name: 'vips',
   schema: ServiceAddressRecord,
-  path: (group: string, app: string) => `${group}/${app}`,
-  idOf: (allocation) => [allocation.group, allocation.app] as const,
+  path: (group: string, app: string, role?: string | undefined) =>
+    `${group}/${app}${role === undefined ? '' : `/${role}`}`,
+  idOf: ({ group, app, role }): [string, string, (string | undefined)?] => [group, app, role],
   topics: ['apps'],
 });
 

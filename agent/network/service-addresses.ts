@@ -1,8 +1,8 @@
 import { msg } from '../../protocol/messages/message.ts';
 import type { App } from '../../protocol/schemas/app.ts';
 import type { ServiceAddressRecord } from '../../protocol/schemas/network.ts';
-import { appRecords } from '../apps/records.ts';
-import type { Catalog } from '../catalog/catalog.ts';
+import { appRecords, versionRecords } from '../apps/records.ts';
+import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { Write } from '../catalog/core/verdict.ts';
 import { RecordIndex } from '../catalog/record-index.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
@@ -10,6 +10,7 @@ import type { EventRecorder } from '../events/event-recorder.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Controllers } from '../lib/controllers/controller.ts';
 import { chooseServiceAddress, winningAllocations } from './core/address-plan.ts';
+import { deployedRoles } from './core/desired-state.ts';
 import { exceptionRecords, serviceAddressRecords, serviceOfKey } from './records.ts';
 import { rangeOf } from './subnet-allocator.ts';
 
@@ -20,7 +21,7 @@ export interface ServiceAddressesDeps {
   readonly clock: Clock;
 }
 
-/** Gives each app that this member is the steward of a virtual IP address, and frees it when the app is deleted. */
+/** Gives each app that this member is the steward of a virtual IP address, and one for each of its roles. Frees them when they are no longer used. */
 export class ServiceAddresses {
   readonly #deps: ServiceAddressesDeps;
   readonly #allocations: RecordIndex<ServiceAddressRecord>;
@@ -35,7 +36,7 @@ export class ServiceAddresses {
     controllers.define({
       name: 'service-addresses',
       watches: [
-        watchRecords(catalog, kinds, (key) => [serviceOfKey(key)]),
+        watchRecords(catalog, [...kinds, versionRecords], (key) => [serviceOfKey(key)]),
         watchRecords(catalog, [serviceAddressRecords], (key) => [...this.rivalsOf(key), ...this.#waiting]),
       ],
       keys: () => kinds.flatMap((kind) => catalog.keys(kind.prefix())).map(serviceOfKey),
@@ -50,16 +51,12 @@ export class ServiceAddresses {
     });
   }
 
-  /** Returns the allocation that holds an app's address. After a partition, it may be another app's. */
-  winnerFor({ group, name, uid }: App): ServiceAddressRecord | undefined {
-    const own = this.#deps.catalog.get(serviceAddressRecords.key(group, name))?.value;
+  /** Returns the allocation that holds the address of an app or of its role. After a partition, it may be another app's. */
+  winnerFor({ group, name, uid }: App, role?: string): ServiceAddressRecord | undefined {
+    const own = this.#deps.catalog.get(serviceAddressRecords.key(group, name, role))?.value;
     if (own?.appUid !== uid) return undefined;
     const allocations = this.#allocations.get(own.address).map(({ value }) => value);
-    return winningAllocations(
-      allocations,
-      ({ address }) => address,
-      ({ appUid }) => appUid,
-    ).get(own.address);
+    return winningAllocations(allocations, ({ address }) => address, ownerOf).get(own.address);
   }
 
   /** Returns `group/app` of all apps that were allocated the same address as the record with this key. */
@@ -71,32 +68,62 @@ export class ServiceAddresses {
   }
 
   #writesFor(service: string): Write[] {
-    const { catalog, events, clock } = this.#deps;
+    const { catalog } = this.#deps;
     const [group = '', app = ''] = service.split('/');
-    const key = serviceAddressRecords.key(group, app);
     const wasWaiting = this.#waiting.delete(service);
+    const ofRoles = catalog.list(serviceAddressRecords.prefix(group, app));
     // An allocation can arrive before its app, so only a tombstone proves that the app is gone.
     if (catalog.record(appRecords.key(group, app))?.deleted === true)
-      return [catalog.get(key), catalog.get(exceptionRecords.key(group, app))].flatMap((stored) =>
-        stored ? { key: stored.key, value: undefined } : [],
-      );
+      return [
+        catalog.get(serviceAddressRecords.key(group, app)),
+        catalog.get(exceptionRecords.key(group, app)),
+        ...ofRoles,
+      ].flatMap((stored) => (stored ? { key: stored.key, value: undefined } : []));
     const record = catalog.get(appRecords.key(group, app))?.value;
-    const winner = record && this.winnerFor(record);
-    if (record === undefined || winner?.appUid === record.uid) return [];
+    if (record === undefined) return [];
+    const roles = deployedRoles(catalogViewOf(catalog), record)?.map(({ name }) => name);
+    const unused = ofRoles.filter(({ value }) => roles?.includes(value.role ?? '') === false);
+    const writes: Write[] = unused.map(({ key }) => ({ key, value: undefined }));
+    const chosen = new Set<string>();
+    for (const role of [undefined, ...(roles ?? [])]) {
+      const value = this.#allocate(record, role, chosen, wasWaiting);
+      if (value === undefined) continue;
+      chosen.add(value.address);
+      writes.push({ key: serviceAddressRecords.key(group, app, role), value });
+    }
+    return writes;
+  }
+
+  /** Returns a new allocation, unless the app or role holds its address or none is free. */
+  #allocate(
+    record: App,
+    role: string | undefined,
+    chosen: ReadonlySet<string>,
+    wasWaiting: boolean,
+  ): ServiceAddressRecord | undefined {
+    const { catalog, events, clock } = this.#deps;
+    const { group, name: app, uid: appUid } = record;
+    const [service, owner] = [`${group}/${app}`, { appUid, ...(role && { role }) }];
+    const winner = this.winnerFor(record, role);
+    if (winner !== undefined && ownerOf(winner) === ownerOf(owner)) return undefined;
     const range = rangeOf(catalog);
-    const address = chooseServiceAddress(range, record.uid, { has: (each) => this.#allocations.get(each).length > 0 });
+    const has = (each: string) => chosen.has(each) || this.#allocations.get(each).length > 0;
+    const address = chooseServiceAddress(range, ownerOf(owner), { has });
     if (address === undefined) {
-      this.#waiting.add(service);
       const message = msg('network.service-addresses-exhausted', { app: service, range });
-      if (!wasWaiting) events.record({ kind: 'network.addresses-exhausted', group, app, message });
-      return [];
+      if (!wasWaiting && !this.#waiting.has(service))
+        events.record({ kind: 'network.addresses-exhausted', group, app, message });
+      this.#waiting.add(service);
+      return undefined;
     }
     if (winner !== undefined) {
       const params = { app: service, winner: `${winner.group}/${winner.app}`, lost: winner.address, address };
       const message = msg('network.service-address-conflict', params);
       events.record({ kind: 'network.address-conflict', group, app, message });
     }
-    const claimedAt = new Date(clock.nowMs()).toISOString();
-    return [{ key, value: { group, app, appUid: record.uid, address, claimedAt } }];
+    return { group, app, ...owner, address, claimedAt: new Date(clock.nowMs()).toISOString() };
   }
 }
+
+const ownerOf = ({ appUid, role }: Pick<ServiceAddressRecord, 'appUid' | 'role'>): string =>
+  role === undefined ? appUid : `${appUid}/${role}`;

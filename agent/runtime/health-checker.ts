@@ -1,13 +1,15 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import type { HealthSpec } from '../../protocol/schemas/version.ts';
-import type { Engine, EngineContainer } from '../docker/engine.ts';
+import type { HealthSpec, RoleSpec } from '../../protocol/schemas/version.ts';
+import type { Engine, EngineContainer, Exec } from '../docker/engine.ts';
+import type { Clock } from '../lib/clock.ts';
 import { Limiter } from '../lib/limiter.ts';
 import type { ContainerIdentity } from './core/container.ts';
 import { healthDefaults } from './core/health-check.ts';
 import type { ContainerEvent } from './core/messages.ts';
+import { roleDefaults } from './core/roles.ts';
 import { decodeAddresses } from './labels.ts';
-import type { ProbeResult, Prober, ProbeTarget } from './prober.ts';
+import { PROBE_BODY_BYTES, type ProbeResult, type Prober, type ProbeTarget } from './prober.ts';
 
 /** Limit on concurrent checks. Further checks are queued. */
 const CHECKS_MAX = 64;
@@ -16,7 +18,8 @@ const LOOPBACK = '127.0.0.1';
 
 export interface HealthCheckerDeps {
   readonly teamOf?: ((group: string) => string | undefined) | undefined;
-  readonly engine: Pick<Engine, 'inspect'>;
+  readonly engine: Pick<Engine, 'inspect' | 'exec'>;
+  readonly clock: Clock;
   readonly prober: Prober;
   readonly onResult: (identity: ContainerIdentity, event: ContainerEvent) => void;
 }
@@ -30,7 +33,7 @@ export interface Check {
 /** A probe result in which `isHealthy` is undefined if the check was inconclusive. */
 type CheckResult = Pick<ProbeResult, 'detail'> & { readonly isHealthy: boolean | undefined };
 
-/** Runs HTTP and TCP health checks. `core/` schedules them and evaluates their results. */
+/** Runs HTTP and TCP health checks, and role checks. `core/` schedules them and evaluates their results. */
 export class HealthChecker {
   readonly #deps: HealthCheckerDeps;
   readonly #limiter = new Limiter(CHECKS_MAX);
@@ -49,10 +52,23 @@ export class HealthChecker {
   /** Runs one check and reports the result as a `checked` event, whether it passes or fails. */
   check(identity: ContainerIdentity, { engineId, runMs }: Check): void {
     void this.#limiter
-      .run(() => this.#probe(identity, { engineId, runMs }), this.#deps.teamOf?.(identity.group))
+      .run(
+        () => this.#probe(identity, { engineId, runMs }, identity.spec.health ?? {}),
+        this.#deps.teamOf?.(identity.group),
+      )
       .then(({ isHealthy, detail }) => {
         if (!this.#stopped.signal.aborted) this.#deps.onResult(identity, { type: 'checked', runMs, isHealthy, detail });
       });
+  }
+
+  /** Runs one role check. Resolves to undefined if Docker kept it from being made. */
+  checkRole(identity: ContainerIdentity, check: Check, role: RoleSpec): Promise<boolean | undefined> {
+    const { command, timeoutMs = roleDefaults.timeoutMs } = role;
+    const run = async () =>
+      command === undefined
+        ? (await this.#probe(identity, check, { ...role, timeoutMs })).isHealthy
+        : this.#runCommand(check, command, timeoutMs);
+    return this.#limiter.run(run, this.#deps.teamOf?.(identity.group));
   }
 
   /** Drops the cached address of a removed container. */
@@ -60,10 +76,32 @@ export class HealthChecker {
     this.#addresses.delete(engineId);
   }
 
-  async #probe({ spec }: ContainerIdentity, check: Check): Promise<CheckResult> {
+  /** Docker runs only one check per container, so the agent starts the commands of roles itself. */
+  async #runCommand({ engineId }: Check, command: readonly string[], timeoutMs: number): Promise<boolean | undefined> {
+    const { engine, clock } = this.#deps;
+    const timeout = Promise.withResolvers<undefined>();
+    const starting = new AbortController();
+    const cancel = clock.after(timeoutMs, () => {
+      starting.abort();
+      timeout.resolve(undefined);
+    });
+    try {
+      const exec = await engine.exec(engineId, { command, tty: false, cols: 80, rows: 24 }, starting.signal);
+      exec.endInput();
+      const exitCode = await Promise.race([exitCodeOf(exec), timeout.promise]);
+      if (exitCode === undefined) await exec.kill();
+      return exitCode === 0;
+    } catch {
+      // Docker is down, or the container is paused or has just exited. All of these are reported elsewhere.
+      return undefined;
+    } finally {
+      cancel();
+    }
+  }
+
+  async #probe({ spec }: ContainerIdentity, check: Check, health: HealthSpec): Promise<CheckResult> {
     const { prober } = this.#deps;
     const { signal } = this.#stopped;
-    const health = spec.health ?? {};
     try {
       const address = await this.#addressOf(spec, check);
       if (address === undefined) return { isHealthy: false, detail: msg('runtime.check-no-address') };
@@ -104,6 +142,16 @@ export const probeAddressOf = (
 ): string | undefined =>
   (container && (decodeAddresses(container).address ?? container.address)) ||
   (networkMode === 'host' ? LOOPBACK : undefined);
+
+/** Discards the output. A command that floods it gives undefined. */
+async function exitCodeOf(exec: Exec): Promise<number | undefined> {
+  let sizeBytes = 0;
+  for await (const { bytes } of exec.output) {
+    sizeBytes += bytes.length;
+    if (sizeBytes > PROBE_BODY_BYTES) return undefined;
+  }
+  return exec.exitCode();
+}
 
 function targetOf({ http, tcp }: HealthSpec, address: string): ProbeTarget | undefined {
   if (tcp !== undefined) return { kind: 'tcp', address, port: tcp.port };

@@ -37,6 +37,7 @@ import { OldImages } from './old-images.ts';
 import { type HostAgentOptions, hostLabels } from './options.ts';
 import { PortWaiter } from './port-waiter.ts';
 import { buildRecord, RecordFeed, type RecordListener } from './record-feed.ts';
+import { RoleWatcher } from './role-watcher.ts';
 import { Supervisor } from './supervisor.ts';
 
 /**
@@ -57,6 +58,7 @@ export class HostAgent implements HostService {
   readonly #extraRemover: ExtraRemover;
   readonly #checker: HealthChecker;
   readonly #ports: PortWaiter;
+  readonly #roles: RoleWatcher;
   readonly #checkOutput: CheckOutputReader;
   readonly #supervisor: Supervisor;
   readonly #watcher: EngineWatcher;
@@ -168,8 +170,17 @@ export class HostAgent implements HostService {
     this.#checker = new HealthChecker({
       teamOf: options.teamOf,
       engine,
+      clock,
       prober: options.prober,
       onResult: ({ containerId }, event) => this.#supervisor.apply(containerId, event),
+    });
+    this.#roles = new RoleWatcher({
+      clock,
+      changed,
+      checker: this.#checker,
+      siblingsOf: (container) => options.siblingsOf?.(container) ?? [],
+      lastOf: (containerId) => this.#last.get(containerId),
+      timelineEvent: (container, kind, message) => this.#emitTimelineEvent(container, kind, message),
     });
     this.#checkOutput = new CheckOutputReader({
       engine,
@@ -191,6 +202,7 @@ export class HostAgent implements HostService {
         effect.type === 'check' ? this.#checker.check(container, effect) : this.#executor.perform(container, effect),
       onStep: (container) => {
         this.#ports.follow(container);
+        this.#roles.follow(container);
         this.#checkOutput.follow(container);
         this.#extras.follow(container);
       },
@@ -241,6 +253,7 @@ export class HostAgent implements HostService {
     this.#extraRemover.stop();
     this.#checker.stop();
     this.#ports.stop();
+    this.#roles.stop();
     this.#checkOutput.stop();
     this.#supervisor.stop();
     this.#bidder.stop();
@@ -375,7 +388,8 @@ export class HostAgent implements HostService {
       memory: this.#bidder.memory,
       ledger: this.#bidder.ledger,
       containers: this.#supervisor.containers,
-      withExtras: (container) => this.#changedFiles.report(this.#ports.report(this.#extras.report(container))),
+      withExtras: (container) =>
+        this.#changedFiles.report(this.#ports.report(this.#roles.report(this.#extras.report(container)))),
       addressesOf: (containerId) => this.#options.containerNetwork?.()?.addressesOf(containerId) ?? {},
       unmanaged: this.#unmanaged,
       images: this.#images,

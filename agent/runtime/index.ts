@@ -9,6 +9,7 @@ import type { CommandResult } from '../catalog/api.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
+import { isReachable } from '../hosts/core/placed-container.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import { gauge, type MetricDefinition } from '../lib/module.ts';
 import type { MeshServices } from '../mesh/index.ts';
@@ -32,6 +33,7 @@ export interface RuntimeAdapters
     | 'intent'
     | 'teams'
     | 'teamOf'
+    | 'siblingsOf'
     | 'onEvent'
     | keyof RuntimeUpcalls
     | 'beforeRemove'
@@ -96,6 +98,10 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
       teamOf: deps.teamOf,
       addressCount: deps.containerNetwork()?.addressCount(),
     }),
+    siblingsOf: ({ group, app, appUid }) =>
+      view
+        .containersOf(group, app)
+        .flatMap((each) => (each.appUid === appUid ? { ...each, isReachable: isReachable(each) } : [])),
     onEvent: (event) => events.record({ ...event, host: hostId }),
     beforeRemove: async (...args) => void (await Promise.all(preRemoveHooks.map((hook) => hook(...args)))),
   });

@@ -15,9 +15,9 @@ const states = Compile(Type.Array(ContainerState));
 /** Returns the facts that must survive a crash. Without them a container would lose its traffic until its next check, or run too often. */
 const urgentFacts = (containers: readonly ContainerState[]): string =>
   containers
-    .flatMap(({ id, ready, phase, attempts, reason }) =>
-      ready || phase === 'completed' || attempts || wasShutDown({ reason })
-        ? `${id} ${ready} ${phase} ${attempts}`
+    .flatMap(({ id, ready, phase, attempts, reason, roles }) =>
+      ready || roles || phase === 'completed' || attempts || wasShutDown({ reason })
+        ? `${id} ${ready} ${phase} ${attempts} ${roles?.map(({ sinceMs, confirmedMs }) => [sinceMs, confirmedMs])}`
         : [],
     )
     .join();

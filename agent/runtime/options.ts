@@ -22,6 +22,7 @@ import type { Machine, MachineFacts } from './machine.ts';
 import type { MountFiles } from './mount-files.ts';
 import type { PortWaiterDeps } from './port-waiter.ts';
 import type { Prober } from './prober.ts';
+import type { RoleWatcherDeps } from './role-watcher.ts';
 import type { HostTeams } from './team-shares.ts';
 
 /** A timeline event that originates on this host. */
@@ -88,6 +89,7 @@ export interface HostAgentOptions {
   readonly routePorts?: () => readonly PortKey[];
   readonly teams?: () => HostTeams;
   readonly teamOf?: (group: string) => string | undefined;
+  readonly siblingsOf?: RoleWatcherDeps['siblingsOf'];
   readonly awaitedPorts?: PortWaiterDeps['awaitedPorts'];
   /** Returns what is wrong with this host's proxy, for the host record. */
   readonly proxyReport?: () => ProxyReport | undefined;

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { isPrimary } from '../../protocol/held-roles.ts';
 import { isMoveOperation, isVolumeOperation, type MoveOperationRecord } from '../../protocol/schemas/operation.ts';
 import { readMoveOperation } from '../apps/core/drains.ts';
 import type { RecordKey } from '../catalog/core/record-kind.ts';
@@ -40,7 +41,8 @@ export function drainVolumes(context: VolumesContext): void {
 
 async function startNextMove(context: VolumesContext, drain: MoveOperationRecord, signal: AbortSignal): Promise<void> {
   const { records, hostId, runner, clock, movesOfDrain } = context;
-  const { next } = planDrain(records, drain, movesOfDrain(drain.id));
+  const primaries = context.view.recordOf(hostId)?.containers.filter(isPrimary);
+  const { next } = planDrain(records, drain, movesOfDrain(drain.id), primaries);
   if (next === undefined || elapsedMs(clock, next.attempts.at(-1)?.finishedAt ?? '') < RETRY_MS) return;
   const { group, volume } = next.copy;
   const failuresOn = (target: string) => next.attempts.filter(({ toHostId }) => toHostId === target).length;

@@ -20,6 +20,7 @@ import { mapNetworks } from './mapping/networks.ts';
 import { checkDocument, originsOf } from './mapping/origins.ts';
 import { certificateLabelOf } from './mapping/own-proxy.ts';
 import { mapPorts } from './mapping/ports.ts';
+import { mapRoles } from './mapping/roles.ts';
 import { mapRoutes } from './mapping/routes.ts';
 import type { Route } from './mapping/traefik.ts';
 import { labelsOf } from './mapping/traefik-routers.ts';
@@ -138,6 +139,7 @@ function mapApp(context: Context, app: App, layout: Layout) {
         ports: ports.onHost,
         imageHealth,
         health,
+        roles: mapRoles(app),
         retries: mapRetries(app),
         restartRules: mapRestartRules(app, isServer),
         labels: Object.fromEntries([

@@ -53,6 +53,7 @@ import { recovery } from './recovery.ts';
 import { registry } from './registry.ts';
 import { releaseCommands } from './release-commands.ts';
 import { releases } from './releases.ts';
+import { roles } from './roles.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
 import { selection } from './selection.ts';
@@ -127,6 +128,7 @@ export const english = {
   ...registry,
   ...releaseCommands,
   ...releases,
+  ...roles,
   ...runtime,
   ...secrets,
   ...selection,

@@ -19,6 +19,7 @@ import { codedDetail } from './message.ts';
 import { containerNetworkFields, Ipv4 } from './network.ts';
 import { NetworkReport } from './network-health.ts';
 import { command, force, requestBody } from './request.ts';
+import { HeldRoles } from './role.ts';
 import { ProxyReport } from './route-health.ts';
 import { PluginReport } from './volume-plugin.ts';
 
@@ -116,6 +117,8 @@ export const ContainerState = Type.Object(
     ]),
     /** True if the container is healthy or, without a health check, has been running for one second. During a deploy, the ports of its routes must also be open. */
     ready: Type.Boolean(),
+    /** The roles whose checks it passes. */
+    roles: Type.Optional(HeldRoles),
     /** Present if the container was ready before, and keeps running although it is unhealthy. */
     isLeftUnhealthy: Type.Optional(Type.Boolean()),
     /** Present if the container has passed its health deadline, and its host leaves the decision to the app's steward. */

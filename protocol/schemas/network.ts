@@ -1,8 +1,10 @@
 import Type from 'typebox';
+import { REPLICA_ROLES, requiresFeature } from '../features.ts';
 import { AppName, ContainerIdSchema, Description, HostIdSchema, Name, Timestamp } from './common.ts';
 import { Destinations, NetworkExceptions } from './egress.ts';
 import { codedDetail } from './message.ts';
 import { command, requestBody } from './request.ts';
+import { RoleName } from './role.ts';
 
 const closed = { additionalProperties: false } as const;
 
@@ -133,11 +135,12 @@ export const SubnetRecord = Type.Object({
 });
 export type SubnetRecord = Type.Static<typeof SubnetRecord>;
 
-/** The virtual IP address allocated to an app. */
+/** The virtual IP address allocated to an app, or to one of its roles. */
 export const ServiceAddressRecord = Type.Object({
   group: Name,
   app: AppName,
   appUid: Type.String({ maxLength: 64 }),
+  role: Type.Optional(Type.String({ ...RoleName, ...requiresFeature(REPLICA_ROLES) })),
   address: Ipv4,
   /** If two apps are allocated the same address, the older allocation wins. */
   claimedAt: Timestamp,
@@ -181,6 +184,14 @@ export const Service = Type.Object(
     /** Present if its names resolve to the endpoints, not to `address`. */
     endpointMode: Type.Optional(Type.Literal('dnsrr')),
     endpoints: Type.Array(ServiceEndpoint),
+    roles: Type.Optional(
+      Type.Array(
+        Type.Object({ name: RoleName, address: Type.Optional(Ipv4), endpoints: Type.Array(ServiceEndpoint) }),
+        {
+          description: 'Where each name `ROLE.APP` leads.',
+        },
+      ),
+    ),
     ...NetworkExceptions.properties,
   },
   { $id: 'Service' },

@@ -1,10 +1,11 @@
 import Type from 'typebox';
-import { requiresFeature, STACK_SOURCES } from '../features.ts';
+import { REPLICA_ROLES, requiresFeature, STACK_SOURCES } from '../features.ts';
 import { NO_TIMEOUT_MS } from '../limits.ts';
 import { AppName, Constraint, HostIdSchema, Name, Timestamp } from './common.ts';
 import { codedDetail, detailOf } from './message.ts';
 import { Port, ServiceEndpoint } from './network.ts';
 import { command, NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
+import { RoleName } from './role.ts';
 import { AwaitedPorts } from './route-health.ts';
 import { AddressRange, policyLimits, RoutePolicy } from './route-policy.ts';
 import { VersionSpec } from './version.ts';
@@ -164,11 +165,19 @@ const addressFields = {
   ),
 };
 
+const role = {
+  ...requiresFeature(REPLICA_ROLES),
+  description: 'Send traffic only to the replicas that have this role.',
+};
+
 export const RouteRequest = requestBody(
   'RouteRequest',
   {
     protocol: Type.Optional(RouteProtocol),
     ...addressFields,
+    role: Type.Optional(
+      Type.Union([RoleName, Type.Null()], { ...role, description: `${role.description} Null removes it.` }),
+    ),
     options: Type.Optional(
       Type.Partial(Type.Object({ ...optionFields, fallback: orNull(RouteFallback) }), {
         ...closed,
@@ -187,6 +196,7 @@ const routeFields = {
   app: AppName,
   protocol: RouteProtocol,
   ...addressFields,
+  role: Type.Optional(Type.String({ ...RoleName, ...role })),
   /** Present on HTTP routes. */
   options: Type.Optional(RouteOptions),
   /** The label under the ingress domain that Shoal assigned to a route without a name. */
@@ -250,7 +260,7 @@ export const Route = Type.Object(
         description: 'Other ways to the same container port that avoid an access policy.',
       }),
     ),
-    /** Present while the route fails most requests on a host. Its app is then degraded. */
+    /** Present while the route fails most requests on a host. Its app is then degraded. Also present if the app lacks the route's role. */
     problem: Type.Optional(detailOf(1_024)),
     /** Present if the request asked for `ports`, and the app does not listen on `targetPort`. */
     portWarning: Type.Optional(detailOf(1_024)),

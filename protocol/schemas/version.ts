@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { COMPOSE_PARITY, HARDENING, requiresFeature } from '../features.ts';
+import { COMPOSE_PARITY, HARDENING, REPLICA_ROLES, requiresFeature } from '../features.ts';
 import { limits } from '../limits.ts';
 import { APP_NAME } from '../names.ts';
 import {
@@ -18,6 +18,7 @@ import { ContainerOptions } from './container-options.ts';
 import { FileSpec, StoredFile } from './file.ts';
 import { Platforms, ResolvedImageName } from './image.ts';
 import { Ipv4, networkSpecFields } from './network.ts';
+import { RoleName } from './role.ts';
 import { SecretRef } from './secret-ref.ts';
 import { Subpath } from './seed.ts';
 
@@ -145,6 +146,22 @@ export const HealthSpec = Type.Object(
 );
 
 export type HealthSpec = Type.Static<typeof HealthSpec>;
+
+/** A check that only the replicas with a role pass. Set exactly one of `command`, `http` and `tcp`. */
+const RoleSpec = Type.Object(
+  {
+    name: RoleName,
+    ...Type.Pick(HealthSpec, ['command', 'http', 'tcp']).properties,
+    shared: Type.Optional(Type.Boolean({ description: 'Several replicas may have the role at once.' })),
+    intervalMs: Type.Optional(Type.Integer({ minimum: 250, maximum: 60_000, description: 'Default: 1 s.' })),
+    timeoutMs: Type.Optional(Type.Integer({ minimum: 100, maximum: 30_000, description: 'Default: 2 s.' })),
+    retries: Type.Optional(
+      Type.Integer({ minimum: 1, maximum: 100, description: 'Consecutive failures that end the role. Default: 2.' }),
+    ),
+  },
+  closed,
+);
+export type RoleSpec = Type.Static<typeof RoleSpec>;
 
 const ImageHealth = Type.Object(
   Type.Pick(HealthSpec, ['intervalMs', 'timeoutMs', 'retries', 'startPeriodMs']).properties,
@@ -299,6 +316,13 @@ const MainSpec = Type.Object(
     ),
     health: Type.Optional(HealthSpec),
     imageHealth: Type.Optional(ImageHealth),
+    roles: Type.Optional(
+      Type.Array(RoleSpec, {
+        ...requiresFeature(REPLICA_ROLES),
+        maxItems: limits.roles,
+        description: 'The name `ROLE.APP`, and routes with that role, lead only to replicas that pass its check.',
+      }),
+    ),
     labels: Type.Optional(
       Type.Record(Type.String({ pattern: KEY_PATTERN }), Type.String({ maxLength: 1_024 }), {
         maxProperties: limits.labels,

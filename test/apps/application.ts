@@ -24,4 +24,6 @@ export interface Application {
   store(project: Project, word: string): Promise<DataCheck>;
   /** Further tests, by title. They run in order, after all others. */
   readonly cases?: Readonly<Record<string, (project: Project) => Promise<void>>>;
+  /** Whether a case turns a host off. Its cases then run alone, after those of other applications. */
+  readonly cutsPower?: boolean;
 }

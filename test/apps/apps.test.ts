@@ -159,10 +159,10 @@ describe('keeps its data through a power cut of all hosts', () => {
   stepOfEach();
 });
 
-for (const application of selected) {
-  const { name, cases } = application;
+for (const application of selected.toSorted((a, b) => Number(a.cutsPower ?? 0) - Number(b.cutsPower ?? 0))) {
+  const { name, cases, cutsPower } = application;
   if (cases === undefined) continue;
-  describe.concurrent(name, () => {
+  describe(name, { concurrent: !cutsPower }, () => {
     for (const [title, action] of Object.entries(cases)) step(application, title, action);
   });
 }

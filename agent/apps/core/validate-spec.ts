@@ -3,6 +3,7 @@ import { extrasWithPointers } from '../../../protocol/extra-containers.ts';
 import { parseImageReference } from '../../../protocol/image-reference.ts';
 import { pointerPart } from '../../../protocol/json-pointer.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { roleCheckKinds } from '../../../protocol/role-settings.ts';
 import type { PortSpec, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { HIDDEN } from '../../access/core/hide-config.ts';
 import { validateConstraints } from '../../hosts/core/constraints.ts';
@@ -28,6 +29,7 @@ export function validateSpec(spec: VersionSpec, groupDefaultMemoryBytes: number 
     ...validateNetworkMode(spec),
     ...validateMaxPerHost(spec),
     ...validateHealth(spec),
+    ...validateRoles(spec),
     ...validateConstraints(spec.constraints ?? [], '/spec/constraints'),
     ...validateSpread(spec),
     ...validateLabels(spec),
@@ -140,6 +142,18 @@ function validateHealth({ health, imageHealth }: VersionSpec): FieldError[] {
   if (given.length === 1) return [];
   const pointer = given.length === 0 ? '/spec/health' : `/spec/health/${given[1]}`;
   return [{ pointer, detail: msg('apps.field-one-health-check') }];
+}
+
+function validateRoles({ roles = [], networkMode }: VersionSpec): FieldError[] {
+  if (networkMode === 'none' && roles.length > 0)
+    return [{ pointer: '/spec/roles', detail: msg('roles.needs-network') }];
+  return roles.flatMap((role, index) => {
+    const pointer = `/spec/roles/${index}`;
+    if (roles.findIndex(({ name }) => name === role.name) < index)
+      return { pointer: `${pointer}/name`, detail: msg('apps.field-duplicate', { value: role.name }) };
+    const kinds = roleCheckKinds.filter((kind) => role[kind] !== undefined);
+    return kinds.length === 1 ? [] : { pointer, detail: msg('roles.one-check') };
+  });
 }
 
 function validateLabels(spec: VersionSpec): FieldError[] {

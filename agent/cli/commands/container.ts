@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { isPhaseKnown, staleReason } from '../../../protocol/container-status.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
+import { shownRolesOf } from '../../../protocol/held-roles.ts';
 import { portRuns } from '../../../protocol/port-mapping.ts';
 import type { Container, ExtraState } from '../../../protocol/schemas/host.ts';
 import { CliError } from '../cli-error.ts';
@@ -103,6 +104,11 @@ function noteOf(container: Container): string {
   return `${code}: ${detail.slice(0, code === 'create-failed' ? 240 : 80)}`;
 }
 
+const rolesText = (container: Container): string =>
+  shownRolesOf(container)
+    .map(({ name, isOutranked }) => (isOutranked ? `${name} (conflict)` : name))
+    .join(', ');
+
 /** Prints a table of containers. `shoal app show` and `shoal host show` use it too. */
 export function containerTable(session: Session, containers: readonly Container[], empty: string): void {
   const nowMs = Date.now();
@@ -110,6 +116,7 @@ export function containerTable(session: Session, containers: readonly Container[
     { title: 'NAME', cell: (container) => container.name },
     { title: 'HOST', cell: (container) => container.hostName },
     { title: 'STATE', cell: stateOf, isState: true },
+    ...(containers.some(rolesText) ? [{ title: 'ROLE', cell: rolesText }] : []),
     { title: 'VERSION', cell: (container) => `v${container.version}` },
     { title: 'PORTS', cell: ports },
     { title: 'ADDRESS', cell: (container) => container.lanAddress ?? container.address },
@@ -172,6 +179,7 @@ async function showContainer(session: Session, _flags: object, args: readonly st
     ['phase', container.phase],
     ['desired state', container.wanted],
     ['health', container.health],
+    ['roles', rolesText(container) || undefined],
     ['ready', container.ready ? 'yes' : 'no'],
     ['restarts', container.restarts],
     ['exit code', container.exitCode],

@@ -82,6 +82,10 @@ export const serviceFields = (service: Service) =>
         ? undefined
         : Object.values(serviceNamesOf(service)).join(' '),
     ],
+    ...(service.roles ?? []).map(({ name, address = 'no address', endpoints }) => {
+      const holders = endpoints.map((endpoint) => endpoint.address).join(', ') || 'no replica';
+      return ['role', `${name}.${serviceNamesOf(service).short} (${address}) -> ${holders}`] as const;
+    }),
     ['networks', formatAttachments(service.networks)],
     ['exceptions', formatExceptions(service)],
     [

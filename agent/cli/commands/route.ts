@@ -31,6 +31,9 @@ Examples:
   # Forward a TCP port on every host
   shoal route add shop/db tcp/5432:5432
 
+  # Forward it only to the primary
+  shoal route add shop/db tcp/5432:5432 --role primary
+
   # Ask for a password, from the first request on
   shoal route add shop/admin admin.example.com:8080 --basic-auth alice
 
@@ -86,6 +89,7 @@ function addRouteCommands(program: Command, handle: Handle): void {
     .option('--internal', "Serve http://APP:PORT only to containers on the app's networks")
     .option('--default', 'Also serve the requests that match no name')
     .option('--no-default', 'Stop being the default route')
+    .option('--role <name>', "Send traffic only to the replicas with this role, or 'none' for all")
     .option('--max-body <size>', "Largest request body, or 'none' (default: none)")
     .option('--connect-timeout <duration>', 'Time to wait for a connection to a replica (default: 2s)')
     .option('--idle-timeout <duration>', "Time that a request or WebSocket may be silent, or 'none' (default: 5m)")

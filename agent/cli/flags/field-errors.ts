@@ -46,6 +46,7 @@ const FLAGS_BY_FIELD: ReadonlyMap<string, string> = new Map([
   ['plugin/options', 'driverOpt'],
   ['ports', 'publish'],
   ['requestsPerSecond', 'rps'],
+  ['roles', 'role'],
   ['schedules', 'schedule'],
   ['secrets', 'secret'],
   ['timeout', 'runTimeout'],

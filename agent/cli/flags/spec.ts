@@ -16,7 +16,7 @@ import {
   parseVolume,
 } from '../parse/container.ts';
 import { parseSecret } from '../parse/secret.ts';
-import { type DraftSpec, describesVersion, type SpecFlags, specFromFlags } from '../parse/spec.ts';
+import { type DraftSpec, describesVersion, parseRoleCheck, type SpecFlags, specFromFlags } from '../parse/spec.ts';
 import { parseSpecFile, type SpecFile } from '../parse/spec-file.ts';
 import {
   type AppName,
@@ -160,6 +160,17 @@ export function withSpecFlags(
     .addOption(
       option('--health-start-period <duration>', 'Time after start in which failed checks do not count', parseDuration),
     )
+    .addOption(
+      repeatable(
+        '--role <check>',
+        'Lead the name ROLE.APP to the one replica that passes a check: primary=http:8008/primary, NAME=tcp:PORT or NAME=command:COMMAND',
+        parseRoleCheck,
+      ),
+    )
+    .addOption(
+      repeatable('--shared-role <check>', 'Like --role, for a role that several replicas may have', parseRoleCheck),
+    )
+    .option('--no-roles', 'Remove the role checks')
     .addOption(
       new Option('--restart <policy>', "Restart policy; 'never' creates a job").choices([
         'always',

@@ -1,4 +1,6 @@
-import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import { formatMessage } from '../../../protocol/messages/message.ts';
+import { readRoleFlag } from '../../../protocol/role-settings.ts';
+import type { RoleSpec, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import { mergeFiles, parseConfigFile, type ReadFile } from './config-file.ts';
 import {
@@ -45,6 +47,10 @@ export interface SpecFlags {
   readonly healthTimeout?: number;
   readonly healthRetries?: number;
   readonly healthStartPeriod?: number;
+  readonly role?: readonly string[];
+  readonly sharedRole?: readonly string[];
+  /** `--no-roles` sets this to false. */
+  readonly roles?: boolean;
   readonly restart?: 'always' | 'on-failure' | 'never';
   /** `--no-init` sets this to false. */
   readonly init?: boolean;
@@ -75,6 +81,7 @@ export const describesVersion = (flags: SpecFlags, command: readonly string[]): 
   command.length > 0 ||
   flags.health === false ||
   flags.init === false ||
+  flags.roles === false ||
   Object.keys(optionsFromFlags(flags)).length > 0 ||
   SPEC_FLAGS.some((flag) => isSet(flags[flag]));
 
@@ -104,6 +111,8 @@ const SPEC_FLAGS = [
   'healthTimeout',
   'healthRetries',
   'healthStartPeriod',
+  'role',
+  'sharedRole',
   'restart',
   'stopSignal',
   'stopGrace',
@@ -169,8 +178,30 @@ function healthTiming(flags: SpecFlags) {
   };
 }
 
+/** Parses the value of `--role` or `--shared-role`. */
+export function parseRoleCheck(text: string): RoleSpec {
+  const read = readRoleFlag(text);
+  if (!read.ok) throw usageError(formatMessage(read.message));
+  return read.role;
+}
+
+/** A flag replaces the check of the role with its name. The timing, which only a file can set, stays. */
+function rolesFromFlags(flags: SpecFlags, kept: readonly RoleSpec[] = []): RoleSpec[] {
+  const given = [
+    ...(flags.role ?? []).map(forFlag('--role', parseRoleCheck)),
+    ...(flags.sharedRole ?? [])
+      .map(forFlag('--shared-role', parseRoleCheck))
+      .map((role) => ({ ...role, shared: true })),
+  ].map((role) => {
+    const { command: _c, http: _h, tcp: _t, shared: _s, ...timing } = kept.find(({ name }) => name === role.name) ?? {};
+    return { ...timing, ...role };
+  });
+  const all = [...kept.filter(({ name }) => given.every((role) => role.name !== name)), ...given];
+  return all.sort((a, b) => a.name.localeCompare(b.name, 'en'));
+}
+
 /**
- * Applies the flags to `base`. Environment variables, labels and files are merged. All other values are replaced.
+ * Applies the flags to `base`. Environment variables, labels, roles and files are merged. All other values are replaced.
  *
  * @throws CliError with exit code 2 if a flag has an invalid value
  */
@@ -226,6 +257,8 @@ export function specFromFlags(
   delete spec.imageHealth;
   if (check !== undefined) spec.health = check;
   else if (Object.keys(imageHealth).length > 0) spec.imageHealth = imageHealth;
+  if (flags.roles === false) delete spec.roles;
+  if (isSet(flags.role) || isSet(flags.sharedRole)) spec.roles = rolesFromFlags(flags, spec.roles);
   if (isSet(flags.affinity)) spec.affinity = (flags.affinity ?? []).map(forFlag('--affinity', parseAffinity));
   if (isSet(flags.spread)) spec.spread = (flags.spread ?? []).map(forFlag('--spread', parseSpread));
   if (flags.maxPerHost !== undefined) spec.maxPerHost = flags.maxPerHost;

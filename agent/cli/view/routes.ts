@@ -9,9 +9,9 @@ import { count } from './format.ts';
 import type { Paint } from './paint.ts';
 import { type Column, fieldLines, tableLines } from './table.ts';
 
-/** Formats a route's short form, with its role if it has one. */
+/** Formats a route's short form, with its marks. */
 export const routeText = (route: Route): string =>
-  `${formatRoute(route)}${route.internal === true ? ' (internal)' : ''}${route.default === true ? ' (default)' : ''}`;
+  `${formatRoute(route)}${route.internal === true ? ' (internal)' : ''}${route.default === true ? ' (default)' : ''}${route.role ? ` (${route.role})` : ''}`;
 
 const rate = (perSecond: number | undefined): string | undefined =>
   perSecond?.toFixed(perSecond < 1 && perSecond > 0 ? 2 : 1);
@@ -125,6 +125,9 @@ export function routeLines(route: Route, paint: Paint): string[] {
     ['latency', times && `mean ${latency(times.mean)}, p50 ${latency(times.p50)}, p99 ${latency(times.p99)}`],
     ['no response from', stats?.missing.join(', ')],
   ] as const;
-  const table = endpoints.length === 0 ? ['no ready replicas'] : tableLines(endpointColumns, endpoints, paint);
+  const table =
+    endpoints.length === 0
+      ? [route.role ? `no replica has the role ${route.role}` : 'no ready replicas']
+      : tableLines(endpointColumns, endpoints, paint);
   return [...fieldLines(fields, paint), '', ...table];
 }

@@ -3,7 +3,7 @@ import { defaultRouteOptions, type RouteOptions, type RouteRecord } from '../../
 import type { RoutePolicy } from '../../../protocol/schemas/route-policy.ts';
 import { MultiMap } from '../../lib/core/multi-map.ts';
 import { compareText } from '../../lib/core/order.ts';
-import type { NetworkService, NetworkState } from '../../network/core/network-state.ts';
+import { inRole, type NetworkService, type NetworkState } from '../../network/core/network-state.ts';
 import { engineName } from '../../runtime/core/engine-name.ts';
 import type { ProxyBackend, ProxyPassthrough, ProxyPolicy, ProxyRoute, ProxyState } from './proxy-state.ts';
 import { nameOf, type RouteTable, serviceOf } from './route-table.ts';
@@ -39,8 +39,8 @@ export function kernelRules({ served }: RouteTable): Pick<NetworkState, 'portFor
     port: route.port ?? route.targetPort,
   }));
   return {
-    portForwards: routes.flatMap(({ protocol, port, service, targetPort }) =>
-      protocol === 'tcp' || protocol === 'udp' ? { protocol, port, service, targetPort } : [],
+    portForwards: routes.flatMap(({ protocol, port, service, targetPort, role }) =>
+      protocol === 'tcp' || protocol === 'udp' ? { protocol, port, service, targetPort, ...(role && { role }) } : [],
     ),
     proxyRedirects: routes.flatMap(({ internal, service, port, assignedPort }) =>
       internal === true && assignedPort !== undefined ? { service, port, proxyPort: assignedPort } : [],
@@ -106,7 +106,7 @@ export function changedRoutes(
 
 function passthroughOf(route: RouteRecord, { services }: DesiredProxyInput): ProxyPassthrough | undefined {
   const { id, protocol, host, targetPort: port, proxyProtocol: sendsProxyProtocol = false } = route;
-  const address = services.get(serviceOf(route))?.address;
+  const address = inRole(services.get(serviceOf(route)), route.role)?.address;
   return protocol === 'tls' && host !== undefined
     ? { id, host, ...(address && { address }), port, sendsProxyProtocol }
     : undefined;
@@ -141,7 +141,8 @@ function proxyRouteOf(route: RouteRecord, input: DesiredProxyInput): ProxyRoute 
   const { id, group, app, assignedPort } = route;
   const options = effectiveOptions(route.options ?? defaultRouteOptions);
   const host = nameOf(route, table.settings.domain);
-  const backend = (name: string, port: number) => backendOf(services.get(serviceOf({ group, app: name })), port);
+  const backend = (name: string, port: number, role?: string) =>
+    backendOf(inRole(services.get(serviceOf({ group, app: name })), role), port);
   const { fallback, policies, accessLog = 'on' } = options;
   return {
     id,
@@ -159,7 +160,7 @@ function proxyRouteOf(route: RouteRecord, input: DesiredProxyInput): ProxyRoute 
     ...(assignedPort === undefined
       ? {}
       : { listen: { ...(route.internal === true ? { address: gateway } : {}), port: assignedPort } }),
-    backend: backend(app, route.targetPort),
+    backend: backend(app, route.targetPort, route.role),
     ...(fallback && {
       fallback:
         'app' in fallback

@@ -48,6 +48,7 @@ export type UsedPorts = Readonly<Record<string, string>>;
 /** The app that gets a route, and what else the decision needs to know. */
 interface Target extends Pick<RouteRecord, 'group' | 'app' | 'appUid'> {
   readonly hasNetwork: boolean;
+  readonly hasRole: (role: string) => boolean;
   readonly usedPorts: UsedPorts;
 }
 
@@ -78,7 +79,7 @@ function refuseSharedTlsName(route: RouteRecord, { served, settings }: RouteTabl
 
 function decideRoute(
   request: RouteRequest,
-  { group, app, appUid, hasNetwork, usedPorts }: Target,
+  { group, app, appUid, hasNetwork, hasRole, usedPorts }: Target,
   { view, table }: { readonly view: CatalogView; readonly table: RouteTable },
   context: Context,
 ): { readonly ok: true; readonly route: RouteRecord } | Refused {
@@ -105,6 +106,10 @@ function decideRoute(
       'quota-exceeded',
       msg('ingress.too-many-routes', { max: routeLimits.routes, perApp: routeLimits.routesPerApp }),
     );
+  if (request.role && request.role !== before?.role && !hasRole(request.role))
+    return refuseField('not-found', '/role', msg('roles.undeclared', { app: service, role: request.role }));
+  const { role: oldRole, ...kept } = before ?? {};
+  const role = request.role === undefined ? oldRole : request.role;
   const address = normalizeAddress(request);
   const previewOf = previewParentOf(view, group);
   const wanted: RouteRecord = {
@@ -113,8 +118,9 @@ function decideRoute(
     app,
     appUid,
     createdAt: timestamp(context),
-    ...before,
+    ...kept,
     ...address,
+    ...(role && { role }),
     ...(previewOf && { previewOf }),
     ...(request.default === undefined ? {} : { default: request.default }),
     ...(request.proxyProtocol === undefined ? {} : { proxyProtocol: request.proxyProtocol }),
@@ -147,12 +153,20 @@ function hasNetwork(view: CatalogView, { group, name, deployments, latestVersion
   return numbers.some((number) => view.get(versionRecords.key(group, name, number))?.spec.networkMode !== 'none');
 }
 
+/** Checks the deployed versions and the latest one. A version that has not reached this member counts as having the role. */
+const declaresRole = (view: CatalogView, { group, name, deployments, latestVersion }: App, role: string): boolean =>
+  [latestVersion, ...deployments.map(({ version }) => version)].some((number) => {
+    const version = view.get(versionRecords.key(group, name, number));
+    return version === undefined || version.spec.roles?.some((each) => each.name === role);
+  });
+
 /** Adds a route, or updates the app's route with the same address. Omitted options keep their value. */
 export function putRoute(command: CommandOf<'route.put'>, view: CatalogView, context: Context): Verdict {
   const { group, app, usedPorts = {} } = command;
   const found = activeApp(view, group, app);
   if (!found.ok) return found;
-  const target = { group, app, appUid: found.app.uid, hasNetwork: hasNetwork(view, found.app), usedPorts };
+  const hasRole = (role: string) => declaresRole(view, found.app, role);
+  const target = { group, app, appUid: found.app.uid, hasNetwork: hasNetwork(view, found.app), hasRole, usedPorts };
   const decided = decideRoute(command, target, { view, table: readRouteTable(view) }, context);
   if (!decided.ok) return decided;
   const key = routeRecords.key(group, app, decided.route.id);
@@ -172,6 +186,10 @@ export function planRoutes(
     appUid: existing?.uid ?? '',
     usedPorts,
     hasNetwork: spec === undefined ? existing === undefined || hasNetwork(view, existing) : spec.networkMode !== 'none',
+    hasRole: (role: string) =>
+      spec === undefined
+        ? existing === undefined || declaresRole(view, existing, role)
+        : spec.roles?.some(({ name }) => name === role) === true,
   };
   const published = new Set(spec?.ports?.map(({ protocol = 'tcp', host }) => `${protocol}/${host}`));
   const planned: RouteRecord[] = [];

@@ -2,13 +2,14 @@ import { gatewayOf } from '../../../protocol/ipv4.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import { DEFAULT_NETWORK, type NetworkAttachment, type SubnetRecord } from '../../../protocol/schemas/network.ts';
-import type { StoredSpec } from '../../../protocol/schemas/version.ts';
+import type { RoleSpec, StoredSpec } from '../../../protocol/schemas/version.ts';
 import { readVersion } from '../../apps/core/versions.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { networkRecords } from '../records.ts';
 import { policyOf } from './egress-policy.ts';
 import type { NetworkContainer, NetworkService, Peer } from './network-state.ts';
+import { holdersOf } from './role-holders.ts';
 import { splitTraffic } from './traffic-split.ts';
 
 /** The fields of a container that decide its place in the network. */
@@ -28,6 +29,7 @@ export type AttachedContainer = Pick<
   | 'phase'
   | 'wanted'
   | 'ready'
+  | 'roles'
 >;
 
 /** A container counts as running from `starting` on, so that its names work from its first moment. */
@@ -85,6 +87,19 @@ export function deployedAttachments(catalog: CatalogView, app: App): readonly Ne
     });
 }
 
+/**
+ * Returns the roles of all versions of an app that are deployed or being replaced. It is undefined if that is not known, because a
+ * version has not reached this member.
+ */
+export function deployedRoles(catalog: CatalogView, app: App): readonly RoleSpec[] | undefined {
+  const versions = app.deployments
+    .flatMap(({ version, rollout }) => (rollout === undefined ? [version] : [version, rollout.from.version]))
+    .map((number) => readVersion(catalog, app, number));
+  if (versions.includes(undefined)) return undefined;
+  const all = versions.flatMap((version) => version?.spec.roles ?? []);
+  return all.filter((role, index) => all.findIndex(({ name }) => name === role.name) === index);
+}
+
 export function peerOf({ allocation: { hostId, publicKey, subnet, port }, address, condition }: NetworkHost): Peer {
   const endpoint =
     address === undefined ? {} : { endpoint: `${address.includes(':') ? `[${address}]` : address}:${port}` };
@@ -102,7 +117,7 @@ export function networkContainerOf(
     sibling,
   }: { isLocal: boolean; appUid: string | undefined; sibling?: NetworkContainer | undefined },
 ): NetworkContainer | undefined {
-  const { id, group, app, cluster, replica, version, hostname } = container;
+  const { id, group, app, cluster, replica, version, hostname, roles } = container;
   const isHostMode = container.networkMode === 'host';
   const address = isHostMode ? gatewayOf(subnet) : container.address;
   if (address === undefined) return undefined;
@@ -132,20 +147,38 @@ export function networkContainerOf(
     ...(isLocal && !isHostMode && policyOf(catalog, container, names)),
     ...(phase && { phase }),
     ...(hostname && { hostname }),
+    ...(roles && { roles }),
   };
 }
 
 /** The fields of a service that come from the catalog. */
-export type ServiceSpec = Pick<NetworkService, 'address' | 'networks' | 'isDnsrr' | 'isCompose'>;
+export type ServiceSpec = Pick<NetworkService, 'address' | 'networks' | 'isDnsrr' | 'isCompose' | 'roles'>;
 
-/** Reads the deployed versions of an app, which may be on disk. */
-export function serviceSpecOf(catalog: CatalogView, app: App, address: string | undefined): ServiceSpec {
+/**
+ * Reads the deployed versions of an app, which may be on disk.
+ *
+ * @param addressOf returns the address of the app, or of one of its roles
+ * @param before its roles stay while a new version is on its way to this member
+ */
+export function serviceSpecOf(
+  catalog: CatalogView,
+  app: App,
+  addressOf: (role?: string) => string | undefined,
+  before?: ServiceSpec,
+): ServiceSpec {
+  const address = addressOf();
+  const roles =
+    deployedRoles(catalog, app)?.map(({ name, shared }) => {
+      const own = addressOf(name);
+      return { name, ...(own && { address: own }), ...(shared && { isShared: true }), endpoints: [] };
+    }) ?? before?.roles;
   const specs = app.deployments.flatMap(({ version }) => readVersion(catalog, app, version)?.spec ?? []);
   return {
     networks: deployedAttachments(catalog, app).map((each) => ({ ...each, name: qualifiedName(app.group, each.name) })),
     isDnsrr: specs.some(({ endpointMode }) => endpointMode === 'dnsrr'),
     isCompose: specs.some(({ compose }) => compose),
     ...(address && { address }),
+    ...(roles !== undefined && roles.length > 0 && { roles }),
   };
 }
 
@@ -164,6 +197,10 @@ export function networkServiceOf(
   const running = containers.filter(({ phase }) => phase === undefined);
   const ready = onBestHosts(running.filter(({ isReady }) => isReady));
   const unready = ready.length > 0 ? [] : onBestHosts(running);
+  const roles = spec.roles?.map((role) => {
+    const holders = holdersOf(role, running, (hostId) => hosts.get(hostId)?.condition);
+    return { ...role, endpoints: splitTraffic([], holders).endpoints };
+  });
   return {
     group: app.group,
     app: app.name,
@@ -173,5 +210,6 @@ export function networkServiceOf(
     ...(unready.length > 0 && { unreadyEndpoints: splitTraffic([], unready).endpoints }),
     ...(spec.isDnsrr && { isDnsrr: true }),
     ...(spec.isCompose && { isCompose: true }),
+    ...(roles && { roles }),
   };
 }

@@ -5,6 +5,7 @@ import { compareText } from '../../lib/core/order.ts';
 import { defaultHostname, replicaName } from '../../runtime/core/hostname.ts';
 import { byId, keyOf, splitState } from './network-model.ts';
 import {
+  inRole,
   type NetworkContainer,
   type NetworkService,
   type NetworkState,
@@ -44,7 +45,7 @@ interface Entry {
 const FORM_RANKS = { internal: 0, short: 1, qualified: 2, alias: 3, hostname: 4 } as const;
 const OTHER_GROUP_RANK = 10;
 
-/** An entry that matches a query, after the prefix `tasks.` or `N.` was removed, if it has one. */
+/** An entry that matches a query, after the prefix `tasks.`, `N.` or `ROLE.` was removed, if it has one. */
 type Match = Entry & { readonly prefix?: string };
 
 /** The container that asks. It is undefined for the host and its host-mode containers, which share one address. */
@@ -148,7 +149,7 @@ export class NameResolver {
         named.length > 0 ? this.#newestOf(named) : matches.flatMap((match) => this.#addressesOf(match, client)),
       ),
     ];
-    const isOfReplica = named.length > 0 || matches.every(({ prefix }) => prefix !== undefined && prefix !== 'tasks');
+    const isOfReplica = named.length > 0 || matches.every(({ prefix }) => isReplicaNumber(prefix));
     if (addresses.length === 0 && isOfReplica) return { kind: 'not-found' };
     const isStable =
       addresses.length > 0 && addresses.every((address) => this.#servicesByAddress.get(address).length > 0);
@@ -192,8 +193,10 @@ export class NameResolver {
 
   /** Returns the meanings of a name that the client can see and that rank best. Several services may share an alias. */
   #bestMatches(name: string, client: Client): readonly Match[] {
-    const [, prefix, rest = ''] = /^(tasks|0|[1-9]\d{0,5})\.(.+)$/.exec(name) ?? [];
-    const ofServices = this.#entries.get(rest).filter(({ form }) => form !== 'hostname');
+    const [, prefix, rest = ''] = /^([^.]+)\.(.+)$/.exec(name) ?? [];
+    const hasPrefix = ({ roles }: NetworkService) =>
+      prefix === 'tasks' || isReplicaNumber(prefix) || roles?.some((role) => role.name === prefix);
+    const ofServices = this.#entries.get(rest).filter(({ form, service }) => form !== 'hostname' && hasPrefix(service));
     const matches: readonly Match[] = [
       ...this.#entries.get(name),
       ...(prefix === undefined ? [] : ofServices.map((entry) => ({ ...entry, prefix }))),
@@ -224,6 +227,8 @@ export class NameResolver {
     const { service, prefix } = match;
     if (prefix === undefined && service.address !== undefined && !service.isDnsrr && !isOwnName(match, client))
       return [service.address];
+    if (prefix !== undefined && prefix !== 'tasks' && !isReplicaNumber(prefix))
+      return [inRole(service, prefix)?.address ?? []].flat();
     // During a rollout that changes networks, only some replicas share one with the client.
     const replicas = (this.#services.get(keyOf(service))?.containers ?? []).filter(
       (each) => this.#isResponding(each) && canReach(client, reachableFrom(each)),
@@ -241,6 +246,8 @@ export class NameResolver {
     return chosen === undefined ? [] : [chosen.address];
   }
 }
+
+const isReplicaNumber = (prefix = ''): boolean => /^(0|[1-9]\d{0,5})$/.test(prefix);
 
 /** Checks whether a Compose service asks for itself. Programs bind to that name, and find their peers by it. */
 const isOwnName = ({ service, prefix }: Match, client: Client): boolean =>

@@ -2,6 +2,7 @@ import type { AllowList } from '../../../protocol/egress.ts';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
 import type { ContainerOptions } from '../../../protocol/schemas/container-options.ts';
 import type { NetworkAttachment, ServiceEndpoint } from '../../../protocol/schemas/network.ts';
+import type { HeldRole } from '../../../protocol/schemas/role.ts';
 
 /** The Linux bridge of the Docker network that containers join. The agent creates it through Docker. */
 export const BRIDGE = 'shoal0';
@@ -104,6 +105,7 @@ export interface NetworkContainer {
   /** Absent while it starts or runs. Only its own names lead to a container that is `stopping`, and none to one that is `stopped`. */
   readonly phase?: 'stopping' | 'stopped';
   readonly hostname?: string;
+  readonly roles?: readonly HeldRole[];
 }
 
 /** Returns the networks whose containers can reach a container. One in host mode is on no network, but its group can reach it. */
@@ -133,6 +135,20 @@ export interface NetworkService {
   readonly isDnsrr?: boolean;
   /** Its replicas resolve names as they would under Docker Compose. */
   readonly isCompose?: boolean;
+  readonly roles?: readonly ServiceRole[];
+}
+
+/** The replicas of a service that have a role. The name `ROLE.APP` resolves to `address`, whichever they are. */
+export interface ServiceRole extends Pick<NetworkService, 'address' | 'endpoints'> {
+  readonly name: string;
+  readonly isShared?: boolean;
+}
+
+/** Narrows a service to one of its roles, if one is given. A role that it does not declare has no address and no endpoints. */
+export function inRole(service: NetworkService | undefined, name: string | undefined): NetworkService | undefined {
+  if (service === undefined || name === undefined) return service;
+  const { address, endpoints = [] } = service.roles?.find((role) => role.name === name) ?? {};
+  return { group: service.group, app: service.app, networks: service.networks, ...(address && { address }), endpoints };
 }
 
 /** Forwards a port on every address of this host to a service. */
@@ -142,6 +158,7 @@ interface PortForward {
   /** `group/app` */
   readonly service: string;
   readonly targetPort: number;
+  readonly role?: string;
 }
 
 /**

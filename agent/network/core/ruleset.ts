@@ -3,6 +3,7 @@ import { egressChains } from './egress-rules.ts';
 import { address, cidr, integer, port, protocol } from './literals.ts';
 import {
   BRIDGE,
+  inRole,
   type NetworkContainer,
   type NetworkService,
   type NetworkState,
@@ -117,16 +118,25 @@ export function serviceObjects({ service, containers }: ServiceState, context: S
   const forwards = portForwards.flatMap((forward) => {
     const translate = (to: string) => `meta l4proto ${forward.protocol} dnat to ${to}:${port(forward.targetPort)}`;
     const key = `${protocol(forward.protocol)} . ${port(forward.port)}`;
-    return dispatch('ports', key, chooseEndpoint(activeEndpoints(service), translate));
+    return dispatch('ports', key, chooseEndpoint(activeEndpoints(inRole(service, forward.role)), translate));
   });
-  if (service?.address === undefined) return [...members, ...forwards];
+  const roles = (service?.roles ?? []).flatMap(({ address: own, endpoints }) =>
+    own === undefined
+      ? []
+      : dispatch(
+          'services',
+          address(own),
+          chooseEndpoint(endpoints, (to) => `dnat to ${to}`),
+        ),
+  );
+  if (service?.address === undefined) return [...members, ...forwards, ...roles];
   const redirects = proxyRedirects.flatMap((redirect) =>
     setsOf(service.networks.map(({ name }) => name)).map(
       (id) => `ip saddr @${id} tcp dport ${port(redirect.port)} dnat to ${gateway}:${port(redirect.proxyPort)}`,
     ),
   );
   const rules = [...redirects, ...chooseEndpoint(namedEndpoints(service), (to) => `dnat to ${to}`)];
-  return [...members, ...forwards, ...dispatch('services', address(service.address), rules)];
+  return [...members, ...forwards, ...roles, ...dispatch('services', address(service.address), rules)];
 }
 
 /** The priorities put these chains before Docker's. */

@@ -4,7 +4,7 @@ import { KernelRules } from '../core/kernel-rules.ts';
 import type { NetworkModel } from '../core/network-model.ts';
 import type { NetworkUpdate } from '../core/network-state.ts';
 import { staleFlows } from '../core/stale-flows.ts';
-import { FlowCleaner } from './connections.ts';
+import { FlowCleaner, type NamespaceOf } from './connections.ts';
 import { hostFirewall } from './host-firewall.ts';
 import { loadTable } from './kernel.ts';
 import { NftSession } from './nft-session.ts';
@@ -24,10 +24,10 @@ export class LoadedState {
   readonly #nft = new NftSession();
   #rejected: { readonly stamp: string; readonly error: unknown; readonly untilMs: number } | undefined;
 
-  constructor(clock: Clock, failures: TaskFailures) {
+  constructor(clock: Clock, failures: TaskFailures, namespaceOf: NamespaceOf) {
     this.#clock = clock;
     this.#failures = failures;
-    this.#cleaner = new FlowCleaner(failures);
+    this.#cleaner = new FlowCleaner(failures, namespaceOf);
   }
 
   /** Takes a state that the kernel should already have. */

@@ -97,7 +97,7 @@ export class NetworkService implements Dataplane {
     this.#defaultBridge = new DefaultBridge(directory, clock, this.#failures);
     this.#ports = new PortFilter(directory, this.#failures, () => this.#loaded.current?.model);
     this.#conntrack = new ConntrackGuard(clock, this.#failures, () => this.#loaded.current?.model.local);
-    this.#loaded = new LoadedState(clock, this.#failures);
+    this.#loaded = new LoadedState(clock, this.#failures, (address) => this.#ports.namespaceOf(address));
     this.#resolver = new EndpointResolver(clock, () => this.#repairs.linksChanged());
     // The service logs its problems itself, once each.
     this.#controllers = new ControllerRuntime({ clock, log: { ...log, warn: log.debug } });

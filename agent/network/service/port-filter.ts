@@ -62,6 +62,11 @@ export class PortFilter {
     });
   }
 
+  /** Returns the network namespace of a local container, once its port is bound. */
+  namespaceOf(address: string): string | undefined {
+    return this.#bindings.ports.findLast((port) => port.address === address)?.namespacePath;
+  }
+
   /** Follows a new state, which may exempt other containers. A failure becomes the service's warning. */
   async update(): Promise<void> {
     if (this.#render(this.#bindings)?.stamp === this.#loadedStamp) return;

@@ -31,12 +31,13 @@ export interface WantedRoute {
 export function wantedRoutes(group: string, { name, routes = [], ports = [] }: StackService): WantedRoute[] {
   const put = (route: RouteRequest): Put => ({ kind: 'route.put', group, app: name, ...route });
   const hasTlsRoute = routes.some(({ protocol }) => protocol === 'tls');
-  const onFreePorts = (protocol: 'tcp' | 'udp', targetPort: number, published = 0) =>
+  const onFreePorts = (protocol: 'tcp' | 'udp', targetPort: number, published = 0, role?: string | null) =>
     Array.from({ length: FREE_PORTS_TRIED }, (_, attempt) => {
       const hash = Number.parseInt(hashHex(`${group}/${name} ${targetPort} ${published} ${attempt}`).slice(0, 8), 16);
       return put({
         protocol,
         targetPort,
+        ...(role && { role }),
         port: routeLimits.firstPort + (hash % (routeLimits.lastPort - routeLimits.firstPort + 1)),
       });
     });
@@ -45,7 +46,7 @@ export function wantedRoutes(group: string, { name, routes = [], ports = [] }: S
       const { protocol, targetPort, port, host, path, internal } = route;
       // A port would expose the paths that the route leaves out, or the other names of an app with its own certificates.
       const isPartial = internal === true || protocol === 'tls' || (path ?? '/') !== '/';
-      const others = isPartial ? [] : onFreePorts(protocol === 'udp' ? 'udp' : 'tcp', targetPort, port);
+      const others = isPartial ? [] : onFreePorts(protocol === 'udp' ? 'udp' : 'tcp', targetPort, port, route.role);
       return { first: put(route), others, isFixed: true, address: host ?? String(port ?? targetPort), at };
     }),
     ...ports.map(({ target: targetPort, published: port, protocol, at }): WantedRoute => {
@@ -56,9 +57,11 @@ export function wantedRoutes(group: string, { name, routes = [], ports = [] }: S
       ) ?? { targetPort };
       const options = { timeoutMs: NO_TIMEOUT_MS, ...same.options };
       const asDefault = port === 80 && protocol === 'tcp' ? put({ default: true, ...same, options }) : undefined;
+      const { role } =
+        routes.find((route) => route.protocol === protocol && (route.port ?? route.targetPort) === port) ?? {};
       return {
-        first: isFixed ? put({ protocol, port, targetPort }) : asDefault,
-        others: onFreePorts(protocol, targetPort, port),
+        first: isFixed ? put({ protocol, port, targetPort, ...(role && { role }) }) : asDefault,
+        others: onFreePorts(protocol, targetPort, port, role),
         isFixed,
         isOptional:
           asDefault !== undefined &&

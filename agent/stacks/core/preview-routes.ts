@@ -29,7 +29,11 @@ const siteOf = ({ app, route }: Entry): string => normalizeAddress(route).host ?
 function copyOf(record: RouteRecord): Route {
   if (record.options === undefined) return normalizeAddress(record);
   const { stripPrefix, sticky, timeoutMs, maxBodyBytes } = effectiveOptions(record.options);
-  return { ...normalizeAddress(record), options: { stripPrefix, sticky, timeoutMs, maxBodyBytes } };
+  return {
+    ...normalizeAddress(record),
+    ...(record.role && { role: record.role }),
+    options: { stripPrefix, sticky, timeoutMs, maxBodyBytes },
+  };
 }
 
 /** Returns the route that stands in for a published port. Any port but 80 becomes public only if the preview would have no URL. */

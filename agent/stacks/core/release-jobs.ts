@@ -34,6 +34,7 @@ const SERVICE_FIELDS = [
   'endpointMode',
   'health',
   'imageHealth',
+  'roles',
   'restartRules',
   'retries',
   'stopFirst',

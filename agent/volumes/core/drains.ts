@@ -1,11 +1,12 @@
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
+import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import type { MoveOperationRecord, VolumeOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/volume.ts';
 import type { DrainVolumes } from '../../apps/core/deploy/version-volumes.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { copyRecords } from '../records.ts';
 import { isCurrent, readVolume } from './copies.ts';
-import { usesOfAll } from './mounts.ts';
+import { isContainerOf, usesOfAll } from './mounts.ts';
 
 const ATTEMPTS_MAX = 3;
 
@@ -18,11 +19,14 @@ interface NextMove {
 /**
  * Decides what a drain does with the volumes of its host. They move one at a time. Even without `moveVolumes`, a volume for an
  * image's `VOLUME` moves if it was empty when the drain began: Redis, for example, first writes its data when it is stopped.
+ *
+ * @param primaries the host's containers that are primaries. Their volumes move last
  */
 export function planDrain(
   view: CatalogView,
   drain: MoveOperationRecord,
   moves: readonly VolumeOperationRecord[],
+  primaries: readonly ContainerState[] = [],
 ): DrainVolumes & { readonly next?: NextMove } {
   if (moves.some(({ state }) => state === 'running')) return { state: 'moving' };
   const isFromImage = ({ group, volume }: VolumeCopy) => readVolume(view, group, volume)?.image !== undefined;
@@ -34,8 +38,11 @@ export function planDrain(
   const { empty = [], kept = [] } = Object.groupBy(copies, (copy) =>
     copy.isDisposable && isFromImage(copy) ? 'empty' : 'kept',
   );
+  const isOfPrimary = ({ group, volume }: VolumeCopy) =>
+    primaries.some((c) => c.group === group && usesOfAll(view, group, [volume]).some((use) => isContainerOf(use, c)));
   const left = kept
     .filter((copy) => drain.moveVolumes === true || (isFromImage(copy) && (copy.keptSince ?? '') >= drain.createdAt))
+    .sort((a, b) => Number(isOfPrimary(a)) - Number(isOfPrimary(b)))
     .map((copy) => ({
       copy,
       attempts: moves.filter(({ group, volumes }) => group === copy.group && volumes.includes(copy.volume)),

@@ -56,6 +56,7 @@ function fieldsOf(version: Version): readonly (readonly [string, string | undefi
     [t('capacity.memory'), memoryText(version)],
     [t('capacity.cpu'), spec.cpuMilli ? formatCpu(spec.cpuMilli) : undefined],
     [t('deploy.health'), healthText(spec.health ?? {})],
+    [t('replicaRole.many'), spec.roles?.map((role) => `${role.name}: ${healthText(role)}`).join(', ')],
     [appText('ports'), writePorts(spec.ports ?? [])],
     [t('network.tab.networks'), spec.networks?.map(({ name }) => name).join(', ')],
     [t('nav.volumes'), spec.volumes?.map(writeVolume).join(', ')],

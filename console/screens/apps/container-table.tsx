@@ -13,6 +13,7 @@ import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { ContainerAddress } from '../containers/container-address.tsx';
 import { ExtraStates } from '../containers/extra-containers.tsx';
+import { RoleBadges } from '../containers/role-badges.tsx';
 import { CpuUsed, MemoryUsed } from '../metrics/usage-cells.tsx';
 import { containerMenu } from '../topology/menus.tsx';
 
@@ -57,6 +58,7 @@ export function ContainerTable({ containers, isOnHost = false }: ContainerTableP
         return (
           <span>
             <Status tone={tone}>{t(label)}</Status>
+            <RoleBadges container={container} />
             {container.reason !== undefined && <span class="muted small wrap"> {detailText(container.reason)}</span>}
             <ExtraStates {...container} />
           </span>

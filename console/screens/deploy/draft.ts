@@ -36,6 +36,7 @@ import { parseMatch, parsePercent, writeMatch } from '../../format/traffic.ts';
 import { type ExtraDraft, extraDraftsOf, extraListsOf, extraOf } from './extra-draft.ts';
 import { type FileDraft, fileDraftOf, fileOf } from './file-draft.ts';
 import { type OptionDraft, optionDraftOf, parseOption } from './option-draft.ts';
+import { type RoleDraft, roleDraftOf, roleOf } from './role-draft.ts';
 import { parseRouteLines, writeRouteLines } from './route-entries.ts';
 import { type ScheduleDraft, scheduleDraftOf, withSchedule } from './schedule-draft.ts';
 
@@ -67,6 +68,7 @@ export interface Form extends ScheduleDraft, OptionDraft {
   readonly description: string;
   readonly files: readonly FileDraft[];
   readonly extras: readonly ExtraDraft[];
+  readonly roles: readonly RoleDraft[];
   readonly scratch: string;
   readonly constraints: string;
   readonly affinity: string;
@@ -95,7 +97,7 @@ export interface Form extends ScheduleDraft, OptionDraft {
   readonly onFailure: '' | 'rollback' | 'pause';
 }
 
-export type Field = Exclude<keyof Form, 'files' | 'extras'>;
+export type Field = Exclude<keyof Form, 'files' | 'extras' | 'roles'>;
 
 /** The fields whose text cannot be parsed. The request keeps their previous values. */
 export type UnparsedFields = ReadonlySet<Field | 'extras'>;
@@ -137,6 +139,7 @@ export function formOf(request: Request): Form {
     description: spec?.description ?? '',
     files: files.map(fileDraftOf),
     extras: extraDraftsOf(spec),
+    roles: (spec?.roles ?? []).map((role, index) => roleDraftOf(role, String(index))),
     scratch: (spec?.scratch ?? []).map(writeVolume).join('\n'),
     constraints: (spec?.constraints ?? []).map(writeConstraint).join('\n'),
     affinity: (spec?.affinity ?? []).map(writeAffinity).join('\n'),
@@ -254,7 +257,7 @@ const writtenKeys = [
   'secrets' as const,
   ...(['retries', 'timeoutMs'] as const),
   'memoryReservationBytes' as const,
-  ...(['scratch', 'sidecars', 'initContainers', 'imageHealth'] as const),
+  ...(['scratch', 'sidecars', 'initContainers', 'imageHealth', 'roles'] as const),
   ...optionNames,
 ];
 
@@ -289,6 +292,7 @@ function specOf(form: Form, before: VersionSpec, read: Read): VersionSpec {
     ...defined('scratch', read('scratch', eachLine(parseScratchMount), before.scratch)),
     ...extraListsOf(form.extras),
     ...healthOf(form, before.health, read),
+    ...(form.roles.length === 0 ? {} : { roles: form.roles.map(roleOf) }),
     ...defined('constraints', read('constraints', eachLine(parseConstraint), before.constraints)),
     ...defined('affinity', read('affinity', eachLine(parseAffinity), before.affinity)),
     ...defined('spread', read('spread', eachLine(parseSpread), before.spread)),

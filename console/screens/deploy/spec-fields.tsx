@@ -11,6 +11,7 @@ import { HealthFields } from './health-fields.tsx';
 import { NetworkFields } from './network-fields.tsx';
 import { OptionFields } from './option-fields.tsx';
 import { PlacementFields } from './placement-fields.tsx';
+import { RoleFields } from './role-fields.tsx';
 import { RolloutFields } from './rollout-fields.tsx';
 import { ScheduleFields } from './schedule-fields.tsx';
 
@@ -53,6 +54,7 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
       </Panel>
       <NetworkFields {...props} app={app} />
       <HealthFields {...props} />
+      <RoleFields {...props} />
       <Collapsible
         title={t('deploy.environment')}
         summary={describeEnvironment(form)}

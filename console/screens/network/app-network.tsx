@@ -19,7 +19,7 @@ export function AppNetwork({ app, containers }: { readonly app: AppName; readonl
     <ResourceView of={result}>
       {(service) => (
         <div class="stack">
-          <ServicePanel service={service} />
+          <ServicePanel service={service} containers={containers} />
           <RoutesPanel app={app} />
           <EndpointsPanel
             endpoints={service.endpoints.map((one) => ({ ...one, hostName: hostNames.get(one.hostId) ?? one.hostId }))}
@@ -31,8 +31,16 @@ export function AppNetwork({ app, containers }: { readonly app: AppName; readonl
   );
 }
 
-function ServicePanel({ service }: { readonly service: Service }) {
-  const { app, address, networks } = service;
+function ServicePanel({
+  service,
+  containers,
+}: {
+  readonly service: Service;
+  readonly containers: readonly Container[];
+}) {
+  const { app, address, networks, roles = [] } = service;
+  const holdersOf = (endpoints: Service['endpoints']) =>
+    endpoints.map((one) => containers.find(({ id }) => id === one.containerId)?.name ?? one.address).join(', ');
   return (
     <Panel title={t('service.one')}>
       {networks.length === 0 ? (
@@ -43,6 +51,9 @@ function ServicePanel({ service }: { readonly service: Service }) {
             facts={[
               [t('service.address'), address === undefined ? t('service.noAddress') : <code>{address}</code>],
               [t('service.names'), <Labels key="names" labels={dnsNames(service)} />],
+              ...roles.map(
+                ({ name, endpoints }) => [`${name}.${app}`, holdersOf(endpoints) || t('replicaRole.noHolder')] as const,
+              ),
               [t('deploy.endpointMode'), t(`deploy.endpointMode.${service.endpointMode ?? 'vip'}`)],
               [t('network.tab.networks'), networks.map(({ name }) => name).join(', ')],
             ]}

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { formatRoute } from '../../../protocol/route-syntax.ts';
 import type { Route, RouteRequest } from '../../../protocol/schemas/route.ts';
 import { type AppName, useApps } from '../../store/lists.ts';
+import { useItem } from '../../store/resource.ts';
 import { routeText } from '../../text/route-text.ts';
 import { t } from '../../text/text.ts';
 import { CheckField } from '../../ui/check-field.tsx';
@@ -52,6 +53,7 @@ export function RouteDialog({ app: given, route }: RouteDialogProps) {
     >
       {given === undefined && <AppField app={app} onApp={setApp} />}
       {isNew ? <AddressFields form={form} /> : <p class="mono wrap">{formatRoute(route)}</p>}
+      {app !== undefined && <RoleField form={form} app={app} />}
       {draft.kind === 'tls' && check(form, 'proxyProtocol', routeText('proxyProtocolHint'))}
       {isHttp(draft) && (
         <>
@@ -61,6 +63,22 @@ export function RouteDialog({ app: given, route }: RouteDialogProps) {
         </>
       )}
     </ActionDialog>
+  );
+}
+
+/** Appears only if the app declares roles, or the route follows one. */
+function RoleField({ form: { draft, change }, app }: FieldsProps & { readonly app: AppName }) {
+  const { value: service } = useItem('getService', { params: app, topics: ['apps'] });
+  const names = new Set(['', draft.role, ...(service?.roles ?? []).map(({ name }) => name)]);
+  if (names.size === 1) return null;
+  return (
+    <ChoiceField
+      label={t('replicaRole.one')}
+      hint={t('replicaRole.routeHint')}
+      value={draft.role}
+      choices={[...names].map((value) => ({ value, label: value || t('replicaRole.all') }))}
+      onChoice={(role) => change({ role })}
+    />
   );
 }
 

@@ -33,6 +33,7 @@ export function draftOf(route?: ShownRoute) {
     targetPort: String(route?.targetPort ?? ''),
     default: route?.default ?? false,
     proxyProtocol: route?.proxyProtocol ?? false,
+    role: route?.role ?? '',
     sticky: options.sticky,
     stripPrefix: options.stripPrefix,
     redirect: redirectModeOf(options),
@@ -132,6 +133,7 @@ export function changeOf(draft: RouteDraft, initial: RouteDraft): ReadForm<Route
   const value = readAddress(draft, reader);
   if (kind === 'tls' && proxyProtocol !== initial.proxyProtocol) value.proxyProtocol = proxyProtocol;
   if (kind === 'http' && draft.default !== initial.default) value.default = draft.default;
+  if (draft.role !== initial.role) value.role = draft.role || null;
   if (isHttp(draft)) {
     const before = readOptions({ ...initial, kind }, new FieldReader());
     const changed = readOptions(draft, reader).filter((group, index) => !isSame(group, before[index]));

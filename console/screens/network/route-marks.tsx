@@ -1,14 +1,14 @@
 import type { Route } from '../../../protocol/schemas/route.ts';
 import type { accessRules, RoutePolicy } from '../../../protocol/schemas/route-policy.ts';
 import { routeText } from '../../text/route-text.ts';
-import { detailText } from '../../text/text.ts';
+import { detailText, t } from '../../text/text.ts';
 import { Icon } from '../../ui/icon.tsx';
 import { Badge } from '../../ui/status.tsx';
 
 /** Importing the value would load the schemas with every list of routes. The type keeps the two equal. */
 const restrictions: typeof accessRules = ['allow', 'deny', 'basicAuth', 'forwardAuth', 'teamOnly'];
 
-/** Marks a route that is protected, in maintenance, or involved in a bypass. */
+/** Marks a route that follows a role, or is protected, in maintenance, or involved in a bypass. */
 export function RouteMarks({ route }: { readonly route: Route }) {
   const mark = (name: 'protected' | 'maintenance', tone: 'ok' | 'warn', has: (policy: RoutePolicy) => unknown) => {
     const paths = route.options?.policies?.filter(has).map(({ path }) => path) ?? [];
@@ -26,6 +26,11 @@ export function RouteMarks({ route }: { readonly route: Route }) {
       {route.previewOf !== undefined && Boolean(route.inheritedRules?.length) && (
         <Badge tone="ok" title={route.inheritedRules?.join(', ')}>
           {routeText('mark.inherited', { stack: route.previewOf })}
+        </Badge>
+      )}
+      {route.role !== undefined && (
+        <Badge tone="ok" title={t('replicaRole.routeHint')}>
+          {route.role}
         </Badge>
       )}
       {mark('maintenance', 'warn', ({ maintenance }) => maintenance)}

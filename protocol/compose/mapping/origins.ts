@@ -26,6 +26,7 @@ const containerSources: Sources = {
   networkMode: 'network_mode',
   health: 'healthcheck',
   imageHealth: 'healthcheck',
+  roles: 'x-shoal.roles',
   labels: 'labels deploy.labels',
   constraints: 'deploy.placement.constraints platform',
   spread: 'deploy.placement.preferences',

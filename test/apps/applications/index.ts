@@ -5,6 +5,7 @@ import { etcd, etcdReplicas } from './etcd.ts';
 import { gitea } from './gitea.ts';
 import { minio } from './minio.ts';
 import { mosquitto } from './mosquitto.ts';
+import { patroni } from './patroni.ts';
 import { postgres } from './postgres.ts';
 import { prometheus } from './prometheus.ts';
 import { rabbitmq } from './rabbitmq.ts';
@@ -13,6 +14,7 @@ import { wordpress } from './wordpress.ts';
 
 /** The slowest come first, because only a few are deployed at a time. */
 const APPLICATIONS = [
+  patroni,
   etcdReplicas,
   sentinel,
   postgres,

@@ -167,7 +167,15 @@ export function planDeployment(input: PlanInput): Plan {
   const replicas = before - (pace.isReverting ? onLostHosts : 0) - slots.filter(hasEnded).length;
   const isExclusive = (c: PlacedContainer): boolean =>
     volumesOf(c.version).isExclusive || input.hasWritableFiles === true;
-  const moves = planReplacements({ slots, pace, replicas, isProven: input.isProven, takesContainers, isExclusive });
+  const moves = planReplacements({
+    slots,
+    pace,
+    replicas,
+    isProven: input.isProven,
+    takesContainers,
+    isExclusive,
+    hasEnded,
+  });
   const actions: Action[] = [
     ...excess.filter(({ container }) => isReachable(container)).map(({ container, why }) => removal(container, why)),
     ...misplaced.filter(isReachable).map((container) => removal(container, 'moved')),

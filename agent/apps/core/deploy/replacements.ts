@@ -1,3 +1,4 @@
+import { isPrimary } from '../../../../protocol/held-roles.ts';
 import {
   isReachable,
   isSettled,
@@ -32,6 +33,8 @@ export interface ReplacementsInput {
   readonly takesContainers: MeshConditions['takesContainers'];
   /** Checks whether a container writes to a volume that its replacement must not use at the same time. */
   readonly isExclusive: (container: PlacedContainer) => boolean;
+  /** Checks whether a replica has finished, so that it gets no container. */
+  readonly hasEnded?: (slot: Slot) => boolean;
 }
 
 export interface Replacements {
@@ -48,7 +51,7 @@ export interface Replacements {
 /**
  * Returns the next replacements to start and the outgoing containers to remove. An outgoing container is removed once its
  * replacement is proven. With `stopFirst` it is removed earlier, but only while at least `replicas - maxUnavailable` replicas
- * stay available according to the hosts' latest reports.
+ * stay available according to the hosts' latest reports. A primary waits for all other replacements, so that it fails over once, to a replica that stays.
  */
 export function planReplacements({
   slots,
@@ -57,6 +60,7 @@ export function planReplacements({
   isProven,
   takesContainers,
   isExclusive,
+  hasEnded,
 }: ReplacementsInput): Replacements {
   const starts: Slot[] = [];
   const removals: Replacements['removals'][number][] = [];
@@ -70,9 +74,25 @@ export function planReplacements({
   // Moves normally come first, because a drain has a deadline.
   const movesFirst = pace.areMovesStuck ? -1 : 1;
   const order = slots.toSorted((a, b) => movesFirst * (Number(b.isMoving) - Number(a.isMoving)));
+  const goesBefore = (primary: Slot, other: Slot): boolean => {
+    const { desired, outgoing, isMoving } = other;
+    if (outgoing !== undefined && isPrimary(outgoing)) return false;
+    if (other.isPending || other.isLeaving) return true;
+    // A drain has a deadline, so it waits only for other moves.
+    if (primary.isMoving && !isMoving) return false;
+    if (isReplacing(other)) return true;
+    // A replacement that has begun uses up the batch, so the others might never start.
+    if (primary.desired !== undefined) return false;
+    if (outgoing !== undefined) return isReachable(outgoing) && !(isMoving && pace.areMovesStuck);
+    return other.isOpen && desired === undefined && hasEnded?.(other) !== true;
+  };
+  // Blue-green starts all replacements before it removes anything.
+  const mustWait = (slot: Slot): boolean =>
+    (slot.isMoving || !pace.mustKeepOld) && slots.some((other) => goesBefore(slot, other));
   for (const slot of order) {
     const { desired, outgoing, isPending, isMoving } = slot;
     if (outgoing === undefined || !isReachable(outgoing)) continue;
+    if (isPrimary(outgoing) && mustWait(slot)) continue;
     if (desired !== undefined) {
       if (isAvailable(desired) && isProven(desired) && (isMoving || !pace.mustKeepOld))
         removals.push({ container: outgoing, why: isMoving ? 'moved' : 'old-version' });

@@ -1,3 +1,4 @@
+import { isPrimary } from '../../../../protocol/held-roles.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { byKeepPriority, isReachable, isSettled, type PlacedContainer } from '../../../hosts/core/placed-container.ts';
 
@@ -77,6 +78,8 @@ export function arrangeSlots(input: SlotsInput): {
   return { slots, excess };
 }
 
+const isLivePrimary = (c: PlacedContainer): boolean => isPrimary(c) && isReachable(c);
+
 /** Chooses the numbers of the desired replicas: first those that have containers, then the lowest free numbers. */
 function chooseReplicas(
   input: SlotsInput,
@@ -102,6 +105,7 @@ function chooseReplicas(
 /**
  * Chooses the containers to remove when there are too many: first those that must move anyway, then those that are not ready,
  * then those on the hosts with the most replicas, so that the rest stay spread. Within each class, the lowest-ranked goes first.
+ * A primary stays if another replica can go.
  */
 function chooseSurplus(all: readonly PlacedContainer[], wanted: number, { mustMove }: SlotsInput): PlacedContainer[] {
   const left = [...all].sort(byKeepPriority);
@@ -109,11 +113,12 @@ function chooseSurplus(all: readonly PlacedContainer[], wanted: number, { mustMo
   while (left.length > wanted) {
     const perHost = new Map<HostId, number>();
     for (const c of left) perHost.set(c.hostId, (perHost.get(c.hostId) ?? 0) + 1);
-    const most = Math.max(...perHost.values());
+    const candidates = left.every(isLivePrimary) ? left : left.filter((c) => !isLivePrimary(c));
+    const most = Math.max(...candidates.map((c) => perHost.get(c.hostId) ?? 0));
     const victim =
-      left.findLast(mustMove) ??
-      left.findLast((c) => !isSettled(c)) ??
-      left.findLast((c) => perHost.get(c.hostId) === most);
+      candidates.findLast(mustMove) ??
+      candidates.findLast((c) => !isSettled(c)) ??
+      candidates.findLast((c) => perHost.get(c.hostId) === most);
     if (victim === undefined) break;
     surplus.push(victim);
     left.splice(left.indexOf(victim), 1);
@@ -122,7 +127,7 @@ function chooseSurplus(all: readonly PlacedContainer[], wanted: number, { mustMo
 }
 
 /**
- * Orders the replicas for a rollout: canaries, those that already run the new version, the rest, and last those on lost hosts,
+ * Orders the replicas for a rollout: canaries, those that already run the new version, the rest, the primary, and last those on lost hosts,
  * which cannot test the version. Ties are broken by replica number, so the order is stable.
  */
 function openingOrder(
@@ -136,9 +141,10 @@ function openingOrder(
   const rankOf = (replica: number) => {
     if (chosen.has(replica)) return 0;
     if (hasNew(replica) || input.ended.has(replica)) return 1;
+    if (byReplica.get(replica)?.some(isLivePrimary)) return 4;
     // A replica that is down and is not replaced would use up `maxUnavailable` until its turn came.
     if (input.opensUnreadyFirst && byReplica.get(replica)?.some(isSettled) !== true) return 2;
-    return isOnLostHost(replica) ? 4 : 3;
+    return isOnLostHost(replica) ? 5 : 3;
   };
   return [...kept].sort((a, b) => rankOf(a) - rankOf(b) || a - b);
 }

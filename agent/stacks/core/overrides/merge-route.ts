@@ -80,10 +80,13 @@ export function mergeRoute(put: Put, old: RouteRecord, drift: Drift | undefined)
     targetPort,
     default: isDefault,
     proxyProtocol,
+    role,
     redirectHttps,
     ...others
-  } = settings as Pick<Put, 'targetPort' | 'default' | 'proxyProtocol'> & { readonly redirectHttps?: boolean | 'auto' };
-  const route = { ...put, ...withoutUndefined({ default: isDefault, proxyProtocol }), targetPort };
+  } = settings as Pick<Put, 'targetPort' | 'default' | 'proxyProtocol' | 'role'> & {
+    readonly redirectHttps?: boolean | 'auto';
+  };
+  const route = { ...put, ...withoutUndefined({ default: isDefault, proxyProtocol, role }), targetPort };
   if (old.protocol !== 'http') return route;
   const redirect = redirectHttps === 'auto' ? { autoRedirectHttps: true } : withoutUndefined({ redirectHttps });
   const policies = policiesFor(put, old, merged, live);

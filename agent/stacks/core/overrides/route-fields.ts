@@ -25,7 +25,7 @@ const POLICY_KEY = /^policy(?:\[([^\]]*)\])?\.(\w+)(?:\.(.+))?$/;
 
 /** Returns the values of a route that sets nothing. Routes from 0.2.0 have no automatic redirect. */
 export const routeDefaults = (hasAutoRedirect: boolean): Fields =>
-  fieldsOf({ ...RESETS, default: false, proxyProtocol: false, redirectHttps: hasAutoRedirect && 'auto' });
+  fieldsOf({ ...RESETS, default: false, proxyProtocol: false, role: null, redirectHttps: hasAutoRedirect && 'auto' });
 
 /** Identifies a route among the fields of its service, as `routeIdOf` does in the catalog. */
 export function routeKeyOf(route: RouteRequest): string {
@@ -61,9 +61,15 @@ function policyFields(policy: RoutePolicy): Fields {
 }
 
 /** Returns all that a request says about a route, also where that is the default. */
-export function routeFields({ targetPort, default: isDefault, proxyProtocol, options = {} }: RouteRequest): Fields {
+export function routeFields({
+  targetPort,
+  default: isDefault,
+  proxyProtocol,
+  role,
+  options = {},
+}: RouteRequest): Fields {
   const { policies = [], autoRedirectHttps: isAuto, redirectHttps = isAuto, ...rest } = options;
-  const settings = { targetPort, default: isDefault, proxyProtocol, ...rest };
+  const settings = { targetPort, default: isDefault, proxyProtocol, role, ...rest };
   return Object.assign(
     fieldsOf({ ...settings, redirectHttps: isAuto ? 'auto' : redirectHttps }),
     ...policies.map(policyFields),

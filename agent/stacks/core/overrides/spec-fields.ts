@@ -20,6 +20,7 @@ const LISTS: { readonly [Name in keyof StoredSpec]?: KeyOf<StoredSpec[Name]> } =
   constraints: ({ label }) => label,
   affinity: ({ app }) => app,
   networks: ({ name }) => name,
+  roles: ({ name }) => name,
   extraHosts: upTo(/[:=]/),
   ulimits: upTo('='),
   sysctls: upTo('='),

@@ -54,6 +54,7 @@ import { recovery } from './recovery.ts';
 import { registry } from './registry.ts';
 import { releaseCommands } from './release-commands.ts';
 import { releases } from './releases.ts';
+import { roles } from './roles.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
 import { selection } from './selection.ts';
@@ -128,6 +129,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...registry,
   ...releaseCommands,
   ...releases,
+  ...roles,
   ...runtime,
   ...secrets,
   ...selection,

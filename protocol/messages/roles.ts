@@ -1,0 +1,16 @@
+/** Messages about the roles of replicas. */
+export const roles = {
+  'roles.name-invalid':
+    '"{name}" is not a role name. Use up to 31 lowercase letters, digits and hyphens, starting with a letter. "tasks" and "none" are reserved.',
+  'roles.one-check': 'A role needs exactly one of http, tcp and command.',
+  'roles.setting-unknown': 'A role has no setting "{setting}". Use one of: {known}.',
+  'roles.flag-invalid':
+    '"{text}" is not a role check. Write NAME=http:PORT/PATH, NAME=tcp:PORT or NAME=command:COMMAND.',
+  'roles.needs-network': 'Roles need a network. Remove them, or the network mode "none".',
+  'roles.undeclared':
+    '{app} does not declare the role "{role}". Deploy it with a check for that role, or use another role.',
+  'roles.gained': '{name} now has the role {role}.',
+  'roles.lost': '{name} no longer has the role {role}.',
+  'roles.conflict':
+    '{name} and {others} pass the check of the role {role}, which only one replica should. Traffic stays with {name}, which had it first. Check the app for a split brain, and demote or stop the others.',
+} as const;
