@@ -28,7 +28,7 @@ export function warnOfClosedPorts(session: Session, routes: readonly Route[]): v
 
 /**
  * Applies the routes of one deploy, so that a deploy that fails leaves the app reachable as it was. A new route is added at once,
- * and removed if the deploy fails. A name keeps its old port until the deploy has succeeded.
+ * and removed if the deploy fails. A name keeps its old port, and a route its old role, until the deploy has succeeded.
  */
 export class DeployRoutes {
   /** The first refusal. The deploy runs whether or not its routes can be added. */
@@ -55,8 +55,12 @@ export class DeployRoutes {
     for (const [index, request] of requests.entries()) {
       const old = before?.find(({ id }) => id === planned[index]?.id);
       const isMoved = old?.host !== undefined && old.targetPort !== request.targetPort;
-      if (isMoved) this.#postponed.push(request);
-      const route = await this.#put(isMoved ? { ...request, targetPort: old.targetPort } : request);
+      // The running containers may not have the check of a new role.
+      const { role, ...withoutRole } = request;
+      const hasNewRole = old !== undefined && Boolean(role) && role !== old.role;
+      if (isMoved || hasNewRole) this.#postponed.push(request);
+      const now = hasNewRole ? withoutRole : request;
+      const route = await this.#put(isMoved ? { ...now, targetPort: old.targetPort } : now);
       if (route !== undefined && before !== undefined && old === undefined) this.#added.push(route);
     }
   }
@@ -70,7 +74,8 @@ export class DeployRoutes {
     const [session, params] = [this.#session, this.#name];
     for (const request of this.#postponed) {
       const command = `shoal route add ${params.group}/${params.app} ${formatRoute({ protocol: 'http', ...request })}`;
-      session.info(`the route for ${request.host} keeps its port; to change it: ${command}`);
+      if (request.role) session.info(`a route stays as it was; to change it: ${command} --role ${request.role}`);
+      else session.info(`the route for ${request.host} keeps its port; to change it: ${command}`);
     }
     if (this.#added.length === 0 || operationId === undefined || session.signal.aborted) return;
     const api = await session.api();

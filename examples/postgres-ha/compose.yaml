@@ -25,6 +25,8 @@ services:
         condition: service_healthy
     deploy:
       replicas: 3
+      placement:
+        max_replicas_per_node: 1
     x-shoal:
       roles:
         primary: { http: 8008/primary }
@@ -51,6 +53,8 @@ services:
       retries: 10
     deploy:
       replicas: 3
+      placement:
+        max_replicas_per_node: 1
 
 volumes:
   data:

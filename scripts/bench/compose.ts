@@ -3,11 +3,12 @@ import { join } from 'node:path';
 import { measureApplications } from './lib/applications.ts';
 import { measureCorpus } from './lib/compose-corpus.ts';
 import { chosenParts, writeResults } from './lib/results.ts';
+import { measureRoles } from './lib/roles.ts';
 import { measureTemplates } from './lib/template-corpus.ts';
 import { measureVotingApp } from './lib/voting-app.ts';
 
 /** Compares Shoal with Docker Compose. */
-const PARTS = ['corpus', 'templates', 'voting', 'apps'];
+const PARTS = ['corpus', 'templates', 'voting', 'apps', 'roles'];
 const dockerCompose = process.env.BENCH_COMPOSE ?? 'docker-compose';
 const directory = process.env.BENCH_CORPUS;
 const isCatalog = directory !== undefined && existsSync(join(directory, 'templates/compose'));
@@ -22,5 +23,6 @@ writeResults('compose', {
   corpus: parts.includes('corpus') && directory ? measureCorpus(directory, dockerCompose) : undefined,
   templates: parts.includes('templates') && directory ? measureTemplates(directory) : undefined,
   voting: parts.includes('voting') ? await measureVotingApp(dockerCompose) : undefined,
+  roles: parts.includes('roles') ? await measureRoles() : undefined,
   apps: parts.includes('apps') ? await measureApplications(dockerCompose) : undefined,
 });

@@ -199,6 +199,11 @@ it('creates a cluster, shows its capacity, deploys to it, and refuses to delete 
   await page.getByLabel('Dropped capabilities').fill('MKNOD\nCHOWN');
   await page.getByLabel('Keep stdin open').selectOption('On');
   const image = await page.locator('input[name=image]').inputValue();
+  await page.getByText('Replica roles').click();
+  await page.getByRole('button', { name: 'Add role' }).click();
+  const role = page.getByRole('group', { name: 'Replica role', exact: true });
+  await role.getByLabel('Check', { exact: true }).selectOption('command');
+  await role.getByLabel('Check command').fill('sh\n-c\nexit 0');
   await page.getByText('Sidecars and init containers').click();
   await page.getByRole('button', { name: 'Add sidecar' }).click();
   const sidecar = page.getByRole('group', { name: 'Sidecar', exact: true });
@@ -217,6 +222,7 @@ it('creates a cluster, shows its capacity, deploys to it, and refuses to delete 
   expect(read.HostConfig).toMatchObject({ ShmSize: 8 * 1024 ** 2, CapDrop: ['MKNOD', 'CHOWN', 'NET_RAW'] });
   expect(read.Config.OpenStdin).toBe(true);
   await page.goto(`${proxy.url}/#/containers/${container?.id}/about`);
+  await page.getByText('primary', { exact: true }).waitFor();
   await page.getByRole('link', { name: 'greeter' }).click();
   await page.getByText('from the sidecar').waitFor();
   await page.goto(`${proxy.url}/#/hosts?tab=clusters`);

@@ -19,6 +19,7 @@ import { LazyShell } from '../terminal/lazy-shell.tsx';
 import { containerMenu } from '../topology/menus.tsx';
 import { ContainerAddress } from './container-address.tsx';
 import { ContainerChoice, ExtrasPanel } from './extra-containers.tsx';
+import { RoleBadges } from './role-badges.tsx';
 
 interface ContainerScreenProps {
   readonly id: string;
@@ -72,6 +73,7 @@ function ContainerView({ container, section, isRemoved }: ContainerViewProps) {
             <Badge tone={tone} title={detailText(container.reason)}>
               {t(label)}
             </Badge>
+            {!isRemoved && <RoleBadges container={container} />}
           </span>
         }
         actions={

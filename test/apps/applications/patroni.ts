@@ -26,7 +26,7 @@ while not os.path.exists('/tmp/stop'):
         time.sleep(0.2)
 `;
 
-export const sql = (project: Project, host: string, statement: string, client: Container | string = 'client') =>
+const sql = (project: Project, host: string, statement: string, client: Container | string = 'client') =>
   project.exec(client, 'psql', '-h', host, '-U', 'postgres', '-Atc', statement);
 
 /** Finds the member that `primary.db` leads to. */
@@ -37,6 +37,26 @@ export async function primaryOf(project: Project): Promise<Container> {
     if (Config.Labels['shoal.address'] === address) return member;
   }
   assert.fail(`no member has the address ${address}`);
+}
+
+/** Gives each host one member of each service again. After the drains, one power cut could take two. */
+async function spreadOut(project: Project): Promise<void> {
+  for (const [service, volume] of Object.entries({ etcd: 'etcd', db: 'data' })) {
+    const members = await project.containers(service);
+    const free = project.site.hosts.filter((host) => members.every((member) => member.host !== host));
+    const surplus = members.filter(({ host }, index) => members.findIndex((other) => other.host === host) < index);
+    for (const [index, { host, id }] of surplus.entries()) {
+      const replica = (await host.docker.getContainer(id).inspect()).Config.Labels['shoal.replica'];
+      const name = `patroni/${volume}${replica === '0' ? '' : `@${replica}`}`;
+      await shoal(project, 'volume', 'move', name, '--to', free[index]?.name ?? '');
+      await eventually('three members', () => patroni.probe(project));
+    }
+  }
+}
+
+async function shoal(project: Project, ...args: string[]): Promise<void> {
+  const { exitCode, out, err } = await project.run('shoal', ...args);
+  assert.equal(exitCode, 0, out + err);
 }
 
 export const patroni: Application = {
@@ -75,14 +95,14 @@ export const patroni: Application = {
         await host.docker.getContainer(id).wait();
         stopped.push(id);
       });
-      const { exitCode, out, err } = await project.run('shoal', 'restart', 'patroni/db');
-      assert.equal(exitCode, 0, out + err);
+      await shoal(project, 'restart', 'patroni/db');
       await Promise.all(exits);
       assert.equal(stopped.at(-1), primary.id);
       await eventually('one failover', async () => assert.equal(await timeline(), before + 1));
     },
 
     async 'keeps every acknowledged row when the primary loses power under writes'(project) {
+      await spreadOut(project);
       const { cluster } = project.site;
       const { host } = await primaryOf(project);
       const client = (await project.containers('client')).find((each) => each.host !== host);

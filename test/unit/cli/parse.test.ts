@@ -147,6 +147,18 @@ describe('a spec from flags', () => {
     expect(specFromFlags(spec, { healthTcp: '1' }, [], sources)).toEqual({ image: 'x', health: { tcp: { port: 1 } } });
   });
 
+  test('a role flag replaces the check of that role, and keeps its timing and the other roles', () => {
+    const replica = { name: 'replica', tcp: { port: 2 }, shared: true };
+    const base = { roles: [{ name: 'primary', tcp: { port: 1 }, retries: 5 }, replica] };
+    expect(specFromFlags(base, { role: ['primary=command:a=b'] }, [], sources).roles).toEqual([
+      { name: 'primary', command: ['/bin/sh', '-c', 'a=b'], retries: 5 },
+      replica,
+    ]);
+    expect(specFromFlags(base, { roles: false, sharedRole: ['replica=tcp:2'] }, [], sources).roles).toEqual([replica]);
+    expect(specFromFlags(base, { roles: false }, [], sources)).toEqual({});
+    expect(() => specFromFlags(base, { role: ['primary'] }, [], sources)).toThrow(/--role.*NAME=http:PORT/);
+  });
+
   test('flags unrelated to the spec create no new version', () => {
     expect(describesVersion({}, [])).toBe(false);
     expect(describesVersion({ publish: [] }, [])).toBe(false);

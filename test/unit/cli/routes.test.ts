@@ -69,6 +69,19 @@ describe('deploy --route', () => {
     expect(api.asked(`POST ${app}/routes`)).toMatchObject(ports.map((targetPort) => ({ body: { targetPort } })));
   });
 
+  it.each([
+    ['succeeded', [undefined, 'primary']],
+    ['failed', [undefined]],
+  ] as const)('gives an existing route a role only on success: %s', async (state, roles) => {
+    const input = 'image: x\nroles: { primary: { tcp: 80 } }\nroutes: [{ route: "a.test:80", role: primary }]';
+    api.operation(OP, [deployOf([], { state })]);
+    await shoal(api.url, ['deploy', 'shop/web', '-f', '-'], { input });
+    expect(api.asked(`POST ${app}/deployments`)).toMatchObject([
+      { body: { spec: { roles: [{ name: 'primary', tcp: { port: 80 } }] } } },
+    ]);
+    expect(api.asked(`POST ${app}/routes`).map(({ body }) => Object(body).role)).toEqual(roles);
+  });
+
   it('removes a new route if the deploy fails', async () => {
     const failed = deployOf([], { state: 'failed' });
     api.list('GET /v1/routes', []).operation(OP, [failed]).json(`GET /v1/operations/${OP}`, failed);

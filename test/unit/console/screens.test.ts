@@ -192,6 +192,16 @@ describe('the deploy form', () => {
     expect(validate('shop', 'web', request)).toEqual(new Map());
   });
 
+  it('edits a role, and keeps its settings that have no field', () => {
+    const role = { name: 'primary', http: { port: 8008, path: '/primary', status: [200] }, retries: 5 };
+    const before = { spec: { image: 'app', roles: [role] } };
+    expect(requestOf(formOf(before), before).request).toEqual(before);
+    const roles = formOf(before).roles.map((draft) => ({ ...draft, kind: 'tcp' as const, isShared: true }));
+    expect(requestOf({ ...formOf(before), roles }, before).request.spec?.roles).toEqual([
+      { name: 'primary', tcp: { port: 8008 }, shared: true, retries: 5 },
+    ]);
+  });
+
   it("edits the timing of an image's health check", () => {
     const timed = { spec: { image: 'app', imageHealth: { retries: 2 } } };
     const edited = requestOf({ ...formOf(timed), healthInterval: '1s' }, timed);

@@ -1,4 +1,5 @@
 # examples/postgres-ha with stand-in images, a route to the primary, and a client on every host.
+# It has no max_replicas_per_node, so that one of three hosts can be drained.
 services:
   db:
     image: example/patroni:3
