@@ -60,7 +60,7 @@ export const notShared = {
     volumePlugins driverOptionsBytes
     seedEntries listedSeedEntries seedVersions stackServices stackItems stackRevisions stackVariables stackSourceEntries
     sidecars initContainers
-    scratchVolumes constraints affinities spreads secrets files fileBytes fileCopyBytes changedFiles fileChunkBytes
+    roles scratchVolumes constraints affinities spreads secrets files fileBytes fileCopyBytes changedFiles fileChunkBytes
     versionFileBytes appFileBytes appFileRecords commandArgs memoryBytesMin memoryBytesMax certificate.names
     certificate.pemLength certificate.issuerLength certificate.detailLength network.networksPerContainer network.aliases
     health.detailLength health.listeningPorts policy.policiesPerRoute policy.ranges policy.users policy.headers

@@ -49,7 +49,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/types`,
   runtime: `container-network container-secrets container-volumes host-calls image-fetcher labels machine options
     pause-image prober require-container core/changed-files core/container core/describe-listening
-    core/engine-name core/hostname core/image-digests core/startup`,
+    core/engine-name core/hostname core/image-digests core/roles core/startup`,
   secrets: 'core/usage',
   snapshots: 'seeds core/schedules core/snapshots',
   stacks: `deps git-records stack-controllers stored-changes core/preview-names core/stacks source/load-stack
