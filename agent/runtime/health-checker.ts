@@ -7,7 +7,7 @@ import { Limiter } from '../lib/limiter.ts';
 import type { ContainerIdentity } from './core/container.ts';
 import { healthDefaults } from './core/health-check.ts';
 import type { ContainerEvent } from './core/messages.ts';
-import { roleDefaults } from './core/roles.ts';
+import { type RoleOutcome, roleDefaults } from './core/roles.ts';
 import { decodeAddresses } from './labels.ts';
 import { PROBE_BODY_BYTES, type ProbeResult, type Prober, type ProbeTarget } from './prober.ts';
 
@@ -61,13 +61,15 @@ export class HealthChecker {
       });
   }
 
-  /** Runs one role check. Resolves to undefined if Docker kept it from being made. */
-  checkRole(identity: ContainerIdentity, check: Check, role: RoleSpec): Promise<boolean | undefined> {
+  /** Runs one role check. */
+  checkRole(identity: ContainerIdentity, check: Check, role: RoleSpec): Promise<RoleOutcome> {
     const { command, timeoutMs = roleDefaults.timeoutMs } = role;
-    const run = async () =>
-      command === undefined
-        ? (await this.#probe(identity, check, { ...role, timeoutMs })).isHealthy
-        : this.#runCommand(check, command, timeoutMs);
+    const run = async (): Promise<RoleOutcome> => {
+      if (command !== undefined) return this.#runCommand(check, command, timeoutMs);
+      const { isHealthy, detail } = await this.#probe(identity, check, { ...role, timeoutMs });
+      if (isHealthy === undefined) return 'skipped';
+      return isHealthy ? 'passed' : detail.code === 'runtime.check-timeout' ? 'timed-out' : 'failed';
+    };
     return this.#limiter.run(run, this.#deps.teamOf?.(identity.group));
   }
 
@@ -77,7 +79,7 @@ export class HealthChecker {
   }
 
   /** Docker runs only one check per container, so the agent starts the commands of roles itself. */
-  async #runCommand({ engineId }: Check, command: readonly string[], timeoutMs: number): Promise<boolean | undefined> {
+  async #runCommand({ engineId }: Check, command: readonly string[], timeoutMs: number): Promise<RoleOutcome> {
     const { engine, clock } = this.#deps;
     const timeout = Promise.withResolvers<undefined>();
     const starting = new AbortController();
@@ -90,10 +92,10 @@ export class HealthChecker {
       exec.endInput();
       const exitCode = await Promise.race([exitCodeOf(exec), timeout.promise]);
       if (exitCode === undefined) await exec.kill();
-      return exitCode === 0;
+      return exitCode === 0 ? 'passed' : exitCode === undefined && starting.signal.aborted ? 'timed-out' : 'failed';
     } catch {
       // Docker is down, or the container is paused or has just exited. All of these are reported elsewhere.
-      return undefined;
+      return 'skipped';
     } finally {
       cancel();
     }

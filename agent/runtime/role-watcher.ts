@@ -75,10 +75,10 @@ export class RoleWatcher {
     const { signal } = run.ended;
     while (!signal.aborted) {
       const siblings = role.shared ? [] : siblingsOf(identity);
-      const hasPassed = await checker.checkRole(identity, run, role);
+      const outcome = await checker.checkRole(identity, run, role);
       if (signal.aborted) return;
       const before = run.states.get(role.name) ?? NO_ROLE;
-      const result = { hasPassed, siblings, nowMs: Math.round(clock.nowMs()) };
+      const result = { outcome, siblings, nowMs: Math.round(clock.nowMs()) };
       const { conflicts, ...after } = afterRoleCheck(identity.containerId, role, before, result);
       run.states.set(role.name, after);
       if (!isDeepStrictEqual(before.held, after.held)) changed();
@@ -97,6 +97,6 @@ export class RoleWatcher {
     if (held === undefined || held.isShared || (before.held && after.held)) return;
     const params = { name: identity.name, role: held.name };
     if (after.held) this.#deps.timelineEvent(identity, 'container.role-gained', msg('roles.gained', params));
-    else this.#deps.timelineEvent(identity, 'container.role-lost', msg('roles.lost', params));
+    else this.#deps.timelineEvent(identity, 'container.role-ended', msg('roles.lost', params));
   }
 }

@@ -1014,6 +1014,7 @@ export const en = {
   'replicaRole.add': 'Add role',
   'replicaRole.all': 'All replicas',
   'replicaRole.check': 'Check',
+  'replicaRole.commandHint': 'One argument per line. Exit code 0 passes',
   'replicaRole.conflict': '{name} (conflict)',
   'replicaRole.hint':
     'The name ROLE.APP leads only to the replica that passes the check of that role, such as the primary of a database.',

@@ -88,7 +88,7 @@ export type TimelineKind =
   | 'container.healthy'
   | 'container.unhealthy'
   | 'container.role-gained'
-  | 'container.role-lost'
+  | 'container.role-ended'
   | 'container.role-conflict'
   | 'container.paused'
   | 'container.unpaused'

@@ -6,6 +6,12 @@ import { compareText } from '../../lib/core/order.ts';
 /** With these, a new primary is found within about a second, and one failed check does not end its connections. */
 export const roleDefaults = { intervalMs: 1_000, timeoutMs: 2_000, retries: 2 } as const;
 
+/** A busy primary may answer late. Its role is in doubt meanwhile, so another replica can take it at once. */
+const TIMEOUT_RETRIES = 10;
+
+/** `skipped` means that the check could not be made, for example because Docker is down. */
+export type RoleOutcome = 'passed' | 'failed' | 'timed-out' | 'skipped';
+
 /** Another container of the same app, as this host knows it. */
 export interface Sibling extends Pick<ContainerState, 'id' | 'name' | 'roles'> {
   readonly isReachable: boolean;
@@ -14,12 +20,13 @@ export interface Sibling extends Pick<ContainerState, 'id' | 'name' | 'roles'> {
 /** The state of one role's check during one run of a container. */
 export interface RoleState {
   readonly held: HeldRole | undefined;
+  /** Both count since the last pass. */
   readonly failures: number;
+  readonly timeouts?: number;
 }
 
 export interface RoleResult {
-  /** Undefined if the check could not be made, for example because Docker is down. */
-  readonly hasPassed: boolean | undefined;
+  readonly outcome: RoleOutcome;
   /** As they were before the check began. A pass then proves that both had the role, and that this is no handover. */
   readonly siblings: readonly Sibling[];
   readonly nowMs: number;
@@ -33,12 +40,16 @@ export const byRoleOrder = (a: HeldRole & { readonly id: string }, b: HeldRole &
 export function afterRoleCheck(
   id: string,
   { name, shared, retries = roleDefaults.retries }: RoleSpec,
-  { held, failures }: RoleState,
-  { hasPassed, siblings, nowMs }: RoleResult,
+  { held, failures, timeouts = 0 }: RoleState,
+  { outcome, siblings, nowMs }: RoleResult,
 ): RoleState & { readonly conflicts?: readonly string[] } {
-  if (hasPassed !== true) {
-    const count = Math.min(retries, failures + Number(hasPassed === false));
-    return { held: held && count < retries ? { ...held, isInDoubt: true } : undefined, failures: count };
+  if (outcome !== 'passed') {
+    const counts = {
+      failures: failures + Number(outcome === 'failed'),
+      timeouts: timeouts + Number(outcome === 'timed-out'),
+    };
+    const isKept = counts.failures < retries && counts.timeouts < Math.max(retries, TIMEOUT_RETRIES);
+    return { held: held && isKept ? { ...held, isInDoubt: true } : undefined, ...counts };
   }
   if (shared === true) return { held: { name, isShared: true, sinceMs: held?.sinceMs ?? nowMs }, failures: 0 };
   const others = siblings.flatMap((sibling) => {

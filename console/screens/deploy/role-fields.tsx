@@ -79,7 +79,7 @@ function OneRole({ draft, errorOf, onChange, onRemove }: OneRoleProps) {
         />
         {kind !== 'command' && field('port', `${kind}/port`, 'deploy.healthPort', 'deploy.healthPortHint')}
         {kind === 'http' && field('path', 'http/path', 'deploy.healthPath', 'deploy.healthPathHint')}
-        {kind === 'command' && field('command', 'command', 'deploy.healthCommand', 'deploy.argumentsHint')}
+        {kind === 'command' && field('command', 'command', 'deploy.healthCommand', 'replicaRole.commandHint')}
         {field('interval', 'intervalMs', 'deploy.healthInterval', 'replicaRole.intervalHint')}
       </div>
       <CheckField

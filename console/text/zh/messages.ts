@@ -991,6 +991,7 @@ export const zh: Messages = {
   'replicaRole.add': '添加角色',
   'replicaRole.all': '所有副本',
   'replicaRole.check': '检查方式',
+  'replicaRole.commandHint': '每行一个参数。退出码为 0 表示通过',
   'replicaRole.conflict': '{name}（冲突）',
   'replicaRole.hint': '名称 ROLE.APP 只指向通过该角色检查的副本，例如数据库的主节点。',
   'replicaRole.intervalHint': '默认：1s',

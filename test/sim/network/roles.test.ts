@@ -3,7 +3,7 @@ import type { Exec } from '../../../agent/docker/engine.ts';
 import { NameResolver } from '../../../agent/network/core/name-resolver.ts';
 import { serviceAddressRecords } from '../../../agent/network/records.ts';
 import { gatewayOf } from '../../../protocol/ipv4.ts';
-import { verbatim } from '../../../protocol/messages/message.ts';
+import { msg, verbatim } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
@@ -140,6 +140,16 @@ describe('the name of a role', () => {
       await staysWith(next, 5_000, [1, 2]);
       expect(leadsTo([next])).toBe(true);
       expect(conflicts()).toEqual([]);
+    }),
+  );
+
+  it(
+    'survives a few timeouts, but not many',
+    withDatabase(async ({ on, promote, staysWith, leadsTo }, mesh) => {
+      await promote(on(1));
+      mesh.prober.probe = async () => ({ isHealthy: false, detail: msg('runtime.check-timeout', { timeoutMs: 1 }) });
+      await staysWith(on(1), 8_000);
+      await mesh.until('no primary', () => leadsTo([]));
     }),
   );
 
