@@ -109,6 +109,7 @@ export const limits = {
   signInFailuresPerAddress: 10,
   signInFailuresPerUser: 25,
   secretsPerGroup: 500,
+  linksPerGroup: 16,
   /** The value of a secret. */
   secretBytes: 64 * KiB,
   /** Versions that are kept of one secret. */

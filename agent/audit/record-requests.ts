@@ -18,6 +18,8 @@ const downloads: ReadonlySet<string> = new Set([
   'getFile',
   'getStackValues',
   'downloadContainerFiles',
+  'dumpDatabase',
+  'getDatabaseConnection',
   'exportAudit',
   'exportBackup',
 ]);

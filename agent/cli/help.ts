@@ -17,7 +17,7 @@ const TASKS: Readonly<Record<string, string>> = {
   Debug: 'logs exec cp port-forward shell op why doctor',
   Monitor: 'status top event notify changes log-forward audit recording',
   Traffic: 'route ingress network cert acme ca console',
-  Data: 'volume secret image namespace upstream backup restore',
+  Data: 'db volume secret image namespace upstream backup restore',
   Hosts: 'host cluster capacity rebalance member mesh token key agent',
   Access: 'login logout whoami context user team quota access-token credential ssh-key oidc',
 };

@@ -44,7 +44,7 @@ export function assemble(adapters: Adapters): Services {
     originOf: (repository) => services.images.upstreamConfigs.of(repository),
     images: () => services.images,
     containerNetwork: () => services.containerNetwork,
-    containerSecrets: () => services.containerSecrets,
+    containerSecrets: () => services.linkedSecrets,
     containerVolumes: () => services.containerVolumes,
     routePorts: () => services.routePorts(),
     awaitedPorts: (container) => services.awaitedPorts(container),

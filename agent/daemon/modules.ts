@@ -16,6 +16,7 @@ import { type CommandDefinition, CommandTable } from '../catalog/core/command.ts
 import { type AnyRecordKind, retentionRulesOf } from '../catalog/core/record-kind.ts';
 import { type CatalogModuleDeps, catalogModule, createCatalogModule } from '../catalog/index.ts';
 import { type CertificatesAdapters, certificatesModule, createCertificatesModule } from '../certificates/index.ts';
+import { createDatabasesModule, databasesModule } from '../databases/index.ts';
 import { createEventsModule, eventsModule } from '../events/index.ts';
 import { createFilesModule, filesModule } from '../files/index.ts';
 import { createHostsModule, hostsModule } from '../hosts/index.ts';
@@ -25,6 +26,7 @@ import { createIngressModule, type IngressAdapters, ingressModule } from '../ing
 import { createIntegrityModule, integrityModule } from '../integrity/index.ts';
 import { createJobsModule, jobsModule } from '../jobs/index.ts';
 import { createKeysModule, keysModule } from '../keys/index.ts';
+import { createLinksModule, linksModule } from '../links/index.ts';
 import { createLogsModule, type LogsAdapters, logsModule } from '../logs/index.ts';
 import { createMeshModule, type MeshModuleDeps } from '../mesh/index.ts';
 import { createMetricsModule, type MetricsAdapters, metricsModule } from '../metrics/index.ts';
@@ -116,9 +118,11 @@ export const modules = ModuleList.of<Base>()
     createMetricsModule({ ...deps, moduleMetrics: earlier.flatMap(({ metrics = [] }) => metrics) }),
   )
   .add('autoscaling', autoscalingModule, createAutoscalingModule)
+  .add('databases', databasesModule, (deps, _earlier, platform) => createDatabasesModule({ ...deps, platform }))
   .add('stacks', stacksModule, (deps, _earlier, platform) =>
     createStacksModule({ ...deps, needsOfStack, platform, isDeployedByBuild }),
   )
+  .add('links', linksModule, (deps, _earlier, platform) => createLinksModule({ ...deps, platform, isDeployedByBuild }))
   .add('builds', buildsModule, (deps) =>
     createBuildsModule({ ...deps, acquireNamespace: deps.upcalls.acquireNamespace, mayBuildUnconfined }),
   )

@@ -55,7 +55,8 @@ export function sendItem<T>(reply: FastifyReply, found: Revisioned<T> | undefine
   return reply.header('etag', `"${found.revision}"`).send(found.item);
 }
 
-function idempotencyKeyOf(request: FastifyRequest): string | undefined {
+/** Returns the `Idempotency-Key` of a POST. @throws ShoalError invalid-request */
+export function idempotencyKeyOf(request: FastifyRequest): string | undefined {
   const key = request.headers['idempotency-key'];
   if (request.method !== 'POST' || key === undefined) return undefined;
   if (typeof key === 'string' && /^[\x21-\x7e]{1,128}$/.test(key)) return key;

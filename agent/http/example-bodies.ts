@@ -121,6 +121,12 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   restoreSnapshot: { to: 'h2' },
   setSnapshotSchedule: { schedule: { expression: '0 3 * * *', timeZone: 'Europe/Berlin' }, keep: 7 },
 
+  // Databases
+  createDatabase: { name: 'db', engine: 'postgres', version: '18' },
+  upgradeDatabase: { version: '18' },
+  linkDatabase: { group: 'shop', env: 'DATABASE_URL' },
+  unlinkDatabase: { group: 'shop' },
+
   // Network
   createNetwork: { name: 'backend', internal: true },
   setNetworkExceptions: { canReachMetadata: true },

@@ -30,7 +30,9 @@ export function acceptUploads(app: Api): void {
 /** Streams a request's body, for as long as the client keeps sending. The caller must limit its size. */
 export async function* uploadOf({ raw }: FastifyRequest, reply: FastifyReply): AsyncGenerator<Uint8Array> {
   const { socket } = raw;
-  const idle = setTimeout(() => raw.destroy(), IDLE_MS).unref();
+  // A slow reader, such as a database that builds an index, is not the client's fault.
+  let isWaiting = true;
+  const idle = setTimeout(() => isWaiting && raw.destroy(), IDLE_MS).unref();
   uploading.add(socket);
   reply.raw.once('close', () => {
     uploading.delete(socket);
@@ -38,8 +40,10 @@ export async function* uploadOf({ raw }: FastifyRequest, reply: FastifyReply): A
   });
   try {
     for await (const chunk of raw.iterator({ destroyOnReturn: false })) {
-      idle.refresh();
+      isWaiting = false;
       yield chunk;
+      isWaiting = true;
+      idle.refresh();
     }
   } finally {
     clearTimeout(idle);

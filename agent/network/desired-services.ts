@@ -1,16 +1,19 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { HostId } from '../../protocol/ids.ts';
 import { contains } from '../../protocol/ipv4.ts';
+import type { DatabaseLinkRecord } from '../../protocol/schemas/database-link.ts';
 import { allowListRecords, ownerRecords, teamRecords } from '../access/records.ts';
 import { appRecords, versionRecords } from '../apps/records.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { AnyRecordKind } from '../catalog/core/record-kind.ts';
+import { RecordIndex } from '../catalog/record-index.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import type { HostChanges } from '../hosts/host-changes.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { type Controller, type Controllers, watch } from '../lib/controllers/controller.ts';
 import { MultiMap } from '../lib/core/multi-map.ts';
 import { Emitter } from '../lib/emitter.ts';
+import { appsOf, databaseKeyOf, linkNetworksOf, storedLinksOf } from './core/database-links.ts';
 import {
   type AttachedContainer,
   type NetworkHost,
@@ -27,7 +30,7 @@ import type {
   NetworkUpdate,
   ServiceState,
 } from './core/network-state.ts';
-import { exceptionRecords, networkRecords, serviceAddressRecords, serviceOfKey } from './records.ts';
+import { exceptionRecords, linkRecords, networkRecords, serviceAddressRecords, serviceOfKey } from './records.ts';
 import type { ServiceAddresses } from './service-addresses.ts';
 
 export interface DesiredServicesDeps {
@@ -59,10 +62,14 @@ export class DesiredServices {
   /** The services whose address another one holds. They get it if that one's allocation is deleted. */
   readonly #displaced = new Set<string>();
   readonly #unsent = new Set<string>();
+  readonly #linksByDatabase: RecordIndex<DatabaseLinkRecord>;
+  /** The services to which database links have added a network. */
+  readonly #linked = new Set<string>();
   #controller: Controller | undefined;
 
   constructor(deps: DesiredServicesDeps) {
     this.#deps = deps;
+    this.#linksByDatabase = new RecordIndex(deps.catalog, linkRecords.prefix(), (link) => [databaseKeyOf(link)]);
   }
 
   start(): void {
@@ -94,6 +101,14 @@ export class DesiredServices {
           return [...this.states].flatMap(([service, { containers }]) => (containers.some(isAttached) ? service : []));
         }),
         watchCatalog([ownerRecords, teamRecords, allowListRecords], () => this.#keysOn(hostId)),
+        watchCatalog([linkRecords, ownerRecords], () => [
+          ...this.#linked,
+          ...this.#endsOf(catalog.list(linkRecords.prefix()).map(({ value }) => value)),
+        ]),
+        watchCatalog([appRecords], (key) => [
+          ...storedLinksOf(catalogViewOf(catalog), key.split('/')[1] ?? '').map(databaseKeyOf),
+          ...this.#endsOf(this.#linksTo(serviceOfKey(key))),
+        ]),
       ],
       keys: () => this.#markAllStale(),
       // Runs do not wait for anything, so this only limits how long they block the event loop.
@@ -142,6 +157,19 @@ export class DesiredServices {
     for (const key of keys) this.#unsent.add(key);
   }
 
+  #linksTo(database: string): DatabaseLinkRecord[] {
+    return this.#linksByDatabase.get(database).map(({ value }) => value);
+  }
+
+  /** Returns the databases and the clients of some links. */
+  #endsOf(links: readonly DatabaseLinkRecord[]): string[] {
+    const catalog = catalogViewOf(this.#deps.catalog);
+    return links.flatMap((link) => [
+      databaseKeyOf(link),
+      ...appsOf(catalog, link).map(({ group, name }) => `${group}/${name}`),
+    ]);
+  }
+
   #keysOn(hostId: HostId): string[] {
     return [...this.#servicesByHost.get(hostId), ...this.#deps.view.appsOn(hostId)];
   }
@@ -168,6 +196,8 @@ export class DesiredServices {
     const catalog = catalogViewOf(this.#deps.catalog);
     const app = catalog.get(appRecords.key(group, name));
     const before = this.states.get(key) ?? NO_SERVICE;
+    const linkNetworks = app ? linkNetworksOf(catalog, app, this.#linksTo(key)) : [];
+    this.#linked[linkNetworks.length > 0 ? 'add' : 'delete'](key);
     if (!isCurrent) for (const { hostId } of before.containers) stale.add(hostId);
     const found = before.containers.filter(({ hostId }) => !stale.has(hostId));
     for (const hostId of stale) {
@@ -175,7 +205,7 @@ export class DesiredServices {
       if (listed === undefined ? allocation === undefined : listed.length === 0)
         this.#servicesByHost.delete(hostId, key);
       if (allocation === undefined) continue;
-      const context = { isLocal: hostId === this.#deps.hostId, appUid: app?.uid, sibling: found[0] };
+      const context = { isLocal: hostId === this.#deps.hostId, appUid: app?.uid, sibling: found[0], linkNetworks };
       const all =
         listed?.flatMap((each) => networkContainerOf(each, allocation, catalog, context) ?? []) ??
         before.containers.filter((each) => each.hostId === hostId);
@@ -191,7 +221,7 @@ export class DesiredServices {
         this.#displaced.add(key);
         return undefined;
       };
-      spec = serviceSpecOf(catalog, app, addressOf, before.service);
+      spec = serviceSpecOf(catalog, app, addressOf, before.service, linkNetworks);
     }
     const containers = found.toSorted(byId);
     const service = app && spec && networkServiceOf(app, spec, containers, this.hosts);

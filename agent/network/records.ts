@@ -1,4 +1,5 @@
 import type { ContainerId, HostId } from '../../protocol/ids.ts';
+import { DatabaseLinkRecord } from '../../protocol/schemas/database-link.ts';
 import { NetworkExceptionsRecord } from '../../protocol/schemas/egress.ts';
 import { LanLeaseRecord, NetworkRecord, ServiceAddressRecord, SubnetRecord } from '../../protocol/schemas/network.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
@@ -46,6 +47,16 @@ export const exceptionRecords = defineRecordKind({
   schema: NetworkExceptionsRecord,
   path: (group: string, app: string) => `${group}/${app}`,
   idOf: ({ group, app }) => [group, app] as const,
+  topics: ['apps'],
+});
+
+/** The links of databases, by the group that uses them. The `links` module writes them, and the network and stacks read them. */
+export const linkRecords = defineRecordKind({
+  name: 'dblinks',
+  schema: DatabaseLinkRecord,
+  path: ({ group, env, app }: Pick<DatabaseLinkRecord, 'group' | 'env' | 'app'>) =>
+    app === undefined ? `${group}/${env}` : `${group}/${env}/${app}`,
+  idOf: (link) => [link] as const,
   topics: ['apps'],
 });
 

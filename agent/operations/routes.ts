@@ -5,9 +5,11 @@ import type { Command } from '../../protocol/schemas/commands.ts';
 import { AppName, Name, OperationIdSchema } from '../../protocol/schemas/common.ts';
 import {
   AppOperation,
+  DatabaseOperation,
   Decision,
   ImageOperation,
   isAppOperation,
+  isDatabaseOperation,
   isImageOperation,
   isMoveOperation,
   isStackOperation,
@@ -56,6 +58,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
               VolumeOperation.properties.kind,
               StackOperation.properties.kind,
               MeshUpgrade.properties.kind,
+              DatabaseOperation.properties.kind,
             ]),
           ),
         }),
@@ -147,6 +150,8 @@ function cancellationOf(operation: Operation): Command {
   if (isImageOperation(operation)) return { kind: 'image-operation.cancel', operationId };
   if (isStackOperation(operation)) return { kind: 'stack-operation.cancel', group: operation.group, operationId };
   if (isVolumeOperation(operation)) return { kind: 'volume-operation.cancel', group: operation.group, operationId };
+  if (isDatabaseOperation(operation))
+    return { kind: 'database-operation.cancel', group: operation.group, database: operation.database, operationId };
   if (isMoveOperation(operation)) {
     const { hostId } = operation;
     return hostId === undefined

@@ -11,9 +11,11 @@ import { previewVariablesOf } from '../stacks/core/preview-names.ts';
 import type { GitStackRecord } from '../stacks/git-records.ts';
 import { settingsCommand } from '../stacks/source/load-stack.ts';
 import { currentSource, savedSettings } from '../stacks/source/stored-source.ts';
+import { previewLinksOf } from './core/links.ts';
 import { pullRefOf } from './core/pull-request.ts';
 import { readDomain } from './core/settings.ts';
 import type { PreviewsDeps } from './deps.ts';
+import { linkDatabases } from './preview-databases.ts';
 import { CONTROLLER, changePullRequests } from './steward.ts';
 
 export const variablePurposeOf = (group: string): string => `preview variable ${group}`;
@@ -34,8 +36,9 @@ const secretNamesOf = ({ records }: PreviewsDeps, { group, variables }: Previews
 export function inputsOf(deps: PreviewsDeps, { group, settings }: GitStackRecord, record: PreviewsRecord): string {
   const { profiles, routes } = currentSource(deps, group);
   const domain = readDomain(deps.records);
+  const links = previewLinksOf(deps.records, group, group);
   return hashHex(
-    canonicalJson([settings, profiles, routes, domain, record.variablesVersion, secretNamesOf(deps, record)]),
+    canonicalJson([settings, profiles, routes, domain, record.variablesVersion, secretNamesOf(deps, record), ...links]),
   );
 }
 
@@ -66,8 +69,12 @@ async function setupOf(deps: PreviewsDeps, { record, entry }: Deploy, group: str
   return [...secrets, settings];
 }
 
-/** Makes the stack of a pull request deploy a commit, after creating its group if needed. A refusal is stored for users to see. */
-export async function deployPreview(deps: PreviewsDeps, deploy: Deploy, signal: AbortSignal): Promise<void> {
+/**
+ * Makes the stack of a pull request deploy a commit, after creating its group and databases if needed. A refusal is stored for users to see.
+ *
+ * @returns whether it is waiting for a database
+ */
+export async function deployPreview(deps: PreviewsDeps, deploy: Deploy, signal: AbortSignal): Promise<boolean> {
   const { records, runner, clock } = deps;
   const { parent, record, entry, commit, inputs } = deploy;
   const { number, sent } = entry;
@@ -91,6 +98,11 @@ export async function deployPreview(deps: PreviewsDeps, deploy: Deploy, signal: 
   };
   try {
     const group = entry.stack ?? (await create());
+    const context = { actor: pushActor(records, parent), signal };
+    if (sent?.inputs !== inputs && !(await linkDatabases(deps, { parent: parent.group, group, commit }, context))) {
+      if (entry.problem) await update({});
+      return true;
+    }
     const head = { ref: pullRefOf(record.repository?.type ?? 'github', number), commit };
     const isSameCommit = sent?.commit === commit;
     const commands: Command[] = [
@@ -103,10 +115,11 @@ export async function deployPreview(deps: PreviewsDeps, deploy: Deploy, signal: 
         ...(isSameCommit && { head }),
       },
     ];
-    for (const command of commands) await runner.run(command, { actor: pushActor(records, parent), signal });
+    for (const command of commands) await runner.run(command, context);
     await update({ sent: { commit, inputs, at: isSameCommit ? sent.at : timestamp({ nowMs: clock.nowMs() }) } });
   } catch (error) {
     if (!(error instanceof ShoalError) || errors[error.code].retryable || signal.aborted) throw error;
     await update({ problem: toDetail(error.codedMessage, 512) });
   }
+  return false;
 }

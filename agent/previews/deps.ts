@@ -1,6 +1,8 @@
 import type { GitStacksApi } from '../builds/git-stacks/api.ts';
 import type { GitStackHooks } from '../builds/git-stacks/deps.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
+import type { DatabasesServices } from '../databases/index.ts';
+import type { LinksApi } from '../links/api.ts';
 import type { StacksModuleDeps } from '../stacks/deps.ts';
 import type { Forges } from './forges/forges.ts';
 
@@ -10,6 +12,7 @@ export interface PreviewsAdapters {
 }
 
 export type PreviewsModuleDeps = PreviewsAdapters &
-  StacksModuleDeps & { readonly gitStackHooks: GitStackHooks; readonly platform: GitStacksApi };
+  DatabasesServices &
+  StacksModuleDeps & { readonly gitStackHooks: GitStackHooks; readonly platform: GitStacksApi & LinksApi };
 
 export type PreviewsDeps = PreviewsModuleDeps & { readonly records: CatalogView; readonly mayAct: () => boolean };

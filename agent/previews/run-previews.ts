@@ -7,6 +7,7 @@ import { RecordIndex } from '../catalog/record-index.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import { ingressSettingsRecord } from '../ingress/records.ts';
 import { nowSinceMs } from '../lib/elapsed.ts';
+import { linkRecords } from '../network/records.ts';
 import { gitStackRecords } from '../stacks/git-records.ts';
 import { stackRecords } from '../stacks/records.ts';
 import { obstacleOf } from './core/present.ts';
@@ -18,7 +19,7 @@ import { previewRecords, pullRequestRecords } from './records.ts';
 import { removePreview } from './remove-preview.ts';
 import { changePullRequests, onParentSteward, parentIn, WAIT_MS } from './steward.ts';
 
-const REMOVAL_CHECK_MS = 1_000;
+const PROGRESS_CHECK_MS = 1_000;
 const EXPIRY_CHECK_MS = 3_600_000;
 
 function conditionOf(view: CatalogView, parent: string, stack: string): StackCondition {
@@ -49,7 +50,7 @@ export function runPreviews(deps: PreviewsDeps): void {
     name: 'previews',
     debounceMs: 10,
     watches: [
-      watchRecords(catalog, [previewRecords, pullRequestRecords, gitStackRecords, stackRecords], ifUsed),
+      watchRecords(catalog, [previewRecords, pullRequestRecords, gitStackRecords, stackRecords, linkRecords], ifUsed),
       watchRecords(catalog, [ownerRecords], (key) => ifUsed(key.slice(ownerRecords.prefix().length))),
       watchRecords(catalog, [ingressSettingsRecord]),
     ],
@@ -70,15 +71,16 @@ export function runPreviews(deps: PreviewsDeps): void {
       const failures: unknown[] = [];
       const note = (error: unknown) => void failures.push(error);
       for (const { name } of unwanted) await removePreview(deps, name, signal).catch(note);
+      let isInProgress = unwanted.length > 0;
       const isRead = record.pullRequests.length > 0 && record.gitUrl === parent?.settings.url;
       if (parent !== undefined && isRead && obstacleOf(records, group) === undefined) {
         const inputs = inputsOf(deps, parent, record);
         const existing = groupsOf(group).flatMap(({ preview }) => preview?.number ?? []);
         for (const deploy of planDeploys(record, inputs, existing))
-          await deployPreview(deps, { ...deploy, parent, record, inputs }, signal).catch(note);
+          if (await deployPreview(deps, { ...deploy, parent, record, inputs }, signal).catch(note)) isInProgress = true;
       }
       if (failures.length > 0) throw failures[0];
-      return { requeueAfterMs: unwanted.length > 0 ? REMOVAL_CHECK_MS : pauseOf(deps, group) };
+      return { requeueAfterMs: isInProgress ? PROGRESS_CHECK_MS : pauseOf(deps, group) };
     },
   });
 }

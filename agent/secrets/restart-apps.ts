@@ -16,7 +16,7 @@ const COMMANDS_AT_ONCE = 8;
  */
 export function restartApps(
   platform: SecretsPlatform,
-  { group, apps }: Secret,
+  { group, apps }: Pick<Secret, 'group' | 'apps'>,
   actor: Actor,
 ): Promise<SecretRestart[]> {
   const targets = apps.flatMap((name) => {

@@ -9,6 +9,7 @@ import type { Actor } from '../catalog/core/permission.ts';
 import { operationRecords } from '../catalog/records.ts';
 import { pause } from '../lib/pause.ts';
 import { operationWrite } from '../operations/core/lifecycle.ts';
+import { databasePartOf } from './core/database-parts.ts';
 import { inventoryOf } from './core/inventory.ts';
 import { operationActor } from './core/stack-actor.ts';
 import { runningOperationOf } from './core/stacks.ts';
@@ -125,6 +126,9 @@ export class Execution {
   /** Sends a command once, and returns the operation that it started. @throws ShoalError its refusal */
   async send(key: string, command: Command): Promise<OperationId | undefined> {
     const idempotencyKey = `${this.operation.id} ${key}`;
+    const part = databasePartOf(this.deps.records, this.group, command);
+    if (part && command.kind.endsWith('.delete')) return undefined;
+    if (part) throw new ShoalError('conflict', msg('links.name-of-database', { ...part, stack: this.group }));
     try {
       const context = {
         actor: this.#actor,

@@ -20,6 +20,8 @@ export interface RequestOptions {
   /** Extra headers. They override the default ones. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly timeoutMs?: number;
+  /** The body of a route that takes a file. */
+  readonly upload?: Blob;
 }
 
 /** Calls a route of the member that serves this page, and returns its JSON response. @throws ApiProblem */
@@ -46,7 +48,7 @@ export async function send(name: RouteName, request: UntypedRequest & RequestOpt
     response = await fetch(http.path, {
       method: http.method,
       headers: { ...headersOf(http), ...headers },
-      body: http.body ?? null,
+      body: request.upload ?? http.body ?? null,
       signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
       cache: 'no-store',
       credentials: 'omit',

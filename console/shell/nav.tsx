@@ -6,15 +6,19 @@ import { Icon } from '../ui/icon.tsx';
 import { useScrollToCurrent } from '../ui/scroll-to-current.ts';
 import { navGroups } from './nav-groups.ts';
 
+/** The entry that is marked for a screen that has none of its own. */
+const ENTRY_OF: Readonly<Record<string, string>> = {
+  deploy: 'apps',
+  containers: 'apps',
+  databases: 'apps',
+  'deploy-stack': 'stacks',
+  templates: 'stacks',
+};
+
 /** The main navigation, with a count of the running operations. */
 export function Nav() {
   const [noun = 'overview'] = route.value.parts;
-  const current =
-    noun === 'deploy' || noun === 'containers'
-      ? 'apps'
-      : noun === 'deploy-stack' || noun === 'templates'
-        ? 'stacks'
-        : noun;
+  const current = ENTRY_OF[noun] ?? noun;
   const row = useScrollToCurrent(current);
   const { value: running } = useList('listOperations', {
     query: { state: 'running' },

@@ -13,6 +13,7 @@ const AppsScreen = lazy(async () => (await import('../screens/apps/apps.tsx')).A
 const AuditScreen = lazy(async () => (await import('../screens/audit/audit.tsx')).AuditScreen);
 const BuildScreens = lazy(async () => (await import('../screens/builds/build-screens.tsx')).BuildScreens);
 const ContainerScreen = lazy(async () => (await import('../screens/containers/container.tsx')).ContainerScreen);
+const DatabaseScreen = lazy(async () => (await import('../screens/databases/database.tsx')).DatabaseScreen);
 const DeployScreen = lazy(async () => (await import('../screens/deploy/deploy.tsx')).DeployScreen);
 const EventsScreen = lazy(async () => (await import('../screens/events/events.tsx')).EventsScreen);
 const HostScreen = lazy(async () => (await import('../screens/hosts/host.tsx')).HostScreen);
@@ -53,6 +54,9 @@ export function Screen() {
     case 'containers':
       if (first === undefined) return <TopologyScreen />;
       return <ContainerScreen key={first} id={first} section={second} />;
+    case 'databases':
+      if (first === undefined || second === undefined) return <NotFound />;
+      return <DatabaseScreen key={`${first}/${second}`} group={first} name={second} />;
     case 'deploy':
       return (
         <IfAllowed permission="app.deploy" fallback={<NotFound />}>

@@ -33,6 +33,8 @@ export interface LoadOptions {
   readonly stackVariables?: ReadonlyMap<string, string>;
   /** The values of variables that nothing else sets. */
   readonly keptVariables?: ReadonlyMap<string, string>;
+  /** The variables of linked databases. They get a placeholder, whatever else sets them. */
+  readonly linkedVariables?: readonly string[] | undefined;
   readonly profiles?: readonly string[];
   /** Default: `COMPOSE_PROJECT_NAME`, the top-level `name`, or the name of the project's directory. */
   readonly name?: string;

@@ -47,6 +47,11 @@ interface Schemas {
   CreatedToken: Static<typeof import('../schemas/join-token.ts').CreatedToken>;
   Credential: Static<typeof import('../schemas/credential.ts').Credential>;
   CredentialRequest: Static<typeof import('../schemas/credential.ts').CredentialRequest>;
+  Database: Static<typeof import('../schemas/database.ts').Database>;
+  DatabaseConnection: Static<typeof import('../schemas/database.ts').DatabaseConnection>;
+  DatabaseLink: Static<typeof import('../schemas/database-link.ts').DatabaseLink>;
+  DatabaseRequest: Static<typeof import('../schemas/database.ts').DatabaseRequest>;
+  DatabaseUpgradeRequest: Static<typeof import('../schemas/database.ts').DatabaseUpgradeRequest>;
   Decision: Static<typeof import('../schemas/operation.ts').Decision>;
   DeployRequest: Static<typeof import('../schemas/app.ts').DeployRequest>;
   Deployment: Static<typeof import('../schemas/app.ts').Deployment>;
@@ -82,6 +87,8 @@ interface Schemas {
   InvitationRequest: Static<typeof import('../schemas/user.ts').InvitationRequest>;
   JoinCommand: Static<typeof import('../schemas/join-token.ts').JoinCommand>;
   KillRequest: Static<typeof import('../schemas/app.ts').KillRequest>;
+  LinkRequest: Static<typeof import('../schemas/database-link.ts').LinkRequest>;
+  LinkResult: Static<typeof import('../schemas/database-link.ts').LinkResult>;
   ListedAccessToken: Static<typeof import('../schemas/user.ts').ListedAccessToken>;
   ListedUser: Static<typeof import('../schemas/user.ts').ListedUser>;
   LogEntry: Static<typeof import('../schemas/logs.ts').LogEntry>;
@@ -196,6 +203,7 @@ interface Schemas {
   TotpSecret: Static<typeof import('../schemas/second-factor.ts').TotpSecret>;
   TrafficRequest: Static<typeof import('../schemas/app.ts').TrafficRequest>;
   Transfer: Static<typeof import('../schemas/image.ts').Transfer>;
+  UnlinkRequest: Static<typeof import('../schemas/database-link.ts').UnlinkRequest>;
   UpgradeRequest: Static<typeof import('../schemas/release.ts').UpgradeRequest>;
   Upstream: Static<typeof import('../schemas/image.ts').Upstream>;
   UpstreamChange: Static<typeof import('../schemas/image-requests.ts').UpstreamChange>;
@@ -345,6 +353,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['CredentialRequest'] };
     response: Schemas['CreatedCredential'];
   };
+  createDatabase: {
+    request: { params: { group: string | number }; query?: never; body: Schemas['DatabaseRequest'] };
+    response: Schemas['Operation'];
+  };
   createInvitation: {
     request: { params?: never; query?: never; body?: Schemas['InvitationRequest'] };
     response: Schemas['CreatedInvitation'];
@@ -416,6 +428,10 @@ export interface RouteTypes {
   deleteCluster: {
     request: { params: { cluster: string | number }; query?: never; body?: never };
     response: undefined;
+  };
+  deleteDatabase: {
+    request: { params: { group: string | number; database: string | number }; query?: { volumes?: boolean }; body?: never };
+    response: Schemas['Operation'];
   };
   deleteGroup: {
     request: { params: { group: string | number }; query?: never; body?: never };
@@ -560,6 +576,9 @@ export interface RouteTypes {
     request: { params: { host: string | number }; query?: never; body?: Schemas['DrainRequest'] };
     response: Schemas['Operation'];
   };
+  dumpDatabase: {
+    request: { params: { group: string | number; database: string | number }; query?: never; body?: never };
+  };
   enableSecondFactor: {
     request: { params?: never; query?: never; body: Schemas['SecondFactorRequest'] };
     response: Schemas['RecoveryCodes'];
@@ -655,6 +674,14 @@ export interface RouteTypes {
   getContainerMetrics: {
     request: { params: { container: string | number }; query?: { since?: string; step?: '5s' | '30s' | '5m'; container?: string }; body?: never };
     response: Schemas['UsageHistory'];
+  };
+  getDatabase: {
+    request: { params: { group: string | number; database: string | number }; query?: never; body?: never };
+    response: Schemas['Database'];
+  };
+  getDatabaseConnection: {
+    request: { params: { group: string | number; database: string | number }; query?: never; body?: never };
+    response: Schemas['DatabaseConnection'];
   };
   getFile: {
     request: { params: { group: string | number; app: string | number; sha256: string | number }; query?: never; body?: never };
@@ -859,6 +886,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: never };
     response: Schemas['Volume'];
   };
+  importDatabase: {
+    request: { params: { group: string | number; database: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Operation'];
+  };
   importSnapshot: {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: never };
     response: Schemas['Snapshot'];
@@ -874,6 +905,10 @@ export interface RouteTypes {
   killContainer: {
     request: { params: { container: string | number }; query?: never; body?: Schemas['KillRequest'] };
     response: Schemas['Container'];
+  };
+  linkDatabase: {
+    request: { params: { group: string | number; database: string | number }; query?: never; body: Schemas['LinkRequest'] };
+    response: Schemas['LinkResult'];
   };
   listAccessTokens: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
@@ -929,6 +964,16 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Credential']>; nextCursor?: string };
     item: Schemas['Credential'];
+  };
+  listDatabaseLinks: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string }; body?: never };
+    response: { items: Array<Schemas['DatabaseLink']>; nextCursor?: string };
+    item: Schemas['DatabaseLink'];
+  };
+  listDatabases: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string }; body?: never };
+    response: { items: Array<Schemas['Database']>; nextCursor?: string };
+    item: Schemas['Database'];
   };
   listDecisions: {
     request: { params: { operation: string | number }; query?: never; body?: never };
@@ -1001,7 +1046,7 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'mesh-upgrade' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'mesh-upgrade' | 'database-import' | 'database-upgrade' | 'database-remove' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -1490,6 +1535,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
   };
+  unlinkDatabase: {
+    request: { params: { group: string | number; database: string | number }; query?: never; body: Schemas['UnlinkRequest'] };
+    response: Schemas['LinkResult'];
+  };
   updateSignInPolicy: {
     request: { params?: never; query?: never; body?: Schemas['SignInPolicyUpdate'] };
     response: Schemas['SignInPolicy'];
@@ -1502,6 +1551,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['VolumeChange'] };
     response: Schemas['Volume'];
   };
+  upgradeDatabase: {
+    request: { params: { group: string | number; database: string | number }; query?: never; body?: Schemas['DatabaseUpgradeRequest'] };
+    response: Schemas['Operation'];
+  };
   upgradeMesh: {
     request: { params?: never; query?: never; body: Schemas['UpgradeRequest'] };
     response: Schemas['Operation'];
@@ -1513,6 +1566,10 @@ export interface RouteTypes {
   uploadContainerFiles: {
     request: { params: { container: string | number }; query: { path: string; container?: string; user?: string }; body?: never };
     response: Schemas['CopyResult'];
+  };
+  uploadDatabaseDump: {
+    request: { params: { group: string | number; database: string | number; operation: string | number }; query?: never; body?: never };
+    response: Schemas['Operation'];
   };
   verifyAudit: {
     request: { params?: never; query?: { host?: string }; body?: never };
@@ -1577,6 +1634,7 @@ export const routes = {
   connectStack: { method: 'PUT', path: '/v1/stacks/{group}/git', hasBody: true },
   createAccessToken: { method: 'POST', path: '/v1/access-tokens', hasBody: true },
   createCredential: { method: 'POST', path: '/v1/credentials', hasBody: true, hasIdempotencyKey: true },
+  createDatabase: { method: 'POST', path: '/v1/groups/{group}/databases', hasBody: true, hasIdempotencyKey: true },
   createInvitation: { method: 'POST', path: '/v1/invitations', hasBody: true },
   createJoinCommand: { method: 'POST', path: '/v1/join/commands', hasBody: true, hasIdempotencyKey: true },
   createNetwork: { method: 'POST', path: '/v1/networks', hasBody: true, hasIdempotencyKey: true },
@@ -1595,6 +1653,7 @@ export const routes = {
   deleteBuildWebhook: { method: 'DELETE', path: '/v1/groups/{group}/build-definitions/{definition}/webhook' },
   deleteCertificate: { method: 'DELETE', path: '/v1/certificates/{certificate}' },
   deleteCluster: { method: 'DELETE', path: '/v1/clusters/{cluster}' },
+  deleteDatabase: { method: 'DELETE', path: '/v1/groups/{group}/databases/{database}' },
   deleteGroup: { method: 'DELETE', path: '/v1/groups/{group}' },
   deleteImage: { method: 'DELETE', path: '/v1/repositories/{repository}/images/{reference}' },
   deleteLogForward: { method: 'DELETE', path: '/v1/log-forwards/{forward}' },
@@ -1631,6 +1690,7 @@ export const routes = {
   disconnectStack: { method: 'DELETE', path: '/v1/stacks/{group}/git' },
   downloadContainerFiles: { method: 'GET', path: '/v1/containers/{container}/files' },
   drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
+  dumpDatabase: { method: 'GET', path: '/v1/groups/{group}/databases/{database}/dump' },
   enableSecondFactor: { method: 'PUT', path: '/v1/me/second-factor', hasBody: true },
   evictMember: { method: 'DELETE', path: '/v1/members/{member}', hasBody: true },
   exportAudit: { method: 'GET', path: '/v1/audit/export' },
@@ -1656,6 +1716,8 @@ export const routes = {
   getConsole: { method: 'GET', path: '/v1/console' },
   getContainer: { method: 'GET', path: '/v1/containers/{container}' },
   getContainerMetrics: { method: 'GET', path: '/v1/containers/{container}/metrics' },
+  getDatabase: { method: 'GET', path: '/v1/groups/{group}/databases/{database}' },
+  getDatabaseConnection: { method: 'GET', path: '/v1/groups/{group}/databases/{database}/connection' },
   getFile: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/files/{sha256}' },
   getGitStack: { method: 'GET', path: '/v1/stacks/{group}/git' },
   getGrantUses: { method: 'GET', path: '/v1/teams/{team}/grants/{cluster}/uses' },
@@ -1708,10 +1770,12 @@ export const routes = {
   getUsageReport: { method: 'GET', path: '/v1/usage-report' },
   getVersion: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions/{number}' },
   getVolume: { method: 'GET', path: '/v1/groups/{group}/volumes/{volume}' },
+  importDatabase: { method: 'POST', path: '/v1/groups/{group}/databases/{database}/imports', hasBody: true, hasIdempotencyKey: true },
   importSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/import' },
   isLive: { method: 'GET', path: '/livez' },
   isReady: { method: 'GET', path: '/readyz' },
   killContainer: { method: 'POST', path: '/v1/containers/{container}/kill', hasBody: true, hasIdempotencyKey: true },
+  linkDatabase: { method: 'POST', path: '/v1/groups/{group}/databases/{database}/link', hasBody: true },
   listAccessTokens: { method: 'GET', path: '/v1/access-tokens' },
   listApps: { method: 'GET', path: '/v1/apps' },
   listAudit: { method: 'GET', path: '/v1/audit' },
@@ -1723,6 +1787,8 @@ export const routes = {
   listClusters: { method: 'GET', path: '/v1/clusters' },
   listContainers: { method: 'GET', path: '/v1/containers' },
   listCredentials: { method: 'GET', path: '/v1/credentials' },
+  listDatabaseLinks: { method: 'GET', path: '/v1/database-links' },
+  listDatabases: { method: 'GET', path: '/v1/databases' },
   listDecisions: { method: 'GET', path: '/v1/operations/{operation}/decisions' },
   listDeployments: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/deployments' },
   listEvents: { method: 'GET', path: '/v1/events' },
@@ -1852,12 +1918,15 @@ export const routes = {
   stopRun: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/runs/{run}/stop', hasBody: true, hasIdempotencyKey: true },
   testNotificationChannel: { method: 'POST', path: '/v1/notification-channels/{channel}/test', hasIdempotencyKey: true },
   undeploy: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}' },
+  unlinkDatabase: { method: 'POST', path: '/v1/groups/{group}/databases/{database}/unlink', hasBody: true },
   updateSignInPolicy: { method: 'PATCH', path: '/v1/sign-in-policy', hasBody: true },
   updateUser: { method: 'PATCH', path: '/v1/users/{user}', hasBody: true },
   updateVolume: { method: 'PATCH', path: '/v1/groups/{group}/volumes/{volume}', hasBody: true },
+  upgradeDatabase: { method: 'POST', path: '/v1/groups/{group}/databases/{database}/upgrade', hasBody: true, hasIdempotencyKey: true },
   upgradeMesh: { method: 'POST', path: '/v1/upgrades', hasBody: true, hasIdempotencyKey: true },
   uploadBuildContext: { method: 'POST', path: '/v1/groups/{group}/build-contexts' },
   uploadContainerFiles: { method: 'POST', path: '/v1/containers/{container}/files' },
+  uploadDatabaseDump: { method: 'POST', path: '/v1/groups/{group}/databases/{database}/imports/{operation}' },
   verifyAudit: { method: 'GET', path: '/v1/audit/verification' },
   verifyImages: { method: 'POST', path: '/v1/images/verify', hasBody: true, hasIdempotencyKey: true },
   verifyRelease: { method: 'POST', path: '/v1/release-signatures', hasBody: true, hasIdempotencyKey: true },

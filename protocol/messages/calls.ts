@@ -17,6 +17,8 @@ export const calls = {
   'calls.cron.claim': 'confirming a scheduled run',
   'calls.files.find-copy': 'looking for a writable file',
   'calls.files.get': 'sending a configuration file',
+  'calls.databases.task': 'starting the dump or import of a database',
+  'calls.databases.upload': 'receiving the dump of a database',
   'calls.files.open': 'opening the files of the container',
   'calls.files.read-copy': 'sending a writable file',
   'calls.forward.state': 'reporting the state of log forwards',

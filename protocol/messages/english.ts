@@ -15,6 +15,7 @@ import { certificates } from './certificates.ts';
 import { common } from './common.ts';
 import { cron } from './cron.ts';
 import { daemon } from './daemon.ts';
+import { databases } from './databases.ts';
 import { dataplane } from './dataplane.ts';
 import { detect } from './detect.ts';
 import { docker } from './docker.ts';
@@ -33,6 +34,7 @@ import { ingress } from './ingress.ts';
 import { integrity } from './integrity.ts';
 import { jobs } from './jobs.ts';
 import { lib } from './lib.ts';
+import { links } from './links.ts';
 import { loader } from './loader.ts';
 import { logs } from './logs.ts';
 import { mapping } from './mapping.ts';
@@ -90,6 +92,7 @@ export const english = {
   ...common,
   ...cron,
   ...daemon,
+  ...databases,
   ...dataplane,
   ...detect,
   ...docker,
@@ -108,6 +111,7 @@ export const english = {
   ...integrity,
   ...jobs,
   ...lib,
+  ...links,
   ...loader,
   ...logs,
   ...mapping,

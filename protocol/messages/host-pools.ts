@@ -22,6 +22,7 @@ export const hostPools = {
   'host-pools.name-shell-connections': 'shell connections',
   'host-pools.name-ssh-connections': 'SSH connections',
   'host-pools.name-port-forwards': 'forwarded connections',
+  'host-pools.name-database-dumps': 'database dumps and imports',
   'host-pools.name-file-transfers': 'file transfers',
   'host-pools.name-commits': 'container commits',
   'host-pools.name-registry-requests': 'registry connections',

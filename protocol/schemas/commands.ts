@@ -10,6 +10,8 @@ import { buildWebhookCommands } from './build-trigger.ts';
 import { certificateCommands } from './certificate.ts';
 import { clusterCommands } from './cluster.ts';
 import { credentialCommands } from './credential.ts';
+import { databaseCommands } from './database.ts';
+import { databaseLinkCommands } from './database-link.ts';
 import { egressCommands } from './egress.ts';
 import { gitStackCommands } from './git-stack.ts';
 import { groupCommands } from './group.ts';
@@ -52,6 +54,8 @@ export const Command = Type.Union([
   ...certificateCommands,
   ...clusterCommands,
   ...credentialCommands,
+  ...databaseCommands,
+  ...databaseLinkCommands,
   ...egressCommands,
   ...gitStackCommands,
   ...groupCommands,

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { REGISTRY_STORAGE, requiresFeature, STACK_SOURCES } from '../features.ts';
+import { DATABASES, REGISTRY_STORAGE, requiresFeature, STACK_SOURCES } from '../features.ts';
 import { limits } from '../limits.ts';
 import {
   AppName,
@@ -13,6 +13,7 @@ import {
   VolumeName,
 } from './common.ts';
 import { Role } from './credential.ts';
+import { DatabaseData, DatabaseName, databaseImagePin, KEPT_VOLUMES_MAX } from './database.ts';
 import { ContainerPhase, PullProgress } from './host.ts';
 import { DigestSchema, RepositoryName } from './image.ts';
 import { CodedMessage, codedDetail, detailOf } from './message.ts';
@@ -377,6 +378,46 @@ export const StackOperationRecord = Type.Object({
 });
 export type StackOperationRecord = Type.Static<typeof StackOperationRecord>;
 
+const DatabaseOperationKind = Type.Union([
+  Type.Literal('database-import'),
+  Type.Literal('database-upgrade'),
+  Type.Literal('database-remove'),
+]);
+
+/** An operation on a database. Its `problem` is set as soon as it begins to revert. */
+export const DatabaseOperationRecord = Type.Object(
+  {
+    ...common,
+    kind: DatabaseOperationKind,
+    group: Name,
+    database: DatabaseName,
+    actorRole: Role,
+    /** After `preparing`, an import is `waiting` for its dump, and an upgrade is `stopping` the database. Both then go on to `loading`. */
+    phase: Type.Union([
+      Type.Literal('preparing'),
+      Type.Literal('waiting'),
+      Type.Literal('stopping'),
+      Type.Literal('loading'),
+      Type.Literal('switching'),
+      Type.Literal('reverting'),
+      Type.Literal('removing'),
+    ]),
+    /** How much of the compressed dump has been loaded. */
+    bytes: Bytes,
+    /** The deployment that a failure returns to. */
+    from: Type.Optional(Type.Object({ cluster: Name, appVersion: Type.Integer({ minimum: 1 }) })),
+    to: Type.Optional(Type.Object({ ...DatabaseData.properties, ...databaseImagePin })),
+    /** True if the operation failed after clients could reach the new volume. */
+    hasSwitched: Type.Optional(Type.Boolean()),
+    /** How often the revert has failed. */
+    attempt: Type.Optional(Type.Integer({ minimum: 0 })),
+    /** `database-remove` only: present if these volumes and the password are deleted too. */
+    deletedVolumes: Type.Optional(Type.Array(VolumeName, { maxItems: KEPT_VOLUMES_MAX + 1 })),
+  },
+  requiresFeature(DATABASES),
+);
+export type DatabaseOperationRecord = Type.Static<typeof DatabaseOperationRecord>;
+
 /** An operation that upgrades Shoal itself, one host at a time and in the order of `steps`. */
 export const MeshUpgradeRecord = Type.Object({
   ...common,
@@ -399,6 +440,7 @@ export const OperationRecord = Type.Union([
   VolumeOperationRecord,
   StackOperationRecord,
   MeshUpgradeRecord,
+  DatabaseOperationRecord,
 ]);
 export type OperationRecord = Type.Static<typeof OperationRecord>;
 
@@ -432,14 +474,22 @@ export const isStackOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
 ): operation is Extract<T, { kind: StackKind }> => operation.kind.startsWith('stack-');
 
+type DatabaseKind = Type.Static<typeof DatabaseOperationKind>;
+
+/** Checks whether an operation imports into, upgrades or removes a database. */
+export const isDatabaseOperation = <T extends Pick<OperationRecord, 'kind'>>(
+  operation: T,
+): operation is Extract<T, { kind: DatabaseKind }> => operation.kind.startsWith('database-');
+
 /** Checks whether an operation changes one app. */
 export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
-): operation is Exclude<T, { kind: ImageKind | MoveKind | VolumeKind | StackKind | 'mesh-upgrade' }> =>
+): operation is Exclude<T, { kind: ImageKind | MoveKind | VolumeKind | StackKind | DatabaseKind | 'mesh-upgrade' }> =>
   operation.kind !== 'mesh-upgrade' &&
   !isImageOperation(operation) &&
   !isMoveOperation(operation) &&
   !isVolumeOperation(operation) &&
+  !isDatabaseOperation(operation) &&
   !isStackOperation(operation);
 
 /** The progress of one replica in a running operation. */
@@ -600,8 +650,14 @@ export type StackOperation = Type.Static<typeof StackOperation>;
 export const MeshUpgrade = Type.Object({ ...MeshUpgradeRecord.properties, ...apiFields }, { $id: 'MeshUpgrade' });
 export type MeshUpgrade = Type.Static<typeof MeshUpgrade>;
 
+export const DatabaseOperation = Type.Object(
+  { ...DatabaseOperationRecord.properties, ...apiFields },
+  { $id: 'DatabaseOperation' },
+);
+export type DatabaseOperation = Type.Static<typeof DatabaseOperation>;
+
 export const Operation = Type.Union(
-  [AppOperation, ImageOperation, MoveOperation, VolumeOperation, StackOperation, MeshUpgrade],
+  [AppOperation, ImageOperation, MoveOperation, VolumeOperation, StackOperation, MeshUpgrade, DatabaseOperation],
   {
     $id: 'Operation',
   },

@@ -2,13 +2,14 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { measureApplications } from './lib/applications.ts';
 import { measureCorpus } from './lib/compose-corpus.ts';
+import { measureDatabase } from './lib/database.ts';
 import { chosenParts, writeResults } from './lib/results.ts';
 import { measureRoles } from './lib/roles.ts';
 import { measureTemplates } from './lib/template-corpus.ts';
 import { measureVotingApp } from './lib/voting-app.ts';
 
 /** Compares Shoal with Docker Compose. */
-const PARTS = ['corpus', 'templates', 'voting', 'apps', 'roles'];
+const PARTS = ['corpus', 'templates', 'voting', 'database', 'apps', 'roles'];
 const dockerCompose = process.env.BENCH_COMPOSE ?? 'docker-compose';
 const directory = process.env.BENCH_CORPUS;
 const isCatalog = directory !== undefined && existsSync(join(directory, 'templates/compose'));
@@ -24,5 +25,6 @@ writeResults('compose', {
   templates: parts.includes('templates') && directory ? measureTemplates(directory) : undefined,
   voting: parts.includes('voting') ? await measureVotingApp(dockerCompose) : undefined,
   roles: parts.includes('roles') ? await measureRoles() : undefined,
+  database: parts.includes('database') ? await measureDatabase() : undefined,
   apps: parts.includes('apps') ? await measureApplications(dockerCompose) : undefined,
 });

@@ -36,3 +36,13 @@ conda_add() { # PACKAGE PROGRAM
     die "cannot install $1 from conda-forge"
   install "../conda/bin/$2" usr/local/bin
 }
+
+# Adds packages with their own libraries in /opt/conda, and links the programs that match a pattern.
+conda_add_all() { # PATTERN PACKAGE...
+  local program
+  type -P micromamba >/dev/null || die "$2 comes from conda-forge, and micromamba is missing" 'install micromamba'
+  micromamba create --quiet --yes --always-copy --prefix "$PWD/opt/conda" --relocate-prefix /opt/conda \
+    --override-channels --channel conda-forge "${@:2}" >&2 || die "cannot install $2 from conda-forge"
+  rm -rf opt/conda/{conda-meta,include,man,share/{doc,man}} opt/conda/lib/*.a
+  for program in opt/conda/bin/*; do [[ ! ${program##*/} =~ $1 ]] || ln -s "/$program" usr/local/bin/; done
+}

@@ -9,6 +9,7 @@ export const divided = `
   audit/index:SEARCHES_MAX audit/index:WAITING_SEARCHES_MAX builds/git-program:QUERIES_MAX builds/git-program:QUERIES_PER_FORGE_MAX
   builds/git-program:QUERIES_WAITING_MAX builds/place-build:BUILDS_PER_HOST_MAX builds/trigger-controller:RUNNING_MAX
   builds/uploaded-contexts:PARALLEL_MAX builds/uploaded-contexts:UPLOADS_MAX events/event-recorder:MAX_PER_MINUTE
+  databases/container-tasks:TASKS_MAX databases/uploads:UPLOADS_MAX
   files/container-streams:STREAMS_MAX files/mesh-files:SESSIONS_MAX images/listener:CONNECTIONS_MAX images/registry:REQUESTS_MAX
   blobs/swarm:DOWNLOADS_MAX blobs/tracker-service:FETCHES_MAX blobs/tracker-service:SMALL_FETCHES_MAX images/upload-sessions:SESSIONS_MAX
   blobs/uploads:UPLOADS_MAX network/dns-server:dnsLimits network/loopback-relays:RELAYS_MAX placement/ledger:RESERVATIONS_MAX
@@ -80,6 +81,7 @@ export const notShared = {
     builds/load-commit:DIRECTORY_BYTES_MAX
     builds/watch-refs:POLLED_REFS_MAX builds/with-dockerfile:DOCKERFILE_KIB_MAX builds/with-dockerfile:ENTRIES_MAX
     catalog/command-service:RELAYS_MAX catalog/steward:MAX_WAITING_PER_KEY events/event-recorder:MAX_PER_APP_AND_MINUTE
+    databases/byte-streams:DATA_BYTES_MAX
     events/routes:LATE_EVENTS_MAX files/commit-image:CONFIG_BYTES_MAX files/container-tree:PARTS_MAX files/serve-sftp:PACKET_BYTES_MAX
     files/sftp-session:ENTRIES_MAX files/sftp-session:HANDLES_MAX files/sftp-session:READ_BYTES_MAX http/auth:TOKEN_MAX
     images/auth-cache:EXPIRES_IN_S_MAX blobs/certificate:CERTIFICATE_BYTES_MAX blobs/der:VALUES_MAX images/find-lineage:COMPARED_MAX

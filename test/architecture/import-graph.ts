@@ -25,7 +25,7 @@ export const codeOf = (file: string): string =>
 
 /** Lists the static and dynamic imports of a file. */
 export function importsOf(file: string): Import[] {
-  const pattern = /^(?:import|export) (type )?[^;']*?from '([^']+)'|\bimport\s*\(?\s*'([^']+)'/gm;
+  const pattern = /^(?:import|export) (type )?[^;']*?from '([^']+)'|(?<![\w.-])import\s*\(?\s*'([^']+)'/gm;
   return [...codeOf(file).matchAll(pattern)].map(([, typeOnly, named, bare]) => {
     const specifier = named ?? bare ?? '';
     const isPackage = !specifier.startsWith('.');

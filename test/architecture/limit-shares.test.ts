@@ -77,6 +77,8 @@ const constantOf = (file: string, name: string) =>
 it('serves a peer more streams than all pools of streams hold together', () => {
   const files = constantOf('files/container-streams', 'STREAMS_MAX');
   const pools: Record<string, number> = {
+    'agent/databases/container-tasks.ts': constantOf('databases/container-tasks', 'TASKS_MAX'),
+    'agent/databases/uploads.ts': constantOf('databases/uploads', 'UPLOADS_MAX'),
     'agent/files/container-streams.ts': files.script + files.export + 1,
     'agent/logs/access/access-source.ts': limits.logStreams,
     'agent/logs/log-source.ts': limits.logStreams,

@@ -67,7 +67,7 @@ export const notShared = {
     policy.sizeBytes route.routesPerApp template.sizeBytes template.skippedListed`,
   'applies to one group, team, user or address': `apiFailedLogins appsPerGroup sessionsPerUser accessTokensPerOwner
     preview.previews preview.pullRequests preview.unapproved preview.variables preview.variablesLength
-    invitationsPerTeam signInsPerAddress signInFailuresPerAddress signInFailuresPerUser secretsPerGroup snapshotsPerGroup
+    invitationsPerTeam signInsPerAddress signInFailuresPerAddress signInFailuresPerUser secretsPerGroup linksPerGroup snapshotsPerGroup
     upstreams volumesPerGroup team.membersPerTeam team.teamsPerUser team.claims team.namesPerTeam`,
   'only mesh admins and hosts use it': `nonMemberConnections members addresses quarantine joinTokens credentials team.teams
     certificate.uploads logForward.forwards meshKey.keys meshKey.excluded notification.channels release.archives

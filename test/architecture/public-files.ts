@@ -22,6 +22,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     steward watch-records watchers core/`,
   certificates: 'certificate-source core/names',
   daemon: 'main',
+  databases: 'core/databases',
   docker: `engine engine-fake dockerode/docker-engine dockerode/errors dockerode/json-lines dockerode/pull-progress
     dockerode/subpaths`,
   events: 'event-recorder',
@@ -41,7 +42,8 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/records/footprint core/records/hlc core/records/key-index core/records/keys core/records/record
     core/records/record-table core/records/retention core/rendezvous core/swarm-messages core/sync/respond`,
   network: `dataplane host-resolvers network-extension core/address-plan core/build-rules core/check-attachments
-    core/desired-state core/network-checks core/network-state core/networks core/ruleset`,
+    core/desired-state core/network-checks core/network-state core/networks core/ruleset
+    core/database-links`,
   operations: 'change-operation run-operation running-operations core/lifecycle core/messages',
   placement: `auction-calls auction-codec auctioneer core/affinity core/ask core/auction-types core/capacity
     core/entry-bytes core/filter core/free-capacity core/ledger core/planned-auction core/platforms
@@ -50,11 +52,11 @@ export const publicFiles: Readonly<Record<string, string>> = {
   runtime: `container-network container-secrets container-volumes host-calls image-fetcher labels machine options
     pause-image prober require-container core/changed-files core/container core/describe-listening
     core/engine-name core/hostname core/image-digests core/roles core/startup`,
-  secrets: 'core/usage',
+  secrets: 'restart-apps core/secrets core/usage',
   snapshots: 'seeds core/schedules core/snapshots',
   stacks: `deps git-records stack-controllers stored-changes core/preview-names core/stacks source/load-stack
     source/stored-source source/plan-request source/stack-loader core/draft core/push-states execution
-    resolve-document stack-planner`,
+    resolve-document stack-planner core/inventory core/linked-variables core/release-jobs core/stack-actor`,
   teams: 'core/acquire-name core/names',
   volumes: `plugin-options volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
     core/start-operation`,

@@ -45,6 +45,7 @@ import type { NetworkCheck } from '../../protocol/schemas/network.ts';
 import {
   type AppOperationRecord,
   isAppOperation,
+  isDatabaseOperation,
   isImageOperation,
   isStackOperation,
   isVolumeOperation,
@@ -134,6 +135,8 @@ export class FakePlatform implements Platform {
   /** Shell tests replace this. */
   shells = {} as ShellPlatform;
   containerFiles = {} as Platform['containerFiles'];
+  databases = { list: () => [], get: () => undefined } as unknown as Platform['databases'];
+  links = { list: () => [] } as unknown as Platform['links'];
   bootstrap = {} as Platform['bootstrap'];
   recordings = {} as Platform['recordings'];
   exportBackup: Platform['exportBackup'] = async function* () {};
@@ -379,6 +382,7 @@ export class FakePlatform implements Platform {
         if (isAppOperation(item))
           return composeOperation(item, this.allContainers, { deployment: this.#deploymentOf(item) });
         if (isVolumeOperation(item)) return this.#volumeOperation(item);
+        if (isDatabaseOperation(item)) return { ...item, done: 0, total: 1 };
         if (item.kind === 'mesh-upgrade') return { ...item, done: 0, total: item.steps.length };
         if (isStackOperation(item)) {
           const done = item.services.filter(({ state }) => state === 'done').length;

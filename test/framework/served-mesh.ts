@@ -1,15 +1,18 @@
 import { createApi } from '../../agent/daemon/api.ts';
 import { silentLog } from '../../agent/lib/log.ts';
 import { pullBuiltImages } from '../sim/stacks/git-scenario.ts';
-import { MemoryMesh } from './memory-mesh.ts';
+import { MemoryMesh, type MemoryMeshOptions } from './memory-mesh.ts';
 
 const TICK_MS = 20;
 
 /** Serves the API of one simulated agent on loopback, for a real client. Its clock runs by itself, and its builds can be deployed. */
-export async function serveMesh(options: Pick<Parameters<typeof createApi>[0], 'console'> = {}) {
+export async function serveMesh({
+  localImages = [],
+  ...options
+}: Pick<Parameters<typeof createApi>[0], 'console'> & Pick<MemoryMeshOptions, 'localImages'> = {}) {
   await using cleanup = new AsyncDisposableStack();
   const registry: string[] = [];
-  const mesh = await MemoryMesh.start({ hosts: 1, registry, memoryBytes: 2 ** 34 });
+  const mesh = await MemoryMesh.start({ hosts: 1, registry, localImages, memoryBytes: 2 ** 34 });
   cleanup.defer(() => mesh.stop());
   pullBuiltImages(mesh, registry);
   const tokenOf = async (role: 'admin' | 'guest') =>

@@ -31,13 +31,18 @@ function addExec(program: Command, handle: Handle): void {
 
 async function exec(session: Session, flags: ExecFlags, args: readonly string[]): Promise<void> {
   const [target = '', ...command] = args;
-  const { out, in: input } = session.io;
-  const tty = flags.tty === true;
-  if (tty && flags.interactive === true && input.isTTY !== true) {
+  if (flags.tty === true && flags.interactive === true && session.io.in.isTTY !== true) {
     throw usageError('standard input is not a terminal; run the command without -t');
   }
+  const [container] = await runningContainers(await session.api(), target);
+  await execIn(session, container, command, flags);
+}
+
+/** Runs a command in a container, connected to this terminal, and takes over its exit code. */
+export async function execIn(session: Session, container: string, command: string[], flags: ExecFlags): Promise<void> {
+  const { out } = session.io;
+  const tty = flags.tty === true;
   const api = await session.api();
-  const [container] = await runningContainers(api, target);
   const body = {
     tty,
     ...(command.length === 0 ? {} : { command }),

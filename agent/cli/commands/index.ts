@@ -17,6 +17,7 @@ import { contextCommands } from './context.ts';
 import { cpCommands } from './cp.ts';
 import { credentialCommands } from './credential.ts';
 import { cronCommands } from './cron.ts';
+import { dbCommands } from './db.ts';
 import { deployCommands } from './deploy.ts';
 import { doctorCommands } from './doctor.ts';
 import { eventCommands } from './event.ts';
@@ -85,6 +86,7 @@ export const commandModules: readonly CommandModule[] = [
   groupCommands,
   secretCommands,
   volumeCommands,
+  dbCommands,
   networkCommands,
   certificateCommands,
   consoleCommands,

@@ -9,13 +9,13 @@ import { type CommandModule, type Handle, positionals } from '../command-module.
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { type DetachFlag, withDetachFlag } from '../flags/detach.ts';
 import { option } from '../flags/option.ts';
+import { followRestarts } from '../follow-restarts.ts';
 import { readInputBytes } from '../io.ts';
 import { readLocal } from '../local-file.ts';
 import { parseName, wholeNumber } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { formatAge } from '../view/format.ts';
 import { fieldLines, tableLines } from '../view/table.ts';
-import { watchOperation } from '../watch.ts';
 
 interface SetFlags extends DetachFlag {
   readonly file?: string;
@@ -103,7 +103,7 @@ async function setSecret(session: Session, flags: SetFlags, args: readonly strin
   const body = { ...(await readValue(session, flags)), restart: flags.restart };
   const secret = await (await session.api()).call('setSecret', { params, body });
   session.info(`secret ${nameOf(secret)} is at version ${secret.version}`);
-  if (flags.restart === true) return followRestarts(session, flags, secret);
+  if (flags.restart === true) return reportRestarts(session, flags, secret);
   if (session.options.json === true) return session.json(secret);
   if (secret.apps.length === 0) return session.suggest(`shoal deploy ${secret.group}/APP --secret ${secret.name} ...`);
   session.info('running containers keep the old value until they restart');
@@ -136,31 +136,16 @@ async function askWithoutEcho({ io, signal }: Session): Promise<string> {
 }
 
 /** Waits for each restart, and fails at the end if any of them did. With --json, it prints one document when all have ended. */
-async function followRestarts(session: Session, { detach }: DetachFlag, secret: SecretUpdate): Promise<void> {
+async function reportRestarts(session: Session, flags: DetachFlag, secret: SecretUpdate): Promise<void> {
   const { restarts = [], group } = secret;
-  const failures: string[] = [];
   if (restarts.length === 0) session.info('no running app uses it, so nothing was restarted');
-  for (const { app, cluster, operationId, problem } of restarts) {
-    const fail = (reason: string) => failures.push(`${group}/${app} in ${cluster}: ${reason}`);
-    if (operationId === undefined) fail(problem?.detail ?? '');
-    else if (detach !== true)
-      await waitFor(session, operationId).catch((error: unknown) => fail(reasonOf(session, error)));
-    else if (session.options.json !== true) session.print(operationId);
-  }
+  const failures = await followRestarts(session, flags, group, restarts);
   if (session.options.json === true) session.json(secret);
   if (failures.length === 0) return;
   throw new CliError(exitCodes.failed, 'the secret was set, but not every app was restarted', {
     lines: failures,
     next: `shoal restart ${group}/APP, or go back with: shoal secret set ${nameOf(secret)} --from-version NUMBER --restart`,
   });
-}
-
-const waitFor = (session: Session, id: string) => watchOperation(session, id, { isSilent: session.options.json });
-
-/** Returns why a restart failed. Ctrl-C and --timeout end the whole command instead. */
-function reasonOf(session: Session, error: unknown): string {
-  if (error instanceof CliError && !session.signal.aborted) return error.message;
-  throw error;
 }
 
 async function removeSecret(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {

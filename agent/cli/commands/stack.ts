@@ -9,7 +9,9 @@ import { GIT_FLAGS, type GitDeployFlags, withGitFlags } from '../flags/stack-git
 import { parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { deployTemplate } from '../stack/deploy-template.ts';
+import { fetchLinks } from '../stack/fetch-links.ts';
 import { hasUpdate, installedTemplateOf } from '../stack/fetch-template.ts';
+import { keptDatabaseLines, linkedDatabasesOf } from '../view/database-links.ts';
 import { formatAge } from '../view/format.ts';
 import { commitColumn, gitColumns, pushLines, repositoryFields } from '../view/git-stacks.ts';
 import { overrideLines } from '../view/stack-review.ts';
@@ -119,7 +121,14 @@ async function showStack(session: Session, _flags: object, args: readonly string
   const git = stack.git && (await api.call('getGitStack', { params }));
   const installed = stack.hasSource && !git ? await installedTemplateOf(session, stack.name) : undefined;
   const template = installed && { id: installed.id, hasUpdate: await hasUpdate(session, installed) };
-  if (session.options.json === true) return session.json({ ...stack, template, git: git && { ...stack.git, ...git } });
+  const links = await fetchLinks(session, stack.name);
+  if (session.options.json === true)
+    return session.json({
+      ...stack,
+      template,
+      ...(links.length > 0 && { links }),
+      git: git && { ...stack.git, ...git },
+    });
   const webhook = git && !stack.preview ? await api.call('getStackWebhook', { params }) : undefined;
   const { paint } = session;
   const fields = {
@@ -127,6 +136,7 @@ async function showStack(session: Session, _flags: object, args: readonly string
     status: stack.status,
     operation: stack.operationId,
     expires: stack.expiresAt,
+    databases: linkedDatabasesOf(links) || undefined,
     ...(git && repositoryFields(git, webhook)),
     ...(template && { template: template.id }),
   };
@@ -203,8 +213,12 @@ async function removeStack(
     );
     if (losses.length > 0) await confirm(session, flags, group, losses.join('\n'));
   }
+  // The database of a preview is removed with it.
+  const links = await fetchLinks(session, group);
+  const isPreview = links.length > 0 && (await api.call('getGroup', { params: { group } })).preview !== undefined;
   const response = await api.send('deleteStack', { params: { group }, query: { volumes } });
   await followOperation(session, flags, response, `stack ${group} removed`);
+  for (const line of isPreview ? [] : keptDatabaseLines(links)) session.info(line);
   if (!volumes)
     session.info(
       `its stored variables are deleted, and any volumes are kept; to delete those: shoal stack rm ${group} --volumes`,

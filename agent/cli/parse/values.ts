@@ -130,3 +130,10 @@ export function parseApp(text: string): AppName {
   }
   return { group: parseName(group, 'group'), app: parseAppName(app, 'app') };
 }
+
+export function parseDatabase(text: string): { readonly group: string; readonly database: string } {
+  const [group = '', database, ...rest] = text.split('/');
+  if (database === undefined || rest.length > 0)
+    throw usageError(`invalid database '${text}': expected GROUP/NAME, such as shop/db`);
+  return { group: parseName(group, 'group'), database: parseName(database, 'database') };
+}

@@ -7,6 +7,7 @@ import type { Session } from '../session.ts';
 import { applyPlan, applyRequest, type Content, requestPlan } from './apply-request.ts';
 import { buildImages } from './build-images.ts';
 import { printPlan } from './confirm-plan.ts';
+import { fetchLinks } from './fetch-links.ts';
 import { findSource } from './fetch-source.ts';
 import { composePathsOf, type LocalStack, loadLocalProject } from './local-project.ts';
 import { planStack } from './plan-stack.ts';
@@ -18,7 +19,8 @@ export async function deployStack(session: Session, flags: StackDeployFlags, giv
   const { name, usage, notices } = findProject(given, flags, session.io.env);
   if (name === undefined) return refuse(session, notices);
   const { stored, isSupported } = await findSource(session, name);
-  const stack = { name, usage, stored, settings: settingsOf(flags, session.io.env) };
+  const linkedVariables = isSupported ? (await fetchLinks(session, name)).map(({ env }) => env) : [];
+  const stack = { name, usage, stored, linkedVariables, settings: settingsOf(flags, session.io.env) };
   const isMissing = notices.some(({ codedDetail }) => codedDetail?.code === 'loader.no-file');
   // A stored copy must not stand in for a file that the user has named and misspelled.
   if (usage.name === undefined && !isMissing) return refuse(session, notices);

@@ -22,6 +22,7 @@ export interface LocalStack {
   readonly usage: Usage;
   readonly stored: StackExport | undefined;
   readonly settings: StackSettings;
+  readonly linkedVariables?: readonly string[];
 }
 
 /** Stands in for a value that only the agent knows. */
@@ -164,7 +165,7 @@ export async function loadLocalProject(
     loadSource(
       stored ? sourceOf(stored) : EMPTY_SOURCE,
       { ...settings, ...place, variables, tree },
-      { stack: name, hasSecret: () => true },
+      { stack: name, hasSecret: () => true, linkedVariables: stack.linkedVariables },
     );
 
   const environment = environmentOf(session.io.env);

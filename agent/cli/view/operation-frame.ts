@@ -1,5 +1,7 @@
 import {
   type AppOperation,
+  type DatabaseOperation,
+  isDatabaseOperation,
   isImageOperation,
   isMoveOperation,
   isStackOperation,
@@ -10,6 +12,7 @@ import {
   type StackOperation,
   type VolumeOperation,
 } from '../../../protocol/schemas/operation.ts';
+import { databaseOperationTitle, databaseStepText } from './database-operation.ts';
 import { count, formatAge, formatBytes, printableLine } from './format.ts';
 import { IMAGE_URGENCY, imageOperationTitle, imageStepLines } from './image-steps.ts';
 import { blobsLine, MOVE_URGENCY, moveOperationTitle, moveStepLines } from './move-steps.ts';
@@ -28,7 +31,7 @@ export interface FrameContext {
 }
 
 type Step = OperationStep['step'];
-type OperationWithSteps = Exclude<Operation, VolumeOperation | StackOperation | MeshUpgrade>;
+type OperationWithSteps = Exclude<Operation, VolumeOperation | StackOperation | MeshUpgrade | DatabaseOperation>;
 
 const MARKS: Readonly<Record<Step, readonly [unicode: string, ascii: string]>> = {
   waiting: ['·', '.'],
@@ -63,6 +66,7 @@ export function operationTitle(operation: Operation): string {
   if (isImageOperation(operation)) return imageOperationTitle(operation);
   if (isMoveOperation(operation)) return moveOperationTitle(operation);
   if (isVolumeOperation(operation)) return volumeOperationTitle(operation);
+  if (isDatabaseOperation(operation)) return databaseOperationTitle(operation);
   if (isStackOperation(operation)) return stackOperationTitle(operation);
   if (operation.kind === 'mesh-upgrade') return `upgrade mesh to ${operation.release}`;
   const version = operation.version === undefined ? '' : ` v${operation.version}`;
@@ -80,6 +84,7 @@ export function operationFrame(operation: Operation, context: FrameContext): str
   const age = formatAge(operation.createdAt, Date.parse(operation.finishedAt ?? '') || nowMs);
   const title = `${paint('strong', operationTitle(operation))}  ${paint('dim', `${operation.id}  ${age}`)}`;
   if (isVolumeOperation(operation)) return [title, `  ${volumeStepText(operation, context)}`];
+  if (isDatabaseOperation(operation)) return [title, `  ${databaseStepText(operation)}`];
   if (isStackOperation(operation)) return [title, ...serviceLines(operation, context)];
   if (operation.kind === 'mesh-upgrade') return [title, ...upgradeLines(operation, context)];
   const moves = ((isMoveOperation(operation) && operation.volumeMoves) || []).map((move) => ({

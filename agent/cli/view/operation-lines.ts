@@ -1,5 +1,6 @@
 import {
   type AppOperation,
+  isDatabaseOperation,
   isImageOperation,
   isMoveOperation,
   isStackOperation,
@@ -7,6 +8,7 @@ import {
   type Operation,
   type OperationStep,
 } from '../../../protocol/schemas/operation.ts';
+import { databaseStepKey, databaseStepText } from './database-operation.ts';
 import { printableLine } from './format.ts';
 import { imageStepKey, imageStepText } from './image-steps.ts';
 import { moveStepKey, moveStepText } from './move-steps.ts';
@@ -37,6 +39,8 @@ export class OperationLines {
 function linesOf(operation: Operation): { readonly of: string; readonly state: string; readonly text: string }[] {
   if (isVolumeOperation(operation))
     return [{ of: operation.id, state: volumeStepKey(operation), text: volumeStepText(operation) }];
+  if (isDatabaseOperation(operation))
+    return [{ of: operation.id, state: databaseStepKey(operation), text: databaseStepText(operation) }];
   if (operation.kind === 'mesh-upgrade')
     return operation.steps.map(({ hostId, hostName, step }) => ({
       of: hostId,

@@ -5,6 +5,7 @@ import { dropVersions, versionsInUse } from '../../apps/core/delete-versions.ts'
 import { knownVersions, versionIdOf } from '../../apps/core/versions.ts';
 import { appRecords, versionRecords } from '../../apps/records.ts';
 import type { CatalogView, Write } from '../../catalog/core/verdict.ts';
+import { runningOperationOf as databaseOperationOf, readDatabase } from '../../databases/core/databases.ts';
 import { runningOperationOf } from '../../stacks/core/stacks.ts';
 import { stackRecords } from '../../stacks/records.ts';
 import { NO_REPAIR, type Repair } from './repair.ts';
@@ -60,6 +61,8 @@ export const isStackBusy = (view: CatalogView, group: string): boolean =>
 export function pruneVersions(view: CatalogView, app: App, running: readonly number[], nowMs: number): Repair {
   const old = versionNumbersOf(app).slice(0, -(app.keepVersions ?? limits.keptVersions));
   if (old.length === 0 || isStackBusy(view, app.group)) return NO_REPAIR;
+  // An import or upgrade of a database may return to a version that is not deployed.
+  if (databaseOperationOf(view, readDatabase(view, app.group, app.name)) !== undefined) return NO_REPAIR;
   const targets = app.deployments.flatMap(
     ({ version, reached = [] }) => reached.findLast((number) => number !== version) ?? [],
   );

@@ -7,6 +7,7 @@ import { readVersion } from '../../apps/core/versions.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { networkRecords } from '../records.ts';
+import { linkNetworkPrefixOf } from './database-links.ts';
 import { policyOf } from './egress-policy.ts';
 import type { NetworkContainer, NetworkService, Peer } from './network-state.ts';
 import { holdersOf } from './role-holders.ts';
@@ -66,6 +67,7 @@ const attachmentsOf = ({
 /** Checks whether a container can connect to one on these networks. In host mode, it reaches all of them. */
 export const canSendTo = (sender: AttachedContainer, networks: readonly string[]): boolean =>
   sender.networkMode === 'host' ||
+  networks.some((name) => name.startsWith(linkNetworkPrefixOf(sender.appUid))) ||
   attachmentsOf(sender).some(({ name }) => networks.includes(qualifiedName(sender.group, name)));
 
 /** Returns the networks of all versions of an app that are deployed or being replaced, by the names used in their specs. */
@@ -115,21 +117,30 @@ export function networkContainerOf(
     isLocal,
     appUid,
     sibling,
-  }: { isLocal: boolean; appUid: string | undefined; sibling?: NetworkContainer | undefined },
+    linkNetworks = [],
+  }: {
+    isLocal: boolean;
+    appUid: string | undefined;
+    sibling?: NetworkContainer | undefined;
+    linkNetworks?: readonly string[];
+  },
 ): NetworkContainer | undefined {
   const { id, group, app, cluster, replica, version, hostname, roles } = container;
   const isHostMode = container.networkMode === 'host';
   const address = isHostMode ? gatewayOf(subnet) : container.address;
   if (address === undefined) return undefined;
   const names = attachmentsOf(container).map(({ name }) => name);
-  const networks = names.map((name) => qualifiedName(group, name)).sort();
+  // A container of a deleted app must not get the traffic of a new app with the same name.
+  const isOfApp = container.appUid === appUid;
+  const networks = [
+    ...names.map((name) => qualifiedName(group, name)),
+    ...(isOfApp && !isHostMode ? linkNetworks : []),
+  ].sort();
   // A network whose record has not arrived counts as internal, which is the safer mistake.
   const hasRouteOut = (name: string): boolean => {
     const network = name === DEFAULT_NETWORK ? { internal: false } : catalog.get(networkRecords.key(name));
     return network !== undefined && network.internal !== true;
   };
-  // A container of a deleted app must not get the traffic of a new app with the same name.
-  const isOfApp = container.appUid === appUid;
   const phase = phaseOf(container) ?? (isOfApp ? undefined : 'stopping');
   return {
     id,
@@ -165,6 +176,7 @@ export function serviceSpecOf(
   app: App,
   addressOf: (role?: string) => string | undefined,
   before?: ServiceSpec,
+  linkNetworks: readonly string[] = [],
 ): ServiceSpec {
   const address = addressOf();
   const roles =
@@ -174,7 +186,11 @@ export function serviceSpecOf(
     }) ?? before?.roles;
   const specs = app.deployments.flatMap(({ version }) => readVersion(catalog, app, version)?.spec ?? []);
   return {
-    networks: deployedAttachments(catalog, app).map((each) => ({ ...each, name: qualifiedName(app.group, each.name) })),
+    networks: [
+      ...deployedAttachments(catalog, app).map((each) => ({ ...each, name: qualifiedName(app.group, each.name) })),
+      // A database needs no name for its clients, and theirs could hide another one.
+      ...linkNetworks.flatMap((name) => (name.startsWith(linkNetworkPrefixOf(app.uid)) ? [] : { name })),
+    ],
     isDnsrr: specs.some(({ endpointMode }) => endpointMode === 'dnsrr'),
     isCompose: specs.some(({ compose }) => compose),
     ...(address && { address }),

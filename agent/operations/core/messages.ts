@@ -18,6 +18,9 @@ const nameCodes = {
   'volume-reset': 'volumes.operation-reset',
   'volume-snapshot': 'volumes.operation-snapshot',
   'volume-restore': 'volumes.operation-restore',
+  'database-import': 'databases.operation-import',
+  'database-upgrade': 'databases.operation-upgrade',
+  'database-remove': 'databases.operation-remove',
   'stack-deploy': 'stacks.operation-deploy',
   'stack-rollback': 'stacks.operation-rollback',
   'stack-remove': 'stacks.operation-remove',
@@ -33,6 +36,7 @@ export const operationKindName = (kind: AppOperationRecord['kind']): Message => 
 
 /** Names an operation, for example "upgrade of team/web". */
 export function operationName(record: Exclude<OperationRecord, { kind: 'mesh-upgrade' }>): Message {
+  if ('database' in record) return msg(nameCodes[record.kind], { database: `${record.group}/${record.database}` });
   if ('volumes' in record) return msg(nameCodes[record.kind], { volume: `${record.group}/${record.volumes[0]}` });
   if ('services' in record) return msg(nameCodes[record.kind], { stack: record.group });
   if (record.kind === 'preheat') return msg('images.operation-preheat', { image: record.image?.reference ?? '' });

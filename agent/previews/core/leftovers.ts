@@ -1,11 +1,15 @@
 /** What is in the group of a preview besides its stack, whether a build or a member has put it there. */
+
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import { appRecords } from '../../apps/records.ts';
 import { buildRecords, definitionRecords } from '../../builds/records.ts';
 import type { KeyPrefix } from '../../catalog/core/record-kind.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { readDatabase, runningOperationOf } from '../../databases/core/databases.ts';
+import { databaseRecords } from '../../databases/records.ts';
 import { manifestRecords, repositoryRecords } from '../../images/records.ts';
+import { storedLinksOf } from '../../network/core/database-links.ts';
 import { liveSecret } from '../../secrets/core/usage.ts';
 import { secretRecords } from '../../secrets/records.ts';
 import { snapshotRecords } from '../../snapshots/records.ts';
@@ -17,6 +21,7 @@ const valuesOf = <T>(view: CatalogView, prefix: KeyPrefix<T>): T[] => view.list(
 /** Checks whether a container or a build may still use or create something. */
 export const isBusy = (view: CatalogView, group: string): boolean =>
   valuesOf(view, appRecords.prefix(group)).length > 0 ||
+  valuesOf(view, databaseRecords.prefix(group)).length > 0 ||
   valuesOf(view, buildRecords.prefix(group)).some(({ finishedAt }) => finishedAt === undefined);
 
 export function workloadDeletions(view: CatalogView, group: string): Command[] {
@@ -25,8 +30,14 @@ export function workloadDeletions(view: CatalogView, group: string): Command[] {
     ...valuesOf(view, definitionRecords.prefix(group)).map(
       ({ name }): Command => ({ kind: 'build-definition.delete', group, name }),
     ),
+    ...storedLinksOf(view, group).map(
+      ({ app, env, database }): Command => ({ kind: 'database.unlink', group, ...(app && { app }), env, database }),
+    ),
+    ...valuesOf(view, databaseRecords.prefix(group))
+      .filter((database) => runningOperationOf(view, database) === undefined)
+      .map(({ name: database }): Command => ({ kind: 'database.delete', group, database, volumes: true })),
     ...valuesOf(view, appRecords.prefix(group))
-      .filter(({ name, state }) => state === 'active' && !services.includes(name))
+      .filter(({ name, state }) => state === 'active' && !services.includes(name) && !readDatabase(view, group, name))
       .map(({ name: app }): Command => ({ kind: 'app.delete', group, app })),
   ];
 }

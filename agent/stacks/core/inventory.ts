@@ -8,19 +8,24 @@ import { liveSecret } from '../../secrets/core/usage.ts';
 import { baseName } from '../../volumes/core/mounts.ts';
 import { volumeRecords } from '../../volumes/records.ts';
 import { stackRecords } from '../records.ts';
+import { withoutDatabases } from './database-parts.ts';
 import { hasReleaseJob, releaseJobOf } from './release-jobs.ts';
 
 export const union = (...lists: readonly (readonly string[])[]): string[] => [...new Set(lists.flat())];
 
 export const inventoryOf = (view: CatalogView, group: string): StackInventory =>
-  view.get(stackRecords.key(group))?.inventory ?? {
-    services: [],
-    routes: [],
-    networks: [],
-    volumes: [],
-    secrets: [],
-    pins: {},
-  };
+  withoutDatabases(
+    view,
+    group,
+    view.get(stackRecords.key(group))?.inventory ?? {
+      services: [],
+      routes: [],
+      networks: [],
+      volumes: [],
+      secrets: [],
+      pins: {},
+    },
+  );
 
 /** Lists the volumes that a stack's files declare, and those that the images of its services declare. */
 export const volumesOf = (
@@ -38,7 +43,8 @@ export const volumesOf = (
     );
 
 /** Drops what no longer exists, so that the stack never deletes something that a user creates later under the same name. */
-export function remainingOf(view: CatalogView, group: string, inventory: StackInventory): StackInventory {
+export function remainingOf(view: CatalogView, group: string, stored: StackInventory): StackInventory {
+  const inventory = withoutDatabases(view, group, stored);
   const routes = new Set(view.list(routeRecords.prefix(group)).map(({ value }) => `${value.app}/${value.id}`));
   const services = inventory.services.filter((name) => readApp(view, group, name)?.state === 'active');
   const releases = inventory.releases?.filter((name) => services.includes(name) || hasReleaseJob(view, group, name));

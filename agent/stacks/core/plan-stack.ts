@@ -10,11 +10,13 @@ import { readVersion } from '../../apps/core/versions.ts';
 import { volumeRecords } from '../../volumes/records.ts';
 import { type ChangeSet, declaredDocumentOf, type PinnedDocument, type PinnedService } from './change-set.ts';
 import { editableStateOf } from './concurrent-edits.ts';
+import { checkDatabaseNames } from './database-parts.ts';
 import { checkDependencies } from './dependencies.ts';
 import type { Draft } from './draft.ts';
 import { draftRoutes, type RoutesInput } from './draft-routes.ts';
 import { firstStartOf, hasData } from './first-starts.ts';
 import { inventoryOf, union } from './inventory.ts';
+import { checkLinkedDocument } from './linked-variables.ts';
 import { STACK } from './overrides/baselines.ts';
 import { fieldNameOf } from './overrides/fields.ts';
 import { type Drifts, findOverrides } from './overrides/find-overrides.ts';
@@ -70,7 +72,7 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
   const input = { ...given, document: directories.document, drifts };
   const { group, document, readFile } = input;
   const before = inventoryOf(draft.before, group);
-  draft.notices.push(...checkDependencies(document.services));
+  draft.notices.push(...checkDependencies(document.services), ...checkDatabaseNames(draft.before, group, document));
   const objects = draftObjects(draft, group, document, input.encryptPlugin);
   const secrets = draftSecrets(
     draft,
@@ -90,6 +92,9 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     pruned,
   );
   const releases = draftReleases(draft, input, services, pruned);
+  draft.notices.push(
+    ...checkLinkedDocument(draft.before, input, { ...document, services: services.map(({ service }) => service) }),
+  );
   reportDifferences(draft, services);
   reportFailing(draft, services, input.fleet);
   reportDiscardedWrites(draft, given, services, written);

@@ -127,7 +127,7 @@ export function deleteStack(
   const volumesSince = isExpiry ? temporarySince : volumes ? EPOCH : undefined;
   const running = runningOperationOf(view, stack);
   if (running?.kind === 'stack-remove' && running.volumesSince === volumesSince) return accepted(running, []);
-  const apps = [...stack.inventory.services, ...releaseJobsOf(view, group, stack.inventory)];
+  const apps = [...inventoryOf(view, group).services, ...releaseJobsOf(view, group, stack.inventory)];
   const steps = apps.map((name) => ({ name, change: 'remove' as const }));
   const operation = newOperation(
     { kind: 'stack-remove', group, phase: 'removing', ...(volumesSince && { volumesSince }) },

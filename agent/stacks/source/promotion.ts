@@ -11,6 +11,7 @@ import type { StackNotice } from '../../../protocol/schemas/stack-document.ts';
 import type { ComposeSource, Promotion } from '../../../protocol/schemas/stack-source.ts';
 import { type SeedItem, unpackSeed } from '../../../protocol/seed-archive.ts';
 import type { PlanContext } from '../../apps/api.ts';
+import { linksOf } from '../../network/core/database-links.ts';
 import { seedsOf } from '../../snapshots/core/snapshots.ts';
 import { declaredDocumentOf } from '../core/change-set.ts';
 import { planPromoted, withOwnSettings } from '../core/promoted.ts';
@@ -102,14 +103,16 @@ function directoriesOf(
 
 /** Reports the values that the origin has and the target lacks. The target must not fall back to a default that it never chose. */
 function checkValues(
-  { group: stack, stored }: StackLoader,
+  { group: stack, stored, deps }: StackLoader,
   origin: Origin,
   loaded: LoadedStack,
   { unset = [] }: ComposeSource,
 ): StackNotice[] {
   const { from } = origin.promotion;
+  const linkedIn = (group: string) => linksOf(deps.records, group).map(({ env }) => env);
   const settled = new Set([
     ...unset,
+    ...linkedIn(stack),
     ...stored.variables.map(({ name }) => name),
     ...loaded.source.variables.flatMap(({ name, value }) => (value === undefined ? [] : name)),
   ]);
@@ -136,6 +139,11 @@ function checkValues(
       'error',
       withheld.filter((path) => mounted.includes(path)),
       (names) => msg('sources.target-needs-files', { names, stack }),
+    ),
+    ...noticeOf(
+      'warning',
+      [...new Set(linkedIn(from))].filter((name) => !settled.has(name)),
+      (names) => msg('links.not-promoted', { names, from, stack }),
     ),
     ...noticeOf('note', withheld, (names) => msg('sources.files-withheld', { names })),
   ];

@@ -17,9 +17,11 @@ import { formatRoute } from '../../../protocol/route-syntax.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { StackDocument, type StackNotice } from '../../../protocol/schemas/stack-document.ts';
 import type { StackExport, StackSettings } from '../../../protocol/schemas/stack-source.ts';
+import { linksOf } from '../../network/core/database-links.ts';
 import { liveSecret } from '../../secrets/core/usage.ts';
 import type { ChangeSet, StoredSource } from '../core/change-set.ts';
 import { notice } from '../core/draft.ts';
+import { checkLinkedBuilds, checkLinkedSource } from '../core/linked-variables.ts';
 import { type Promoted, withOwnSettings } from '../core/promoted.ts';
 import type { StacksDeps } from '../deps.ts';
 import { stackRecords } from '../records.ts';
@@ -74,20 +76,22 @@ export class StackLoader {
     const change = { ...this.check(compose), tree, commit };
     if (!replacesFiles(change) && !hasFiles(stored)) throw this.noFiles();
     const hasSecret = (name: string) => liveSecret(deps.records, stack, name) !== undefined;
-    const { changes, document, ...loaded } = loadSource(stored, change, { stack, hasSecret });
+    const linkedVariables = linksOf(deps.records, stack).map(({ env }) => env);
+    const { changes, document, ...loaded } = loadSource(stored, change, { stack, hasSecret, linkedVariables });
     const promoted = replacesFiles(change) ? undefined : stored.promoted && withoutRoutes(stored.promoted, compose);
     const { variables } = loaded.source;
     const known = new Set([...stored.variables, ...variables].map(({ name }) => name));
     const unknown = (document && compose.unset?.filter((name) => !known.has(name))) ?? [];
     const errors = [
       ...(document ? checkDocument(document) : []),
+      ...checkLinkedBuilds(loaded.builds),
       ...noticeOf('error', unknown, (names) => msg('sources.unknown-variable', { names, stack })),
     ];
     return {
       ...loaded,
       ...(document && errors.length === 0 && { document: promoted ? withOwnSettings(document, promoted) : document }),
       source: { ...loaded.source, promoted, template: stored.template },
-      notices: [...loaded.notices, ...changes, ...errors],
+      notices: [...loaded.notices, ...changes, ...errors, ...checkLinkedSource(stack, linkedVariables, loaded)],
       unsetVariables: variables.flatMap(({ name, origin }) => (origin === 'unset' ? name : [])),
     };
   }

@@ -19,7 +19,9 @@ import {
 } from '../../catalog/core/verdict.ts';
 import { clusterRecords } from '../../hosts/records.ts';
 import { routeRecords } from '../../ingress/records.ts';
+import { brokenRuleOf, databaseKeyOf, targetOf } from '../../network/core/database-links.ts';
 import { listNetworks } from '../../network/core/networks.ts';
+import { linkRecords } from '../../network/records.ts';
 import { refuseSpec } from './check-spec.ts';
 import { privateHosts } from './list-teams.ts';
 import { domainOf, isOwnable, ownedBy, ownerWrite, releaseWrites } from './names.ts';
@@ -64,6 +66,7 @@ export function setOwner(
   const after = overlay(view, writes);
   return (
     refuseShared(after, kind, name) ??
+    refuseLinked(after, kind, name) ??
     (kind === 'group' && actor.role !== 'admin' ? refuseApps(after, name, team) : undefined) ??
     accept(...writes)
   );
@@ -79,7 +82,7 @@ export function deleteOwner(
   const before = view.get(primaryKey);
   if (before === undefined) return refuse('not-found', msg('teams.no-owner', { kind, name }));
   const writes = releaseWrites(view, before, nowMs);
-  const refused = kind === 'cluster' ? refuseWithHosts(view, name) : undefined;
+  const refused = kind === 'cluster' ? refuseWithHosts(view, name) : refuseLinked(overlay(view, writes), kind, name);
   return refused ?? { ok: true, writes, body: {}, primaryKey };
 }
 
@@ -123,6 +126,16 @@ function refuseShared(after: CatalogView, kind: OwnedKind, name: string): Refuse
   return shared.length === 0
     ? undefined
     : refuse('conflict', msg('teams.still-shared', { uses: shared.slice(0, NAMED_MAX) }));
+}
+
+/** Refuses a transfer that would leave a link between the groups of two teams. */
+function refuseLinked(after: CatalogView, kind: OwnedKind, name: string): Refused | undefined {
+  const link = (kind === 'group' ? after.list(linkRecords.prefix()) : [])
+    .map(({ value }) => value)
+    .find((each) => [each.group, each.database.group].includes(name) && brokenRuleOf(after, each) === 'team');
+  return (
+    link && refuse('conflict', msg('links.blocks-transfer', { database: databaseKeyOf(link), target: targetOf(link) }))
+  );
 }
 
 /** Refuses a group with a deployment that its new team could not have made. */

@@ -24,18 +24,20 @@ import { Tabs } from '../../ui/tabs.tsx';
 import { StackUrls } from '../stacks/stack-urls.tsx';
 
 const BulkActions = lazy(async () => (await import('./bulk-actions.tsx')).BulkActions);
+const DatabasesTab = lazy(async () => (await import('../databases/databases-tab.tsx')).DatabasesTab);
 const GroupsTab = lazy(async () => (await import('./groups-tab.tsx')).GroupsTab);
 const SecretsTab = lazy(async () => (await import('./secrets-tab.tsx')).SecretsTab);
 
 const tabs = {
   apps: 'nav.apps',
+  databases: 'database.many',
   groups: 'group.many',
   secrets: 'secret.many',
 } as const;
 type Tab = keyof typeof tabs;
 const names = Object.keys(tabs) as readonly Tab[];
 
-/** Lists the apps, with tabs for groups and secrets. */
+/** Lists the apps, with tabs for databases, groups and secrets. */
 export function AppsScreen() {
   const { query } = route.value;
   const tab = names.find((name) => name === query.get('tab')) ?? 'apps';
@@ -80,6 +82,7 @@ export function AppsScreen() {
         ) : (
           <Empty title={bulkText('syntax')} />
         ))}
+      {tab === 'databases' && <DatabasesTab />}
       {tab === 'groups' && <GroupsTab />}
       {tab === 'secrets' && <SecretsTab />}
     </>

@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { limits } from '../../../protocol/limits.ts';
 import { isName, isSecretName } from '../../../protocol/names.ts';
@@ -34,7 +35,7 @@ export function SecretDialog({ secret, ...initial }: { readonly group: string; r
     const body = { ...(await readValue()), restart: restart === 'yes' };
     const { restarts = [] } = await call('setSecret', { params: { group, secret: name }, body });
     refresh('listSecrets');
-    if (restarts.length > 0) openDialog(() => <Restarts restarts={restarts} />);
+    if (restarts.length > 0) openDialog(() => <Restarts title={t('secret.saved')} restarts={restarts} />);
   };
 
   return (
@@ -98,10 +99,17 @@ const sourcesOf = (secret: Secret | undefined) => [
     .map(({ number }) => ({ value: String(number), label: t('secret.earlier', { version: number }) })),
 ];
 
+interface RestartsProps {
+  readonly title: string;
+  readonly restarts: readonly SecretRestart[];
+  readonly children?: ComponentChildren;
+}
+
 /** Links to the restart of each app, or says why it was refused. */
-const Restarts = ({ restarts }: { readonly restarts: readonly SecretRestart[] }) => (
+export const Restarts = ({ title, restarts, children }: RestartsProps) => (
   <form onSubmit={(event) => event.preventDefault()}>
-    <h2 id="dialog-title">{t('secret.saved')}</h2>
+    <h2 id="dialog-title">{title}</h2>
+    {children}
     {restarts.map(({ app, cluster, operationId = '', problem }) => (
       <div key={`${app} ${cluster}`}>
         {problem === undefined ? (

@@ -1,4 +1,5 @@
 import type {
+  DatabaseOperation,
   ImageOperationStep,
   MeshUpgrade,
   MoveStep,
@@ -16,8 +17,16 @@ import { Progress } from '../../ui/meter.tsx';
 import { Empty } from '../../ui/panel.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
+import { DatabaseStep } from '../databases/database-step.tsx';
 import { ServiceSteps } from '../stacks/service-steps.tsx';
-import { isImageOperation, isMoveOperation, isStackOperation, isVolumeOperation, Subject } from './subject.tsx';
+import {
+  isDatabaseOperation,
+  isImageOperation,
+  isMoveOperation,
+  isStackOperation,
+  isVolumeOperation,
+  Subject,
+} from './subject.tsx';
 import { UpgradeSteps } from './upgrade-steps.tsx';
 
 const tones: Readonly<Record<OperationStep['step'] | ImageOperationStep['step'] | MoveStep['step'], Tone>> = {
@@ -44,6 +53,7 @@ const tones: Readonly<Record<OperationStep['step'] | ImageOperationStep['step'] 
 /** Lists an operation's steps per service, replica, container or host. For a drain, it also shows the image data left to hand off. */
 export function Steps({ operation }: { readonly operation: Operation }) {
   if (operation.kind === 'mesh-upgrade') return <UpgradeSteps operation={operation} />;
+  if (isDatabaseOperation(operation)) return <DatabaseStep operation={operation} />;
   if (isStackOperation(operation)) return <ServiceSteps operation={operation} />;
   if (isVolumeOperation(operation)) return <VolumeSteps operations={[operation]} />;
   const moves = (isMoveOperation(operation) && operation.volumeMoves) || [];
@@ -93,7 +103,7 @@ function VolumeSteps({ operations }: { readonly operations: readonly VolumeOpera
 function StepTable({
   operation,
 }: {
-  readonly operation: Exclude<Operation, VolumeOperation | StackOperation | MeshUpgrade>;
+  readonly operation: Exclude<Operation, VolumeOperation | StackOperation | DatabaseOperation | MeshUpgrade>;
 }) {
   if (isImageOperation(operation))
     return (

@@ -1,5 +1,6 @@
 import type {
   AppOperation,
+  DatabaseOperation,
   ImageOperation,
   MoveOperation,
   Operation,
@@ -19,11 +20,14 @@ export const isVolumeOperation = (operation: Operation): operation is VolumeOper
   operation.kind.startsWith('volume-');
 export const isStackOperation = (operation: Operation): operation is StackOperation =>
   operation.kind.startsWith('stack-');
+export const isDatabaseOperation = (operation: Operation): operation is DatabaseOperation =>
+  operation.kind.startsWith('database-');
 export const isAppOperation = (operation: Operation): operation is AppOperation =>
   operation.kind !== 'mesh-upgrade' &&
   !isImageOperation(operation) &&
   !isMoveOperation(operation) &&
   !isVolumeOperation(operation) &&
+  !isDatabaseOperation(operation) &&
   !isStackOperation(operation);
 
 /** Shows the app, stack, image, volumes or host that an operation targets. */
@@ -33,6 +37,12 @@ export function Subject({ operation }: { readonly operation: Operation }) {
   }
   if (operation.kind === 'mesh-upgrade') return <span class="wrap">{operation.release}</span>;
   if (isStackOperation(operation)) return <StackSubject name={operation.group} />;
+  if (isDatabaseOperation(operation))
+    return (
+      <a
+        href={linkTo(['databases', operation.group, operation.database])}
+      >{`${operation.group}/${operation.database}`}</a>
+    );
   if (isImageOperation(operation))
     return <span class="wrap">{operation.image?.reference ?? t('operation.allImages')}</span>;
   if (isVolumeOperation(operation)) {

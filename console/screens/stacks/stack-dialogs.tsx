@@ -7,6 +7,7 @@ import { templateText } from '../../text/template-text.ts';
 import { t } from '../../text/text.ts';
 import { CheckField } from '../../ui/check-field.tsx';
 import { ConfirmDialog } from '../../ui/confirm-dialog.tsx';
+import { KeptDatabases } from '../databases/links-panel.tsx';
 import { reviewRollback } from './review.ts';
 import { ReviewDialog } from './review-dialog.tsx';
 import { useSource } from './source/files-panel.tsx';
@@ -25,7 +26,7 @@ export function RollbackDialog({ name, number }: { readonly name: string; readon
 }
 
 /** Removes a stack, optionally with its volumes, and opens the operation. */
-export function RemoveDialog({ name }: { readonly name: string }) {
+export function RemoveDialog({ name, isPreview }: { readonly name: string; readonly isPreview: boolean }) {
   const [hasVolumes, setVolumes] = useState(false);
   const hasPasswords = useSource(name).value?.template?.variables.some(({ kind }) => kind === 'generated');
   return (
@@ -40,6 +41,7 @@ export function RemoveDialog({ name }: { readonly name: string }) {
       }}
     >
       {hasPasswords && !hasVolumes && <p class="note">{templateText('losesPasswords')}</p>}
+      {!isPreview && <KeptDatabases stack={name} />}
       <CheckField label={stackText('removeVolumes')} isChecked={hasVolumes} onCheck={setVolumes} />
     </ConfirmDialog>
   );

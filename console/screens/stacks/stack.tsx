@@ -15,6 +15,7 @@ import { Badge, Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
 import { DialogButton } from '../builds/dialog-button.tsx';
+import { StackDatabasesPanel } from '../databases/links-panel.tsx';
 import { CompareButton } from './compare-button.tsx';
 import { formatExpiry, pushLink, stackTones } from './display.ts';
 import { DeployHeadButton } from './git/deploy-head-button.tsx';
@@ -140,6 +141,7 @@ function Overview({ stack }: Props) {
       <LatestPush stack={stack} />
       <ServicesPanel stack={name} />
       {stack.hasSource && !stack.git && <TemplatePanel stack={name} />}
+      <StackDatabasesPanel stack={name} isPreview={stack.preview !== undefined} />
       <OverridesPanel stack={stack} />
       <div class="columns">
         <RevisionsPanel stack={stack} />
@@ -147,7 +149,11 @@ function Overview({ stack }: Props) {
           title={t('column.detail')}
           actions={
             <IfAllowed permission="stack.delete">
-              <button type="button" class="danger" onClick={() => openDialog(() => <RemoveDialog name={name} />)}>
+              <button
+                type="button"
+                class="danger"
+                onClick={() => openDialog(() => <RemoveDialog name={name} isPreview={stack.preview !== undefined} />)}
+              >
                 {t('kind.stack-remove')}
               </button>
             </IfAllowed>

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { limits } from '../../limits.ts';
+import { linkPlaceholderOf } from '../../link-variables.ts';
 import { type Message, msg, toDetail } from '../../messages/message.ts';
 import type { SourceLocation, StackNotice } from '../../schemas/stack-document.ts';
 import type { LoadOptions, ProjectFiles, Usage } from '../project.ts';
@@ -51,11 +52,13 @@ export class LoadContext {
   readonly stackVariables: LoadOptions['stackVariables'];
   hasErrors = false;
   readonly #keptVariables: LoadOptions['keptVariables'];
+  readonly #linkedVariables: LoadOptions['linkedVariables'];
   readonly #remaining = { ...BUDGET };
   readonly #files: ProjectFiles;
   readonly #workingDirectory: string;
 
-  constructor({ files, workingDirectory, stackVariables, keptVariables }: LoadOptions) {
+  constructor({ files, workingDirectory, stackVariables, keptVariables, linkedVariables }: LoadOptions) {
+    this.#linkedVariables = linkedVariables;
     this.stackVariables = stackVariables;
     this.#keptVariables = keptVariables;
     this.#files = files;
@@ -72,6 +75,8 @@ export class LoadContext {
 
   /** Returns the value of a variable, and records its use. */
   lookUp(variables: Scope['variables'], name: string, at?: SourceLocation, purpose?: 'secret'): string | undefined {
+    // Its use is not recorded, so that the placeholder is never stored as a value.
+    if (this.#linkedVariables?.includes(name)) return linkPlaceholderOf(name);
     const own = variables.get(name);
     const value = own ?? this.#keptVariables?.get(name);
     this.usage.lookups.push({ name, value, at, purpose, isKept: value !== own });

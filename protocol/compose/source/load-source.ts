@@ -33,6 +33,7 @@ export interface SourceChange extends ComposeSource {
 interface Target {
   readonly stack: string;
   readonly hasSecret: (name: string) => boolean;
+  readonly linkedVariables?: readonly string[] | undefined;
 }
 
 export interface LoadedSource {
@@ -108,6 +109,7 @@ export function loadSource(stored: StackSource, change: SourceChange, target: Ta
       workingDirectory: root,
       profiles: base.profiles,
       name: stack,
+      linkedVariables: target.linkedVariables,
     });
   const first = load(base.variables);
   const outdated = new Set(outdatedOf(base.variables, environment, first.usage));

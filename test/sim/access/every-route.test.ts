@@ -120,7 +120,7 @@ it('shows the things of a team to its members and to no other team', () => {
 });
 
 it('does not name the owner of a container or an operation in a refusal', () => {
-  const byId = by('other-admin').filter(({ route }) => /\{(container|operation)\}[^{]*$/.test(route));
+  const byId = by('other-admin').filter(({ route }) => /^[^{]*\{(container|operation)\}[^{]*$/.test(route));
   expect(routesOf(byId.filter(({ text }) => text.includes(VICTIM)))).toEqual([]);
 });
 

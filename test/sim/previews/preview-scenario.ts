@@ -2,7 +2,7 @@ import type { KeyPrefix } from '../../../agent/catalog/core/record-kind.ts';
 import { recordKinds } from '../../../agent/daemon/modules.ts';
 import type { CommitStatus, PullRequest } from '../../../agent/previews/core/pull-request.ts';
 import type { PreviewsChange } from '../../../protocol/schemas/preview.ts';
-import type { MemoryMesh } from '../../framework/memory-mesh.ts';
+import type { MemoryMesh, MemoryMeshOptions } from '../../framework/memory-mesh.ts';
 import { onMesh } from '../framework/agent-scenario.ts';
 import { asAdmin } from '../images/image-scenario.ts';
 import { Dockerfile, type Files, pullBuiltImages, url } from '../stacks/git-scenario.ts';
@@ -71,11 +71,11 @@ function shopOn(mesh: MemoryMesh) {
 
 /** Runs a scenario with the stack `shop`, which polls a private repository and has previews. */
 export function withPreviews(
-  { team, hosts = 2, seed = 1 }: { readonly team?: string; readonly hosts?: number; readonly seed?: number },
+  { team, ...options }: { readonly team?: string } & Partial<MemoryMeshOptions>,
   play: (shop: ReturnType<typeof shopOn>) => Promise<void>,
 ): Promise<void> {
   const registry: string[] = [];
-  return onMesh({ hosts, seed, registry, latencyMs: 2, memoryBytes: 2 ** 33 }, async (mesh) => {
+  return onMesh({ hosts: 2, seed: 1, registry, latencyMs: 2, memoryBytes: 2 ** 33, ...options }, async (mesh) => {
     pullBuiltImages(mesh, registry);
     const shop = shopOn(mesh);
     await mesh.run(1, { kind: 'ingress.set', domain: 'apps.test' });

@@ -48,8 +48,8 @@ export const keysIn = ({ keys }: Fields): string[] =>
 export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('groups apps versions files runs ticks routes vips secrets secretversions stacks stackchunks', byGroup),
   ...each('builddefs builds buildhooks buildtriggers gitstacks stackpushes stacksettings', byGroup),
-  ...each('volumes volumecopies volumedeletions snapshots snapshotschedules snapshotticks', byGroup),
-  ...each('previews pullrequests forges forgestatuses', byGroup),
+  ...each('volumes volumecopies volumedeletions snapshots snapshotschedules snapshotticks databases', byGroup),
+  ...each('previews pullrequests forges forgestatuses dblinks', byGroup),
   ...each('namespaces', ([name]) => account('namespace', name)),
   ...each('repositories replications', (path) => ofRepository(path.join('/'))),
   ...each('tags manifests replicatedtags', (path) => ofRepository(path.slice(0, -1).join('/'))),

@@ -18,6 +18,8 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.cron.claim': '确认定时运行',
   'calls.files.find-copy': '查找可写文件',
   'calls.files.get': '发送配置文件',
+  'calls.databases.task': '开始转储或导入数据库',
+  'calls.databases.upload': '接收数据库转储文件',
   'calls.files.open': '打开容器文件',
   'calls.files.read-copy': '发送可写文件',
   'calls.forward.state': '报告日志转发状态',

@@ -22,6 +22,7 @@ export const hostPools: Record<keyof typeof english, string> = {
   'host-pools.name-shell-connections': '终端连接',
   'host-pools.name-ssh-connections': 'SSH 连接',
   'host-pools.name-port-forwards': '转发连接',
+  'host-pools.name-database-dumps': '数据库转储和导入',
   'host-pools.name-file-transfers': '文件传输',
   'host-pools.name-commits': '镜像保存任务',
   'host-pools.name-registry-requests': '镜像仓库连接',

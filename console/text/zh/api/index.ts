@@ -16,6 +16,7 @@ import { certificates } from './certificates.ts';
 import { common } from './common.ts';
 import { cron } from './cron.ts';
 import { daemon } from './daemon.ts';
+import { databases } from './databases.ts';
 import { dataplane } from './dataplane.ts';
 import { detect } from './detect.ts';
 import { docker } from './docker.ts';
@@ -34,6 +35,7 @@ import { ingress } from './ingress.ts';
 import { integrity } from './integrity.ts';
 import { jobs } from './jobs.ts';
 import { lib } from './lib.ts';
+import { links } from './links.ts';
 import { loader } from './loader.ts';
 import { logs } from './logs.ts';
 import { mapping } from './mapping.ts';
@@ -91,6 +93,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...common,
   ...cron,
   ...daemon,
+  ...databases,
   ...dataplane,
   ...detect,
   ...docker,
@@ -109,6 +112,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...integrity,
   ...jobs,
   ...lib,
+  ...links,
   ...loader,
   ...logs,
   ...mapping,

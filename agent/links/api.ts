@@ -1,0 +1,17 @@
+import type { DatabaseLink, LinkRequest, LinkResult, UnlinkRequest } from '../../protocol/schemas/database-link.ts';
+import type { CommandContext } from '../catalog/api.ts';
+
+type Database = DatabaseLink['database'];
+type Context = Pick<CommandContext, 'actor' | 'signal'>;
+
+/** What routes and previews use of the links module. */
+export interface LinksApi {
+  readonly links: {
+    /** Lists the links of the apps and the stack of one group, or of all groups. */
+    list(group?: string): readonly DatabaseLink[];
+    /** Makes a link, and restarts the apps that get it. @throws ShoalError */
+    link(database: Database, request: LinkRequest, context: Context): Promise<LinkResult>;
+    /** Removes links, and restarts the apps that had them. @throws ShoalError */
+    unlink(database: Database, request: UnlinkRequest, context: Context): Promise<LinkResult>;
+  };
+}

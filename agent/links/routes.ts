@@ -1,0 +1,80 @@
+import Type from 'typebox';
+import { limits } from '../../protocol/limits.ts';
+import { Name } from '../../protocol/schemas/common.ts';
+import { DatabaseName } from '../../protocol/schemas/database.ts';
+import { DatabaseLink, LinkRequest, LinkResult, UnlinkRequest } from '../../protocol/schemas/database-link.ts';
+import { actorOf } from '../http/command.ts';
+import { pageOfItems } from '../http/pages.ts';
+import { inReadableGroups, requires } from '../http/permission.ts';
+import type { Routes } from '../http/route-context.ts';
+import { pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
+import { deadlineAfter } from '../lib/deadline-after.ts';
+import { linkRecords } from '../network/records.ts';
+import type { LinksApi } from './api.ts';
+
+const tags = ['databases'];
+const path = '/v1/groups/:group/databases/:database';
+const params = Type.Object({ group: Name, database: DatabaseName });
+const response = responses({ 200: ref(LinkResult) });
+
+/** Registers the routes for the links of databases. A change takes no idempotency key, because repeating it does nothing. */
+export const linkRoutes: Routes<LinksApi> = (app, { platform }) => {
+  app.get(
+    '/v1/database-links',
+    {
+      config: requires('read', 'group'),
+      schema: {
+        operationId: 'listDatabaseLinks',
+        description: '`group` is that of the linked apps and stacks.',
+        tags,
+        querystring: query({ ...pageQuery, group: Type.Optional(Name) }),
+        response: responses({ 200: pageOf(DatabaseLink) }),
+      },
+    },
+    (request) =>
+      pageOfItems(inReadableGroups(request, platform.links.list(request.query.group)), linkRecords.key, request.query),
+  );
+
+  app.post(
+    `${path}/link`,
+    {
+      config: { ...requires('database.link', 'group'), isNoCommand: true },
+      schema: {
+        operationId: 'linkDatabase',
+        description:
+          'Gives an app or a stack of the same team the connection string in a variable, and network access to the database.',
+        tags,
+        params,
+        body: ref(LinkRequest),
+        response,
+      },
+    },
+    (request) => {
+      const context = { actor: actorOf(request), signal: deadlineAfter(limits.apiCommandMs) };
+      return platform.links.link({ group: request.params.group, name: request.params.database }, request.body, context);
+    },
+  );
+
+  app.post(
+    `${path}/unlink`,
+    {
+      config: { ...requires('database.unlink', 'group'), isNoCommand: true },
+      schema: {
+        operationId: 'unlinkDatabase',
+        description: 'Removes a link. The database keeps its data and its password.',
+        tags,
+        params,
+        body: ref(UnlinkRequest),
+        response,
+      },
+    },
+    (request) => {
+      const context = { actor: actorOf(request), signal: deadlineAfter(limits.apiCommandMs) };
+      return platform.links.unlink(
+        { group: request.params.group, name: request.params.database },
+        request.body,
+        context,
+      );
+    },
+  );
+};

@@ -1,0 +1,50 @@
+import type { databases as english } from '../../../../protocol/messages/databases.ts';
+
+export const databases: Record<keyof typeof english, string> = {
+  'databases.not-found': '数据库 {database} 不存在。可用 `shoal db ls` 列出数据库。',
+  'databases.exists': '数据库 {database} 已存在。',
+  'databases.app-exists': '已存在名为 {database} 的应用。请为数据库另选一个名称。',
+  'databases.busy': '操作 {id} 正在更改数据库 {database}。可用 `shoal op watch {id}` 等待其完成。',
+  'databases.not-running': '数据库 {database} 未在运行。请用 `shoal app show {database}` 检查。',
+  'databases.version-or-image': '请指定版本或镜像，二者只能选一。',
+  'databases.unversioned':
+    '{image} 的标签未指明 {engine} 的主版本（例如 {example}）。请使用指明主版本的标签，以免之后的拉取改变主版本。',
+  'databases.too-old': '{image} 的标签指明的是 {engine} {version}。请使用 {oldest} 或更高版本。',
+  'databases.not-newer':
+    '数据库 {database} 的主版本为 {version}，只能升级到更高的主版本。如需换用同一主版本的其他镜像，请使用 `shoal upgrade {database} --image IMAGE`。',
+  'databases.variant-needs-image': '该数据库运行的是 {image}，不是普通的官方镜像。请指定新镜像，而不是版本。',
+  'databases.no-such-volume': '数据库 {database} 没有保留名为 {volume} 的卷。请查看 `shoal db show {database}`。',
+  'databases.other-data':
+    '已移除的数据库 {database} 仍有 {engine} {version} 的数据。请用该引擎和版本创建它，或用 `shoal db rm {database} --volumes` 删除数据。',
+  'databases.too-many-volumes': '数据库 {database} 已保留 {max} 个旧卷。请用 `shoal volume rm` 删除一些。',
+  'databases.cannot-cancel': '操作 {id} 已在切换到新卷，无法取消。',
+  'databases.one-replica': '{database} 是数据库，因此只允许一个集群中的一个副本写入它的卷。',
+  'databases.other-version':
+    '{database} 是存有 {engine} {version} 数据的数据库，而 {image} 的标签未指明该版本。如需升级到新版本，请使用 `shoal db upgrade {database}`。',
+  'databases.other-mount':
+    '{database} 是数据库，必须作为唯一写入者把整个卷 {volume} 挂载到 {path}，且不得设置 PGDATA。如需回到保留的卷，请先移除它，再使用 `shoal db create --volume`。',
+  'databases.password-in-use':
+    '此密钥是数据库 {database} 的密码。它会随数据一起被 `shoal db rm {database} --volumes` 删除。',
+  'databases.not-waiting': '操作 {id} 未在等待转储文件。请用 `shoal op show {id}` 检查。',
+  'databases.no-upload': '{seconds} 秒内未收到转储文件。',
+  'databases.broken-off': '转储文件的传输已中断。',
+  'databases.steward-lost': '负责转发转储文件的代理已停止，或与网格失去联系。',
+  'databases.empty-dump': '转储文件为空。',
+  'databases.bad-gzip': '转储文件不是完整的 gzip 文件。',
+  'databases.incomplete-dump': '转储文件不完整：结尾没有“{ending}”。',
+  'databases.unread-dump': '数据库客户端在转储文件结束前已退出。',
+  'databases.task-failed': '数据库客户端失败，退出码 {exitCode}：{output}',
+  'databases.reverted': '数据库正在使用原有数据提供服务。',
+  'databases.not-reverted':
+    '原有数据完好，但数据库可能已停止。请用 `shoal deploy {database} --version {version}` 启动它。',
+  'databases.new-volume-kept': '新卷 {volume} 及写入其中的数据已保留。',
+  'databases.event-create': '已创建数据库 {database}',
+  'databases.event-delete': '正在移除数据库 {database}',
+  'databases.event-dump-failed': '数据库 {database} 的转储已中断：{reason}',
+  'databases.event-import': '已开始向数据库 {database} 导入',
+  'databases.event-upgrade': '已开始升级数据库 {database}',
+  'databases.event-cancel': '正在取消数据库 {database} 上的操作',
+  'databases.operation-import': '向数据库 {database} 导入',
+  'databases.operation-upgrade': '升级数据库 {database}',
+  'databases.operation-remove': '移除数据库 {database}',
+};

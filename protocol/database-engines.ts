@@ -1,0 +1,85 @@
+import { parseImageReference } from './image-reference.ts';
+import type { DatabaseEngine, DatabaseRecord } from './schemas/database.ts';
+import { serviceNamesOf } from './service-names.ts';
+
+interface EngineFacts {
+  readonly label: string;
+  /** The repository of the official image. */
+  readonly repository: string;
+  readonly defaultVersion: string;
+  /** The oldest major version whose official image has the programs that Shoal runs. */
+  readonly oldestVersion: string;
+  readonly port: number;
+  readonly scheme: string;
+  /** The usual extension of a dump, before `.gz`. */
+  readonly extension: string;
+}
+
+const keyValue = { oldestVersion: '7', port: 6379, scheme: 'redis', extension: 'rdb' };
+
+/** The engines of `shoal db`. A major version has as many parts as the default one: `18` for PostgreSQL, `11.8` for MariaDB. */
+export const databaseEngines: Readonly<Record<DatabaseEngine, EngineFacts>> = {
+  postgres: {
+    label: 'PostgreSQL',
+    repository: 'postgres',
+    defaultVersion: '18',
+    oldestVersion: '12',
+    port: 5432,
+    scheme: 'postgresql',
+    extension: 'sql',
+  },
+  mariadb: {
+    label: 'MariaDB',
+    repository: 'mariadb',
+    defaultVersion: '11.8',
+    oldestVersion: '10.6',
+    port: 3306,
+    scheme: 'mysql',
+    extension: 'sql',
+  },
+  redis: { ...keyValue, label: 'Redis', repository: 'redis', defaultVersion: '8' },
+  valkey: { ...keyValue, label: 'Valkey', repository: 'valkey/valkey', defaultVersion: '9' },
+  mongodb: {
+    label: 'MongoDB',
+    repository: 'mongo',
+    defaultVersion: '8.0',
+    oldestVersion: '6.0',
+    port: 27017,
+    scheme: 'mongodb',
+    extension: 'archive',
+  },
+};
+
+/** Returns the major version that an image's tag names, such as 17 for `postgis/postgis:17-3.5` and `pgvector/pgvector:0.8.0-pg17`. */
+export function majorVersionOf(engine: DatabaseEngine, image: string): string | undefined {
+  const tag = parseImageReference(image)?.tag ?? '';
+  const named = engine === 'postgres' ? /(?:^|-)pg(\d{1,3})(?!\d)/.exec(tag)?.[1] : undefined;
+  const hasTwoParts = databaseEngines[engine].defaultVersion.includes('.');
+  return named ?? (hasTwoParts ? /^\d{1,3}\.\d{1,3}(?!\d)/ : /^\d{1,3}(?!\d)/).exec(tag)?.[0];
+}
+
+/** Orders major versions from old to new. */
+export const compareMajorVersions = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true });
+
+/** Returns where the official image keeps its data. PostgreSQL's moved one level up in version 18. */
+export function dataPathOf(engine: DatabaseEngine, version: string): string {
+  if (engine === 'postgres') return Number(version) >= 18 ? '/var/lib/postgresql' : '/var/lib/postgresql/data';
+  return { mariadb: '/var/lib/mysql', redis: '/data', valkey: '/data', mongodb: '/data/db' }[engine];
+}
+
+/** Returns the URL with which the apps of a database's group connect to it. */
+export function connectionStringOf(
+  {
+    group,
+    name,
+    engine,
+    user,
+    databaseName,
+  }: Pick<DatabaseRecord, 'group' | 'name' | 'engine' | 'user' | 'databaseName'>,
+  password: string,
+): string {
+  const { scheme, port } = databaseEngines[engine];
+  const host = serviceNamesOf({ group, app: name }).internal;
+  const query = engine === 'mongodb' ? '?authSource=admin' : '';
+  return `${scheme}://${user}:${encodeURIComponent(password)}@${host}:${port}/${databaseName}${query}`;
+}

@@ -1,0 +1,51 @@
+/** English templates for the messages of `agent/databases`. */
+export const databases = {
+  'databases.not-found': 'Database {database} does not exist. List the databases with `shoal db ls`.',
+  'databases.exists': 'Database {database} already exists.',
+  'databases.app-exists': 'An app named {database} already exists. Choose another name for the database.',
+  'databases.busy': 'Operation {id} is changing database {database}. Wait for it with `shoal op watch {id}`.',
+  'databases.not-running': 'Database {database} is not running. Check it with `shoal app show {database}`.',
+  'databases.version-or-image': 'Give either a version or an image.',
+  'databases.unversioned':
+    'The tag of {image} does not name a major version of {engine}, such as {example}. Use one that does, so that a later pull cannot change it.',
+  'databases.too-old': 'The tag of {image} names version {version} of {engine}. Use version {oldest} or later.',
+  'databases.not-newer':
+    'Database {database} has major version {version}, and can only move to a later one. For another image of the same major version, use `shoal upgrade {database} --image IMAGE`.',
+  'databases.variant-needs-image':
+    'The database runs {image}, which is not the plain official image. Name the new image instead of a version.',
+  'databases.no-such-volume': 'Database {database} has kept no volume named {volume}. See `shoal db show {database}`.',
+  'databases.other-data':
+    'The removed database {database} still has data of {engine} {version}. Create it with that engine and version, or delete the data with `shoal db rm {database} --volumes`.',
+  'databases.too-many-volumes':
+    'Database {database} already keeps {max} old volumes. Delete some with `shoal volume rm`.',
+  'databases.cannot-cancel': 'Operation {id} is already switching to the new volume, and cannot be cancelled.',
+  'databases.one-replica': '{database} is a database, so only one replica in one cluster may write to its volume.',
+  'databases.other-version':
+    '{database} is a database with data of {engine} {version}, and the tag of {image} does not name that version. To move to a new one, use `shoal db upgrade {database}`.',
+  'databases.other-mount':
+    '{database} is a database, so it must mount all of its volume {volume} at {path} as the only writer, and must not set PGDATA. To return to a kept volume, remove it and use `shoal db create --volume`.',
+  'databases.password-in-use':
+    'This secret is the password of database {database}. It is deleted with the data, by `shoal db rm {database} --volumes`.',
+  'databases.not-waiting': 'Operation {id} is not waiting for a dump. Check it with `shoal op show {id}`.',
+  'databases.no-upload': 'No dump arrived within {seconds} s.',
+  'databases.broken-off': 'The transfer of the dump broke off.',
+  'databases.steward-lost': 'The agent that was passing on the dump has stopped or lost contact with the mesh.',
+  'databases.empty-dump': 'The dump is empty.',
+  'databases.bad-gzip': 'The dump is not a complete gzip file.',
+  'databases.incomplete-dump': 'The dump is incomplete: it does not end with "{ending}".',
+  'databases.unread-dump': "The database's client exited before the end of the dump.",
+  'databases.task-failed': "The database's client failed with exit code {exitCode}: {output}",
+  'databases.reverted': 'The database is serving its old data.',
+  'databases.not-reverted':
+    'The old data is intact, but the database may be stopped. Start it with `shoal deploy {database} --version {version}`.',
+  'databases.new-volume-kept': 'The new volume {volume} is kept, with any writes that reached it.',
+  'databases.event-create': 'Database {database} was created',
+  'databases.event-delete': 'Database {database} is being removed',
+  'databases.event-dump-failed': 'A dump of database {database} broke off: {reason}',
+  'databases.event-import': 'An import into database {database} was started',
+  'databases.event-upgrade': 'An upgrade of database {database} was started',
+  'databases.event-cancel': 'The operation on database {database} is being cancelled',
+  'databases.operation-import': 'import into database {database}',
+  'databases.operation-upgrade': 'upgrade of database {database}',
+  'databases.operation-remove': 'removal of database {database}',
+} as const;

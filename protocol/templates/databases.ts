@@ -1,0 +1,91 @@
+import { databaseEngines, dataPathOf } from '../database-engines.ts';
+import type { DatabaseEngine } from '../schemas/database.ts';
+
+/** The variable that holds the generated password. */
+export const DATABASE_PASSWORD_VARIABLE = 'SERVICE_PASSWORD_DB';
+
+const password = `\${${DATABASE_PASSWORD_VARIABLE}}`;
+
+/** Each `check` fails while the image's entry point runs its temporary server. A recovery after a crash may take long. */
+function template(engine: DatabaseEngine, slogan: string, settings: string, check: string): string {
+  const { repository, defaultVersion } = databaseEngines[engine];
+  return `# slogan: ${slogan}
+# category: database
+
+services:
+  db:
+    image: ${repository}:${defaultVersion}
+${settings}
+    volumes:
+      - data:${dataPathOf(engine, defaultVersion)}
+    healthcheck:
+      test: ${check}
+      interval: 2s
+      timeout: 5s
+      retries: 5
+      start_period: 5m
+    stop_grace_period: 1m
+    restart: unless-stopped
+
+volumes:
+  data:
+`;
+}
+
+/** The server reads its settings from stdin, because any local user can read the arguments of a process. */
+const keyValue = (engine: 'redis' | 'valkey', slogan: string) =>
+  template(
+    engine,
+    slogan,
+    `    environment:
+      REDISCLI_AUTH: ${password}
+    command:
+      - sh
+      - -c
+      - |
+        exec docker-entrypoint.sh ${engine}-server - <<END
+        requirepass "$$REDISCLI_AUTH"
+        appendonly yes
+        repl-diskless-sync no
+        END`,
+    `[CMD-SHELL, 'test "$$(${engine}-cli ping 2>&1)" = PONG']`,
+  );
+
+/** The Compose files from which `shoal db create` makes its apps. */
+export const databaseTemplates: Record<DatabaseEngine, string> = {
+  postgres: template(
+    'postgres',
+    'PostgreSQL, the relational database.',
+    `    environment:
+      POSTGRES_USER: app
+      POSTGRES_DB: app
+      POSTGRES_PASSWORD: ${password}
+    shm_size: 128m`,
+    '[CMD, pg_isready, --host=127.0.0.1, --username=app]',
+  ),
+  mariadb: template(
+    'mariadb',
+    'MariaDB, a relational database that is compatible with MySQL.',
+    `    environment:
+      MARIADB_USER: app
+      MARIADB_DATABASE: app
+      MARIADB_PASSWORD: ${password}
+      MARIADB_ROOT_PASSWORD: ${password}
+      MARIADB_ROOT_HOST: localhost`,
+    '[CMD, healthcheck.sh, --connect, --innodb_initialized]',
+  ),
+  redis: keyValue('redis', 'Redis, the in-memory key-value store, with an append-only file.'),
+  valkey: keyValue('valkey', 'Valkey, an in-memory key-value store that is compatible with Redis.'),
+  // The temporary server listens only on 127.0.0.1. Starting mongosh for each check would keep a core busy.
+  mongodb: template(
+    'mongodb',
+    'MongoDB, the document database.',
+    `    environment:
+      MONGO_INITDB_ROOT_USERNAME: app
+      MONGO_INITDB_ROOT_PASSWORD: ${password}
+    command: [mongod, --quiet]
+    tmpfs:
+      - /data/configdb`,
+    '[CMD, bash, -c, ": </dev/tcp/127.0.0.2/27017"]',
+  ),
+};

@@ -1,0 +1,43 @@
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { FakeApi } from './api-fake.ts';
+import { shoal } from './io-fake.ts';
+
+let api: FakeApi;
+let folder: string;
+beforeEach(async () => {
+  api = await FakeApi.start();
+  folder = await mkdtemp(join(tmpdir(), 'shoal-db-'));
+});
+afterEach(async () => {
+  await api.stop();
+  await rm(folder, { recursive: true });
+});
+
+const DUMP = 'GET /v1/groups/shop/databases/db/dump';
+const run = (line: string) => shoal(api.url, line.split(' '));
+
+test('db dump keeps the earlier file if the response ends cleanly but without the gzip trailer', async () => {
+  const [file, dump] = [join(folder, 'db.gz'), gzipSync('SELECT 1;')];
+  api.on(DUMP, (response) => response.end(dump));
+  expect((await run(`db dump shop/db -o ${file}`)).exitCode).toBe(0);
+  for (const cut of [gzipSync('SELECT 2;').subarray(0, -8), Buffer.from('Bad gateway'), Buffer.alloc(0)]) {
+    api.on(DUMP, (response) => response.end(cut));
+    for (const output of [file, '-'])
+      expect(await run(`db dump shop/db -o ${output}`)).toMatchObject({
+        exitCode: 1,
+        stderr: expect.stringContaining('broke off'),
+      });
+  }
+  expect([await readdir(folder), await readFile(file)]).toEqual([['db.gz'], dump]);
+});
+
+test('db import starts nothing for a file that is missing or empty', async () => {
+  await writeFile(join(folder, 'empty'), '');
+  for (const name of ['missing', 'empty'])
+    expect((await run(`db import shop/db ${join(folder, name)} --yes`)).exitCode).toBe(2);
+  expect(api.asked('POST /v1/groups/shop/databases/db/imports')).toEqual([]);
+});
