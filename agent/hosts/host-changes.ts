@@ -59,7 +59,12 @@ export class HostChanges {
   checkStatus(hostId: HostId): boolean {
     const { view } = this.#deps;
     const host = view.host(hostId);
-    const reported = [host?.record?.engine.state, host?.record?.isShuttingDown, host?.labels, host?.record?.volumePlugins];
+    const reported = [
+      host?.record?.engine.state,
+      host?.record?.isShuttingDown,
+      host?.labels,
+      host?.record?.volumePlugins,
+    ];
     const current =
       host && JSON.stringify([host.status, view.effectiveStatusOf(hostId).hostStatus, view.intentOf(hostId), reported]);
     if (current === this.#announced.get(hostId)) return false;
