@@ -5,7 +5,7 @@ import { watchRecords } from '../catalog/watch-records.ts';
 import type { Result } from '../lib/controllers/controller.ts';
 import type { VolumesContext } from './context.ts';
 import { readVolume } from './core/copies.ts';
-import { allowedPlugins, maskOptions, whyNotAllowed } from './core/plugins.ts';
+import { allowedPlugins, maskOptions, pluginFailure, whyNotAllowed } from './core/plugins.ts';
 import { decryptOptions } from './plugin-options.ts';
 import { pluginSettingsRecord } from './records.ts';
 
@@ -75,7 +75,7 @@ export class PluginVolumes {
     const graceMs = this.#startedAtMs + BOOT_GRACE_MS - clock.monotonicMs();
     await waitUntil(async () => (await this.#probe(driver, signal)) === 'ready', graceMs, signal);
     const state = this.#states.get(driver) ?? 'missing';
-    if (state !== 'ready') throw failed(msg(`volumes.plugin-${state}`, { driver, host }));
+    if (state !== 'ready') throw failed(pluginFailure(state, driver, host));
     await waitUntil(() => !cipher.lacksKeyFor(encryptedOptions), KEY_WAIT_MS, signal);
     const options = decryptOptions(cipher, group, volume, plugin);
     const created = await engine
@@ -129,7 +129,7 @@ export class PluginVolumes {
     if (state !== 'ready' && (before !== undefined || state === 'unresponsive'))
       events.record({
         kind: 'volume-plugin.failed',
-        message: msg(`volumes.plugin-${state}`, { driver, host }),
+        message: pluginFailure(state, driver, host),
         host: hostId,
       });
     else if (before !== undefined)

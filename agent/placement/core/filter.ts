@@ -116,8 +116,10 @@ export function pluginProblem(
   { volumePlugins = [] }: Requirement,
 ): Message | undefined {
   for (const driver of volumePlugins) {
-    const state = host?.volumePlugins?.find((each) => each.driver === driver)?.state ?? 'unchecked';
-    if (state !== 'ready') return msg(`placement.plugin-${state}`, { driver });
+    const state = host?.volumePlugins?.find((each) => each.driver === driver)?.state;
+    if (state === undefined) return msg('placement.plugin-unchecked', { driver });
+    if (state === 'missing') return msg('placement.plugin-missing', { driver });
+    if (state === 'unresponsive') return msg('placement.plugin-unresponsive', { driver });
   }
   return undefined;
 }

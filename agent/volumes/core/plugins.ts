@@ -1,7 +1,7 @@
 import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { VolumePlugin } from '../../../protocol/schemas/volume-plugin.ts';
+import type { PluginState, VolumePlugin } from '../../../protocol/schemas/volume-plugin.ts';
 import { type CatalogView, refuse, refuseField, type Verdict } from '../../catalog/core/verdict.ts';
 import { pluginSettingsRecord, volumeRecords } from '../records.ts';
 
@@ -43,10 +43,14 @@ export function disallowPlugin({ driver }: CommandOf<'volume-plugin.disallow'>, 
   return stored(drivers.filter((each) => each !== driver));
 }
 
+/** Says that a plugin does not work on a host. */
+export const pluginFailure = (state: Exclude<PluginState, 'ready'>, driver: string, host: string): Message =>
+  msg(state === 'missing' ? 'volumes.plugin-missing' : 'volumes.plugin-unresponsive', { driver, host });
+
 /** Returns why a volume cannot be used: its plugin fails on a host that has one of its containers, or works nowhere. */
 export function problemOfPlugin({ driver, hosts }: VolumePlugin, usedOn: readonly string[]): Message | undefined {
   for (const { hostId, hostName, state } of hosts)
-    if (state !== 'ready' && usedOn.includes(hostId)) return msg(`volumes.plugin-${state}`, { driver, host: hostName });
+    if (state !== 'ready' && usedOn.includes(hostId)) return pluginFailure(state, driver, hostName);
   return hosts.some(({ state }) => state === 'ready') ? undefined : msg('volumes.plugin-nowhere', { driver });
 }
 

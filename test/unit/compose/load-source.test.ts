@@ -15,15 +15,16 @@ it.each(globSync('{examples,test/apps/projects}/*/compose.yaml'))(
   'the stored source of %s gives the same stack as its directory',
   (path) => {
     const root = dirname(resolve(path));
+    const variables = { DB_PASSWORD: 'required by some' };
     const { project = expect.unreachable() } = loadProject({
       files: diskFiles,
       workingDirectory: root,
       composeFiles: [],
-      variables: {},
+      variables,
       name: 'shop',
     });
     const { document = expect.unreachable(), builds } = mapProject(project, { stack: 'shop', files: diskFiles });
-    const { source } = loadSource(EMPTY_SOURCE, { root, tree: diskFiles }, target);
+    const { source } = loadSource(EMPTY_SOURCE, { root, tree: diskFiles, set: variables }, target);
     const again = loadSource(JSON.parse(JSON.stringify(source)), {}, target);
     expect([again.document, again.builds, again.source]).toEqual([document, builds, source]);
   },
