@@ -77,6 +77,11 @@ export function createIngressReader({
         ({ names, isTrusted }) => isTrusted && (names.includes(name) || names.includes(wildcardOf(name))),
       );
 
+  function followsUndeclaredRole(route: RouteRecord): boolean {
+    const service = route.role === undefined ? undefined : network.services().get(serviceOf(route));
+    return service !== undefined && !service.roles?.some(({ name }) => name === route.role);
+  }
+
   /** `pending` are routes that the table may not have yet. */
   function describer(pending: readonly RouteRecord[] = []): (record: RouteRecord) => Route {
     const { settings, conflicts, served, holders } = table();
@@ -95,8 +100,7 @@ export function createIngressReader({
       const isServed = conflict === undefined || conflict.field === 'default';
       const [service, { role }] = [network.services().get(serviceOf(record)), record];
       const endpoints = inRole(service, role)?.endpoints ?? [];
-      const isRoleGone =
-        role && service && !pending.includes(record) && !service.roles?.some(({ name }) => name === role);
+      const isRoleGone = role && !pending.includes(record) && followsUndeclaredRole(record);
       const warnings = bypasses.filter(({ routeIds }) => routeIds.includes(record.id)).slice(0, WARNINGS_MAX);
       const [problem, endpointWarning] = [findings.problemOf(record), findings.skippedEndpointOf(record)];
       const urls = isServed ? urlsOf(record, settings.domain, hosts, hasTrustedCertificate) : [];
@@ -123,7 +127,7 @@ export function createIngressReader({
       const { problemOf } = routeFindings(reportsOf(view.hosts()));
       const found = table()
         .all.filter((route) => (group ?? route.group) === route.group && (app ?? route.app) === route.app)
-        .filter((route) => !isFailing || problemOf(route) !== undefined);
+        .filter((route) => !isFailing || problemOf(route) !== undefined || followsUndeclaredRole(route));
       return found.length === 0 ? [] : found.map(describer());
     },
 

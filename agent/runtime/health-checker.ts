@@ -66,7 +66,7 @@ export class HealthChecker {
     const { command, timeoutMs = roleDefaults.timeoutMs } = role;
     const run = async (): Promise<RoleOutcome> => {
       if (command !== undefined) return this.#runCommand(check, command, timeoutMs);
-      const { isHealthy, detail } = await this.#probe(identity, check, { ...role, timeoutMs });
+      const { isHealthy, detail } = await this.#probe(identity, check, { ...role, timeoutMs }, isSuccess);
       if (isHealthy === undefined) return 'skipped';
       return isHealthy ? 'passed' : detail.code === 'runtime.check-timeout' ? 'timed-out' : 'failed';
     };
@@ -101,13 +101,18 @@ export class HealthChecker {
     }
   }
 
-  async #probe({ spec }: ContainerIdentity, check: Check, health: HealthSpec): Promise<CheckResult> {
+  async #probe(
+    { spec }: ContainerIdentity,
+    check: Check,
+    health: HealthSpec,
+    passesByDefault = isSuccessOrRedirect,
+  ): Promise<CheckResult> {
     const { prober } = this.#deps;
     const { signal } = this.#stopped;
     try {
       const address = await this.#addressOf(spec, check);
       if (address === undefined) return { isHealthy: false, detail: msg('runtime.check-no-address') };
-      const target = targetOf(health, address);
+      const target = targetOf(health, address, passesByDefault);
       if (target === undefined) return { isHealthy: true, detail: msg('runtime.check-none') };
       const found = await prober.probe(target, health.timeoutMs ?? healthDefaults.timeoutMs, signal);
       return found.isHealthy || !(await this.#isPaused(check))
@@ -155,10 +160,18 @@ async function exitCodeOf(exec: Exec): Promise<number | undefined> {
   return exec.exitCode();
 }
 
-function targetOf({ http, tcp }: HealthSpec, address: string): ProbeTarget | undefined {
+const isSuccessOrRedirect = (code: number): boolean => code >= 200 && code < 400;
+/** A redirect does not give a role, because standbys often redirect to their primary. */
+const isSuccess = (code: number): boolean => code >= 200 && code < 300;
+
+function targetOf(
+  { http, tcp }: HealthSpec,
+  address: string,
+  passesByDefault: (code: number) => boolean,
+): ProbeTarget | undefined {
   if (tcp !== undefined) return { kind: 'tcp', address, port: tcp.port };
   if (http === undefined) return undefined;
   const { port, path = '/', host, status, bodyIncludes } = http;
-  const isExpectedStatus = (code: number) => status?.includes(code) ?? (code >= 200 && code < 400);
+  const isExpectedStatus = (code: number) => status?.includes(code) ?? passesByDefault(code);
   return { kind: 'http', address, port, path, host, isExpectedStatus, bodyIncludes };
 }

@@ -110,7 +110,7 @@ const HttpCheck = Type.Object(
       Type.Array(Type.Integer({ minimum: 100, maximum: 599 }), {
         minItems: 1,
         maxItems: 32,
-        description: 'The expected status codes. Default: 200 to 399.',
+        description: 'The expected status codes. Default: 200 to 399, and 200 to 299 for a role.',
       }),
     ),
     bodyIncludes: Type.Optional(

@@ -71,7 +71,7 @@ async function setBucket(session: Session, flags: BucketFlags, args: readonly st
     name,
     endpoint: flags.endpoint.replace(/\/$/, ''),
     region,
-    prefix: prefix?.replace(/\/$/, ''),
+    prefix: prefix?.replace(/^\/+|\/+$/g, '') || undefined,
     isVirtualHosted: flags.virtualHosted,
     accessKeyId,
     secretAccessKey: await readPassword(session, flags.secretKeyFile, '--secret-key-file'),

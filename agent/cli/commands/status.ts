@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { countReadyReplicas, isPhaseKnown } from '../../../protocol/container-status.ts';
 import { countFinished } from '../../../protocol/ended-replicas.ts';
+import { shownRolesOf } from '../../../protocol/held-roles.ts';
 import { hostProblems } from '../../../protocol/host-problems.ts';
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
 import { nextStep } from '../cli-error.ts';
@@ -43,6 +44,7 @@ async function showStatus(session: Session): Promise<void> {
     const problem = networkProblem ?? proxyProblem;
     return problem ? { host: name, detail: problem.detail } : [];
   });
+  const roleConflicts = containers.flatMap(roleConflictsOf);
   const running = operations.filter((operation) => operation.state === 'running');
   const self = hosts.find((host) => host.isSelf);
   const deployments = apps.flatMap((app) => app.deployments);
@@ -55,6 +57,7 @@ async function showStatus(session: Session): Promise<void> {
       apps: apps.length,
       ...(failing.length > 0 && { degraded: failing }),
       ...(unhealthy.length > 0 && { unhealthy }),
+      ...(roleConflicts.length > 0 && { roleConflicts }),
       ...(storage.length > 0 && { imageProblems: storage.map(({ what }) => what) }),
       containers: tally(containers, phaseOf),
       ready: countReadyReplicas(containers),
@@ -90,6 +93,7 @@ async function showStatus(session: Session): Promise<void> {
     ],
     ...hosts.flatMap(hostProblems).map((problem) => ['unhealthy', problem] as const),
     ...failing.map(({ detail }) => ['degraded', detail] as const),
+    ...roleConflicts.map((conflict) => ['warning', conflict] as const),
     ...storage.map(({ what }) => ['warning', what] as const),
     ...volumeProblems(volumes).map((problem) => ['warning', problem] as const),
   ] as const;
@@ -99,6 +103,14 @@ async function showStatus(session: Session): Promise<void> {
   );
   if (apps.length === 0) session.suggest('shoal deploy demo/hello --image nginx -p 80');
 }
+
+const roleConflictsOf = (container: Container): string[] =>
+  shownRolesOf(container)
+    .filter(({ isOutranked }) => isOutranked)
+    .map(
+      ({ name }) =>
+        `${container.name} claims the role ${name}, which another replica of ${container.group}/${container.app} has. Check the app for a split brain`,
+    );
 
 const phaseOf = (container: Container): string => (isPhaseKnown(container) ? container.phase : 'unknown');
 

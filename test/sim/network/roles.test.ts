@@ -102,6 +102,20 @@ describe('the name of a role', () => {
     }),
   );
 
+  it(
+    'does not lead to a standby that redirects its check to the primary',
+    withDatabase(async ({ on, leadsTo, conflicts }, mesh) => {
+      const primary = on(2);
+      mesh.prober.probe = async (target) => ({
+        isHealthy: target.kind === 'http' && target.isExpectedStatus(target.address === primary.address ? 204 : 307),
+        detail: verbatim(''),
+      });
+      await mesh.advance(5_000);
+      expect(conflicts()).toEqual([]);
+      expect(leadsTo([primary])).toBe(true);
+    }),
+  );
+
   it.each([0, -20_000, 20_000])('stays with the earlier of two primaries, whose clock is off by %i ms', (skewMs) =>
     withDatabase(async ({ on, promote, primaries, staysWith, leadsTo, conflicts }, mesh) => {
       const [earlier, later] = [on(3), on(2)];
@@ -267,6 +281,7 @@ describe('a route with a role', () => {
       await deployed(mesh, 1, deployOf('db', 3));
       await mesh.until('a problem', () => route()?.problem?.detail.includes('does not declare') === true);
       expect([route()?.endpoints, proxied()]).toEqual([[], []]);
+      expect(mesh.host(2).platform.ingress.routes({ isFailing: true })).toHaveLength(1);
       await mesh.run(1, { ...put, role: null });
       await mesh.until('all replicas', () => proxied()?.length === 3);
     }),
