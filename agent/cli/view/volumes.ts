@@ -15,8 +15,9 @@ export const volumeLocation = ({ nfs, plugin, hostName }: Volume): string | unde
   nfs ? formatNfsShare(nfs) : plugin ? `${plugin.driver} (plugin)` : hostName;
 
 /** Explains each volume that cannot be used. */
-export const volumeProblems = (volumes: readonly Volume[]): string[] =>
-  volumes.flatMap(({ detail }) => (detail === undefined ? [] : printableLine(detail)));
+export const volumeProblems = (volumes: readonly Volume[]): string[] => [
+  ...new Set(volumes.flatMap(({ detail }) => (detail === undefined ? [] : printableLine(detail)))),
+];
 
 const subjectOf = ({ group, volumes, hostName, toHostName = hostName }: VolumeOperation): string =>
   `${volumes.map((name) => `${group}/${name}`).join(', ')} ${toHostName === hostName ? `on ${hostName}` : `from ${hostName} to ${toHostName}`}`;

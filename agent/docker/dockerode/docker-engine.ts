@@ -367,12 +367,15 @@ export class DockerEngine implements Engine {
       _query: {},
       _body: { Name: name, Driver: plugin ?? 'local', Labels: labels, DriverOpts: options },
     };
-    // A lookup beforehand would wait for every plugin. Docker reports a taken name only if it has another driver.
-    await this.#call('create', WRITE_MS, signal, (abortSignal) =>
-      this.#docker.createVolume({ ...request, abortSignal }),
-    ).catch((error: unknown) => {
+    const create = () =>
+      this.#call('create', WRITE_MS, signal, (abortSignal) => this.#docker.createVolume({ ...request, abortSignal }));
+    // A lookup beforehand would wait for every plugin. Docker reports a taken name only if it has another driver,
+    // or if a container uses a volume that its plugin has lost. Docker forgets that one during the lookup.
+    await create().catch(async (error: unknown) => {
       if (!(error instanceof ShoalError && /volume name must be unique|already exists with/.test(error.message)))
         throw error;
+      const taken = await this.#inspectVolume(name, signal).catch((cause: unknown) => undefinedIf('not-found', cause));
+      if (taken === undefined) await create();
     });
     return volumeOf(await this.#inspectVolume(name, signal));
   }

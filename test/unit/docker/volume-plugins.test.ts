@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { DockerEngine } from '../../../agent/docker/dockerode/docker-engine.ts';
 import { findUnmanaged, probeAddress } from '../../../agent/docker/dockerode/volume-plugins.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'shoal-plugins-'));
@@ -33,4 +34,21 @@ it('finds a TCP plugin by its JSON file', async () => {
   const { port } = server.address() as AddressInfo;
   await writeFile(join(folder, 'remote.json'), JSON.stringify({ Name: 'remote', Addr: `https://127.0.0.1:${port}` }));
   expect(await stateOf('remote')).toBe('ready');
+});
+
+it('creates a volume again that its plugin has lost while a container uses it', async () => {
+  let state: 'referenced' | 'forgotten' | 'created' = 'referenced';
+  await using docker = createServer(({ method }, response) => {
+    const send = (status: number, body: object) =>
+      response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+    if (method === 'POST' && state === 'referenced') return send(409, { message: 'volume name must be unique' });
+    state = method === 'POST' || state === 'created' ? 'created' : 'forgotten';
+    if (state === 'forgotten') return send(404, { message: 'get files: no such volume' });
+    return send(method === 'POST' ? 201 : 200, { Name: 'files', Driver: 'rclone' });
+  });
+  const socket = join(folder, 'docker.sock');
+  await once(docker.listen(socket), 'listening');
+  const request = { name: 'files', labels: {}, plugin: 'rclone' };
+  const created = await new DockerEngine(socket).createVolume(request, new AbortController().signal);
+  expect(created).toMatchObject({ name: 'files', plugin: 'rclone' });
 });
