@@ -4,6 +4,7 @@ import { countFinished } from '../../../protocol/ended-replicas.ts';
 import { shownRolesOf } from '../../../protocol/held-roles.ts';
 import { hostProblems } from '../../../protocol/host-problems.ts';
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
+import type { Service } from '../../../protocol/schemas/network.ts';
 import { nextStep } from '../cli-error.ts';
 import type { CommandModule, Handle } from '../command-module.ts';
 import type { Session } from '../session.ts';
@@ -26,7 +27,7 @@ function addStatus(program: Command, handle: Handle): void {
 
 async function showStatus(session: Session): Promise<void> {
   const api = await session.api();
-  const [mesh, hosts, apps, containers, operations, volumes, routes, storage] = await Promise.all([
+  const [mesh, hosts, apps, containers, operations, volumes, routes, services, storage] = await Promise.all([
     api.call('getMesh'),
     api.list('listHosts'),
     api.list('listApps'),
@@ -34,11 +35,13 @@ async function showStatus(session: Session): Promise<void> {
     api.list('listOperations'),
     relatedVolumes(session),
     api.list('listRoutes'),
+    api.list('listServices'),
     storageProblems(api),
   ]);
-  const failing = routes.flatMap(({ group, app, problem }) =>
-    problem ? { app: `${group}/${app}`, detail: problem.detail } : [],
-  );
+  const failing = [
+    ...routes.flatMap(({ group, app, problem }) => (problem ? { app: `${group}/${app}`, detail: problem.detail } : [])),
+    ...services.flatMap(vacantRolesOf),
+  ];
   const degraded = new Set(failing.map(({ app }) => app)).size;
   const unhealthy = hosts.flatMap(({ name, networkProblem, proxyProblem }) => {
     const problem = networkProblem ?? proxyProblem;
@@ -103,6 +106,15 @@ async function showStatus(session: Session): Promise<void> {
   );
   if (apps.length === 0) session.suggest('shoal deploy demo/hello --image nginx -p 80');
 }
+
+/** Such an app looks healthy, although the clients of that role reach nothing. */
+const vacantRolesOf = ({ group, app, endpoints, roles = [] }: Service) =>
+  roles
+    .filter((role) => endpoints.length > 0 && role.endpoints.length === 0)
+    .map(({ name }) => ({
+      app: `${group}/${app}`,
+      detail: `No replica of ${group}/${app} has the role ${name}, so ${name}.${app} refuses connections. Check the app with: shoal logs ${group}/${app}`,
+    }));
 
 const roleConflictsOf = (container: Container): string[] =>
   shownRolesOf(container)

@@ -633,7 +633,8 @@ test.each([
 });
 
 test('status reports that the connected member is isolated', async () => {
-  for (const list of ['hosts', 'apps', 'containers', 'operations', 'routes']) api.list(`GET /v1/${list}`, []);
+  for (const list of ['hosts', 'apps', 'containers', 'operations', 'routes', 'services'])
+    api.list(`GET /v1/${list}`, []);
   api.json('GET /v1', { isolated: true });
   expect((await shoal(api.url, ['status'])).stdout).toMatch(/^isolated +this member lost contact/m);
   expect(JSON.parse((await shoal(api.url, ['status', '--json'])).stdout)).toMatchObject({ isolated: true });

@@ -13,7 +13,7 @@ test('status warns while two replicas on live hosts claim one role', async () =>
     phase: 'running',
     roles: [{ name: 'primary', sinceMs: 1, isOutranked }],
   });
-  for (const name of ['hosts', 'apps', 'operations', 'routes', 'volumes']) api.list(`GET /v1/${name}`, []);
+  for (const name of ['hosts', 'apps', 'operations', 'routes', 'volumes', 'services']) api.list(`GET /v1/${name}`, []);
   api
     .json('GET /v1', {})
     .list('GET /v1/containers', [
@@ -24,4 +24,22 @@ test('status warns while two replicas on live hosts claim one role', async () =>
   const { stdout } = await shoal(api.url, ['status']);
   expect(stdout.match(/\S+ claims the role primary/g)).toEqual(['db-1 claims the role primary']);
   expect(JSON.parse((await shoal(api.url, ['status', '--json'])).stdout).roleConflicts).toHaveLength(1);
+});
+
+test('status shows a running app as degraded while no replica has one of its roles', async () => {
+  const api = await FakeApi.start();
+  onTestFinished(() => api.stop());
+  const service = (app: string, endpoints: object[], holders: object[]) => ({
+    group: 'shop',
+    app,
+    endpoints,
+    roles: [{ name: 'primary', endpoints: holders }],
+  });
+  for (const name of ['hosts', 'apps', 'operations', 'routes', 'volumes', 'containers'])
+    api.list(`GET /v1/${name}`, []);
+  api
+    .json('GET /v1', {})
+    .list('GET /v1/services', [service('db', [{}], []), service('held', [{}], [{}]), service('stopped', [], [])]);
+  const { stdout } = await shoal(api.url, ['status']);
+  expect(stdout.match(/degraded +No replica of \S+/g)).toEqual([expect.stringContaining('shop/db')]);
 });

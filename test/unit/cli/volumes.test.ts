@@ -124,7 +124,8 @@ test.each([
   ['host rm h1', 'volumes on it: shop/data'],
   ['member evict h1', 'volumes on it: shop/data'],
 ])('%s says "%s"', async (line, text) => {
-  for (const name of ['containers', 'hosts', 'apps', 'operations', 'routes']) api.list(`GET /v1/${name}`, []);
+  for (const name of ['containers', 'hosts', 'apps', 'operations', 'routes', 'services'])
+    api.list(`GET /v1/${name}`, []);
   api
     .list('GET /v1/volumes', [{ ...data, status: 'missing', detail: 'The data is gone.' }])
     .list('GET /v1/members', [{ hostId: 'id1', name: 'h1' }])
