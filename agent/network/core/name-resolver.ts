@@ -202,7 +202,9 @@ export class NameResolver {
       ...(prefix === undefined ? [] : ofServices.map((entry) => ({ ...entry, prefix }))),
     ];
     // The host reaches every network, so it gets only the unambiguous names.
-    const visible = matches.filter(({ form, networks }) => (client ? canReach(client, networks) : form === 'internal'));
+    const visible = matches.filter((match) =>
+      client ? canReach(client, match.networks) || isOfStoppedNeighbour(match, client) : match.form === 'internal',
+    );
     const rankOf = ({ service, form, prefix }: Match): number =>
       (service.group === client?.group ? 0 : OTHER_GROUP_RANK) + 2 * FORM_RANKS[form] + (prefix === undefined ? 0 : 1);
     const best = Math.min(...visible.map(rankOf));
@@ -252,6 +254,13 @@ const isReplicaNumber = (prefix = ''): boolean => /^(0|[1-9]\d{0,5})$/.test(pref
 /** Checks whether a Compose service asks for itself. Programs bind to that name, and find their peers by it. */
 const isOwnName = ({ service, prefix }: Match, client: Client): boolean =>
   service.isCompose === true && prefix === undefined && client !== undefined && keyOf(client) === keyOf(service);
+
+/**
+ * An undeployed app, such as a database during its upgrade, is on no network. Its group still gets its address, which refuses
+ * connections at once. A forwarded query could take many seconds to fail.
+ */
+const isOfStoppedNeighbour = ({ service, form, prefix }: Match, client: NetworkContainer): boolean =>
+  form === 'internal' && prefix === undefined && service.group === client.group && namedEndpoints(service).length === 0;
 
 /** Container IDs sort by their time of creation. */
 const newestRunningFirst = (a: NetworkContainer, b: NetworkContainer): number =>
