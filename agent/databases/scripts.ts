@@ -10,7 +10,7 @@ interface Scripts {
   readonly load: string;
   /** Reads what `pg_dumpall` writes. */
   readonly loadCluster?: string;
-  /** Reads what `pg_dump --format=custom` writes. */
+  /** Reads what `pg_dump` writes in the formats `custom` and `tar`. */
   readonly loadArchive?: string;
 }
 export type Task = Exclude<keyof Scripts, 'shell'>;
@@ -24,6 +24,10 @@ SELECT format('ALTER DATABASE %I IS_TEMPLATE false', datname), format('DROP DATA
 FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1') \\gexec
 END
 ${load}
+# The dump of another server has its own databases. The shell and the links need this one.
+run --dbname postgres <<'END'
+SELECT 'CREATE DATABASE app' WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = 'app') \\gexec
+END
 run --dbname app --command ANALYZE`;
 
 const postgres: Scripts = {
@@ -52,9 +56,18 @@ mariadb-dump --user root --system=users --insert-ignore --skip-comments | sed -E
   /[\\\`'](root|healthcheck|mysql|mariadb[.]sys)[\\\`']@/d
   /\\\`app\\\`@/s/ IDENTIFIED BY PASSWORD '[^']*'//"
 echo '-- Dump completed'`,
+  // A dump with the database `mysql` replaces every account, so those that Shoal and the links use are put back.
   load: `${MARIADB_ROOT}
+accounts=$(mariadb --user root --batch --raw --skip-column-names <<'END'
+SELECT CONCAT('INSERT INTO mysql.global_priv VALUES (', QUOTE(Host), ',', QUOTE(User), ',', QUOTE(Priv), ')
+  ON DUPLICATE KEY UPDATE Priv = IF(JSON_VALUE(Priv, @hash) <=> JSON_VALUE(VALUES(Priv), @hash), Priv, VALUES(Priv));')
+FROM mysql.global_priv WHERE User IN ('root', 'app', 'healthcheck')
+END
+)
 mariadb --user root --execute 'SET GLOBAL max_allowed_packet = 1073741824, event_scheduler = OFF'
-mariadb --user root --binary-mode --max-allowed-packet=1G --database app >/dev/null`,
+mariadb --user root --binary-mode --max-allowed-packet=1G --database app >/dev/null
+printf '%s\\n' "SET @hash = '$.authentication_string';" "$accounts" 'FLUSH PRIVILEGES; GRANT ALL ON app.* TO app;' |
+  mariadb --user root`,
 };
 
 /** An RDB file is a valid append-only file. The next server loads it, so the temporary one must stop writing first. */
@@ -115,7 +128,7 @@ export function formatOf(engine: DatabaseEngine, head: string): { readonly task:
   if (engine === 'mariadb' && /^-- (MariaDB|MySQL) dump/m.test(head))
     return { task: 'load', ending: '-- Dump completed' };
   if (engine !== 'postgres') return { task: 'load' };
-  if (head.startsWith('PGDMP')) return { task: 'loadArchive' };
+  if (head.startsWith('PGDMP') || head.startsWith('toc.dat\0')) return { task: 'loadArchive' };
   const title = /^-- PostgreSQL database (cluster )?dump\b/m.exec(head);
   if (title === null) return { task: 'load' };
   return { task: title[1] === undefined ? 'load' : 'loadCluster', ending: `${title[0]} complete` };

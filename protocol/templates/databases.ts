@@ -32,7 +32,10 @@ volumes:
 `;
 }
 
-/** The server reads its settings from stdin, because any local user can read the arguments of a process. */
+/**
+ * The server reads its settings from stdin, because any local user can read the arguments of a process.
+ * Every byte of the password is escaped, because that syntax interprets quotes and backslashes.
+ */
 const keyValue = (engine: 'redis' | 'valkey', slogan: string) =>
   template(
     engine,
@@ -43,8 +46,9 @@ const keyValue = (engine: 'redis' | 'valkey', slogan: string) =>
       - sh
       - -c
       - |
+        escaped=$$(printf %s "$$REDISCLI_AUTH" | od -An -v -tx1 | tr -d '\\n' | sed 's/ /\\\\x/g')
         exec docker-entrypoint.sh ${engine}-server - <<END
-        requirepass "$$REDISCLI_AUTH"
+        requirepass "$\${escaped:?}"
         appendonly yes
         repl-diskless-sync no
         END`,

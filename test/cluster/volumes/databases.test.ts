@@ -154,6 +154,37 @@ describe('shoal db', () => {
     });
   }
 
+  it("imports the dumps that another PostgreSQL server's own tools write", long, async () => {
+    await create('moved', 'postgres', 'postgres:15');
+    await psql('moved', 'CREATE DATABASE prod;\n\\connect prod\nCREATE TABLE t AS SELECT 7');
+    await run(`shoal exec shop/moved -- pg_dumpall -U app --exclude-database app >all.sql
+      shoal exec shop/moved -- pg_dump -U app --format tar prod >prod.tar
+      shoal db import shop/moved all.sql --yes`);
+    expect(await psql('moved', '\\connect prod\nTABLE t')).toBe('7');
+    await run('shoal db import shop/moved prod.tar --yes');
+    expect(await psql('moved', 'TABLE t')).toBe('7');
+    await run('shoal db rm shop/moved --volumes --yes');
+  });
+
+  it("keeps its passwords when a dump has another MariaDB server's account tables", long, async () => {
+    await create('from', 'mariadb', 'mariadb:10.11');
+    await create('to', 'mariadb', 'mariadb:10.11');
+    await run(`shoal db shell shop/from -- -e 'CREATE TABLE t AS SELECT 7'
+      shoal exec shop/from -- sh -c 'MYSQL_PWD=$MARIADB_PASSWORD mariadb-dump -u root --all-databases' |
+        shoal db import shop/to - --yes`);
+    const read = `shoal db shell shop/to -- -BNe 'SELECT * FROM t'
+      shoal exec shop/to -- sh -c 'MYSQL_PWD=$MARIADB_PASSWORD mariadb -h to -u app app -BNe "SELECT * FROM t"'`;
+    expect(await run(read)).toBe('7\n7');
+    await run('shoal db rm shop/from --volumes --yes; shoal db rm shop/to --volumes --yes');
+  });
+
+  it('starts Redis with a password that has quotes and backslashes', long, async () => {
+    await run('shoal secret set shop/odd.database-password', 'a"b\\n$c #d');
+    await create('odd', 'redis', 'redis:7');
+    expect(await run('shoal db shell shop/odd -- --raw config get requirepass')).toBe('requirepass\na"b\\n$c #d');
+    await run('shoal db rm shop/odd --volumes --yes');
+  });
+
   it('streams a dump of 1 GB, and leaves no file if a dump breaks off', long, async () => {
     await create('big', 'postgres', 'postgres:15');
     // The text repeats every 48 kB, which PostgreSQL's compression notices and gzip does not.

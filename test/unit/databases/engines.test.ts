@@ -23,6 +23,7 @@ test('a connection string escapes its password', () => {
 });
 
 test.each([
+  ['postgres', 'toc.dat\0\0', 'loadArchive', undefined],
   ['postgres', 'PGDMP\x01', 'loadArchive', undefined],
   [
     'postgres',
