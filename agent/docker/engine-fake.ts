@@ -75,7 +75,10 @@ export class FakeEngine implements Engine {
   /** All volumes by name. An anonymous volume is named after its container's id and its path. */
   readonly volumes = new Map<string, FakeVolume>();
   /** The installed volume plugins, by name. `mountError` fails the start of their containers. */
-  readonly plugins = new Map<string, { readonly state: PluginState; readonly mountError?: string }>();
+  readonly plugins = new Map<
+    string,
+    { readonly state: PluginState; readonly mountError?: string; readonly disconnected?: readonly string[] }
+  >();
   /** The paths that each image declares as `VOLUME`. */
   readonly imageVolumes = new Map<string, string[]>();
   readonly #clock: Clock;
@@ -298,6 +301,10 @@ export class FakeEngine implements Engine {
 
   probeVolumePlugin(driver: string, signal: AbortSignal): Promise<PluginState> {
     return this.#call('probeVolumePlugin', 0, signal, () => this.plugins.get(driver)?.state ?? 'missing');
+  }
+
+  findDisconnected(driver: string, signal: AbortSignal): Promise<readonly string[]> {
+    return this.#call('findDisconnected', 0, signal, () => this.plugins.get(driver)?.disconnected ?? []);
   }
 
   removeVolume(name: string, signal: AbortSignal): Promise<void> {

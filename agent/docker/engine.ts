@@ -334,6 +334,8 @@ export interface Engine {
   createVolume(volume: CreateVolume, signal: AbortSignal): Promise<DockerVolume>;
   /** Checks whether a volume plugin is installed and responds. It changes nothing. */
   probeVolumePlugin(driver: string, signal: AbortSignal): Promise<PluginState>;
+  /** Returns the IDs of the running containers that have a mount of this plugin whose FUSE server has ended. */
+  findDisconnected(driver: string, signal: AbortSignal): Promise<readonly string[]>;
   /** Deletes a volume with its data. Succeeds if it does not exist. @throws ShoalError conflict if a container mounts it */
   removeVolume(name: string, signal: AbortSignal): Promise<void>;
   /** Lists the containers that mount a volume, including stopped ones. */

@@ -20,7 +20,7 @@ import { planDrain } from './core/drains.ts';
 import { listVolumes, type PluginProblems } from './core/list-volumes.ts';
 import { problemOfCopy, versionVolumes } from './core/locations.ts';
 import { pluginsOf } from './core/mounts.ts';
-import { allowedPlugins, problemOfPlugin } from './core/plugins.ts';
+import { allowedPlugins } from './core/plugins.ts';
 import { checkSharing, writerCommands } from './core/sharing.ts';
 import { createTask } from './create-task.ts';
 import { drainVolumes } from './drain-volumes.ts';
@@ -76,11 +76,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     afterRemove: ({ group, containerId }) => reconciler.afterRemove(group, containerId),
     pluginReport: () => plugins.report(),
   };
-  const pluginProblemOf: PluginProblems = (driver, group, apps) =>
-    problemOfPlugin(
-      plugins.describe(driver),
-      apps.flatMap((app) => deps.view.containersOf(group, app)).map(({ hostId }) => hostId),
-    );
+  const pluginProblemOf: PluginProblems = (driver, group, apps) => plugins.problemOf(driver, group, apps);
   const api: VolumesApi = {
     volumes: {
       list: (group) =>

@@ -1,11 +1,17 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { type Message, msg, verbatim } from '../../protocol/messages/message.ts';
-import type { PluginReport, PluginState, StoredPlugin, VolumePlugin } from '../../protocol/schemas/volume-plugin.ts';
+import {
+  DISCONNECTED_MAX,
+  type PluginReport,
+  type PluginState,
+  type StoredPlugin,
+  type VolumePlugin,
+} from '../../protocol/schemas/volume-plugin.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import type { Result } from '../lib/controllers/controller.ts';
 import type { VolumesContext } from './context.ts';
 import { readVolume } from './core/copies.ts';
-import { allowedPlugins, maskOptions, pluginFailure, whyNotAllowed } from './core/plugins.ts';
+import { allowedPlugins, maskOptions, pluginFailure, problemOfPlugin, whyNotAllowed } from './core/plugins.ts';
 import { decryptOptions } from './plugin-options.ts';
 import { pluginSettingsRecord } from './records.ts';
 
@@ -16,12 +22,14 @@ const BOOT_GRACE_MS = 30_000;
 /** A new mesh key may still be on its way to this host. */
 const KEY_WAIT_MS = 5_000;
 
+const shortIdOf = (engineId: string): string => engineId.slice(0, 12);
 const failed = (message: Message): ShoalError => new ShoalError('create-failed', message);
 
 /** Reports which of the allowed volume plugins work on this host, and creates their Docker volumes. */
 export class PluginVolumes {
   readonly #context: VolumesContext;
   readonly #states = new Map<string, PluginState>();
+  readonly #disconnected = new Map<string, string[]>();
   readonly #startedAtMs: number;
 
   constructor(context: VolumesContext) {
@@ -39,9 +47,30 @@ export class PluginVolumes {
   report(): PluginReport {
     if (this.#states.size === 0) return [];
     return allowedPlugins(this.#context.records).flatMap((driver) => {
-      const state = this.#states.get(driver);
-      return state === undefined ? [] : { driver, state };
+      const [state, disconnected = []] = [this.#states.get(driver), this.#disconnected.get(driver)];
+      return state === undefined ? [] : { driver, state, ...(disconnected.length > 0 && { disconnected }) };
     });
+  }
+
+  /** Returns why a volume of a plugin does not work for these apps. */
+  problemOf(driver: string, group: string, apps: readonly string[]): Message | undefined {
+    const { view } = this.#context;
+    const containers = apps.flatMap((app) => view.containersOf(group, app));
+    const lost = containers.find(({ hostId, engineId = '' }) =>
+      view
+        .host(hostId)
+        ?.record?.volumePlugins?.some(
+          (each) => each.driver === driver && each.disconnected?.includes(shortIdOf(engineId)),
+        ),
+    );
+    return (
+      problemOfPlugin(
+        this.describe(driver),
+        containers.map(({ hostId }) => hostId),
+      ) ??
+      (lost &&
+        msg('volumes.plugin-disconnected', { driver, host: view.nameOf(lost.hostId), app: `${group}/${lost.app}` }))
+    );
   }
 
   /** Returns what the live hosts report about a plugin. */
@@ -110,11 +139,22 @@ export class PluginVolumes {
 
   async #poll(driver: string, signal: AbortSignal): Promise<Result> {
     if (!allowedPlugins(this.#context.records).includes(driver)) return this.#forget(driver);
-    await this.#probe(driver, signal).catch((error: unknown) => {
+    try {
+      if ((await this.#probe(driver, signal)) === 'ready') await this.#checkMounts(driver, signal);
+    } catch (error) {
       // The host already reports that Docker is down.
       if (!(error instanceof ShoalError)) throw error;
-    });
+    }
     return { requeueAfterMs: PROBE_EVERY_MS };
+  }
+
+  /** A plugin that has crashed and restarted responds again, but the containers keep its dead mounts. */
+  async #checkMounts(driver: string, signal: AbortSignal): Promise<void> {
+    const { engine, hostRecordChanged } = this.#context;
+    const ids = (await engine.findDisconnected(driver, signal)).map(shortIdOf).sort().slice(0, DISCONNECTED_MAX);
+    if (ids.join() === (this.#disconnected.get(driver) ?? []).join()) return;
+    this.#disconnected.set(driver, ids);
+    hostRecordChanged();
   }
 
   async #probe(driver: string, signal: AbortSignal): Promise<PluginState> {
@@ -142,6 +182,7 @@ export class PluginVolumes {
   }
 
   #forget(driver: string): void {
+    this.#disconnected.delete(driver);
     if (this.#states.delete(driver)) this.#context.hostRecordChanged();
   }
 }

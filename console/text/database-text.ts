@@ -42,7 +42,7 @@ const en = {
   dumpBroken: 'The dump broke off, so nothing was saved. Try again.',
   import: 'Import dump',
   importHint:
-    'Replaces all data. The dump is loaded into a new volume, and the database switches to it only if that works. The old volume is kept. Leave this page open until the upload has ended.',
+    'Replaces all data. The dump is loaded into a new volume, and the database switches to it only if that works. The old volume is kept. Leave this page open until the upload has ended. A dump that names its databases keeps those names, but the connection string names “app”.',
   file: 'Dump file',
   upgrade: 'Upgrade',
   upgradeHint:
@@ -109,7 +109,7 @@ const zh: typeof en = {
   dumpBroken: '转储中断，因此没有保存任何内容。请重试。',
   import: '导入转储',
   importHint:
-    '替换全部数据。转储会加载到新卷中，只有加载成功后数据库才会切换过去。旧卷会保留。上传结束前请不要关闭此页面。',
+    '替换全部数据。转储会加载到新卷中，只有加载成功后数据库才会切换过去。旧卷会保留。上传结束前请不要关闭此页面。指定了数据库名称的转储会保留这些名称，而连接字符串指向“app”。',
   file: '转储文件',
   upgrade: '升级',
   upgradeHint: '通过转储和导入将数据复制到新卷，并保留旧卷。期间客户端无法连接。如果失败，版本 {version} 会恢复服务。',

@@ -28,6 +28,8 @@ export const volumes = {
   'volumes.plugin-missing': 'The volume plugin {driver} is not installed or not running on {host}. Start it there.',
   'volumes.plugin-unresponsive':
     'The volume plugin {driver} does not respond on {host}. Check its storage, or restart it there.',
+  'volumes.plugin-disconnected':
+    'A replica of {app} on {host} cannot read its files, because the volume plugin {driver} has restarted. Mount them again with: shoal restart {app}',
   'volumes.plugin-nowhere':
     'No live host has a working volume plugin {driver}. Check the hosts with: shoal volume plugin ls',
   'volumes.plugin-failed': 'The volume plugin {driver} could not provide volume "{volume}": {reason}',

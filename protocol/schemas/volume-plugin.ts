@@ -50,10 +50,23 @@ export const VolumePluginSettings = Type.Object(
 export const PluginState = Type.Union([Type.Literal('ready'), Type.Literal('missing'), Type.Literal('unresponsive')]);
 export type PluginState = Type.Static<typeof PluginState>;
 
+/** How many containers with a disconnected mount a host names for each plugin. */
+export const DISCONNECTED_MAX = 32;
+
 /** The state of each allowed plugin on one host. */
-export const PluginReport = Type.Array(Type.Object({ driver: DriverName, state: PluginState }), {
-  maxItems: limits.volumePlugins,
-});
+export const PluginReport = Type.Array(
+  Type.Object({
+    driver: DriverName,
+    state: PluginState,
+    disconnected: Type.Optional(
+      Type.Array(Type.String({ maxLength: 12 }), {
+        maxItems: DISCONNECTED_MAX,
+        description: 'The short Docker IDs of the running containers whose mounts of this plugin no longer work.',
+      }),
+    ),
+  }),
+  { maxItems: limits.volumePlugins },
+);
 export type PluginReport = Type.Static<typeof PluginReport>;
 
 /** An allowed plugin, as returned by the API. */

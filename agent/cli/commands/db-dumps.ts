@@ -113,6 +113,11 @@ async function importDump(session: Session, flags: ConfirmFlags, args: readonly 
   uploading.catch(ignore);
   await watchOperation(session, operation).finally(() => file.destroy());
   session.info(`the old volume is kept; shoal db show ${text} lists it`);
+  const { engine } = await api.call('getDatabase', { params });
+  if (engine !== 'redis' && engine !== 'valkey')
+    session.info(
+      `the connection string names the database app, which is empty if the dump had other names; check it with: shoal db shell ${text}`,
+    );
 }
 
 async function isWaiting(api: Api, operation: string): Promise<boolean> {

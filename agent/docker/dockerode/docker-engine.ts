@@ -44,7 +44,13 @@ import { failureOf, PullMeter } from './pull-progress.ts';
 import { relabelFiles } from './relabel-files.ts';
 import { type ContainerStorage, storageOf } from './storage.ts';
 import { createOptionsWithSubpaths } from './subpaths.ts';
-import { addressOfManaged, findUnmanaged, type ManagedPlugin, probeAddress } from './volume-plugins.ts';
+import {
+  addressOfManaged,
+  findDisconnectedPaths,
+  findUnmanaged,
+  type ManagedPlugin,
+  probeAddress,
+} from './volume-plugins.ts';
 import { declaredPaths, isVolumeName, usersOf, volumeOf } from './volumes.ts';
 
 const READ_MS = 10_000;
@@ -387,6 +393,18 @@ export class DockerEngine implements Engine {
     ).catch((error: unknown) => undefinedIf('not-found', error));
     const address = managed === undefined ? await findUnmanaged(driver) : addressOfManaged(managed);
     return address === undefined ? 'missing' : probeAddress(address, signal);
+  }
+
+  async findDisconnected(driver: string, signal: AbortSignal): Promise<readonly string[]> {
+    const running = await this.#read(signal, (abortSignal) => this.#docker.listContainers({ abortSignal }));
+    const ids = new Map<string, string>();
+    for (const { Id, Mounts } of running) {
+      const mounts = (Mounts ?? []).filter(({ Driver }) => Driver === driver || Driver === `${driver}:latest`);
+      const pid = mounts.length > 0 && (await this.storageOf(Id, false, signal))?.pid;
+      // The host's own mount may be a new one, so only the container's view tells.
+      if (pid) for (const { Destination } of mounts) ids.set(`/proc/${pid}/root${Destination}`, Id);
+    }
+    return [...new Set((await findDisconnectedPaths([...ids.keys()], signal)).flatMap((path) => ids.get(path) ?? []))];
   }
 
   async removeVolume(name: string, signal: AbortSignal): Promise<void> {

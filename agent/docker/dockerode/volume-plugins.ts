@@ -1,3 +1,4 @@
+import { execFile } from 'node:child_process';
 import { readFile, stat } from 'node:fs/promises';
 import { request } from 'node:http';
 import { connect } from 'node:net';
@@ -55,4 +56,15 @@ export function probeAddress(address: string, stopped: AbortSignal, timeoutMs = 
   const socket = connect({ host: url.hostname.replace(/^\[|\]$/g, ''), port, signal });
   socket.on('connect', () => resolve('ready')).on('error', onError);
   return promise.finally(() => socket.destroy());
+}
+
+/** Returns the paths whose FUSE server has ended. It runs `stat` as a program, because a mount that hangs would block one of the agent's threads. */
+export async function findDisconnectedPaths(paths: readonly string[], signal: AbortSignal): Promise<string[]> {
+  if (paths.length === 0) return [];
+  const env = { PATH: process.env.PATH, LC_ALL: 'C' };
+  const options = { env, signal, timeout: PROBE_MS, killSignal: 'SIGKILL' } as const;
+  const errors = await new Promise<string>((resolve) =>
+    execFile('stat', ['--format=%i', '--', ...paths], options, (_error, _out, err) => resolve(err)),
+  );
+  return paths.filter((path) => errors.includes(`'${path}': Transport endpoint is not connected`));
 }

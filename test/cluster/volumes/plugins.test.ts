@@ -113,6 +113,15 @@ describe('a volume of `rclone serve docker`', { tags: 'long', timeout: 400_000 }
     await signalPlugin(2, 'CONT');
   });
 
+  it('reports the mounts that a crash of the plugin has disconnected, until the app is restarted', async () => {
+    await signalPlugin(2, 'KILL');
+    await startPlugin(2);
+    await expect.poll(() => shoal('status'), poll).toContain('shop/web on h2 cannot read its files');
+    await shoal('restart shop/web');
+    await expectUploadsEverywhere();
+    await expect.poll(() => shoal('status'), poll).not.toContain('cannot read its files');
+  });
+
   it('starts no replica after a reboot without the plugin, and recovers when it is back', async () => {
     await cluster.script('off', 'h3');
     await cluster.script('on', 'h3');
