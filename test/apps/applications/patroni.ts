@@ -68,6 +68,15 @@ export const patroni: Application = {
     await project.write('.env', 'DB_PASSWORD=example\n');
   },
   async probe(project) {
+    // Patroni promotes only the synchronous standby that etcd names, and writes it there some seconds after PostgreSQL has one.
+    const members = await project.exec(
+      await primaryOf(project),
+      'patronictl',
+      '--config-file',
+      '/etc/patroni.yml',
+      'list',
+    );
+    assert.match(members, /Sync Standby/);
     const state = "SELECT count(*), bool_or(sync_state = 'sync') FROM pg_stat_replication WHERE state = 'streaming'";
     assert.equal(await sql(project, 'primary.db', state), '2|t');
     assert.equal(await sql(project, 'replica.db', 'SELECT pg_is_in_recovery()'), 't');
