@@ -75,7 +75,7 @@ export class ContainerTasks {
     signal.throwIfAborted();
     const done = new AbortController();
     const untilDone = AbortSignal.any([signal, done.signal]);
-    // A generator that nobody reads any more never reaches `finally`.
+    // An abandoned generator never reaches `finally`.
     untilDone.addEventListener('abort', this.#pool.take(request.tenant).release);
     try {
       if (request.direction === 'load' && input !== undefined) return await this.#load(request, input, untilDone);

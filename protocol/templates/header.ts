@@ -5,7 +5,7 @@ const HEADER_LENGTH_MAX = 8_192;
 const TEXT_LENGTH_MAX = 512;
 const TAGS_MAX = 32;
 
-/** Makes a stranger's text safe to print on one line. */
+/** Makes untrusted text safe to print on one line. */
 export const plainText = (text: string): string =>
   text.slice(0, TEXT_LENGTH_MAX).toWellFormed().replace(/\p{C}/gu, ' ').trim();
 

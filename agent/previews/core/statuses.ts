@@ -20,7 +20,7 @@ function describe(message: Message): string {
 
 function outcomeOf(view: CatalogView, stack: string, push: Push): readonly [CommitStatus['state'], Message] {
   const { state, detail } = push;
-  // Nobody has read the plan of a push. The texts stay in the mesh, because they can name the app's data.
+  // No user has read the plan of a push. The texts stay in the mesh, because they can name the app's data.
   const count = push.notices.filter(({ level }) => level === 'warning').length;
   if (state === 'succeeded')
     return [

@@ -71,7 +71,7 @@ const needsOf = ({ deps, group }: StackLoader, document: StackDocument): string[
   ...(document.secrets ?? []).flatMap(({ name, valueBase64 }) => (valueBase64 === undefined ? `secret:${name}` : [])),
 ];
 
-/** A mesh admin may deploy anything, so the rights of the user alone do not protect a host from a stranger's template. */
+/** A mesh admin may deploy anything, so the rights of the user alone do not protect a host from a hostile template. */
 function installRisks(loader: StackLoader, id: string, { document }: LoadedStack): Risk[] {
   const { changes, group: stack } = loader;
   const { source } = changes ?? {};
