@@ -27,6 +27,18 @@ export const VOLUME_PLUGINS = 'volume-plugins';
 /** The feature of the bucket behind the registry, and of replication to other registries. */
 export const REGISTRY_STORAGE = 'registry-storage';
 
+/** The feature of point-in-time copies, and of snapshots of whole stacks. */
+export const POINT_IN_TIME = 'point-in-time';
+
+/** The feature of off-site backups, and of restores and drills that read them. */
+export const OFFSITE_BACKUPS = 'offsite-backups';
+
+/** The feature of stacks that are copies of another stack and its data. */
+export const STACK_FORKS = 'stack-forks';
+
+/** The feature of standby copies of volumes, and of failover to them. */
+export const STANDBY_VOLUMES = 'standby-volumes';
+
 /**
  * The features of this build: additions to commands and records since the first release that an older agent would misread.
  * Never remove or rename one. See "Change a format" in CONTRIBUTING.md.
@@ -42,6 +54,10 @@ export const FEATURES: readonly string[] = [
   REPLICA_ROLES,
   VOLUME_PLUGINS,
   REGISTRY_STORAGE,
+  POINT_IN_TIME,
+  OFFSITE_BACKUPS,
+  STACK_FORKS,
+  STANDBY_VOLUMES,
 ];
 
 const PREFIX = 'Requires the feature ';

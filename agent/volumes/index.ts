@@ -25,6 +25,7 @@ import { checkSharing, writerCommands } from './core/sharing.ts';
 import { createTask } from './create-task.ts';
 import { drainVolumes } from './drain-volumes.ts';
 import { LocalCopies } from './local-copies.ts';
+import { localPointInTime } from './local-point-in-time.ts';
 import { MoveSource } from './move-source.ts';
 import { MoveTarget } from './move-target.ts';
 import { resolveNfsServer } from './nfs-volumes.ts';
@@ -95,6 +96,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
       containerVolumes,
       volumeLocations: placementOf(context),
       volumeTasks: tasks,
+      pointInTime: localPointInTime(context, copies),
       setLastSnapshotLookup(lookup: LastSnapshotLookup): void {
         lastSnapshotOf = lookup;
       },

@@ -58,7 +58,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     source/stored-source source/plan-request source/stack-loader core/draft core/push-states execution
     resolve-document stack-planner core/inventory core/linked-variables core/release-jobs core/stack-actor`,
   teams: 'core/acquire-name core/names',
-  volumes: `plugin-options volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
+  volumes: `plugin-options point-in-time volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
     core/start-operation`,
 };
 
