@@ -5,7 +5,9 @@ import { adoptionRecords, restoreRecord } from '../apps/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource } from '../catalog/core/permission.ts';
-import { refuse } from '../catalog/core/verdict.ts';
+import { refuse, timestamp } from '../catalog/core/verdict.ts';
+import { checkResumed, outsidePauseOf } from '../hosts/core/outside-pause.ts';
+import { outsidePauseRecord } from '../hosts/records.ts';
 import type { BackupsApi } from './api.ts';
 import { restoreStatus } from './core/adoption.ts';
 import { type ExportDeps, exportBackup } from './export-backup.ts';
@@ -26,9 +28,38 @@ const finishCommand = defineCommand('restore.finish', {
   event: () => ({ kind: 'restore.finished', message: msg('backups.event-finished') }),
 });
 
+const resumeCommand = defineCommand('restore.resume', {
+  action: 'restore.finish',
+  resource: meshResource,
+  stewardKey: () => restoreRecord.key(),
+  references: () => [],
+  decide(_command, view, context) {
+    const [key, pause] = [outsidePauseRecord.key(), outsidePauseOf(view)];
+    if (pause === undefined) return refuse('conflict', msg('recovery.not-paused'));
+    return {
+      ok: true,
+      writes: [{ key, value: { ...pause, resumedAt: timestamp(context) } }],
+      body: {},
+      primaryKey: key,
+    };
+  },
+  event: () => ({ kind: 'restore.resumed', message: msg('recovery.event-resumed') }),
+});
+
+/** Paused controllers would carry these out, so their callers would wait without a reason. */
+const pausedCommands = [
+  'git-stack.put',
+  'git-stack.push',
+  'git-stack.confirm',
+  'build.start',
+  'build.rerun',
+  'previews.refresh',
+  'preview.approve',
+] as const;
+
 export const backupsModule = {
-  records: [restoreRecord, adoptionRecords],
-  commands: [finishCommand],
+  records: [restoreRecord, adoptionRecords, outsidePauseRecord],
+  commands: [finishCommand, resumeCommand],
   routes: [backupRoutes],
 };
 
@@ -55,6 +86,7 @@ export function createBackupsModule(deps: ExportDeps & RestoreControllerDeps) {
     runner.check(kind, () => {
       if (isRestoreWaiting(records)) throw new ShoalError('conflict', msg('backups.waiting'));
     });
+  for (const kind of pausedCommands) runner.check(kind, () => checkResumed(records));
   const api: BackupsApi = {
     exportBackup: (options, signal) => exportBackup(deps, options, signal),
     restoreStatus: () => restoreStatus(records, view.containers()),

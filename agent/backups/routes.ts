@@ -67,4 +67,22 @@ export const backupRoutes: Routes<BackupsApi & Pick<CatalogApi, 'run'>> = (app, 
       return platform.restoreStatus();
     },
   );
+
+  app.post(
+    '/v1/restore/resume',
+    {
+      config: requires('restore.finish', 'mesh'),
+      schema: {
+        operationId: 'resumeRestore',
+        summary: 'End the pause after a restore',
+        description:
+          'Lets a mesh that was restored from an off-site backup run backups and cron jobs, and change outside systems. Stop the old mesh first.',
+        ...common,
+      },
+    },
+    async (request, reply) => {
+      await run(platform, request, reply, { kind: 'restore.resume' });
+      return platform.restoreStatus();
+    },
+  );
 };

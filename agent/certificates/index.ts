@@ -103,6 +103,7 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
   controllers.define({
     ...perName,
     name: 'acme-orders',
+    requires: ['synced', 'resumed'],
     reconcile: (name, signal) => orders.reconcile(name, signal),
     forget: (name) => orders.forget(name),
   });

@@ -1,11 +1,13 @@
 import type { VolumePlacement } from '../apps/core/deploy/version-volumes.ts';
-import type { Catalog } from '../catalog/catalog.ts';
+import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { CertificatesServices } from '../certificates/index.ts';
 import type { EventsServices } from '../events/index.ts';
+import { checkResumed } from '../hosts/core/outside-pause.ts';
 import type { RecoveryService } from '../hosts/recovery-service.ts';
 import type { RegistryBackend } from '../images/registry-backend.ts';
 import type { ControllerRuntime } from '../lib/controllers/controller-runtime.ts';
 import type { SshBackend } from '../ssh/server/ssh-backend.ts';
+import { guardOutside } from './guard-outside.ts';
 import { type Adapters, commandTable, modules, type Platform, recordKinds, type Upcalls } from './modules.ts';
 
 /** The modules of one agent, connected to each other. */
@@ -53,7 +55,7 @@ export function assemble(adapters: Adapters): Services {
   };
   const volumePlacement = (): VolumePlacement => services.volumeLocations;
   const { services, api, instances } = modules.create({
-    ...adapters,
+    ...guardOutside(adapters, (): void => checkResumed(catalogViewOf(services.catalog))),
     hostId: adapters.identity.hostId,
     recordKinds,
     commandTable,

@@ -4,9 +4,10 @@ import { msg } from '../../protocol/messages/message.ts';
 import type { Member } from '../../protocol/schemas/host.ts';
 import type { MemberRecord } from '../../protocol/schemas/member.ts';
 import { revisioned } from '../catalog/api.ts';
-import type { Catalog } from '../catalog/catalog.ts';
+import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { MeshService } from '../mesh/mesh-service.ts';
 import type { HostsApi } from './api.ts';
+import { outsidePauseOf } from './core/outside-pause.ts';
 import { tokenView } from './core/tokens.ts';
 import type { FeatureGate } from './feature-gate.ts';
 import { hostItem } from './host-item.ts';
@@ -30,6 +31,10 @@ export interface HostsApiDeps {
 export function createHostsApi(deps: HostsApiDeps, checkControllers: HostsApi['checkControllers']): HostsApi {
   const { hostId, name, meshId, agentVersion, catalog, mesh, view } = deps;
   const readiness = new Readiness(deps);
+  const pauseFields = () => {
+    const pause = outsidePauseOf(catalogViewOf(catalog));
+    return pause && { pausedAt: pause.pausedAt };
+  };
   return {
     hostId,
     hostName: name,
@@ -42,6 +47,7 @@ export function createHostsApi(deps: HostsApiDeps, checkControllers: HostsApi['c
       members: view.memberIds().length,
       isolated: view.conditions().isolated,
       evicted: view.isEvicted(hostId),
+      ...pauseFields(),
       catalogFullness: Math.floor(deps.catalog.fullness() * 100) / 100,
     }),
     hosts: () => view.hosts().map((host) => hostItem(host, hostId)),

@@ -1,5 +1,6 @@
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import type { EventsServices } from '../events/index.ts';
@@ -10,9 +11,10 @@ import { ControllerRuntime } from '../lib/controllers/controller-runtime.ts';
 import type { Log } from '../lib/log.ts';
 import type { MeshServices } from '../mesh/index.ts';
 import { describeFailure } from './controller-health.ts';
+import { outsidePauseOf } from './core/outside-pause.ts';
 import type { HostChanges } from './host-changes.ts';
 import type { MeshView } from './mesh-view.ts';
-import { restartRecords } from './records.ts';
+import { outsidePauseRecord, restartRecords } from './records.ts';
 
 interface ControllersDeps extends MeshServices, EventsServices, Pick<CatalogServices, 'isReady' | 'catalog'> {
   readonly hostId: HostId;
@@ -30,6 +32,7 @@ export function createControllers(deps: ControllersDeps): ControllerRuntime {
     'host-records': () => mesh.hasEveryRecord(),
     connected: () => !mesh.isIsolated(),
     majority: () => view.conditions().majority,
+    resumed: () => outsidePauseOf(catalogViewOf(deps.catalog)) === undefined,
   };
   const runtime = new ControllerRuntime({
     clock,
@@ -52,6 +55,7 @@ export function createControllers(deps: ControllersDeps): ControllerRuntime {
   hostChanges.members.on(compareMembers);
   meshEvents.misjudged.on(compareMembers);
   meshEvents.isolated.on(() => runtime.membersChanged());
+  deps.catalog.onChange((keys) => keys.some(outsidePauseRecord.owns) && runtime.membersChanged());
   runtime.define({
     name: 'host-timeouts',
     watches: [

@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import type { HostId } from '../../protocol/ids.ts';
+import { OutsidePause } from '../../protocol/schemas/backup.ts';
 import { Cluster } from '../../protocol/schemas/cluster.ts';
 import { Timestamp } from '../../protocol/schemas/common.ts';
 import { HostIntent } from '../../protocol/schemas/host.ts';
@@ -88,4 +89,11 @@ export const activeFeatureRecords = defineRecordKind({
   path: (feature: string) => feature,
   idOf: ({ feature }) => [feature] as const,
   retention: { isEssential: true },
+});
+
+/** The pause of a mesh that was restored from an off-site backup. See `core/outside-pause.ts`. */
+export const outsidePauseRecord = defineRecordKind({
+  name: 'settings/outside-pause',
+  schema: OutsidePause,
+  topics: ['members'],
 });

@@ -15,6 +15,7 @@ export interface ServingMember {
     readonly isolated: boolean;
     readonly evicted: boolean;
     readonly catalogFullness?: number;
+    readonly pausedAt?: string;
   };
 }
 

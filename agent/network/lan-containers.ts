@@ -8,6 +8,7 @@ import type { Catalog } from '../catalog/catalog.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
+import { outsidePauseOf } from '../hosts/core/outside-pause.ts';
 import type { HostChanges } from '../hosts/host-changes.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import { type Controller, type Controllers, type Result, watch } from '../lib/controllers/controller.ts';
@@ -81,6 +82,8 @@ export class LanContainers {
     if (unknown !== undefined) throw new ShoalError('create-failed', msg('network.not-found', { name: unknown.name }));
     const lan = this.#lanOf(identity);
     if (lan === undefined) return undefined;
+    if (outsidePauseOf({ get: (key) => catalog.get(key)?.value }))
+      throw new ShoalError('create-failed', msg('recovery.lan-paused', { network: lan.name }));
     this.adopt(identity.containerId);
     return leases.acquire(lan.name, identity.containerId, signal);
   }

@@ -45,7 +45,7 @@ export class Notifier {
       watches: [watchRecords(deps.catalog, [channelRecords])],
       keys: () => deps.catalog.list(channelRecords.prefix()).map(({ value }) => value.name),
       stewardKey: () => STEWARD_KEY,
-      requires: ['synced'],
+      requires: ['synced', 'resumed'],
       reconcile: (name) => this.#reconcile(name),
       forget: (name) => this.#channels.delete(name),
     });

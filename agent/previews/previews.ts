@@ -2,6 +2,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import { msg, toDetail } from '../../protocol/messages/message.ts';
 import { connectedStack } from '../builds/git-stacks/repository.ts';
 import { webhookPurposeOf } from '../builds/git-stacks/webhooks.ts';
+import { checkResumed } from '../hosts/core/outside-pause.ts';
 import type { PreviewsApi } from './api.ts';
 import { presentPreviews } from './core/present.ts';
 import { readForge, refuseParent } from './core/settings.ts';
@@ -42,6 +43,7 @@ export function createPreviews(deps: PreviewsDeps): PreviewsApi['previews'] {
     async addWebhook(group, origin, context) {
       const stack = parentOf(group);
       if (!tokenSecretOf(records, stack)) throw new ShoalError('conflict', msg('forges.no-token', { stack: group }));
+      checkResumed(records);
       const encrypted = stack.webhookSecret ?? platform.stackWebhooks.generate(group).encrypted;
       // GitHub sends a ping at once.
       await runner.run({ kind: 'git-stack.set-webhook', group, encrypted }, context);

@@ -17,7 +17,7 @@ export const CONTROLLER: Actor = { id: 'shoal', role: 'admin' };
 /** A slow forge must not hold up other stacks. The forge port limits how many requests run, and lets teams take turns. */
 export const onParentSteward = {
   stewardKey: previewRecords.key,
-  requires: ['synced', 'connected'],
+  requires: ['synced', 'connected', 'resumed'],
   concurrency: limits.groups,
 } as const;
 

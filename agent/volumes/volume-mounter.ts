@@ -8,12 +8,13 @@ import { isRemote } from '../../protocol/volume-mounts.ts';
 import { readApp } from '../apps/core/apps.ts';
 import { timestamp } from '../catalog/core/verdict.ts';
 import type { CreateContainer } from '../docker/engine.ts';
+import { outsidePauseOf } from '../hosts/core/outside-pause.ts';
 import { type ContainerIdentity, runsOnce } from '../runtime/core/container.ts';
 import type { VolumesContext } from './context.ts';
 import type { CopyReconciler } from './copy-reconciler.ts';
 import { decideAssignment } from './core/assignment.ts';
 import { copiesOf, copyKey, currentCopy, readVolume, runningOperationOf } from './core/copies.ts';
-import { containerMounts, type Mount, volumeNameOf } from './core/mounts.ts';
+import { changesRemote, containerMounts, type Mount, volumeNameOf } from './core/mounts.ts';
 import type { LocalCopies } from './local-copies.ts';
 import { createNfsVolume } from './nfs-volumes.ts';
 import type { PluginVolumes } from './plugin-volumes.ts';
@@ -106,6 +107,8 @@ export class VolumeMounter {
   async #provide(identity: ContainerIdentity, mount: NamedMount, signal: AbortSignal): Promise<string> {
     const { records } = this.#context;
     const { group } = identity;
+    if (outsidePauseOf(records) && changesRemote(records, group, mount))
+      throw new ShoalError('create-failed', msg('recovery.volume-paused', { volume: `${group}/${mount.volume}` }));
     if (!this.#isHere(group, mount.volume)) await this.#askSteward(identity, mount, signal);
     const { nfs, plugin } = readVolume(records, group, mount.volume) ?? {};
     if (plugin !== undefined) return this.#plugins.provide(group, mount.volume, plugin, signal);

@@ -23,7 +23,7 @@ export function Banners() {
     );
   }
   if (now.state !== 'live' || served === undefined || served.alive === served.members) {
-    return <div class="banners" />;
+    return <div class="banners">{served?.pausedAt !== undefined && <PausedBanner />}</div>;
   }
   const { alive, members } = served;
   return (
@@ -36,9 +36,19 @@ export function Banners() {
         </p>
         <a href="#/hosts">{t('nav.hosts')}</a>
       </div>
+      {served.pausedAt !== undefined && <PausedBanner />}
     </div>
   );
 }
+
+const PausedBanner = () => (
+  <div class="banner" role="status">
+    <Icon name="warning" />
+    <p>
+      <strong>{t('banner.paused')}</strong> {t('banner.pausedDescription')} <code>shoal restore resume</code>
+    </p>
+  </div>
+);
 
 const SHOWN_MAX = 8;
 

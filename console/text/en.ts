@@ -86,6 +86,8 @@ export const en = {
   'banner.isolated': 'This member appears to be isolated: it can reach {alive} of {members} members.',
   'banner.isolatedDescription':
     'It will not reschedule containers while it is isolated. Other members may have newer data.',
+  'banner.paused': 'Backups, cron jobs and changes to outside systems are paused.',
+  'banner.pausedDescription': 'This mesh was restored. Once the old mesh has stopped, a mesh admin runs:',
   'banner.partition': 'Only {alive} of {members} members are reachable.',
   'banner.partitionDescription': 'Changes made here are replicated to the other members when they reconnect.',
   'breaker.closed': 'closed',

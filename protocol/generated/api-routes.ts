@@ -1366,6 +1366,10 @@ export interface RouteTypes {
     request: { params: { operation: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Operation'];
   };
+  resumeRestore: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['RestoreStatus'];
+  };
   retireImageBucket: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['BucketStatus'];
@@ -1585,7 +1589,7 @@ export interface RouteTypes {
   };
   watchChanges: {
     request: { params?: never; query?: never; body?: never };
-    event: { event: 'changes'; data: { topics: Array<string>; meshId: string; hostId: string; hostName: string; agentVersion: string; alive: number; members: number; isolated: boolean; catalogFullness?: number; evicted: boolean } };
+    event: { event: 'changes'; data: { topics: Array<string>; meshId: string; hostId: string; hostName: string; agentVersion: string; alive: number; members: number; isolated: boolean; catalogFullness?: number; pausedAt?: string; evicted: boolean } };
   };
   watchEvents: {
     request: { params?: never; query?: { kind?: string; severity?: 'info' | 'warning' | 'error'; group?: string; app?: string; host?: string; container?: string; operation?: string; actor?: string; since?: string; until?: string; text?: string; after?: string }; body?: never };
@@ -1876,6 +1880,7 @@ export const routes = {
   restartContainer: { method: 'POST', path: '/v1/containers/{container}/restart', hasBody: true, hasIdempotencyKey: true },
   restoreSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/restore', hasBody: true, hasIdempotencyKey: true },
   resumeMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operation}/resume', hasBody: true, hasIdempotencyKey: true },
+  resumeRestore: { method: 'POST', path: '/v1/restore/resume', hasIdempotencyKey: true },
   retireImageBucket: { method: 'DELETE', path: '/v1/image-bucket' },
   revokeAccessToken: { method: 'DELETE', path: '/v1/access-tokens/{accessToken}' },
   revokeCredential: { method: 'DELETE', path: '/v1/credentials/{credential}' },

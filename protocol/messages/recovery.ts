@@ -16,4 +16,12 @@ export const recovery = {
   'recovery.join-refused':
     'The member at {addresses} is reachable, but closed the connection. The token may be used up or revoked. Check it with "shoal token ls" on a member.',
   'recovery.expected-peers': 'expected at most {max} entries of the form ADDRESS or ADDRESS:PORT, separated by commas',
+  'recovery.paused':
+    'This mesh was restored from an off-site backup, and changes no outside system because the old mesh may still be running. Stop the old mesh, then run "shoal restore resume".',
+  'recovery.volume-paused':
+    'The old mesh may still be using the storage of {volume}. Stop the old mesh, then run "shoal restore resume".',
+  'recovery.lan-paused':
+    'The old mesh may still be using the addresses of the network {network}. Stop the old mesh, then run "shoal restore resume".',
+  'recovery.not-paused': 'This mesh is not paused.',
+  'recovery.event-resumed': 'Backups, cron jobs and changes to outside systems have resumed',
 } as const;

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { OFFSITE_BACKUPS, requiresFeature } from '../features.ts';
 import { limits } from '../limits.ts';
 import { AppName, ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
 import { command } from './request.ts';
@@ -19,6 +20,19 @@ export const RestoreRecord = Type.Object({
   isWaiting: Type.Boolean(),
 });
 export type RestoreRecord = Type.Static<typeof RestoreRecord>;
+
+/** Exists in a mesh that was restored from an off-site backup. Until it is resumed, the mesh changes no outside system. */
+export const OutsidePause = Type.Object(
+  {
+    /** The host on which the mesh was restored. */
+    hostId: HostIdSchema,
+    hostName: Name,
+    pausedAt: Timestamp,
+    resumedAt: Type.Optional(Timestamp),
+  },
+  requiresFeature(OFFSITE_BACKUPS),
+);
+export type OutsidePause = Type.Static<typeof OutsidePause>;
 
 const Mismatch = Type.Union([
   Type.Literal('unknown-app'),
@@ -60,4 +74,7 @@ export const RestoreStatus = Type.Object(
 );
 export type RestoreStatus = Type.Static<typeof RestoreStatus>;
 
-export const backupCommands = [command('restore.finish', {})] as const;
+export const backupCommands = [
+  command('restore.finish', {}),
+  Object.assign(command('restore.resume', {}), requiresFeature(OFFSITE_BACKUPS)),
+] as const;

@@ -41,6 +41,12 @@ export const Mesh = Type.Object(
     catalogFullness: Type.Optional(
       Type.Number({ minimum: 0, description: 'How full the catalog is. At 1, new images and versions are refused.' }),
     ),
+    pausedAt: Type.Optional(
+      Type.String({
+        ...Timestamp,
+        description: 'Present while a mesh that was restored from an off-site backup changes no outside system.',
+      }),
+    ),
     evicted: Type.Boolean({
       description: 'True if this member was evicted. Its data is from the time of the eviction.',
     }),

@@ -28,7 +28,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   events: 'event-recorder',
   hosts: `check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
     token-issuer core/admission core/clusters core/constraints core/hosts core/members core/placed-container
-    core/usable-feature`,
+    core/outside-pause core/usable-feature`,
   http: 'auth command event-stream list-changes pages permission resolve-time route-context schemas typed upload',
   images: 'engine-pushes images registry-backend core/image-access core/quotas core/repository-contents core/sizes',
   ingress: `proxy core/awaited-ports core/bypasses core/proxy-state core/route-decisions core/route-table

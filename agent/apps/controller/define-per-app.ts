@@ -3,7 +3,7 @@ import type { Catalog } from '../../catalog/catalog.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import { watchRecords } from '../../catalog/watch-records.ts';
 import type { HostsServices } from '../../hosts/index.ts';
-import { clusterRecords, rebalanceRecord } from '../../hosts/records.ts';
+import { clusterRecords, outsidePauseRecord, rebalanceRecord } from '../../hosts/records.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { type Controller, watch } from '../../lib/controllers/controller.ts';
 import type { MeshServices } from '../../mesh/index.ts';
@@ -92,7 +92,7 @@ export function definePerApp(deps: PerAppDeps, { name, includes = () => true, cr
     name,
     watches: [
       watchRecords(catalog, kinds, (key) => affectedBy(key).filter(includes)),
-      watchRecords(catalog, [restoreRecord, adoptionRecords]),
+      watchRecords(catalog, [restoreRecord, adoptionRecords, outsidePauseRecord]),
       watchRecords(catalog, [clusterRecords], () => watching),
       watch(hostChanges.record, (_record, apps) => [...apps].filter(includes)),
       watch(hostChanges.status, (hostId) => [...watching, ...view.appsOn(hostId).filter(includes)]),

@@ -15,7 +15,7 @@ export const RETRY = { firstMs: 2_000, maxMs: 30_000 } as const;
 /** A slow forge must not hold up other stacks. The git port limits how many requests run, and lets teams take turns. */
 export const onStackSteward = {
   stewardKey: stackRecords.key,
-  requires: ['synced', 'connected'],
+  requires: ['synced', 'connected', 'resumed'],
   concurrency: limits.groups,
   debounceMs: 10,
 } as const;

@@ -1,6 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { WebhookReceipt } from '../../../protocol/schemas/build-trigger.ts';
+import { checkResumed } from '../../hosts/core/outside-pause.ts';
 import { gitStackRecords, readPushState } from '../../stacks/git-records.ts';
 import { deliveryOf, isSigned, newWebhookSecret } from '../triggers/webhook-request.ts';
 import type { GitStacksApi } from './api.ts';
@@ -43,6 +44,7 @@ export const createStackWebhooks = ({
       !isSigned(request, cipher.decrypt(stack.webhookSecret, webhookPurposeOf(group)), clock.nowMs())
     )
       throw new ShoalError('unauthenticated', msg('pushes.wrong-signature', { stack: group }));
+    checkResumed(records);
     if (await hooks.onDelivery?.(stack, request, signal)) return { status: 'accepted' };
     const { body } = await runner.submit(
       { kind: 'git-stack.deliver', group, ...deliveryOf(request, (ref) => mayFollow(stack, ref)) },

@@ -72,7 +72,7 @@ export class TriggerController {
       ],
       keys: () => kinds.flatMap((kind) => catalog.keys(kind.prefix())).map((key) => queueKey(queueIn(key))),
       stewardKey: (key) => key,
-      requires: ['synced', 'connected'],
+      requires: ['synced', 'connected', 'resumed'],
       debounceMs: DEBOUNCE_MS,
       // The pool must decide who waits.
       concurrency: 2 * RUNNING_MAX,

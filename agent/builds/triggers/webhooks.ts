@@ -1,6 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { WebhookReceipt } from '../../../protocol/schemas/build-trigger.ts';
+import { checkResumed } from '../../hosts/core/outside-pause.ts';
 import { definitionNotFound } from '../core/queue.ts';
 import { matchesRef } from '../core/refs.ts';
 import { buildActor } from '../core/rights.ts';
@@ -42,6 +43,7 @@ export const createWebhooks = ({ records, cipher, runner, clock }: TriggersDeps)
       !isSigned(request, cipher.decrypt(webhook.encrypted, purposeOf(group, name)), clock.nowMs())
     )
       throw new ShoalError('unauthenticated', msg('triggers.wrong-signature', { definition: `${group}/${name}` }));
+    checkResumed(records);
     const delivery = deliveryOf(request, (ref) => matchesRef(definition.spec.git, ref));
     const { body } = await runner.submit(
       { kind: 'build-webhook.deliver', group, name, ...delivery },

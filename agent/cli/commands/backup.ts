@@ -8,6 +8,7 @@ import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.t
 import { readText, systemReason } from '../local-file.ts';
 import type { Session } from '../session.ts';
 import { printable } from '../view/format.ts';
+import { PAUSED_WORK } from '../view/restore-pause.ts';
 import { fieldLines } from '../view/table.ts';
 import { toCliError } from './agent.ts';
 import { saveFile } from './volume-snapshots.ts';
@@ -52,6 +53,12 @@ export const backupCommands: CommandModule = {
     handle(
       withConfirmFlags(restore.command('finish').description('Stop waiting for old hosts and resume scheduling')),
       finish,
+    );
+    handle(
+      withConfirmFlags(
+        restore.command('resume').description('End the pause that follows a restore from an off-site backup'),
+      ),
+      resume,
     );
   },
 };
@@ -168,4 +175,11 @@ async function finish(session: Session, flags: ConfirmFlags): Promise<void> {
   const consequence = `The replicas of ${missingHosts.join(', ')} will start on other hosts, even if they still run there.`;
   if (state === 'waiting' && missingHosts.length > 0) await confirm(session, flags, 'finish', printable(consequence));
   session.done('the restore is finished, and scheduling has resumed', await api.call('finishRestore'));
+}
+
+async function resume(session: Session, flags: ConfirmFlags): Promise<void> {
+  const api = await session.api();
+  const consequence = `This starts ${PAUSED_WORK}, and the apps that write to NFS or plugin volumes. If the old mesh still runs, both meshes do that work.`;
+  if ((await api.call('getMesh')).pausedAt !== undefined) await confirm(session, flags, 'resume', consequence);
+  session.done(`resumed ${PAUSED_WORK}`, await api.call('resumeRestore'));
 }

@@ -22,6 +22,7 @@ import type { Session } from '../session.ts';
 import { storageProblems } from '../storage-problems.ts';
 import { formatBytes, printableLine } from '../view/format.ts';
 import { hostStatusText } from '../view/host-status.ts';
+import { PAUSED_WORK, RESUME_HINT } from '../view/restore-pause.ts';
 
 /** A host's image store is reported when its pinned images reach this share of their limit. */
 const ALMOST_FULL = 0.9;
@@ -276,6 +277,7 @@ async function meshChecks(api: Api): Promise<Check[]> {
         what: detail,
         next: `on ${hostName}: journalctl -u shoal`,
       })),
+      ...(mesh.pausedAt ? [{ ok: false, what: `${PAUSED_WORK} are paused since the restore`, next: RESUME_HINT }] : []),
       ...catalogChecks(mesh.catalogFullness),
       ...(await ifPermitted(api.list('listImageUsage'), [])).flatMap(storageChecks),
       ...(await storageProblems(api)).map((problem) => ({ ok: false, ...problem })),

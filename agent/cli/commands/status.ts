@@ -12,6 +12,7 @@ import { storageProblems } from '../storage-problems.ts';
 import { count, formatBytes } from '../view/format.ts';
 import { hostStatusText } from '../view/host-status.ts';
 import { operationTitle } from '../view/operation-frame.ts';
+import { PAUSED_WORK, RESUME_HINT } from '../view/restore-pause.ts';
 import { fieldLines } from '../view/table.ts';
 import { volumeProblems } from '../view/volumes.ts';
 import { relatedVolumes } from '../volume-notes.ts';
@@ -56,6 +57,7 @@ async function showStatus(session: Session): Promise<void> {
     return session.json({
       member: self?.name,
       isolated: mesh.isolated,
+      ...(mesh.pausedAt && { pausedAt: mesh.pausedAt }),
       hosts: tally(hosts, (host) => host.status),
       apps: apps.length,
       ...(failing.length > 0 && { degraded: failing }),
@@ -75,6 +77,7 @@ async function showStatus(session: Session): Promise<void> {
   const fields = [
     ['connected to', self?.name],
     ['evicted', mesh.evicted ? `this host was evicted; ${nextStep('evicted')}` : undefined],
+    ['paused', mesh.pausedAt && `${PAUSED_WORK}, since the restore`],
     [
       'isolated',
       mesh.isolated && !mesh.evicted
@@ -104,6 +107,7 @@ async function showStatus(session: Session): Promise<void> {
   session.lines(
     running.map((operation) => `${count(1, 'operation')} running: ${operationTitle(operation)}  ${operation.id}`),
   );
+  if (mesh.pausedAt !== undefined) session.suggest(RESUME_HINT);
   if (apps.length === 0) session.suggest('shoal deploy demo/hello --image nginx -p 80');
 }
 

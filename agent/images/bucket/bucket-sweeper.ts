@@ -57,7 +57,7 @@ export class BucketSweeper {
       watches: [watch(objects.bucketsChanged)],
       keys: () => (objects.buckets().length + objects.digests().length === 0 ? [] : ['']),
       stewardKey: () => BUCKETS_KEY,
-      requires: ['synced'],
+      requires: ['synced', 'resumed'],
       debounceMs: 2_000,
       retry: { firstMs: RETIRING_MS, maxMs: 10 * 60_000 },
       reconcile: async (_, signal) => {

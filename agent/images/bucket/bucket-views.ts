@@ -11,6 +11,7 @@ import {
   type BucketStatus,
   STORAGE_DETAIL_MAX,
 } from '../../../protocol/schemas/registry-storage.ts';
+import { checkResumed } from '../../hosts/core/outside-pause.ts';
 import { createPacer } from '../../lib/pacer.ts';
 import type { BucketPlatform } from '../api.ts';
 import { isReliable, locationOf } from '../core/buckets.ts';
@@ -53,7 +54,8 @@ export class BucketViews implements BucketPlatform {
   }
 
   async prepare(request: BucketRequest, signal: AbortSignal): Promise<CommandOf<'bucket.set'>> {
-    const { buckets, cipher, meshId } = this.#deps;
+    const { buckets, cipher, meshId, records } = this.#deps;
+    checkResumed(records);
     try {
       await buckets.check({ ...request, meshId }, true, signal);
     } catch (cause) {

@@ -48,7 +48,7 @@ export function defineBucketUploads(deps: BucketUploadsDeps): void {
     ],
     keys: () => pushed(images.repositories()),
     stewardKey: repositoryRecords.key,
-    requires: ['synced'],
+    requires: ['synced', 'resumed'],
     debounceMs: 500,
     concurrency: 2,
     retry: { firstMs: 2_000, maxMs: 60_000 },

@@ -92,7 +92,7 @@ export class Replicator implements ReplicationPlatform {
         ...new Set(catalog.keys(replicatedTagRecords.prefix()).map(repositoryIn)),
       ],
       stewardKey: repositoryRecords.key,
-      requires: ['synced'],
+      requires: ['synced', 'resumed'],
       debounceMs: 500,
       concurrency: Number.POSITIVE_INFINITY,
       forget: (repository) => this.#failures.delete(repository),

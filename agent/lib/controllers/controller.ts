@@ -9,8 +9,9 @@ import type { Emitter } from '../emitter.ts';
  * - `connected`: it has not just lost contact with most hosts.
  * - `majority`: it sees most members alive. Require this for what must not happen twice. It holds as soon as a partition heals, before
  *   the other side's records have arrived, so it is not enough for deleting what they may use.
+ * - `resumed`: the mesh is not paused after a restore from an off-site backup. Require this for what polls or changes an outside system.
  */
-export type Condition = 'synced' | 'host-records' | 'connected' | 'majority';
+export type Condition = 'synced' | 'host-records' | 'connected' | 'majority' | 'resumed';
 
 /** The keys that a change affects. */
 export type Affected = readonly string[] | ReadonlySet<string> | 'all';

@@ -74,7 +74,8 @@ export class WorkQueue implements Controller {
     const { requires = [], concurrency = DEFAULT_CONCURRENCY } = this.definition;
     if (!requires.every(this.#deps.holds)) {
       for (const { abort } of this.#running.values()) abort.abort();
-      this.#deps.onBlocked();
+      // A pause may last for days, and its end is announced.
+      if (!requires.includes('resumed') || this.#deps.holds('resumed')) this.#deps.onBlocked();
       return;
     }
     if (this.#listing !== undefined) this.#list();

@@ -85,6 +85,7 @@ export class LogForwarding {
       name: 'log-forwards',
       watches: [watchRecords(catalog, [logForwardRecords], (key) => [nameIn(key)])],
       keys: () => catalog.keys(logForwardRecords.prefix()).map(nameIn),
+      requires: ['resumed'],
       concurrency: 1,
       reconcile: (name) => {
         const applied = this.#applySettings(name);

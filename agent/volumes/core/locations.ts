@@ -7,8 +7,17 @@ import type { VolumeCopy } from '../../../protocol/schemas/volume.ts';
 import { isRemote } from '../../../protocol/volume-mounts.ts';
 import { NO_VOLUMES, type ReplicaVolumes, type VersionVolumes } from '../../apps/core/deploy/version-volumes.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { outsidePauseOf } from '../../hosts/core/outside-pause.ts';
 import { currentCopy, readVolume, runningOperationOf } from './copies.ts';
-import { isExclusive, isSoleWriter, linkedVolumes, replicaMounts, usesOfAll, volumeNameOf } from './mounts.ts';
+import {
+  changesRemote,
+  isExclusive,
+  isSoleWriter,
+  linkedVolumes,
+  replicaMounts,
+  usesOfAll,
+  volumeNameOf,
+} from './mounts.ts';
 
 /** `drained`: the host is up, but must run no containers. `gone`: it is no longer a member. */
 export type HostState = 'up' | 'drained' | 'down' | 'gone';
@@ -63,6 +72,18 @@ export function whyStranded(
   return msg('volumes.would-split', { volume, other: `${group}/${other.volume}`, host: other.hostName });
 }
 
+const waitFor = ({ hostId, hostName }: Pick<VolumeCopy, 'hostId' | 'hostName'>, reason: Message): ReplicaVolumes => ({
+  volumeHost: hostId,
+  volumeRefusal: {
+    hostId,
+    hostName,
+    rule: 'volume',
+    ...toDetail(reason, REFUSAL_DETAIL_MAX),
+    numbers: {},
+    transient: false,
+  },
+});
+
 function locateReplica(
   view: CatalogView,
   group: string,
@@ -77,17 +98,6 @@ function locateReplica(
       .find((hostId) => stateOf(hostId) === 'up');
     return planned === undefined ? {} : { volumeHost: planned };
   }
-  const waitFor = ({ hostId, hostName }: VolumeCopy, reason: Message): ReplicaVolumes => ({
-    volumeHost: hostId,
-    volumeRefusal: {
-      hostId,
-      hostName,
-      rule: 'volume',
-      ...toDetail(reason, REFUSAL_DETAIL_MAX),
-      numbers: {},
-      transient: false,
-    },
-  });
   const copies = places.flatMap(({ copy }) => copy ?? []);
   for (const copy of copies) {
     const problem = problemOfCopy(copy, stateOf);
@@ -117,6 +127,9 @@ export function versionVolumes(
   );
   // The replicas of a global app are tied to their hosts anyway.
   const pinning = app.mode === 'global' ? [] : local;
+  const pause = outsidePauseOf(view);
+  const shared = pause && remote.find((mount) => changesRemote(view, group, mount));
+  const paused = shared && waitFor(pause, msg('recovery.volume-paused', { volume: `${group}/${shared.name}` }));
   return {
     isExclusive: mounts.some((mount) => isExclusive(view, group, mount)),
     isSoleWriter: mounts.some((mount) => isSoleWriter(view, group, mount)),
@@ -126,6 +139,7 @@ export function versionVolumes(
       (mount) => isExclusive(view, group, mount) && readVolume(view, group, mount.name)?.failover !== true,
     ),
     of: (replica) =>
+      paused ??
       locateReplica(
         view,
         group,

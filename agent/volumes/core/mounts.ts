@@ -97,6 +97,12 @@ export const isSoleWriter = (view: CatalogView, group: string, mount: Mount): bo
   isExclusive(view, group, mount) &&
   (mount.sharing !== 'shared' || readVolume(view, group, mount.name)?.plugin !== undefined);
 
+/** Checks whether a mount could disturb another mesh that uses the same storage. A plugin may detach a block device even for a reader. */
+export function changesRemote(view: CatalogView, group: string, mount: Mount): boolean {
+  const { nfs, plugin } = readVolume(view, group, mount.name) ?? {};
+  return plugin !== undefined || (nfs !== undefined && mount.readOnly !== true);
+}
+
 /** A version with mounts, from which an app may start containers. */
 export interface Workload {
   readonly app: App;

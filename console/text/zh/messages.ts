@@ -86,6 +86,8 @@ export const zh: Messages = {
   'banner.disconnectedTunnel': '当前内容是之前的。其他成员只在各自主机本地提供此页面；通过隧道可在此处恢复：',
   'banner.isolated': '该成员似乎被隔离：只能看到 {members} 个成员中的 {alive} 个。',
   'banner.isolatedDescription': '期间它不会替换任何容器。其他成员可能看到更多。',
+  'banner.paused': '备份、定时任务和对外部系统的更改已暂停。',
+  'banner.pausedDescription': '此网格是从备份恢复的。原网格停止后，请网格管理员运行：',
   'banner.partition': '可见 {members} 个成员中的 {alive} 个。',
   'banner.partitionDescription': '此处的更改会在其他成员恢复后同步。',
   'breaker.closed': '关闭（正常）',

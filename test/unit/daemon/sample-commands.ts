@@ -183,6 +183,7 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'mesh-upgrade.control', operationId, action: 'pause' },
   { kind: 'key.rotate' },
   { kind: 'restore.finish' },
+  { kind: 'restore.resume' },
   { kind: 'console.set' },
   { kind: 'ca.replace', id: '0123456789abcdef', stored, newAccount: { encryptedKey: 'key', thumbprint: 't' } },
   { kind: 'ca.create', id: '0123456789abcdef', stored },

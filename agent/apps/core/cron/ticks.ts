@@ -6,6 +6,7 @@ import type { App } from '../../../../protocol/schemas/app.ts';
 import type { CronPolicy } from '../../../../protocol/schemas/cron.ts';
 import type { Run } from '../../../../protocol/schemas/run.ts';
 import type { CatalogView, Write } from '../../../catalog/core/verdict.ts';
+import { outsidePauseOf, resumedAtMs } from '../../../hosts/core/outside-pause.ts';
 import type { Context } from '../../../lib/core/context.ts';
 import { lastTickRecords } from '../../records.ts';
 import { cancelRun, endRun, newRun, runsOf, runWrite } from '../runs.ts';
@@ -43,7 +44,8 @@ export function planTicks(view: CatalogView, app: App, context: Context, refusal
   const { nowMs } = context;
   if (app.state !== 'active' || cron === undefined || cron.suspended || deployment === undefined)
     return { runs: [], writes: [] };
-  const afterMs = Math.max(Date.parse(cron.since), lastTickMs(view, app.group, app.name));
+  if (outsidePauseOf(view) !== undefined) return { runs: [], writes: [] };
+  const afterMs = Math.max(Date.parse(cron.since), lastTickMs(view, app.group, app.name), resumedAtMs(view));
   const nextMs = nextTick(scheduleOf(cron), afterMs);
   if (nextMs === undefined) return { runs: [], writes: [] };
   if (nextMs > nowMs) return { runs: [], writes: [], waitMs: nextMs - nowMs };

@@ -16,4 +16,10 @@ export const recovery: Record<keyof typeof english, string> = {
   'recovery.join-refused':
     '位于 {addresses} 的成员可以访问，但关闭了连接。令牌可能已用完或被撤销。请在成员上运行 "shoal token ls" 检查。',
   'recovery.expected-peers': '应为最多 {max} 个 ADDRESS 或 ADDRESS:PORT，以逗号分隔',
+  'recovery.paused':
+    '此网格是从异地备份恢复的。原网格可能仍在运行，因此不会更改任何外部系统。请先停止原网格，然后运行 "shoal restore resume"。',
+  'recovery.volume-paused': '原网格可能仍在使用 {volume} 的存储。请先停止原网格，然后运行 "shoal restore resume"。',
+  'recovery.lan-paused': '原网格可能仍在使用网络 {network} 的地址。请先停止原网格，然后运行 "shoal restore resume"。',
+  'recovery.not-paused': '此网格未暂停。',
+  'recovery.event-resumed': '备份、定时任务和对外部系统的更改已恢复',
 };

@@ -1,0 +1,41 @@
+import type { Adapters } from './modules.ts';
+
+/** Returns a port on which `methods` fail if `check` throws. */
+function guarded<Port extends object>(port: Port, methods: readonly (keyof Port)[], check: () => void): Port {
+  return new Proxy(port, {
+    get(target, name) {
+      const member: unknown = Reflect.get(target, name);
+      if (typeof member !== 'function') return member;
+      if (!methods.some((method) => method === name)) return member.bind(target);
+      return async (...args: unknown[]) => {
+        check();
+        return await member.apply(target, args);
+      };
+    },
+  });
+}
+
+/**
+ * Makes every call that changes an outside system fail while a restored mesh is paused. This stops a controller that lacks the
+ * condition `resumed`, and tells a user why a command is refused. Add each new port that writes to another system.
+ */
+export function guardOutside(adapters: Adapters, check: () => void): Adapters {
+  const { acme, buckets, collectors, forges, postWebhook, pusher } = adapters;
+  return {
+    ...adapters,
+    acme: guarded(acme, ['order'], check),
+    buckets: guarded(buckets, ['put', 'delete'], check),
+    forges: guarded(forges, ['setStatus', 'addWebhook'], check),
+    pusher: guarded(pusher, ['checkTarget', 'pushBlob', 'pushManifest'], check),
+    collectors: {
+      open(settings) {
+        check();
+        return collectors.open(settings);
+      },
+    },
+    async postWebhook(...args) {
+      check();
+      return await postWebhook(...args);
+    },
+  };
+}
