@@ -19,6 +19,7 @@ export const dataFiles = {
   /** This path is absolute because Docker bind-mounts files from it. */
   files: (dataDir: string) => resolve(dataDir, 'files'),
   helpers: (dataDir: string) => resolve(dataDir, 'helpers'),
+  restic: (dataDir: string) => resolve(dataDir, 'restic'),
   store: (dataDir: string) => join(dataDir, 'store'),
 } as const;
 

@@ -5,6 +5,7 @@ import { appsModule, createAppsModule } from '../apps/index.ts';
 import { auditModule, createAuditModule } from '../audit/index.ts';
 import { autoscalingModule, createAutoscalingModule } from '../autoscaling/index.ts';
 import { backupsModule, createBackupsModule } from '../backups/index.ts';
+import { type OffsiteAdapters, offsiteModule } from '../backups/offsite/index.ts';
 import { type BlobsUpcalls, blobsModule, createBlobsModule } from '../blobs/index.ts';
 import { bootstrapModule, createBootstrapModule } from '../bootstrap/index.ts';
 import type { BuildsAdapters } from '../builds/deps.ts';
@@ -67,6 +68,7 @@ export type Adapters = MeshModuleDeps &
   BuildsAdapters &
   PreviewsAdapters &
   SshAdapters &
+  OffsiteAdapters &
   NotificationsAdapters &
   MetricsAdapters;
 
@@ -140,6 +142,7 @@ export const modules = ModuleList.of<Base>()
     createPreviewsModule({ ...deps, platform, isDeployedByBuild }),
   )
   .add('bootstrap', bootstrapModule, createBootstrapModule)
+  .add('backups/offsite', offsiteModule, () => ({}))
   .add('backups', backupsModule, createBackupsModule)
   .add('notifications', notificationsModule, (deps, _earlier, platform) =>
     createNotificationsModule({ ...deps, platform }),

@@ -5,6 +5,7 @@ import manifest from '../../package.json' with { type: 'json' };
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { ContainerRestic } from '../backups/offsite/restic/container-restic.ts';
 import { DockerImageBuilder } from '../builds/builder/docker-image-builder.ts';
 import { GitProgram } from '../builds/source/git-program.ts';
 import { resolveThroughFirewall } from '../builds/source/resolve-through-firewall.ts';
@@ -112,6 +113,11 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       mountFiles: new DiskMountFiles(dataFiles.files(config.dataDir)),
       secretFiles: new TmpfsSecretFiles(config.secretsDir),
       volumeFiles: new RsyncVolumeFiles(engine, dataFiles.helpers(config.dataDir), config.volumes),
+      restic: new ContainerRestic({
+        engine,
+        directory: dataFiles.restic(config.dataDir),
+        proxies: config.images.proxies,
+      }),
       meter: createUsageMeter(),
       installation: await openInstallation(join(config.dataDir, 'upgrade')),
       zone: config.zone,

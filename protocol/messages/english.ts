@@ -55,6 +55,7 @@ import { recovery } from './recovery.ts';
 import { registry } from './registry.ts';
 import { releaseCommands } from './release-commands.ts';
 import { releases } from './releases.ts';
+import { restic } from './restic.ts';
 import { roles } from './roles.ts';
 import { runtime } from './runtime.ts';
 import { secrets } from './secrets.ts';
@@ -132,6 +133,7 @@ export const english = {
   ...registry,
   ...releaseCommands,
   ...releases,
+  ...restic,
   ...roles,
   ...runtime,
   ...secrets,

@@ -64,7 +64,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
 
 /** Lists the files that only the daemon may import: adapters, and what it needs to connect modules and restore a backup. */
 export const daemonOnlyFiles: Readonly<Record<string, string>> = {
-  backups: 'read-backup core/rejoined-records core/restored-records',
+  backups: 'offsite/restic/container-restic read-backup core/rejoined-records core/restored-records',
   builds: `deps builder/docker-image-builder source/git-program source/resolve-through-firewall
     triggers/core/deploy-target`,
   certificates: 'http-acme x509-signer',

@@ -1,3 +1,4 @@
+import type { FakeRestic } from '../../agent/backups/offsite/restic-fake.ts';
 import type { FakeBlobStore } from '../../agent/blobs/blob-store/blob-store-fake.ts';
 import type { FakeBlobs } from '../../agent/blobs/blobs-fake.ts';
 import type { Services } from '../../agent/daemon/assemble.ts';
@@ -39,6 +40,7 @@ export class MemoryHost {
   readonly installation = new FakeInstallation();
   readonly meter: FakeUsageMeter;
   readonly volumeFiles: FakeVolumeFiles;
+  readonly restic: FakeRestic;
   readonly machine = new FakeMachine();
   readonly memoryBytes: number;
   readonly traffic: Traffic = new Map();
@@ -66,7 +68,9 @@ export class MemoryHost {
     secretFiles: FakeSecretFiles,
     meter: FakeUsageMeter,
     volumeFiles: FakeVolumeFiles,
+    restic: FakeRestic,
   ) {
+    this.restic = restic;
     this.number = number;
     this.identity = identity;
     this.engine = engine;

@@ -1,3 +1,4 @@
+import { FakeBackupServer, FakeRestic } from '../../agent/backups/offsite/restic-fake.ts';
 import { FakeBlobStore } from '../../agent/blobs/blob-store/blob-store-fake.ts';
 import { FakeBlobs } from '../../agent/blobs/blobs-fake.ts';
 import { FakePieceNetwork } from '../../agent/blobs/pieces/piece-network-fake.ts';
@@ -60,6 +61,8 @@ await Array.fromAsync(packContext(new Map()));
 export type AgentBuild = (adapters: Adapters) => Services | Promise<Services>;
 
 export interface MemoryMeshOptions {
+  /** The backup targets. Give two meshes the same one to restore the backups of the other. */
+  readonly backupServer?: FakeBackupServer;
   /** The agent that the hosts run until their first restart. */
   readonly build?: AgentBuild;
   /** Receives the log of every agent. */
@@ -101,6 +104,7 @@ export class MemoryMesh {
   /** The git repositories. */
   readonly git = new FakeGit();
   readonly forges = new FakeForges();
+  readonly backupServer: FakeBackupServer;
   /** Stands for the steps of every build. Replace it to log, wait or fail. */
   buildSteps: FakeImageBuilder['steps'] = async ({ onLog }) => onLog('#1 DONE\n');
   /** The ACME server. */
@@ -117,6 +121,7 @@ export class MemoryMesh {
 
   private constructor(options: MemoryMeshOptions) {
     this.#options = {
+      backupServer: new FakeBackupServer(),
       memoryBytes: 1024 * MiB,
       seed: 1,
       latencyMs: 0,
@@ -130,6 +135,7 @@ export class MemoryMesh {
     this.network = new FakeNetwork(this.clock, messageBytes);
     this.pieces = new FakePieceNetwork({ clock: this.clock, bytesPerS });
     this.upstream = new FakeUpstream({ clock: this.clock, bytesPerS });
+    this.backupServer = this.#options.backupServer;
     this.acme = new FakeAcme(this.clock);
     this.#decode = sharedDecoder(4 * hosts);
     const contents = new Map<string, Uint8Array>();
@@ -165,6 +171,7 @@ export class MemoryMesh {
             .filter(({ id }) => !this.network.isCut(identity.hostId, id))
             .map(({ volumeFiles }) => volumeFiles),
         ),
+        new FakeRestic(engine, this.clock, this.backupServer),
       );
     });
   }
@@ -229,6 +236,7 @@ export class MemoryMesh {
     const host = this.host(number);
     host.agent?.process.kill();
     host.volumeFiles.kill();
+    host.restic.kill();
     void host.agent?.transport.stop();
     host.agent?.blobs.stop();
     host.agent = undefined;
@@ -279,6 +287,7 @@ export class MemoryMesh {
       mountFiles: process.wrap(host.files),
       secretFiles: process.wrap(host.secretFiles),
       volumeFiles: process.wrap(host.volumeFiles),
+      restic: process.wrap(host.restic),
       meter: host.meter,
       installation: host.installation,
       disk,
