@@ -223,6 +223,8 @@ export const limits = {
   /** Volumes that move together because replicas mount them together. */
   volumesPerMove: 64,
   volumesPerGroup: 2_000,
+  /** The longest that a point-in-time copy pauses a container. */
+  pauseMs: 10_000,
   /** The volume plugins that a mesh can allow. */
   volumePlugins: 16,
   /** The driver options of one volume, as JSON. */

@@ -1,12 +1,14 @@
 import type { VolumePlacement } from '../apps/core/deploy/version-volumes.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { CertificatesServices } from '../certificates/index.ts';
+import { BriefPauses } from '../docker/brief-pauses.ts';
 import type { EventsServices } from '../events/index.ts';
 import { checkResumed } from '../hosts/core/outside-pause.ts';
 import type { RecoveryService } from '../hosts/recovery-service.ts';
 import type { RegistryBackend } from '../images/registry-backend.ts';
 import type { ControllerRuntime } from '../lib/controllers/controller-runtime.ts';
 import type { SshBackend } from '../ssh/server/ssh-backend.ts';
+import type { PointInTime } from '../volumes/point-in-time.ts';
 import { guardOutside } from './guard-outside.ts';
 import { type Adapters, commandTable, modules, type Platform, recordKinds, type Upcalls } from './modules.ts';
 
@@ -21,6 +23,7 @@ export interface Services {
   readonly events: EventsServices['events'];
   readonly recovery: RecoveryService;
   readonly hostCertificates: CertificatesServices['hostCertificates'];
+  readonly pointInTime: PointInTime;
   start(): Promise<void>;
   /** Stops the containers, because the machine is shutting down. `onLimit` receives the longest that this takes. Call `stop` next. */
   shutDown(onLimit?: (limitMs: number) => void): Promise<void>;
@@ -54,8 +57,11 @@ export function assemble(adapters: Adapters): Services {
     networkReport: () => services.networkReport(),
   };
   const volumePlacement = (): VolumePlacement => services.volumeLocations;
+  const briefPauses = new BriefPauses(adapters.engine);
   const { services, api, instances } = modules.create({
     ...guardOutside(adapters, (): void => checkResumed(catalogViewOf(services.catalog))),
+    engine: briefPauses.engine,
+    briefPauses,
     hostId: adapters.identity.hostId,
     recordKinds,
     commandTable,
@@ -72,6 +78,7 @@ export function assemble(adapters: Adapters): Services {
     events: services.events,
     recovery: services.recovery,
     hostCertificates: services.hostCertificates,
+    pointInTime: services.pointInTime,
     async start() {
       for (const instance of instances) await instance.init?.();
       for (const instance of instances) await instance.start?.();

@@ -18,6 +18,7 @@ import { type AnyRecordKind, retentionRulesOf } from '../catalog/core/record-kin
 import { type CatalogModuleDeps, catalogModule, createCatalogModule } from '../catalog/index.ts';
 import { type CertificatesAdapters, certificatesModule, createCertificatesModule } from '../certificates/index.ts';
 import { createDatabasesModule, databasesModule } from '../databases/index.ts';
+import type { BriefPauses } from '../docker/brief-pauses.ts';
 import { createEventsModule, eventsModule } from '../events/index.ts';
 import { createFilesModule, filesModule } from '../files/index.ts';
 import { createHostsModule, hostsModule } from '../hosts/index.ts';
@@ -81,6 +82,7 @@ export type Upcalls = Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'watc
 type Base = Adapters &
   Pick<CatalogModuleDeps, 'recordKinds' | 'commandTable'> & {
     readonly hostId: HostId;
+    readonly briefPauses: BriefPauses;
     readonly upcalls: Upcalls;
     readonly volumePlacement: () => VolumePlacement;
   };

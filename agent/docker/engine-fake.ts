@@ -106,8 +106,7 @@ export class FakeEngine implements Engine {
   crash(): void {
     this.#state = 'down';
     this.#recentEvents = [];
-    for (const entry of this.#entries.values())
-      if (entry.container.state === 'running') this.#end(entry, KILLED, false);
+    for (const entry of this.#entries.values()) this.#end(entry, KILLED, false);
     for (const stream of this.#streams) stream.fail(unavailable());
     this.#streams.clear();
   }
@@ -280,7 +279,7 @@ export class FakeEngine implements Engine {
   async connect(): Promise<void> {}
 
   async networkNamespaceOf(engineId: string): Promise<string | undefined> {
-    return this.#find(engineId)?.container.state === 'running' ? `/run/docker/netns/${engineId}` : undefined;
+    return isUp(this.#find(engineId)) ? `/run/docker/netns/${engineId}` : undefined;
   }
 
   async endpointOf(engineId: string) {
@@ -330,7 +329,9 @@ export class FakeEngine implements Engine {
       const mounts = this.#mountsOf(request).filter(({ target }) => volumes?.[target] === volume);
       const isRunning = ['running', 'paused', 'restarting'].includes(state);
       const isWriter = mounts.some(({ readOnly }) => !readOnly);
-      return mounts.length === 0 ? [] : { engineId, name, labels, isRunning, isWriter };
+      return mounts.length === 0
+        ? []
+        : { engineId, name, labels, isRunning, isWriter, ...(state === 'paused' && { isPaused: true }) };
     });
   }
 
@@ -398,11 +399,7 @@ export class FakeEngine implements Engine {
       );
       if (mountError !== undefined) throw new ShoalError('create-failed', verbatim(mountError));
       const { network } = entry.request;
-      if (
-        typeof network === 'object' &&
-        'container' in network &&
-        this.#find(network.container)?.container.state !== 'running'
-      )
+      if (typeof network === 'object' && 'container' in network && !isUp(this.#find(network.container)))
         throw new ShoalError('create-failed', verbatim('cannot join network of a non running container'));
       const mounted = this.#mount(entry.request);
       entry.mounted = mounted;
@@ -431,7 +428,7 @@ export class FakeEngine implements Engine {
     const ignoresTerm = this.#find(engineId)?.script?.ignoresTerm === true;
     return this.#call('stop', ignoresTerm ? graceMs : 0, signal, () => {
       const entry = this.#get(engineId);
-      if (entry.container.state !== 'running') return;
+      if (!isUp(entry)) return;
       this.#emit(entry, 'kill');
       this.#end(entry, ignoresTerm ? KILLED : 143, true);
       this.#emit(entry, 'stop');
@@ -441,11 +438,27 @@ export class FakeEngine implements Engine {
   kill(engineId: string, killSignal: string, signal: AbortSignal): Promise<void> {
     return this.#call('kill', 0, signal, () => {
       const entry = this.#get(engineId);
-      if (entry.container.state !== 'running')
-        throw new ShoalError('conflict', verbatim(`Container ${engineId} is not running`));
+      if (!isUp(entry)) throw new ShoalError('conflict', verbatim(`Container ${engineId} is not running`));
       this.#emit(entry, 'kill');
       const isTerm = /^(SIG)?TERM$/.test(killSignal);
       if (!(isTerm && entry.script?.ignoresTerm)) this.#end(entry, isTerm ? 143 : KILLED, true);
+    });
+  }
+
+  /** The container's script keeps running. */
+  pause(engineId: string, signal: AbortSignal): Promise<void> {
+    return this.#call('pause', 0, signal, () => {
+      if (this.#get(engineId).container.state !== 'running')
+        throw new ShoalError('conflict', verbatim(`Container ${engineId} is not running`));
+      this.change(engineId, 'pause', { state: 'paused' });
+    });
+  }
+
+  unpause(engineId: string, signal: AbortSignal): Promise<void> {
+    return this.#call('unpause', 0, signal, () => {
+      if (this.#get(engineId).container.state !== 'paused')
+        throw new ShoalError('conflict', verbatim(`Container ${engineId} is not paused`));
+      this.change(engineId, 'unpause', { state: 'running' });
     });
   }
 
@@ -453,7 +466,7 @@ export class FakeEngine implements Engine {
     return this.#call('remove', 0, signal, () => {
       const entry = this.#find(engineId);
       if (entry === undefined) return;
-      if (entry.container.state === 'running') this.#emit(entry, 'kill');
+      if (isUp(entry)) this.#emit(entry, 'kill');
       this.#end(entry, KILLED, true);
       this.#entries.delete(entry.container.engineId);
       for (const name of this.volumes.keys())
@@ -501,7 +514,7 @@ export class FakeEngine implements Engine {
     const old = entry.messages.filter(isWanted);
     yield tail === undefined ? old : old.slice(old.length - Math.min(tail, old.length));
     let read = entry.messages.length;
-    while (follow && !signal.aborted && this.#find(engineId) === entry && entry.container.state === 'running') {
+    while (follow && !signal.aborted && this.#find(engineId) === entry && isUp(entry)) {
       const fresh = entry.messages.slice(read).filter(isWanted);
       read = entry.messages.length;
       if (fresh.length > 0) yield fresh;
@@ -557,7 +570,7 @@ export class FakeEngine implements Engine {
   }
 
   #end(entry: Entry, exitCode: number, shouldEmit: boolean): void {
-    if (entry.container.state !== 'running') return;
+    if (!isUp(entry)) return;
     entry.script?.cancel();
     entry.cancelHealth();
     entry.container = { ...entry.container, state: 'exited', exitCode, address: '', finishedAt: this.#now() };
@@ -648,6 +661,8 @@ const describeVolume = (name: string, { labels, options, plugin }: FakeVolume): 
   isPlain: plugin === undefined && Object.keys(options).length === 0,
   ...(plugin && { plugin }),
 });
+
+const isUp = (entry: Entry | undefined): boolean => ['running', 'paused'].includes(entry?.container.state ?? '');
 
 const unavailable = () => new ShoalError('engine-unavailable', verbatim('connect ECONNREFUSED /var/run/docker.sock'));
 

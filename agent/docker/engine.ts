@@ -99,6 +99,7 @@ export interface CreateVolume extends Omit<DockerVolume, 'isPlain'> {
 export interface VolumeUser extends Pick<EngineContainer, 'engineId' | 'name' | 'labels'> {
   /** Also true while it is paused or restarting. */
   readonly isRunning: boolean;
+  readonly isPaused?: true;
   readonly isWriter: boolean;
 }
 
@@ -346,6 +347,10 @@ export interface Engine {
   /** Stops a container, killing it after the grace period. Resolves once it has stopped, or if it was not running. */
   stop(engineId: string, graceMs: number, signal: AbortSignal): Promise<void>;
   kill(engineId: string, killSignal: string, signal: AbortSignal): Promise<void>;
+  /** Freezes a container's processes. Its health stays as it is. @throws ShoalError conflict unless it is running */
+  pause(engineId: string, signal: AbortSignal): Promise<void>;
+  /** @throws ShoalError conflict unless it is paused. A stop or kill also ends a pause. */
+  unpause(engineId: string, signal: AbortSignal): Promise<void>;
   /** Force-removes a container and its anonymous volumes, and keeps named volumes. Succeeds if the container does not exist. */
   remove(engineId: string, signal: AbortSignal): Promise<void>;
   /**

@@ -1,6 +1,7 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { HealthSpec, RoleSpec } from '../../protocol/schemas/version.ts';
+import type { BriefPauses } from '../docker/brief-pauses.ts';
 import type { Engine, EngineContainer, Exec } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Limiter } from '../lib/limiter.ts';
@@ -8,7 +9,7 @@ import type { ContainerIdentity } from './core/container.ts';
 import { healthDefaults } from './core/health-check.ts';
 import type { ContainerEvent } from './core/messages.ts';
 import { type RoleOutcome, roleDefaults } from './core/roles.ts';
-import { decodeAddresses } from './labels.ts';
+import { decodeAddresses, labelKeys } from './labels.ts';
 import { PROBE_BODY_BYTES, type ProbeResult, type Prober, type ProbeTarget } from './prober.ts';
 
 /** Limit on concurrent checks. Further checks are queued. */
@@ -21,6 +22,7 @@ export interface HealthCheckerDeps {
   readonly engine: Pick<Engine, 'inspect' | 'exec'>;
   readonly clock: Clock;
   readonly prober: Prober;
+  readonly briefPauses?: BriefPauses | undefined;
   readonly onResult: (identity: ContainerIdentity, event: ContainerEvent) => void;
 }
 
@@ -51,14 +53,10 @@ export class HealthChecker {
 
   /** Runs one check and reports the result as a `checked` event, whether it passes or fails. */
   check(identity: ContainerIdentity, { engineId, runMs }: Check): void {
-    void this.#limiter
-      .run(
-        () => this.#probe(identity, { engineId, runMs }, identity.spec.health ?? {}),
-        this.#deps.teamOf?.(identity.group),
-      )
-      .then(({ isHealthy, detail }) => {
-        if (!this.#stopped.signal.aborted) this.#deps.onResult(identity, { type: 'checked', runMs, isHealthy, detail });
-      });
+    const probe = () => this.#probe(identity, { engineId, runMs }, identity.spec.health ?? {});
+    void this.#run(identity, probe, ({ isHealthy }) => isHealthy === true).then(({ isHealthy, detail }) => {
+      if (!this.#stopped.signal.aborted) this.#deps.onResult(identity, { type: 'checked', runMs, isHealthy, detail });
+    });
   }
 
   /** Runs one role check. */
@@ -70,7 +68,21 @@ export class HealthChecker {
       if (isHealthy === undefined) return 'skipped';
       return isHealthy ? 'passed' : detail.code === 'runtime.check-timeout' ? 'timed-out' : 'failed';
     };
-    return this.#limiter.run(run, this.#deps.teamOf?.(identity.group));
+    return this.#run(identity, run, (outcome) => outcome === 'passed');
+  }
+
+  /** A check does not count if a copy of a volume has paused one of the replica's containers meanwhile. */
+  #run<T>(
+    { group, containerId }: ContainerIdentity,
+    check: () => Promise<T>,
+    isPass: (result: T) => boolean,
+  ): Promise<T> {
+    const { briefPauses, teamOf } = this.#deps;
+    const limited = () => this.#limiter.run(check, teamOf?.(group));
+    return (
+      briefPauses?.undisturbed(({ labels }) => labels[labelKeys.container] === containerId, limited, isPass) ??
+      limited()
+    );
   }
 
   /** Drops the cached address of a removed container. */

@@ -172,6 +172,7 @@ export class HostAgent implements HostService {
       engine,
       clock,
       prober: options.prober,
+      briefPauses: options.briefPauses,
       onResult: ({ containerId }, event) => this.#supervisor.apply(containerId, event),
     });
     this.#roles = new RoleWatcher({

@@ -5,6 +5,7 @@ import type { StoredFile } from '../../protocol/schemas/file.ts';
 import type { HostBlobs, HostTask, PullProgress } from '../../protocol/schemas/host.ts';
 import type { NetworkReport } from '../../protocol/schemas/network-health.ts';
 import type { ProxyReport } from '../../protocol/schemas/route-health.ts';
+import type { BriefPauses } from '../docker/brief-pauses.ts';
 import type { Engine, RegistryLogin } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Controllers } from '../lib/controllers/controller.ts';
@@ -56,6 +57,7 @@ export interface CapacityOptions {
 export interface HostAgentOptions {
   readonly identity: HostIdentity;
   readonly engine: Engine;
+  readonly briefPauses?: BriefPauses | undefined;
   readonly machine: Machine;
   /** Without it, no container is removed for filling a disk. */
   readonly diskMeter?: DiskMeter;

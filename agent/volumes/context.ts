@@ -6,6 +6,7 @@ import { catalogViewOf } from '../catalog/catalog.ts';
 import type { Write } from '../catalog/core/verdict.ts';
 import { RecordIndex } from '../catalog/record-index.ts';
 import { operationRecords } from '../catalog/records.ts';
+import type { BriefPauses } from '../docker/brief-pauses.ts';
 import { isReachable } from '../hosts/core/placed-container.ts';
 import { nowSinceMs } from '../lib/elapsed.ts';
 import { pause } from '../lib/pause.ts';
@@ -18,7 +19,7 @@ export interface VolumesAdapters extends Pick<RuntimeAdapters, 'engine' | 'probe
   readonly volumeFiles: VolumeFiles;
 }
 
-export type VolumesModuleDeps = VolumesAdapters & AppsModuleDeps & AppsServices;
+export type VolumesModuleDeps = VolumesAdapters & AppsModuleDeps & AppsServices & { readonly briefPauses: BriefPauses };
 
 /** How often unfinished work is checked. Nothing announces a write to a volume, or that a host has been down for too long. */
 export const POLL = { requeueAfterMs: 3_000 };

@@ -25,13 +25,14 @@ import { checkSharing, writerCommands } from './core/sharing.ts';
 import { createTask } from './create-task.ts';
 import { drainVolumes } from './drain-volumes.ts';
 import { LocalCopies } from './local-copies.ts';
-import { localPointInTime } from './local-point-in-time.ts';
+import { LocalPointInTime } from './local-point-in-time.ts';
 import { MoveSource } from './move-source.ts';
 import { MoveTarget } from './move-target.ts';
 import { resolveNfsServer } from './nfs-volumes.ts';
 import { encryptPlugin } from './plugin-options.ts';
 import { pluginRoutes } from './plugin-routes.ts';
 import { PluginVolumes } from './plugin-volumes.ts';
+import type { PointInTime } from './point-in-time.ts';
 import { copyRecords, deletionRecords, pluginSettingsRecord, volumeRecords } from './records.ts';
 import { volumeRoutes } from './routes.ts';
 import { StartGuard } from './start-guard.ts';
@@ -60,6 +61,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   const source: MoveSource = new MoveSource(context, copies, () => target);
   const target = new MoveTarget(context, copies, (id) => source.switchOver(id));
   const guard = new StartGuard(context, copies, target, plugins);
+  const pointInTime: PointInTime = new LocalPointInTime(context, copies);
   const tasks = new TaskRunner(context, copies, target);
   tasks.register('volume-create', createTask(context, copies));
   tasks.register('volume-reset', createTask(context, copies));
@@ -96,7 +98,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
       containerVolumes,
       volumeLocations: placementOf(context),
       volumeTasks: tasks,
-      pointInTime: localPointInTime(context, copies),
+      pointInTime,
       setLastSnapshotLookup(lookup: LastSnapshotLookup): void {
         lastSnapshotOf = lookup;
       },

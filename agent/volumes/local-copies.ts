@@ -10,7 +10,7 @@ import type { VolumeUser } from '../docker/engine.ts';
 import { KeyedQueue } from '../lib/keyed-queue.ts';
 import { labelKeys } from '../runtime/labels.ts';
 import type { VolumesContext } from './context.ts';
-import { copyKey, copyWrite, currentCopy } from './core/copies.ts';
+import { copyKey, copyWrite, currentCopy, isCurrent } from './core/copies.ts';
 import { problemOfCopy } from './core/locations.ts';
 import { retryTimeouts } from './retry-timeouts.ts';
 
@@ -18,6 +18,8 @@ const COPY_LABEL = 'shoal.volume-copy';
 /** The longest stop grace period, plus time to leave routing. */
 const STOP_MS = 11 * 60_000;
 const JOBS_MS = 15 * 60_000;
+/** How long an operation waits for the replicas that it stopped, so that a schedule does not stop the next replica too early. */
+const RESTART_MS = 2 * 60_000;
 
 /** A container that mounts a copy. `replica` is undefined if Shoal does not manage it. */
 type User = VolumeUser & { readonly replica: ContainerState | undefined };
@@ -26,8 +28,8 @@ type User = VolumeUser & { readonly replica: ContainerState | undefined };
 export class LocalCopies {
   readonly #context: VolumesContext;
   readonly #queue = new KeyedQueue(4 * limits.containersPerHost);
-  /** The ids of the copies on which no container may start. An agent restart ends their operations, so memory is enough. */
-  readonly #held = new Set<string>();
+  /** The copies on which no container may start, once for each reason. An agent restart ends their operations, so memory is enough. */
+  readonly #held = new Set<{ readonly id: string }>();
 
   constructor(context: VolumesContext) {
     this.#context = context;
@@ -105,6 +107,13 @@ export class LocalCopies {
     throw new ShoalError('conflict', problem?.reason ?? msg('volumes.not-here', { volume: `${group}/${name}` }));
   }
 
+  /** @throws ShoalError conflict if a move, restore or reset has replaced one of these copies */
+  requireCurrent(copies: readonly VolumeCopy[]): void {
+    const replaced = copies.find((copy) => !isCurrent(this.#context.records, copy));
+    if (replaced !== undefined)
+      throw new ShoalError('conflict', msg('volumes.not-here', { volume: `${replaced.group}/${replaced.volume}` }));
+  }
+
   async users(copies: readonly Pick<VolumeCopy, 'dockerName'>[], signal: AbortSignal): Promise<User[]> {
     const { engine, findLocalContainer } = this.#context;
     const users = await Promise.all(copies.map(({ dockerName }) => engine.volumeUsers(dockerName, signal)));
@@ -114,7 +123,7 @@ export class LocalCopies {
   }
 
   isHeld({ id }: VolumeCopy): boolean {
-    return this.#held.has(id);
+    return [...this.#held].some((hold) => hold.id === id);
   }
 
   /** Stops the containers that use these copies, runs `work`, and starts them again. Running jobs are left to finish first. */
@@ -126,6 +135,7 @@ export class LocalCopies {
   ): Promise<T> {
     const { waitUntil, setSuspended, stopped } = this.#context;
     const suspended = new Set<ContainerId>();
+    const holds = copies.map(({ group, volume, id }) => ({ group, volume, id }));
     const running = async () => {
       const all = await retryTimeouts(this.#context, signal, () => this.users(copies, signal));
       const users = all.filter(({ isRunning }) => isRunning);
@@ -148,14 +158,30 @@ export class LocalCopies {
     try {
       if (!(await waitUntil(haveJobsEnded, JOBS_MS, signal)))
         throw new ShoalError('timeout', msg('volumes.still-running'));
-      for (const { group, volume, id } of copies)
-        await this.exclusively(group, [volume], async () => this.#held.add(id));
+      for (const hold of holds) await this.exclusively(hold.group, [hold.volume], async () => this.#held.add(hold));
       if (!(await waitUntil(stopAll, STOP_MS, signal))) throw new ShoalError('timeout', msg('volumes.still-running'));
       return await work();
     } finally {
-      for (const { id } of copies) this.#held.delete(id);
+      for (const hold of holds) this.#held.delete(hold);
       if (!stopped.aborted) for (const id of suspended) setSuspended(id, false);
     }
+  }
+
+  /** Like `whileStopped`. On success, it waits until the replicas that were ready are ready again. */
+  async whileStoppedUntilReady<T>(
+    copies: readonly VolumeCopy[],
+    signal: AbortSignal,
+    work: () => Promise<T>,
+  ): Promise<T> {
+    const { waitUntil, findLocalContainer } = this.#context;
+    const ready = (await this.users(copies, signal)).flatMap(({ replica }) => (replica?.ready ? replica.id : []));
+    const result = await this.whileStopped(copies, signal, work);
+    const areBack = () =>
+      ready
+        .flatMap((each) => findLocalContainer(each) ?? [])
+        .every(({ ready, phase }) => ready || phase === 'completed');
+    await waitUntil(areBack, RESTART_MS, signal);
+    return result;
   }
 
   #isJob({ group, app: name }: ContainerState): boolean {

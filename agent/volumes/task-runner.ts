@@ -35,8 +35,6 @@ const AT_ONCE_MAX = 4;
 const PROGRESS_MS = 1_000;
 /** The steward ends an operation whose host has been unreachable for this long. */
 const HOST_LOST_MS = 15_000;
-/** How long an operation waits for the replicas that it stopped, so that a schedule does not stop the next replica too early. */
-const RESTART_MS = 2 * 60_000;
 
 type Kind = VolumeOperationRecord['kind'];
 
@@ -193,7 +191,7 @@ export class TaskRunner {
   }
 
   #contextOf(operation: VolumeOperationRecord, report: TaskContext['report'], signal: AbortSignal): TaskContext {
-    const { records, clock, write, waitUntil, findLocalContainer } = this.#context;
+    const { records, clock, write } = this.#context;
     const {
       id,
       kind,
@@ -213,19 +211,7 @@ export class TaskRunner {
           .filter(({ isRunning, replica }) => isRunning && replica !== undefined)
           .sort((a, b) => Number(b.isWriter) - Number(a.isWriter) || isMain(b) - isMain(a));
       },
-      whileStopped: async (work) => {
-        const copies = [await current()];
-        const ready = (await this.#copies.users(copies, signal)).flatMap(({ replica }) =>
-          replica?.ready ? replica.id : [],
-        );
-        const result = await this.#copies.whileStopped(copies, signal, work);
-        const areBack = () =>
-          ready
-            .flatMap((each) => findLocalContainer(each) ?? [])
-            .every(({ ready, phase }) => ready || phase === 'completed');
-        await waitUntil(areBack, RESTART_MS, signal);
-        return result;
-      },
+      whileStopped: async (work) => this.#copies.whileStoppedUntilReady([await current()], signal, work),
       whileWritersStopped: async (work) => this.#copies.whileStopped([await current()], signal, work, 'writers'),
       replaceCopy: async (fill) => {
         const copy = await this.#copies.stage(group, name, id, signal);

@@ -5,23 +5,28 @@ import { hashSeed, itemsOfTexts, unpackSeed } from '../../protocol/seed-archive.
 import type { FakeEngine } from '../docker/engine-fake.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
-import type { Removals, SendOptions, VolumeFiles, VolumeUsage } from './volume-files.ts';
+import type { PauseWatchdog, Removals, SendOptions, VolumeClone, VolumeFiles, VolumeUsage } from './volume-files.ts';
 
 type Files = ReadonlyMap<string, string>;
 
 /** Works on the volumes of a fake engine. Each character of a file counts as one byte, and its own archives are JSON. */
 export class FakeVolumeFiles implements VolumeFiles {
-  /** The size of the largest volume that this host can receive or extract. */
+  /** The size of the largest volume that this host can receive, extract or clone. */
   freeBytes = Number.POSITIVE_INFINITY;
   /** How long each `send` takes. It copies the files as they were when it started. */
   passMs = 500;
+  /** How long each pass of a clone takes. */
+  cloneMs = { live: 0, final: 0 };
   /** How long `receive` takes. */
   prepareMs = 0;
   readonly #engine: FakeEngine;
   readonly #clock: Clock;
   readonly #reachable: () => readonly FakeVolumeFiles[];
   readonly #tickets = new Map<string, { readonly volume: string; readonly signal: AbortSignal }>();
+  /** What ends with the agent, or is removed by the next one. */
+  readonly #cleanups = new Set<() => void>();
   #kills = 0;
+  #clones = 0;
 
   /** @param reachable returns the hosts that this one can reach at the moment */
   constructor(engine: FakeEngine, clock: Clock, reachable: () => readonly FakeVolumeFiles[]) {
@@ -34,6 +39,7 @@ export class FakeVolumeFiles implements VolumeFiles {
   kill(): void {
     this.#kills += 1;
     this.#tickets.clear();
+    for (const cleanup of this.#cleanups) cleanup();
   }
 
   async measure(volume: string, signal: AbortSignal): Promise<VolumeUsage> {
@@ -65,6 +71,51 @@ export class FakeVolumeFiles implements VolumeFiles {
       onProgress(Math.floor(sizeOf(changed) * share));
       if (share === 1) receiver.#replace(old, files);
     }
+  }
+
+  async clone(volume: string, signal: AbortSignal): Promise<VolumeClone> {
+    this.#requireSpace(sizeOf(this.#files(volume, signal)));
+    const dockerName = `shoal__copy-${++this.#clones}`;
+    this.#engine.volumes.set(dockerName, { labels: {}, options: {}, files: new Map() });
+    return {
+      dockerName,
+      update: async (isFinal, passSignal) => {
+        const files = new Map(this.#files(volume, passSignal));
+        await pause(this.#clock, this.cloneMs[isFinal ? 'final' : 'live'], passSignal);
+        this.#replace(this.#files(dockerName, passSignal), files);
+      },
+      [Symbol.asyncDispose]: this.#cleanup(() => this.#engine.volumes.delete(dockerName)),
+    };
+  }
+
+  async startWatchdog(): Promise<PauseWatchdog> {
+    let armed: readonly string[] = [];
+    let cancel = () => {};
+    const resume = () => {
+      cancel();
+      for (const { engineId, state } of this.#engine.containers)
+        if (state === 'paused' && armed.includes(engineId))
+          this.#engine.change(engineId, 'unpause', { state: 'running' });
+      armed = [];
+    };
+    return {
+      arm: async (engineIds, timeoutMs) => {
+        armed = engineIds;
+        cancel = this.#clock.after(timeoutMs, resume);
+      },
+      disarm: async () => {
+        armed = [];
+      },
+      [Symbol.asyncDispose]: this.#cleanup(resume),
+    };
+  }
+
+  #cleanup(work: () => void): () => Promise<void> {
+    const cleanup = async () => {
+      if (this.#cleanups.delete(cleanup)) work();
+    };
+    this.#cleanups.add(cleanup);
+    return cleanup;
   }
 
   async *archive(volume: string, signal: AbortSignal): AsyncIterable<Uint8Array> {

@@ -33,6 +33,24 @@ export interface SendOptions {
   readonly onProgress: (bytes: number) => void;
 }
 
+/** A temporary Docker volume that follows another one. Disposing of it deletes it, and so does the next agent after a crash. */
+export interface VolumeClone extends AsyncDisposable {
+  readonly dockerName: string;
+  /**
+   * Copies what has changed since the last pass. After a failure, only disposal is allowed.
+   *
+   * @param isFinal true once nothing writes to the source. The clone is then equal to it, and gets no further pass.
+   */
+  update(isFinal: boolean, signal: AbortSignal): Promise<void>;
+}
+
+/** A process outside the agent that resumes paused containers. */
+export interface PauseWatchdog extends AsyncDisposable {
+  /** Makes it resume the containers after this time, at the agent's death or at its disposal, whichever comes first. */
+  arm(engineIds: readonly string[], timeoutMs: number): Promise<void>;
+  disarm(): Promise<void>;
+}
+
 /**
  * Reads and writes the files in this host's Docker volumes, which are identified by their Docker names. Owners, modes, links,
  * sparse files and extended attributes are preserved. The files belong to containers, so they are treated as hostile.
@@ -50,6 +68,13 @@ export interface VolumeFiles {
   receive(volume: string, sizeBytes: number, signal: AbortSignal): Promise<string>;
   /** Makes the receiver's volume equal to this one. Later passes with the same ticket copy only what has changed. */
   send(volume: string, options: SendOptions, signal: AbortSignal): Promise<void>;
+  /**
+   * Creates an empty clone of a volume. Its passes start at once, and use reflinks if the file system has them.
+   *
+   * @throws ShoalError disk-full if the copy would leave too little space for the apps
+   */
+  clone(volume: string, signal: AbortSignal): Promise<VolumeClone>;
+  startWatchdog(signal: AbortSignal): Promise<PauseWatchdog>;
   /** Streams a volume as a tar archive. Files that change meanwhile are not an error. */
   archive(volume: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
   /** Unpacks an untrusted tar archive into an empty volume, and syncs it to disk. An error of `archive` is passed on. */

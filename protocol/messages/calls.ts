@@ -71,6 +71,7 @@ export const calls = {
   'calls.usage.history': 'reading the usage history',
   'calls.usage.now': 'reporting its usage',
   'calls.volumes.claim': 'assigning the volume',
+  'calls.volumes.copy-stage': 'copying its volumes',
   'calls.volumes.has-images': 'checking the images for the move',
   'calls.volumes.receive': 'preparing the volume',
   'calls.volumes.switch': 'handing over the volume',

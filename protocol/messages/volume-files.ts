@@ -6,6 +6,10 @@ export const volumeFiles = {
   'volume-files.too-large':
     'The volume needs {size}, but the target disk has only {free} free. Free up space or choose another host.',
   'volume-files.disk-full': 'The disk became full while the volume was copied. Free up space or choose another host.',
+  'volume-files.copy-too-large':
+    'A temporary copy of the volume needs {size}. The disk has {free} free, of which {reserve} is reserved for the apps. Free up space on its host.',
+  'volume-files.copy-no-space':
+    'The temporary copy of the volume was deleted, because the disk was about to become full. Free up space on its host.',
   'volume-files.bad-archive': 'The archive is damaged or unsafe: {reason}',
   'volume-files.failed': 'Cannot read or write the files of the volume: {reason}',
   'volume-files.cancelled': 'Copying the volume was cancelled.',

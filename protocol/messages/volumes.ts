@@ -93,6 +93,13 @@ export const volumes = {
   'volumes.second-writer': 'Container {container} is still writing to volume "{volume}". Stop it first.',
   'volumes.unmanaged-writer':
     'Container {container} writes to the volume, and Shoal does not manage it. Stop it first.',
+  'volumes.pause-too-short':
+    'The latest changes to the volume could not be copied within a pause of {seconds} s. The app is running again. Try again when it writes less.',
+  'volumes.pause-disturbed':
+    'Container {container} was started, stopped or resumed while the volume was copied, so the copy was discarded. Try again.',
+  'volumes.other-copy-failed': 'The copy was discarded, because the copy of the other volumes on {host} failed.',
+  'volumes.other-copy-late':
+    'The copy was discarded, because {host} was not ready in time. Try again when it is less busy.',
   'volumes.still-running': 'A job or container that uses the volume did not end in time. Stop it and try again.',
   'volumes.host-unavailable': '{host} is unreachable or drained.',
   'volumes.host-cut-off':

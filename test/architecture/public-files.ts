@@ -23,7 +23,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   certificates: 'certificate-source core/names',
   daemon: 'main',
   databases: 'core/databases',
-  docker: `engine engine-fake dockerode/docker-engine dockerode/errors dockerode/json-lines dockerode/pull-progress
+  docker: `brief-pauses engine engine-fake dockerode/docker-engine dockerode/errors dockerode/json-lines dockerode/pull-progress
     dockerode/subpaths`,
   events: 'event-recorder',
   hosts: `check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
@@ -49,7 +49,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/entry-bytes core/filter core/free-capacity core/ledger core/planned-auction core/platforms
     core/ports core/rebalance core/recent-failures core/requirement core/resolved-spec core/share-limits
     core/types`,
-  runtime: `container-network container-secrets container-volumes host-calls image-fetcher labels machine options
+  runtime: `core/disk-pressure container-network container-secrets container-volumes host-calls image-fetcher labels machine options
     pause-image prober require-container core/changed-files core/container core/describe-listening
     core/engine-name core/hostname core/image-digests core/roles core/startup`,
   secrets: 'restart-apps core/secrets core/usage',

@@ -7,6 +7,7 @@ import { subpathsOf } from './subpaths.ts';
 type Ports = EngineContainer['ports'];
 
 const NANOS_PER_MILLI_CPU = 1e6;
+const DEFAULT_RETRIES = 3;
 /** The timestamp that Docker uses for "never". */
 const NEVER = '0001-01-01T00:00:00Z';
 
@@ -26,7 +27,7 @@ export function canonical(container: Docker.ContainerInspectInfo): EngineContain
     image: config.Image,
     labels: sortedByKey(config.Labels ?? {}),
     state: stateOf(state.Status),
-    health: healthOf(state.Health?.Status),
+    health: checkedHealthOf(container),
     ...(check?.ExitCode ? { failedCheck: { exitCode: check.ExitCode, output: check.Output ?? '' } } : {}),
     hasHealthcheck: hasHealthcheck(config.Healthcheck?.Test),
     address: addressOf(container.NetworkSettings?.Networks),
@@ -152,6 +153,17 @@ function addressesOf({
 
 export function healthOf(health: string | undefined): EngineContainer['health'] {
   return health === 'starting' || health === 'healthy' || health === 'unhealthy' ? health : 'none';
+}
+
+/** Docker marks a container as unhealthy from a pause until its next check passes. This returns what its checks have found. */
+function checkedHealthOf({ State: state, Config: config }: Docker.ContainerInspectInfo): EngineContainer['health'] {
+  const { Status, FailingStreak = 0, Log } = state.Health ?? {};
+  if (Status !== 'unhealthy' || !state.Running || FailingStreak >= (config.Healthcheck?.Retries || DEFAULT_RETRIES))
+    return healthOf(Status);
+  const startedAtMs = Date.parse(state.StartedAt);
+  return Log?.some(({ ExitCode, Start }) => ExitCode === 0 && Date.parse(Start) >= startedAtMs)
+    ? 'healthy'
+    : 'starting';
 }
 
 /** Truncates Docker's nanosecond timestamps to milliseconds, which every parser accepts. */

@@ -70,6 +70,7 @@ const LOG_LINES_MAX = 1_000;
 
 /** Implements the Engine port with dockerode over a Unix socket. Requires Docker 20.10 (API 1.41) or later. */
 export class DockerEngine implements Engine {
+  readonly socketPath: string;
   readonly #docker: Docker;
   /** The containers of the last list, by id. */
   #seen: ReadonlyMap<string, EngineContainer> = new Map();
@@ -78,6 +79,7 @@ export class DockerEngine implements Engine {
 
   /** @param socketPath Docker's socket, such as /var/run/docker.sock */
   constructor(socketPath: string) {
+    this.socketPath = socketPath;
     // One connection per call, because a connection opened before an engine restart would fail the next call.
     const options = { socketPath, agent: new OpaqueAgent({ keepAlive: false }) };
     this.#docker = new Docker(options);
@@ -480,6 +482,16 @@ export class DockerEngine implements Engine {
   async kill(engineId: string, killSignal: string, signal: AbortSignal): Promise<void> {
     const container = this.#docker.getContainer(engineId);
     await this.#call('change', READ_MS, signal, (abortSignal) => container.kill({ signal: killSignal, abortSignal }));
+  }
+
+  async pause(engineId: string, signal: AbortSignal): Promise<void> {
+    const container = this.#docker.getContainer(engineId);
+    await this.#call('change', READ_MS, signal, (abortSignal) => container.pause({ abortSignal }));
+  }
+
+  async unpause(engineId: string, signal: AbortSignal): Promise<void> {
+    const container = this.#docker.getContainer(engineId);
+    await this.#call('change', READ_MS, signal, (abortSignal) => container.unpause({ abortSignal }));
   }
 
   async remove(engineId: string, signal: AbortSignal): Promise<void> {

@@ -21,6 +21,7 @@ export const isErrorResponse = (error: unknown): error is EngineErrorResponse =>
 const messagePatterns: readonly { readonly callKind: CallKind; readonly pattern: RegExp; readonly code: ErrorCode }[] =
   [
     { callKind: 'create', pattern: /no such image/i, code: 'image-not-found' },
+    { callKind: 'change', pattern: /is not paused/i, code: 'conflict' },
     { callKind: 'start', pattern: /no such container/i, code: 'not-found' },
   ];
 

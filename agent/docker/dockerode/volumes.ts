@@ -25,6 +25,7 @@ export function usersOf(volume: string, listed: readonly Docker.ContainerInfo[])
       name: (Names?.[0] ?? '').replace(/^\//, ''),
       labels: sortedByKey(Labels ?? {}),
       isRunning: ['running', 'paused', 'restarting'].includes(State),
+      ...(State === 'paused' && { isPaused: true }),
       isWriter: mounts.some(({ RW }) => RW),
     };
   });

@@ -29,7 +29,7 @@ const SCANS_MAX = 24;
 /** A writer that would use up the rest within this time cannot be left until the disk is critical. */
 const BURST_MS = 10_000;
 
-const lowMarkOf = ({ unit, total }: DiskLevel): number => Math.min(total / 10, LOW_MARK_MAX[unit]);
+export const lowMarkOf = ({ unit, total }: DiskLevel): number => Math.min(total / 10, LOW_MARK_MAX[unit]);
 
 export const isLow = (level: DiskLevel): boolean => level.free < lowMarkOf(level);
 export const isCritical = (level: DiskLevel): boolean => level.free < lowMarkOf(level) / 4;

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { on, once } from 'node:events';
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
@@ -6,10 +7,11 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg, verbatim } from '../../../protocol/messages/message.ts';
 import type { DockerEngine } from '../../docker/dockerode/docker-engine.ts';
 import { isDiskFull } from '../../docker/dockerode/errors.ts';
-import { type CreateContainer, dockerArch, HELPER_PREFIX } from '../../docker/engine.ts';
+import { type CreateContainer, dockerArch, HELPER_PREFIX, isLost } from '../../docker/engine.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
-import { makePrivateDirectory } from '../../lib/local-files.ts';
+import { makePrivateDirectory, readIfPresent, writePrivateFile } from '../../lib/local-files.ts';
 import { PAUSE_IMAGE, pauseArchive } from '../../runtime/pause-image.ts';
+import type { PauseWatchdog } from '../volume-files.ts';
 import { findHostPrograms, type HostPrograms } from './host-programs.ts';
 
 /** rsync and tar need a few MiB, and more for each hard link. */
@@ -21,12 +23,17 @@ const TAR_FATAL = 2;
 const CONNECT_TIMEOUT_MS = 60_000;
 /** All are among Docker's defaults, so a helper can create only what an ordinary container can. */
 const WRITER_CAPABILITIES = ['CHOWN', 'FOWNER', 'FSETID', 'MKNOD', 'SETFCAP'];
+const CLEANUP_RETRY_MS = 10_000;
+const WATCHDOG_PREFIX = `${HELPER_PREFIX}watchdog-`;
+/** The file in a watchdog's folder that lists the containers to resume. */
+const PAUSED = 'paused';
+const VOLUME_PREFIX = 'shoal__copy-';
 const NEVER = new AbortController().signal;
 
 /** The arguments of `helper.sh`. */
 type HelperCommand =
   | readonly ['send', 'live' | 'final']
-  | readonly ['receive' | 'archive' | 'extract']
+  | readonly ['receive' | 'archive' | 'extract' | 'clone' | 'watchdog']
   | readonly ['connect', address: string, port: string]
   | readonly ['prepare' | 'hold', ...string[]];
 
@@ -34,10 +41,14 @@ interface HelperInputs {
   /** Lists of paths in the volume, by the name of the file in `/work` that gets them. */
   readonly lists?: Readonly<Record<string, readonly string[]>>;
   readonly volumes?: CreateContainer['volumes'];
+  /** The directory to mount at `/copy`. */
+  readonly copyPath?: string;
 }
 
 /** A running helper container. Disposing of it removes the container and closes its connections. */
 export interface Helper extends AsyncDisposable {
+  /** The host's path of `/work`. */
+  readonly folder: string;
   /** Resolves when the helper has succeeded. Rejects with the reason if it fails or the signal aborts. */
   readonly done: Promise<void>;
   /** Waits for the helper's next connection to the agent. Rejects if the helper fails or is disposed of. */
@@ -51,16 +62,53 @@ export class HelperContainers {
   readonly #leftovers: Promise<string[]>;
   #programs: HostPrograms | undefined;
 
-  /** @param directory holds one folder for each helper, named like its container */
+  /** @param directory holds one folder for each helper, named like its container, and one file for each temporary volume */
   constructor(engine: DockerEngine, directory: string) {
     this.#engine = engine;
     this.#directory = directory;
     this.#leftovers = readdir(directory).catch(() => []);
   }
 
-  /** Removes the helpers of an agent that was killed. */
+  /** Resumes the containers that a killed agent has left paused, then removes its helpers and temporary volumes. */
   async removeLeftovers(): Promise<void> {
-    for (const name of await this.#leftovers) await this.#remove(join(this.#directory, name));
+    const rankOf = (name: string) => (name.startsWith(WATCHDOG_PREFIX) ? 0 : name.startsWith(VOLUME_PREFIX) ? 2 : 1);
+    for (const name of (await this.#leftovers).sort((a, b) => rankOf(a) - rankOf(b)))
+      await this.#remove(join(this.#directory, name));
+  }
+
+  /** Creates a temporary volume. Its name is on disk first, because Docker's volumes cannot be listed safely. */
+  async createVolume(): Promise<{ readonly name: string; readonly path: string } & AsyncDisposable> {
+    const name = `${VOLUME_PREFIX}${randomBytes(8).toString('hex')}`;
+    const marker = join(this.#directory, name);
+    await using stack = new AsyncDisposableStack();
+    await this.#leftovers;
+    await makePrivateDirectory(this.#directory);
+    stack.defer(() => this.#remove(marker));
+    await writePrivateFile(marker, '');
+    await this.#engine.createVolume({ name, labels: {} }, NEVER);
+    const path = await this.#engine.volumePath(name, NEVER);
+    if (path === undefined) throw new ShoalError('not-found', msg('volume-files.not-found', { volume: name }));
+    const resources = stack.move();
+    return { name, path, [Symbol.asyncDispose]: () => resources.disposeAsync() };
+  }
+
+  /** Starts the only kind of helper that can reach Docker. It mounts no volume. */
+  async startWatchdog(signal: AbortSignal): Promise<PauseWatchdog> {
+    await using stack = new AsyncDisposableStack();
+    const helper = stack.use(await this.start(undefined, ['watchdog'], signal));
+    const socket = await helper.accept();
+    const list = join(helper.folder, PAUSED);
+    const resources = stack.move();
+    return {
+      async arm(engineIds, timeoutMs) {
+        await writeFile(list, engineIds.map((id) => `${id}\n`).join(''));
+        await new Promise<void>((resolve, reject) =>
+          socket.write(`${timeoutMs / 1_000}\n`, (error) => (error ? reject(error) : resolve())),
+        );
+      },
+      disarm: () => rm(list, { force: true }),
+      [Symbol.asyncDispose]: () => resources.disposeAsync(),
+    };
   }
 
   /** Checks whether a container on Docker's default bridge can connect to a TCP port. @throws ShoalError if no helper can run */
@@ -80,13 +128,15 @@ export class HelperContainers {
     volumePath: string | undefined,
     command: HelperCommand,
     signal: AbortSignal,
-    { lists = {}, volumes = [] }: HelperInputs = {},
+    { lists = {}, volumes = [], copyPath }: HelperInputs = {},
   ): Promise<Helper> {
     const engine = this.#engine;
     await using stack = new AsyncDisposableStack();
     await this.#leftovers;
     await makePrivateDirectory(this.#directory);
-    const folder = stack.adopt(await mkdtemp(join(this.#directory, HELPER_PREFIX)), (path) => this.#remove(path));
+    const isWatchdog = command[0] === 'watchdog';
+    const prefix = isWatchdog ? WATCHDOG_PREFIX : HELPER_PREFIX;
+    const folder = stack.adopt(await mkdtemp(join(this.#directory, prefix)), (path) => this.#remove(path));
     for (const [name, paths] of Object.entries(lists))
       await writeFile(join(folder, name), paths.map((path) => `/volume/${path}\0`).join(''));
     const ended = stack.adopt(new AbortController(), (abort) => abort.abort());
@@ -96,8 +146,15 @@ export class HelperContainers {
     const programs = this.#programs ?? (await findHostPrograms());
     // They are kept only after a success, because an upgrade of the host can change the libraries.
     this.#programs = undefined;
+    const binds = [
+      ...(copyPath === undefined ? [] : [`${copyPath}:/copy:rw`]),
+      ...(isWatchdog ? [`${engine.socketPath}:/docker.sock:ro`] : []),
+    ];
     // Docker would complete an aborted create after the removal.
-    const id = await engine.create({ ...programs, ...helperRequest(volumePath, folder, command), volumes }, NEVER);
+    const id = await engine.create(
+      { ...programs, ...helperRequest(volumePath, folder, command, binds), volumes },
+      NEVER,
+    );
     await engine.start(id, signal);
     const done = engine.wait(id, signal).then(async (status) => {
       if (status !== 0) throw failureOf(command, status, await engine.logsTail(id, ERROR_LINES, signal));
@@ -106,6 +163,7 @@ export class HelperContainers {
     done.catch(() => {});
     const resources = stack.move();
     return {
+      folder,
       done,
       accept: () => {
         const next = accept();
@@ -115,13 +173,26 @@ export class HelperContainers {
     };
   }
 
-  async #remove(folder: string): Promise<void> {
+  async #remove(path: string): Promise<void> {
+    const name = basename(path);
     try {
-      await this.#engine.remove(basename(folder), NEVER);
-      await rm(folder, { recursive: true, force: true });
+      if (name.startsWith(WATCHDOG_PREFIX)) await this.#resume(join(path, PAUSED));
+      await (name.startsWith(VOLUME_PREFIX)
+        ? this.#engine.removeVolume(name, NEVER)
+        : this.#engine.remove(name, NEVER));
+      await rm(path, { recursive: true, force: true });
     } catch {
-      // The folder stays, so the next agent tries again.
+      // Docker is down or slow. The path stays, so the next agent also tries again.
+      setTimeout(() => void this.#remove(path), CLEANUP_RETRY_MS).unref();
     }
+  }
+
+  async #resume(list: string): Promise<void> {
+    for (const id of (await readIfPresent(list))?.toString().match(/^[\da-f]{64}$/gm) ?? [])
+      await this.#engine.unpause(id, NEVER).catch((error: unknown) => {
+        if (!(error instanceof ShoalError) || isLost(error)) throw error;
+      });
+    await rm(list, { force: true });
   }
 }
 
@@ -146,9 +217,11 @@ function helperRequest(
   volumePath: string | undefined,
   folder: string,
   command: HelperCommand,
+  binds: readonly string[],
 ): Omit<CreateContainer, keyof HostPrograms | 'volumes'> {
   const [verb] = command;
   const isWriter = verb === 'receive' || verb === 'extract' || verb === 'prepare';
+  const isWorkReadOnly = verb === 'extract' || verb === 'clone' || verb === 'watchdog';
   const volumeBinds = volumePath === undefined ? [] : [`${volumePath}:/volume:${isWriter ? 'rw' : 'ro'}`];
   return {
     name: basename(folder),
@@ -164,10 +237,11 @@ function helperRequest(
     logMaxBytes: 1024 ** 2,
     options: {
       // Mounting by name would make the helper a user of the volume, and would recreate a volume that was just removed.
-      binds: [...volumeBinds, `${folder}:/work:${verb === 'extract' ? 'ro' : 'rw'}`],
+      binds: [...volumeBinds, ...binds, `${folder}:/work:${isWorkReadOnly ? 'ro' : 'rw'}`],
+      ...(verb === 'clone' && { tmpfs: ['/lists'] }),
       readOnly: true,
       capDrop: ['ALL'],
-      capAdd: ['DAC_OVERRIDE', ...(isWriter ? WRITER_CAPABILITIES : [])],
+      capAdd: ['DAC_OVERRIDE', ...(isWriter || verb === 'clone' ? WRITER_CAPABILITIES : [])],
       securityOpt: ['no-new-privileges', 'label=disable'],
     },
   };

@@ -18,9 +18,13 @@ fail() {
 }
 
 # SELinux labels belong to the host.
-run_rsync() {
+exact_rsync() {
   rsync --archive --hard-links --acls --xattrs --sparse --numeric-ids --modify-window=-1 --force \
-    --filter='-x security.selinux' --filter='-x system.*' --blocking-io --rsh="$0 rsh" "$@" /volume/ receiver:/volume/ || {
+    --filter='-x security.selinux' --filter='-x system.*' "$@"
+}
+
+run_rsync() {
+  exact_rsync --blocking-io --rsh="$0 rsh" "$@" /volume/ receiver:/volume/ || {
     status=$?
     request errors </dev/null >&2
     return "$status"
@@ -38,15 +42,19 @@ tolerate() { # STATUS
 }
 
 # A file can change and keep its size and mtime, but not its inode and ctime. The manifest lists those as they were before a pass.
-send() { # live|final
-  pass=$1
-  find /volume -ignore_readdir_race -type f -printf '%i:%C@ ./%P\0' >manifest || [ "$pass" = live ]
+list_changes() {
+  find /volume -ignore_readdir_race -type f -printf '%i:%C@ ./%P\0' -o -type d -fprintf folders './%P\0' >manifest || [ "$pass" = live ]
   sort -z -S 32M -T . -o manifest manifest
   # A write through mmap updates the ctime only if the page was clean.
   [ "$pass" = final ] || sync -f /volume
-  request manifest </dev/null >previous
   comm -z -13 previous manifest >entries
   cut -z -d ' ' -f 2- entries >changed
+}
+
+send() { # live|final
+  pass=$1
+  request manifest </dev/null >previous
+  list_changes
   if [ -s changed ]; then
     # Updating in place writes only the changed blocks, but would also change a file that is no longer a hard link at the source.
     mode=--no-inplace
@@ -81,6 +89,53 @@ serve() {
       ;;
     errors) tail -n 10 /dev/shm/errors ;;
   esac
+}
+
+# Makes /copy equal to /volume, once for each line from the agent. Only /copy and /lists are writable, wherever a link leads.
+clone() {
+  cd /lists
+  : >previous
+  sample=$(find /volume -ignore_readdir_race -type f -size +0 -print -quit) || :
+  if cp -PR --reflink=always "$sample" /copy/sample 2>/dev/null; then echo reflinks; else echo copies; fi
+  rm -rf /copy/sample
+  while read -r pass; do
+    clone_pass </dev/null >&2
+    echo "$pass"
+  done
+}
+
+# cp copies the data, because it is faster than rsync and makes reflinks. rsync does the rest, and whatever cp has failed to do.
+clone_pass() {
+  list_changes
+  # cp would follow a link of the last pass that has become a folder since.
+  sort -z -S 32M -T . -o folders folders
+  find /copy ! -type d -printf './%P\0' | sort -z -S 32M -T . | comm -z -12 - folders >replaced
+  (cd /copy && xargs -0r rm -f </lists/replaced && xargs -0r rm -rf </lists/changed)
+  (cd /volume && xargs -0r cp -PR --parents --reflink=auto --preserve=mode,ownership,timestamps,links -t /copy </lists/changed) || :
+  if [ "$pass" = final ]; then
+    exact_rsync --delete /volume/ /copy/
+  else
+    # Files that have changed again are left for the next pass.
+    exact_rsync --delete --no-hard-links --max-size=1 /volume/ /copy/ || tolerate $?
+  fi
+  mv manifest previous
+}
+
+call_docker() { # METHOD PATH
+  printf '%s %s HTTP/1.0\r\nContent-Length: 0\r\n\r\n' "$1" "$2" | socat -t 10 - UNIX-CONNECT:/docker.sock,shut-none
+}
+
+# Resumes the containers in the file `paused` when the time is up or the agent is gone. The agent deletes the file to prevent that.
+watch() {
+  read -r seconds || exit 0
+  timeout "$seconds" cat >/dev/null || :
+  # Docker may still be carrying out a pause.
+  for _ in 1 2 3 4 5; do
+    [ -e paused ] || exit 0
+    while read -r id; do call_docker POST "/containers/$id/unpause" >/dev/null & done <paused
+    wait
+    sleep 1
+  done
 }
 
 # Enters a folder of the volume without following a link. It creates those that are missing.
@@ -131,6 +186,10 @@ case $1 in
   receive) while connected serve; do :; done ;;
   archive) connected write-tar ;;
   extract) connected read-tar ;;
+  clone) connected serve-clone ;;
+  watchdog)
+    case $(call_docker GET /_ping) in *' 200 '*) connected watch ;; *) fail 'the watchdog cannot reach Docker' ;; esac
+    ;;
   prepare | hold) "$@" ;;
   connect) socat -u /dev/null "TCP4:$2:$3,connect-timeout=5" ;;
 
@@ -144,6 +203,8 @@ case $1 in
     ;;
   # In a subshell, so that the SIGPIPE of a broken pass does not end the receiver.
   serve) (serve) || : ;;
+  serve-clone) clone ;;
+  watch) watch ;;
   # Status 1 means that files changed while tar read them.
   write-tar) run_tar --create --format=posix --sparse . || [ $? = 1 ] ;;
   read-tar)

@@ -9,9 +9,18 @@ import type { DockerEngine } from '../../docker/dockerode/docker-engine.ts';
 import { linkNameOf } from '../../docker/dockerode/subpaths.ts';
 import { undefinedIfMissing } from '../../lib/local-files.ts';
 import { measureDirectory } from '../../lib/measure-directory.ts';
-import type { Removals, SendOptions, SubpathMount, VolumeFiles, VolumeUsage } from '../volume-files.ts';
+import type {
+  PauseWatchdog,
+  Removals,
+  SendOptions,
+  SubpathMount,
+  VolumeClone,
+  VolumeFiles,
+  VolumeUsage,
+} from '../volume-files.ts';
 import { type Helper, HelperContainers } from './helper-containers.ts';
 import { inspectDirectory } from './inspect-directory.ts';
+import { LocalClones } from './local-clones.ts';
 import { splice } from './splice.ts';
 import { formatTicket, parseTicket } from './ticket.ts';
 import { TransferClient } from './transfer-client.ts';
@@ -23,12 +32,14 @@ const PORT_ERRORS = ['not-found', 'disk-full', 'host-unreachable', 'timeout', 'i
 export class RsyncVolumeFiles implements VolumeFiles {
   readonly #engine: DockerEngine;
   readonly #helpers: HelperContainers;
+  readonly #clones: LocalClones;
   readonly #server: TransferServer;
 
   /** @param directory an absolute path for the helpers' sockets and file lists */
   constructor(engine: DockerEngine, directory: string, listen: TransferAddress) {
     this.#engine = engine;
     this.#helpers = new HelperContainers(engine, directory);
+    this.#clones = new LocalClones(this.#helpers);
     this.#server = new TransferServer(listen);
     void this.#helpers.removeLeftovers();
   }
@@ -64,6 +75,20 @@ export class RsyncVolumeFiles implements VolumeFiles {
       await using helper = await this.#helpers.start(path, ['send', isFinal ? 'final' : 'live'], signal);
       await Promise.race([client.lost, helper.done, forward(helper, client, onProgress)]);
     });
+  }
+
+  clone(volume: string, signal: AbortSignal): Promise<VolumeClone> {
+    return translating(signal, async () => {
+      const clone = await this.#clones.start(await this.#pathOf(volume, signal), signal);
+      return {
+        ...clone,
+        update: (isFinal, passSignal) => translating(passSignal, () => clone.update(isFinal, passSignal)),
+      };
+    });
+  }
+
+  startWatchdog(signal: AbortSignal): Promise<PauseWatchdog> {
+    return translating(signal, () => this.#helpers.startWatchdog(signal));
   }
 
   async *archive(volume: string, signal: AbortSignal): AsyncIterable<Uint8Array> {

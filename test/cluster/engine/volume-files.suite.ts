@@ -96,6 +96,48 @@ export function volumeFilesSuite(host: RealHost): void {
       expect(progress.at(-1)).toBeLessThan(MiB);
     });
 
+    it('clones all attributes, and follows changes that keep the size and mtime', async () => {
+      sh(
+        source,
+        `${VARIED_FILES}; mkdir a b; echo a > a/f; echo b > b/f; ln -s dir link; touch -d @1 a/f b/f dir/file`,
+      );
+      await using clone = await files.clone('source', signal);
+      target = (await engine.volumePath(clone.dockerName, signal)) ?? expect.unreachable();
+      await clone.update(false, signal);
+      sh(
+        source,
+        `mv a c; mv b a; mv c b; rm -r hard up link absolute dir/empty; mkdir up link absolute; echo two > hard`,
+      );
+      await clone.update(false, signal);
+      sh(
+        source,
+        'echo new > up/file; echo new > dir/empty; ln program again; ln -s dir late; echo c > a/f; touch -d @1 a/f',
+      );
+      await clone.update(false, signal);
+      sh(source, 'rm late; mkdir late; echo two > late/file; echo d > b/f; touch -d @1 late/file b/f');
+      await clone.update(true, signal);
+      expectEqualVolumes();
+      expectSparse();
+    });
+
+    it('resumes a paused container without the agent, and keeps its health', async () => {
+      const health = { command: ['true'], intervalMs: 1_000, timeoutMs: 5_000, retries: 3, startPeriodMs: 0 };
+      const limits = { memoryLimitBytes: 0, cpuMilli: 0, stopGraceMs: 0, logMaxBytes: MiB };
+      const empty = { env: {}, labels: {}, ports: [], volumes: [], files: [] };
+      const request = { name: 'paused', image: 'shoal-test:1', command: ['sleep', '600'], health, ...limits, ...empty };
+      const id = await engine.create(request, signal);
+      const poll = () => expect.poll(() => engine.inspect(id, signal), { timeout: 30_000 });
+      await engine.start(id, signal);
+      await poll().toMatchObject({ health: 'healthy' });
+      await using watchdog = await files.startWatchdog(signal);
+      await engine.pause(id, signal);
+      expect(await engine.inspect(id, signal)).toMatchObject({ state: 'paused', health: 'healthy' });
+      await watchdog.arm([id], 100);
+      await poll().toMatchObject({ state: 'running' });
+      await expect(engine.unpause(id, signal)).rejects.toMatchObject({ code: 'conflict' });
+      await engine.remove(id, signal);
+    });
+
     it('refuses a wrong ticket, and fails when the receiver ends', async () => {
       sh(source, 'echo data > file');
       const receiver = new AbortController();

@@ -72,6 +72,7 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.usage.history': '读取用量历史',
   'calls.usage.now': '报告用量',
   'calls.volumes.claim': '分配卷',
+  'calls.volumes.copy-stage': '复制其卷',
   'calls.volumes.has-images': '检查迁移所需的镜像',
   'calls.volumes.receive': '准备卷',
   'calls.volumes.switch': '移交卷',

@@ -1,0 +1,127 @@
+import type { Engine, EngineContainer, EngineEvent } from './engine.ts';
+
+type Paused = Pick<EngineContainer, 'engineId' | 'name' | 'labels'>;
+type Matcher = (container: Paused) => boolean;
+
+/**
+ * Hides the agent's own pauses of a few seconds from its other services. Through `engine`, such a container is running, and a call
+ * that would fail on it or resume it waits for the end of the pause. A pause by a user stays visible.
+ */
+export class BriefPauses {
+  readonly engine: Engine;
+  readonly #real: Engine;
+  readonly #active = new Map<Paused, Promise<void>>();
+  /** For each call in progress, the containers that have been paused at some time during it. */
+  readonly #overlaps = new Set<Paused[]>();
+  /** How many `pause` events are still to be dropped, by container. An event can arrive after its pause has ended. */
+  readonly #expectedEvents = new Map<string, number>();
+
+  constructor(real: Engine) {
+    this.#real = real;
+    const afterPause = <T>(idOrName: string, call: () => Promise<T>): Promise<T> => {
+      const ends = this.#endsOf(named(idOrName));
+      return ends.length === 0 ? call() : Promise.all(ends).then(call);
+    };
+    const overrides: Partial<Engine> = {
+      list: (signal) => this.#track(async (paused) => (await real.list(signal)).map((each) => asRunning(each, paused))),
+      inspect: (id, signal) =>
+        this.#track(async (paused) => {
+          const container = await real.inspect(id, signal);
+          return container && asRunning(container, paused);
+        }),
+      events: (signal) => this.#events(signal),
+      stop: (id, ...rest) => afterPause(id, () => real.stop(id, ...rest)),
+      kill: (id, ...rest) => afterPause(id, () => real.kill(id, ...rest)),
+      remove: (id, signal) => afterPause(id, () => real.remove(id, signal)),
+      exec: (id, ...rest) =>
+        this.undisturbed(
+          named(id),
+          () => real.exec(id, ...rest),
+          () => true,
+        ),
+    };
+    this.engine = new Proxy(real, {
+      get: (_, method: keyof Engine) => overrides[method] ?? real[method]?.bind(real),
+    });
+  }
+
+  /** Hides the state of these containers until disposal. Call it before they are paused. */
+  hide(containers: readonly Paused[]): Disposable {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    for (const container of containers) this.#active.set(container, promise);
+    for (const paused of this.#overlaps) paused.push(...containers);
+    return {
+      [Symbol.dispose]: () => {
+        for (const container of containers) this.#active.delete(container);
+        resolve();
+      },
+    };
+  }
+
+  /** Pauses a container without an event. */
+  async pause(engineId: string, signal: AbortSignal): Promise<void> {
+    this.#expect(engineId, 1);
+    await this.#real.pause(engineId, signal).catch((error: unknown) => {
+      this.#expect(engineId, -1);
+      throw error;
+    });
+  }
+
+  /** Runs `work` while no matching container is paused. If it fails and a pause has begun meanwhile, it runs once more. */
+  async undisturbed<T>(matches: Matcher, work: () => Promise<T>, isSuccess: (result: T) => boolean): Promise<T> {
+    for (let isLast = false; ; isLast = true) {
+      const ends = this.#endsOf(matches);
+      if (ends.length > 0) await Promise.all(ends);
+      const done = await this.#track(async (paused) => {
+        const isFinal = () => isLast || !paused.some(matches);
+        try {
+          const result = await work();
+          return isSuccess(result) || isFinal() ? { result } : undefined;
+        } catch (error) {
+          if (isFinal()) throw error;
+          return undefined;
+        }
+      });
+      if (done !== undefined) return done.result;
+    }
+  }
+
+  #endsOf(matches: Matcher): Promise<void>[] {
+    return [...this.#active].flatMap(([container, end]) => (matches(container) ? end : []));
+  }
+
+  async #track<T>(call: (paused: readonly Paused[]) => Promise<T>): Promise<T> {
+    const paused = [...this.#active.keys()];
+    this.#overlaps.add(paused);
+    try {
+      return await call(paused);
+    } finally {
+      this.#overlaps.delete(paused);
+    }
+  }
+
+  async *#events(signal: AbortSignal): AsyncIterable<EngineEvent> {
+    // The events of an earlier stream will not arrive.
+    this.#expectedEvents.clear();
+    for await (const event of this.#real.events(signal)) {
+      if (event.action === 'pause' && this.#expectedEvents.has(event.engineId)) this.#expect(event.engineId, -1);
+      else yield event;
+    }
+  }
+
+  #expect(engineId: string, change: number): void {
+    const count = (this.#expectedEvents.get(engineId) ?? 0) + change;
+    if (count > 0) this.#expectedEvents.set(engineId, count);
+    else this.#expectedEvents.delete(engineId);
+  }
+}
+
+const named =
+  (idOrName: string): Matcher =>
+  ({ engineId, name }) =>
+    idOrName === engineId || idOrName === name;
+
+const asRunning = (container: EngineContainer, paused: readonly Paused[]): EngineContainer =>
+  container.state === 'paused' && paused.some(named(container.engineId))
+    ? { ...container, state: 'running' }
+    : container;
