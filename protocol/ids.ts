@@ -39,6 +39,7 @@ export const idPrefix = {
   app: 'app_',
   run: 'rn_',
   snapshot: 'sn_',
+  stackSnapshot: 'ss_',
   build: 'bd_',
   push: 'ps_',
 } as const;

@@ -117,6 +117,13 @@ export const limits = {
   /** How long a deleted secret can be restored, in case an app on the other side of a partition uses it. */
   deletedSecretMs: 7 * 24 * 3_600_000,
   snapshotsPerGroup: 5_000,
+  snapshotsPerStack: 200,
+  /** The volumes of one stack snapshot, or of one restore of a stack. */
+  stackSnapshotVolumes: 256,
+  /** The snapshots that a stack can keep of one release command. */
+  releaseSnapshots: 50,
+  /** How many stacks of one team are snapshotted or restored at once. */
+  stackDataOperationsPerTeam: 4,
   /** Snapshots that a schedule keeps of one volume. */
   scheduledSnapshots: 365,
   /** The archive of one snapshot, before compression. */

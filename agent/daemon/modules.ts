@@ -44,6 +44,7 @@ import { createSecretsModule, type SecretsAdapters, secretsModule } from '../sec
 import { createSnapshotsModule, snapshotsModule } from '../snapshots/index.ts';
 import { createSshModule, type SshAdapters, sshModule } from '../ssh/index.ts';
 import { createStacksModule, stacksModule } from '../stacks/index.ts';
+import { createStackSnapshotsModule, stackSnapshotsModule } from '../stacks/snapshots/index.ts';
 import { mayBuildUnconfined } from '../teams/core/grants.ts';
 import { isolationGuard } from '../teams/core/isolation-guard.ts';
 import { needsOfStack } from '../teams/core/stack-needs.ts';
@@ -125,6 +126,9 @@ export const modules = ModuleList.of<Base>()
   .add('databases', databasesModule, (deps, _earlier, platform) => createDatabasesModule({ ...deps, platform }))
   .add('stacks', stacksModule, (deps, _earlier, platform) =>
     createStacksModule({ ...deps, needsOfStack, platform, isDeployedByBuild }),
+  )
+  .add('stacks/snapshots', stackSnapshotsModule, (deps, _earlier, platform) =>
+    createStackSnapshotsModule({ ...deps, platform }),
   )
   .add('links', linksModule, (deps, _earlier, platform) => createLinksModule({ ...deps, platform, isDeployedByBuild }))
   .add('builds', buildsModule, (deps) =>

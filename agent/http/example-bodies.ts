@@ -118,6 +118,9 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   moveVolume: { to: 'h2' },
   resetVolume: { to: 'h2' },
   createSnapshot: { stop: true },
+  createStackSnapshot: { stop: false },
+  planStackRestore: { skipDatabases: ['shared/db'] },
+  restoreStackSnapshot: { includeDatabases: ['shared/db'] },
   restoreSnapshot: { to: 'h2' },
   setSnapshotSchedule: { schedule: { expression: '0 3 * * *', timeZone: 'Europe/Berlin' }, keep: 7 },
 

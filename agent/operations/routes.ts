@@ -12,12 +12,14 @@ import {
   isDatabaseOperation,
   isImageOperation,
   isMoveOperation,
+  isStackDataOperation,
   isStackOperation,
   isVolumeOperation,
   MeshUpgrade,
   MoveOperation,
   Operation,
   OperationState,
+  StackDataOperation,
   StackOperation,
   VolumeOperation,
 } from '../../protocol/schemas/operation.ts';
@@ -59,6 +61,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
               StackOperation.properties.kind,
               MeshUpgrade.properties.kind,
               DatabaseOperation.properties.kind,
+              StackDataOperation.properties.kind,
             ]),
           ),
         }),
@@ -149,6 +152,7 @@ function cancellationOf(operation: Operation): Command {
   if (operation.kind === 'mesh-upgrade') return { kind: 'mesh-upgrade.control', operationId, action: 'cancel' };
   if (isImageOperation(operation)) return { kind: 'image-operation.cancel', operationId };
   if (isStackOperation(operation)) return { kind: 'stack-operation.cancel', group: operation.group, operationId };
+  if (isStackDataOperation(operation)) return { kind: 'stack-snapshot.cancel', group: operation.group, operationId };
   if (isVolumeOperation(operation)) return { kind: 'volume-operation.cancel', group: operation.group, operationId };
   if (isDatabaseOperation(operation))
     return { kind: 'database-operation.cancel', group: operation.group, database: operation.database, operationId };

@@ -11,7 +11,7 @@ import type { SnapshotsApi } from './api.ts';
 import { snapshotCommands } from './commands.ts';
 import { scheduleOf } from './core/schedules.ts';
 import { describeSnapshot, snapshotsOf } from './core/snapshots.ts';
-import { scheduleRecords, snapshotRecords, tickRecords } from './records.ts';
+import { scheduleRecords, snapshotRecords, stackSnapshotRecords, tickRecords } from './records.ts';
 import { archiveRoutes } from './routes/archives.ts';
 import { snapshotRoutes } from './routes/snapshots.ts';
 import { runSchedules, type SchedulerDeps } from './run-schedules.ts';
@@ -20,7 +20,7 @@ import { SnapshotStore, type SnapshotStoreDeps } from './snapshot-store.ts';
 import { restoreTask, snapshotTask, type TaskDeps } from './tasks.ts';
 
 export const snapshotsModule = {
-  records: [snapshotRecords, scheduleRecords, tickRecords],
+  records: [snapshotRecords, stackSnapshotRecords, scheduleRecords, tickRecords],
   commands: snapshotCommands,
   routes: [snapshotRoutes, archiveRoutes],
 };
@@ -42,7 +42,7 @@ export function createSnapshotsModule(deps: SnapshotsModuleDeps) {
   provideLookups(deps);
   addChecks(deps);
   runSchedules(deps);
-  return { services: { seeds }, api: createApi(deps, store) };
+  return { services: { seeds, snapshotStore: store }, api: createApi(deps, store) };
 }
 
 /** Tells earlier modules which blobs to keep, and when each volume's last snapshot was taken. */

@@ -1,4 +1,5 @@
 import { SnapshotRecord, SnapshotSchedule, SnapshotTick } from '../../protocol/schemas/snapshot.ts';
+import { StackSnapshotRecord } from '../../protocol/schemas/stack-snapshot.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 const path = (group: string, name: string) => `${group}/${name}`;
@@ -7,6 +8,15 @@ const path = (group: string, name: string) => `${group}/${name}`;
 export const snapshotRecords = defineRecordKind({
   name: 'snapshots',
   schema: SnapshotRecord,
+  path,
+  idOf: ({ group, id }) => [group, id] as const,
+  topics: ['volumes'],
+});
+
+/** The `stacks` module takes and restores these. The keys of a stack sort from its oldest snapshot to its latest. */
+export const stackSnapshotRecords = defineRecordKind({
+  name: 'stacksnapshots',
+  schema: StackSnapshotRecord,
   path,
   idOf: ({ group, id }) => [group, id] as const,
   topics: ['volumes'],

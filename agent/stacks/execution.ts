@@ -180,15 +180,23 @@ export class Execution {
       await this.succeeded(await this.send(`${key} ${index}`, command));
   }
 
+  /** Predicts the refusal of a command on this member, without recording an event. */
+  refusalOf(command: Command): ShoalError | undefined {
+    try {
+      this.deps.runner.authorize(command, this.#actor);
+      this.deps.runner.validate(command);
+      decideLocally(this.deps, { group: this.group, ...command }, this.#actor);
+      return undefined;
+    } catch (error) {
+      if (error instanceof ShoalError) return error;
+      throw error;
+    }
+  }
+
   /** Deletes an object unless it is still in use, and returns the reason in that case. */
   async deleteIfUnused(name: string, command: Command): Promise<ShoalError | undefined> {
-    const { runner, clock } = this.deps;
-    const check = async () => {
-      runner.authorize(command, this.#actor);
-      runner.validate(command);
-      decideLocally(this.deps, { group: this.group, ...command }, this.#actor);
-    };
-    let refusal = await failureOf(check());
+    const { clock } = this.deps;
+    let refusal = this.refusalOf(command);
     if (refusal !== undefined) return refusal.code === 'not-found' ? undefined : refusal;
     for (let attempt = 1; ; attempt++) {
       refusal = await failureOf(this.send(`${command.kind} ${name}`, command));

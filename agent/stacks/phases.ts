@@ -17,6 +17,7 @@ import { type Execution, failureOf } from './execution.ts';
 import { describeLeftovers, isOfKeptSecret, keptServices } from './leftovers.ts';
 import { stackRecords } from './records.ts';
 import { addReleaseSteps, runRelease, stopReleases } from './run-release.ts';
+import { deleteExpiredSnapshots, restoreAdviceOf } from './snapshots/release-snapshot.ts';
 import { readChanges } from './stored-changes.ts';
 
 /** Performs the current phase of an operation. It ends by moving the operation to its next phase, or by finishing it. */
@@ -128,6 +129,7 @@ async function removeStack(run: Execution): Promise<void> {
     const refusal = await run.deleteIfUnused(volume, { kind: 'volume.delete', group, volume });
     await (refusal === undefined ? deleteOldSeeds(run, volume, 0) : fail(run, false, refusal));
   }
+  await deleteExpiredSnapshots(run);
   await deleteGroup(run);
   await finish(run);
 }
@@ -227,7 +229,8 @@ interface Outcome {
   readonly code?: 'conflict';
 }
 
-async function finish(run: Execution, { revertedTo, notes = [], code }: Outcome = {}): Promise<void> {
+async function finish(run: Execution, { revertedTo, notes: given = [], code }: Outcome = {}): Promise<void> {
+  const notes = [...restoreAdviceOf(run.operation), ...given];
   const { records, clock } = run.deps;
   const { id, group, problem: first } = run.operation;
   const problem =

@@ -13,6 +13,12 @@ import { RELEASE_LABEL } from './core/release-jobs.ts';
 import { stopRuns } from './deploy-service.ts';
 import { type Execution, failureOf } from './execution.ts';
 import { jobFailure } from './last-output.ts';
+import {
+  cancelSnapshot,
+  runningRestoresOf,
+  snapshotBeforeRelease,
+  withSnapshotNote,
+} from './snapshots/release-snapshot.ts';
 
 /** Adds a step to the operation for each release command, and for each job of one that the stack no longer has. */
 export async function addReleaseSteps(run: Execution, { releases = [], staleJobs = [] }: ChangeSet): Promise<void> {
@@ -30,23 +36,31 @@ export async function runRelease(run: Execution, changes: ChangeSet, release: Re
   const { group, app, spec } = release.deploy;
   if (run.step(app).state === 'waiting') {
     await awaitTurn(run, changes, release);
+    await snapshotBeforeRelease(run, changes, release);
     // In one write, because the services stop waiting for a command that had not begun when the deploy failed.
     await run.update(({ problem, services }) => ({
       services: services.map((step) =>
         step.name === app && !problem
-          ? { name: app, change: step.change, releaseOf: release.service, state: 'running', attempts: 1 }
+          ? {
+              name: app,
+              change: step.change,
+              releaseOf: release.service,
+              state: 'running',
+              attempts: 1,
+              ...(step.snapshot && { snapshot: step.snapshot }),
+            }
           : step,
       ),
     }));
   }
   if (run.step(app).state !== 'running') return;
+  const detail = withSnapshotNote(run, release, msg('release-commands.logs', { job: `${group}/${app}` }));
   if (run.step(app).operationId === undefined) {
     const labels = { [RELEASE_LABEL]: run.operation.id };
     const operationId =
       ownRun(run, app)?.operationId ??
       (await run.send(`release ${app}`, { ...release.deploy, spec: { ...spec, labels } }));
-    if (operationId !== undefined)
-      await run.updateStep(app, { operationId }, msg('release-commands.logs', { job: `${group}/${app}` }));
+    if (operationId !== undefined) await run.updateStep(app, { operationId }, detail);
   }
   await run.until(() => {
     const job = ownRun(run, app);
@@ -55,12 +69,13 @@ export async function runRelease(run: Execution, changes: ChangeSet, release: Re
   const job = ownRun(run, app);
   if (job === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', { group, app }));
   if (job.state !== 'succeeded') throw await releaseFailure(run, release, job);
-  await run.updateStep(app, { state: 'done' }, msg('release-commands.logs', { job: `${group}/${app}` }));
+  await run.updateStep(app, { state: 'done' }, detail);
 }
 
 /** Stops the release command of a deploy that has failed or was cancelled. */
 export async function stopReleases(run: Execution, { releases = [] }: ChangeSet): Promise<void> {
   for (const { app } of releases.map(({ deploy }) => deploy)) {
+    await cancelSnapshot(run, app);
     if (run.step(app).state !== 'running') continue;
     await failureOf(stopRuns(run, app, ({ id }) => id === ownRun(run, app)?.id));
     await run.updateStep(app, { state: ownRun(run, app)?.state === 'succeeded' ? 'done' : 'failed' });
@@ -103,6 +118,8 @@ async function awaitTurn(
       .filter(isActive)
       .map(({ id }) => id),
   );
+  // A restore would replace what the command writes.
+  await waitFor(() => runningRestoresOf(run));
   const isHealthy = (name: string) => isServing(readApp(records, group, name), view.containersOf(group, name));
   await waitFor(
     () => dependsOn.flatMap(({ service }) => (isHealthy(service) ? [] : service)),

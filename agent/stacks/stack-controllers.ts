@@ -67,7 +67,7 @@ export const hasHalf = ({ view }: Pick<StacksDeps, 'view'>): boolean =>
   view.aliveIds().length * 2 >= view.memberIds().length;
 
 /** A minority would see services fail, and undo what the majority has deployed. It performs only what began after it lost contact. */
-export const mayPerform = (deps: StacksDeps, { createdAt }: { readonly createdAt: string }): boolean =>
+export const mayPerform = (deps: Pick<StacksDeps, 'view'>, { createdAt }: { readonly createdAt: string }): boolean =>
   hasHalf(deps) ||
   deps.view.hosts().every(({ status, sinceMs }) => status !== 'dead' || sinceMs <= Date.parse(createdAt));
 

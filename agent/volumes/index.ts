@@ -98,6 +98,8 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
       containerVolumes,
       volumeLocations: placementOf(context),
       volumeTasks: tasks,
+      localCopies: copies,
+      volumeHost: { write: context.write, waitUntil: context.waitUntil, stateOf },
       pointInTime,
       setLastSnapshotLookup(lookup: LastSnapshotLookup): void {
         lastSnapshotOf = lookup;

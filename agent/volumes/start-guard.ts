@@ -6,7 +6,7 @@ import { isReachable } from '../hosts/core/placed-container.ts';
 import { type ContainerIdentity, runsOnce } from '../runtime/core/container.ts';
 import { labelKeys } from '../runtime/labels.ts';
 import type { VolumesContext } from './context.ts';
-import { copiesOf, copyKey, isUsable, readVolume } from './core/copies.ts';
+import { copiesOf, copyKey, isAwaitingSwitch, isUsable, readVolume } from './core/copies.ts';
 import { isContainerOf, isExclusive, isSoleWriter, normalPath, usesOfAll } from './core/mounts.ts';
 import type { LocalCopies } from './local-copies.ts';
 import type { MoveTarget } from './move-target.ts';
@@ -57,6 +57,7 @@ export class StartGuard {
       if (findLocalContainer(identity.containerId)?.phase === 'removing')
         throw new ShoalError('cancelled', msg('apps.cancelled'));
       if (copies.some((copy) => this.#copies.isHeld(copy))) return false;
+      if (names.some((name) => isAwaitingSwitch(this.#context.records, identity.group, name))) return false;
       for (const each of mounted) {
         const container = await this.#otherWriter(identity, each, signal);
         if (container === undefined) continue;

@@ -3,15 +3,15 @@ import type { OperationId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { problemOfError } from '../../protocol/problem.ts';
 import type { VolumeOperationRecord } from '../../protocol/schemas/operation.ts';
-import { isMoveOperation, isVolumeOperation } from '../../protocol/schemas/operation.ts';
+import { isMoveOperation, isStackDataOperation, isVolumeOperation } from '../../protocol/schemas/operation.ts';
 import { tenantOfGroup } from '../access/core/tenants.ts';
 import { readMoveOperation } from '../apps/core/drains.ts';
 import type { Write } from '../catalog/core/verdict.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import { type Controller, type Result, watch } from '../lib/controllers/controller.ts';
-import { SharedPool } from '../lib/shared-pool.ts';
+import { type PoolSlot, SharedPool } from '../lib/shared-pool.ts';
 import { recordEnds } from '../operations/change-operation.ts';
-import { endOperation, operationWrite } from '../operations/core/lifecycle.ts';
+import { endOperation, operationWrite, readOperation } from '../operations/core/lifecycle.ts';
 import type { VolumesContext } from './context.ts';
 import { POLL } from './context.ts';
 import { cleanupWrites } from './core/cleanup-writes.ts';
@@ -77,6 +77,9 @@ export class TaskRunner {
       watches: [
         runningOperations.watch(isVolumeOperation, (operation) => keyOf(operation)),
         watchRecords(catalog, [volumeRecords], (key) => keyOf(ofVolume(key))),
+        runningOperations.watch(isStackDataOperation, ({ state, parts }) =>
+          state === 'running' ? [] : parts.flatMap(({ id }) => keyOf(readVolumeOperation(records, id))),
+        ),
       ],
       keys: () => runningOperations.list(isVolumeOperation).flatMap(keyOf),
       stewardKey: (key) => stewardKeyOf(key.split('/')[0] ?? ''),
@@ -89,10 +92,20 @@ export class TaskRunner {
     this.#tasks.set(kind, task);
   }
 
+  /** Waits for a slot of this host's pool. Its holder must not wait for another host, which may be waiting for a slot too. */
+  async takeSlot(group: string, signal: AbortSignal): Promise<PoolSlot> {
+    const tenant = () => tenantOfGroup(this.#context.records, group);
+    while (!this.#pool.hasRoomFor(tenant()))
+      await this.#context.waitUntil(() => this.#pool.hasRoomFor(tenant()), Number.POSITIVE_INFINITY, signal);
+    return this.#pool.take(tenant());
+  }
+
   /** Returns a running operation, unless its volumes refer to another one. */
   #read(id: OperationId): VolumeOperationRecord | undefined {
     const { records } = this.#context;
     const operation = readVolumeOperation(records, id);
+    // The `stacks` module performs the parts of its operations, and decides what a lost host means for them.
+    if (operation?.parentId && readOperation(records, operation.parentId)?.state === 'running') return undefined;
     const isWanted = operation?.volumes.some((name) => readVolume(records, operation.group, name)?.operationId === id);
     return isWanted && operation?.state === 'running' ? operation : undefined;
   }
@@ -103,7 +116,7 @@ export class TaskRunner {
     const operation = this.#read(id);
     const reason = this.#whyAbort(operation);
     if (reason !== undefined) this.#running.get(id)?.abort(reason);
-    if (operation?.hostId !== hostId) return;
+    if (operation?.hostId !== hostId || operation.parentId !== undefined) return;
     // A drain is a mesh admin's work, whoever owns the volume.
     const tenant = { ...tenantOfGroup(records, operation.group), ...(operation.drainId && { isAdmin: true }) };
     if (this.#running.has(id) || !this.#pool.hasRoomFor(tenant)) return POLL;

@@ -741,6 +741,8 @@ export const en = {
   'kind.undeploy': 'Undeploy',
   'kind.upgrade': 'Upgrade',
   'kind.verify': 'Verify blobs',
+  'kind.restore-stack': 'Restore stack',
+  'kind.snapshot-stack': 'Snapshot stack',
   'kind.volume-create': 'Create volume',
   'kind.volume-move': 'Move volume',
   'kind.volume-reset': 'Reset volume',

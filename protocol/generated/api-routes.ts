@@ -188,8 +188,12 @@ interface Schemas {
   StackForgeChange: Static<typeof import('../schemas/preview.ts').StackForgeChange>;
   StackPlan: Static<typeof import('../schemas/stack.ts').StackPlan>;
   StackRequest: Static<typeof import('../schemas/stack.ts').StackRequest>;
+  StackRestorePlan: Static<typeof import('../schemas/stack-snapshot.ts').StackRestorePlan>;
+  StackRestoreRequest: Static<typeof import('../schemas/stack-snapshot.ts').StackRestoreRequest>;
   StackRollbackRequest: Static<typeof import('../schemas/stack.ts').StackRollbackRequest>;
   StackSettings: Static<typeof import('../schemas/stack-source.ts').StackSettings>;
+  StackSnapshot: Static<typeof import('../schemas/stack-snapshot.ts').StackSnapshot>;
+  StackSnapshotRequest: Static<typeof import('../schemas/stack-snapshot.ts').StackSnapshotRequest>;
   StartBuildRequest: Static<typeof import('../schemas/build.ts').StartBuildRequest>;
   Team: Static<typeof import('../schemas/team-requests.ts').Team>;
   TeamChange: Static<typeof import('../schemas/team-requests.ts').TeamChange>;
@@ -385,6 +389,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['SnapshotRequest'] };
     response: Schemas['Operation'];
   };
+  createStackSnapshot: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['StackSnapshotRequest'] };
+    response: Schemas['Operation'];
+  };
   createToken: {
     request: { params?: never; query?: never; body: Schemas['TokenRequest'] };
     response: Schemas['CreatedToken'];
@@ -496,6 +504,10 @@ export interface RouteTypes {
   deleteStack: {
     request: { params: { group: string | number }; query?: { volumes?: boolean }; body?: never };
     response: Schemas['Operation'];
+  };
+  deleteStackSnapshot: {
+    request: { params: { group: string | number; snapshot: string | number }; query?: never; body?: never };
+    response: undefined;
   };
   deleteStackWebhook: {
     request: { params: { group: string | number }; query?: never; body?: never };
@@ -1046,7 +1058,7 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'mesh-upgrade' | 'database-import' | 'database-upgrade' | 'database-remove' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'mesh-upgrade' | 'database-import' | 'database-upgrade' | 'database-remove' | 'snapshot-stack' | 'restore-stack' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -1114,6 +1126,11 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['SshKey']>; nextCursor?: string };
     item: Schemas['SshKey'];
+  };
+  listStackSnapshots: {
+    request: { params: { group: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['StackSnapshot']>; nextCursor?: string };
+    item: Schemas['StackSnapshot'];
   };
   listStacks: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
@@ -1206,6 +1223,10 @@ export interface RouteTypes {
   planStack: {
     request: { params: { group: string | number }; query?: never; body?: Schemas['StackRequest'] };
     response: Schemas['StackPlan'];
+  };
+  planStackRestore: {
+    request: { params: { group: string | number; snapshot: string | number }; query?: never; body?: Schemas['StackRestoreRequest'] };
+    response: Schemas['StackRestorePlan'];
   };
   planStackRollback: {
     request: { params: { group: string | number }; query?: never; body?: Schemas['StackRollbackRequest'] };
@@ -1360,6 +1381,10 @@ export interface RouteTypes {
   };
   restoreSnapshot: {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['RestoreRequest'] };
+    response: Schemas['Operation'];
+  };
+  restoreStackSnapshot: {
+    request: { params: { group: string | number; snapshot: string | number }; query?: never; body?: Schemas['StackRestoreRequest'] };
     response: Schemas['Operation'];
   };
   resumeMeshUpgrade: {
@@ -1646,6 +1671,7 @@ export const routes = {
   createSession: { method: 'POST', path: '/v1/sessions', hasBody: true },
   createShellTicket: { method: 'POST', path: '/v1/containers/{container}/shells/{session}/tickets', hasBody: true },
   createSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/snapshots', hasBody: true, hasIdempotencyKey: true },
+  createStackSnapshot: { method: 'POST', path: '/v1/stacks/{group}/snapshots', hasBody: true, hasIdempotencyKey: true },
   createToken: { method: 'POST', path: '/v1/tokens', hasBody: true, hasIdempotencyKey: true },
   createTotpSecret: { method: 'POST', path: '/v1/me/second-factor/secret', hasBody: true },
   createVersion: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/versions', hasBody: true, hasIdempotencyKey: true },
@@ -1674,6 +1700,7 @@ export const routes = {
   deleteSnapshot: { method: 'DELETE', path: '/v1/groups/{group}/snapshots/{snapshot}' },
   deleteSnapshotSchedule: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}/schedule' },
   deleteStack: { method: 'DELETE', path: '/v1/stacks/{group}' },
+  deleteStackSnapshot: { method: 'DELETE', path: '/v1/stacks/{group}/snapshots/{snapshot}' },
   deleteStackWebhook: { method: 'DELETE', path: '/v1/stacks/{group}/git/webhook' },
   deleteTeam: { method: 'DELETE', path: '/v1/teams/{team}' },
   deleteTeamMember: { method: 'DELETE', path: '/v1/teams/{team}/members/{user}' },
@@ -1821,6 +1848,7 @@ export const routes = {
   listSnapshotSchedules: { method: 'GET', path: '/v1/snapshot-schedules' },
   listSnapshots: { method: 'GET', path: '/v1/snapshots' },
   listSshKeys: { method: 'GET', path: '/v1/ssh-keys' },
+  listStackSnapshots: { method: 'GET', path: '/v1/stacks/{group}/snapshots' },
   listStacks: { method: 'GET', path: '/v1/stacks' },
   listTeamInvitations: { method: 'GET', path: '/v1/me/team-invitations' },
   listTeams: { method: 'GET', path: '/v1/teams' },
@@ -1841,6 +1869,7 @@ export const routes = {
   planRebalance: { method: 'GET', path: '/v1/rebalance' },
   planRoutes: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes/plan', hasBody: true, hasIdempotencyKey: true },
   planStack: { method: 'POST', path: '/v1/stacks/{group}/plan', hasBody: true },
+  planStackRestore: { method: 'POST', path: '/v1/stacks/{group}/snapshots/{snapshot}/restore/plan', hasBody: true },
   planStackRollback: { method: 'POST', path: '/v1/stacks/{group}/rollback/plan', hasBody: true },
   preheatImage: { method: 'POST', path: '/v1/images/preheat', hasBody: true, hasIdempotencyKey: true },
   putApp: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}', hasBody: true },
@@ -1879,6 +1908,7 @@ export const routes = {
   restartApp: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/restarts', hasBody: true, hasIdempotencyKey: true },
   restartContainer: { method: 'POST', path: '/v1/containers/{container}/restart', hasBody: true, hasIdempotencyKey: true },
   restoreSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/restore', hasBody: true, hasIdempotencyKey: true },
+  restoreStackSnapshot: { method: 'POST', path: '/v1/stacks/{group}/snapshots/{snapshot}/restore', hasBody: true, hasIdempotencyKey: true },
   resumeMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operation}/resume', hasBody: true, hasIdempotencyKey: true },
   resumeRestore: { method: 'POST', path: '/v1/restore/resume', hasIdempotencyKey: true },
   retireImageBucket: { method: 'DELETE', path: '/v1/image-bucket' },

@@ -64,6 +64,7 @@ import { shares } from './shares.ts';
 import { snapshots } from './snapshots.ts';
 import { sources } from './sources.ts';
 import { ssh } from './ssh.ts';
+import { stackSnapshots } from './stack-snapshots.ts';
 import { stacks } from './stacks.ts';
 import { storage } from './storage.ts';
 import { teams } from './teams.ts';
@@ -142,6 +143,7 @@ export const english = {
   ...snapshots,
   ...sources,
   ...ssh,
+  ...stackSnapshots,
   ...stacks,
   ...storage,
   ...teams,

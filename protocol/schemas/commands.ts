@@ -36,6 +36,7 @@ import { secretCommands } from './secret.ts';
 import { snapshotCommands } from './snapshot.ts';
 import { sshCommands } from './ssh.ts';
 import { stackCommands } from './stack.ts';
+import { stackSnapshotCommands } from './stack-snapshot.ts';
 import { teamCommands } from './team-requests.ts';
 import { templateCommands } from './template.ts';
 import { userCommands } from './user.ts';
@@ -80,6 +81,7 @@ export const Command = Type.Union([
   ...snapshotCommands,
   ...sshCommands,
   ...stackCommands,
+  ...stackSnapshotCommands,
   ...teamCommands,
   ...templateCommands,
   ...userCommands,

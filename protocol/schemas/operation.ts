@@ -1,5 +1,6 @@
 import Type from 'typebox';
-import { DATABASES, REGISTRY_STORAGE, requiresFeature, STACK_SOURCES } from '../features.ts';
+import { DATABASES, POINT_IN_TIME, REGISTRY_STORAGE, requiresFeature, STACK_SOURCES } from '../features.ts';
+import type { OperationId } from '../ids.ts';
 import { limits } from '../limits.ts';
 import {
   AppName,
@@ -21,7 +22,8 @@ import { ReleaseId, UpgradeStep, unverified } from './release.ts';
 import { RolloutView } from './rollout.ts';
 import { AwaitedPorts } from './route-health.ts';
 import { RunId } from './run.ts';
-import { SnapshotTask } from './snapshot.ts';
+import { SnapshotTask, StackSnapshotId } from './snapshot.ts';
+import { DataNotices, RestoreTargets, StackSnapshotRecord, snapshotOptions } from './stack-snapshot.ts';
 
 /** The rule that made a host refuse replicas, or made the auctioneer exclude the host. */
 export const RefusalRule = Type.Union([
@@ -300,6 +302,8 @@ export const VolumeOperationRecord = Type.Object({
   toHostId: Type.Optional(HostIdSchema),
   /** The drain that started this move. */
   drainId: Type.Optional(OperationIdSchema),
+  /** The snapshot or restore of a stack that this is a part of. That operation names the snapshots and sources. */
+  parentId: Type.Optional(Type.Unsafe<OperationId>({ ...OperationIdSchema, ...requiresFeature(POINT_IN_TIME) })),
   snapshot: Type.Optional(SnapshotTask),
   /** The Docker volume to adopt. */
   adopt: Type.Optional(Type.String({ maxLength: 255 })),
@@ -339,6 +343,8 @@ export const ServiceStep = Type.Object({
   change: ServiceChange,
   /** Present if the step is the release command of this service. `name` is then the command's job. */
   releaseOf: Type.Optional(Type.String({ ...AppName, ...requiresFeature(STACK_SOURCES) })),
+  /** The stack snapshot that is taken before the release command. */
+  snapshot: Type.Optional(Type.String({ ...StackSnapshotId, ...requiresFeature(POINT_IN_TIME) })),
   /** `waiting` for its dependencies or a retry. Once the operation has ended, it means that the service was not touched, or was left starting. */
   state: Type.Union([
     Type.Literal('waiting'),
@@ -418,6 +424,33 @@ export const DatabaseOperationRecord = Type.Object(
 );
 export type DatabaseOperationRecord = Type.Static<typeof DatabaseOperationRecord>;
 
+const StackDataOperationKind = Type.Union([Type.Literal('snapshot-stack'), Type.Literal('restore-stack')]);
+
+/** An operation on the volumes of a stack as one. Hosts perform its `parts`, and the steward decides when all may go on. */
+export const StackDataOperationRecord = Type.Object(
+  {
+    ...common,
+    kind: StackDataOperationKind,
+    group: Name,
+    /** The stack snapshot that is taken or restored. */
+    snapshot: Type.Optional(StackSnapshotId),
+    /** A restore is `copying` while the apps run. Once it is `starting`, all volumes are switched and it cannot fail. */
+    phase: Type.Union([Type.Literal('copying'), Type.Literal('stopping'), Type.Literal('starting')]),
+    /** One volume operation for each host and group. */
+    parts: Type.Array(Type.Object({ id: OperationIdSchema, hostId: HostIdSchema }), {
+      maxItems: limits.stackSnapshotVolumes,
+    }),
+    notices: DataNotices,
+    /** `snapshot-stack` only: the record to write, until it is written. */
+    draft: Type.Optional(StackSnapshotRecord),
+    ...snapshotOptions,
+    /** `restore-stack` only. */
+    targets: Type.Optional(RestoreTargets),
+  },
+  requiresFeature(POINT_IN_TIME),
+);
+export type StackDataOperationRecord = Type.Static<typeof StackDataOperationRecord>;
+
 /** An operation that upgrades Shoal itself, one host at a time and in the order of `steps`. */
 export const MeshUpgradeRecord = Type.Object({
   ...common,
@@ -441,6 +474,7 @@ export const OperationRecord = Type.Union([
   StackOperationRecord,
   MeshUpgradeRecord,
   DatabaseOperationRecord,
+  StackDataOperationRecord,
 ]);
 export type OperationRecord = Type.Static<typeof OperationRecord>;
 
@@ -481,15 +515,27 @@ export const isDatabaseOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
 ): operation is Extract<T, { kind: DatabaseKind }> => operation.kind.startsWith('database-');
 
+type StackDataKind = Type.Static<typeof StackDataOperationKind>;
+
+/** Checks whether an operation snapshots or restores a whole stack. */
+export const isStackDataOperation = <T extends Pick<OperationRecord, 'kind'>>(
+  operation: T,
+): operation is Extract<T, { kind: StackDataKind }> =>
+  operation.kind === 'snapshot-stack' || operation.kind === 'restore-stack';
+
 /** Checks whether an operation changes one app. */
 export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
-): operation is Exclude<T, { kind: ImageKind | MoveKind | VolumeKind | StackKind | DatabaseKind | 'mesh-upgrade' }> =>
+): operation is Exclude<
+  T,
+  { kind: ImageKind | MoveKind | VolumeKind | StackKind | StackDataKind | DatabaseKind | 'mesh-upgrade' }
+> =>
   operation.kind !== 'mesh-upgrade' &&
   !isImageOperation(operation) &&
   !isMoveOperation(operation) &&
   !isVolumeOperation(operation) &&
   !isDatabaseOperation(operation) &&
+  !isStackDataOperation(operation) &&
   !isStackOperation(operation);
 
 /** The progress of one replica in a running operation. */
@@ -656,8 +702,23 @@ export const DatabaseOperation = Type.Object(
 );
 export type DatabaseOperation = Type.Static<typeof DatabaseOperation>;
 
+export const StackDataOperation = Type.Object(
+  { ...StackDataOperationRecord.properties, ...apiFields, steps: Type.Array(VolumeOperation) },
+  { $id: 'StackDataOperation' },
+);
+export type StackDataOperation = Type.Static<typeof StackDataOperation>;
+
 export const Operation = Type.Union(
-  [AppOperation, ImageOperation, MoveOperation, VolumeOperation, StackOperation, MeshUpgrade, DatabaseOperation],
+  [
+    AppOperation,
+    ImageOperation,
+    MoveOperation,
+    VolumeOperation,
+    StackOperation,
+    MeshUpgrade,
+    DatabaseOperation,
+    StackDataOperation,
+  ],
   {
     $id: 'Operation',
   },

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { COMPOSE_PARITY, requiresFeature } from '../features.ts';
+import { COMPOSE_PARITY, POINT_IN_TIME, requiresFeature } from '../features.ts';
 import { limits } from '../limits.ts';
 import { Bytes, HostIdSchema, Name, Timestamp, VolumeName } from './common.ts';
 import { FileDigest } from './file.ts';
@@ -9,6 +9,7 @@ import { Schedule } from './schedule.ts';
 import { VolumeRecord } from './volume.ts';
 
 const SnapshotId = Type.String({ pattern: '^sn_[0-9A-Z]{26}$' });
+export const StackSnapshotId = Type.String({ pattern: '^ss_[0-9A-Z]{26}$' });
 const volume = { group: Name, volume: VolumeName };
 export const VolumeParams = Type.Object(volume);
 export const SnapshotParams = Type.Object({ group: Name, snapshot: SnapshotId });
@@ -57,6 +58,8 @@ export const Snapshot = Type.Object(
     sizeBytes: Bytes,
     /** The size of each replica, after compression. */
     storedBytes: Bytes,
+    /** The stack snapshot for which it was taken. `group` is the stack. */
+    partOf: Type.Optional(Type.Object({ group: Name, id: StackSnapshotId }, requiresFeature(POINT_IN_TIME))),
   },
   { $id: 'Snapshot' },
 );

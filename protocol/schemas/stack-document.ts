@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { COMPOSE_PARITY, requiresFeature, STACK_SOURCES } from '../features.ts';
+import { COMPOSE_PARITY, POINT_IN_TIME, requiresFeature, STACK_SOURCES } from '../features.ts';
 import { limits } from '../limits.ts';
 import { DeployRequest } from './app.ts';
 import { AppName, Name } from './common.ts';
@@ -98,6 +98,14 @@ const ReleaseCommand = Type.Object(
     command: Type.Array(VersionSpec.properties.entrypoint.items, { minItems: 1, maxItems: limits.commandArgs }),
     timeoutMs: Type.Optional(
       Type.Integer({ minimum: 1_000, maximum: 86_400_000, description: 'Default: 30 minutes.' }),
+    ),
+    snapshotsKept: Type.Optional(
+      Type.Integer({
+        minimum: 1,
+        maximum: limits.releaseSnapshots,
+        description: 'If present, the stack is snapshotted before the command runs, and this many snapshots are kept.',
+        ...requiresFeature(POINT_IN_TIME),
+      }),
     ),
     at,
   },

@@ -53,7 +53,7 @@ export const notShared = {
     gossipFrameBytes callBodyBytes joinBodyBytes hostPatchBytes leavingContainers moves logLineBytes logTailLines
     accessLogTailLines streamHeaderBytes shellViewers shellReplayBytes shellWindowBytes shellInputBytes usagePoints
     notification.perRequest notification.attempts`,
-  'applies to one item': `recordBytes passwordLengthMin secretBytes secretVersions scheduledSnapshots snapshotBytes buildFiles
+  'applies to one item': `recordBytes passwordLengthMin secretBytes secretVersions scheduledSnapshots snapshotBytes stackSnapshotVolumes releaseSnapshots buildFiles
     buildUploadBytes keptVersions keptVersionsMax versionNumber deploymentsPerApp replicas platforms reachedVersions
     activeRunsPerJob runHistory runHistoryMax attemptsPerRun manifestBytes layersPerManifest manifestsPerIndex tagHistory
     tagsPerRepository blobBytes pieces recordingBytes lastOutputBytes envEntries labels ports volumes volumesPerMove
@@ -68,6 +68,7 @@ export const notShared = {
   'applies to one group, team, user or address': `apiFailedLogins appsPerGroup sessionsPerUser accessTokensPerOwner
     preview.previews preview.pullRequests preview.unapproved preview.variables preview.variablesLength
     invitationsPerTeam signInsPerAddress signInFailuresPerAddress signInFailuresPerUser secretsPerGroup linksPerGroup snapshotsPerGroup
+    snapshotsPerStack stackDataOperationsPerTeam
     upstreams volumesPerGroup team.membersPerTeam team.teamsPerUser team.claims team.namesPerTeam`,
   'only mesh admins and hosts use it': `nonMemberConnections members addresses quarantine joinTokens credentials team.teams
     certificate.uploads logForward.forwards meshKey.keys meshKey.excluded notification.channels release.archives

@@ -53,13 +53,14 @@ export const publicFiles: Readonly<Record<string, string>> = {
     pause-image prober require-container core/changed-files core/container core/describe-listening
     core/engine-name core/hostname core/image-digests core/roles core/startup`,
   secrets: 'restart-apps core/secrets core/usage',
-  snapshots: 'seeds core/schedules core/snapshots',
+  snapshots: 'seeds snapshot-store core/members core/schedules core/snapshots',
   stacks: `deps git-records stack-controllers stored-changes core/preview-names core/stacks source/load-stack
     source/stored-source source/plan-request source/stack-loader core/draft core/push-states execution
-    resolve-document stack-planner core/inventory core/linked-variables core/release-jobs core/stack-actor`,
+    resolve-document stack-planner core/inventory core/linked-variables core/release-jobs core/stack-actor
+    snapshots/core/plan-restore snapshots/core/stack-data`,
   teams: 'core/acquire-name core/names',
   volumes: `plugin-options point-in-time volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
-    core/start-operation`,
+    core/cleanup-writes core/start-operation`,
 };
 
 /** Lists the files that only the daemon may import: adapters, and what it needs to connect modules and restore a backup. */

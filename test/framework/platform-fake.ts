@@ -47,6 +47,7 @@ import {
   isAppOperation,
   isDatabaseOperation,
   isImageOperation,
+  isStackDataOperation,
   isStackOperation,
   isVolumeOperation,
   type Move,
@@ -210,6 +211,11 @@ export class FakePlatform implements Platform {
     schedules: () => [],
     export: (group, id) => Promise.reject(new ShoalError('not-found', msg('snapshots.not-found', { group, id }))),
     import: () => Promise.reject(new ShoalError('invalid-request', msg('snapshots.invalid-file'))),
+  };
+  stackSnapshots: Platform['stackSnapshots'] = {
+    list: () => [],
+    planRestore: () => ({ volumes: [], notices: [], errors: [] }),
+    restoreCommand: async (group, snapshot) => ({ kind: 'stack-snapshot.restore', group, snapshot, targets: [] }),
   };
   templates: Platform['templates'] = fakeTemplates();
   stacks: Platform['stacks'] = {
@@ -382,6 +388,7 @@ export class FakePlatform implements Platform {
         if (isAppOperation(item))
           return composeOperation(item, this.allContainers, { deployment: this.#deploymentOf(item) });
         if (isVolumeOperation(item)) return this.#volumeOperation(item);
+        if (isStackDataOperation(item)) return { ...item, steps: [], done: 0, total: item.parts.length };
         if (isDatabaseOperation(item)) return { ...item, done: 0, total: 1 };
         if (item.kind === 'mesh-upgrade') return { ...item, done: 0, total: item.steps.length };
         if (isStackOperation(item)) {

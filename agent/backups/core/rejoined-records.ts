@@ -7,7 +7,7 @@ import { meshKeyRecords } from '../../keys/records.ts';
 import { EVICTION_PREFIX, MEMBER_PREFIX } from '../../mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../mesh/core/records/record.ts';
 import { lanLeaseRecords, subnetRecords } from '../../network/records.ts';
-import { scheduleRecords, snapshotRecords } from '../../snapshots/records.ts';
+import { scheduleRecords, snapshotRecords, stackSnapshotRecords } from '../../snapshots/records.ts';
 import { copyRecords, volumeRecords } from '../../volumes/records.ts';
 import { valuesOf } from './restored-records.ts';
 
@@ -15,6 +15,7 @@ import { valuesOf } from './restored-records.ts';
 const dataKinds = [
   volumeRecords,
   snapshotRecords,
+  stackSnapshotRecords,
   scheduleRecords,
   manifestRecords,
   tagRecords,

@@ -22,6 +22,7 @@ import { type LogFlags, printLogs, withLogFlags } from './logs.ts';
 import { addGitCommands } from './stack-git.ts';
 import { addPreviewCommands } from './stack-previews.ts';
 import { addStackReview } from './stack-review.ts';
+import { addStackSnapshotCommands, mentionKeptSnapshots } from './stack-snapshots.ts';
 import { addSourceCommands } from './stack-source.ts';
 import { addTemplateCommands } from './stack-templates.ts';
 
@@ -78,6 +79,7 @@ function addStack(program: Command, handle: Handle): void {
   );
   addSourceCommands(stack, handle);
   addStackReview(stack, handle);
+  addStackSnapshotCommands(named, handle);
   const remove = named('rm', "Remove a stack's services, networks, secrets and stored variables");
   handle(
     withConfirmFlags(
@@ -219,6 +221,7 @@ async function removeStack(
   const response = await api.send('deleteStack', { params: { group }, query: { volumes } });
   await followOperation(session, flags, response, `stack ${group} removed`);
   for (const line of isPreview ? [] : keptDatabaseLines(links)) session.info(line);
+  await mentionKeptSnapshots(session, group);
   if (!volumes)
     session.info(
       `its stored variables are deleted, and any volumes are kept; to delete those: shoal stack rm ${group} --volumes`,

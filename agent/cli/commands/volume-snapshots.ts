@@ -80,7 +80,7 @@ async function takeSnapshot(
   const [name] = positionals(args);
   const request = { params: parseVolumeName(name), body: { stop: flags.stop, exec: flags.exec } };
   const response = await (await session.api()).send('createSnapshot', request);
-  if ('snapshot' in response.body) session.info(`snapshot ${response.body.snapshot?.id}`);
+  if ('volumes' in response.body) session.info(`snapshot ${response.body.snapshot?.id}`);
   await followOperation(session, flags, response, 'snapshot taken');
 }
 
@@ -90,7 +90,7 @@ async function listSnapshots(session: Session, _flags: object, [text]: readonly 
     [
       { title: 'SNAPSHOT', cell: ({ id }) => id },
       { title: 'VOLUME', cell: ({ group, volume }) => `${group}/${volume}` },
-      { title: 'ORIGIN', cell: ({ origin }) => origin },
+      { title: 'ORIGIN', cell: ({ origin, partOf }) => (partOf ? `stack ${partOf.group}` : origin) },
       { title: 'SIZE', cell: ({ sizeBytes }) => formatBytes(sizeBytes), isNumber: true },
       { title: 'STORED', cell: ({ storedBytes }) => formatBytes(storedBytes), isNumber: true },
       { title: 'AGE', cell: ({ createdAt }) => formatAge(createdAt, Date.now()), isNumber: true },

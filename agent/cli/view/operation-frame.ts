@@ -4,11 +4,13 @@ import {
   isDatabaseOperation,
   isImageOperation,
   isMoveOperation,
+  isStackDataOperation,
   isStackOperation,
   isVolumeOperation,
   type MeshUpgrade,
   type Operation,
   type OperationStep,
+  type StackDataOperation,
   type StackOperation,
   type VolumeOperation,
 } from '../../../protocol/schemas/operation.ts';
@@ -31,7 +33,10 @@ export interface FrameContext {
 }
 
 type Step = OperationStep['step'];
-type OperationWithSteps = Exclude<Operation, VolumeOperation | StackOperation | MeshUpgrade | DatabaseOperation>;
+type OperationWithSteps = Exclude<
+  Operation,
+  VolumeOperation | StackOperation | StackDataOperation | MeshUpgrade | DatabaseOperation
+>;
 
 const MARKS: Readonly<Record<Step, readonly [unicode: string, ascii: string]>> = {
   waiting: ['·', '.'],
@@ -66,6 +71,7 @@ export function operationTitle(operation: Operation): string {
   if (isImageOperation(operation)) return imageOperationTitle(operation);
   if (isMoveOperation(operation)) return moveOperationTitle(operation);
   if (isVolumeOperation(operation)) return volumeOperationTitle(operation);
+  if (isStackDataOperation(operation)) return `${operation.kind.replace('-', ' ')} ${operation.group}`;
   if (isDatabaseOperation(operation)) return databaseOperationTitle(operation);
   if (isStackOperation(operation)) return stackOperationTitle(operation);
   if (operation.kind === 'mesh-upgrade') return `upgrade mesh to ${operation.release}`;
@@ -84,6 +90,11 @@ export function operationFrame(operation: Operation, context: FrameContext): str
   const age = formatAge(operation.createdAt, Date.parse(operation.finishedAt ?? '') || nowMs);
   const title = `${paint('strong', operationTitle(operation))}  ${paint('dim', `${operation.id}  ${age}`)}`;
   if (isVolumeOperation(operation)) return [title, `  ${volumeStepText(operation, context)}`];
+  if (isStackDataOperation(operation))
+    return [
+      title,
+      ...operation.steps.slice(0, Math.max(1, context.height - 2)).map((step) => `  ${volumeStepText(step, context)}`),
+    ];
   if (isDatabaseOperation(operation)) return [title, `  ${databaseStepText(operation)}`];
   if (isStackOperation(operation)) return [title, ...serviceLines(operation, context)];
   if (operation.kind === 'mesh-upgrade') return [title, ...upgradeLines(operation, context)];

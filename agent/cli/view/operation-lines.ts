@@ -3,6 +3,7 @@ import {
   isDatabaseOperation,
   isImageOperation,
   isMoveOperation,
+  isStackDataOperation,
   isStackOperation,
   isVolumeOperation,
   type Operation,
@@ -39,6 +40,7 @@ export class OperationLines {
 function linesOf(operation: Operation): { readonly of: string; readonly state: string; readonly text: string }[] {
   if (isVolumeOperation(operation))
     return [{ of: operation.id, state: volumeStepKey(operation), text: volumeStepText(operation) }];
+  if (isStackDataOperation(operation)) return operation.steps.flatMap(linesOf);
   if (isDatabaseOperation(operation))
     return [{ of: operation.id, state: databaseStepKey(operation), text: databaseStepText(operation) }];
   if (operation.kind === 'mesh-upgrade')

@@ -40,7 +40,8 @@ function kindOf(operation: OperationRecord): string | undefined {
     operation.services.some(({ state, operationId }) => state === 'failed' && operationId !== undefined)
   )
     return undefined;
-  if (operation.kind === 'volume-snapshot') return 'snapshot.failed';
+  if (operation.kind === 'snapshot-stack' || (operation.kind === 'volume-snapshot' && !operation.parentId))
+    return 'snapshot.failed';
   return ['deploy', 'upgrade', 'rollback', 'stack-deploy', 'stack-rollback'].includes(operation.kind)
     ? 'deploy.failed'
     : undefined;

@@ -21,6 +21,8 @@ const nameCodes = {
   'database-import': 'databases.operation-import',
   'database-upgrade': 'databases.operation-upgrade',
   'database-remove': 'databases.operation-remove',
+  'snapshot-stack': 'stack-snapshots.operation-snapshot',
+  'restore-stack': 'stack-snapshots.operation-restore',
   'stack-deploy': 'stacks.operation-deploy',
   'stack-rollback': 'stacks.operation-rollback',
   'stack-remove': 'stacks.operation-remove',
@@ -38,7 +40,7 @@ export const operationKindName = (kind: AppOperationRecord['kind']): Message => 
 export function operationName(record: Exclude<OperationRecord, { kind: 'mesh-upgrade' }>): Message {
   if ('database' in record) return msg(nameCodes[record.kind], { database: `${record.group}/${record.database}` });
   if ('volumes' in record) return msg(nameCodes[record.kind], { volume: `${record.group}/${record.volumes[0]}` });
-  if ('services' in record) return msg(nameCodes[record.kind], { stack: record.group });
+  if ('services' in record || 'parts' in record) return msg(nameCodes[record.kind], { stack: record.group });
   if (record.kind === 'preheat') return msg('images.operation-preheat', { image: record.image?.reference ?? '' });
   const kind = msg(nameCodes[record.kind]);
   const subject = 'app' in record ? `${record.group}/${record.app}` : isMoveOperation(record) && record.hostName;

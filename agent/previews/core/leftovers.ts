@@ -12,7 +12,7 @@ import { manifestRecords, repositoryRecords } from '../../images/records.ts';
 import { storedLinksOf } from '../../network/core/database-links.ts';
 import { liveSecret } from '../../secrets/core/usage.ts';
 import { secretRecords } from '../../secrets/records.ts';
-import { snapshotRecords } from '../../snapshots/records.ts';
+import { snapshotRecords, stackSnapshotRecords } from '../../snapshots/records.ts';
 import { stackRecords } from '../../stacks/records.ts';
 import { volumeRecords } from '../../volumes/records.ts';
 
@@ -45,6 +45,9 @@ export function workloadDeletions(view: CatalogView, group: string): Command[] {
 export const objectDeletions = (view: CatalogView, group: string): Command[] => [
   ...valuesOf(view, volumeRecords.prefix(group)).map(
     ({ name: volume }): Command => ({ kind: 'volume.delete', group, volume }),
+  ),
+  ...valuesOf(view, stackSnapshotRecords.prefix(group)).map(
+    ({ id: snapshot }): Command => ({ kind: 'stack-snapshot.delete', group, snapshot }),
   ),
   ...valuesOf(view, snapshotRecords.prefix(group)).map(
     ({ id: snapshot }): Command => ({ kind: 'snapshot.delete', group, snapshot }),

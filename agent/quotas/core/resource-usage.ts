@@ -2,6 +2,7 @@ import type { VolumeRecord } from '../../../protocol/schemas/volume.ts';
 import { appRecords, runRecords } from '../../apps/records.ts';
 import { buildRecords } from '../../builds/records.ts';
 import type { CatalogView, Write } from '../../catalog/core/verdict.ts';
+import { restoreTargetOf } from '../../snapshots/core/members.ts';
 import { snapshotRecords } from '../../snapshots/records.ts';
 import { currentCopy, runningOperationOf } from '../../volumes/core/copies.ts';
 import { baseName, volumeNameOf, workloadsOf } from '../../volumes/core/mounts.ts';
@@ -30,7 +31,7 @@ function sizeOfVolume(view: CatalogView, volume: VolumeRecord): number {
   const operation = runningOperationOf(view, volume);
   const id = operation?.kind === 'volume-restore' && nfs === undefined ? operation.snapshot?.id : undefined;
   const restored = id === undefined ? undefined : view.get(snapshotRecords.key(group, id));
-  return currentCopy(view, group, name)?.sizeBytes ?? restored?.sizeBytes ?? 0;
+  return currentCopy(view, group, name)?.sizeBytes ?? (restored ?? restoreTargetOf(view, volume))?.sizeBytes ?? 0;
 }
 
 const measures = {

@@ -19,6 +19,7 @@ import { currentCopy, readVolume, runningOperationOf } from '../../volumes/core/
 import { refuseRemote, refuseUnknown, startOperation } from '../../volumes/core/start-operation.ts';
 import { volumeRecords } from '../../volumes/records.ts';
 import { snapshotRecords, tickRecords } from '../records.ts';
+import { restoreTargetOf, stackSnapshotOf } from './members.ts';
 import { hasStarted, scheduleOf } from './schedules.ts';
 
 /** Lists snapshots by group, oldest first. */
@@ -36,8 +37,8 @@ export const seedsOf = (view: CatalogView, group: string, volume: string) =>
 
 /** Returns a snapshot without its key and digest. */
 export function describeSnapshot(record: SnapshotRecord): Snapshot {
-  const { id, group, volume, origin, createdAt, createdBy, sizeBytes, storedBytes } = record;
-  return { id, group, volume, origin, createdAt, createdBy, sizeBytes, storedBytes };
+  const { id, group, volume, origin, createdAt, createdBy, sizeBytes, storedBytes, partOf } = record;
+  return { id, group, volume, origin, createdAt, createdBy, sizeBytes, storedBytes, ...(partOf && { partOf }) };
 }
 
 const notFound = (group: string, id: string): Refused => refuse('not-found', msg('snapshots.not-found', { group, id }));
@@ -109,13 +110,16 @@ export function expiredBy(
     .filter((earlier) => !isBeingRestored(view, earlier));
 }
 
-const isBeingRestored = (view: CatalogView, { group, id }: SnapshotRecord): boolean =>
-  view.list(volumeRecords.prefix(group)).some(({ value }) => {
+/** Checks whether a restore reads a snapshot. A member of a stack snapshot may be restored into any group. */
+export const isBeingRestored = (view: CatalogView, { group, id, partOf }: SnapshotRecord): boolean =>
+  view.list(partOf ? volumeRecords.prefix() : volumeRecords.prefix(group)).some(({ value }) => {
     const operation = runningOperationOf(view, value);
-    return operation?.kind === 'volume-restore' && operation.snapshot?.id === id;
+    if (operation?.kind !== 'volume-restore') return false;
+    const source = restoreTargetOf(view, value)?.source;
+    return (source?.type === 'snapshot' ? source : operation.snapshot)?.id === id;
   });
 
-const dropSnapshot = ({ group, id, digest }: SnapshotRecord): readonly Write[] => [
+export const dropSnapshot = ({ group, id, digest }: SnapshotRecord): readonly Write[] => [
   { key: snapshotRecords.key(group, id), value: undefined },
   hideBlob(digest, true),
 ];
@@ -124,6 +128,8 @@ export function deleteSnapshot({ group, snapshot: id }: CommandOf<'snapshot.dele
   const key = snapshotRecords.key(group, id);
   const snapshot = view.get(key);
   if (snapshot === undefined) return notFound(group, id);
+  const set = stackSnapshotOf(view, snapshot);
+  if (set) return refuse('conflict', msg('stack-snapshots.is-member', { id, set: set.id, stack: set.group }));
   if (isBeingRestored(view, snapshot)) return refuse('in-progress', msg('snapshots.being-restored', { id }));
   return { ok: true, writes: dropSnapshot(snapshot), body: {}, primaryKey: key };
 }

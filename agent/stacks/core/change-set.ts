@@ -53,6 +53,8 @@ export interface ServiceChanges {
 export interface ReleaseChanges extends ReleaseTurn {
   /** Starts the command's job. */
   readonly deploy: Deploy & Required<Pick<Deploy, 'spec'>>;
+  /** Present if the stack is snapshotted first. */
+  readonly snapshotsKept?: number;
 }
 
 type Objects = Pick<StackInventory, 'services' | 'networks' | 'secrets'>;

@@ -1,10 +1,11 @@
 import { extrasOf } from '../../../protocol/extra-containers.ts';
-import { STACK_SOURCES } from '../../../protocol/features.ts';
+import { POINT_IN_TIME, STACK_SOURCES } from '../../../protocol/features.ts';
 import { parseImageReference, upstreamOf } from '../../../protocol/image-reference.ts';
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import { isJob } from '../../../protocol/run-state.ts';
 import type { Version, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { readApp } from '../../apps/core/apps.ts';
+import { previewParentOf } from '../../apps/core/groups.ts';
 import { readVersion } from '../../apps/core/versions.ts';
 import { isFeatureUsable } from '../../hosts/core/usable-feature.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
@@ -68,7 +69,13 @@ export function draftReleases(
         : msg('release-commands.runs-after', { ...params, names }),
       release.at,
     );
-    return { ...turn, deploy };
+    // The data of a preview is disposable.
+    const snapshotsKept = previewParentOf(draft.view, group) === undefined && release.snapshotsKept;
+    if (snapshotsKept && !isFeatureUsable(draft.view, POINT_IN_TIME))
+      draft.report('error', msg('release-commands.snapshot-needs-upgrade'), release.at);
+    else if (snapshotsKept)
+      draft.report('note', msg('release-commands.snapshot-planned', { name: turn.service }), release.at);
+    return { ...turn, deploy, ...(snapshotsKept && { snapshotsKept }) };
   });
   // An orphan, or a service of an inactive profile, keeps its job.
   const stale = known.filter((name) =>

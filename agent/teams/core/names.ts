@@ -16,7 +16,7 @@ import { clusterRecords } from '../../hosts/records.ts';
 import { manifestRecords, namespaceRecords, repositoryRecords } from '../../images/records.ts';
 import { networkRecords } from '../../network/records.ts';
 import { secretRecords } from '../../secrets/records.ts';
-import { snapshotRecords } from '../../snapshots/records.ts';
+import { snapshotRecords, stackSnapshotRecords } from '../../snapshots/records.ts';
 import { settingsRecords, stackRecords } from '../../stacks/records.ts';
 import { copyRecords, volumeRecords } from '../../volumes/records.ts';
 import { usedNameRecords } from '../records.ts';
@@ -56,7 +56,9 @@ export function isInUse(view: CatalogView, kind: OwnedKind, name: string): boole
   return (
     kind === 'group' &&
     (view.get(settingsRecords.key(name)) !== undefined ||
-      [appRecords, volumeRecords, snapshotRecords].some((records) => hasAny(view, records.prefix(name))))
+      [appRecords, volumeRecords, snapshotRecords, stackSnapshotRecords].some((records) =>
+        hasAny(view, records.prefix(name)),
+      ))
   );
 }
 

@@ -49,6 +49,12 @@ export function runningOperationOf(
   return operation?.state === 'running' ? operation : undefined;
 }
 
+/** Checks whether a volume's host has stopped its containers for the restore of a stack, and does not know yet which copy they get. */
+export function isAwaitingSwitch(view: CatalogView, group: string, name: string): boolean {
+  const part = runningOperationOf(view, readVolume(view, group, name));
+  return part?.parentId !== undefined && part.kind === 'volume-restore' && part.phase === 'finalizing';
+}
+
 export const isCurrent = (view: CatalogView, { group, volume, id }: VolumeCopy): boolean =>
   currentCopy(view, group, volume)?.id === id;
 

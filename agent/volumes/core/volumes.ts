@@ -141,5 +141,6 @@ export function cancelOperation(
 ): Verdict {
   const before = readVolumeOperation(view, id);
   if (before?.group !== group) return refuse('not-found', msg('operations.not-found', { id }));
+  if (before.parentId) return refuse('conflict', msg('stack-snapshots.is-part', { id, parent: before.parentId }));
   return requestCancel(before);
 }

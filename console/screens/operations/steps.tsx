@@ -5,6 +5,7 @@ import type {
   MoveStep,
   Operation,
   OperationStep,
+  StackDataOperation,
   StackOperation,
   VolumeOperation,
 } from '../../../protocol/schemas/operation.ts';
@@ -23,6 +24,7 @@ import {
   isDatabaseOperation,
   isImageOperation,
   isMoveOperation,
+  isStackDataOperation,
   isStackOperation,
   isVolumeOperation,
   Subject,
@@ -55,6 +57,17 @@ export function Steps({ operation }: { readonly operation: Operation }) {
   if (operation.kind === 'mesh-upgrade') return <UpgradeSteps operation={operation} />;
   if (isDatabaseOperation(operation)) return <DatabaseStep operation={operation} />;
   if (isStackOperation(operation)) return <ServiceSteps operation={operation} />;
+  if (isStackDataOperation(operation))
+    return (
+      <>
+        {operation.notices.map((notice) => (
+          <p key={notice.detail} class="panel-body wrap">
+            {detailText(notice)}
+          </p>
+        ))}
+        <VolumeSteps operations={operation.steps} />
+      </>
+    );
   if (isVolumeOperation(operation)) return <VolumeSteps operations={[operation]} />;
   const moves = (isMoveOperation(operation) && operation.volumeMoves) || [];
   const leftBytes = (isMoveOperation(operation) && operation.blobsLeftBytes) || 0;
@@ -103,7 +116,10 @@ function VolumeSteps({ operations }: { readonly operations: readonly VolumeOpera
 function StepTable({
   operation,
 }: {
-  readonly operation: Exclude<Operation, VolumeOperation | StackOperation | DatabaseOperation | MeshUpgrade>;
+  readonly operation: Exclude<
+    Operation,
+    VolumeOperation | StackOperation | StackDataOperation | DatabaseOperation | MeshUpgrade
+  >;
 }) {
   if (isImageOperation(operation))
     return (

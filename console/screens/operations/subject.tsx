@@ -4,6 +4,7 @@ import type {
   ImageOperation,
   MoveOperation,
   Operation,
+  StackDataOperation,
   StackOperation,
   VolumeOperation,
 } from '../../../protocol/schemas/operation.ts';
@@ -22,12 +23,14 @@ export const isStackOperation = (operation: Operation): operation is StackOperat
   operation.kind.startsWith('stack-');
 export const isDatabaseOperation = (operation: Operation): operation is DatabaseOperation =>
   operation.kind.startsWith('database-');
+export const isStackDataOperation = (operation: Operation): operation is StackDataOperation => 'parts' in operation;
 export const isAppOperation = (operation: Operation): operation is AppOperation =>
   operation.kind !== 'mesh-upgrade' &&
   !isImageOperation(operation) &&
   !isMoveOperation(operation) &&
   !isVolumeOperation(operation) &&
   !isDatabaseOperation(operation) &&
+  !isStackDataOperation(operation) &&
   !isStackOperation(operation);
 
 /** Shows the app, stack, image, volumes or host that an operation targets. */
@@ -36,7 +39,7 @@ export function Subject({ operation }: { readonly operation: Operation }) {
     return <AppSubject operation={operation} />;
   }
   if (operation.kind === 'mesh-upgrade') return <span class="wrap">{operation.release}</span>;
-  if (isStackOperation(operation)) return <StackSubject name={operation.group} />;
+  if (isStackOperation(operation) || isStackDataOperation(operation)) return <StackSubject name={operation.group} />;
   if (isDatabaseOperation(operation))
     return (
       <a

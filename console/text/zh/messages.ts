@@ -726,6 +726,8 @@ export const zh: Messages = {
   'kind.undeploy': '下线',
   'kind.upgrade': '升级',
   'kind.verify': '校验数据',
+  'kind.restore-stack': '恢复堆栈',
+  'kind.snapshot-stack': '创建堆栈快照',
   'kind.volume-create': '创建卷',
   'kind.volume-move': '迁移卷',
   'kind.volume-reset': '重置卷',

@@ -100,14 +100,31 @@ function mapAutoscale(field: Field) {
   return policy;
 }
 
+const SNAPSHOTS_KEPT_DEFAULT = 3;
+
+/** Reads `true`, `false` or `{ keep: N }`. */
+function mapSnapshotsKept(field: Field): number | undefined {
+  if (!field.isMapping) return field.flag() ? SNAPSHOTS_KEPT_DEFAULT : undefined;
+  const keep = field.get('keep').number() ?? SNAPSHOTS_KEPT_DEFAULT;
+  const isValid = Number.isInteger(keep) && keep >= 1 && keep <= limits.releaseSnapshots;
+  if (isValid && field.entries().every(({ key }) => key === 'keep')) return keep;
+  return field.error(msg('release-commands.snapshot-invalid', { max: limits.releaseSnapshots }));
+}
+
 /** As in `healthcheck.test`, a string is a shell command. An empty one turns the command off, for example through a variable. */
 function mapRelease(extension: Field) {
   const [field, timeout] = [extension.get('release'), extension.get('releaseTimeout')];
-  if (timeout.isSet && !field.isSet) timeout.ignore(msg('release-commands.timeout-alone'));
+  const snapshot = extension.get('releaseSnapshot');
+  for (const setting of [timeout, snapshot])
+    if (setting.isSet && !field.isSet) setting.ignore(msg('release-commands.timeout-alone'));
   const words = field.texts();
   if (words.join('').trim() === '') return undefined;
   const command = Array.isArray(field.value) ? words : ['/bin/sh', '-c', ...words];
-  return { command, ...compact({ timeoutMs: timeout.durationMs() }), at: field.at };
+  return {
+    command,
+    ...compact({ timeoutMs: timeout.durationMs(), snapshotsKept: mapSnapshotsKept(snapshot) }),
+    at: field.at,
+  };
 }
 
 /** Maps the settings that are not part of a version. The document's schema checks `canary` and `traffic`. */

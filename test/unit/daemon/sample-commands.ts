@@ -121,6 +121,16 @@ export const sampleCommands: readonly AnyCommand[] = [
     },
   },
   { kind: 'snapshot.restore', group: 'shop', volume: 'data', toHostId: hostId },
+  { kind: 'stack-snapshot.create', group: 'shop' },
+  {
+    kind: 'stack-snapshot.restore',
+    group: 'shop',
+    targets: [
+      { group: 'shop', volume: 'data', hostId, sizeBytes: 1, source: { type: 'snapshot', group: 'shop', id: 'sn_1' } },
+    ],
+  },
+  { kind: 'stack-snapshot.delete', group: 'shop', snapshot: 'ss_1' },
+  { kind: 'stack-snapshot.cancel', group: 'shop', operationId },
   { kind: 'snapshot.delete', group: 'shop', snapshot: 'sn_1' },
   { kind: 'snapshot.schedule', group: 'shop', volume: 'data', schedule: { expression: '@daily' }, keep: 7 },
   { kind: 'snapshot.unschedule', group: 'shop', volume: 'data' },

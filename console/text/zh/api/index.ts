@@ -65,6 +65,7 @@ import { shares } from './shares.ts';
 import { snapshots } from './snapshots.ts';
 import { sources } from './sources.ts';
 import { ssh } from './ssh.ts';
+import { stackSnapshots } from './stack-snapshots.ts';
 import { stacks } from './stacks.ts';
 import { storage } from './storage.ts';
 import { teams } from './teams.ts';
@@ -143,6 +144,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...snapshots,
   ...sources,
   ...ssh,
+  ...stackSnapshots,
   ...stacks,
   ...storage,
   ...teams,

@@ -15,6 +15,16 @@ export const releaseCommands = {
   'release-commands.timed-out': '如果需要更多时间，请在 x-shoal 中设置 releaseTimeout。',
   'release-commands.undeclared': '命令运行时 {names} 尚未启动。如果需要其中的服务，请将其加入“{name}”的 depends_on。',
   'release-commands.full-output': '查看完整输出：shoal job logs {job} {id}',
+  'release-commands.snapshot-invalid': '应为 true、false，或只含“keep”（1 到 {max} 的数字）的映射。',
+  'release-commands.snapshot-needs-upgrade': '并非所有主机都支持堆栈快照。请升级：shoal mesh upgrade',
+  'release-commands.snapshot-planned': '如果堆栈有数据，将在“{name}”的发布命令之前为其创建快照。',
+  'release-commands.snapshot-waiting': '等待创建快照：{reason}',
+  'release-commands.snapshot-taking': '正在创建快照 {id}',
+  'release-commands.snapshot-taken': '已创建快照 {id}',
+  'release-commands.snapshot-skipped': '堆栈原本没有数据，未创建快照',
+  'release-commands.notes': '{notes*；}',
+  'release-commands.snapshot-failed': '命令未启动，因为之前的快照失败：{reason}',
+  'release-commands.restore': '如需恢复“{name}”的发布命令运行之前的数据，请运行：shoal stack restore {stack} {id}',
   'release-commands.would-skip':
     '{group}/{name} 的新镜像需要“{service}”的发布命令，该命令只在部署堆栈时运行。请用 shoal stack deploy {group} 部署新镜像，或让堆栈跟随其 git 仓库。如需更换镜像而不运行该命令，请使用 shoal upgrade --skip-release。',
 } as const;

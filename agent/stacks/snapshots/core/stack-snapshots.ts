@@ -1,0 +1,80 @@
+import { limits } from '../../../../protocol/limits.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { SnapshotRecord } from '../../../../protocol/schemas/snapshot.ts';
+import type {
+  StackSnapshot,
+  StackSnapshotMember,
+  StackSnapshotRecord,
+} from '../../../../protocol/schemas/stack-snapshot.ts';
+import { ownerOf } from '../../../access/core/access.ts';
+import { type CatalogView, refuse, type Verdict, type Write } from '../../../catalog/core/verdict.ts';
+import { dropSnapshot, isBeingRestored } from '../../../snapshots/core/snapshots.ts';
+import { snapshotRecords, stackSnapshotRecords } from '../../../snapshots/records.ts';
+import { fullNameOf } from './stack-data.ts';
+
+/** Lists stack snapshots by stack, oldest first. */
+export const stackSnapshotsOf = (view: CatalogView, group?: string): StackSnapshotRecord[] =>
+  view
+    .list(group === undefined ? stackSnapshotRecords.prefix() : stackSnapshotRecords.prefix(group))
+    .map(({ value }) => value);
+
+export const isSameTeam = (view: CatalogView, group: string, other: string): boolean =>
+  ownerOf(view, 'group', group) === ownerOf(view, 'group', other);
+
+/** Returns the snapshot of a member, unless it is gone or its group has been transferred to another team. */
+export const snapshotOfMember = (
+  view: CatalogView,
+  { group: stack }: Pick<StackSnapshotRecord, 'group'>,
+  { group, snapshot }: StackSnapshotMember,
+): SnapshotRecord | undefined =>
+  isSameTeam(view, stack, group) ? view.get(snapshotRecords.key(group, snapshot)) : undefined;
+
+export const snapshotsIn = (view: CatalogView, set: StackSnapshotRecord): SnapshotRecord[] =>
+  set.members.flatMap((member) => snapshotOfMember(view, set, member) ?? []);
+
+export function describeStackSnapshot(view: CatalogView, set: StackSnapshotRecord): StackSnapshot {
+  const sum = (field: 'sizeBytes' | 'storedBytes') =>
+    snapshotsIn(view, set).reduce((total, each) => total + each[field], 0);
+  const missing = set.members.filter((member) => snapshotOfMember(view, set, member) === undefined).map(fullNameOf);
+  return { ...set, sizeBytes: sum('sizeBytes'), storedBytes: sum('storedBytes'), missing };
+}
+
+const isInUse = (view: CatalogView, set: StackSnapshotRecord): boolean =>
+  snapshotsIn(view, set).some((snapshot) => isBeingRestored(view, snapshot));
+
+export const dropStackSnapshot = (view: CatalogView, set: StackSnapshotRecord): Write[] => [
+  { key: stackSnapshotRecords.key(set.group, set.id), value: undefined },
+  ...snapshotsIn(view, set).flatMap(dropSnapshot),
+];
+
+export function deleteStackSnapshot(
+  { group, snapshot: id }: CommandOf<'stack-snapshot.delete'>,
+  view: CatalogView,
+): Verdict {
+  const key = stackSnapshotRecords.key(group, id);
+  const set = view.get(key);
+  if (set === undefined) return refuse('not-found', msg('stack-snapshots.not-found', { stack: group, id }));
+  if (isInUse(view, set)) return refuse('in-progress', msg('snapshots.being-restored', { id }));
+  return { ok: true, writes: dropStackSnapshot(view, set), body: {}, primaryKey: key };
+}
+
+/**
+ * Returns the snapshots of the same release command that a new one replaces. The first one of the current revision stays, because
+ * each retry of a failed migration adds a snapshot of half-migrated data.
+ */
+export function expiredByRelease(
+  view: CatalogView,
+  added: StackSnapshotRecord,
+  keep: number = limits.releaseSnapshots,
+): StackSnapshotRecord[] {
+  if (added.releaseOf === undefined) return [];
+  const earlier = stackSnapshotsOf(view, added.group).filter(
+    ({ id, releaseOf }) => releaseOf === added.releaseOf && id !== added.id,
+  );
+  const first = earlier.find(({ revision }) => revision?.operationId === added.revision?.operationId);
+  return earlier
+    .toReversed()
+    .slice(keep - 1)
+    .filter((set) => set !== first && !isInUse(view, set));
+}
