@@ -116,7 +116,7 @@ async function start({ hosts, app: path }: PostgresApp, command: readonly string
   const filters = { label: [`${labelKeys.group}=${group}`, `${labelKeys.app}=${app}`], status: ['running'] };
   for (const { docker } of hosts) {
     const running = await docker.listContainers({ filters }).catch(() => []);
-    const main = running.find(({ Labels }) => Labels[labelKeys.extra] === undefined);
+    const main = running.find(({ Labels }) => !Labels[labelKeys.extra]);
     if (main === undefined) continue;
     const attach = { AttachStdin: true, AttachStdout: true, AttachStderr: true };
     const exec = await docker.getContainer(main.Id).exec({ Cmd: ['sh', '-c', LOGIN, 'sh', ...command], ...attach });
