@@ -10,7 +10,7 @@ import type { VolumesServices } from '../volumes/index.ts';
 import type { SnapshotsApi } from './api.ts';
 import { snapshotCommands } from './commands.ts';
 import { scheduleOf } from './core/schedules.ts';
-import { describeSnapshot, snapshotsOf } from './core/snapshots.ts';
+import { listSnapshots, snapshotsOf } from './core/snapshots.ts';
 import { scheduleRecords, snapshotRecords, stackSnapshotRecords, tickRecords } from './records.ts';
 import { archiveRoutes } from './routes/archives.ts';
 import { snapshotRoutes } from './routes/snapshots.ts';
@@ -96,7 +96,7 @@ function createApi({ access, catalog, events, clock }: SnapshotsModuleDeps, stor
   const imports = new SharedPool('snapshot-imports', IMPORTS_MAX, { hasOuterLimit: true });
   return {
     snapshots: {
-      list: (group, volume) => snapshotsOf(records, group, volume).map(describeSnapshot),
+      list: (group, volume) => listSnapshots(records, group, volume),
       schedules: (group, volume) =>
         records
           .list(group === undefined ? scheduleRecords.prefix() : scheduleRecords.prefix(group))

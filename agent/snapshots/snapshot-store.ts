@@ -13,7 +13,7 @@ import { describeSnapshot, expiredBy } from './core/snapshots.ts';
 import { decrypt, encrypt, KEY_BYTES } from './encryption.ts';
 import { snapshotRecords } from './records.ts';
 
-type NewSnapshot = Omit<Snapshot, 'sizeBytes' | 'storedBytes'>;
+type NewSnapshot = Omit<Snapshot, 'sizeBytes' | 'storedBytes'> & Pick<SnapshotRecord, 'isEmpty' | 'dataSince'>;
 
 export interface SnapshotStoreDeps extends Pick<CatalogServices, 'catalog' | 'cipher' | 'runner' | 'steward'> {
   readonly privateBlobs: PrivateBlobs;
@@ -44,7 +44,7 @@ export class SnapshotStore {
     actor: Actor = { id: snapshot.createdBy, role: 'admin' },
   ): Promise<Snapshot> {
     const { privateBlobs, cipher, runner } = this.#deps;
-    this.#checkQuota(snapshot, 1);
+    this.checkQuota(snapshot, 1);
     const key = randomBytes(KEY_BYTES);
     const encryptedKey = cipher.encrypt(key.toString('base64'), purposeOf(snapshot));
     using leases = new DisposableStack();
@@ -77,14 +77,19 @@ export class SnapshotStore {
     return counted(stored, (bytes) => {
       if (bytes - checkedBytes < QUOTA_CHECK_BYTES) return;
       checkedBytes = bytes;
-      this.#checkQuota(snapshot, bytes);
+      this.checkQuota(snapshot, bytes);
     });
   }
 
-  #checkQuota(snapshot: NewSnapshot, storedBytes: number): void {
+  /** @throws ShoalError quota-exceeded if the snapshot would not fit in its team's quota */
+  checkQuota(snapshot: NewSnapshot, storedBytes: number): void {
     const { catalog, steward } = this.#deps;
     const keyOf = ({ group, id }: NewSnapshot) => snapshotRecords.key(group, id);
-    const expired = expiredBy(snapshot, catalogViewOf(catalog)).map((each) => ({ key: keyOf(each), value: undefined }));
+    // The size is not known yet. The steward checks again when it is.
+    const expired = expiredBy({ ...snapshot, sizeBytes: limits.snapshotBytes }, catalogViewOf(catalog)).map((each) => ({
+      key: keyOf(each),
+      value: undefined,
+    }));
     const refusal = steward.refusalOf([{ key: keyOf(snapshot), value: { ...snapshot, storedBytes } }, ...expired]);
     if (refusal !== undefined) throw new ShoalError(refusal.code, refusal.codedDetail);
   }

@@ -1,11 +1,17 @@
 import { ShoalError } from '../../protocol/errors.ts';
+import { POINT_IN_TIME } from '../../protocol/features.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { Engine, Exec } from '../docker/engine.ts';
+import { isFeatureUsable } from '../hosts/core/usable-feature.ts';
 import { counted } from '../lib/archive-file.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
+import { dataSinceOf } from '../volumes/core/copies.ts';
+import type { PointInTime, PointInTimeCopy } from '../volumes/point-in-time.ts';
 import type { VolumeFiles } from '../volumes/volume-files.ts';
 import type { TaskContext } from '../volumes/volume-task.ts';
+import { dataSinceAfterRestore } from './core/snapshots.ts';
 import type { Seeds } from './seeds.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
 
@@ -18,6 +24,8 @@ export interface TaskDeps {
   readonly volumeFiles: VolumeFiles;
   readonly engine: Pick<Engine, 'exec'>;
   readonly clock: Clock;
+  readonly catalog: Catalog;
+  readonly pointInTime: PointInTime;
 }
 
 function targetOf({ operation: { group, volumes, snapshot } }: TaskContext) {
@@ -29,30 +37,59 @@ function targetOf({ operation: { group, volumes, snapshot } }: TaskContext) {
 
 /** Performs a `volume-snapshot` operation. */
 export async function snapshotTask(deps: TaskDeps, context: TaskContext): Promise<void> {
-  const { store, volumeFiles } = deps;
-  const { operation, signal } = context;
-  const { id, group, volume, isScheduled, stop, exec } = targetOf(context);
-  const dockerName = await context.currentCopy();
-  if (exec !== undefined) await runCommand(deps, context, exec);
-  context.report({ totalBytes: (await volumeFiles.measure(dockerName, signal)).sizeBytes });
+  const { store, volumeFiles, catalog } = deps;
+  const { operation, signal, report } = context;
+  const { id, group, volume, isScheduled, stop, live, exec } = targetOf(context);
+  const records = catalogViewOf(catalog);
+  const current = await context.currentCopy();
   const origin = isScheduled ? 'scheduled' : 'manual';
+  const named = { id, group, volume, origin, createdAt: operation.createdAt, createdBy: operation.actor } as const;
+  const dataSince = dataSinceOf(records, group, volume);
+  // Members of release 0.2.0 cannot read the newer fields.
+  const ifReadable = <T>(fields: T) => (isFeatureUsable(records, POINT_IN_TIME) ? fields : {});
+  store.checkQuota({ ...named, ...ifReadable(dataSince && { dataSince }) }, 1);
+  if (exec !== undefined) await runCommand(deps, context, exec);
+  const usage = await volumeFiles.measure(current, signal);
+  report({ totalBytes: usage.sizeBytes });
+  await using temporary = new AsyncDisposableStack();
+  const copy = temporary.use(live ? undefined : await takeCopy(deps, context));
+  const { dockerName = current, isEmpty = usage.isEmpty } = copy?.volumes[0] ?? {};
+  const paused = copy && { pausedMs: copy.pausedMs };
+  report({ bytes: 0, ...ifReadable(paused) });
   const { sizeBytes } = await store.add(
-    { id, group, volume, origin, createdAt: operation.createdAt, createdBy: operation.actor },
+    { ...named, ...ifReadable({ isEmpty, ...paused, ...(dataSince && { dataSince }) }) },
     async (write) => {
-      const copy = () => {
-        context.report({ phase: 'copying' });
-        return write(counted(volumeFiles.archive(dockerName, signal), (bytes) => context.report({ bytes })));
-      };
-      await (stop ? context.whileStopped(copy) : copy());
-      context.report({ phase: 'finalizing' });
+      const read = () => write(counted(volumeFiles.archive(dockerName, signal), (bytes) => report({ bytes })));
+      await (stop && copy === undefined ? context.whileStopped(read) : read());
+      await temporary.disposeAsync();
+      report({ phase: 'finalizing' });
     },
     signal,
   );
-  context.report({ bytes: sizeBytes, totalBytes: sizeBytes });
+  report({ bytes: sizeBytes, totalBytes: sizeBytes });
+}
+
+/** Returns undefined if the copy does not fit and the app may be stopped instead, for as long as its volume is read. */
+async function takeCopy({ pointInTime }: TaskDeps, context: TaskContext): Promise<PointInTimeCopy | undefined> {
+  const { group, volume: name, stop = false } = targetOf(context);
+  const onProgress = (bytes: number) => context.report({ bytes });
+  try {
+    return await pointInTime.take([{ group, name }], { stop, onProgress }, context.signal);
+  } catch (cause) {
+    if (!(cause instanceof ShoalError)) throw cause;
+    const { code, codedMessage: reason } = cause;
+    if (code === 'disk-full' && stop) return undefined;
+    if (code !== 'disk-full' && reason.code !== 'volumes.pause-too-short') throw cause;
+    throw new ShoalError(code, msg('snapshots.use-stop-or-live', { reason }), { cause });
+  }
 }
 
 /** Performs a `volume-restore` operation. */
-export async function restoreTask({ store, volumeFiles }: TaskDeps, seeds: Seeds, context: TaskContext): Promise<void> {
+export async function restoreTask(
+  { store, volumeFiles, catalog }: TaskDeps,
+  seeds: Seeds,
+  context: TaskContext,
+): Promise<void> {
   const target = targetOf(context);
   const { id, group, seed } = target;
   if (seed !== undefined && seed.mode !== 'create') {
@@ -63,10 +100,11 @@ export async function restoreTask({ store, volumeFiles }: TaskDeps, seeds: Seeds
   const { archive, sizeBytes } = await store.open(group, id, context.signal);
   context.report({ totalBytes: sizeBytes });
   const reported = counted(archive, (bytes) => context.report({ bytes }));
-  await context.replaceCopy(async (dockerName) => {
+  const fill = async (dockerName: string) => {
     await volumeFiles.extract(dockerName, reported, context.signal);
     if (seed !== undefined) await seeds.markCurrent(target, seed.digest);
-  });
+  };
+  await context.replaceCopy(fill, dataSinceAfterRestore(catalogViewOf(catalog), target));
 }
 
 async function runCommand(

@@ -12,6 +12,8 @@ export const createTask =
   async ({
     operation: {
       id,
+      kind,
+      createdAt,
       group,
       volumes: [volume = ''],
       adopt: name,
@@ -19,7 +21,7 @@ export const createTask =
     replaceCopy,
     signal,
   }) => {
-    if (name === undefined) return replaceCopy(async () => {});
+    if (name === undefined) return replaceCopy(async () => {}, kind === 'volume-reset' ? createdAt : undefined);
     const found = await engine.findVolume(name, signal);
     if (found === undefined) throw new ShoalError('not-found', msg('volumes.adopt-not-found', { name, host }));
     if (!found.isPlain) throw new ShoalError('conflict', msg('volumes.adopt-not-local', { name }));

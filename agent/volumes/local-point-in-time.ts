@@ -2,6 +2,7 @@ import type { VolumeCopy } from '../../protocol/schemas/volume.ts';
 import { pause } from '../lib/pause.ts';
 import type { VolumesContext } from './context.ts';
 import { type Barrier, CopyBarriers } from './copy-barriers.ts';
+import { readVolume } from './core/copies.ts';
 import type { LocalCopies } from './local-copies.ts';
 import type { FrozenVolume, PointInTime, PointInTimeCopy, TakeOptions, VolumeRef } from './point-in-time.ts';
 import type { VolumeClone } from './volume-files.ts';
@@ -48,7 +49,7 @@ export class LocalPointInTime implements PointInTime {
   }
 
   async take(refs: readonly VolumeRef[], options: TakeOptions, signal: AbortSignal): Promise<PointInTimeCopy> {
-    const { volumeFiles } = this.#context;
+    const { volumeFiles, records } = this.#context;
     await using stack = new AsyncDisposableStack();
     using barrier = this.#barriers.join(options.together);
     const sources = await this.#currentCopies(refs, signal);
@@ -71,7 +72,15 @@ export class LocalPointInTime implements PointInTime {
     for (const { source, clone } of pairs) {
       const { dockerName } = clone;
       const usage = await volumeFiles.measure(dockerName, signal);
-      volumes.push({ group: source.group, name: source.volume, copyId: source.id, dockerName, ...usage });
+      const { group, volume: name, id: copyId } = source;
+      volumes.push({
+        group,
+        name,
+        copyId,
+        dockerName,
+        ...usage,
+        dataSince: source.dataSince ?? readVolume(records, group, name)?.createdAt,
+      });
     }
     options.onProgress?.(volumes.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
     const resources = stack.move();
@@ -151,12 +160,14 @@ export class LocalPointInTime implements PointInTime {
     signal: AbortSignal,
   ): Promise<Omit<Paused<void>, 'result'>> {
     const { clock } = this.#context;
-    return this.#copies.whileStoppedUntilReady(sources, signal, async () => {
-      const [pausedAtMs, startMs] = [clock.nowMs(), clock.monotonicMs()];
+    const startMs = clock.monotonicMs();
+    const pausedAtMs = await this.#copies.whileStoppedUntilReady(sources, signal, async () => {
+      const stoppedAtMs = clock.nowMs();
       this.#copies.requireCurrent(sources);
       await finishTogether(barrier, passes, STOP_MS, signal);
-      return { pausedAtMs, pausedMs: Math.round(clock.monotonicMs() - startMs) };
+      return stoppedAtMs;
     });
+    return { pausedAtMs, pausedMs: Math.round(clock.monotonicMs() - startMs) };
   }
 }
 

@@ -15,12 +15,15 @@ export interface FrozenVolume extends VolumeRef {
   readonly sizeBytes: number;
   /** True if it holds nothing but directories. */
   readonly isEmpty: boolean;
+  /** When the volume was created or last reset. Store it with the copy, for `lastWithData`. */
+  readonly dataSince?: string | undefined;
 }
 
 /** A point-in-time copy of volumes on this host. Disposing of it deletes the temporary Docker volumes. */
 export interface PointInTimeCopy extends AsyncDisposable {
   /** When the writers were paused. Every write that ended before is in the copy. */
   readonly takenAt: string;
+  /** With `stop`, the time until the replicas were ready again. */
   readonly pausedMs: number;
   readonly volumes: readonly FrozenVolume[];
 }

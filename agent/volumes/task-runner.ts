@@ -1,4 +1,5 @@
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
+import { POINT_IN_TIME } from '../../protocol/features.ts';
 import type { OperationId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { problemOfError } from '../../protocol/problem.ts';
@@ -8,6 +9,7 @@ import { tenantOfGroup } from '../access/core/tenants.ts';
 import { readMoveOperation } from '../apps/core/drains.ts';
 import type { Write } from '../catalog/core/verdict.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
+import { isFeatureUsable } from '../hosts/core/usable-feature.ts';
 import { type Controller, type Result, watch } from '../lib/controllers/controller.ts';
 import { type PoolSlot, SharedPool } from '../lib/shared-pool.ts';
 import { recordEnds } from '../operations/change-operation.ts';
@@ -226,13 +228,13 @@ export class TaskRunner {
       },
       whileStopped: async (work) => this.#copies.whileStoppedUntilReady([await current()], signal, work),
       whileWritersStopped: async (work) => this.#copies.whileStopped([await current()], signal, work, 'writers'),
-      replaceCopy: async (fill) => {
+      replaceCopy: async (fill, dataSince) => {
         const copy = await this.#copies.stage(group, name, id, signal);
         await fill(copy.dockerName);
         signal.throwIfAborted();
         const replaced = kind === 'volume-restore' ? currentCopy(records, group, name) : undefined;
         await write([
-          activation(records, copy),
+          activation(records, dataSince && isFeatureUsable(records, POINT_IN_TIME) ? { ...copy, dataSince } : copy),
           ...(replaced ? [expiry(replaced, clock.nowMs() + KEEP_REPLACED_MS)] : []),
         ]);
       },

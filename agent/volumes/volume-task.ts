@@ -1,7 +1,7 @@
 import type { VolumeOperationRecord } from '../../protocol/schemas/operation.ts';
 import type { VolumeUser } from '../docker/engine.ts';
 
-export type TaskProgress = Partial<Pick<VolumeOperationRecord, 'phase' | 'bytes' | 'totalBytes'>>;
+export type TaskProgress = Partial<Pick<VolumeOperationRecord, 'phase' | 'bytes' | 'totalBytes' | 'pausedMs'>>;
 
 /** What a task can do with the first volume of its operation. */
 export interface TaskContext {
@@ -21,8 +21,10 @@ export interface TaskContext {
   /**
    * Creates an empty copy on this host and lets `fill` write to it. If that succeeds, the copy becomes current, and the volume's
    * containers are replaced. Otherwise nothing changes.
+   *
+   * @param dataSince see `dataSinceOf`. Default: unchanged
    */
-  replaceCopy(fill: (dockerName: string) => Promise<void>): Promise<void>;
+  replaceCopy(fill: (dockerName: string) => Promise<void>, dataSince?: string): Promise<void>;
 }
 
 /** Performs one kind of volume operation on the operation's host. It fails the operation by throwing a ShoalError. */

@@ -6,6 +6,11 @@ export const snapshots = {
   'snapshots.too-many-files':
     'the directory has more than {max} files and folders. Mount a smaller one, or add its files to the image',
   'snapshots.none': 'Volume "{volume}" has no snapshots. Name a snapshot of another volume, or import one.',
+  'snapshots.latest-lacks-data':
+    'Volume "{volume}" was reset or lost most of its data after snapshot {earlier}. Name the snapshot to restore: {earlier}, or the latest, {latest}.',
+  'snapshots.stop-and-live': 'A snapshot cannot use both --stop and --live. Choose one.',
+  'snapshots.use-stop-or-live':
+    '{reason} Or use --stop, which stops the app instead, or --live, which reads the files while the app writes.',
   'snapshots.no-data': 'Volume "{volume}" has no data on any host, so there is nothing to snapshot.',
   'snapshots.no-schedule': 'Volume "{volume}" has no snapshot schedule of its own.',
   'snapshots.host-down': 'The volume is on {host}, which is unreachable. Try again when the host is back.',

@@ -319,6 +319,8 @@ export const VolumeOperationRecord = Type.Object({
   bytes: Bytes,
   /** An estimate, or 0 while unknown. */
   totalBytes: Bytes,
+  /** How long a snapshot has paused or stopped the app. */
+  pausedMs: Type.Optional(Type.Integer({ minimum: 0, ...requiresFeature(POINT_IN_TIME) })),
 });
 export type VolumeOperationRecord = Type.Static<typeof VolumeOperationRecord>;
 

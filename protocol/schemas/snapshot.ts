@@ -14,9 +14,26 @@ const volume = { group: Name, volume: VolumeName };
 export const VolumeParams = Type.Object(volume);
 export const SnapshotParams = Type.Object({ group: Name, snapshot: SnapshotId });
 
+const isNew = requiresFeature(POINT_IN_TIME);
+
+/** Why the later snapshots of a volume may lack the data of an earlier one. */
+export const DataLoss = Type.Union([Type.Literal('reset'), Type.Literal('emptied'), Type.Literal('shrank')], isNew);
+export type DataLoss = Type.Static<typeof DataLoss>;
+
 /** How the data is made consistent before it is read. */
 const preparation = {
-  stop: Type.Optional(Type.Boolean({ description: 'Stop the containers that mount the volume while it is read.' })),
+  stop: Type.Optional(
+    Type.Boolean({
+      description: 'Stop the containers that mount the volume for the last pass, instead of pausing them.',
+    }),
+  ),
+  live: Type.Optional(
+    Type.Boolean({
+      description:
+        'Read the files while the app writes, without a pause or a temporary copy. The snapshot may be inconsistent.',
+      ...isNew,
+    }),
+  ),
   exec: Type.Optional(
     Type.Array(Type.String({ maxLength: 4_096 }), {
       minItems: 1,
@@ -60,6 +77,10 @@ export const Snapshot = Type.Object(
     storedBytes: Bytes,
     /** The stack snapshot for which it was taken. `group` is the stack. */
     partOf: Type.Optional(Type.Object({ group: Name, id: StackSnapshotId }, requiresFeature(POINT_IN_TIME))),
+    /** How long the app was paused or stopped. Absent if the files were read while it ran, or if that is unknown. */
+    pausedMs: Type.Optional(Type.Integer({ minimum: 0, ...isNew })),
+    /** Set on the last snapshot before a loss of data. Retention keeps it. It is computed, and never stored. */
+    lastBefore: Type.Optional(DataLoss),
   },
   { $id: 'Snapshot' },
 );
@@ -72,6 +93,9 @@ export const SnapshotRecord = Type.Object({
   encryptedKey: Type.String({ maxLength: 256 }),
   /** Set once a stack has copied the snapshot to its volume. The highest `sequence` is what the user supplied last. */
   seeded: Type.Optional(Type.Object({ digest: FileDigest, sequence: Type.Integer() }, requiresFeature(COMPOSE_PARITY))),
+  isEmpty: Type.Optional(Type.Boolean(isNew)),
+  /** When the volume last started without data. */
+  dataSince: Type.Optional(Type.String({ ...Timestamp, ...isNew })),
   /** What a restore needs to recreate a deleted volume. */
   settings: Type.Optional(Type.Pick(VolumeRecord, ['sharing', 'multiWriter', 'image'])),
 });
@@ -99,7 +123,10 @@ export const SnapshotTick = Type.Object({ ...volume, tickAt: Timestamp });
 
 const source = {
   snapshot: Type.Optional(
-    Type.String({ ...SnapshotId, description: "Any snapshot in the group. Default: the volume's latest." }),
+    Type.String({
+      ...SnapshotId,
+      description: "Any snapshot in the group. Default: the volume's latest, unless an earlier one has `lastBefore`.",
+    }),
   ),
 };
 

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { POINT_IN_TIME, requiresFeature } from '../features.ts';
 import { limits } from '../limits.ts';
 import { AppName, Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from './common.ts';
 import { codedDetail } from './message.ts';
@@ -83,6 +84,8 @@ export const VolumeCopy = Type.Object({
   sizeBytes: Type.Optional(Bytes),
   /** When the copy stopped being disposable. */
   keptSince: Type.Optional(Timestamp),
+  /** When the volume was reset. The copy that replaces this one inherits it. Default: when the volume was created. */
+  dataSince: Type.Optional(Type.String({ ...Timestamp, ...requiresFeature(POINT_IN_TIME) })),
   /** When its host deletes the copy. */
   expiresAt: Type.Optional(Timestamp),
   /** True if the copy was current when its volume was deleted. */

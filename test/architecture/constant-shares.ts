@@ -100,6 +100,6 @@ export const notShared = {
     ssh/connection:SESSIONS_MAX ssh/run-shell:SIZE_MAX ssh/serve-socket:LOGIN_BYTES_MAX ssh/serve-socket:UNSENT_BYTES_MAX
     teams/isolation-guard:GRANTS_SENT_MAX terminal/bridge-socket:UNSENT_BYTES_MAX terminal/find-end-reason:POLLS_MAX
     terminal/recordings:META_BYTES_MAX terminal/shell-session:INPUTS_MAX volumes/helper-containers:CONNECTIONS_MAX
-    volumes/local-point-in-time:LIVE_PASSES_MAX
+    snapshots/last-with-data:KEPT_MAX volumes/local-point-in-time:LIVE_PASSES_MAX
     volumes/move-source:LIVE_PASSES_MAX volumes/splice:BUFFERED_BYTES_MAX volumes/transfer-client:ADDRESSES_MAX`,
 };

@@ -53,7 +53,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     pause-image prober require-container core/changed-files core/container core/describe-listening
     core/engine-name core/hostname core/image-digests core/roles core/startup`,
   secrets: 'restart-apps core/secrets core/usage',
-  snapshots: 'seeds snapshot-store core/members core/schedules core/snapshots',
+  snapshots: 'seeds snapshot-store core/last-with-data core/members core/schedules core/snapshots',
   stacks: `deps git-records stack-controllers stored-changes core/preview-names core/stacks source/load-stack
     source/stored-source source/plan-request source/stack-loader core/draft core/push-states execution
     resolve-document stack-planner core/inventory core/linked-variables core/release-jobs core/stack-actor

@@ -15,9 +15,11 @@ import { parseName, wholeNumber } from '../parse/values.ts';
 import { parseVolumeName } from '../parse/volume.ts';
 import type { Session } from '../session.ts';
 import { formatAge, formatBytes } from '../view/format.ts';
+import { formatPause } from '../view/volumes.ts';
 
 interface PreparationFlags {
   readonly stop?: boolean;
+  readonly live?: boolean;
   readonly exec?: readonly string[];
 }
 
@@ -27,12 +29,14 @@ interface ScheduleFlags extends PreparationFlags {
   readonly off?: boolean;
 }
 
+const LOSSES = { reset: 'was reset', emptied: 'became empty', shrank: 'shrank' } as const;
 const KEEP_DEFAULT = 7;
 const LATEST = "Snapshot ID (default: the volume's latest)";
 
 const withPreparationFlags = (command: Command): Command =>
   command
-    .option('--stop', 'Stop the containers that mount the volume while it is read')
+    .option('--stop', 'Stop the containers that mount the volume for the last pass, instead of pausing them')
+    .option('--live', 'Read the files without a pause or a temporary copy; a database may be unusable')
     .addOption(
       option('--exec <command>', 'Run this in a container that mounts the volume first; it must succeed', parseExec),
     );
@@ -47,7 +51,12 @@ function parseExec(text: string): readonly string[] {
 export function addSnapshotCommands(volume: Command, handle: Handle): void {
   const subcommand = (name: string, description: string) =>
     volume.command(name).description(description).argument('<group/volume>');
-  handle(withDetachFlag(withPreparationFlags(subcommand('snapshot', 'Take a snapshot of a volume'))), takeSnapshot);
+  handle(
+    withDetachFlag(
+      withPreparationFlags(subcommand('snapshot', 'Take a snapshot of a volume, with a short pause of its app')),
+    ),
+    takeSnapshot,
+  );
   const list = volume.command('snapshots').description('List snapshots, oldest first');
   handle(list.argument('[group/volume]', 'A volume or a group'), listSnapshots);
   const restore = subcommand('restore', "Replace a volume's data with a snapshot, or create a volume from one")
@@ -78,7 +87,7 @@ async function takeSnapshot(
   args: readonly string[],
 ): Promise<void> {
   const [name] = positionals(args);
-  const request = { params: parseVolumeName(name), body: { stop: flags.stop, exec: flags.exec } };
+  const request = { params: parseVolumeName(name), body: { stop: flags.stop, live: flags.live, exec: flags.exec } };
   const response = await (await session.api()).send('createSnapshot', request);
   if ('volumes' in response.body) session.info(`snapshot ${response.body.snapshot?.id}`);
   await followOperation(session, flags, response, 'snapshot taken');
@@ -94,6 +103,12 @@ async function listSnapshots(session: Session, _flags: object, [text]: readonly 
       { title: 'SIZE', cell: ({ sizeBytes }) => formatBytes(sizeBytes), isNumber: true },
       { title: 'STORED', cell: ({ storedBytes }) => formatBytes(storedBytes), isNumber: true },
       { title: 'AGE', cell: ({ createdAt }) => formatAge(createdAt, Date.now()), isNumber: true },
+      {
+        title: 'PAUSE',
+        cell: ({ pausedMs }) => (pausedMs === undefined ? undefined : formatPause(pausedMs)),
+        isNumber: true,
+      },
+      { title: 'NOTE', cell: ({ lastBefore }) => lastBefore && `last before the volume ${LOSSES[lastBefore]}` },
     ],
     await (await session.api()).list('listSnapshots', { query }),
     ({ id }) => id,
@@ -101,18 +116,23 @@ async function listSnapshots(session: Session, _flags: object, [text]: readonly 
   );
 }
 
-/** Returns the snapshot with this id, or the latest one. */
+/** Returns the snapshot with this id, or the latest one. `earlier` is set if that was not named and may lack its data. */
 async function findSnapshot(
   session: Session,
   query: { readonly group: string; readonly volume?: string },
   id: string,
-): Promise<Snapshot> {
+): Promise<{ snapshot: Snapshot; earlier: Snapshot | undefined }> {
   const snapshots = await (await session.api()).list('listSnapshots', { query });
   const found = snapshots.findLast((snapshot) => id === '' || snapshot.id === id);
-  if (found !== undefined) return found;
+  const isGuessed = id === '' && found?.origin !== 'imported';
+  if (found !== undefined)
+    return { snapshot: found, earlier: snapshots.findLast(({ lastBefore }) => isGuessed && lastBefore) };
   const message = `${Object.values(query).join('/')} has no ${id === '' ? 'snapshots' : `snapshot ${id}`}`;
   throw new CliError(exitCodes.notFound, message, { next: `shoal volume snapshots ${query.group}` });
 }
+
+const lossAfter = ({ group, volume, id, lastBefore = 'reset' }: Snapshot): string =>
+  `${group}/${volume} ${LOSSES[lastBefore]} after snapshot ${id}, so its latest snapshot may lack that data`;
 
 async function restoreSnapshot(
   session: Session,
@@ -121,11 +141,10 @@ async function restoreSnapshot(
 ): Promise<void> {
   const [name, wanted] = positionals(args);
   const params = parseVolumeName(name);
-  const { id, volume, createdAt } = await findSnapshot(
-    session,
-    wanted === '' ? params : { group: params.group },
-    wanted,
-  );
+  const { snapshot, earlier } = await findSnapshot(session, wanted === '' ? params : { group: params.group }, wanted);
+  const { id, volume, createdAt } = snapshot;
+  if (earlier !== undefined)
+    throw usageError(lossAfter(earlier), `shoal volume restore ${name} ${earlier.id} (or ${id}, the latest)`);
   const api = await session.api();
   if ((await api.find('getVolume', { params })).item !== undefined)
     await confirm(
@@ -141,9 +160,9 @@ async function restoreSnapshot(
 async function scheduleSnapshots(session: Session, flags: ScheduleFlags, args: readonly string[]): Promise<void> {
   const [name, expression] = positionals(args);
   const params = parseVolumeName(name);
-  const { timeZone, stop, exec, off } = flags;
+  const { timeZone, stop, live, exec, off } = flags;
   if (off && expression !== '') throw usageError('--off cannot be used with a schedule');
-  if (expression === '' && (flags.keep ?? timeZone ?? stop ?? exec) !== undefined)
+  if (expression === '' && (flags.keep ?? timeZone ?? stop ?? live ?? exec) !== undefined)
     throw usageError('a schedule is required, such as @daily');
   const api = await session.api();
   if (off) {
@@ -156,6 +175,7 @@ async function scheduleSnapshots(session: Session, flags: ScheduleFlags, args: r
       schedule: { expression, timeZone },
       keep: flags.keep ?? schedules[0]?.keep ?? KEEP_DEFAULT,
       stop,
+      live,
       exec,
     };
     schedules = [await api.call('setSnapshotSchedule', { params, body })];
@@ -166,6 +186,7 @@ async function scheduleSnapshots(session: Session, flags: ScheduleFlags, args: r
       { title: 'SCHEDULE', cell: ({ schedule }) => `${schedule.expression} (${schedule.timeZone ?? 'UTC'})` },
       { title: 'KEEP', cell: ({ keep }) => keep, isNumber: true },
       { title: 'STOP', cell: (each) => (each.stop ? 'yes' : 'no') },
+      { title: 'LIVE', cell: (each) => (each.live ? 'yes' : 'no') },
       { title: 'EXEC', cell: (each) => each.exec?.join(' ') },
     ],
     schedules,
@@ -182,7 +203,8 @@ async function exportSnapshot(
   const [name, wanted] = positionals(args);
   const { out } = session.io;
   if (output === '-' && out.isTty) throw usageError('cannot write an archive to a terminal', 'use --output FILE');
-  const snapshot = await findSnapshot(session, parseVolumeName(name), wanted);
+  const { snapshot, earlier } = await findSnapshot(session, parseVolumeName(name), wanted);
+  if (earlier !== undefined) session.info(`warning: ${lossAfter(earlier)}`);
   const params = { group: snapshot.group, snapshot: snapshot.id };
   const response = await (await session.api()).download('exportSnapshot', { params });
   try {
@@ -230,7 +252,7 @@ async function importSnapshot(session: Session, _flags: object, args: readonly s
 async function removeSnapshot(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
   const [name, wanted] = positionals(args);
   if (wanted === '') throw usageError('a snapshot ID is required');
-  const { group, id, createdAt } = await findSnapshot(session, parseVolumeName(name), wanted);
+  const { group, id, createdAt } = (await findSnapshot(session, parseVolumeName(name), wanted)).snapshot;
   await confirm(session, flags, name, `This deletes the snapshot of ${name} from ${createdAt}.`);
   await (await session.api()).call('deleteSnapshot', { params: { group, snapshot: id } });
   session.done(`snapshot ${id} deleted`);

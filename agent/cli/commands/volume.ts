@@ -182,9 +182,17 @@ async function resetVolume(
 ): Promise<void> {
   const [text] = positionals(args);
   const params = parseVolumeName(text);
-  await confirm(session, flags, text, `This replaces ${text} with an empty volume. Its apps start without their data.`);
-  const response = await (await session.api()).send('resetVolume', { params, body: { to: flags.to } });
+  const api = await session.api();
+  const last = (await api.list('listSnapshots', { query: params })).at(-1);
+  const snapshots =
+    last === undefined
+      ? 'It has no snapshots.'
+      : 'Its snapshots are kept. A schedule still deletes old ones, but not the last one from before the reset.';
+  const consequence = `This replaces ${text} with an empty volume. Its apps start without their data. ${snapshots}`;
+  await confirm(session, flags, text, consequence);
+  const response = await api.send('resetVolume', { params, body: { to: flags.to } });
   await followOperation(session, flags, response, `volume ${text} reset`);
+  if (last !== undefined) session.info(snapshots);
 }
 
 async function removeVolume(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {

@@ -26,6 +26,8 @@ const subjectOf = ({ group, volumes, hostName, toHostName = hostName }: VolumeOp
 export const volumeOperationTitle = (operation: VolumeOperation): string =>
   `${operation.kind.replace('volume-', '')} volume ${subjectOf(operation)}`;
 
+export const formatPause = (ms: number): string => `${(ms / 1_000).toFixed(2)} s`;
+
 const stateOf = ({ state, phase }: VolumeOperation): string => (state === 'running' ? phase : state);
 
 /** Returns a key that changes whenever the operation's line should be printed again. */
@@ -36,13 +38,14 @@ export function volumeStepText(
   operation: VolumeOperation,
   live?: { readonly paint: Paint; readonly isUnicode: boolean },
 ): string {
-  const { bytes, totalBytes, drainId, problem } = operation;
+  const { bytes, totalBytes, drainId, problem, pausedMs = 0 } = operation;
   const state = stateOf(operation);
   const parts = [
     `volume ${subjectOf(operation)}`,
     live?.paint(toneOf(state), state) ?? state,
     live !== undefined && operation.state === 'running' && totalBytes > 0 && bar(operation, live.isUnicode),
     bytes + totalBytes > 0 && amount(operation),
+    pausedMs > 0 && `(${operation.snapshot?.stop ? 'stopped' : 'paused'} for ${formatPause(pausedMs)})`,
   ];
   // Outside a drain, the problem is the command's error.
   const detail = drainId === undefined || problem === undefined ? '' : `: ${printableLine(problem.detail)}`;

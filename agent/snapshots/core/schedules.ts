@@ -9,6 +9,7 @@ import { readGroup } from '../../apps/core/groups.ts';
 import {
   type CatalogView,
   type DecideContext,
+  type Refused,
   refuse,
   timestamp,
   type Verdict,
@@ -31,6 +32,9 @@ const volumesNamed = (view: CatalogView, group: string, volume: string): readonl
     .map(({ value }) => value)
     .filter(({ name }) => name === volume || mountNameOf(name) === volume);
 
+export const refuseBothModes = ({ stop, live }: Pick<SnapshotSchedule, 'stop' | 'live'>): Refused | undefined =>
+  stop && live ? refuse('invalid-request', msg('snapshots.stop-and-live')) : undefined;
+
 export function setSchedule(
   { kind: _kind, ...fields }: CommandOf<'snapshot.schedule'>,
   view: CatalogView,
@@ -41,8 +45,8 @@ export function setSchedule(
   if (problem !== undefined) return refuse('invalid-request', problem.message);
   const [first] = volumesNamed(view, group, volume);
   if (first === undefined) return refuseUnknown(group, volume);
-  const remote = refuseRemote(first);
-  if (remote !== undefined) return remote;
+  const refused = refuseRemote(first) ?? refuseBothModes(fields);
+  if (refused !== undefined) return refused;
   const key = scheduleRecords.key(group, volume);
   if (view.get(key) === undefined && view.list(scheduleRecords.prefix(group)).length >= limits.volumesPerGroup)
     return refuse('conflict', msg('snapshots.too-many-schedules', { max: limits.volumesPerGroup }));
@@ -66,7 +70,7 @@ export const hasStarted = (view: CatalogView, group: string, volume: string, tic
  */
 export function dueSnapshot(
   view: CatalogView,
-  { group, volume, schedule, updatedAt, stop, exec }: SnapshotSchedule,
+  { group, volume, schedule, updatedAt, stop, live, exec }: SnapshotSchedule,
   alive: readonly HostId[],
   nowMs: number,
 ): CommandOf<'snapshot.create'> | undefined {
@@ -86,7 +90,15 @@ export function dueSnapshot(
     )
     .sort((a, b) => lastTickMs(a) - lastTickMs(b));
   return (
-    due && { kind: 'snapshot.create', group, volume: due.name, tickAt, ...(stop && { stop }), ...(exec && { exec }) }
+    due && {
+      kind: 'snapshot.create',
+      group,
+      volume: due.name,
+      tickAt,
+      ...(stop && { stop }),
+      ...(live && { live }),
+      ...(exec && { exec }),
+    }
   );
 }
 

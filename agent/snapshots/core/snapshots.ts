@@ -2,7 +2,7 @@ import { newId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { Snapshot, SnapshotRecord } from '../../../protocol/schemas/snapshot.ts';
+import type { DataLoss, Snapshot, SnapshotRecord } from '../../../protocol/schemas/snapshot.ts';
 import type { VolumeRecord } from '../../../protocol/schemas/volume.ts';
 import { putGroup, readGroup } from '../../apps/core/groups.ts';
 import { hideBlob } from '../../blobs/records.ts';
@@ -15,12 +15,13 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
-import { currentCopy, readVolume, runningOperationOf } from '../../volumes/core/copies.ts';
+import { currentCopy, dataSinceOf, readVolume, runningOperationOf } from '../../volumes/core/copies.ts';
 import { refuseRemote, refuseUnknown, startOperation } from '../../volumes/core/start-operation.ts';
 import { volumeRecords } from '../../volumes/records.ts';
 import { snapshotRecords, tickRecords } from '../records.ts';
+import { type DataPoint, lastWithData } from './last-with-data.ts';
 import { restoreTargetOf, stackSnapshotOf } from './members.ts';
-import { hasStarted, scheduleOf } from './schedules.ts';
+import { hasStarted, refuseBothModes, scheduleOf } from './schedules.ts';
 
 /** Lists snapshots by group, oldest first. */
 export const snapshotsOf = (view: CatalogView, group?: string, volume?: string): readonly SnapshotRecord[] =>
@@ -36,9 +37,32 @@ export const seedsOf = (view: CatalogView, group: string, volume: string) =>
     .sort((a, b) => b.sequence - a.sequence);
 
 /** Returns a snapshot without its key and digest. */
-export function describeSnapshot(record: SnapshotRecord): Snapshot {
-  const { id, group, volume, origin, createdAt, createdBy, sizeBytes, storedBytes, partOf } = record;
-  return { id, group, volume, origin, createdAt, createdBy, sizeBytes, storedBytes, ...(partOf && { partOf }) };
+export function describeSnapshot(record: SnapshotRecord, lastBefore?: DataLoss): Snapshot {
+  const { id, group, volume, origin, createdAt, createdBy, sizeBytes, storedBytes, pausedMs, partOf } = record;
+  return {
+    id,
+    group,
+    volume,
+    origin,
+    createdAt,
+    createdBy,
+    sizeBytes,
+    storedBytes,
+    ...(partOf && { partOf }),
+    ...(pausedMs !== undefined && { pausedMs }),
+    ...(lastBefore && { lastBefore }),
+  };
+}
+
+/** An import or a stack's directory does not show what the volume held at that time. */
+const isOfVolume = ({ origin, seeded }: SnapshotRecord): boolean => origin !== 'imported' && seeded === undefined;
+
+/** Lists snapshots as the API returns them. */
+export function listSnapshots(view: CatalogView, group?: string, volume?: string): readonly Snapshot[] {
+  const all = snapshotsOf(view, group, volume);
+  const byVolume = Map.groupBy(all.filter(isOfVolume), (each) => `${each.group}/${each.volume}`);
+  const losses = new Map([...byVolume.values()].flatMap((points) => [...lastWithData(points)]));
+  return all.map((record) => describeSnapshot(record, losses.get(record)));
 }
 
 const notFound = (group: string, id: string): Refused => refuse('not-found', msg('snapshots.not-found', { group, id }));
@@ -57,8 +81,8 @@ export function createSnapshot(
   const volume = readVolume(view, group, name);
   if (volume === undefined) return refuseUnknown(group, name);
   const names = { volume: `${group}/${name}` };
-  const remote = refuseRemote(volume);
-  if (remote !== undefined) return remote;
+  const refused = refuseRemote(volume) ?? refuseBothModes(preparation);
+  if (refused !== undefined) return refused;
   const copy = currentCopy(view, group, name);
   if (copy === undefined || copy.isMissing) return refuse('conflict', msg('snapshots.no-data', names));
   const isScheduled = tickAt !== undefined;
@@ -96,18 +120,22 @@ const settingsOf = ({ sharing, multiWriter, image }: VolumeRecord) => ({
   ...(image && { image }),
 });
 
-/** Only a new scheduled snapshot expires older ones, so a schedule that keeps failing deletes nothing. */
+/** Only a new scheduled snapshot expires older ones, so a schedule that keeps failing deletes nothing. The last with data stays. */
 export function expiredBy(
-  { id, group, volume, origin }: Pick<Snapshot, 'id' | 'group' | 'volume' | 'origin'>,
+  added: Pick<Snapshot, 'id' | 'group' | 'volume' | 'origin'> & DataPoint,
   view: CatalogView,
 ): readonly SnapshotRecord[] {
+  const { id, group, volume, origin } = added;
   const schedule = scheduleOf(view, group, volume);
   if (origin !== 'scheduled' || schedule === undefined) return [];
-  return snapshotsOf(view, group, volume)
-    .filter((earlier) => earlier.origin === 'scheduled' && earlier.id !== id)
+  const others = snapshotsOf(view, group, volume).filter((earlier) => earlier.id !== id);
+  const scheduled = others.filter((earlier) => earlier.origin === 'scheduled');
+  // The list marks by all snapshots, but another kind may expire or be deleted first.
+  const kept = [others.filter(isOfVolume), scheduled].flatMap((points) => [...lastWithData([...points, added]).keys()]);
+  return scheduled
     .reverse()
     .slice(schedule.keep - 1)
-    .filter((earlier) => !isBeingRestored(view, earlier));
+    .filter((earlier) => !kept.includes(earlier) && !isBeingRestored(view, earlier));
 }
 
 /** Checks whether a restore reads a snapshot. A member of a stack snapshot may be restored into any group. */
@@ -146,6 +174,13 @@ export function restoreSnapshot(
   if (id === undefined) return refuse('not-found', msg('snapshots.none', { volume: `${group}/${name}` }));
   const snapshot = view.get(snapshotRecords.key(group, id));
   if (snapshot === undefined) return notFound(group, id);
+  const isGuessed = command.snapshot === undefined && snapshot.origin !== 'imported';
+  const earlier = isGuessed && listSnapshots(view, group, name).findLast(({ lastBefore }) => lastBefore);
+  if (earlier)
+    return refuse(
+      'conflict',
+      msg('snapshots.latest-lacks-data', { volume: `${group}/${name}`, earlier: earlier.id, latest: id }),
+    );
   const existing = readVolume(view, group, name);
   if (existing === undefined && view.list(volumeRecords.prefix(group)).length >= limits.volumesPerGroup)
     return refuse('conflict', msg('snapshots.too-many-volumes', { max: limits.volumesPerGroup }));
@@ -162,4 +197,15 @@ export function restoreSnapshot(
     view,
     context,
   );
+}
+
+/** Returns the volume's new `dataSince` if this snapshot is from before a reset, so that the reset no longer counts as a loss. */
+export function dataSinceAfterRestore(
+  view: CatalogView,
+  { group, volume, id }: Pick<Snapshot, 'group' | 'volume' | 'id'>,
+): string | undefined {
+  const snapshot = view.get(snapshotRecords.key(group, id));
+  if (snapshot?.volume !== volume || !isOfVolume(snapshot)) return undefined;
+  const since = snapshot.dataSince ?? snapshot.createdAt;
+  return since < (dataSinceOf(view, group, volume) ?? '') ? since : undefined;
 }

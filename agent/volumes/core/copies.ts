@@ -74,8 +74,18 @@ export const hasTakenEffect = (view: CatalogView, operation: VolumeOperationReco
   copiesMadeBy(view, operation).some(({ generation }) => generation > 0);
 
 /** Returns the write that makes a copy current. */
-export const activation = (view: CatalogView, copy: VolumeCopy): Write =>
-  copyWrite({ ...copy, generation: nextGeneration(view, copy.group, copy.volume) });
+export function activation(view: CatalogView, copy: VolumeCopy): Write {
+  const dataSince = copy.dataSince ?? currentCopy(view, copy.group, copy.volume)?.dataSince;
+  return copyWrite({
+    ...copy,
+    generation: nextGeneration(view, copy.group, copy.volume),
+    ...(dataSince && { dataSince }),
+  });
+}
+
+/** Returns when a volume last started without data: at its creation, or at a reset that no restore has undone. */
+export const dataSinceOf = (view: CatalogView, group: string, name: string): string | undefined =>
+  currentCopy(view, group, name)?.dataSince ?? readVolume(view, group, name)?.createdAt;
 
 /** How long a copy is kept after a move or restore has replaced it. */
 export const KEEP_REPLACED_MS = 24 * 3_600_000;

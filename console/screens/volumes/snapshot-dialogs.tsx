@@ -20,12 +20,14 @@ const timeOf = ({ createdAt }: Snapshot) => new Date(createdAt).toLocaleString(l
 /** Returns the form fields that make the data consistent, and their part of the request. */
 function usePreparation(current?: SnapshotSchedule) {
   const [stop, setStop] = useState(current?.stop === true);
+  const [live, setLive] = useState(current?.live === true);
   const [text, setText] = useState(current?.exec?.map(quote).join(' ') ?? '');
   const exec = splitCommand(text);
   const fields = (
     <>
       <p>{t('snapshot.consistency')}</p>
       <CheckField label={t('snapshot.stop')} isChecked={stop} onCheck={setStop} />
+      {!stop && <CheckField label={t('snapshot.live')} isChecked={live} onCheck={setLive} />}
       <TextField
         label={t('snapshot.exec')}
         value={text}
@@ -34,7 +36,11 @@ function usePreparation(current?: SnapshotSchedule) {
       />
     </>
   );
-  return { fields, isValid: exec !== undefined, body: { stop, exec: exec?.length ? exec : undefined } };
+  return {
+    fields,
+    isValid: exec !== undefined,
+    body: { stop, live: (live && !stop) || undefined, exec: exec?.length ? exec : undefined },
+  };
 }
 
 export function SnapshotDialog({ params }: { readonly params: Params }) {

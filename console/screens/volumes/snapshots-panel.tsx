@@ -83,7 +83,19 @@ function SnapshotTable({ snapshots }: { readonly snapshots: readonly Snapshot[] 
     { label: 'ID', cell: ({ id }) => <code>{id}</code> },
     { label: t('volume.one'), cell: volumeOf },
     { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
-    { label: t('volume.source'), cell: ({ origin }) => t(`snapshot.origin.${origin}`) },
+    {
+      label: t('volume.source'),
+      cell: ({ origin, lastBefore }) => (
+        <>
+          {t(`snapshot.origin.${origin}`)} {lastBefore && <strong>{t(`snapshot.lastBefore.${lastBefore}`)}</strong>}
+        </>
+      ),
+    },
+    {
+      label: t('snapshot.pause'),
+      cell: ({ pausedMs }) => (pausedMs === undefined ? '-' : `${(pausedMs / 1_000).toFixed(2)} s`),
+      isNumber: true,
+    },
     { label: t('column.size'), cell: sizeOf, isNumber: true },
     {
       label: t('column.actions'),

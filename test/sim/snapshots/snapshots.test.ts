@@ -177,6 +177,48 @@ it('a schedule covers every replica once per tick, and retention keeps manual sn
     expect(listed(mesh)).toEqual(before);
   }));
 
+it('a schedule keeps the last snapshot from before a reset, until that data is back', () =>
+  onMesh(three, async (mesh) => {
+    await deployed(mesh, 1, deployOf('db', 1, { volumes: [data] }));
+    const { host, files } = onlyReplica(mesh);
+    const target = otherThan(mesh, host);
+    files.set('row', 'saved');
+    await mesh.run(1, { kind: 'snapshot.schedule', ...onData, schedule: { expression: '* * * * *' }, keep: 1 });
+    const nextSnapshot = async () => {
+      const last = listed(mesh).at(-1)?.id;
+      await mesh.until('a snapshot', () => listed(mesh).at(-1)?.id !== last, 100_000);
+    };
+    await nextSnapshot();
+    const good = listed(mesh)[0]?.id ?? '';
+    powerOff(mesh, host);
+    await mesh.advance(65_000);
+    await deployed(mesh, target.number, { kind: 'volume.reset', ...onData, toHostId: target.id });
+    await mesh.until('the new replica', () => replicasOf(mesh).length === 1, 180_000);
+    // A database fills its new volume, which then moves.
+    onlyReplica(mesh).files.set('row', 'a new database');
+    await nextSnapshot();
+    await deployed(mesh, target.number, { kind: 'volume.move', ...onData, toHostId: otherThan(mesh, host, target).id });
+    await nextSnapshot();
+    expect(listed(mesh)).toMatchObject([{ id: good, lastBefore: 'reset' }, {}]);
+    await expect(mesh.run(target.number, restoreOn(target))).rejects.toThrow(`Name the snapshot to restore: ${good}`);
+
+    await deployed(mesh, target.number, { ...restoreOn(target), snapshot: good });
+    await runsSaved(mesh, target);
+    await nextSnapshot();
+    expect(listed(mesh).map(({ lastBefore }) => lastBefore)).toEqual([undefined]);
+  }));
+
+it('a snapshot pauses the app, and needs --stop or --live if the temporary copy does not fit', () =>
+  withSnapshot(async (mesh, host) => {
+    host.volumeFiles.cloneMs.final = 300;
+    expect(await mesh.finished(1, await begin(mesh, 1, take))).toMatchObject({ state: 'succeeded', pausedMs: 300 });
+    host.volumeFiles.freeBytes = 0;
+    expect(await problemOf(mesh, take)).toMatch(/No space.*--stop.*--live/);
+    await deployed(mesh, 1, { ...take, live: true });
+    await deployed(mesh, 1, { ...take, stop: true });
+    expect([listed(mesh).length, host.engine.calls.get('pause'), host.engine.calls.get('stop')]).toEqual([4, 1, 2]);
+  }));
+
 it("a team's slow snapshots do not delay those of another team", () =>
   onMesh({ ...three, hosts: 1 }, async (mesh) => {
     const names = ['a', 'b', 'c', 'd'];

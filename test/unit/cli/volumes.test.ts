@@ -78,7 +78,27 @@ test.each([
   'deploy shop/db --image db --scratch /tmp:shared',
 ])('%s is a usage error that changes nothing', async (line) => {
   api.json(`GET ${PATH}`, data);
+  api.list('GET /v1/snapshots', []);
   expect((await run(line)).exitCode).toBe(2);
+  expect(api.seen.filter(({ method }) => method !== 'GET')).toEqual([]);
+});
+
+test('marks the last snapshot before a reset, and does not restore a later one unless it is named', async () => {
+  const [good, latest] = ['A', 'B'].map((letter) => `sn_${letter.repeat(26)}`);
+  const taken = {
+    group: 'shop',
+    volume: 'data',
+    origin: 'scheduled',
+    createdAt: '2027-01-01T00:00:00.000Z',
+    createdBy: 'schedule',
+  };
+  const sizes = { sizeBytes: 1, storedBytes: 1, pausedMs: 250 };
+  const items = [{ id: good, lastBefore: 'reset' }, { id: latest }].map((each) => ({ ...each, ...taken, ...sizes }));
+  api.list('GET /v1/snapshots', items);
+  expect((await run('volume snapshots shop/data')).stdout).toMatch(/0\.25 s +last before the volume was reset/);
+  expect((await run('volume reset shop/data')).stderr).toContain('not the last one from before the reset');
+  const restore = await run('volume restore shop/data --yes');
+  expect([restore.exitCode, restore.stderr]).toEqual([2, expect.stringContaining(`restore shop/data ${good}`)]);
   expect(api.seen.filter(({ method }) => method !== 'GET')).toEqual([]);
 });
 

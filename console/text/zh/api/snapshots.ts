@@ -4,6 +4,10 @@ export const snapshots = {
     '未向卷 {volume} 复制任何内容，因为应用已更改：{names}。如需用你的文件替换，请在 shoal stack deploy --overwrite 中指定该目录',
   'snapshots.too-many-files': '该目录的文件和文件夹超过 {max} 个。请挂载较小的目录，或将文件加入镜像',
   'snapshots.none': '卷“{volume}”没有快照。请指定其他卷的快照，或导入一个快照。',
+  'snapshots.latest-lacks-data':
+    '卷“{volume}”在快照 {earlier} 之后被重置或丢失了大部分数据。请指定要恢复的快照：{earlier}，或最新的 {latest}。',
+  'snapshots.stop-and-live': '快照不能同时使用 --stop 和 --live。请选择其一。',
+  'snapshots.use-stop-or-live': '{reason}也可以使用 --stop 改为停止应用，或使用 --live 在应用写入时读取文件。',
   'snapshots.no-data': '卷“{volume}”在任何主机上都没有数据，无法创建快照。',
   'snapshots.no-schedule': '卷“{volume}”没有自己的快照计划。',
   'snapshots.host-down': '该卷位于无法访问的主机 {host} 上。请在主机恢复后重试。',
