@@ -56,6 +56,7 @@ export const errors = {
   cancelled: { status: 409, exit: 1, retryable: false, title: 'Cancelled' },
   superseded: { status: 409, exit: 4, retryable: false, title: 'Replaced by a later request' },
   'drain-incomplete': { status: 409, exit: 8, retryable: false, title: 'Some containers could not be moved' },
+  'backup-partial': { status: 409, exit: 8, retryable: false, title: 'Some data could not be backed up' },
   'reservation-expired': { status: 409, exit: 1, retryable: true, title: 'The reservation has expired' },
   'token-invalid': { status: 403, exit: 6, retryable: false, title: 'The join token is not valid' },
   evicted: { status: 403, exit: 6, retryable: false, title: 'This host was evicted from the mesh' },

@@ -17,7 +17,7 @@ export async function storageProblems(api: Api): Promise<{ readonly what: string
 }
 
 /** An older member does not have these routes. */
-function ignoreRefusal(error: unknown): undefined {
+export function ignoreRefusal(error: unknown): undefined {
   if (error instanceof CliError && ['forbidden', 'not-found'].includes(error.problem?.code ?? '')) return undefined;
   throw error;
 }

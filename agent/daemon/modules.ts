@@ -5,7 +5,7 @@ import { appsModule, createAppsModule } from '../apps/index.ts';
 import { auditModule, createAuditModule } from '../audit/index.ts';
 import { autoscalingModule, createAutoscalingModule } from '../autoscaling/index.ts';
 import { backupsModule, createBackupsModule } from '../backups/index.ts';
-import { type OffsiteAdapters, offsiteModule } from '../backups/offsite/index.ts';
+import { createOffsiteModule, type OffsiteAdapters, offsiteModule } from '../backups/offsite/index.ts';
 import { type BlobsUpcalls, blobsModule, createBlobsModule } from '../blobs/index.ts';
 import { bootstrapModule, createBootstrapModule } from '../bootstrap/index.ts';
 import type { BuildsAdapters } from '../builds/deps.ts';
@@ -148,7 +148,7 @@ export const modules = ModuleList.of<Base>()
     createPreviewsModule({ ...deps, platform, isDeployedByBuild }),
   )
   .add('bootstrap', bootstrapModule, createBootstrapModule)
-  .add('backups/offsite', offsiteModule, () => ({}))
+  .add('backups/offsite', offsiteModule, createOffsiteModule)
   .add('backups', backupsModule, createBackupsModule)
   .add('notifications', notificationsModule, (deps, _earlier, platform) =>
     createNotificationsModule({ ...deps, platform }),

@@ -124,6 +124,23 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   restoreSnapshot: { to: 'h2' },
   setSnapshotSchedule: { schedule: { expression: '0 3 * * *', timeZone: 'Europe/Berlin' }, keep: 7 },
 
+  // Off-site backups
+  putBackupTarget: {
+    address: 's3:https://s3.example.com/backups/shoal',
+    accessKeyId: 'ID',
+    secretAccessKey: 'SECRET',
+    passphrase: 'a long passphrase',
+    isPassphraseStored: true,
+  },
+  scanBackupHostKey: { address: 'sftp:backup@nas.example.com:/srv/shoal' },
+  putBackupSchedule: {
+    target: 'main',
+    schedule: { expression: '@daily' },
+    keep: { last: 3, daily: 7, weekly: 4, monthly: 6 },
+    hostPaths: [],
+  },
+  startBackupOperation: { kind: 'backup-run' },
+
   // Databases
   createDatabase: { name: 'db', engine: 'postgres', version: '18' },
   upgradeDatabase: { version: '18' },

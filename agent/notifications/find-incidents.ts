@@ -1,6 +1,8 @@
 import { endedOf } from '../../protocol/ended-replicas.ts';
 import type { OperationId } from '../../protocol/ids.ts';
+import { formatMessage } from '../../protocol/messages/message.ts';
 import { appRecords } from '../apps/records.ts';
+import { backupProblems } from '../backups/offsite/core/schedule.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import { operationRecords } from '../catalog/records.ts';
 import type { CertificatesApi } from '../certificates/api.ts';
@@ -33,6 +35,12 @@ export function findIncidents(sources: IncidentSources, subject: string): GroupI
   if (subject === 'routes') return degradedApps(sources);
   if (subject === 'certificates') return platform.certificates.list().flatMap((each) => expiryOf(each, nowMs) ?? []);
   if (subject === 'failures') return eventKinds.flatMap((kind) => [...failuresIn(kind, sources)]);
+  if (subject === 'backups')
+    return backupProblems(catalogViewOf(catalog), nowMs).map(({ kind, target, message }) => ({
+      id: `${kind}/${target}`,
+      kind,
+      message: formatMessage(message),
+    }));
   if (subject !== 'snapshots') return downApp(sources, subject);
   return overdueVolumes(catalogViewOf(catalog), nowMs - SNAPSHOT_OVERDUE_MS).map(({ group, name }) => ({
     id: `snapshot/${group}/${name}`,

@@ -1,6 +1,7 @@
 import { notificationLimits } from '../../protocol/schemas/notification.ts';
 import { ownerOf } from '../access/core/access.ts';
 import { appRecords, groupRecords } from '../apps/records.ts';
+import { backupScheduleRecord, targetStateRecords } from '../backups/offsite/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import { operationRecords } from '../catalog/records.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
@@ -18,7 +19,7 @@ import { channelRecords, STEWARD_KEY } from './records.ts';
 export const CHECK_MS = 10_000;
 const CHECK_SNAPSHOTS_MS = 60_000;
 /** In the order in which they are reported, after hosts and apps. */
-const OTHER_SUBJECTS = ['routes', 'certificates', 'snapshots', 'failures'];
+const OTHER_SUBJECTS = ['routes', 'certificates', 'snapshots', 'backups', 'failures'];
 
 export type TrackerDeps = IncidentSources & Pick<HostsServices, 'controllers' | 'hostChanges'>;
 
@@ -42,6 +43,7 @@ export function trackIncidents(deps: TrackerDeps): () => Incident[] {
 
   function delayOf(subject: string): number | undefined {
     if (subject === 'snapshots') return found.has(subject) ? CHECK_MS : CHECK_SNAPSHOTS_MS;
+    if (subject === 'backups') return catalog.get(backupScheduleRecord.key()) && CHECK_SNAPSHOTS_MS;
     if (subject !== 'certificates') return undefined;
     const delaysMs = platform.certificates.list().map((each) => warnAtMs(each) - clock.nowMs());
     return Math.min(...delaysMs.filter((ms) => ms > 0));
@@ -54,6 +56,7 @@ export function trackIncidents(deps: TrackerDeps): () => Incident[] {
       watchRecords(catalog, [appRecords], (key) => ifUsed(key, 'routes')),
       watchRecords(catalog, [routeRecords, ...certificatesModule.records], () => ifUsed('routes', 'certificates')),
       watchRecords(catalog, [operationRecords, ...eventKinds], () => ifUsed('failures')),
+      watchRecords(catalog, [backupScheduleRecord, targetStateRecords], () => ifUsed('backups')),
       watch(hostChanges.record, (_record, apps) => ifUsed(...subjectsOf(apps))),
       watch(hostChanges.status, (hostId) => ifUsed(...subjectsOf(view.appsOn(hostId)))),
     ],

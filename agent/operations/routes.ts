@@ -5,10 +5,12 @@ import type { Command } from '../../protocol/schemas/commands.ts';
 import { AppName, Name, OperationIdSchema } from '../../protocol/schemas/common.ts';
 import {
   AppOperation,
+  BackupOperation,
   DatabaseOperation,
   Decision,
   ImageOperation,
   isAppOperation,
+  isBackupOperation,
   isDatabaseOperation,
   isImageOperation,
   isMoveOperation,
@@ -61,6 +63,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
               StackOperation.properties.kind,
               MeshUpgrade.properties.kind,
               DatabaseOperation.properties.kind,
+              BackupOperation.properties.kind,
               StackDataOperation.properties.kind,
             ]),
           ),
@@ -150,6 +153,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
 function cancellationOf(operation: Operation): Command {
   const { id: operationId } = operation;
   if (operation.kind === 'mesh-upgrade') return { kind: 'mesh-upgrade.control', operationId, action: 'cancel' };
+  if (isBackupOperation(operation)) return { kind: 'backup-operation.cancel', operationId };
   if (isImageOperation(operation)) return { kind: 'image-operation.cancel', operationId };
   if (isStackOperation(operation)) return { kind: 'stack-operation.cancel', group: operation.group, operationId };
   if (isStackDataOperation(operation)) return { kind: 'stack-snapshot.cancel', group: operation.group, operationId };

@@ -107,9 +107,10 @@ export async function restoreTask(
   await context.replaceCopy(fill, dataSinceAfterRestore(catalogViewOf(catalog), target));
 }
 
-async function runCommand(
-  { engine, clock }: TaskDeps,
-  context: TaskContext,
+/** Runs a snapshot's command in the first of the running users. @throws ShoalError unless it succeeds */
+export async function runCommand(
+  { engine, clock }: Pick<TaskDeps, 'engine' | 'clock'>,
+  context: Pick<TaskContext, 'runningUsers' | 'signal'>,
   command: readonly string[],
 ): Promise<void> {
   const [container] = await context.runningUsers();

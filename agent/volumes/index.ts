@@ -39,7 +39,7 @@ import { StartGuard } from './start-guard.ts';
 import { TaskRunner } from './task-runner.ts';
 import { VolumeMounter } from './volume-mounter.ts';
 
-export type { VolumesAdapters } from './context.ts';
+export type { VolumesAdapters, VolumesModuleDeps } from './context.ts';
 
 export const volumesModule = {
   records: [volumeRecords, copyRecords, deletionRecords, pluginSettingsRecord],
@@ -98,6 +98,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
       containerVolumes,
       volumeLocations: placementOf(context),
       volumeTasks: tasks,
+      runningUsersOf: copies.runningUsers.bind(copies),
       localCopies: copies,
       volumeHost: { write: context.write, waitUntil: context.waitUntil, stateOf },
       pointInTime,

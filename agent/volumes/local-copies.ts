@@ -122,6 +122,14 @@ export class LocalCopies {
       .map((user) => ({ ...user, replica: findLocalContainer(user.labels[labelKeys.container] ?? '') }));
   }
 
+  /** Lists Shoal's running containers that mount a copy: writers first, and then main containers before sidecars. */
+  async runningUsers(copy: Pick<VolumeCopy, 'dockerName'>, signal: AbortSignal): Promise<User[]> {
+    const isMain = ({ engineId, replica }: User) => Number(engineId === replica?.engineId);
+    return (await this.users([copy], signal))
+      .filter(({ isRunning, replica }) => isRunning && replica !== undefined)
+      .sort((a, b) => Number(b.isWriter) - Number(a.isWriter) || isMain(b) - isMain(a));
+  }
+
   isHeld({ id }: VolumeCopy): boolean {
     return [...this.#held].some((hold) => hold.id === id);
   }

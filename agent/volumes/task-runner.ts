@@ -219,13 +219,7 @@ export class TaskRunner {
       signal,
       report,
       currentCopy: async () => (await current()).dockerName,
-      runningUsers: async () => {
-        const users = await this.#copies.users([await current()], signal);
-        const isMain = ({ engineId, replica }: (typeof users)[number]) => Number(engineId === replica?.engineId);
-        return users
-          .filter(({ isRunning, replica }) => isRunning && replica !== undefined)
-          .sort((a, b) => Number(b.isWriter) - Number(a.isWriter) || isMain(b) - isMain(a));
-      },
+      runningUsers: async () => this.#copies.runningUsers(await current(), signal),
       whileStopped: async (work) => this.#copies.whileStoppedUntilReady([await current()], signal, work),
       whileWritersStopped: async (work) => this.#copies.whileStopped([await current()], signal, work, 'writers'),
       replaceCopy: async (fill, dataSince) => {

@@ -4,7 +4,7 @@ const en = {
   add: 'Add channel',
   none: 'No notification channels',
   purpose:
-    'Get a message when a host is lost, an app is down, a deploy, build, job or snapshot fails, or a certificate is about to expire.',
+    'Get a message when a host is lost, an app is down, a deploy, build, job, snapshot or backup fails, or a certificate is about to expire.',
   url: 'Webhook URL',
   urlHint: 'Stored encrypted and never shown again.',
   nameHint: 'A channel with the same name is replaced.',
@@ -17,7 +17,7 @@ const en = {
 const zh: typeof en = {
   add: '添加渠道',
   none: '没有通知渠道',
-  purpose: '在主机失联、应用不可用、部署、构建、任务或快照失败，或证书即将过期时收到消息。',
+  purpose: '在主机失联、应用不可用、部署、构建、任务、快照或备份失败，或证书即将过期时收到消息。',
   url: 'Webhook 地址',
   urlHint: '加密存储，之后不再显示。',
   nameHint: '同名渠道会被替换。',

@@ -16,6 +16,14 @@ interface Schemas {
   AuditVerification: Static<typeof import('../schemas/audit.ts').AuditVerification>;
   AutoscalePolicy: Static<typeof import('../schemas/autoscale.ts').AutoscalePolicy>;
   Autoscaler: Static<typeof import('../schemas/autoscale.ts').Autoscaler>;
+  Backup: Static<typeof import('../schemas/offsite-backup.ts').Backup>;
+  BackupHostCheck: Static<typeof import('../schemas/offsite-backup.ts').BackupHostCheck>;
+  BackupOperationRequest: Static<typeof import('../schemas/offsite-backup.ts').BackupOperationRequest>;
+  BackupScheduleRequest: Static<typeof import('../schemas/offsite-backup.ts').BackupScheduleRequest>;
+  BackupStatus: Static<typeof import('../schemas/offsite-backup.ts').BackupStatus>;
+  BackupSummary: Static<typeof import('../schemas/offsite-backup.ts').BackupSummary>;
+  BackupTarget: Static<typeof import('../schemas/offsite-backup.ts').BackupTarget>;
+  BackupTargetRequest: Static<typeof import('../schemas/offsite-backup.ts').BackupTargetRequest>;
   BaseImage: Static<typeof import('../schemas/image.ts').BaseImage>;
   BlobLocation: Static<typeof import('../schemas/image.ts').BlobLocation>;
   BucketRequest: Static<typeof import('../schemas/registry-storage.ts').BucketRequest>;
@@ -30,6 +38,7 @@ interface Schemas {
   CapacityResponse: Static<typeof import('../schemas/capacity.ts').CapacityResponse>;
   Certificate: Static<typeof import('../schemas/certificate.ts').Certificate>;
   CertificateUpload: Static<typeof import('../schemas/certificate.ts').CertificateUpload>;
+  CheckedBackupTarget: Static<typeof import('../schemas/offsite-backup.ts').CheckedBackupTarget>;
   ClaimRequest: Static<typeof import('../schemas/team-requests.ts').ClaimRequest>;
   Cluster: Static<typeof import('../schemas/cluster.ts').Cluster>;
   ClusterChange: Static<typeof import('../schemas/cluster.ts').ClusterChange>;
@@ -75,6 +84,7 @@ interface Schemas {
   Host: Static<typeof import('../schemas/host.ts').Host>;
   HostChange: Static<typeof import('../schemas/host.ts').HostChange>;
   HostImageUsage: Static<typeof import('../schemas/image.ts').HostImageUsage>;
+  HostKeyRequest: Static<typeof import('../schemas/offsite-backup.ts').HostKeyRequest>;
   Image: Static<typeof import('../schemas/image.ts').Image>;
   ImageDetail: Static<typeof import('../schemas/image.ts').ImageDetail>;
   ImageLineage: Static<typeof import('../schemas/image.ts').ImageLineage>;
@@ -159,6 +169,7 @@ interface Schemas {
   Run: Static<typeof import('../schemas/run.ts').Run>;
   RunRequest: Static<typeof import('../schemas/run-request.ts').RunRequest>;
   ScaleRequest: Static<typeof import('../schemas/app.ts').ScaleRequest>;
+  ScannedHostKey: Static<typeof import('../schemas/offsite-backup.ts').ScannedHostKey>;
   SecondFactorRequest: Static<typeof import('../schemas/second-factor.ts').SecondFactorRequest>;
   SecondFactorStatus: Static<typeof import('../schemas/second-factor.ts').SecondFactorStatus>;
   Secret: Static<typeof import('../schemas/secret.ts').Secret>;
@@ -313,6 +324,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: Schemas['ShellSettingsChange'] };
     response: Schemas['ShellSettings'];
   };
+  checkBackupHosts: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['BackupHostCheck'];
+  };
   checkControllers: {
     request: { params?: never; query?: never; body?: never };
     response: { failures: Array<{ hostName: string; controller: string; detail: string; codedDetail?: { code: string; params: {  } } }> };
@@ -419,6 +434,14 @@ export interface RouteTypes {
   };
   deleteAutoscaler: {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteBackupSchedule: {
+    request: { params?: never; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteBackupTarget: {
+    request: { params: { target: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteBuildDefinition: {
@@ -646,6 +669,14 @@ export interface RouteTypes {
   getAutoscaler: {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
     response: Schemas['Autoscaler'];
+  };
+  getBackup: {
+    request: { params: { backup: string | number }; query?: never; body?: never };
+    response: Schemas['Backup'];
+  };
+  getBackupSchedule: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['BackupStatus'];
   };
   getBuild: {
     request: { params: { group: string | number; build: string | number }; query?: never; body?: never };
@@ -942,6 +973,16 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Autoscaler']>; nextCursor?: string };
     item: Schemas['Autoscaler'];
   };
+  listBackupTargets: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['BackupTarget']>; nextCursor?: string };
+    item: Schemas['BackupTarget'];
+  };
+  listBackups: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['BackupSummary']>; nextCursor?: string };
+    item: Schemas['BackupSummary'];
+  };
   listBaseImages: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['BaseImage']>; nextCursor?: string };
@@ -1058,7 +1099,7 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'mesh-upgrade' | 'database-import' | 'database-upgrade' | 'database-remove' | 'snapshot-stack' | 'restore-stack' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'mesh-upgrade' | 'database-import' | 'database-upgrade' | 'database-remove' | 'backup-run' | 'backup-prune' | 'backup-check' | 'snapshot-stack' | 'restore-stack' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -1243,6 +1284,14 @@ export interface RouteTypes {
   putAutoscaler: {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['AutoscalePolicy'] };
     response: Schemas['Autoscaler'];
+  };
+  putBackupSchedule: {
+    request: { params?: never; query?: never; body: Schemas['BackupScheduleRequest'] };
+    response: Schemas['BackupStatus'];
+  };
+  putBackupTarget: {
+    request: { params: { target: string | number }; query?: never; body?: Schemas['BackupTargetRequest'] };
+    response: Schemas['CheckedBackupTarget'];
   };
   putBuildDefinition: {
     request: { params: { group: string | number; definition: string | number }; query?: never; body: Schemas['BuildDefinitionSpec'] };
@@ -1443,6 +1492,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['ScaleRequest'] };
     response: Schemas['Operation'];
   };
+  scanBackupHostKey: {
+    request: { params?: never; query?: never; body: Schemas['HostKeyRequest'] };
+    response: Schemas['ScannedHostKey'];
+  };
   selectApps: {
     request: { params?: never; query: { limit?: number; cursor?: string; selector: string; action: 'upgrade' | 'restart' | 'rollback'; group?: string; cluster?: string; image?: string; tag?: string }; body?: never };
     response: { items: Array<Schemas['SelectedApp']>; nextCursor?: string };
@@ -1527,6 +1580,10 @@ export interface RouteTypes {
   signInToRoute: {
     request: { params: { group: string | number; app: string | number; route: string | number }; query?: never; body: Schemas['RouteSignInRequest'] };
     response: Schemas['RouteSignIn'];
+  };
+  startBackupOperation: {
+    request: { params?: never; query?: never; body: Schemas['BackupOperationRequest'] };
+    response: Schemas['Operation'];
   };
   startBuild: {
     request: { params: { group: string | number; definition: string | number }; query?: never; body?: Schemas['StartBuildRequest'] };
@@ -1652,6 +1709,7 @@ export const routes = {
   changePassword: { method: 'PUT', path: '/v1/me/password', hasBody: true },
   changeRepository: { method: 'PATCH', path: '/v1/repositories/{repository}', hasBody: true },
   changeShellSettings: { method: 'PATCH', path: '/v1/shell-settings', hasBody: true },
+  checkBackupHosts: { method: 'GET', path: '/v1/backup-hosts' },
   checkControllers: { method: 'GET', path: '/v1/controller-checks' },
   checkNetwork: { method: 'GET', path: '/v1/network-checks' },
   checkReferences: { method: 'GET', path: '/v1/reference-checks' },
@@ -1679,6 +1737,8 @@ export const routes = {
   declineTeamInvitation: { method: 'DELETE', path: '/v1/me/team-invitations/{team}' },
   deleteApp: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}' },
   deleteAutoscaler: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
+  deleteBackupSchedule: { method: 'DELETE', path: '/v1/backup-schedule' },
+  deleteBackupTarget: { method: 'DELETE', path: '/v1/backup-targets/{target}' },
   deleteBuildDefinition: { method: 'DELETE', path: '/v1/groups/{group}/build-definitions/{definition}' },
   deleteBuildWebhook: { method: 'DELETE', path: '/v1/groups/{group}/build-definitions/{definition}/webhook' },
   deleteCertificate: { method: 'DELETE', path: '/v1/certificates/{certificate}' },
@@ -1737,6 +1797,8 @@ export const routes = {
   getAppMetrics: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/metrics' },
   getAuditSettings: { method: 'GET', path: '/v1/audit/settings' },
   getAutoscaler: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler' },
+  getBackup: { method: 'GET', path: '/v1/backups/{backup}' },
+  getBackupSchedule: { method: 'GET', path: '/v1/backup-schedule' },
   getBuild: { method: 'GET', path: '/v1/groups/{group}/builds/{build}' },
   getBuildDefinition: { method: 'GET', path: '/v1/groups/{group}/build-definitions/{definition}' },
   getBuildWebhook: { method: 'GET', path: '/v1/groups/{group}/build-definitions/{definition}/webhook' },
@@ -1811,6 +1873,8 @@ export const routes = {
   listApps: { method: 'GET', path: '/v1/apps' },
   listAudit: { method: 'GET', path: '/v1/audit' },
   listAutoscalers: { method: 'GET', path: '/v1/autoscalers' },
+  listBackupTargets: { method: 'GET', path: '/v1/backup-targets' },
+  listBackups: { method: 'GET', path: '/v1/backups' },
   listBaseImages: { method: 'GET', path: '/v1/base-images' },
   listBuildDefinitions: { method: 'GET', path: '/v1/build-definitions' },
   listBuilds: { method: 'GET', path: '/v1/builds' },
@@ -1874,6 +1938,8 @@ export const routes = {
   preheatImage: { method: 'POST', path: '/v1/images/preheat', hasBody: true, hasIdempotencyKey: true },
   putApp: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}', hasBody: true },
   putAutoscaler: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}/autoscaler', hasBody: true },
+  putBackupSchedule: { method: 'PUT', path: '/v1/backup-schedule', hasBody: true },
+  putBackupTarget: { method: 'PUT', path: '/v1/backup-targets/{target}', hasBody: true },
   putBuildDefinition: { method: 'PUT', path: '/v1/groups/{group}/build-definitions/{definition}', hasBody: true },
   putCertificate: { method: 'PUT', path: '/v1/certificates/{certificate}', hasBody: true },
   putCluster: { method: 'PUT', path: '/v1/clusters/{cluster}', hasBody: true },
@@ -1923,6 +1989,7 @@ export const routes = {
   rotateSshHostKey: { method: 'POST', path: '/v1/ssh-host-key/rotations', hasBody: true, hasIdempotencyKey: true },
   saveStackSettings: { method: 'PUT', path: '/v1/stacks/{group}/settings', hasBody: true },
   scale: { method: 'PATCH', path: '/v1/groups/{group}/apps/{app}/deployments/{cluster}', hasBody: true },
+  scanBackupHostKey: { method: 'POST', path: '/v1/backup-host-key', hasBody: true, hasIdempotencyKey: true },
   selectApps: { method: 'GET', path: '/v1/app-selection' },
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
   setAuditSettings: { method: 'PUT', path: '/v1/audit/settings', hasBody: true },
@@ -1944,6 +2011,7 @@ export const routes = {
   setStackWebhook: { method: 'PUT', path: '/v1/stacks/{group}/git/webhook' },
   setTeamEgress: { method: 'PUT', path: '/v1/teams/{team}/egress', hasBody: true },
   signInToRoute: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes/{route}/sign-in', hasBody: true, hasIdempotencyKey: true },
+  startBackupOperation: { method: 'POST', path: '/v1/backup-operations', hasBody: true, hasIdempotencyKey: true },
   startBuild: { method: 'POST', path: '/v1/groups/{group}/build-definitions/{definition}/builds', hasBody: true, hasIdempotencyKey: true },
   startContainer: { method: 'POST', path: '/v1/containers/{container}/start', hasBody: true, hasIdempotencyKey: true },
   startOidcSignIn: { method: 'POST', path: '/v1/sign-in/oidc', hasBody: true },

@@ -6,6 +6,7 @@ export const calls = {
   'calls.audit.search': 'searching the audit log',
   'calls.autoscale.load': 'reporting the load of its containers',
   'calls.autoscale.status': 'reporting the status of autoscalers',
+  'calls.backups.probe': 'testing the backup target',
   'calls.builds.follow': 'reporting the progress of the build',
   'calls.builds.read-log': 'reading the build log',
   'calls.builds.store-log': 'storing the build log',

@@ -42,6 +42,7 @@ import { mesh } from './mesh.ts';
 import { metrics } from './metrics.ts';
 import { network } from './network.ts';
 import { notifications } from './notifications.ts';
+import { offsite } from './offsite.ts';
 import { operations } from './operations.ts';
 import { overrides } from './overrides.ts';
 import { placement } from './placement.ts';
@@ -121,6 +122,7 @@ export const english = {
   ...metrics,
   ...network,
   ...notifications,
+  ...offsite,
   ...operations,
   ...overrides,
   ...placement,

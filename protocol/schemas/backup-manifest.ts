@@ -32,6 +32,10 @@ export const BackedUpVolume = Type.Object({
   name: VolumeName,
   ...stored,
   isEmpty: Type.Boolean(),
+  /** When the volume was created or last reset. */
+  dataSince: Type.Optional(Timestamp),
+  /** True if it was not copied within the same pause as the rest of its stack. */
+  isSeparate: Type.Optional(Type.Boolean()),
   /** The copy from which it was taken. It changes when the volume is reset, restored or moved. */
   copyId: Type.String({ maxLength: 26 }),
   settings: Type.Pick(VolumeRecord, ['sharing', 'multiWriter', 'image', 'createdAt']),
@@ -69,6 +73,7 @@ export type LeftOut = Type.Static<typeof LeftOut>;
 export const BackupFailure = Type.Object({
   kind: Type.Union([Type.Literal('volume'), Type.Literal('host-path'), Type.Literal('images')]),
   group: Type.Optional(Name),
+  owner: Type.Optional(BackupOwner),
   name: Type.String({ maxLength: 2_048 }),
   ...detailOf(BACKUP_DETAIL_MAX).properties,
 });

@@ -24,6 +24,7 @@ import { meshKeyCommands } from './mesh-key.ts';
 import { moveCommands } from './move.ts';
 import { networkCommands } from './network.ts';
 import { notificationCommands } from './notification.ts';
+import { offsiteBackupCommands } from './offsite-backup.ts';
 import { previewCommands } from './preview.ts';
 import { quotaCommands } from './quota.ts';
 import { shellCommands } from './recording.ts';
@@ -69,6 +70,7 @@ export const Command = Type.Union([
   ...moveCommands,
   ...networkCommands,
   ...notificationCommands,
+  ...offsiteBackupCommands,
   ...previewCommands,
   ...quotaCommands,
   ...shellCommands,

@@ -1,5 +1,12 @@
 import Type from 'typebox';
-import { DATABASES, POINT_IN_TIME, REGISTRY_STORAGE, requiresFeature, STACK_SOURCES } from '../features.ts';
+import {
+  DATABASES,
+  OFFSITE_BACKUPS,
+  POINT_IN_TIME,
+  REGISTRY_STORAGE,
+  requiresFeature,
+  STACK_SOURCES,
+} from '../features.ts';
 import type { OperationId } from '../ids.ts';
 import { limits } from '../limits.ts';
 import {
@@ -18,6 +25,7 @@ import { DatabaseData, DatabaseName, databaseImagePin, KEPT_VOLUMES_MAX } from '
 import { ContainerPhase, PullProgress } from './host.ts';
 import { DigestSchema, RepositoryName } from './image.ts';
 import { CodedMessage, codedDetail, detailOf } from './message.ts';
+import { type BackupOperationKind, backupOperationFields } from './offsite-backup.ts';
 import { ReleaseId, UpgradeStep, unverified } from './release.ts';
 import { RolloutView } from './rollout.ts';
 import { AwaitedPorts } from './route-health.ts';
@@ -468,6 +476,13 @@ export const MeshUpgradeRecord = Type.Object({
 });
 export type MeshUpgradeRecord = Type.Static<typeof MeshUpgradeRecord>;
 
+/** A backup to an off-site target, or a prune or check of that target. */
+export const BackupOperationRecord = Type.Object(
+  { ...common, ...backupOperationFields },
+  requiresFeature(OFFSITE_BACKUPS),
+);
+export type BackupOperationRecord = Type.Static<typeof BackupOperationRecord>;
+
 export const OperationRecord = Type.Union([
   AppOperationRecord,
   ImageOperationRecord,
@@ -476,6 +491,7 @@ export const OperationRecord = Type.Union([
   StackOperationRecord,
   MeshUpgradeRecord,
   DatabaseOperationRecord,
+  BackupOperationRecord,
   StackDataOperationRecord,
 ]);
 export type OperationRecord = Type.Static<typeof OperationRecord>;
@@ -525,18 +541,36 @@ export const isStackDataOperation = <T extends Pick<OperationRecord, 'kind'>>(
 ): operation is Extract<T, { kind: StackDataKind }> =>
   operation.kind === 'snapshot-stack' || operation.kind === 'restore-stack';
 
+const backupKinds: ReadonlySet<string> = new Set<BackupOperationKind>(['backup-run', 'backup-prune', 'backup-check']);
+
+/** Checks whether an operation works on an off-site target. */
+export const isBackupOperation = <T extends Pick<OperationRecord, 'kind'>>(
+  operation: T,
+): operation is Extract<T, { kind: BackupOperationKind }> => backupKinds.has(operation.kind);
+
 /** Checks whether an operation changes one app. */
 export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
 ): operation is Exclude<
   T,
-  { kind: ImageKind | MoveKind | VolumeKind | StackKind | StackDataKind | DatabaseKind | 'mesh-upgrade' }
+  {
+    kind:
+      | ImageKind
+      | MoveKind
+      | VolumeKind
+      | StackKind
+      | StackDataKind
+      | DatabaseKind
+      | BackupOperationKind
+      | 'mesh-upgrade';
+  }
 > =>
   operation.kind !== 'mesh-upgrade' &&
   !isImageOperation(operation) &&
   !isMoveOperation(operation) &&
   !isVolumeOperation(operation) &&
   !isDatabaseOperation(operation) &&
+  !isBackupOperation(operation) &&
   !isStackDataOperation(operation) &&
   !isStackOperation(operation);
 
@@ -710,6 +744,17 @@ export const StackDataOperation = Type.Object(
 );
 export type StackDataOperation = Type.Static<typeof StackDataOperation>;
 
+export const BackupOperation = Type.Object(
+  {
+    ...BackupOperationRecord.properties,
+    ...apiFields,
+    /** The volumes and host paths that are being backed up, and how much of each has been read. */
+    active: Type.Array(Type.Object({ hostName: Type.String(), name: Type.String(), bytes: Bytes })),
+  },
+  { $id: 'BackupOperation' },
+);
+export type BackupOperation = Type.Static<typeof BackupOperation>;
+
 export const Operation = Type.Union(
   [
     AppOperation,
@@ -719,6 +764,7 @@ export const Operation = Type.Union(
     StackOperation,
     MeshUpgrade,
     DatabaseOperation,
+    BackupOperation,
     StackDataOperation,
   ],
   {

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { COMPOSE_PARITY, HARDENING, REPLICA_ROLES, requiresFeature } from '../features.ts';
+import { COMPOSE_PARITY, HARDENING, OFFSITE_BACKUPS, REPLICA_ROLES, requiresFeature } from '../features.ts';
 import { limits } from '../limits.ts';
 import { APP_NAME } from '../names.ts';
 import {
@@ -76,6 +76,9 @@ const VolumeSpec = Type.Object(
         ...requiresFeature(COMPOSE_PARITY),
         description: "Do not copy the image's files and owner into an empty volume.",
       }),
+    ),
+    noBackup: Type.Optional(
+      Type.Boolean({ ...requiresFeature(OFFSITE_BACKUPS), description: 'Leave the volume out of off-site backups.' }),
     ),
     subpath: Type.Optional(
       Type.Object(

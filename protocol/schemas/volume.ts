@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { POINT_IN_TIME, requiresFeature } from '../features.ts';
+import { OFFSITE_BACKUPS, POINT_IN_TIME, requiresFeature } from '../features.ts';
 import { limits } from '../limits.ts';
 import { AppName, Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from './common.ts';
 import { codedDetail } from './message.ts';
@@ -30,6 +30,12 @@ export const NfsShare = Type.Object(
 export type NfsShare = Type.Static<typeof NfsShare>;
 
 const settings = {
+  backup: Type.Optional(
+    Type.Boolean({
+      ...requiresFeature(OFFSITE_BACKUPS),
+      description: 'Whether off-site backups include it. Default: yes, unless a mount of it has `noBackup`.',
+    }),
+  ),
   multiWriter: Type.Optional(
     Type.Boolean({
       description: 'The data is safe for several writers, so a replica may overlap with its replacement.',

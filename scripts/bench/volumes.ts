@@ -6,7 +6,8 @@ import { RealCluster, runInCluster } from '../../test/framework/real-cluster.ts'
 import type { RealHost } from '../../test/framework/real-host.ts';
 import { waitFor } from '../../test/framework/wait.ts';
 import { agentPid, rssBytesOf, waitUntilAllAlive } from './lib/agent-process.ts';
-import { isQuick, median, round, runs, table, waitForIdle, writeResults } from './lib/results.ts';
+import { chosenParts, isQuick, median, round, runs, table, waitForIdle, writeResults } from './lib/results.ts';
+import { measureBackups } from './lib/volume-backups.ts';
 
 /**
  * Moves a volume of 10 random files between two hosts, at two sizes to show whether the agents' memory grows. Each run measures:
@@ -108,11 +109,9 @@ async function measure(cluster: RealCluster, folder: string, sizeMb: number) {
   };
 }
 
-// The hosts' disks are in /var/tmp too.
-await using folder = await mkdtempDisposable('/var/tmp/shoal-bench-');
-const cluster = await RealCluster.up({ purpose: 'b', hosts: 2 });
-try {
-  await waitUntilAllAlive(cluster.hosts);
+async function measureMoves(cluster: RealCluster) {
+  // The hosts' disks are in /var/tmp too.
+  await using folder = await mkdtempDisposable('/var/tmp/shoal-bench-');
   const config = join(folder.path, 'rsyncd.conf');
   await writeFile(config, `reverse lookup = no\n[bench]\npath = ${folder.path}\nread only = no\nuid = 0\ngid = 0\n`);
   await cluster.host(2).exec('sh', '-c', 'rsync --daemon --config="$0" </dev/null', config);
@@ -121,8 +120,18 @@ try {
   await deployed(cluster.host(1), 'bench/app', { spec });
   const medians: Record<string, Record<string, number>> = {};
   for (const sizeMb of SIZES_MB) medians[`${sizeMb} MB`] = await measure(cluster, folder.path, sizeMb);
-  writeResults('volumes', { medians });
+  return medians;
+}
+
+const chosen = chosenParts(['moves', 'backups']);
+const cluster = await RealCluster.up({ purpose: 'b', hosts: 2 });
+try {
+  await waitUntilAllAlive(cluster.hosts);
+  const backups = chosen.includes('backups') ? await measureBackups(cluster) : {};
+  const medians = chosen.includes('moves') ? await measureMoves(cluster) : {};
+  writeResults('volumes', { medians, backups });
   table('medians', medians);
+  table('backups', backups);
 } finally {
   await cluster.down();
 }

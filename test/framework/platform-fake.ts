@@ -45,6 +45,7 @@ import type { NetworkCheck } from '../../protocol/schemas/network.ts';
 import {
   type AppOperationRecord,
   isAppOperation,
+  isBackupOperation,
   isDatabaseOperation,
   isImageOperation,
   isStackDataOperation,
@@ -140,6 +141,15 @@ export class FakePlatform implements Platform {
   links = { list: () => [] } as unknown as Platform['links'];
   bootstrap = {} as Platform['bootstrap'];
   recordings = {} as Platform['recordings'];
+  offsite: Platform['offsite'] = {
+    targets: () => [],
+    prepareTarget: () =>
+      Promise.reject(new ShoalError('not-ready', msg('restic.program-missing', { program: 'restic' }))),
+    checkHosts: async () => ({ unreachable: [] }),
+    scanHostKey: async () => 'ssh-ed25519 AAAA',
+    status: () => ({ leftOut: [], problems: [] }),
+    backups: () => [],
+  };
   exportBackup: Platform['exportBackup'] = async function* () {};
   restoreStatus: Platform['restoreStatus'] = () => ({ state: 'none', missingHosts: [], adopted: 0, unmatched: [] });
   meshKeyStatus: Platform['meshKeyStatus'] = async () => ({
@@ -389,6 +399,7 @@ export class FakePlatform implements Platform {
           return composeOperation(item, this.allContainers, { deployment: this.#deploymentOf(item) });
         if (isVolumeOperation(item)) return this.#volumeOperation(item);
         if (isStackDataOperation(item)) return { ...item, steps: [], done: 0, total: item.parts.length };
+        if (isBackupOperation(item)) return { ...item, done: 0, active: [] };
         if (isDatabaseOperation(item)) return { ...item, done: 0, total: 1 };
         if (item.kind === 'mesh-upgrade') return { ...item, done: 0, total: item.steps.length };
         if (isStackOperation(item)) {

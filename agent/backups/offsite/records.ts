@@ -1,4 +1,11 @@
 import { BackupTargetRecord } from '../../../protocol/schemas/backup-target.ts';
+import {
+  BackupPage,
+  BackupRecord,
+  BackupSchedule,
+  BackupTargetState,
+  BackupTask,
+} from '../../../protocol/schemas/offsite-backup.ts';
 import { defineRecordKind } from '../../catalog/core/record-kind.ts';
 
 /** One steward decides all targets, and runs their backups, prunes and checks. */
@@ -10,4 +17,40 @@ export const targetRecords = defineRecordKind({
   path: (name: string) => name,
   idOf: ({ name }) => [name] as const,
   topics: ['volumes'],
+});
+
+export const backupScheduleRecord = defineRecordKind({
+  name: 'settings/backups',
+  schema: BackupSchedule,
+  topics: ['volumes'],
+});
+
+export const targetStateRecords = defineRecordKind({
+  name: 'backupstates',
+  schema: BackupTargetState,
+  path: (target: string) => target,
+  topics: ['volumes'],
+});
+
+/** The steward creates a task, and its host writes the results. All are deleted when the operation ends. */
+export const taskRecords = defineRecordKind({
+  name: 'backuptasks',
+  schema: BackupTask,
+  path: (operationId: string, hostId: string, setId: string) => `${operationId}/${hostId}/${setId}`,
+  idOf: ({ operationId, hostId, setId }) => [operationId, hostId, setId] as const,
+  topics: ['operations'],
+});
+
+export const backupRecords = defineRecordKind({
+  name: 'backups',
+  schema: BackupRecord,
+  path: (target: string, id: string) => `${target}/${id}`,
+  idOf: ({ target, id }) => [target, id] as const,
+  topics: ['volumes'],
+});
+
+export const pageRecords = defineRecordKind({
+  name: 'backuppages',
+  schema: BackupPage,
+  path: (target: string, id: string, page: number) => `${target}/${id}/${page}`,
 });

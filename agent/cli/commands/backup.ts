@@ -11,6 +11,7 @@ import { printable } from '../view/format.ts';
 import { PAUSED_WORK } from '../view/restore-pause.ts';
 import { fieldLines } from '../view/table.ts';
 import { toCliError } from './agent.ts';
+import { addOffsiteBackups } from './backup-offsite.ts';
 import { saveFile } from './volume-snapshots.ts';
 
 const PASSPHRASE_MAX_BYTES = 4_096;
@@ -25,14 +26,16 @@ interface PassphraseFlag {
 
 export const backupCommands: CommandModule = {
   add(program, handle) {
-    const backup = program
-      .command('backup')
-      .description("Save the mesh's catalog and keys to an encrypted file")
+    const backup = program.command('backup').description('Back up the mesh to S3 or SFTP, or to a file');
+    const save = backup
+      .command('save', { isDefault: true })
+      .description("Save the mesh's catalog and keys to an encrypted file; 'save' is optional")
       .argument('<file>')
       .option('--images', 'Include pushed images')
       .option('--snapshots', 'Include volume snapshots')
       .option(...passphraseFlag);
-    handle(backup, saveBackup);
+    handle(save, saveBackup);
+    addOffsiteBackups(backup, handle);
     const restore = program.command('restore').description('Restore a backup as a new mesh');
     const from = restore
       .command('from', { isDefault: true })

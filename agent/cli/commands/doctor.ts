@@ -9,6 +9,7 @@ import type { HostImageUsage } from '../../../protocol/schemas/image.ts';
 import { PINNED_SHARE_MAX } from '../../../protocol/schemas/image.ts';
 import type { Ingress, Route } from '../../../protocol/schemas/route.ts';
 import type { Volume } from '../../../protocol/schemas/volume.ts';
+import { backupChecks } from '../backup-checks.ts';
 import { CliError, nextStep } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { hostSettings } from '../client/host-settings.ts';
@@ -281,6 +282,7 @@ async function meshChecks(api: Api): Promise<Check[]> {
       ...catalogChecks(mesh.catalogFullness),
       ...(await ifPermitted(api.list('listImageUsage'), [])).flatMap(storageChecks),
       ...(await storageProblems(api)).map((problem) => ({ ok: false, ...problem })),
+      ...(await backupChecks(api)),
       ...(await networkChecks(api, hosts)),
       ...ingressChecks(await api.call('getIngress')),
       ...routeChecks(await listWithPorts(api, {})),

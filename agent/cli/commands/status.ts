@@ -5,6 +5,7 @@ import { shownRolesOf } from '../../../protocol/held-roles.ts';
 import { hostProblems } from '../../../protocol/host-problems.ts';
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
 import type { Service } from '../../../protocol/schemas/network.ts';
+import { backupProblems } from '../backup-checks.ts';
 import { nextStep } from '../cli-error.ts';
 import type { CommandModule, Handle } from '../command-module.ts';
 import type { Session } from '../session.ts';
@@ -28,7 +29,7 @@ function addStatus(program: Command, handle: Handle): void {
 
 async function showStatus(session: Session): Promise<void> {
   const api = await session.api();
-  const [mesh, hosts, apps, containers, operations, volumes, routes, services, storage] = await Promise.all([
+  const [mesh, hosts, apps, containers, operations, volumes, routes, services, storage, backups] = await Promise.all([
     api.call('getMesh'),
     api.list('listHosts'),
     api.list('listApps'),
@@ -38,6 +39,7 @@ async function showStatus(session: Session): Promise<void> {
     api.list('listRoutes'),
     api.list('listServices'),
     storageProblems(api),
+    backupProblems(api),
   ]);
   const failing = [
     ...routes.flatMap(({ group, app, problem }) => (problem ? { app: `${group}/${app}`, detail: problem.detail } : [])),
@@ -64,6 +66,7 @@ async function showStatus(session: Session): Promise<void> {
       ...(unhealthy.length > 0 && { unhealthy }),
       ...(roleConflicts.length > 0 && { roleConflicts }),
       ...(storage.length > 0 && { imageProblems: storage.map(({ what }) => what) }),
+      ...(backups.length > 0 && { backupProblems: backups }),
       containers: tally(containers, phaseOf),
       ready: countReadyReplicas(containers),
       wanted,
@@ -99,6 +102,7 @@ async function showStatus(session: Session): Promise<void> {
     ],
     ...hosts.flatMap(hostProblems).map((problem) => ['unhealthy', problem] as const),
     ...failing.map(({ detail }) => ['degraded', detail] as const),
+    ...backups.map((problem) => ['unhealthy', problem] as const),
     ...roleConflicts.map((conflict) => ['warning', conflict] as const),
     ...storage.map(({ what }) => ['warning', what] as const),
     ...volumeProblems(volumes).map((problem) => ['warning', problem] as const),

@@ -18,6 +18,7 @@ import { addSnapshotCommands } from './volume-snapshots.ts';
 interface SettingFlags {
   readonly multiWriter?: boolean;
   readonly failover?: boolean;
+  readonly backup?: boolean;
 }
 
 interface CreateFlags extends SettingFlags, DriverFlags, DetachFlag {
@@ -34,6 +35,8 @@ export const volumeCommands: CommandModule = {
 
 const withSettingFlags = (command: Command): Command =>
   command
+    .option('--backup', 'Include it in off-site backups, even if a Compose file says otherwise')
+    .option('--no-backup', 'Leave it out of off-site backups')
     .option('--multi-writer', 'The data is safe for several writers, so a replica may overlap with its replacement')
     .option('--failover', 'NFS, plugins: replace a writer whose host is unreachable, although it may still be running');
 
@@ -126,6 +129,7 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
     ['sharing', volume.sharing],
     ['multi-writer', volume.multiWriter === true ? 'yes' : 'no'],
     ['failover', isRemote(volume) ? (volume.failover === true ? 'yes' : 'no') : undefined],
+    ['off-site backup', volume.backup === undefined ? undefined : volume.backup ? 'yes' : 'no'],
     ['created for', image && `VOLUME ${image.path} in the image of ${group}/${image.app}`],
     ...volume.users.map(
       ({ app, target, readOnly }) =>
@@ -142,14 +146,14 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
 async function createVolume(session: Session, flags: CreateFlags, args: readonly string[]): Promise<void> {
   const [text] = positionals(args);
   const { group, volume } = parseVolumeName(text);
-  const { host, adopt, nfsOption, multiWriter, failover } = flags;
+  const { host, adopt, nfsOption, multiWriter, failover, backup } = flags;
   if (adopt !== undefined && host === undefined) throw usageError('--adopt requires --host');
   const plugin = pluginOfFlags(flags);
   if (flags.nfs === undefined && nfsOption !== undefined) throw usageError('--nfs-option requires --nfs');
   if ((flags.nfs ?? plugin) === undefined && failover) throw usageError('--failover requires --nfs or --driver');
   const options = nfsOption === undefined ? {} : { options: nfsOption.flatMap((list) => list.split(',')) };
   const nfs = flags.nfs && { ...flags.nfs, ...options };
-  const body = { name: volume, host, adopt, nfs, plugin, multiWriter, failover };
+  const body = { name: volume, host, adopt, nfs, plugin, multiWriter, failover, backup };
   const response = await (await session.api()).send('createVolume', { params: { group }, body });
   const { operationId } = response.body;
   await followOperation(session, flags, { ...response, operationId }, `volume ${text} created`);
@@ -158,10 +162,14 @@ async function createVolume(session: Session, flags: CreateFlags, args: readonly
 async function updateVolume(session: Session, flags: SettingFlags, args: readonly string[]): Promise<void> {
   const [text] = positionals(args);
   const params = parseVolumeName(text);
-  const { multiWriter, failover } = flags;
-  if ((multiWriter ?? failover) === undefined) throw usageError('specify --[no-]multi-writer or --[no-]failover');
+  const { multiWriter, failover, backup } = flags;
+  if ((multiWriter ?? failover ?? backup) === undefined)
+    throw usageError('specify --[no-]backup, --[no-]multi-writer or --[no-]failover');
   const api = await session.api();
-  session.done(`volume ${text} updated`, await api.call('updateVolume', { params, body: { multiWriter, failover } }));
+  session.done(
+    `volume ${text} updated`,
+    await api.call('updateVolume', { params, body: { multiWriter, failover, backup } }),
+  );
 }
 
 async function moveVolume(

@@ -1,6 +1,8 @@
 import {
   type AppOperation,
+  type BackupOperation,
   type DatabaseOperation,
+  isBackupOperation,
   isDatabaseOperation,
   isImageOperation,
   isMoveOperation,
@@ -14,6 +16,7 @@ import {
   type StackOperation,
   type VolumeOperation,
 } from '../../../protocol/schemas/operation.ts';
+import { backupOperationTitle, backupStepText } from './backups.ts';
 import { databaseOperationTitle, databaseStepText } from './database-operation.ts';
 import { count, formatAge, formatBytes, printableLine } from './format.ts';
 import { IMAGE_URGENCY, imageOperationTitle, imageStepLines } from './image-steps.ts';
@@ -35,7 +38,7 @@ export interface FrameContext {
 type Step = OperationStep['step'];
 type OperationWithSteps = Exclude<
   Operation,
-  VolumeOperation | StackOperation | StackDataOperation | MeshUpgrade | DatabaseOperation
+  VolumeOperation | StackOperation | StackDataOperation | MeshUpgrade | BackupOperation | DatabaseOperation
 >;
 
 const MARKS: Readonly<Record<Step, readonly [unicode: string, ascii: string]>> = {
@@ -72,6 +75,7 @@ export function operationTitle(operation: Operation): string {
   if (isMoveOperation(operation)) return moveOperationTitle(operation);
   if (isVolumeOperation(operation)) return volumeOperationTitle(operation);
   if (isStackDataOperation(operation)) return `${operation.kind.replace('-', ' ')} ${operation.group}`;
+  if (isBackupOperation(operation)) return backupOperationTitle(operation);
   if (isDatabaseOperation(operation)) return databaseOperationTitle(operation);
   if (isStackOperation(operation)) return stackOperationTitle(operation);
   if (operation.kind === 'mesh-upgrade') return `upgrade mesh to ${operation.release}`;
@@ -95,6 +99,7 @@ export function operationFrame(operation: Operation, context: FrameContext): str
       title,
       ...operation.steps.slice(0, Math.max(1, context.height - 2)).map((step) => `  ${volumeStepText(step, context)}`),
     ];
+  if (isBackupOperation(operation)) return [title, `  ${backupStepText(operation)}`];
   if (isDatabaseOperation(operation)) return [title, `  ${databaseStepText(operation)}`];
   if (isStackOperation(operation)) return [title, ...serviceLines(operation, context)];
   if (operation.kind === 'mesh-upgrade') return [title, ...upgradeLines(operation, context)];

@@ -1,5 +1,6 @@
 import {
   type AppOperation,
+  isBackupOperation,
   isDatabaseOperation,
   isImageOperation,
   isMoveOperation,
@@ -9,6 +10,7 @@ import {
   type Operation,
   type OperationStep,
 } from '../../../protocol/schemas/operation.ts';
+import { backupStepKey, backupStepText } from './backups.ts';
 import { databaseStepKey, databaseStepText } from './database-operation.ts';
 import { printableLine } from './format.ts';
 import { imageStepKey, imageStepText } from './image-steps.ts';
@@ -41,6 +43,8 @@ function linesOf(operation: Operation): { readonly of: string; readonly state: s
   if (isVolumeOperation(operation))
     return [{ of: operation.id, state: volumeStepKey(operation), text: volumeStepText(operation) }];
   if (isStackDataOperation(operation)) return operation.steps.flatMap(linesOf);
+  if (isBackupOperation(operation))
+    return [{ of: operation.id, state: backupStepKey(operation), text: backupStepText(operation) }];
   if (isDatabaseOperation(operation))
     return [{ of: operation.id, state: databaseStepKey(operation), text: databaseStepText(operation) }];
   if (operation.kind === 'mesh-upgrade')

@@ -1,5 +1,10 @@
 import { fromDetail, type Message, msg } from '../../../protocol/messages/message.ts';
-import { type AppOperationRecord, isMoveOperation, type OperationRecord } from '../../../protocol/schemas/operation.ts';
+import {
+  type AppOperationRecord,
+  type BackupOperationRecord,
+  isMoveOperation,
+  type OperationRecord,
+} from '../../../protocol/schemas/operation.ts';
 
 const nameCodes = {
   deploy: 'apps.kind-deploy',
@@ -18,6 +23,9 @@ const nameCodes = {
   'volume-reset': 'volumes.operation-reset',
   'volume-snapshot': 'volumes.operation-snapshot',
   'volume-restore': 'volumes.operation-restore',
+  'backup-run': 'offsite.operation-run',
+  'backup-prune': 'offsite.operation-prune',
+  'backup-check': 'offsite.operation-check',
   'database-import': 'databases.operation-import',
   'database-upgrade': 'databases.operation-upgrade',
   'database-remove': 'databases.operation-remove',
@@ -34,7 +42,8 @@ const stateCodes = {
   cancelled: 'apps.operation-cancelled',
 } as const;
 
-export const operationKindName = (kind: AppOperationRecord['kind']): Message => msg(nameCodes[kind]);
+export const operationKindName = (kind: (AppOperationRecord | BackupOperationRecord)['kind']): Message =>
+  msg(nameCodes[kind]);
 
 /** Names an operation, for example "upgrade of team/web". */
 export function operationName(record: Exclude<OperationRecord, { kind: 'mesh-upgrade' }>): Message {

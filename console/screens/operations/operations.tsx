@@ -12,6 +12,7 @@ const kinds = [
   ...(['stack-deploy', 'stack-rollback', 'stack-remove', 'snapshot-stack', 'restore-stack'] as const),
   ...(['drain', 'rebalance', 'preheat', 'verify', 'collect', 'mesh-upgrade'] as const),
   ...(['volume-create', 'volume-move', 'volume-reset', 'volume-snapshot', 'volume-restore'] as const),
+  ...(['backup-run', 'backup-prune', 'backup-check'] as const),
 ] as const satisfies readonly Operation['kind'][];
 const states = ['running', 'succeeded', 'failed', 'cancelled'] as const;
 

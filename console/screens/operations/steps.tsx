@@ -1,4 +1,5 @@
 import type {
+  BackupOperation,
   DatabaseOperation,
   ImageOperationStep,
   MeshUpgrade,
@@ -18,9 +19,11 @@ import { Progress } from '../../ui/meter.tsx';
 import { Empty } from '../../ui/panel.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
+import { BackupStep } from '../backups/backup-step.tsx';
 import { DatabaseStep } from '../databases/database-step.tsx';
 import { ServiceSteps } from '../stacks/service-steps.tsx';
 import {
+  isBackupOperation,
   isDatabaseOperation,
   isImageOperation,
   isMoveOperation,
@@ -55,6 +58,7 @@ const tones: Readonly<Record<OperationStep['step'] | ImageOperationStep['step'] 
 /** Lists an operation's steps per service, replica, container or host. For a drain, it also shows the image data left to hand off. */
 export function Steps({ operation }: { readonly operation: Operation }) {
   if (operation.kind === 'mesh-upgrade') return <UpgradeSteps operation={operation} />;
+  if (isBackupOperation(operation)) return <BackupStep operation={operation} />;
   if (isDatabaseOperation(operation)) return <DatabaseStep operation={operation} />;
   if (isStackOperation(operation)) return <ServiceSteps operation={operation} />;
   if (isStackDataOperation(operation))
@@ -118,7 +122,7 @@ function StepTable({
 }: {
   readonly operation: Exclude<
     Operation,
-    VolumeOperation | StackOperation | StackDataOperation | DatabaseOperation | MeshUpgrade
+    VolumeOperation | StackOperation | StackDataOperation | DatabaseOperation | BackupOperation | MeshUpgrade
   >;
 }) {
   if (isImageOperation(operation))

@@ -1,5 +1,6 @@
 import type {
   AppOperation,
+  BackupOperation,
   DatabaseOperation,
   ImageOperation,
   MoveOperation,
@@ -24,12 +25,15 @@ export const isStackOperation = (operation: Operation): operation is StackOperat
 export const isDatabaseOperation = (operation: Operation): operation is DatabaseOperation =>
   operation.kind.startsWith('database-');
 export const isStackDataOperation = (operation: Operation): operation is StackDataOperation => 'parts' in operation;
+export const isBackupOperation = (operation: Operation): operation is BackupOperation =>
+  ['backup-run', 'backup-prune', 'backup-check'].includes(operation.kind);
 export const isAppOperation = (operation: Operation): operation is AppOperation =>
   operation.kind !== 'mesh-upgrade' &&
   !isImageOperation(operation) &&
   !isMoveOperation(operation) &&
   !isVolumeOperation(operation) &&
   !isDatabaseOperation(operation) &&
+  !isBackupOperation(operation) &&
   !isStackDataOperation(operation) &&
   !isStackOperation(operation);
 
@@ -40,6 +44,7 @@ export function Subject({ operation }: { readonly operation: Operation }) {
   }
   if (operation.kind === 'mesh-upgrade') return <span class="wrap">{operation.release}</span>;
   if (isStackOperation(operation) || isStackDataOperation(operation)) return <StackSubject name={operation.group} />;
+  if (isBackupOperation(operation)) return <a href={linkTo(['settings'], { tab: 'backups' })}>{operation.target}</a>;
   if (isDatabaseOperation(operation))
     return (
       <a

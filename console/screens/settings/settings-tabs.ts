@@ -41,6 +41,11 @@ const tabs: readonly SettingsTab[] = [
     Content: lazy(async () => (await import('./notifications-tab.tsx')).NotificationsTab),
   },
   {
+    id: 'backups',
+    label: () => t('nav.backups'),
+    Content: lazy(async () => (await import('../backups/backups-tab.tsx')).BackupsTab),
+  },
+  {
     id: 'api',
     label: () => 'API',
     Content: lazy(async () => (await import('./api-tab.tsx')).ApiTab),

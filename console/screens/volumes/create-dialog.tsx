@@ -46,10 +46,13 @@ export function CreateDialog() {
     error: isValid || form[field] === '' ? undefined : t('form.invalid'),
     onText: (value: string) => change({ [field]: value }),
   });
-  const { group, name, multiWriter } = form;
+  const { group, name, multiWriter, backup } = form;
   const source = sourceOf(form);
   const onSubmit = async (): Promise<void> => {
-    const { operationId } = await call('createVolume', { params: { group }, body: { name, multiWriter, ...source } });
+    const { operationId } = await call('createVolume', {
+      params: { group },
+      body: { name, multiWriter, backup, ...source },
+    });
     goTo(linkTo(operationId === undefined ? ['volumes', group, name] : ['operations', operationId]));
   };
   return (

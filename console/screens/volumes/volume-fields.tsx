@@ -23,7 +23,7 @@ export function HostField({ value, onChoice, isRequired, except }: HostFieldProp
   return <ChoiceField label={t('host.one')} value={value} choices={[none, ...choices]} onChoice={onChoice} />;
 }
 
-export type VolumeSettings = Pick<Volume, 'multiWriter' | 'failover'>;
+export type VolumeSettings = Pick<Volume, 'multiWriter' | 'failover' | 'backup'>;
 
 interface SettingFieldsProps {
   readonly isRemote: boolean;
@@ -38,6 +38,13 @@ export const SettingFields = ({ isRemote, value, onChange }: SettingFieldsProps)
       isChecked={value.multiWriter === true}
       onCheck={(multiWriter) => onChange({ multiWriter })}
     />
+    {!isRemote && (
+      <CheckField
+        label={t('volume.backup')}
+        isChecked={value.backup !== false}
+        onCheck={(backup) => onChange({ backup })}
+      />
+    )}
     {isRemote && (
       <CheckField
         label={t('volume.failover')}

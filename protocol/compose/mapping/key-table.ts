@@ -189,7 +189,10 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
       supported('x-shoal'),
       ignored('labels', metadata),
     ],
-    'volumes.*.x-shoal': [supported('multiWriter', 'Several replicas and services may write to the volume at once')],
+    'volumes.*.x-shoal': [
+      supported('multiWriter', 'Several replicas and services may write to the volume at once'),
+      supported('backup', '`false` leaves the volume out of off-site backups'),
+    ],
     'secrets.*': [
       supported('file environment name external'),
       ignored('labels', metadata),

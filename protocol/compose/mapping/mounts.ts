@@ -54,6 +54,9 @@ export function mapMounts(context: Context, service: Field, all: readonly Mount[
         target,
         ...(mount.isReadOnly && { readOnly: true }),
         ...(localPath && { noCopy: true }),
+        ...(context.root.get('volumes', field.get('source').text() ?? '', 'x-shoal', 'backup').flag() === false && {
+          noBackup: true,
+        }),
         ...sharing,
       });
     } else {

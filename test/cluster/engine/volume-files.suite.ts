@@ -12,14 +12,14 @@ import { formatTicket, newTicket } from '../../../agent/volumes/rsync/ticket.ts'
 import type { RealHost } from './real-host.ts';
 
 const MiB = 1024 ** 2;
-const VARIED_FILES = `
+export const VARIED_FILES = `
   mkdir -p dir/empty; echo one > dir/file; ln dir/file hard; ln -s /etc/passwd absolute; ln -s ../../.. up; mkfifo fifo
   mknod device c 1 3; echo odd > '#odd
 name'; head -c 1M /dev/urandom > sparse; truncate -s 32M sparse; echo run > program
   chown -h 1234:5678 . hard absolute program; chmod 2750 .; chmod 4711 program
   setfattr -n security.capability -v 0sAQAAAgAgAAAAAAAAAAAAAAAAAAA= program
   setfattr -n user.note -v kept . hard; setfacl -m u:33:r hard; setfacl -d -m g:44:rx dir`;
-const LISTING = `
+export const LISTING = `
   find . -printf '%p %y %m %U:%G %n %T@ %l\\n' | sort
   find . -type f -exec md5sum {} + | sort
   find . -print0 | sort -z | xargs -0 getfattr -h -d -m -`;

@@ -79,6 +79,7 @@ export function runFiles(
 /** Returns the options that make restic use those files. */
 export const optionsOf = ({ address, caCertificate }: Repository): string[] => [
   '--cache-dir=/cache',
-  ...(parseSftp(address) ? ['--option=sftp.command=ssh -F /work/ssh_config target -s sftp'] : []),
+  // Without -E, restic may exit before it has passed on why ssh failed.
+  ...(parseSftp(address) ? ['--option=sftp.command=ssh -E /tmp/stderr -F /work/ssh_config target -s sftp'] : []),
   ...(caCertificate ? ['--cacert=/work/ca'] : []),
 ];

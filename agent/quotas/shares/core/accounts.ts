@@ -71,7 +71,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('members evictions tokens hosts restarts moves features subnets adoptions releases upgrades', byAdmins),
   ...each('authorities uploadedcerts meshkeys sshhostkey allowlists networkexceptions', byAdmins),
   ...each('buckets bucketobjects', byAdmins),
-  ...each('backuptargets', byAdmins),
+  ...each('backuptargets backupstates backuptasks backups backuppages', byAdmins),
   // These are small, and there is one per user or route, or a fixed number.
   ...each('passwords certificates orders hiddenblobs', byAdmins),
   ...each('secondfactors codeattempts usedrecoverycodes lastsignins sessionorigins', byAdmins),

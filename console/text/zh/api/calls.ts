@@ -7,6 +7,7 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.audit.search': '搜索审计日志',
   'calls.autoscale.load': '报告容器负载',
   'calls.autoscale.status': '报告自动伸缩状态',
+  'calls.backups.probe': '测试备份目标',
   'calls.builds.follow': '报告构建进度',
   'calls.builds.read-log': '读取构建日志',
   'calls.builds.store-log': '保存构建日志',

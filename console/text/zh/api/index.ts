@@ -43,6 +43,7 @@ import { mesh } from './mesh.ts';
 import { metrics } from './metrics.ts';
 import { network } from './network.ts';
 import { notifications } from './notifications.ts';
+import { offsite } from './offsite.ts';
 import { operations } from './operations.ts';
 import { overrides } from './overrides.ts';
 import { placement } from './placement.ts';
@@ -122,6 +123,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...metrics,
   ...network,
   ...notifications,
+  ...offsite,
   ...operations,
   ...overrides,
   ...placement,

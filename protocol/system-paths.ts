@@ -1,0 +1,9 @@
+/** Paths that describe or control the host itself, and that every host has. */
+const SYSTEM_PATHS = [
+  /^\/(proc|sys|dev|run|boot|lib|lib64|s?bin|var\/run|var\/log\/journal|usr\/(s?bin|lib|src|share\/zoneinfo)|etc\/ssl\/certs)(\/|$)/,
+  /^\/(etc|usr|tmp|var\/log|var\/lib\/docker(\/(containers|volumes))?)?$/,
+  /^\/etc\/(localtime|timezone|hostname|hosts|machine-id|os-release|passwd|group|resolv\.conf)$/,
+];
+
+/** Checks whether a host path holds no data of an app. */
+export const isSystemPath = (path: string): boolean => SYSTEM_PATHS.some((pattern) => pattern.test(path));

@@ -1,0 +1,75 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { BackupServers } from '../../../test/framework/backup-servers.ts';
+import type { RealCluster } from '../../../test/framework/real-cluster.ts';
+import { isQuick, round, waitForIdle } from './results.ts';
+
+const SIZE_MB = isQuick ? 50 : 1_000;
+const FILES = 10;
+
+/**
+ * Backs up a volume of random files over SFTP, rewrites 1 % of each file, and backs it up again. Plain restic does the same into a
+ * repository of its own. The bytes are the growth of each repository, so Shoal's include its catalog and its manifest.
+ */
+export async function measureBackups(cluster: RealCluster) {
+  const host = cluster.host(1);
+  await using servers = await BackupServers.start(await cluster.script('pid', 'h2'), cluster.host(2).ip);
+  const { folder } = servers;
+  const { address, hostKey = '', passphrase } = await servers.sftp('shoal');
+  await writeFile(join(folder, 'pass'), passphrase);
+  const keys = [
+    '--ssh-key-file',
+    join(folder, 'key'),
+    '--host-key',
+    hostKey,
+    '--passphrase-file',
+    join(folder, 'pass'),
+  ];
+  await host.exec('shoal', 'backup', 'target', 'add', 'bench', address, ...keys, '--yes');
+  await host.exec('shoal', 'volume', 'create', 'backups/data', '--host', host.name);
+  const { dockerName } = JSON.parse(await host.exec('shoal', 'volume', 'show', 'backups/data', '--json'));
+  const { Mountpoint: path } = await host.docker.getVolume(dockerName).inspect();
+  const ssh = `ssh -i ${folder}/key -o UserKnownHostsFile=${folder}/known -o StrictHostKeyChecking=no -p 2222 root@${cluster.host(2).ip} -s sftp`;
+  const restic = [
+    'restic',
+    '-r',
+    `sftp:h2:${folder}/plain`,
+    '-p',
+    join(folder, 'pass'),
+    '-o',
+    `sftp.command=${ssh}`,
+    '--cache-dir',
+    join(folder, 'cache'),
+  ];
+  await host.exec(...restic, 'init');
+
+  async function measure(repository: string, command: readonly string[]) {
+    const size = async () => Number.parseInt(await servers.sh(`du -sb ${repository}`), 10);
+    await host.exec('sync');
+    await waitForIdle();
+    const [beforeBytes, startMs] = [await size(), performance.now()];
+    await host.exec(...command);
+    return { ms: performance.now() - startMs, bytes: (await size()) - beforeBytes };
+  }
+
+  async function compare(change: string) {
+    await host.exec('sh', '-ec', `cd "$1"; for n in $(seq ${FILES}); do ${change}; done`, 'sh', path);
+    const plain = await measure('plain', [...restic, 'backup', path]);
+    const shoal = await measure('shoal', ['shoal', 'backup', 'run']);
+    return {
+      resticMs: round(plain.ms),
+      backupMs: round(shoal.ms),
+      resticMb: round(plain.bytes / 1e6, 1),
+      backupMb: round(shoal.bytes / 1e6, 1),
+      bytesOverRestic: round(shoal.bytes / plain.bytes, 2),
+    };
+  }
+
+  const fileBytes = (SIZE_MB * 1e6) / FILES;
+  return {
+    'first backup': await compare(`head -c ${fileBytes} /dev/urandom >part$n`),
+    'second backup': await compare(
+      `dd if=/dev/urandom of=part$n bs=${fileBytes / 100} seek=50 count=1 conv=notrunc status=none`,
+    ),
+  };
+}
