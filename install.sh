@@ -31,6 +31,9 @@ Commands:
 Options:
   --join               Join a mesh. Reads the join token from the file in SHOAL_TOKEN_FILE, or from standard input
   --restore FILE       Create the new mesh from a backup. Reads the passphrase from SHOAL_PASSPHRASE_FILE or standard input
+  --restore ADDRESS    Create the new mesh, with its data, from an off-site target (s3:... or sftp:...). Also reads the keys from
+                       AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY or the terminal, or from the file in SHOAL_SSH_KEY_FILE
+  --backup ID          With --restore ADDRESS: the backup to restore, or 'list' to list them. Default: the latest
   --rejoin             Move this host, with its containers and data, into a restored mesh. Reads the token like --join
   --advertise ADDRESS  Address that other hosts use to reach this one. Useful if the machine has several
   --name NAME          Name of this host in the mesh. Default: the hostname. It cannot be changed after joining
@@ -119,7 +122,7 @@ once() { # NAME VALUE
 }
 
 parse() {
-  ACTION=install JOIN=no REJOIN=no RESTORE='' RELEASE_KEY='' ALLOW_UNVERIFIED=no PURGE=no YES=no DRY_RUN=no GIVEN=''
+  ACTION=install JOIN=no REJOIN=no RESTORE='' BACKUP='' RELEASE_KEY='' ALLOW_UNVERIFIED=no PURGE=no YES=no DRY_RUN=no GIVEN=''
   while [ $# -gt 0 ]; do
     case $1 in --*=*) once "${1%%=*}" "${1#*=}" ;; esac
     case $1 in
@@ -127,6 +130,7 @@ parse() {
       --join) JOIN=yes ;;
       --rejoin) REJOIN=yes ;;
       --restore=*) RESTORE=${1#*=} ;;
+      --backup=*) BACKUP=${1#*=} ;;
       --release-key=?*) RELEASE_KEY=${1#*=} ;;
       --allow-unverified) ALLOW_UNVERIFIED=yes ;;
       --purge) PURGE=yes ;;
@@ -135,12 +139,13 @@ parse() {
       --advertise=*) SHOAL_ADVERTISE=${1#*=} ;;
       --name=*) SHOAL_NAME=${1#*=} ;;
       --network-range=*) SHOAL_NETWORK_RANGE=${1#*=} ;;
-      --advertise | --name | --network-range | --restore | --release-key)
+      --advertise | --name | --network-range | --restore | --backup | --release-key)
         [ $# -gt 1 ] || usage_error "$1 needs a value"
         once "$1" "$2"
         case $1 in
           --advertise) SHOAL_ADVERTISE=$2 ;;
           --restore) RESTORE=$2 ;;
+          --backup) BACKUP=$2 ;;
           --release-key) if [ -n "$2" ]; then RELEASE_KEY=$2; else usage_error "$1 needs a value"; fi ;;
           --name) SHOAL_NAME=$2 ;;
           --network-range) SHOAL_NETWORK_RANGE=$2 ;;
@@ -158,6 +163,7 @@ parse() {
   done
   case $JOIN$REJOIN${RESTORE:+yes} in *yes*yes*) usage_error 'use only one of --join, --rejoin and --restore' ;; esac
   [ -z "$RELEASE_KEY" ] || [ "$JOIN$REJOIN$RESTORE" = nono ] || usage_error '--release-key cannot be used with --join, --rejoin or --restore: the mesh has its own key'
+  case ${BACKUP:+$RESTORE:} in '' | s3:* | sftp:*) ;; *) usage_error '--backup needs --restore with the address of an off-site target' ;; esac
   [ "$PURGE" = no ] || [ "$ACTION" = uninstall ] || usage_error '--purge can only be used with uninstall'
   [ "$JOIN" = no ] || [ -z "${SHOAL_NETWORK_RANGE:-}" ] || usage_error '--network-range cannot be used with --join: the first host sets the range'
 }
@@ -207,6 +213,7 @@ install_all() {
   start_engine
   check_engine
   write_settings
+  list_backups
   open_firewall
   rejoin
   enrol
@@ -218,6 +225,7 @@ install_all() {
   install_upgrader
   registry_login
   print_summary
+  follow_restore
 }
 
 print_summary() {

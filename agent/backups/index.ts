@@ -89,7 +89,10 @@ export function createBackupsModule(deps: ExportDeps & RestoreControllerDeps) {
   for (const kind of pausedCommands) runner.check(kind, () => checkResumed(records));
   const api: BackupsApi = {
     exportBackup: (options, signal) => exportBackup(deps, options, signal),
-    restoreStatus: () => restoreStatus(records, view.containers()),
+    restoreStatus: () => ({
+      ...restoreStatus(records, view.containers()),
+      ...(records.get(outsidePauseRecord.key()) && { hasReport: true }),
+    }),
   };
   return { api };
 }

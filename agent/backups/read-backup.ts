@@ -1,4 +1,5 @@
 import { Decrypter } from 'age-encryption';
+import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { meshKeyLimits } from '../../protocol/schemas/mesh-key.ts';
@@ -57,16 +58,19 @@ export async function readBackup(archive: AsyncIterable<Uint8Array>, store?: Blo
       blobs += 1;
       const content = take(reader, entry.sizeBytes);
       if (store === undefined) for await (const _chunk of content);
-      else {
-        const { id } = await store.beginUpload();
-        await store.append(id, content, undefined);
-        await store.finishUpload(id, entry.digest);
-        await store.pin([entry.digest], true);
-      }
+      else await storeBlob(store, entry.digest, content);
     } else throw damaged();
   }
   if ((await reader.read(1)).length > 0) throw damaged();
   return { backedUpAt: header.createdAt, firstKey: Buffer.from(header.firstKey, 'hex'), records, keys, blobs };
+}
+
+/** Verifies a blob, and stores it as a replica. */
+export async function storeBlob(store: BlobStore, digest: Digest, content: AsyncIterable<Uint8Array>): Promise<void> {
+  const { id } = await store.beginUpload();
+  await store.append(id, content, undefined);
+  await store.finishUpload(id, digest);
+  await store.pin([digest], true);
 }
 
 async function* take(reader: ByteReader, sizeBytes: number): AsyncGenerator<Uint8Array> {

@@ -3,6 +3,7 @@ import { exitCodes, ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { AgentConfig } from './config.ts';
 import { dataFiles, isInitialised } from './data-dir.ts';
+import type { OffsiteRestore } from './restore-offsite.ts';
 
 export { readConfig } from './config.ts';
 
@@ -33,6 +34,18 @@ export async function restoreAgent(config: AgentConfig, path: string, passphrase
 
 export const checkBackup = async (path: string, passphrase: string) =>
   (await import('./restore.ts')).checkBackup(path, passphrase);
+
+/** Creates a new mesh from an off-site backup, with this host as its first member. */
+export async function restoreOffsiteAgent(config: AgentConfig, restore: OffsiteRestore) {
+  await refuseIfInitialised(config.dataDir);
+  return (await import('./restore-offsite.ts')).restoreOffsite(config, restore);
+}
+
+export const checkOffsiteBackup = async (config: AgentConfig, restore: OffsiteRestore) =>
+  (await import('./restore-offsite.ts')).checkOffsite(config, restore);
+
+export const listOffsiteBackups = async (config: AgentConfig, access: Pick<OffsiteRestore, 'repository' | 'signal'>) =>
+  (await import('./restore-offsite.ts')).listOffsite(config, access);
 
 /** Moves this host into a mesh that was restored from a backup of its own. */
 export const rejoinAgent = async (config: AgentConfig, token: string, newName: string | undefined) =>

@@ -6,6 +6,7 @@ import { auditModule, createAuditModule } from '../audit/index.ts';
 import { autoscalingModule, createAutoscalingModule } from '../autoscaling/index.ts';
 import { backupsModule, createBackupsModule } from '../backups/index.ts';
 import { createOffsiteModule, type OffsiteAdapters, offsiteModule } from '../backups/offsite/index.ts';
+import { createRecoveryModule, recoveryModule } from '../backups/recovery/index.ts';
 import { type BlobsUpcalls, blobsModule, createBlobsModule } from '../blobs/index.ts';
 import { bootstrapModule, createBootstrapModule } from '../bootstrap/index.ts';
 import type { BuildsAdapters } from '../builds/deps.ts';
@@ -150,6 +151,7 @@ export const modules = ModuleList.of<Base>()
   .add('bootstrap', bootstrapModule, createBootstrapModule)
   .add('backups/offsite', offsiteModule, createOffsiteModule)
   .add('backups', backupsModule, createBackupsModule)
+  .add('backups/recovery', recoveryModule, (deps, _earlier, platform) => createRecoveryModule({ ...deps, platform }))
   .add('notifications', notificationsModule, (deps, _earlier, platform) =>
     createNotificationsModule({ ...deps, platform }),
   );

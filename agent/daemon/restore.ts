@@ -11,6 +11,7 @@ import { restoreRecord } from '../apps/records.ts';
 import { rejoinedRecords } from '../backups/core/rejoined-records.ts';
 import { restoredRecords, valuesOf } from '../backups/core/restored-records.ts';
 import { decryptBackup, readBackup } from '../backups/read-backup.ts';
+import { recoveryRecord } from '../backups/recovery/records.ts';
 import { DiskStore } from '../blobs/blob-store/disk-store.ts';
 import { networkSettingsRecord } from '../hosts/records.ts';
 import { KEYS_FOLDER } from '../keys/key-ring.ts';
@@ -41,17 +42,13 @@ export async function restoreMesh(config: AgentConfig, path: string, passphrase:
   const { dataDir } = config;
   const open = () => decryptBackup(createReadStream(path), passphrase);
   const backup = await readBackup(open());
-  const range = valuesOf(backup.records, networkSettingsRecord)[0]?.range ?? DEFAULT_NETWORK_RANGE;
-  await checkHostRoutes(config, range, 'network.range-overlaps-at-join');
+  await checkRange(config, backup.records);
   await makePrivateDirectory(dataDir);
   if (backup.blobs > 0) {
-    const options = { quotaBytes: Number.MAX_SAFE_INTEGER, clock: systemClock, log: silentLog };
-    const store = await DiskStore.open({ directory: dataFiles.images(dataDir), ...options });
+    const store = await openImages(dataDir);
     await readBackup(open(), store).finally(() => store.close());
   }
-  await writeMeshKey(dataDir, backup.firstKey);
-  const keys = new DiskFolder(join(dataDir, KEYS_FOLDER));
-  for (const key of backup.keys) await keys.put(key.record.id, encodeJson(key));
+  await writeKeys(dataDir, backup);
   const { hostId } = await loadIdentity(dataFiles.identity(dataDir));
   const records = restoredRecords(backup, firstMember(config, hostId));
   const meshId = randomBytes(10).toString('hex') as MeshId;
@@ -59,6 +56,25 @@ export async function restoreMesh(config: AgentConfig, path: string, passphrase:
   await enrol(config, meshId, records);
   const missingHosts = valuesOf(records, restoreRecord).flatMap(({ hosts }) => hosts.map(({ name }) => name));
   return { meshId, backedUpAt: backup.backedUpAt, missingHosts: missingHosts.sort() };
+}
+
+export async function checkRange(config: AgentConfig, records: readonly CatalogRecord[]): Promise<void> {
+  const range = valuesOf(records, networkSettingsRecord)[0]?.range ?? DEFAULT_NETWORK_RANGE;
+  await checkHostRoutes(config, range, 'network.range-overlaps-at-join');
+}
+
+export const openImages = (dataDir: string) =>
+  DiskStore.open({
+    directory: dataFiles.images(dataDir),
+    quotaBytes: Number.MAX_SAFE_INTEGER,
+    clock: systemClock,
+    log: silentLog,
+  });
+
+export async function writeKeys(dataDir: string, backup: Awaited<ReturnType<typeof readBackup>>): Promise<void> {
+  await writeMeshKey(dataDir, backup.firstKey);
+  const keys = new DiskFolder(join(dataDir, KEYS_FOLDER));
+  for (const key of backup.keys) await keys.put(key.record.id, encodeJson(key));
 }
 
 /**
@@ -79,8 +95,10 @@ export async function rejoinMesh(config: AgentConfig, tokenText: string, newName
   const { meshId, meshKey, records: initial } = await requestAdmission({ ...config, name }, tokenText);
   const isRelated = Buffer.compare(meshKey, (await readMeshKey(dataDir)) ?? new Uint8Array()) === 0;
   const downloaded = isRelated ? await downloadCatalog(dataDir, meshId, token.addresses) : [];
-  if (valuesOf(downloaded, restoreRecord).length === 0)
-    throw new ShoalError('conflict', msg('backups.unrelated-mesh', { name }));
+  if (valuesOf(downloaded, restoreRecord).length === 0) {
+    const isOffsite = valuesOf(downloaded, recoveryRecord).length > 0;
+    throw new ShoalError('conflict', msg(isOffsite ? 'recovery.no-rejoin' : 'backups.unrelated-mesh', { name }));
+  }
   const records = rejoinedRecords(own, [...initial, ...downloaded]);
   if (before.isRejoining !== true) await keepCopy(own, `${path}.before-rejoin`);
   await writeMeshFile(dataDir, { ...before, isRejoining: true });

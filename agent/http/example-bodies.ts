@@ -121,6 +121,7 @@ export const exampleBodies: { readonly [N in RouteName]?: ApiBody<N> } = {
   createStackSnapshot: { stop: false },
   planStackRestore: { skipDatabases: ['shared/db'] },
   restoreStackSnapshot: { includeDatabases: ['shared/db'] },
+  restoreVolumeBackup: { fromVolume: 'data' },
   restoreSnapshot: { to: 'h2' },
   setSnapshotSchedule: { schedule: { expression: '0 3 * * *', timeZone: 'Europe/Berlin' }, keep: 7 },
 

@@ -369,6 +369,11 @@ export class HostAgent implements HostService {
     await this.#imageFetcher.ensure(image, () => {}, signal);
   }
 
+  /** Returns the space that is left for volumes, if the agent can see Docker's directories. */
+  freeDiskBytes(): Promise<number | undefined> {
+    return this.#disk.freeBytes();
+  }
+
   /** Returns the TCP ports on which a container listens, or undefined if they are unknown. */
   async listeningPorts(containerId: ContainerId): Promise<ListeningPorts | undefined> {
     const container = this.#supervisor.get(containerId);

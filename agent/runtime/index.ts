@@ -134,6 +134,7 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
       setSuspended: host.setSuspended.bind(host),
       claimReservation: host.claimReservation.bind(host),
       listeningPorts: host.listeningPorts.bind(host),
+      freeDiskBytes: host.freeDiskBytes.bind(host),
       fetchImage: host.fetchImage.bind(host),
       removeLocalContainer: (id: ContainerId, why: string): void => void host.remove(id, why),
       beforeContainerRemoval: (hook: PreRemoveHook): void => void preRemoveHooks.push(hook),

@@ -7,6 +7,7 @@ import { mayUseHost } from '../hosts/core/hosts.ts';
 import type { HostView } from '../hosts/mesh-view.ts';
 import type { VolumesContext } from './context.ts';
 import { currentCopy } from './core/copies.ts';
+import { whyStranded } from './core/locations.ts';
 import { isContainerOf, linkedVolumes, usesOfAll } from './core/mounts.ts';
 
 /** How long a user's request waits for the bid of a slow host. */
@@ -19,12 +20,12 @@ async function whyUnfit(
   names: readonly string[],
   hostId: HostId,
   signal: AbortSignal,
-  { waitMs = 0, canBeSlow = false } = {},
+  { waitMs = 0, canBeSlow = false, checksOwnHost = false } = {},
 ): Promise<Message | undefined> {
   const { view, records, auctioneer, stateOf, waitUntil } = context;
   const host = view.nameOf(hostId);
   if (stateOf(hostId) !== 'up') return msg('volumes.host-unavailable', { host });
-  if (names.some((name) => currentCopy(records, group, name)?.hostId === hostId)) return undefined;
+  if (!checksOwnHost && names.some((name) => currentCopy(records, group, name)?.hostId === hostId)) return undefined;
   if (!view.conditions().takesContainers(hostId)) return msg('volumes.host-cordoned', { host });
   if (view.recordOf(hostId)?.network?.isCutOff) return msg('volumes.host-cut-off', { host });
   for (const use of usesOfAll(records, group, names).filter(({ app }) => app.mode !== 'global')) {
@@ -45,6 +46,22 @@ async function whyUnfit(
     if (reason !== undefined) return msg('volumes.unfit', { app: `${group}/${app.name}`, host, reason });
   }
   return undefined;
+}
+
+/** Returns why a volume's replicas could not start on a host now, even if that host has the volume. */
+export async function whyCannotStart(
+  context: VolumesContext,
+  group: string,
+  name: string,
+  hostId: HostId,
+  signal: AbortSignal,
+): Promise<Message | undefined> {
+  const { records, view, stateOf } = context;
+  const target = { hostId, hostName: view.nameOf(hostId) };
+  const stranded = currentCopy(records, group, name)?.awaited && whyStranded(records, { group, name }, target, stateOf);
+  return (
+    stranded ?? whyUnfit(context, group, linkedVolumes(records, group, name), hostId, signal, { checksOwnHost: true })
+  );
 }
 
 /** Checks that a host can take these volumes and run their replicas. @throws ShoalError unplaceable */

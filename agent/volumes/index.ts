@@ -10,7 +10,7 @@ import { submitWithGroup } from '../apps/submit-with-group.ts';
 import { operationRecords } from '../catalog/records.ts';
 import type { ContainerVolumes } from '../runtime/container-volumes.ts';
 import type { VolumesApi } from './api.ts';
-import { chooseHost } from './choose-host.ts';
+import { chooseHost, rankHosts, whyCannotStart } from './choose-host.ts';
 import { volumeCommands } from './commands.ts';
 import { createContext, type VolumesContext, type VolumesModuleDeps } from './context.ts';
 import { CopyReconciler } from './copy-reconciler.ts';
@@ -99,6 +99,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
       volumeLocations: placementOf(context),
       volumeTasks: tasks,
       runningUsersOf: copies.runningUsers.bind(copies),
+      volumeHosts: { rank: rankHosts.bind(undefined, context), whyUnfit: whyCannotStart.bind(undefined, context) },
       localCopies: copies,
       volumeHost: { write: context.write, waitUntil: context.waitUntil, stateOf },
       pointInTime,

@@ -38,7 +38,8 @@ const PROGRESS_MS = 1_000;
 /** The steward ends an operation whose host has been unreachable for this long. */
 const HOST_LOST_MS = 15_000;
 
-type Kind = VolumeOperationRecord['kind'];
+/** A restore from an off-site backup has its own task. */
+type Kind = VolumeOperationRecord['kind'] | 'backup-restore';
 
 /** Performs the volume operations of this host, and ends those of lost hosts. */
 export class TaskRunner {
@@ -174,7 +175,7 @@ export class TaskRunner {
     if (reason !== undefined) throw reason;
     if (!hasEffect && operation.phase !== 'pending')
       throw new ShoalError('not-ready', msg('volumes.interrupted', { host }));
-    const task = this.#tasks.get(operation.kind);
+    const task = this.#tasks.get(operation.backup === undefined ? operation.kind : 'backup-restore');
     if (task === undefined) throw new Error(`no module performs operations of kind ${operation.kind}`);
     this.#checkHost(operation);
     const report = this.#reporter(operation.id, progress);

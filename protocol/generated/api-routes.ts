@@ -19,6 +19,7 @@ interface Schemas {
   Backup: Static<typeof import('../schemas/offsite-backup.ts').Backup>;
   BackupHostCheck: Static<typeof import('../schemas/offsite-backup.ts').BackupHostCheck>;
   BackupOperationRequest: Static<typeof import('../schemas/offsite-backup.ts').BackupOperationRequest>;
+  BackupRestoreRequest: Static<typeof import('../schemas/recovery.ts').BackupRestoreRequest>;
   BackupScheduleRequest: Static<typeof import('../schemas/offsite-backup.ts').BackupScheduleRequest>;
   BackupStatus: Static<typeof import('../schemas/offsite-backup.ts').BackupStatus>;
   BackupSummary: Static<typeof import('../schemas/offsite-backup.ts').BackupSummary>;
@@ -147,6 +148,7 @@ interface Schemas {
   RebalanceRequest: Static<typeof import('../schemas/move.ts').RebalanceRequest>;
   Recording: Static<typeof import('../schemas/recording.ts').Recording>;
   RecoveryCodes: Static<typeof import('../schemas/second-factor.ts').RecoveryCodes>;
+  RecoveryReport: Static<typeof import('../schemas/recovery.ts').RecoveryReport>;
   ReleaseArchive: Static<typeof import('../schemas/release.ts').ReleaseArchive>;
   ReleaseKey: Static<typeof import('../schemas/release.ts').ReleaseKey>;
   ReleaseSignature: Static<typeof import('../schemas/release.ts').ReleaseSignature>;
@@ -233,6 +235,7 @@ interface Schemas {
   VersionDiff: Static<typeof import('../schemas/version-diff.ts').VersionDiff>;
   VersionRequest: Static<typeof import('../schemas/app.ts').VersionRequest>;
   Volume: Static<typeof import('../schemas/volume.ts').Volume>;
+  VolumeBackup: Static<typeof import('../schemas/backup-source.ts').VolumeBackup>;
   VolumeChange: Static<typeof import('../schemas/volume.ts').VolumeChange>;
   VolumeMoveRequest: Static<typeof import('../schemas/volume.ts').VolumeMoveRequest>;
   VolumePlugin: Static<typeof import('../schemas/volume-plugin.ts').VolumePlugin>;
@@ -837,6 +840,10 @@ export interface RouteTypes {
     request: { params: { team: string | number }; query?: never; body?: never };
     response: Schemas['QuotaStatus'];
   };
+  getRecoveryReport: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['RecoveryReport'];
+  };
   getReleaseKey: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['ReleaseKey'];
@@ -1223,6 +1230,10 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Version']>; nextCursor?: string };
     item: Schemas['Version'];
   };
+  listVolumeBackups: {
+    request: { params: { group: string | number; volume: string | number }; query?: { target?: string; backup?: string; count?: string }; body?: never };
+    response: { backups: Array<Schemas['VolumeBackup']> };
+  };
   listVolumePlugins: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['VolumePlugin']>; nextCursor?: string };
@@ -1434,6 +1445,10 @@ export interface RouteTypes {
   };
   restoreStackSnapshot: {
     request: { params: { group: string | number; snapshot: string | number }; query?: never; body?: Schemas['StackRestoreRequest'] };
+    response: Schemas['Operation'];
+  };
+  restoreVolumeBackup: {
+    request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['BackupRestoreRequest'] };
     response: Schemas['Operation'];
   };
   resumeMeshUpgrade: {
@@ -1840,6 +1855,7 @@ export const routes = {
   getPrices: { method: 'GET', path: '/v1/prices' },
   getPushPlan: { method: 'GET', path: '/v1/stacks/{group}/git/pushes/{push}/plan' },
   getQuota: { method: 'GET', path: '/v1/teams/{team}/quota' },
+  getRecoveryReport: { method: 'GET', path: '/v1/restore/report' },
   getReleaseKey: { method: 'GET', path: '/v1/release-key' },
   getRepository: { method: 'GET', path: '/v1/repositories/{repository}' },
   getRestore: { method: 'GET', path: '/v1/restore' },
@@ -1923,6 +1939,7 @@ export const routes = {
   listUpstreams: { method: 'GET', path: '/v1/upstreams' },
   listUsers: { method: 'GET', path: '/v1/users' },
   listVersions: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/versions' },
+  listVolumeBackups: { method: 'GET', path: '/v1/groups/{group}/volumes/{volume}/backups' },
   listVolumePlugins: { method: 'GET', path: '/v1/volume-plugins' },
   listVolumes: { method: 'GET', path: '/v1/volumes' },
   moveVolume: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/move', hasBody: true, hasIdempotencyKey: true },
@@ -1975,6 +1992,7 @@ export const routes = {
   restartContainer: { method: 'POST', path: '/v1/containers/{container}/restart', hasBody: true, hasIdempotencyKey: true },
   restoreSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/restore', hasBody: true, hasIdempotencyKey: true },
   restoreStackSnapshot: { method: 'POST', path: '/v1/stacks/{group}/snapshots/{snapshot}/restore', hasBody: true, hasIdempotencyKey: true },
+  restoreVolumeBackup: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/restore-backup', hasBody: true, hasIdempotencyKey: true },
   resumeMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operation}/resume', hasBody: true, hasIdempotencyKey: true },
   resumeRestore: { method: 'POST', path: '/v1/restore/resume', hasIdempotencyKey: true },
   retireImageBucket: { method: 'DELETE', path: '/v1/image-bucket' },

@@ -31,6 +31,7 @@ export const hostPools = {
   'host-pools.name-audit-searches': 'audit log searches',
   'host-pools.name-volume-operations': 'volume operations',
   'host-pools.name-build-uploads': 'build uploads',
+  'host-pools.name-backup-lookups': 'lookups of backups',
   'host-pools.name-snapshot-imports': 'snapshot imports',
   'host-pools.name-dns-forwards': 'DNS forwards',
   'host-pools.name-dns-connections': 'DNS connections',

@@ -24,4 +24,41 @@ export const recovery = {
     'The old mesh may still be using the addresses of the network {network}. Stop the old mesh, then run "shoal restore resume".',
   'recovery.not-paused': 'This mesh is not paused.',
   'recovery.event-resumed': 'Backups, cron jobs and changes to outside systems have resumed',
+  'recovery.no-target': 'There is no backup target named {target}. Add it again with "shoal backup target add".',
+  'recovery.no-backup': 'No such off-site backup has {volume}. List its backups with "shoal volume backups {volume}".',
+  'recovery.disk-too-small':
+    '{host} has {free} of free disk space, but the data needs {needed}. Free some space, or use another host.',
+  'recovery.already-replaced': '{volume} has been restored or reset in the meantime.',
+  'recovery.event-restore': 'Restoring {volume} on {host} from {source} in the backup {backup}',
+  'recovery.backup-not-found': '{address} has no such backup. List its backups with "shoal restore {address} --list".',
+  'recovery.several-meshes':
+    'Several meshes have backed up to {address}. List the backups with "shoal restore {address} --list", and choose one with --backup.',
+  'recovery.host-not-fresh':
+    '{dataDir} has the identity of a host of the old mesh. Move that directory away, then try again.',
+  'recovery.no-rejoin':
+    'A host cannot rejoin a mesh that was restored from an off-site backup. This host is unchanged. Remove {name} from that mesh, then uninstall Shoal here with --purge and join as a new host.',
+  'recovery.volume-awaited': '{volume} is waiting for its data from the off-site backup. See "shoal restore status".',
+  'recovery.volume-not-backed-up':
+    'The backup does not have the data of {volume}. Start it empty with "shoal volume reset {volume}", or fill it with "shoal volume restore {volume}".',
+  'recovery.restore-failed': 'The restore has failed, and will be tried again: {reason}',
+  'recovery.no-host': 'No host can run it. Add one with "shoal host add", or label one:',
+  'recovery.no-ingress-host':
+    'No host matches the selector of the ingress, so no route is served. See "shoal ingress --help".',
+  'recovery.needs-paths':
+    'It needs the files in {paths} of its old host. Put them on a host, then run "shoal host label HOST {label}=true".',
+  'recovery.starting': 'Starting',
+  'recovery.copying': 'Copying to {host}',
+  'recovery.failing': 'A replica keeps failing. Check its logs.',
+  'recovery.note-pins': 'No longer pinned to the old hosts: {names}.',
+  'recovery.note-older':
+    'The backup is partial, so these volumes come from the earlier backup {backup} of {at}: {names}.',
+  'recovery.note-images':
+    'The backup lacks {count} {count|image|images}: {names}. Push or build an image again before you deploy it.',
+  'recovery.note-damaged-images': 'Some images could not be read: {reason}',
+  'recovery.note-snapshots': 'Snapshots are not backed up, so {count} {count|is|are} gone.',
+  'recovery.note-host-path':
+    'The backup has {path} of {host} from {at}. To get it, run "restic --repo {address} restore {snapshot} --target DIR", and move DIR{stored} to {path}.',
+  'recovery.note-target':
+    'The backup target {target} now has the address and keys with which it was restored. They must allow writes before you resume.',
+  'recovery.note-more': '{count} more host paths are in the manifest of the backup. List them with "restic snapshots".',
 } as const;

@@ -55,6 +55,9 @@ export const RestoreStatus = Type.Object(
   {
     state: Type.Union([Type.Literal('none'), Type.Literal('waiting'), Type.Literal('finished')]),
     backedUpAt: Type.Optional(Timestamp),
+    hasReport: Type.Optional(
+      Type.Boolean({ description: 'True after a restore from an off-site backup. See `getRecoveryReport`.' }),
+    ),
     missingHosts: Type.Array(Name, { description: 'Hosts of the backup that have not rejoined.' }),
     adopted: Type.Integer({ description: 'How many containers were adopted.' }),
     unmatched: Type.Array(

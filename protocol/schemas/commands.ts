@@ -28,6 +28,7 @@ import { offsiteBackupCommands } from './offsite-backup.ts';
 import { previewCommands } from './preview.ts';
 import { quotaCommands } from './quota.ts';
 import { shellCommands } from './recording.ts';
+import { recoveryCommands } from './recovery.ts';
 import { registryStorageCommands } from './registry-storage.ts';
 import { releaseCommands } from './release.ts';
 import { routeCommands } from './route.ts';
@@ -74,6 +75,7 @@ export const Command = Type.Union([
   ...previewCommands,
   ...quotaCommands,
   ...shellCommands,
+  ...recoveryCommands,
   ...registryStorageCommands,
   ...releaseCommands,
   ...routeCommands,

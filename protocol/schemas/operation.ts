@@ -9,6 +9,7 @@ import {
 } from '../features.ts';
 import type { OperationId } from '../ids.ts';
 import { limits } from '../limits.ts';
+import { BackupSource } from './backup-source.ts';
 import {
   AppName,
   Bytes,
@@ -313,6 +314,8 @@ export const VolumeOperationRecord = Type.Object({
   /** The snapshot or restore of a stack that this is a part of. That operation names the snapshots and sources. */
   parentId: Type.Optional(Type.Unsafe<OperationId>({ ...OperationIdSchema, ...requiresFeature(POINT_IN_TIME) })),
   snapshot: Type.Optional(SnapshotTask),
+  /** The off-site backup that a restore reads, instead of a snapshot. */
+  backup: Type.Optional(BackupSource),
   /** The Docker volume to adopt. */
   adopt: Type.Optional(Type.String({ maxLength: 255 })),
   /** A move is `copying` while the app runs and `finalizing` while it is stopped. Once it is `switched`, only the target is current. */

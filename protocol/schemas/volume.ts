@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { OFFSITE_BACKUPS, POINT_IN_TIME, requiresFeature } from '../features.ts';
 import { limits } from '../limits.ts';
+import { BackupSource } from './backup-source.ts';
 import { AppName, Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from './common.ts';
 import { codedDetail } from './message.ts';
 import { command, PARTIAL_UPDATE, requestBody } from './request.ts';
@@ -96,6 +97,8 @@ export const VolumeCopy = Type.Object({
   expiresAt: Type.Optional(Timestamp),
   /** True if the copy was current when its volume was deleted. */
   wasCurrent: Type.Optional(Type.Boolean()),
+  /** Present if the copy only stands for the data of the mesh that this one was restored from. Without a `source`, no backup has that. */
+  awaited: Type.Optional(Type.Object({ source: Type.Optional(BackupSource) }, requiresFeature(OFFSITE_BACKUPS))),
 });
 export type VolumeCopy = Type.Static<typeof VolumeCopy>;
 

@@ -22,6 +22,7 @@ enrol() {
     with_settings "$LINK" agent join "$@" --token-file "$TOKEN_FILE" || status=$?
   elif [ -n "$RESTORE" ]; then
     : >"$STATE/restored"
+    [ -z "$BACKUP" ] || set -- "$@" --backup "$BACKUP"
     with_settings "$LINK" restore from "$RESTORE" "$@" --passphrase-file "$PASSPHRASE_FILE" || status=$?
     [ -e "$STATE/mesh.json" ] || rm "$STATE/restored"
   else

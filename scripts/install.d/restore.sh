@@ -2,6 +2,8 @@
 # shellcheck disable=SC2034,SC2153,SC2154 # variables are shared with install.sh
 # Part of install.sh: restores a backup on a fresh host (--restore), and moves an old host into the restored mesh (--rejoin).
 
+is_offsite() { case $RESTORE in s3:* | sftp:*) ;; *) false ;; esac }
+
 # Reads the passphrase, and checks the backup before anything is installed. A checkout has no program to do that with yet.
 check_restore() {
   [ "$REJOIN" = no ] || [ -e "$STATE/mesh.json" ] || die 'this host has no mesh data, so it cannot rejoin' 'use --join'
@@ -12,7 +14,7 @@ check_restore() {
     PASSPHRASE_FILE=/dev/null
     return 0
   fi
-  [ -f "$RESTORE" ] || die "cannot read the backup $RESTORE"
+  is_offsite || [ -f "$RESTORE" ] || die "cannot read the backup $RESTORE"
   PASSPHRASE_FILE=${SHOAL_PASSPHRASE_FILE:-}
   if [ -z "$PASSPHRASE_FILE" ]; then
     PASSPHRASE_FILE=$(mktemp /run/shoal-install.passphrase.XXXXXX)
@@ -26,8 +28,25 @@ check_restore() {
       head -n 1 >"$PASSPHRASE_FILE"
     )
   fi
-  ! is_release || "$SOURCE/bin/shoal" restore from "$RESTORE" --check --passphrase-file "$PASSPHRASE_FILE" ||
+  # restic needs Docker, so a target is checked later.
+  is_offsite || ! is_release || "$SOURCE/bin/shoal" restore from "$RESTORE" --check --passphrase-file "$PASSPHRASE_FILE" ||
     die 'cannot restore the backup' 'fix the error above, then run the same command again'
+}
+
+list_backups() {
+  [ "$BACKUP" = list ] && [ "$DRY_RUN" = no ] || return 0
+  with_settings "$LINK" restore from "$RESTORE" --list --data-dir "$STATE" --passphrase-file "$PASSPHRASE_FILE" ||
+    die 'cannot list the backups' 'fix the error above, then run the same command again'
+  say 'To restore one, run the same command with --backup ID'
+  exit 0
+}
+
+# The agent restores the volumes, so an interruption here only ends the display.
+follow_restore() {
+  is_offsite && [ "$DRY_RUN" = no ] && ! skips_start || return 0
+  say ''
+  SHOAL_DATA_DIR=$STATE "$LINK" restore status --wait --api "$(api_url)" --token-file "$STATE/admin.token" ||
+    note 'the restore continues. Follow it with: shoal restore status --wait'
 }
 
 rejoin() {

@@ -151,6 +151,11 @@ export class FakePlatform implements Platform {
     backups: () => [],
   };
   exportBackup: Platform['exportBackup'] = async function* () {};
+  recovery: Platform['recovery'] = {
+    backupsOf: async () => [],
+    sourceOf: ({ volume }) => Promise.reject(new ShoalError('not-found', msg('recovery.no-backup', { volume }))),
+    report: () => Promise.reject(new ShoalError('not-found', msg('backups.not-restored'))),
+  };
   restoreStatus: Platform['restoreStatus'] = () => ({ state: 'none', missingHosts: [], adopted: 0, unmatched: [] });
   meshKeyStatus: Platform['meshKeyStatus'] = async () => ({
     id: '3f9a1c0e7b2d4a65',

@@ -32,6 +32,9 @@ const SPEC_HASH_DIGITS = 16;
 
 const VERSION_ID_DIGITS = 10;
 
+export const specHashOf = (content: Parameters<typeof resolvedSpec>[0], hash: (text: string) => string): string =>
+  hash(canonicalJson(resolvedSpec(content))).slice(0, SPEC_HASH_DIGITS);
+
 export const versionIdOf = ({ id, number, createdAt }: Version): string => id ?? `${number}@${createdAt}`;
 
 /** Lists the versions under an app's name: the stored ones, those that lost a conflict, and the deleted ones. */
@@ -101,7 +104,7 @@ export function nextVersion(
     ...(resolvedImage === undefined ? {} : { resolvedImage }),
     ...(extraImages === undefined ? {} : { extraImages }),
   };
-  const specHash = context.hash(canonicalJson(resolvedSpec(content))).slice(0, SPEC_HASH_DIGITS);
+  const specHash = specHashOf(content, context.hash);
   const deployments = [...app.deployments.filter((each) => each.cluster === cluster), ...app.deployments];
   const deployed = deployments.map(({ version }) => readVersion(view, app, version));
   const same = [...deployed, latestVersion(view, app)].find((known) => known?.specHash === specHash);

@@ -8,10 +8,19 @@ import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.t
 import { readText, systemReason } from '../local-file.ts';
 import type { Session } from '../session.ts';
 import { printable } from '../view/format.ts';
+import { followRecovery, printRecovery } from '../view/recovery-report.ts';
 import { PAUSED_WORK } from '../view/restore-pause.ts';
 import { fieldLines } from '../view/table.ts';
 import { toCliError } from './agent.ts';
 import { addOffsiteBackups } from './backup-offsite.ts';
+import {
+  isOffsiteAddress,
+  type OffsiteFlags,
+  readKeys,
+  refuseOffsiteFlags,
+  restoreFromTarget,
+  withOffsiteFlags,
+} from './restore-offsite.ts';
 import { saveFile } from './volume-snapshots.ts';
 
 const PASSPHRASE_MAX_BYTES = 4_096;
@@ -42,15 +51,18 @@ export const backupCommands: CommandModule = {
       .description(
         "Create a new mesh on this fresh host ('install.sh --restore' does this for you); 'from' is optional",
       )
-      .argument('<file>')
+      .argument('<source>', 'A backup file, or the address of an off-site target (s3:... or sftp:...)')
       .option(...passphraseFlag)
-      .option('--check', 'Only check the file and the passphrase')
+      .option('--check', 'Only check the backup and the passphrase')
       .option('--name <name>', 'Name of this host (default: its hostname)')
       .option('--advertise <address>', 'Address at which other hosts reach this one')
       .option('--data-dir <dir>', "The agent's data directory (default: /var/lib/shoal)");
-    handle(from, restoreBackup);
+    handle(withOffsiteFlags(from), restoreBackup);
     handle(
-      restore.command('status').description('Show missing hosts and containers that do not match the backup'),
+      restore
+        .command('status')
+        .description('Show what a restored mesh still lacks, and the DNS records to change')
+        .option('--wait', 'After a restore from a target: first wait until all that fits has started'),
       showStatus,
     );
     handle(
@@ -115,7 +127,7 @@ async function saveBackup(
   session.done(`saved ${records} records and ${blobs} blobs to ${file}`, { file, ...summary });
 }
 
-interface RestoreFlags extends PassphraseFlag {
+interface RestoreFlags extends PassphraseFlag, OffsiteFlags {
   readonly check?: boolean;
   readonly name?: string;
   readonly advertise?: string;
@@ -124,8 +136,10 @@ interface RestoreFlags extends PassphraseFlag {
 
 async function restoreBackup(session: Session, flags: RestoreFlags, args: readonly string[]): Promise<void> {
   const [file] = positionals(args);
+  const keys = isOffsiteAddress(file) ? await readKeys(session, file, flags) : refuseOffsiteFlags(flags);
   const passphrase = await readPassphrase(session, flags);
   try {
+    if (keys !== undefined) return await restoreFromTarget(session, { ...keys, passphrase }, flags);
     const daemon = await import('../../daemon/main.ts');
     if (flags.check === true) {
       const found = await daemon.checkBackup(file, passphrase);
@@ -143,10 +157,15 @@ async function restoreBackup(session: Session, flags: RestoreFlags, args: readon
   }
 }
 
-async function showStatus(session: Session): Promise<void> {
-  const status = await (await session.api()).call('getRestore');
-  if (session.options.json === true) return session.json(status);
-  if (status.state === 'none') return session.info('this mesh was not restored from a backup');
+async function showStatus(session: Session, flags: { readonly wait?: boolean }): Promise<void> {
+  const api = await session.api();
+  const status = await api.call('getRestore');
+  const readReport = () => (flags.wait ? followRecovery(session, api) : api.call('getRecoveryReport'));
+  const report = status.hasReport ? await readReport() : undefined;
+  if (session.options.json === true) return session.json({ ...status, ...(report && { report }) });
+  if (report !== undefined) printRecovery(session, report);
+  else if (status.state === 'none') session.info('this mesh was not restored from a backup');
+  if (status.state === 'none') return;
   const fields = [
     ['state', status.state],
     ['backup of', status.backedUpAt ?? ''],

@@ -16,6 +16,7 @@ import { parseVolumeName } from '../parse/volume.ts';
 import type { Session } from '../session.ts';
 import { formatAge, formatBytes } from '../view/format.ts';
 import { formatPause } from '../view/volumes.ts';
+import { addBackupCommands, type BackupFlags, restoreBackup, withBackupFlags } from './volume-backups.ts';
 
 interface PreparationFlags {
   readonly stop?: boolean;
@@ -59,10 +60,14 @@ export function addSnapshotCommands(volume: Command, handle: Handle): void {
   );
   const list = volume.command('snapshots').description('List snapshots, oldest first');
   handle(list.argument('[group/volume]', 'A volume or a group'), listSnapshots);
-  const restore = subcommand('restore', "Replace a volume's data with a snapshot, or create a volume from one")
+  const restore = subcommand(
+    'restore',
+    "Replace a volume's data with a snapshot or a backup, or create a volume from one",
+  )
     .argument('[snapshot]', LATEST)
     .option('--to <host>', 'Host for the data (default: the current host, if it is alive)');
-  handle(withConfirmFlags(withDetachFlag(restore)), restoreSnapshot);
+  handle(withConfirmFlags(withDetachFlag(withBackupFlags(restore))), restoreSnapshot);
+  addBackupCommands(volume, handle);
   const schedule = subcommand('schedule', "Show, set or remove a volume's snapshot schedule")
     .argument('[expression]', "New schedule, such as '0 3 * * *' or @daily")
     .addOption(
@@ -136,10 +141,13 @@ const lossAfter = ({ group, volume, id, lastBefore = 'reset' }: Snapshot): strin
 
 async function restoreSnapshot(
   session: Session,
-  flags: ConfirmFlags & DetachFlag & { readonly to?: string },
+  flags: BackupFlags & ConfirmFlags & DetachFlag & { readonly to?: string },
   args: readonly string[],
 ): Promise<void> {
   const [name, wanted] = positionals(args);
+  if (flags.backup !== undefined && wanted !== '') throw usageError('--backup cannot be used with a snapshot');
+  if (flags.backup !== undefined) return restoreBackup(session, flags, name);
+  if ((flags.from ?? flags.target) !== undefined) throw usageError('--from and --target need --backup');
   const params = parseVolumeName(name);
   const { snapshot, earlier } = await findSnapshot(session, wanted === '' ? params : { group: params.group }, wanted);
   const { id, volume, createdAt } = snapshot;

@@ -125,6 +125,7 @@ function refuseForAnyone(
     case 'volume.move':
     case 'volume.reset':
     case 'snapshot.restore':
+    case 'volume.restore-backup':
       return refuseHost(command.toHostId);
     default:
       return undefined;

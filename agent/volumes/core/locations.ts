@@ -30,6 +30,10 @@ export function problemOfCopy(
 ): { readonly status: 'missing' | 'unreachable'; readonly reason: Message } | undefined {
   const names = { volume: `${copy.group}/${copy.volume}`, host: copy.hostName };
   const params = { ...names, waysOut: msg('volumes.ways-out', { volume: names.volume }) };
+  if (copy.awaited !== undefined) {
+    const code = copy.awaited.source === undefined ? 'recovery.volume-not-backed-up' : 'recovery.volume-awaited';
+    return { status: 'missing', reason: msg(code, { volume: names.volume }) };
+  }
   const state = stateOf(copy.hostId);
   if (state === 'gone') return { status: 'missing', reason: msg('volumes.host-gone', params) };
   if (state === 'down') return { status: 'unreachable', reason: msg('volumes.host-down', params) };

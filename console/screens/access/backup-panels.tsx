@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import { encryptBackup, PASSPHRASE_LENGTH_MIN } from '../../../protocol/backup-file.ts';
+import type { RestoreStatus } from '../../../protocol/schemas/backup.ts';
 import { call, open } from '../../api/client.ts';
 import { saveFile } from '../../api/files.ts';
 import { formatDateTime } from '../../format/time.ts';
@@ -11,6 +12,7 @@ import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Facts, Panel } from '../../ui/panel.tsx';
 import { TextField } from '../../ui/text-field.tsx';
+import { RecoveryPanel } from './recovery-panel.tsx';
 
 const DOWNLOAD_MS = 600_000;
 
@@ -29,7 +31,7 @@ export const BackupPanels = () => (
         {text('description')} <code>shoal backup FILE --images --snapshots</code>
       </p>
     </Panel>
-    <RestorePanel />
+    <RestorePanels />
   </IfAllowed>
 );
 
@@ -65,9 +67,18 @@ const FinishDialog = () => (
   />
 );
 
-function RestorePanel() {
+function RestorePanels() {
   const { value: status } = useItem('getRestore', { topics: ['members', 'containers'] });
-  if (status?.backedUpAt === undefined) return null;
+  return (
+    <>
+      {status?.hasReport && <RecoveryPanel />}
+      {status && <RestorePanel status={status} />}
+    </>
+  );
+}
+
+function RestorePanel({ status }: { readonly status: RestoreStatus }) {
+  if (status.backedUpAt === undefined) return null;
   const isWaiting = status.state === 'waiting';
   return (
     <Panel

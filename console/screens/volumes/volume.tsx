@@ -9,6 +9,7 @@ import { ResourceView } from '../../ui/resource-view.tsx';
 import { Badge } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { Steps } from '../operations/steps.tsx';
+import { RestoreBackupButton } from './backup-dialog.tsx';
 import { VolumeProblem } from './related-volumes.tsx';
 import { SnapshotsPanel } from './snapshots-panel.tsx';
 import { useVolume, volumeName } from './use-volumes.ts';
@@ -31,7 +32,12 @@ function VolumeView({ volume }: { readonly volume: Volume }) {
             {volumeName(volume)} <Badge tone={volumeTones[status]}>{t(`volume.status.${status}`)}</Badge>
           </span>
         }
-        actions={<VolumeActions volume={volume} />}
+        actions={
+          <>
+            {!isRemote(volume) && <RestoreBackupButton name={volumeName(volume)} />}
+            <VolumeActions volume={volume} />
+          </>
+        }
       />
       <div class="stack">
         <VolumeProblem volume={volume} />

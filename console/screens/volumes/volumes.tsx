@@ -3,6 +3,7 @@ import { openDialog } from '../../ui/dialog.tsx';
 import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { Empty, PageHead, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
+import { RestoreBackupButton } from './backup-dialog.tsx';
 import { CreateDialog } from './create-dialog.tsx';
 import { PluginsPanel } from './plugins-panel.tsx';
 import { OrphanSnapshotsPanel } from './snapshots-panel.tsx';
@@ -17,11 +18,14 @@ export function VolumesScreen() {
       <PageHead
         title={t('nav.volumes')}
         actions={
-          <IfAllowed permission="volume.create">
-            <button type="button" class="primary" onClick={() => openDialog(CreateDialog)}>
-              {t('volume.create')}
-            </button>
-          </IfAllowed>
+          <>
+            <RestoreBackupButton />
+            <IfAllowed permission="volume.create">
+              <button type="button" class="primary" onClick={() => openDialog(CreateDialog)}>
+                {t('volume.create')}
+              </button>
+            </IfAllowed>
+          </>
         }
       />
       <ResourceView of={result}>

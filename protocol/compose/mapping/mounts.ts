@@ -3,19 +3,13 @@ import { msg } from '../../messages/message.ts';
 import type { FileSpec } from '../../schemas/file.ts';
 import type { LocalMount } from '../../schemas/stack-document.ts';
 import type { VolumeSpec } from '../../schemas/version.ts';
+import { isSystemPath } from '../../system-paths.ts';
 import { compact } from './compact.ts';
 import { checkOption } from './container.ts';
 import type { Context } from './context.ts';
 import type { Field } from './field.ts';
 import { mapSecretsAndConfigs, projectPathOf, shipFile } from './files.ts';
 import { isBelow, type Mount, parentsOf, type Volume } from './mount-sources.ts';
-
-/** Paths that describe or control the host itself, and that every host has. */
-const SYSTEM_PATHS = [
-  /^\/(proc|sys|dev|run|boot|lib|lib64|s?bin|var\/run|var\/log\/journal|usr\/(s?bin|lib|src|share\/zoneinfo)|etc\/ssl\/certs)(\/|$)/,
-  /^\/(etc|usr|tmp|var\/log|var\/lib\/docker(\/(containers|volumes))?)?$/,
-  /^\/etc\/(localtime|timezone|hostname|hosts|machine-id|os-release|passwd|group|resolv\.conf)$/,
-];
 
 /** Maps everything that is mounted into the container of one service. `all` has the mounts of the whole stack. */
 export function mapMounts(context: Context, service: Field, all: readonly Mount[]) {
@@ -61,7 +55,7 @@ export function mapMounts(context: Context, service: Field, all: readonly Mount[
       });
     } else {
       binds.push(bindOf(mount, source.path));
-      if (mount.app.mode === 'global' || SYSTEM_PATHS.some((pattern) => pattern.test(source.path))) continue;
+      if (mount.app.mode === 'global' || isSystemPath(source.path)) continue;
       dataPaths.push(source.path);
       isPathWriter ||= !mount.isReadOnly;
       field.note(msg('mapping.data-path', { path: source.path }));

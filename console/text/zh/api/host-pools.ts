@@ -31,6 +31,7 @@ export const hostPools: Record<keyof typeof english, string> = {
   'host-pools.name-audit-searches': '审计日志搜索',
   'host-pools.name-volume-operations': '卷操作',
   'host-pools.name-build-uploads': '构建上传',
+  'host-pools.name-backup-lookups': '备份查询',
   'host-pools.name-snapshot-imports': '快照导入',
   'host-pools.name-dns-forwards': 'DNS 转发',
   'host-pools.name-dns-connections': 'DNS 连接',

@@ -22,4 +22,35 @@ export const recovery: Record<keyof typeof english, string> = {
   'recovery.lan-paused': '原网格可能仍在使用网络 {network} 的地址。请先停止原网格，然后运行 "shoal restore resume"。',
   'recovery.not-paused': '此网格未暂停。',
   'recovery.event-resumed': '备份、定时任务和对外部系统的更改已恢复',
+  'recovery.no-target': '没有名为 {target} 的备份目标。请用 "shoal backup target add" 重新添加。',
+  'recovery.no-backup': '没有符合条件的异地备份包含 {volume}。请用 "shoal volume backups {volume}" 列出其备份。',
+  'recovery.disk-too-small': '{host} 的可用磁盘空间为 {free}，但数据需要 {needed}。请释放空间或使用其他主机。',
+  'recovery.already-replaced': '{volume} 在此期间已被恢复或重置。',
+  'recovery.event-restore': '正在 {host} 上从备份 {backup} 中的 {source} 恢复 {volume}',
+  'recovery.backup-not-found': '{address} 中没有该备份。请用 "shoal restore {address} --list" 列出其备份。',
+  'recovery.several-meshes':
+    '有多个网格备份到了 {address}。请用 "shoal restore {address} --list" 列出备份，并用 --backup 选择其一。',
+  'recovery.host-not-fresh': '{dataDir} 中有原网格某台主机的身份。请移走该目录后重试。',
+  'recovery.no-rejoin':
+    '主机无法重新加入从异地备份恢复的网格。此主机未更改。请从该网格中移除 {name}，然后在此用 --purge 卸载 Shoal，并作为新主机加入。',
+  'recovery.volume-awaited': '{volume} 正在等待来自异地备份的数据。请查看 "shoal restore status"。',
+  'recovery.volume-not-backed-up':
+    '备份中没有 {volume} 的数据。请用 "shoal volume reset {volume}" 以空卷启动，或用 "shoal volume restore {volume}" 填充。',
+  'recovery.restore-failed': '恢复失败，稍后将重试：{reason}',
+  'recovery.no-host': '没有主机能运行它。请用 "shoal host add" 添加主机，或为主机添加标签：',
+  'recovery.no-ingress-host': '没有主机符合入口的选择器，因此不会提供任何路由。请查看 "shoal ingress --help"。',
+  'recovery.needs-paths':
+    '它需要原主机上 {paths} 中的文件。请将其放到某台主机上，然后运行 "shoal host label HOST {label}=true"。',
+  'recovery.starting': '正在启动',
+  'recovery.copying': '正在复制到 {host}',
+  'recovery.failing': '某个副本持续失败。请检查其日志。',
+  'recovery.note-pins': '已不再固定到原有主机：{names}。',
+  'recovery.note-older': '该备份不完整，因此以下卷来自 {at} 的较早备份 {backup}：{names}。',
+  'recovery.note-images': '备份中缺少 {count} 个镜像：{names}。部署前请重新推送或构建。',
+  'recovery.note-damaged-images': '部分镜像无法读取：{reason}',
+  'recovery.note-snapshots': '快照不会被备份，因此 {count} 个快照已丢失。',
+  'recovery.note-host-path':
+    '备份中有 {host} 在 {at} 的 {path}。要取回，请运行 "restic --repo {address} restore {snapshot} --target DIR"，并将 DIR{stored} 移到 {path}。',
+  'recovery.note-target': '备份目标 {target} 现在使用恢复时所用的地址和密钥。继续之前，它们必须具有写入权限。',
+  'recovery.note-more': '备份清单中还有 {count} 个主机路径。请用 "restic snapshots" 列出。',
 };

@@ -1,0 +1,55 @@
+import assert from 'node:assert';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { formatBytes } from '../../../protocol/units.ts';
+import { pause } from '../../lib/pause.ts';
+import type { TaskContext } from '../../volumes/volume-task.ts';
+import { targetRecords } from '../offsite/records.ts';
+import { repositoryOf } from '../offsite/target-keys.ts';
+import type { RecoveryDeps } from './deps.ts';
+
+const MEASURE_MS = 2_000;
+/** A volume is measured for at most one part in this many of the time. */
+const MEASURE_SHARE = 10;
+
+/** Performs a `volume-restore` operation whose source is an off-site backup. */
+export async function restoreTask(deps: RecoveryDeps, context: TaskContext): Promise<void> {
+  const { records, cipher, restic, name: host } = deps;
+  const { backup } = context.operation;
+  assert(backup !== undefined);
+  const { snapshotId, sizeBytes, neededBytes = sizeBytes } = backup;
+  const target = records.get(targetRecords.key(backup.target));
+  if (target === undefined) throw new ShoalError('not-found', msg('recovery.no-target', { target: backup.target }));
+  const freeBytes = (await deps.freeDiskBytes()) ?? Number.POSITIVE_INFINITY;
+  if (freeBytes < neededBytes) {
+    const sizes = { free: formatBytes(freeBytes), needed: formatBytes(neededBytes) };
+    throw new ShoalError('disk-full', msg('recovery.disk-too-small', { host, ...sizes }));
+  }
+  context.report({ totalBytes: sizeBytes });
+  await context.replaceCopy(async (dockerName) => {
+    const ended = new AbortController();
+    const reporting = reportProgress(deps, context, dockerName, AbortSignal.any([context.signal, ended.signal]));
+    try {
+      await restic.restoreVolume(repositoryOf(cipher, target), snapshotId, dockerName, context.signal);
+    } finally {
+      ended.abort();
+      await reporting;
+    }
+    context.report({ bytes: sizeBytes });
+  });
+}
+
+/** restic 0.14 reports no progress of a restore, so this measures the volume. */
+async function reportProgress(
+  { clock, volumeFiles }: RecoveryDeps,
+  { operation, report }: TaskContext,
+  dockerName: string,
+  signal: AbortSignal,
+): Promise<void> {
+  for (let delayMs = MEASURE_MS; await pause(clock, delayMs, signal); ) {
+    const startMs = clock.monotonicMs();
+    const usage = await volumeFiles.measure(dockerName, signal).catch(() => undefined);
+    if (usage !== undefined) report({ bytes: Math.min(usage.sizeBytes, operation.backup?.sizeBytes ?? 0) });
+    delayMs = Math.max(MEASURE_MS, MEASURE_SHARE * (clock.monotonicMs() - startMs));
+  }
+}

@@ -1,0 +1,63 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { RecoveryReport, UnfinishedItem } from '../../../protocol/schemas/recovery.ts';
+import type { Api } from '../client/api.ts';
+import type { Session } from '../session.ts';
+import { formatBytes, printable } from './format.ts';
+import { PAUSED_WORK, RESUME_HINT } from './restore-pause.ts';
+import { fieldLines, tableLines } from './table.ts';
+
+const POLL_MS = 2_000;
+/** A volume and its app are both idle for a moment after the data has arrived. */
+const IDLE_POLLS = 2;
+
+const isWorking = ({ state }: UnfinishedItem): boolean => state === 'working';
+const progressOf = ({ bytes = 0, totalBytes }: UnfinishedItem): string =>
+  totalBytes ? ` (${formatBytes(bytes)} of ${formatBytes(totalBytes)})` : '';
+
+/** Prints the progress until all that is left needs another host or a user, and returns the last report. */
+export async function followRecovery(session: Session, api: Api): Promise<RecoveryReport> {
+  let [shown, idlePolls] = ['', 0];
+  for (;;) {
+    const report = await api.call('getRecoveryReport');
+    const { volumeCount, volumesLeft } = report;
+    const working = report.unfinished.filter(isWorking);
+    idlePolls = working.length === 0 ? idlePolls + 1 : 0;
+    if (idlePolls >= IDLE_POLLS) return report;
+    const names = working.slice(0, 3).map((item) => `${item.name}${progressOf(item)}`);
+    const line = `${volumeCount - volumesLeft} of ${volumeCount} volumes restored; waiting for ${names.join(', ')}${working.length > 3 ? ' and more' : ''}`;
+    if (working.length > 0 && line !== shown) session.info(printable(line));
+    shown = line;
+    await delay(POLL_MS, undefined, { signal: session.signal });
+  }
+}
+
+export function printRecovery(session: Session, report: RecoveryReport): void {
+  const { backupId, backedUpAt, volumeCount, volumesLeft, unfinished, notes, dns, isPaused } = report;
+  const fields = [
+    ['backup', `${backupId} of ${backedUpAt}`],
+    ['volumes', `${volumeCount - volumesLeft} of ${volumeCount} restored`],
+    ['paused', isPaused ? PAUSED_WORK : 'no'],
+  ] as const;
+  const section = (title: string, lines: readonly string[]) => lines.length > 0 && session.lines(['', title, ...lines]);
+  const linesOf = (items: readonly UnfinishedItem[]) =>
+    items.flatMap((item) =>
+      `  ${item.kind} ${item.name}${progressOf(item)}: ${item.detail.replaceAll('\n', '\n    ')}`.split('\n'),
+    );
+  session.lines(fieldLines(fields, session.paint));
+  section('In progress:', linesOf(unfinished.filter(isWorking)));
+  section(
+    'Not running. Each starts by itself once its reason is gone:',
+    linesOf(unfinished.filter((item) => !isWorking(item))),
+  );
+  section(
+    'Notes:',
+    notes.map(({ detail }) => `  ${detail}`),
+  );
+  const columns = [
+    { title: 'NAME', cell: ({ name }: RecoveryReport['dns'][number]) => name },
+    { title: 'NEW ADDRESS', cell: ({ addresses }: RecoveryReport['dns'][number]) => addresses.join(' ') },
+  ];
+  if (dns.length > 0)
+    section('DNS records to change (behind NAT, use the public address):', tableLines(columns, dns, session.paint));
+  if (isPaused) session.suggest(RESUME_HINT);
+}

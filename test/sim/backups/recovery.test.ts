@@ -1,0 +1,275 @@
+import { describe, expect, it } from 'vitest';
+import type { Actor } from '../../../agent/catalog/core/permission.ts';
+import { subnetRecords } from '../../../agent/network/records.ts';
+import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import type { MemoryMesh } from '../../framework/memory-mesh.ts';
+import { begin, deployed, deployOf, MiB, onEngines, onMesh } from '../framework/agent-scenario.ts';
+import { data, onData, onlyReplica, replicasOf, volumesOf } from '../volumes/scenario.ts';
+import { addTarget, backUp, join, onRestored, repository, restoredAgent, signal } from './recovery-scenario.ts';
+
+const admin: Actor = { id: 'admin', role: 'admin' };
+const developerOf = (team: string): Actor => ({ id: team, role: 'member', teams: [{ team, role: 'developer' }] });
+const pinnedTo = (host: string) => ({ constraints: [{ label: 'host', op: '==' as const, values: [host] }] });
+const rowOf = (mesh: MemoryMesh, app = 'db') => replicasOf(mesh, app)[0]?.files.get('row');
+const report = (mesh: MemoryMesh) => mesh.settle(mesh.host(1).platform.recovery.report(signal));
+const blockers = async (mesh: MemoryMesh) =>
+  Object.fromEntries((await report(mesh)).unfinished.map(({ kind, name, detail }) => [`${kind} ${name}`, detail]));
+
+const scenario = (play: (mesh: MemoryMesh) => Promise<void>) => () =>
+  onMesh({ hosts: 2, latencyMs: 2 }, async (mesh) => {
+    await addTarget(mesh);
+    await play(mesh);
+  });
+
+/** Deploys an app whose volume has the app's name, and a file `row`. */
+async function withData(mesh: MemoryMesh, app: string, row: string, spec: Partial<VersionSpec> = {}) {
+  const volumes = [{ ...data, name: app === 'db' ? 'data' : app }, ...(spec.volumes ?? [])];
+  await deployed(mesh, 1, deployOf(app, 1, { ...spec, volumes }));
+  onlyReplica(mesh, app).files.set('row', row);
+}
+
+/** Returns the apps that have ever run without their file. */
+function watchEmptyStarts(mesh: MemoryMesh, ...apps: string[]): Set<string> {
+  const empty = new Set<string>();
+  mesh.clock.every(20, () => {
+    for (const app of apps) if (replicasOf(mesh, app).some(({ files }) => !files.has('row'))) empty.add(app);
+  });
+  return empty;
+}
+
+describe('the restore of one volume', () => {
+  async function restore(
+    mesh: MemoryMesh,
+    target: typeof onData,
+    from: typeof onData & { backup?: string } = target,
+    actor = admin,
+  ) {
+    const { recovery, volumes } = mesh.host(1).platform;
+    const found = await mesh.settle(recovery.sourceOf(from, target.group, actor, signal));
+    const toHostId = await mesh.settle(volumes.chooseHost(target.group, target.volume, undefined, signal));
+    const { operationId = '' } = await mesh.run(
+      1,
+      { kind: 'volume.restore-backup', ...target, toHostId, ...found },
+      { actor },
+    );
+    return mesh.finished(1, operationId);
+  }
+
+  it(
+    'takes the latest or a chosen backup, also into another group and after a deletion',
+    scenario(async (mesh) => {
+      await withData(mesh, 'db', 'first');
+      const first = await backUp(mesh);
+      onlyReplica(mesh).files.set('row', 'second');
+      await backUp(mesh);
+      onlyReplica(mesh).files.set('row', 'mistake');
+      await restore(mesh, onData);
+      await mesh.until('the latest data', () => rowOf(mesh) === 'second');
+
+      await deployed(mesh, 1, { kind: 'app.delete', group: 'team', app: 'db' });
+      await mesh.run(1, { kind: 'volume.delete', ...onData });
+      await restore(mesh, { group: 'other', volume: 'copy' }, { ...onData, backup: first });
+      await deployed(mesh, 1, { ...deployOf('db', 1, { volumes: [{ ...data, name: 'copy' }] }), group: 'other' });
+      expect(rowOf(mesh)).toBe('first');
+    }),
+  );
+
+  it(
+    'changes nothing if a pack is corrupt, the target is down or the disk is too small',
+    scenario(async (mesh) => {
+      await withData(mesh, 'db', 'old');
+      await backUp(mesh);
+      const { files, engineId, host } = onlyReplica(mesh);
+      files.set('row', 'new');
+      mesh.backupServer.fault = 'damaged';
+      expect((await restore(mesh, onData)).problem?.detail).toContain('is damaged');
+      expect((await restore(mesh, { ...onData, volume: 'copy' }, onData)).state).toBe('failed');
+      mesh.backupServer.fault = 'down';
+      await expect(restore(mesh, onData)).rejects.toThrow('cannot be reached');
+      mesh.backupServer.fault = undefined;
+      host.machine.diskFreeBytes = 1;
+      expect((await restore(mesh, onData)).problem?.detail).toContain('of free disk space');
+      await mesh.advance(5_000);
+      expect([onlyReplica(mesh).engineId, rowOf(mesh)]).toEqual([engineId, 'new']);
+      expect(volumesOf(mesh).map(({ name }) => name)).toEqual(['data']);
+      expect(mesh.hosts.flatMap(({ engine }) => [...engine.volumes.keys()])).toEqual(['team.data']);
+    }),
+  );
+
+  it(
+    "tells a team nothing about another team's backup, even if it has reused the name of the group",
+    scenario(async (mesh) => {
+      const [red, blue] = [developerOf('red'), developerOf('blue')];
+      for (const team of ['red', 'blue']) await mesh.run(1, { kind: 'team.put', team });
+      await mesh.run(1, { kind: 'group.put', group: 'shop' }, { actor: red });
+      await mesh.run(1, { kind: 'group.put', group: 'blog' }, { actor: blue });
+      const shop = { group: 'shop', volume: 'data' };
+      await deployed(mesh, 1, { kind: 'volume.create', ...shop, hostId: mesh.host(1).id });
+      const backup = await backUp(mesh);
+      const refusalOf = (...args: [typeof shop, typeof shop & { backup?: string }]) =>
+        restore(mesh, ...args, blue).then(String, String);
+      const blog = { ...shop, group: 'blog' };
+      expect(await refusalOf(blog, { ...shop, backup })).toBe(await refusalOf(blog, { ...shop, volume: 'none' }));
+      expect((await restore(mesh, shop, shop, red)).state).toBe('succeeded');
+
+      await mesh.run(1, { kind: 'volume.delete', ...shop });
+      await mesh.advance(5_000);
+      await mesh.run(1, { kind: 'group.delete', group: 'shop' });
+      await mesh.run(1, { kind: 'group.put', group: 'shop' });
+      await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'shop', team: 'blue', from: 'red' });
+      const unknown = await refusalOf(shop, { ...shop, backup: 'op_none' });
+      expect(unknown).toContain('No such off-site backup');
+      expect([await refusalOf(shop, shop), await refusalOf(shop, { ...shop, backup })]).toEqual([unknown, unknown]);
+      expect(await mesh.settle(mesh.host(1).platform.recovery.backupsOf(shop, 10, blue, signal))).toEqual([]);
+    }),
+  );
+});
+
+describe('the restore of a mesh', () => {
+  it(
+    'drops pins, completes a partial backup, and never starts a replica without its data',
+    scenario(async (old) => {
+      await withData(old, 'db', 'older', pinnedTo('h2'));
+      await withData(old, 'wiki', 'first');
+      await withData(old, 'cache', 'left out');
+      await deployed(old, 1, deployOf('files', 1, { ...pinnedTo('h1'), binds: ['/srv/files:/files'] }));
+      await old.run(1, { kind: 'route.put', group: 'team', app: 'wiki', host: 'wiki.example.com', targetPort: 80 });
+      const first = await backUp(old, { leftOut: ['cache'] });
+      onlyReplica(old, 'wiki').files.set('row', 'second');
+      await backUp(old, { failed: ['data'], leftOut: ['cache'] });
+
+      await onRestored(old, {}, async (mesh) => {
+        const empty = watchEmptyStarts(mesh, 'db', 'wiki', 'cache');
+        mesh.host(1).restic.transferMs = 5_000;
+        await mesh.until('a restore', () => mesh.host(1).engine.volumes.size > 0);
+        mesh.kill(1);
+        mesh.backupServer.fault = 'down';
+        await mesh.restart(1, restoredAgent);
+        await mesh.advance(25_000);
+        expect((await blockers(mesh))['volume team/data']).toContain('cannot be reached');
+        mesh.backupServer.fault = undefined;
+        await mesh.until('the data', () => rowOf(mesh) === 'older' && rowOf(mesh, 'wiki') === 'second', 120_000);
+        await mesh.advance(12_000);
+
+        const { notes, dns, volumesLeft } = await report(mesh);
+        expect(notes.map(({ detail }) => detail)).toEqual([
+          'No longer pinned to the old hosts: team/db, team/files.',
+          expect.stringMatching(`earlier backup ${first} .*: team/data.`),
+        ]);
+        expect([dns.map(({ name }) => name), volumesLeft]).toEqual([['wiki.example.com'], 0]);
+        expect(await blockers(mesh)).toEqual({
+          'volume team/cache': expect.stringContaining('shoal volume reset team/cache'),
+          'app team/cache': expect.stringContaining('shoal volume reset team/cache'),
+          'app team/files': expect.stringContaining('shoal host label HOST restored.team.files=true'),
+        });
+        expect([...empty, ...onEngines(mesh, 'files')]).toEqual([]);
+        expect(mesh.host(1).services.catalog.keys(subnetRecords.prefix())).toEqual([
+          subnetRecords.key(mesh.host(1).id),
+        ]);
+
+        const { id: hostId } = mesh.host(1);
+        await deployed(mesh, 1, { kind: 'volume.reset', group: 'team', volume: 'cache', toHostId: hostId });
+        await mesh.run(1, { kind: 'host.set', hostId, labels: { 'restored.team.files': 'true' } });
+        await mesh.until('the rest', () => replicasOf(mesh, 'cache').length + onEngines(mesh, 'files').length === 2);
+      });
+      await onRestored(old, { backupId: first }, (mesh) =>
+        mesh.until('the older data', () => rowOf(mesh, 'wiki') === 'first').then(() => {}),
+      );
+    }),
+  );
+
+  it(
+    'starts what does not fit on a host that joins later, with the volumes that it mounts together',
+    scenario(async (old) => {
+      await old.run(1, { kind: 'host.set', hostId: old.host(2).id, labels: { disk: 'ssd' } });
+      const constraints = [{ label: 'disk', op: '==' as const, values: ['ssd'] }];
+      await withData(old, 'db', 'db', { constraints, volumes: [{ name: 'wal', target: '/wal' }] });
+      // Each fits on the new host, but not both.
+      for (const app of ['one', 'two']) await withData(old, app, app, { memoryBytes: 400 * MiB });
+      await backUp(old);
+
+      await onRestored(old, { memoryBytes: 600 * MiB }, async (mesh) => {
+        const empty = watchEmptyStarts(mesh, 'db', 'one', 'two');
+        await mesh.advance(30_000);
+        const reasons = await blockers(mesh);
+        expect(reasons['volume team/data']).toContain('disk == ssd');
+        expect(reasons['app team/one'] ?? reasons['app team/two']).toContain('needs 400 MiB');
+        await join(mesh);
+        await mesh.run(1, { kind: 'host.set', hostId: mesh.host(2).id, labels: { disk: 'ssd' } });
+        await mesh.until('all apps', () => ['db', 'one', 'two'].every((app) => rowOf(mesh, app) === app), 120_000);
+        await mesh.advance(12_000);
+        expect(volumesOf(mesh).filter(({ name }) => ['data', 'wal'].includes(name))).toMatchObject([
+          { hostName: 'h2' },
+          { hostName: 'h2' },
+        ]);
+        expect([...empty, ...(await report(mesh)).unfinished]).toEqual([]);
+      });
+    }),
+  );
+
+  it(
+    'changes no outside system until it is resumed, and does not catch up on cron ticks',
+    scenario(async (old) => {
+      const { replicas: _none, ...job } = deployOf('report', 1);
+      await deployed(old, 1, { ...job, schedule: '* * * * *' });
+      await deployed(old, 1, deployOf('web', 1));
+      const nfs = { server: '192.0.2.1', path: '/export' };
+      await old.run(1, { kind: 'volume.create', group: 'team', volume: 'share', nfs });
+      await begin(old, 1, deployOf('writer', 0, { volumes: [{ name: 'share', target: '/share' }] }));
+      await old.run(1, { kind: 'log-forward.put', forward: 'main', url: 'https://collector.test/', scope: {} });
+      const encryptedUrl = old.host(1).platform.notifications.encrypt('ops', 'https://hooks.test/secret');
+      await old.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
+      // It stays down in the restored mesh, which is an incident.
+      await withData(old, 'cache', 'left out');
+      await backUp(old, { leftOut: ['cache'] });
+      const snapshots = () => old.backupServer.repositories.get(repository.address)?.snapshots.size;
+      const before = snapshots();
+
+      await onRestored(old, {}, async (mesh) => {
+        const { platform, services } = mesh.host(1);
+        let posts = 0;
+        mesh.postWebhook = async () => void posts++;
+        const runs = platform.runs({}).length;
+        await mesh.advance(3_000);
+        const writer = await begin(mesh, 1, {
+          kind: 'app.scale',
+          group: 'team',
+          app: 'writer',
+          cluster: 'default',
+          replicas: 1,
+        });
+        expect(JSON.stringify(await mesh.finished(1, writer))).toContain(
+          'may still be using the storage of team/share',
+        );
+        await mesh.advance(150_000);
+        await expect(mesh.settle(platform.notifications.test('ops'))).rejects.toThrow('shoal restore resume');
+        await expect(mesh.run(1, { kind: 'previews.refresh', group: 'team' })).rejects.toThrow('shoal restore resume');
+        expect([posts, mesh.collectors.lines.size, platform.runs({}).length, snapshots()]).toEqual([
+          0,
+          0,
+          runs,
+          before,
+        ]);
+        expect(onEngines(mesh, 'web')).toHaveLength(1);
+        expect(platform.view().pausedAt).toBeDefined();
+        // A controller that lacks the condition would have failed at its adapter.
+        expect(
+          services.controllers
+            .queues()
+            .flatMap(({ definition, failures }) => (failures.total > 0 ? definition.name : [])),
+        ).toEqual([]);
+
+        await mesh.run(1, { kind: 'restore.resume' });
+        const resumedAtMs = mesh.clock.nowMs();
+        await mesh.until('a run', () => platform.runs({}).length > runs, 70_000);
+        await mesh.until('a notification', () => posts > 0);
+        const ticks = platform
+          .runs({})
+          .slice(runs)
+          .map(({ scheduledAt = '' }) => Date.parse(scheduledAt) > resumedAtMs);
+        expect(ticks).not.toContain(false);
+        expect(platform.view().pausedAt).toBeUndefined();
+      });
+    }),
+  );
+});
