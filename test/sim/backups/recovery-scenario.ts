@@ -1,92 +1,35 @@
-import { paths, tagsOf } from '../../../agent/backups/offsite/core/layout.ts';
-import { backupOwnerOf } from '../../../agent/backups/offsite/core/owners.ts';
-import { writeManifest } from '../../../agent/backups/offsite/manifests.ts';
-import { targetRecords } from '../../../agent/backups/offsite/records.ts';
-import { encryptKeys } from '../../../agent/backups/offsite/target-keys.ts';
+import { vi } from 'vitest';
+import { resticError } from '../../../agent/backups/offsite/core/restic-errors.ts';
 import { readOffsiteBackup, recoverMesh } from '../../../agent/backups/recovery/read-offsite-backup.ts';
-import { catalogViewOf } from '../../../agent/catalog/catalog.ts';
-import { SecretCipher } from '../../../agent/catalog/secret-cipher.ts';
 import { assemble } from '../../../agent/daemon/assemble.ts';
 import { memberRecords } from '../../../agent/hosts/records.ts';
 import { encodeJson } from '../../../agent/mesh/codec/json.ts';
 import { replaceRecords, storedRecords } from '../../../agent/mesh/mesh-disk.ts';
-import { type MeshId, newId, type OperationId } from '../../../protocol/ids.ts';
-import type { BackupManifest } from '../../../protocol/schemas/backup-manifest.ts';
+import type { MeshId } from '../../../protocol/ids.ts';
 import type { MemoryHost } from '../../framework/memory-host.ts';
 import { type AgentBuild, MemoryMesh } from '../../framework/memory-mesh.ts';
+import { begin } from '../framework/agent-scenario.ts';
+import { repository } from './offsite-scenario.ts';
 
 export const { signal } = new AbortController();
-export const repository = {
-  address: 's3:https://s3.test/backups',
-  passphrase: 'correct horse battery',
-  accessKeyId: 'id',
-  secretAccessKey: 'secret',
-};
 
-export async function addTarget(mesh: MemoryMesh): Promise<void> {
-  const { restic, services } = mesh.host(1);
-  await restic.init(repository);
-  const value = {
-    name: 'main',
-    address: repository.address,
-    repositoryId: await restic.open(repository, false, signal),
-    encryptedKeys: encryptKeys(new SecretCipher(new Uint8Array(32).fill(7)), repository),
-    createdAt: new Date(mesh.clock.nowMs()).toISOString(),
-  };
-  await mesh.settle(services.catalog.commit(services.catalog.draft([{ key: targetRecords.key('main'), value }])));
-}
-
-/** Makes a backup, and returns its id. */
-export async function backUp(
-  mesh: MemoryMesh,
-  { failed = [] as string[], leftOut = [] as string[] } = {},
-): Promise<string> {
+/** Makes a backup, and returns its id. The upload of the volume `failed` fails. */
+export async function backUp(mesh: MemoryMesh, failed?: string): Promise<string> {
   await mesh.advance(4_000);
-  const { restic, platform, services } = mesh.host(1);
-  const at = new Date(mesh.clock.nowMs()).toISOString();
-  const id = newId('operation', mesh.clock.nowMs(), () => 0) as OperationId;
-  const tags = tagsOf({ meshId: platform.meshId, backupId: id });
-  const catalog = await mesh.settle(
-    restic.backUp(
-      repository,
-      { source: { chunks: platform.exportBackup({}, signal) }, path: paths.catalog, tags },
-      signal,
-    ),
-  );
-  const volumes: BackupManifest['volumes'] = [];
-  for (const { group, name, dockerName, hostName, sharing, createdAt } of platform.volumes.list()) {
-    const host = mesh.hosts.find((each) => each.name === hostName);
-    if (!host || !dockerName || [...failed, ...leftOut].includes(name)) continue;
-    const stored = await mesh.settle(
-      host.restic.backUp(repository, { source: { dockerName }, path: paths.volume(group, name), tags }, signal),
-    );
-    const owner = backupOwnerOf(catalogViewOf(services.catalog), group);
-    volumes.push({
-      group,
-      name,
-      ...stored,
-      takenAt: at,
-      hostName: host.name,
-      isEmpty: false,
-      copyId: '',
-      settings: { sharing, createdAt },
-      ...(owner && { owner }),
-    });
-  }
-  const manifest: BackupManifest = {
-    version: 1,
-    id,
-    meshId: platform.meshId,
-    startedAt: at,
-    finishedAt: at,
-    catalog,
-    images: [],
-    volumes,
-    hostPaths: [],
-    leftOut: [],
-    failed: failed.map((name) => ({ kind: 'volume', group: 'team', name, detail: 'down' })),
-  };
-  await mesh.settle(writeManifest(restic, repository, manifest, signal));
+  const faults = mesh.hosts.map(({ restic }) => {
+    const working = restic.backUp.bind(restic);
+    return vi
+      .spyOn(restic, 'backUp')
+      .mockImplementation((target, request, aborted) =>
+        request.path === `/volumes/team/${failed}`
+          ? Promise.reject(resticError(target.address, 'no space left on device'))
+          : working(target, request, aborted),
+      );
+  });
+  const id = await begin(mesh, 1, { kind: 'backup.start', operation: 'backup-run' });
+  await mesh.finished(1, id, 300_000);
+  for (const fault of faults) fault.mockRestore();
+  await mesh.advance(500);
   return id;
 }
 

@@ -1,11 +1,14 @@
 import { describe, expect, it } from 'vitest';
+import { readOffsiteBackup } from '../../../agent/backups/recovery/read-offsite-backup.ts';
 import type { Actor } from '../../../agent/catalog/core/permission.ts';
 import { subnetRecords } from '../../../agent/network/records.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, MiB, onEngines, onMesh } from '../framework/agent-scenario.ts';
+import { push, testImage } from '../images/image-scenario.ts';
 import { data, onData, onlyReplica, replicasOf, volumesOf } from '../volumes/scenario.ts';
-import { addTarget, backUp, join, onRestored, repository, restoredAgent, signal } from './recovery-scenario.ts';
+import { putTarget, repository } from './offsite-scenario.ts';
+import { backUp, join, onRestored, restoredAgent, signal } from './recovery-scenario.ts';
 
 const admin: Actor = { id: 'admin', role: 'admin' };
 const developerOf = (team: string): Actor => ({ id: team, role: 'member', teams: [{ team, role: 'developer' }] });
@@ -17,7 +20,7 @@ const blockers = async (mesh: MemoryMesh) =>
 
 const scenario = (play: (mesh: MemoryMesh) => Promise<void>) => () =>
   onMesh({ hosts: 2, latencyMs: 2 }, async (mesh) => {
-    await addTarget(mesh);
+    await putTarget(mesh, mesh.host(1));
     await play(mesh);
   });
 
@@ -132,11 +135,24 @@ describe('the restore of a mesh', () => {
       await withData(old, 'db', 'older', pinnedTo('h2'));
       await withData(old, 'wiki', 'first');
       await withData(old, 'cache', 'left out');
+      await old.run(1, { kind: 'volume.update', group: 'team', volume: 'cache', backup: false });
       await deployed(old, 1, deployOf('files', 1, { ...pinnedTo('h1'), binds: ['/srv/files:/files'] }));
       await old.run(1, { kind: 'route.put', group: 'team', app: 'wiki', host: 'wiki.example.com', targetPort: 80 });
-      const first = await backUp(old, { leftOut: ['cache'] });
+      old.host(1).restic.hostPaths.set('/srv/files', new Map([['a', 'b']]));
+      const keep = { last: 9, daily: 0, weekly: 0, monthly: 0 };
+      const hostPaths = [{ host: 'h1', path: '/srv/files' }];
+      await push(old, 1, testImage('unused', 100), 'team/unused', '1');
+      const first = await backUp(old);
+      await old.run(1, {
+        kind: 'backup.schedule',
+        target: 'main',
+        schedule: { expression: '@yearly' },
+        keep,
+        hostPaths,
+      });
+      await old.advance(20_000);
       onlyReplica(old, 'wiki').files.set('row', 'second');
-      await backUp(old, { failed: ['data'], leftOut: ['cache'] });
+      await backUp(old, 'data');
 
       await onRestored(old, {}, async (mesh) => {
         const empty = watchEmptyStarts(mesh, 'db', 'wiki', 'cache');
@@ -155,6 +171,8 @@ describe('the restore of a mesh', () => {
         expect(notes.map(({ detail }) => detail)).toEqual([
           'No longer pinned to the old hosts: team/db, team/files.',
           expect.stringMatching(`earlier backup ${first} .*: team/data.`),
+          expect.stringContaining('lacks 1 image: team/unused:1'),
+          expect.stringContaining('move DIR/hosts/h1/srv/files to /srv/files'),
         ]);
         expect([dns.map(({ name }) => name), volumesLeft]).toEqual([['wiki.example.com'], 0]);
         expect(await blockers(mesh)).toEqual({
@@ -208,6 +226,29 @@ describe('the restore of a mesh', () => {
   );
 
   it(
+    'refuses a wrong passphrase or id, and asks which backup to use if two meshes share the repository',
+    scenario(async (old) => {
+      const first = await backUp(old);
+      const read = (id?: string, passphrase = repository.passphrase) =>
+        old.settle(
+          readOffsiteBackup({ restic: old.host(1).restic, repository: { ...repository, passphrase }, signal }, id),
+        );
+      await expect(read(undefined, 'wrong')).rejects.toThrow('passphrase does not open');
+      await expect(read('op_none')).rejects.toThrow('has no such backup');
+      await onRestored(old, {}, async (mesh) => {
+        await mesh.advance(3_000);
+        await mesh.run(1, { kind: 'restore.resume' });
+        await backUp(mesh);
+      });
+      expect((await read()).manifests[0].meshId).toBe('restored');
+      await old.advance(60_000);
+      await backUp(old);
+      await expect(read()).rejects.toThrow('Several meshes');
+      expect((await read(first)).manifests[0].id).toBe(first);
+    }),
+  );
+
+  it(
     'changes no outside system until it is resumed, and does not catch up on cron ticks',
     scenario(async (old) => {
       const { replicas: _none, ...job } = deployOf('report', 1);
@@ -221,7 +262,8 @@ describe('the restore of a mesh', () => {
       await old.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
       // It stays down in the restored mesh, which is an incident.
       await withData(old, 'cache', 'left out');
-      await backUp(old, { leftOut: ['cache'] });
+      await old.run(1, { kind: 'volume.update', group: 'team', volume: 'cache', backup: false });
+      await backUp(old);
       const snapshots = () => old.backupServer.repositories.get(repository.address)?.snapshots.size;
       const before = snapshots();
 
@@ -243,6 +285,9 @@ describe('the restore of a mesh', () => {
         );
         await mesh.advance(150_000);
         await expect(mesh.settle(platform.notifications.test('ops'))).rejects.toThrow('shoal restore resume');
+        await expect(mesh.run(1, { kind: 'backup.start', operation: 'backup-run' })).rejects.toThrow(
+          'shoal restore resume',
+        );
         await expect(mesh.run(1, { kind: 'previews.refresh', group: 'team' })).rejects.toThrow('shoal restore resume');
         expect([posts, mesh.collectors.lines.size, platform.runs({}).length, snapshots()]).toEqual([
           0,

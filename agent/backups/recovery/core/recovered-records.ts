@@ -28,7 +28,7 @@ import { stackRecords } from '../../../stacks/records.ts';
 import { copyKey } from '../../../volumes/core/copies.ts';
 import { copyRecords, deletionRecords, volumeRecords } from '../../../volumes/records.ts';
 import { restoredRecords, valuesOf } from '../../core/restored-records.ts';
-import { targetRecords } from '../../offsite/records.ts';
+import { backupScheduleRecord, targetRecords, taskRecords } from '../../offsite/records.ts';
 import { recoveryRecord } from '../records.ts';
 import { restoredConstraints, withoutPins } from './drop-pins.ts';
 import { listed, notesOf } from './recovery-notes.ts';
@@ -44,6 +44,7 @@ const droppedKinds = [
   deletionRecords,
   snapshotRecords,
   stackSnapshotRecords,
+  taskRecords,
   restoreRecord,
   outsidePauseRecord,
   recoveryRecord,
@@ -114,6 +115,7 @@ interface Unpinning extends Pick<Recovery, 'hash'> {
 /** Returns the fields that free a record from the old hosts. */
 function changesOf(key: string, json: string, { hash, globals, unpinned }: Unpinning): object | undefined {
   if (volumeRecords.owns(key)) return { plannedHostId: undefined, operationId: undefined };
+  if (backupScheduleRecord.owns(key)) return { hostPaths: [] };
   if (stackRecords.owns(key)) return { inventory: { ...JSON.parse(json).inventory, pins: {} } };
   if (appRecords.owns(key)) {
     const { deployments }: App = JSON.parse(json);

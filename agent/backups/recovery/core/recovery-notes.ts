@@ -36,7 +36,7 @@ export function notesOf(
   for (const [index, manifest] of manifests.entries())
     for (const each of manifest.hostPaths) {
       const key = paths.hostPath(each.hostName, each.path);
-      if (!hostPaths.has(key) && (index === 0 || failedPaths.some((name) => name.endsWith(each.path))))
+      if (!hostPaths.has(key) && (index === 0 || failedPaths.includes(`${each.hostName}:${each.path}`)))
         hostPaths.set(key, each);
     }
   return [
