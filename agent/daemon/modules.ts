@@ -22,6 +22,7 @@ import { createDatabasesModule, databasesModule } from '../databases/index.ts';
 import type { BriefPauses } from '../docker/brief-pauses.ts';
 import { createEventsModule, eventsModule } from '../events/index.ts';
 import { createFilesModule, filesModule } from '../files/index.ts';
+import { createForksModule, forksModule } from '../forks/index.ts';
 import { createHostsModule, hostsModule } from '../hosts/index.ts';
 import type { Routes } from '../http/route-context.ts';
 import { createImagesModule, type ImagesAdapters, type ImagesModuleDeps, imagesModule } from '../images/index.ts';
@@ -145,6 +146,7 @@ export const modules = ModuleList.of<Base>()
   .add('quotas', quotasModule, createQuotasModule)
   .add('integrity', integrityModule, createIntegrityModule)
   .add('teams', teamsModule, createTeamsModule)
+  .add('forks', forksModule, (deps, _earlier, platform) => createForksModule({ ...deps, platform, isDeployedByBuild }))
   .add('previews', previewsModule, (deps, _earlier, platform) =>
     createPreviewsModule({ ...deps, platform, isDeployedByBuild }),
   )

@@ -16,6 +16,7 @@ import type { NetworkHandle } from '../network/network-extension.ts';
 import type { IngressReader } from './api.ts';
 import { awaitedPortsField, portsToAwait, routesOfApp } from './core/awaited-ports.ts';
 import { findBypasses } from './core/bypasses.ts';
+import { withInherited } from './core/inherited-policies.ts';
 import { reportsOf, routeFindings } from './core/proxy-reports.ts';
 import { planRoutes } from './core/route-decisions.ts';
 import { describeConflict, inheritedBy, isIngressHost, type RouteTable, serviceOf } from './core/route-table.ts';
@@ -103,9 +104,12 @@ export function createIngressReader({
       const isRoleGone = role && !pending.includes(record) && followsUndeclaredRole(record);
       const warnings = bypasses.filter(({ routeIds }) => routeIds.includes(record.id)).slice(0, WARNINGS_MAX);
       const [problem, endpointWarning] = [findings.problemOf(record), findings.skippedEndpointOf(record)];
-      const urls = isServed ? urlsOf(record, settings.domain, hosts, hasTrustedCertificate) : [];
+      const inherited = inheritedBy(catalog, record);
+      const urls = isServed
+        ? urlsOf(withInherited(record, inherited), settings.domain, hosts, hasTrustedCertificate)
+        : [];
       const isPlainOnly = record.protocol === 'http' && holders.has(`tls/${record.host}`);
-      const inheritedRules = [...new Set(inheritedBy(catalog, record).flatMap(ruleNamesOf))];
+      const inheritedRules = [...new Set(inherited.flatMap(ruleNamesOf))];
       return {
         ...fields,
         ...(inheritedRules.length > 0 && { inheritedRules }),

@@ -1,5 +1,5 @@
 import { ownerRecords } from '../access/records.ts';
-import { appRecords } from '../apps/records.ts';
+import { appRecords, groupRecords } from '../apps/records.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import { Emitter } from '../lib/emitter.ts';
 import { type RouteTable, readServedTable } from './core/route-table.ts';
@@ -15,7 +15,8 @@ export function routeTableCache(catalog: Catalog) {
       ? catalog
           .list(routesOfAppKey(key))
           .some(({ value: { id, appUid } }) => ids.has(id) !== (catalog.get(key)?.value.uid === appUid))
-      : [routeRecords, ingressSettingsRecord, ownerRecords].some((kind) => kind.owns(key));
+      : [routeRecords, ingressSettingsRecord, ownerRecords].some((kind) => kind.owns(key)) ||
+        (groupRecords.owns(key) && cached?.all.some(({ isOfFork }) => isOfFork) === true);
   catalog.onChange((keys) => {
     if (!keys.some(affectsTable)) return;
     cached = undefined;

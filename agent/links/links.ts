@@ -5,11 +5,9 @@ import { msg } from '../../protocol/messages/message.ts';
 import type { DatabaseLinkRecord, LinkResult } from '../../protocol/schemas/database-link.ts';
 import type { StackNotice } from '../../protocol/schemas/stack-document.ts';
 import { submitWithGroup } from '../apps/submit-with-group.ts';
-import type { CommandContext } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
-import { storeCall } from '../catalog/replicator.ts';
 import { fullNameOf, readDatabase } from '../databases/core/databases.ts';
-import { Limiter } from '../lib/limiter.ts';
+import { sendToAllHosts } from '../hosts/send-to-all-hosts.ts';
 import { covers, databaseKeyOf, storedLinksOf, targetOf } from '../network/core/database-links.ts';
 import { linkRecords } from '../network/records.ts';
 import { restartApps } from '../secrets/restart-apps.ts';
@@ -20,17 +18,6 @@ import type { LinksApi } from './api.ts';
 import { clientsOf, reportPlaceholders } from './core/clients.ts';
 import { linksTo, namesOf, presentLink } from './core/links.ts';
 import type { LinksDeps } from './deps.ts';
-
-const CALLS_AT_ONCE = 64;
-
-/** Hosts read links from their own catalog, so each gets the change before a container is created. Gossip covers those that do not respond. */
-async function sendToAllHosts({ catalog, calls, view, hostId }: LinksDeps, key: string, { signal }: CommandContext) {
-  const record = catalog.record(key);
-  if (record === undefined) return;
-  const limiter = new Limiter(CALLS_AT_ONCE);
-  const others = view.aliveIds().filter((id) => id !== hostId);
-  await Promise.all(others.map((id) => limiter.run(() => calls.tryCall(id, storeCall, [record], { signal }))));
-}
 
 /** Restarts the running apps of some links of one target. */
 async function restartClients(

@@ -3,7 +3,7 @@ import type { HostId } from '../../protocol/ids.ts';
 import { contains } from '../../protocol/ipv4.ts';
 import type { DatabaseLinkRecord } from '../../protocol/schemas/database-link.ts';
 import { allowListRecords, ownerRecords, teamRecords } from '../access/records.ts';
-import { appRecords, versionRecords } from '../apps/records.ts';
+import { appRecords, groupRecords, versionRecords } from '../apps/records.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { AnyRecordKind } from '../catalog/core/record-kind.ts';
 import { RecordIndex } from '../catalog/record-index.ts';
@@ -100,8 +100,12 @@ export class DesiredServices {
           const isAttached = ({ networks }: NetworkContainer) => networks.includes(name);
           return [...this.states].flatMap(([service, { containers }]) => (containers.some(isAttached) ? service : []));
         }),
+        // The limits of a fork are in its group.
+        watchCatalog([groupRecords], (key) =>
+          catalog.keys(appRecords.prefix(key.slice(groupRecords.prefix().length))).map(serviceOfKey),
+        ),
         watchCatalog([ownerRecords, teamRecords, allowListRecords], () => this.#keysOn(hostId)),
-        watchCatalog([linkRecords, ownerRecords], () => [
+        watchCatalog([linkRecords, ownerRecords, groupRecords], () => [
           ...this.#linked,
           ...this.#endsOf(catalog.list(linkRecords.prefix()).map(({ value }) => value)),
         ]),

@@ -2,9 +2,12 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { ContainerId } from '../../protocol/ids.ts';
 import { contains, gatewayOf, numberToAddress } from '../../protocol/ipv4.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
+import { groupRecords } from '../apps/records.ts';
+import type { Catalog } from '../catalog/catalog.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { Clock } from '../lib/clock.ts';
 import { compareText } from '../lib/core/order.ts';
+import { pause } from '../lib/pause.ts';
 import type { ContainerNetwork, NetworkSetup } from '../runtime/container-network.ts';
 import type { ContainerAddresses, ContainerIdentity } from '../runtime/core/container.ts';
 import { capacityOf, nextContainerAddress } from './core/address-plan.ts';
@@ -22,6 +25,8 @@ import type { Withdrawals } from './withdrawals.ts';
 /** How long a create or start waits for the network service, which may be restarting. */
 const NETWORK_WAIT_MS = 30_000;
 
+const GROUP_POLL_MS = 50;
+
 const NOT_STARTED = { phase: 'creating', wanted: 'running', ready: false } as const;
 
 const findIn = (applied: Applied | undefined, identity: ContainerIdentity) =>
@@ -34,6 +39,7 @@ const hasDnsSettings = ({ dns, dnsSearch, dnsOptions }: ContainerIdentity['spec'
   [dns, dnsSearch, dnsOptions].some((list) => list !== undefined && list.length > 0);
 
 export interface LocalContainersDeps {
+  readonly catalog: Pick<Catalog, 'get'>;
   readonly engine: Pick<Engine, 'ensureNetwork'>;
   readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing' | 'wake' | 'waitFor' | 'services'>;
   readonly desired: Pick<DesiredServices, 'leaseChanged'>;
@@ -101,6 +107,7 @@ export class LocalContainers implements ContainerNetwork {
 
   async attach(identity: ContainerIdentity, signal: AbortSignal): Promise<NetworkSetup> {
     if (identity.spec.networkMode === 'none') return {};
+    await this.#awaitGroup(identity.group, signal);
     const { state, status } = await this.#waitFor(({ state }) => this.stranded(state.subnet).length === 0);
     const { subnet } = state;
     const gateway = gatewayOf(subnet);
@@ -193,6 +200,17 @@ export class LocalContainers implements ContainerNetwork {
     this.#lastAddress = address;
     this.adopt(identity, { address });
     return address;
+  }
+
+  /** A host that was away can win an auction before it has the group, whose record may confine a fork. @throws ShoalError create-failed */
+  async #awaitGroup(group: string, signal: AbortSignal): Promise<void> {
+    const { catalog, clock } = this.#deps;
+    const deadlineMs = clock.monotonicMs() + NETWORK_WAIT_MS;
+    while (catalog.get(groupRecords.key(group)) === undefined) {
+      if (signal.aborted || clock.monotonicMs() >= deadlineMs)
+        throw new ShoalError('create-failed', msg('catalog.not-synced'));
+      await pause(clock, GROUP_POLL_MS, signal);
+    }
   }
 
   async #waitFor(condition: (applied: Applied) => boolean): Promise<Applied> {

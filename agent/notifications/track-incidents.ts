@@ -35,10 +35,10 @@ export function trackIncidents(deps: TrackerDeps): () => Incident[] {
     ...[...apps].map((app) => appRecords.prefix() + app),
   ];
 
-  /** A broken pull request concerns only its author. Its events outlast its group. */
+  /** A broken pull request or fork concerns only its author. A preview's events outlast its group. */
   function isOfPreview(name = ''): boolean {
     const group = catalog.get(groupRecords.key(name))?.value;
-    return group === undefined ? isPreviewName(name) : group.preview !== undefined;
+    return group === undefined ? isPreviewName(name) : (group.preview ?? group.fork) !== undefined;
   }
 
   function delayOf(subject: string): number | undefined {

@@ -2,8 +2,10 @@ import { errors, ShoalError } from '../../protocol/errors.ts';
 import { toDetail } from '../../protocol/messages/message.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import type { PreviewsRecord, TrackedPullRequest } from '../../protocol/schemas/preview.ts';
+import { forkOf } from '../apps/core/groups.ts';
 import { pushActor } from '../builds/git-stacks/core/push-rights.ts';
 import { timestamp } from '../catalog/core/verdict.ts';
+import { copiedLinksOf } from '../forks/core/links.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
 import { hashHex } from '../lib/core/hash.ts';
 import { liveSecret } from '../secrets/core/usage.ts';
@@ -11,10 +13,10 @@ import { previewVariablesOf } from '../stacks/core/preview-names.ts';
 import type { GitStackRecord } from '../stacks/git-records.ts';
 import { settingsCommand } from '../stacks/source/load-stack.ts';
 import { currentSource, savedSettings } from '../stacks/source/stored-source.ts';
-import { previewLinksOf } from './core/links.ts';
 import { pullRefOf } from './core/pull-request.ts';
 import { readDomain } from './core/settings.ts';
 import type { PreviewsDeps } from './deps.ts';
+import { copyParentData } from './preview-data.ts';
 import { linkDatabases } from './preview-databases.ts';
 import { CONTROLLER, changePullRequests } from './steward.ts';
 
@@ -36,7 +38,7 @@ const secretNamesOf = ({ records }: PreviewsDeps, { group, variables }: Previews
 export function inputsOf(deps: PreviewsDeps, { group, settings }: GitStackRecord, record: PreviewsRecord): string {
   const { profiles, routes } = currentSource(deps, group);
   const domain = readDomain(deps.records);
-  const links = previewLinksOf(deps.records, group, group);
+  const links = copiedLinksOf(deps.records, group, group);
   return hashHex(
     canonicalJson([settings, profiles, routes, domain, record.variablesVersion, secretNamesOf(deps, record), ...links]),
   );
@@ -48,7 +50,9 @@ async function setupOf(deps: PreviewsDeps, { record, entry }: Deploy, group: str
   const decrypt = (name: string) => cipher.decrypt(record.variables[name] ?? '', variablePurposeOf(record.group));
   const [own, saved] = [currentSource(deps, group), savedSettings(deps, group).settings];
   const { profiles } = currentSource(deps, record.group);
-  const names = Object.keys(record.variables);
+  // Copied data accepts only the passwords that came with it.
+  const isFree = (name: string) => !forkOf(records, group)?.databaseSecrets.includes(name);
+  const names = Object.keys(record.variables).filter(isFree);
   const present = [
     ...own.variables.flatMap(({ name, origin }) => (origin === 'set' ? name : [])),
     ...Object.keys(saved.set ?? {}),
@@ -58,21 +62,23 @@ async function setupOf(deps: PreviewsDeps, { record, entry }: Deploy, group: str
       ...Object.fromEntries(names.map((name) => [name, decrypt(name)])),
       ...previewVariablesOf(group, entry.number, readDomain(records) ?? ''),
     },
-    unset: record.removedVariables.filter((name) => present.includes(name)),
+    unset: record.removedVariables.filter((name) => present.includes(name) && isFree(name)),
     profiles: [...profiles],
     removeProfiles: own.profiles.filter((name) => !profiles.includes(name)),
   });
-  const secrets = secretNamesOf(deps, record).map((secret): Command => {
-    const encrypted = secretValues.encrypt(group, secret, Buffer.from(decrypt(secret)));
-    return { kind: 'secret.set', group, secret, encrypted };
-  });
+  const secrets = secretNamesOf(deps, record)
+    .filter(isFree)
+    .map((secret): Command => {
+      const encrypted = secretValues.encrypt(group, secret, Buffer.from(decrypt(secret)));
+      return { kind: 'secret.set', group, secret, encrypted };
+    });
   return [...secrets, settings];
 }
 
 /**
  * Makes the stack of a pull request deploy a commit, after creating its group and databases if needed. A refusal is stored for users to see.
  *
- * @returns whether it is waiting for a database
+ * @returns whether it is waiting for a database or for its data
  */
 export async function deployPreview(deps: PreviewsDeps, deploy: Deploy, signal: AbortSignal): Promise<boolean> {
   const { records, runner, clock } = deps;
@@ -99,6 +105,8 @@ export async function deployPreview(deps: PreviewsDeps, deploy: Deploy, signal: 
   try {
     const group = entry.stack ?? (await create());
     const context = { actor: pushActor(records, parent), signal };
+    const onStart = (copy: NonNullable<TrackedPullRequest['copy']>) => update({ copy });
+    if (!(await copyParentData(deps, { record, entry, group, commit, onStart }, context))) return true;
     if (sent?.inputs !== inputs && !(await linkDatabases(deps, { parent: parent.group, group, commit }, context))) {
       if (entry.problem) await update({});
       return true;

@@ -2,6 +2,7 @@ import type { GitStacksApi } from '../builds/git-stacks/api.ts';
 import type { GitStackHooks } from '../builds/git-stacks/deps.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import type { DatabasesServices } from '../databases/index.ts';
+import type { ForksApi } from '../forks/api.ts';
 import type { LinksApi } from '../links/api.ts';
 import type { StacksModuleDeps } from '../stacks/deps.ts';
 import type { Forges } from './forges/forges.ts';
@@ -13,6 +14,6 @@ export interface PreviewsAdapters {
 
 export type PreviewsModuleDeps = PreviewsAdapters &
   DatabasesServices &
-  StacksModuleDeps & { readonly gitStackHooks: GitStackHooks; readonly platform: GitStacksApi & LinksApi };
+  StacksModuleDeps & { readonly gitStackHooks: GitStackHooks; readonly platform: GitStacksApi & LinksApi & ForksApi };
 
 export type PreviewsDeps = PreviewsModuleDeps & { readonly records: CatalogView; readonly mayAct: () => boolean };

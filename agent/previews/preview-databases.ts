@@ -4,12 +4,12 @@ import { withoutUndefined } from '../../protocol/setting-reader.ts';
 import { readGroup } from '../apps/core/groups.ts';
 import type { CommandContext } from '../catalog/api.ts';
 import { deployedVersionOf, fullNameOf } from '../databases/core/databases.ts';
+import { type CopiedLink, copiedLinksOf } from '../forks/core/links.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
 import { hashHex } from '../lib/core/hash.ts';
 import { storedLinksOf } from '../network/core/database-links.ts';
 import { linkRecords } from '../network/records.ts';
 import { readOperation } from '../operations/core/lifecycle.ts';
-import { type PreviewLink, previewLinksOf } from './core/links.ts';
 import type { PreviewsDeps } from './deps.ts';
 
 type Context = Pick<CommandContext, 'actor' | 'signal'>;
@@ -17,7 +17,7 @@ type Context = Pick<CommandContext, 'actor' | 'signal'>;
 /** Creates the empty database of a link if it is missing, and checks whether it is ready. @throws ShoalError */
 async function prepare(
   { records, databases }: PreviewsDeps,
-  { database, source }: PreviewLink,
+  { database, source }: CopiedLink,
   commit: string,
   context: Context,
 ) {
@@ -58,7 +58,7 @@ export async function linkDatabases(
   context: Context,
 ): Promise<boolean> {
   const { records, platform } = deps;
-  const wanted = previewLinksOf(records, parent, group);
+  const wanted = copiedLinksOf(records, parent, group);
   let isReady = true;
   for (const link of new Map(wanted.map((each) => [each.database.name, each])).values())
     if (!(await prepare(deps, link, commit, context))) isReady = false;

@@ -1,11 +1,11 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { fromDetail } from '../../protocol/messages/message.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
+import { imageDeletions, isBusy, objectDeletions, workloadDeletions } from '../forks/core/leftovers.ts';
 import { nowSinceMs } from '../lib/elapsed.ts';
 import { readOperation } from '../operations/core/lifecycle.ts';
 import { gitStackRecords } from '../stacks/git-records.ts';
 import { stackRecords } from '../stacks/records.ts';
-import { imageDeletions, isBusy, objectDeletions, workloadDeletions } from './core/leftovers.ts';
 import type { PreviewsDeps } from './deps.ts';
 import { CONTROLLER } from './steward.ts';
 
@@ -24,7 +24,7 @@ export async function removePreview(
         if (!(error instanceof ShoalError && tolerated.includes(error.code))) throw error;
       });
   };
-  await send(workloadDeletions(records, group));
+  await send(workloadDeletions(records, group, records.get(stackRecords.key(group))?.inventory.services));
   const stack = records.get(stackRecords.key(group));
   const last = stack && readOperation(records, stack.operationId);
   if (last?.kind === 'stack-remove') {

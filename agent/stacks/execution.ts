@@ -6,6 +6,7 @@ import { isAppOperation, type ServiceStep, type StackOperationRecord } from '../
 import { readApp } from '../apps/core/apps.ts';
 import { decideLocally } from '../apps/local-decisions.ts';
 import type { Actor } from '../catalog/core/permission.ts';
+import type { Write } from '../catalog/core/verdict.ts';
 import { operationRecords } from '../catalog/records.ts';
 import { pause } from '../lib/pause.ts';
 import { operationWrite } from '../operations/core/lifecycle.ts';
@@ -82,7 +83,19 @@ export class Execution {
   }
 
   async update(change: (operation: StackOperationRecord) => Partial<StackOperationRecord>): Promise<void> {
-    const writes = () => [operationWrite({ ...this.operation, ...change(this.operation) })];
+    await this.#write(() => [operationWrite({ ...this.operation, ...change(this.operation) })]);
+  }
+
+  /** Shows what the operation does apart from its services. Without a message, it shows nothing. */
+  async setActivity(message?: Message): Promise<void> {
+    const writes = () => {
+      const { activity: _, ...operation } = this.operation;
+      return [operationWrite({ ...operation, ...(message && { activity: toDetail(message, STEP_DETAIL_MAX) }) })];
+    };
+    await this.#write(writes);
+  }
+
+  async #write(writes: () => Write[]): Promise<void> {
     const cause = await failureOf(this.deps.steward.change(stackRecords.key(this.group), writes));
     if (cause !== undefined) throw new Interrupted(cause.message, { cause });
   }
@@ -124,14 +137,16 @@ export class Execution {
   }
 
   /** Sends a command once, and returns the operation that it started. @throws ShoalError its refusal */
-  async send(key: string, command: Command): Promise<OperationId | undefined> {
+  async send(key: string, command: Command, actor = this.#actor): Promise<OperationId | undefined> {
     const idempotencyKey = `${this.operation.id} ${key}`;
-    const part = databasePartOf(this.deps.records, this.group, command);
+    // A fork creates its own databases while it copies the data.
+    const part =
+      this.operation.phase === 'copying' ? undefined : databasePartOf(this.deps.records, this.group, command);
     if (part && command.kind.endsWith('.delete')) return undefined;
     if (part) throw new ShoalError('conflict', msg('links.name-of-database', { ...part, stack: this.group }));
     try {
       const context = {
-        actor: this.#actor,
+        actor,
         idempotencyKey,
         originalRequest: key,
         isAutomatic: true,
@@ -145,7 +160,7 @@ export class Execution {
       if (!(cause instanceof ShoalError)) throw cause;
       if (transient.has(cause.code) || this.signal.aborted) throw new Interrupted(cause.message, { cause });
       // An actor who has lost access gets `not-found` for things that still exist.
-      if (this.#actor.teams?.length === 0)
+      if (actor.teams?.length === 0)
         throw new ShoalError('forbidden', msg('teams.access-lost', { actor: this.#started.actor }));
       if (cause.code === (command.kind.endsWith('.delete') ? 'not-found' : 'already-exists')) return undefined;
       throw cause;

@@ -6,6 +6,7 @@ import { checkReleaseNotSkipped } from './check-release.ts';
 import { stackCommands } from './commands.ts';
 import { withGitStacks } from './core/push-states.ts';
 import type { StacksModuleDeps } from './deps.ts';
+import { unconnectedForkSteps } from './fork-steps.ts';
 import { diffStacks, listOverrides } from './overrides.ts';
 import { dependenciesOf, presentOperation, presentStack } from './present.ts';
 import { chunkRecords, settingsRecords, stackRecords } from './records.ts';
@@ -25,7 +26,8 @@ export const stacksModule = {
 export function createStacksModule(base: StacksModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const planner = new StackPlanner(deps);
-  defineStackControllers(deps);
+  const forkSteps = unconnectedForkSteps();
+  defineStackControllers(deps, forkSteps);
   deps.runner.check('app.deploy', (command) => checkReleaseNotSkipped(deps, command));
   deps.runner.check('stack.deploy', (command) => checkNotEdited(deps, command));
   deps.runner.prepare(async (command, context) => checkNotDeploying(deps, command, context));
@@ -53,5 +55,5 @@ export function createStacksModule(base: StacksModuleDeps) {
     const stack = deps.records.get(stackRecords.key(group));
     return (stack && dependenciesOf(deps, stack).get(app)) ?? [];
   };
-  return { services: { dependenciesOfApp, needsOfStack: deps.needsOfStack }, api };
+  return { services: { forkSteps, dependenciesOfApp, needsOfStack: deps.needsOfStack }, api };
 }

@@ -4,7 +4,7 @@ import { fromDetail, type Message, msg } from '../../protocol/messages/message.t
 import { problemOf } from '../../protocol/problem.ts';
 import type { Command } from '../../protocol/schemas/commands.ts';
 import type { StackOperationRecord } from '../../protocol/schemas/operation.ts';
-import { readGroup } from '../apps/core/groups.ts';
+import { forkOf, readGroup } from '../apps/core/groups.ts';
 import { changeOperation } from '../operations/change-operation.ts';
 import { copiesOf } from '../volumes/core/copies.ts';
 import type { ChangeSet, ServiceChanges } from './core/change-set.ts';
@@ -14,6 +14,7 @@ import { finishWrites } from './core/stacks.ts';
 import { addRoutes, deployService, lateRoutesOf, stopRuns } from './deploy-service.ts';
 import { deleteOldSeeds, deleteSeeds } from './directories.ts';
 import { type Execution, failureOf } from './execution.ts';
+import type { ForkSteps } from './fork-steps.ts';
 import { describeLeftovers, isOfKeptSecret, keptServices } from './leftovers.ts';
 import { stackRecords } from './records.ts';
 import { addReleaseSteps, runRelease, stopReleases } from './run-release.ts';
@@ -21,10 +22,12 @@ import { deleteExpiredSnapshots, restoreAdviceOf } from './snapshots/release-sna
 import { readChanges } from './stored-changes.ts';
 
 /** Performs the current phase of an operation. It ends by moving the operation to its next phase, or by finishing it. */
-export async function performPhase(run: Execution): Promise<void> {
+export async function performPhase(run: Execution, forks: ForkSteps): Promise<void> {
   const { id, kind, phase } = run.operation;
-  if (kind === 'stack-remove') return removeStack(run);
+  if (kind === 'stack-remove') return removeStack(run, forks);
+  if (kind === 'stack-fork' && phase === 'reverting') return removeFailedFork(run, forks);
   const changes = readChanges(run.deps, run.group, id);
+  if (phase === 'copying') return advance(run, changes, forks.copyData(run, changes), 'preparing');
   return { preparing: prepare, deploying: deploy, removing: prune, reverting: revert }[phase](run, changes);
 }
 
@@ -82,7 +85,11 @@ async function deploy(run: Execution, changes: ChangeSet): Promise<void> {
     ),
   ]);
   const routes = changes.services.flatMap(lateRoutesOf);
-  await advance(run, changes, addRoutes(run, 'with fallback', routes), 'removing');
+  const finalize = async () => {
+    await addRoutes(run, 'with fallback', routes);
+    await run.perform('settings', changes.fork?.settings ?? []);
+  };
+  await advance(run, changes, finalize(), 'removing');
 }
 
 /** Deletes the apps of the services to remove. With a stack's dependencies known, those that depend on others go first. */
@@ -112,7 +119,23 @@ async function prune(run: Execution, changes: ChangeSet): Promise<void> {
   await finish(run);
 }
 
-async function removeStack(run: Execution): Promise<void> {
+/** Removes all of a fork that could not be created. It has no data that its source lacks. */
+async function removeFailedFork(run: Execution, forks: ForkSteps): Promise<void> {
+  const stack = run.group;
+  const { withheldSecrets: names = [] } = forkOf(run.deps.records, stack) ?? {};
+  const hasStarted = run.operation.services.some(({ state }) => state === 'failed');
+  const notes = hasStarted && names.length > 0 ? [msg('forks.may-need-secrets', { names })] : [];
+  const failure = await failureOf(forks.remove(run));
+  if (failure !== undefined) return finish(run, { notes: [...notes, failure.codedMessage] });
+  await run.update(({ services }) => ({
+    services: services.map((step) =>
+      step.attempts === 0 || step.state === 'failed' ? step : { ...step, state: 'reverted' },
+    ),
+  }));
+  await finish(run, { revertedTo: [], notes: [...notes, msg('forks.cleaned-up', { stack })] });
+}
+
+async function removeStack(run: Execution, forks: ForkSteps): Promise<void> {
   const { deps, group } = run;
   const { volumesSince } = run.operation;
   const latest = deps.records.get(stackRecords.key(group))?.revisions.at(-1);
@@ -123,6 +146,11 @@ async function removeStack(run: Execution): Promise<void> {
     })(),
   );
   await removeServices(run, order);
+  if (forkOf(deps.records, group)) {
+    const failure = await failureOf(forks.remove(run));
+    if (failure !== undefined) await fail(run, false, failure);
+    return finish(run);
+  }
   await deleteObjects(run, { networks: [], secrets: [] });
   for (const { name: volume, createdAt } of volumesOf(deps.records, group, inventoryOf(deps.records, group))) {
     if (volumesSince === undefined || createdAt < volumesSince) continue;

@@ -14,6 +14,7 @@ import { reviewBuiltImage } from './built-images.ts';
 import type { PinnedDocument, PinnedService } from './core/change-set.ts';
 import { adaptToRelease } from './core/compose-parity.ts';
 import { errorsOf } from './core/draft.ts';
+import { adaptToFork } from './core/fork-document.ts';
 import { applyPins } from './core/image-pins.ts';
 import { adaptToPreview } from './core/preview-document.ts';
 import type { StacksDeps } from './deps.ts';
@@ -91,13 +92,15 @@ export async function resolveDocument(
 ): Promise<{ document?: PinnedDocument; notices: StackNotice[] }> {
   const notices = [...request.notices];
   if (given === undefined) return { notices };
-  const confined = adaptToPreview(deps.records, group, given, (parent) => deployedServices(deps, parent));
+  const forked = adaptToFork(deps.records, group, given);
+  const confined = adaptToPreview(deps.records, group, forked.document, (parent) => deployedServices(deps, parent));
   const { document, notices: ofRelease } = adaptToRelease(deps.records, group, confined.document);
   const { services, notices: ofRoutes } = await resolveRoutes(deps, group, document.services);
-  notices.push(...confined.notices, ...ofRelease, ...ofRoutes);
+  notices.push(...forked.notices, ...confined.notices, ...ofRelease, ...ofRoutes);
   if (services === undefined) return { notices };
   const limiter = new Limiter(RESOLVES_AT_ONCE);
   const resolve = async (declared: StackService) => {
+    if (request.withImages) return request.withImages(withSecretsLabel(deps, group, declared, document));
     const deployed = deployedVersion(deps, group, declared.name);
     const pinned = applyPins(declared, pins, deployed);
     const built = pinned ? undefined : reviewBuiltImage(deps, group, declared, deployed);

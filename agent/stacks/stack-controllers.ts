@@ -9,13 +9,14 @@ import { nowSinceMs } from '../lib/elapsed.ts';
 import { runningOperationOf, superseding, timeToLiveMs } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { Execution, Interrupted } from './execution.ts';
+import type { ForkSteps } from './fork-steps.ts';
 import { performPhase } from './phases.ts';
 import { stackRecords } from './records.ts';
 
 const RETRY_MS = 1_000;
 
 /** Performs the operations of stacks, and removes those whose time to live has passed. The key is the name of a stack. */
-export function defineStackControllers(deps: StacksDeps): void {
+export function defineStackControllers(deps: StacksDeps, forks: ForkSteps): void {
   const { controllers, runningOperations, hostChanges, catalog, records } = deps;
   const executions = new Map<StackOperationRecord, Execution>();
   const temporary = new RecordIndex(catalog, stackRecords.prefix(), ({ name, expiresAt }) => (expiresAt ? [name] : []));
@@ -43,7 +44,7 @@ export function defineStackControllers(deps: StacksDeps): void {
       const execution = new Execution(deps, operation, signal);
       executions.set(operation, execution);
       try {
-        await performPhase(execution);
+        await performPhase(execution, forks);
         return { requeueAfterMs: 0 };
       } catch (error) {
         const cause = error instanceof Interrupted ? error.cause : error;

@@ -10,11 +10,11 @@ import type { PlanContext } from '../apps/api.ts';
 import { localContext, predictVerdict } from '../apps/local-decisions.ts';
 import { isFeatureUsable } from '../hosts/core/usable-feature.ts';
 import { encryptPlugin } from '../volumes/plugin-options.ts';
-import type { PinnedDocument } from './core/change-set.ts';
+import type { PinnedDocument, PinnedService } from './core/change-set.ts';
 import { Draft, notice } from './core/draft.ts';
 import { inventoryOf } from './core/inventory.ts';
 import { choicesOf, wantedRoutes } from './core/plan-routes.ts';
-import { type PlannedStack, planStack } from './core/plan-stack.ts';
+import { type CopyInput, type PlannedStack, planStack } from './core/plan-stack.ts';
 import { actingFor } from './core/stack-actor.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
@@ -33,7 +33,7 @@ import { revisionToReset, revisionToRestore } from './stored-revisions.ts';
 const ERRORS_LISTED_MAX = 20;
 
 /** `isRollback` says that the document is a stored one, as it also is in a reset. */
-type Options = StackRequest & { readonly isRollback?: boolean };
+type Options = StackRequest & CopyInput & { readonly isRollback?: boolean };
 type Deploy = CommandOf<'stack.deploy'>;
 type Drafted = PlannedStack & { readonly draft: Draft };
 
@@ -73,7 +73,7 @@ export class StackPlanner {
     const notices = [...resolved.notices];
     if (document === undefined)
       return { plan: { ...facts, services: [], seeds: [], notices }, command: () => Promise.reject(invalid(notices)) };
-    const planned = await this.#draft(resolved, document, context);
+    const planned = await this.draft(resolved, document, context);
     const { draft, steps, seeds } = planned;
     const services = steps.flatMap(({ name, change }) => {
       const service = describeService(this.#deps, change === 'remove' ? draft.before : draft.view, group, name);
@@ -156,10 +156,10 @@ export class StackPlanner {
     // A plan of a half-deployed stack would be wrong. Without content, the steward can only join or refuse the command.
     if (resolved.isBusy || this.#stateOf(group).isBusy)
       return { ...command, content: '', services: [], inventory: inventoryOf(records, group) };
-    let planned = drafted ?? (await this.#draft(resolved, document, context));
+    let planned = drafted ?? (await this.draft(resolved, document, context));
     if (read && planned.seeds.length > 0 && !planned.draft.notices.some(isError)) {
       const seeded = await importSeeds(this.#deps, { group, document, read }, planned.seeds, context);
-      planned = await this.#draft(resolved, seeded, context);
+      planned = await this.draft(resolved, seeded, context);
     }
     if (planned.draft.notices.some(isError)) throw invalid(planned.draft.notices);
     checkAccepted(planned, request);
@@ -178,7 +178,12 @@ export class StackPlanner {
     };
   }
 
-  async #draft({ group, options: request, source, risks }: Resolved, document: PinnedDocument, sender: PlanContext) {
+  /** Decides all commands of a deploy on a draft of the catalog. */
+  async draft(
+    { group, options: request, source, risks }: Pick<Resolved, 'group' | 'options' | 'source' | 'risks'>,
+    document: PinnedDocument,
+    sender: PlanContext,
+  ) {
     const { records, runner, platform, view, usedPorts: findUsedPorts, volumePlacement } = this.#deps;
     const usedPorts = await findUsedPorts(
       document.services.flatMap((service) => wantedRoutes(group, service)).flatMap(choicesOf),
@@ -193,7 +198,8 @@ export class StackPlanner {
     const planned = planStack(draft, {
       ...request,
       ...reviewInputOf(this.#deps, group, source),
-      document: withDeadline(document, request),
+      document: { ...document, services: withDeadline(document.services, request) },
+      ...(request.overridden && { overridden: withDeadline(request.overridden, request) }),
       sourceRisks: risks,
       usedPorts,
       comparisons,
@@ -232,12 +238,11 @@ function checkAccepted({ review }: PlannedStack, { acceptedRisks }: Options): vo
 }
 
 /** Gives the request's health deadline to all services but jobs, which have none. */
-function withDeadline(document: PinnedDocument, { healthyDeadlineMs }: StackRequest): PinnedDocument {
-  if (healthyDeadlineMs === undefined) return document;
-  const services = document.services.map((service) =>
+function withDeadline(services: readonly PinnedService[], { healthyDeadlineMs }: StackRequest) {
+  if (healthyDeadlineMs === undefined) return services;
+  return services.map((service) =>
     isJob(service) || service.schedule ? service : { ...service, rollout: { ...service.rollout, healthyDeadlineMs } },
   );
-  return { ...document, services };
 }
 
 export const isError = ({ level }: StackNotice): boolean => level === 'error';
@@ -250,7 +255,8 @@ const seedErrors = ({ volumes = [] }: PinnedDocument, seeds: readonly string[]):
     .filter(({ name }) => seeds.includes(name))
     .map(({ name, at }) => notice('error', msg('stacks.seed-needs-cli', { name }), at));
 
-function invalid(notices: readonly StackNotice[]): ShoalError {
+/** Returns the error that lists the errors of a plan. */
+export function invalid(notices: readonly StackNotice[]): ShoalError {
   const lines = notices
     .filter(isError)
     .slice(0, ERRORS_LISTED_MAX)

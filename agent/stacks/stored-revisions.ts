@@ -38,7 +38,8 @@ export function revisionToRestore(deps: StacksDeps, group: string, to: number | 
   };
 }
 
-function withImagesOf(service: PinnedService, running: Version | undefined): PinnedService {
+/** Gives a service the images of a version. */
+export function withImagesOf(service: PinnedService, running: Version | undefined): PinnedService {
   if (running === undefined) return service;
   const { spec, imageInFile = spec.image } = service;
   const {

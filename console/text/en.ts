@@ -740,6 +740,7 @@ export const en = {
   'kind.database-upgrade': 'Upgrade database',
   'kind.database-remove': 'Remove database',
   'kind.stack-remove': 'Remove stack',
+  'kind.stack-fork': 'Create fork',
   'kind.stack-rollback': 'Roll back stack',
   'kind.undeploy': 'Undeploy',
   'kind.upgrade': 'Upgrade',

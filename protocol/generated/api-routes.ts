@@ -73,6 +73,8 @@ interface Schemas {
   Event: Static<typeof import('../schemas/event.ts').Event>;
   EvictRequest: Static<typeof import('../schemas/member.ts').EvictRequest>;
   ForgeWebhookRequest: Static<typeof import('../schemas/preview.ts').ForgeWebhookRequest>;
+  ForkLimitsChange: Static<typeof import('../schemas/fork.ts').ForkLimitsChange>;
+  ForkRequest: Static<typeof import('../schemas/fork.ts').ForkRequest>;
   GitStack: Static<typeof import('../schemas/git-stack.ts').GitStack>;
   GitStackPlan: Static<typeof import('../schemas/git-stack-requests.ts').GitStackPlan>;
   GitStackRequest: Static<typeof import('../schemas/git-stack-requests.ts').GitStackRequest>;
@@ -650,6 +652,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['BucketStatus'];
   };
+  forkStack: {
+    request: { params: { group: string | number }; query?: never; body: Schemas['ForkRequest'] };
+    response: Schemas['Operation'];
+  };
   forwardPort: {
     request: { params: { container: string | number }; query: { port: number }; body?: never };
   };
@@ -1106,7 +1112,7 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'mesh-upgrade' | 'database-import' | 'database-upgrade' | 'database-remove' | 'backup-run' | 'backup-prune' | 'backup-check' | 'snapshot-stack' | 'restore-stack' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'stack-fork' | 'mesh-upgrade' | 'database-import' | 'database-upgrade' | 'database-remove' | 'backup-run' | 'backup-prune' | 'backup-check' | 'snapshot-stack' | 'restore-stack' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -1274,6 +1280,10 @@ export interface RouteTypes {
   };
   planStack: {
     request: { params: { group: string | number }; query?: never; body?: Schemas['StackRequest'] };
+    response: Schemas['StackPlan'];
+  };
+  planStackFork: {
+    request: { params: { group: string | number }; query?: never; body: Schemas['ForkRequest'] };
     response: Schemas['StackPlan'];
   };
   planStackRestore: {
@@ -1531,6 +1541,10 @@ export interface RouteTypes {
   setConsole: {
     request: { params?: never; query?: never; body?: Schemas['ConsoleSettings'] };
     response: Schemas['ConsoleSettings'];
+  };
+  setForkLimits: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['ForkLimitsChange'] };
+    response: { source: string; revision: number; dataAt: string; limits: Array<'cron' | 'network' | 'url'>; withheldSecrets: Array<string>; databaseSecrets: Array<string>; emptyVolumes: Array<string> };
   };
   setGrant: {
     request: { params: { team: string | number; cluster: string | number }; query?: never; body: Schemas['GrantChange'] };
@@ -1806,6 +1820,7 @@ export const routes = {
   finishOidcSignIn: { method: 'POST', path: '/v1/sessions/oidc', hasBody: true },
   finishRestore: { method: 'POST', path: '/v1/restore/finish', hasIdempotencyKey: true },
   forgetImageBuckets: { method: 'DELETE', path: '/v1/image-bucket/previous' },
+  forkStack: { method: 'POST', path: '/v1/stacks/{group}/forks', hasBody: true, hasIdempotencyKey: true },
   forwardPort: { method: 'GET', path: '/v1/containers/{container}/port-forward' },
   getAcme: { method: 'GET', path: '/v1/acme' },
   getApp: { method: 'GET', path: '/v1/groups/{group}/apps/{app}' },
@@ -1950,6 +1965,7 @@ export const routes = {
   planRebalance: { method: 'GET', path: '/v1/rebalance' },
   planRoutes: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes/plan', hasBody: true, hasIdempotencyKey: true },
   planStack: { method: 'POST', path: '/v1/stacks/{group}/plan', hasBody: true },
+  planStackFork: { method: 'POST', path: '/v1/stacks/{group}/forks/plan', hasBody: true },
   planStackRestore: { method: 'POST', path: '/v1/stacks/{group}/snapshots/{snapshot}/restore/plan', hasBody: true },
   planStackRollback: { method: 'POST', path: '/v1/stacks/{group}/rollback/plan', hasBody: true },
   preheatImage: { method: 'POST', path: '/v1/images/preheat', hasBody: true, hasIdempotencyKey: true },
@@ -2013,6 +2029,7 @@ export const routes = {
   setAuditSettings: { method: 'PUT', path: '/v1/audit/settings', hasBody: true },
   setBuildWebhook: { method: 'PUT', path: '/v1/groups/{group}/build-definitions/{definition}/webhook' },
   setConsole: { method: 'PUT', path: '/v1/console', hasBody: true },
+  setForkLimits: { method: 'POST', path: '/v1/stacks/{group}/limits', hasBody: true, hasIdempotencyKey: true },
   setGrant: { method: 'PUT', path: '/v1/teams/{team}/grants/{cluster}', hasBody: true },
   setImageBucket: { method: 'PUT', path: '/v1/image-bucket', hasBody: true },
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },

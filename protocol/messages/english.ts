@@ -23,6 +23,7 @@ import { egress } from './egress.ts';
 import { events } from './events.ts';
 import { files } from './files.ts';
 import { forges } from './forges.ts';
+import { forks } from './forks.ts';
 import { grants } from './grants.ts';
 import { health } from './health.ts';
 import { hostPools } from './host-pools.ts';
@@ -103,6 +104,7 @@ export const english = {
   ...events,
   ...files,
   ...forges,
+  ...forks,
   ...grants,
   ...health,
   ...hostPools,

@@ -37,6 +37,12 @@ export const previews = {
   'previews.no-revision': 'Previews start after the first successful deploy of "{stack}".',
   'previews.partial':
     'Only the {max} pull requests and {forks} unapproved forks that were updated last are listed. You can still approve others by their number.',
+  'previews.copy-needs-admin': "Only a team admin can give previews a copy of the stack's data. Ask one to turn it on.",
+  'previews.fork-has-no-data': "A pull request from a forked repository never gets a copy of the stack's data.",
+  'previews.copy-failed':
+    'The data could not be copied. The next push tries again. For the reason, run: shoal op show {id}',
+  'previews.copy-refused':
+    'The data cannot be copied. For the reason, run: shoal stack fork {stack} NAME --empty-volumes --dry-run',
   'previews.event-set': 'Changed the preview settings of stack "{stack}".',
   'previews.event-refresh': 'Reading the pull requests of stack "{stack}" again.',
   'previews.event-approved': 'Approved commit {commit} of pull request #{number}.',

@@ -13,6 +13,7 @@ import { credentialCommands } from './credential.ts';
 import { databaseCommands } from './database.ts';
 import { databaseLinkCommands } from './database-link.ts';
 import { egressCommands } from './egress.ts';
+import { forkCommands } from './fork.ts';
 import { gitStackCommands } from './git-stack.ts';
 import { groupCommands } from './group.ts';
 import { hostCommands } from './host.ts';
@@ -60,6 +61,7 @@ export const Command = Type.Union([
   ...databaseCommands,
   ...databaseLinkCommands,
   ...egressCommands,
+  ...forkCommands,
   ...gitStackCommands,
   ...groupCommands,
   ...hostCommands,

@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { requiresFeature, STACK_SOURCES } from '../features.ts';
 import { Description, memoryLimit, Name, Timestamp } from './common.ts';
+import { ForkOrigin } from './fork-origin.ts';
 import { OnOff } from './recording.ts';
 import { command, PARTIAL_UPDATE, requestBody } from './request.ts';
 
@@ -25,6 +26,8 @@ export const Group = Type.Object(
     recordShells: Type.Optional(OnOff),
     /** Present if the group holds a preview. It then has no grants, and can name nothing outside itself. */
     preview: Type.Optional(PreviewOrigin),
+    /** Present if the group holds a fork. Removing its stack then deletes everything in it. */
+    fork: Type.Optional(ForkOrigin),
     createdAt: Timestamp,
   },
   { $id: 'Group' },

@@ -5,6 +5,7 @@ import {
   POINT_IN_TIME,
   REGISTRY_STORAGE,
   requiresFeature,
+  STACK_FORKS,
   STACK_SOURCES,
 } from '../features.ts';
 import type { OperationId } from '../ids.ts';
@@ -339,6 +340,7 @@ const StackOperationKind = Type.Union([
   Type.Literal('stack-deploy'),
   Type.Literal('stack-rollback'),
   Type.Literal('stack-remove'),
+  Type.Literal('stack-fork', requiresFeature(STACK_FORKS)),
 ]);
 
 /** `recreate`: the app is deleted first, because its mode or cluster changes. */
@@ -388,8 +390,11 @@ export const StackOperationRecord = Type.Object({
     Type.Literal('deploying'),
     Type.Literal('removing'),
     Type.Literal('reverting'),
+    Type.Literal('copying', requiresFeature(STACK_FORKS)),
   ]),
   services: Type.Array(ServiceStep),
+  /** Forks only: what the operation does before it deploys the services, or after it has removed them. */
+  activity: Type.Optional(Type.Object(detailOf(512).properties, requiresFeature(STACK_FORKS))),
   /** A keyed hash of the request. */
   digest: Type.Optional(Type.String({ maxLength: 64 })),
   /** `stack-remove` only: the volumes that were created since this time are deleted too. */

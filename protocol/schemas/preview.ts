@@ -1,8 +1,8 @@
 import Type from 'typebox';
-import { requiresFeature, STACK_SOURCES } from '../features.ts';
+import { requiresFeature, STACK_FORKS, STACK_SOURCES } from '../features.ts';
 import { SECRET_NAME_PATTERN } from '../names.ts';
 import { GitCommit } from './build.ts';
-import { Name, Timestamp } from './common.ts';
+import { Name, OperationIdSchema, Timestamp } from './common.ts';
 import { PreviewOrigin } from './group.ts';
 import { codedDetail, detailOf } from './message.ts';
 import { command, NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
@@ -74,6 +74,13 @@ const settingFields = {
     maximum: 365 * DAY_MS,
     description: 'Remove a preview this long after its last push. 0 means never. Default: 7 days.',
   }),
+  copiesData: Type.Optional(
+    Type.Boolean({
+      ...requiresFeature(STACK_FORKS),
+      description:
+        "New previews start with a copy of the stack's data, and with the limits of a fork. Only a team admin can turn this on.",
+    }),
+  ),
 };
 const settingChanges = Type.Partial(Type.Object(settingFields)).properties;
 
@@ -139,6 +146,10 @@ const TrackedPullRequest = Type.Object({
   ...pullRequestFields,
   /** What its stack was last told to deploy. `at` is when that commit was first sent. */
   sent: Type.Optional(Type.Object({ commit: GitCommit, inputs: Type.String({ maxLength: 64 }), at: Timestamp })),
+  /** The latest attempt to give its stack a copy of the data. */
+  copy: Type.Optional(
+    Type.Object({ stack: Name, commit: GitCommit, operationId: OperationIdSchema }, requiresFeature(STACK_FORKS)),
+  ),
   /** The commit whose preview expired or was removed by a user. */
   removedCommit: Type.Optional(GitCommit),
   /** Why its stack could not be created or updated. */

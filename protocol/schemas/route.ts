@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { REPLICA_ROLES, requiresFeature, STACK_SOURCES } from '../features.ts';
+import { REPLICA_ROLES, requiresFeature, STACK_FORKS, STACK_SOURCES } from '../features.ts';
 import { NO_TIMEOUT_MS } from '../limits.ts';
 import { AppName, Constraint, HostIdSchema, Name, Timestamp } from './common.ts';
 import { codedDetail, detailOf } from './message.ts';
@@ -205,6 +205,8 @@ const routeFields = {
   assignedPort: Type.Optional(Port),
   /** In a preview: the parent stack, whose policies also apply to this route. */
   previewOf: Type.Optional(Type.String({ ...Name, ...requiresFeature(STACK_SOURCES) })),
+  /** Marks the route of a fork. It stays closed on a host that has not received the fork's limits. */
+  isOfFork: Type.Optional(Type.Boolean(requiresFeature(STACK_FORKS))),
   /** If two routes claim the same address, the older one is served. */
   createdAt: Timestamp,
 };
@@ -252,7 +254,8 @@ export const Route = Type.Object(
     endpoints: Type.Array(RouteEndpoint),
     inheritedRules: Type.Optional(
       Type.Array(Type.String(), {
-        description: "The rules that a preview's route takes from its parent, such as `basicAuth`.",
+        description:
+          'The rules that a route takes from the parent of its preview or the limits of its fork, such as `basicAuth`.',
       }),
     ),
     warnings: Type.Optional(

@@ -3,6 +3,7 @@ import { requiresFeature, STACK_SOURCES } from '../features.ts';
 import { limits } from '../limits.ts';
 import { AppMode } from './app.ts';
 import { AppName, Name, OperationIdSchema, Timestamp } from './common.ts';
+import { ForkOrigin } from './fork-origin.ts';
 import { GitSummary, PushIdSchema } from './git-stack.ts';
 import { PreviewOrigin } from './group.ts';
 import { ServiceChange } from './operation.ts';
@@ -59,6 +60,8 @@ export const StackPlan = Type.Object(
     unsetVariables: Type.Optional(Type.Array(Type.String())),
     /** Send this as `promote` to deploy exactly what was planned. */
     promotion: Type.Optional(Promotion),
+    /** Forks only: what the new stack would say about itself. */
+    fork: Type.Optional(ForkOrigin),
     notices: Type.Array(StackNotice),
     ...StackReview.properties,
     /** Rollbacks and resets only: the revision that is deployed again. */
@@ -103,6 +106,7 @@ export const Stack = Type.Object(
     /** Whether the stack's files are stored. They are not after a deploy with Shoal 0.2.0, or of a `document`. */
     hasSource: Type.Optional(Type.Boolean()),
     preview: Type.Optional(PreviewOrigin),
+    fork: Type.Optional(ForkOrigin),
     /** `failed`: the latest operation failed and was not undone. `degraded`: a service lacks ready replicas or has a failing route, or a commit cannot be deployed. */
     status: Type.Union([
       Type.Literal('deploying'),
@@ -177,23 +181,28 @@ export const StackSettingsRecord = Type.Object(
   withSources,
 );
 
+/** The fields of every command that starts a planned deploy. */
+export const stackDeployFields = {
+  group: Name,
+  /** The encrypted changes, as planned by the member that received the request. */
+  content: Type.String(),
+  /** Identifies the request, so that a repeated one joins the running operation. */
+  digest: Type.String({ maxLength: 64 }),
+  services: Type.Array(Type.Object({ name: AppName, change: ServiceChange })),
+  inventory: StackInventory,
+  source: Type.Optional(SourceSummary),
+  ttlMs,
+};
+
 export const stackCommands = [
   Object.assign(command('stack.save', { group: Name, ...StackSettingsRecord.properties, basedOn: hash }), withSources),
   command('stack.deploy', {
-    group: Name,
-    /** The encrypted changes, as planned by the member that received the request. */
-    content: Type.String(),
-    /** Identifies the request, so that a repeated one joins the running operation. */
-    digest: Type.String({ maxLength: 64 }),
+    ...stackDeployFields,
     /** The stack's latest operation when the changes were planned. */
     basedOn: Type.Optional(OperationIdSchema),
-    services: Type.Array(Type.Object({ name: AppName, change: ServiceChange })),
-    inventory: StackInventory,
     isRollback: Type.Boolean(),
     /** The push that this deploys. */
     pushId: Type.Optional(Type.String({ ...PushIdSchema, ...requiresFeature(STACK_SOURCES) })),
-    source: Type.Optional(SourceSummary),
-    ttlMs,
   }),
   command('stack.delete', {
     group: Name,

@@ -8,7 +8,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   apps: `capacity commands local-decisions submit-with-group controller/define-per-app controller/observe-roster
     controller/operation-writer controller/ready-times core/apps core/autoscale-policy core/capabilities
     core/command-spec core/delete-versions core/deploy/lifecycle core/deploy/version-volumes core/deployments
-    core/drains core/extra-containers core/file-paths core/files core/groups core/messages core/modes core/operations
+    core/drains core/extra-containers core/file-chunks core/file-paths core/files core/groups core/messages core/modes core/operations
     core/restore-pause core/rollout/rollout core/rollouts core/runs core/team-quota core/versions
     cron/tick-votes routes/resolve-image`,
   audit: 'audit-log core/attempt',
@@ -22,11 +22,12 @@ export const publicFiles: Readonly<Record<string, string>> = {
     steward watch-records watchers core/`,
   certificates: 'certificate-source core/names',
   daemon: 'main',
-  databases: 'core/databases',
+  databases: 'core/databases core/specs',
   docker: `brief-pauses engine engine-fake dockerode/docker-engine dockerode/errors dockerode/json-lines dockerode/pull-progress
     dockerode/subpaths`,
   events: 'event-recorder',
-  hosts: `check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
+  forks: 'core/leftovers core/links',
+  hosts: `send-to-all-hosts check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
     token-issuer core/admission core/clusters core/constraints core/hosts core/members core/placed-container
     core/outside-pause core/usable-feature`,
   http: 'auth command event-stream list-changes pages permission resolve-time route-context schemas typed upload',
@@ -57,8 +58,9 @@ export const publicFiles: Readonly<Record<string, string>> = {
   stacks: `deps git-records stack-controllers stored-changes core/preview-names core/stacks source/load-stack
     source/stored-source source/plan-request source/stack-loader core/draft core/push-states execution
     resolve-document stack-planner core/inventory core/linked-variables core/release-jobs core/stack-actor
-    snapshots/core/plan-restore snapshots/core/stack-data`,
-  teams: 'core/acquire-name core/names',
+    fork-steps present running-stack source/apply-template core/change-set core/fork-changes core/fork-document
+    core/plan-objects core/plan-services snapshots/core/plan-restore snapshots/core/stack-data`,
+  teams: 'core/acquire-name core/check-fork core/names',
   volumes: `plugin-options point-in-time volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
     core/cleanup-writes core/start-operation`,
 };

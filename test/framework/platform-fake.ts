@@ -175,6 +175,18 @@ export class FakePlatform implements Platform {
     }),
     planPush: (group, _id, context) => this.gitStacks.plan(group, {}, context),
   };
+  forks: Platform['forks'] = {
+    plan: async () => ({ services: [], seeds: [], notices: [] }),
+    command: async (source, { name }) => {
+      const { kind: _, isRollback: __, ...fields } = emptyStackDeploy(name, false);
+      const lists = { limits: [], withheldSecrets: [], databaseSecrets: [], emptyVolumes: [] };
+      return {
+        ...fields,
+        kind: 'stack.fork',
+        origin: { source, revision: 1, dataAt: new Date(0).toISOString(), ...lists },
+      };
+    },
+  };
   previews: Platform['previews'] = {
     get: () => ({ isEnabled: false, maxPreviews: 5, ttlMs: 0, variables: [], items: [] }),
     setCommand: (group) => ({ kind: 'previews.set', group, encrypted: {} }),

@@ -67,6 +67,8 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'autoscale.delete',
     'stack.deploy',
     'stack.delete',
+    'stack.fork',
+    'fork.set-limits',
     'stack-operation.cancel',
     'stack-forge.set',
     'previews.set',

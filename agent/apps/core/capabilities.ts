@@ -1,3 +1,5 @@
+import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+
 /** The Linux capabilities, from capabilities(7). */
 const NAMES = `
   AUDIT_CONTROL AUDIT_READ AUDIT_WRITE BLOCK_SUSPEND BPF CHECKPOINT_RESTORE CHOWN DAC_OVERRIDE DAC_READ_SEARCH
@@ -16,3 +18,20 @@ const DEFAULT =
 
 /** Returns whether containers have a capability anyway, so that adding it only undoes `--cap-drop`. */
 export const isDefaultCapability = (name: string): boolean => DEFAULT.test(name);
+
+/** Returns the fields with which a container could take control of its host, or read other containers' data. */
+export function hostAccessFields(spec: Omit<VersionSpec, 'files'>): string[] {
+  const { capAdd = [], securityOpt = [], ulimits = [] } = spec;
+  const used = {
+    capAdd: !capAdd.every(isDefaultCapability),
+    ipc: spec.ipc === 'host',
+    networkMode: spec.networkMode === 'host',
+    pid: spec.pid !== undefined,
+    privileged: spec.privileged === true,
+    runtime: spec.runtime !== undefined && spec.runtime !== 'nvidia',
+    securityOpt: securityOpt.some((option) => !option.startsWith('no-new-privileges')),
+    // A real-time process can starve the agent.
+    ulimits: ulimits.some((limit) => limit.startsWith('rtprio=')),
+  };
+  return Object.entries(used).flatMap(([field, isUsed]) => (isUsed ? field : []));
+}

@@ -1,7 +1,9 @@
+import type { ForkLimit } from '../../../protocol/fork-limits.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { DEFAULT_RESERVATION_BYTES } from '../../../protocol/memory.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import type { ForkOrigin } from '../../../protocol/schemas/fork-origin.ts';
 import type { Group, GroupDefaults } from '../../../protocol/schemas/group.ts';
 import { writeBytes } from '../../../protocol/units.ts';
 import {
@@ -19,6 +21,17 @@ export const readGroup = (view: CatalogView, name: string): Group | undefined =>
 /** Returns the parent stack, if the group holds a preview. */
 export const previewParentOf = (view: Pick<CatalogView, 'get'>, group: string): string | undefined =>
   view.get(groupRecords.key(group))?.preview?.parent;
+
+/** Returns the origin and the limits of the fork that a group holds, if any. */
+export const forkOf = (view: Pick<CatalogView, 'get'>, group: string): ForkOrigin | undefined =>
+  view.get(groupRecords.key(group))?.fork;
+
+/** Checks whether a group holds a fork to which a limit applies. */
+export const hasForkLimit = (view: Pick<CatalogView, 'get'>, group: string, limit: ForkLimit): boolean =>
+  forkOf(view, group)?.limits.includes(limit) === true;
+
+/** Returns the settings that a preview or a fork takes from the group of its source. */
+export const inheritedSettingsOf = ({ description: _, preview: __, fork: ___, ...settings }: Group): Group => settings;
 
 export const readGroupDefaults = (view: CatalogView): GroupDefaults =>
   view.get(groupDefaultsRecord.key()) ?? { memoryReservationBytes: DEFAULT_RESERVATION_BYTES };

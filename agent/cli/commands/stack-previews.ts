@@ -16,6 +16,7 @@ import { fieldLines, tableLines } from '../view/table.ts';
 interface SettingFlags {
   readonly max?: number;
   readonly ttl?: number;
+  readonly data?: 'copy' | 'empty';
   readonly env?: readonly string[];
   readonly envFile?: readonly string[];
   readonly unset?: readonly string[];
@@ -44,6 +45,12 @@ const withSettingFlags = (command: Command): Command =>
     )
     .addOption(
       option('--ttl <duration>', "Remove a preview this long after its last push, or 'none' (initially 7d)", parseTtl),
+    )
+    .addOption(
+      new Option('--data <kind>', "Whether new previews get a copy of the stack's data (initially empty)").choices([
+        'copy',
+        'empty',
+      ]),
     )
     .addOption(
       repeatable(
@@ -114,7 +121,13 @@ async function variablesOf({ io }: Session, { env = [], envFile = [], unset = []
 
 async function change(session: Session, flags: SettingFlags, args: readonly string[], isEnabled?: true): Promise<void> {
   const params = paramsOf(args);
-  const body = { isEnabled, maxPreviews: flags.max, ttlMs: flags.ttl, variables: await variablesOf(session, flags) };
+  const body = {
+    isEnabled,
+    maxPreviews: flags.max,
+    ttlMs: flags.ttl,
+    copiesData: flags.data && flags.data === 'copy',
+    variables: await variablesOf(session, flags),
+  };
   const previews = await (await session.api()).call('setPreviews', { params, body });
   session.done(`settings saved; previews of stack ${params.group} are ${previews.isEnabled ? 'on' : 'off'}`, previews);
   session.suggest(`shoal stack preview show ${params.group}`);
@@ -146,6 +159,7 @@ async function show(session: Session, _flags: object, args: readonly string[]): 
   const fields = {
     previews: isEnabled ? `on, at most ${maxPreviews}` : 'off',
     expire: ttlMs === 0 ? 'never' : `${formatDuration(ttlMs)} after the last push`,
+    data: previews.copiesData ? 'a copy, except for pull requests from forked repositories' : 'empty',
     variables: variables.join(', ') || undefined,
     problem: problem?.detail,
     statuses: (await api.call('getStackForge', { params })).problem?.detail,

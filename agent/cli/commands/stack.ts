@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander';
 import { exitCodes } from '../../../protocol/errors.ts';
+import type { Stack } from '../../../protocol/schemas/stack.ts';
 import { CliError } from '../cli-error.ts';
 import { type CommandModule, type Handle, type Handler, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
@@ -12,6 +13,7 @@ import { deployTemplate } from '../stack/deploy-template.ts';
 import { fetchLinks } from '../stack/fetch-links.ts';
 import { hasUpdate, installedTemplateOf } from '../stack/fetch-template.ts';
 import { keptDatabaseLines, linkedDatabasesOf } from '../view/database-links.ts';
+import { forkFields } from '../view/forks.ts';
 import { formatAge } from '../view/format.ts';
 import { commitColumn, gitColumns, pushLines, repositoryFields } from '../view/git-stacks.ts';
 import { overrideLines } from '../view/stack-review.ts';
@@ -19,6 +21,7 @@ import { stackServiceLines } from '../view/stacks.ts';
 import { fieldLines, tableLines } from '../view/table.ts';
 import { containerTable } from './container.ts';
 import { type LogFlags, printLogs, withLogFlags } from './logs.ts';
+import { addForkCommands } from './stack-forks.ts';
 import { addGitCommands } from './stack-git.ts';
 import { addPreviewCommands } from './stack-previews.ts';
 import { addStackReview } from './stack-review.ts';
@@ -79,6 +82,7 @@ function addStack(program: Command, handle: Handle): void {
   );
   addSourceCommands(stack, handle);
   addStackReview(stack, handle);
+  addForkCommands(stack, handle);
   addStackSnapshotCommands(named, handle);
   const remove = named('rm', "Remove a stack's services, networks, secrets and stored variables");
   handle(
@@ -109,6 +113,7 @@ async function listStacks(session: Session): Promise<void> {
       { title: 'REVISION', cell: ({ revisions }) => revisions.at(-1)?.number, isNumber: true },
       { title: 'AGE', cell: ageOf, isNumber: true },
       { title: 'EXPIRES', cell: ({ expiresAt }) => expiresAt },
+      ...(stacks.some(({ fork }) => fork) ? [{ title: 'FORK OF', cell: ({ fork }: Stack) => fork?.source }] : []),
       ...(stacks.some(({ git }) => git) ? gitColumns : []),
     ],
     stacks,
@@ -138,6 +143,7 @@ async function showStack(session: Session, _flags: object, args: readonly string
     status: stack.status,
     operation: stack.operationId,
     expires: stack.expiresAt,
+    ...(stack.fork && forkFields(stack.fork)),
     databases: linkedDatabasesOf(links) || undefined,
     ...(git && repositoryFields(git, webhook)),
     ...(template && { template: template.id }),
@@ -197,7 +203,10 @@ async function removeStack(
   const { group } = paramsOf(args);
   const { volumes } = flags;
   const api = await session.api();
-  if (volumes || flags.confirm !== undefined)
+  const { item: { fork, preview } = {} } = await api.find('getGroup', { params: { group } });
+  if (fork !== undefined)
+    await confirm(session, flags, group, `This removes the fork ${group} and deletes its databases and all its data.`);
+  else if (volumes || flags.confirm !== undefined)
     await confirm(
       session,
       flags,
@@ -215,14 +224,13 @@ async function removeStack(
     );
     if (losses.length > 0) await confirm(session, flags, group, losses.join('\n'));
   }
-  // The database of a preview is removed with it.
-  const links = await fetchLinks(session, group);
-  const isPreview = links.length > 0 && (await api.call('getGroup', { params: { group } })).preview !== undefined;
+  // The databases of a preview or a fork are removed with it.
+  const links = (fork ?? preview) ? [] : await fetchLinks(session, group);
   const response = await api.send('deleteStack', { params: { group }, query: { volumes } });
   await followOperation(session, flags, response, `stack ${group} removed`);
-  for (const line of isPreview ? [] : keptDatabaseLines(links)) session.info(line);
+  for (const line of keptDatabaseLines(links)) session.info(line);
   await mentionKeptSnapshots(session, group);
-  if (!volumes)
+  if (!volumes && fork === undefined)
     session.info(
       `its stored variables are deleted, and any volumes are kept; to delete those: shoal stack rm ${group} --volumes`,
     );

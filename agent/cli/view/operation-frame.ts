@@ -136,7 +136,7 @@ function upgradeLines({ steps, done, total }: MeshUpgrade, { height, paint }: Fr
 }
 
 function serviceLines(
-  { services, done, total, state, phase }: StackOperation,
+  { services, done, total, state, phase, activity }: StackOperation,
   { height, paint }: FrameContext,
 ): string[] {
   const steps = services.map((service) => ({ ...service, step: service.state }));
@@ -145,7 +145,7 @@ function serviceLines(
   return [
     ...shown.map((service) => `  ${service.name.padEnd(width)}  ${serviceProgress(service, paint)}`),
     ...(shown.length < steps.length ? [paint('dim', `  and ${steps.length - shown.length} more`)] : []),
-    `${done}/${total} done${state === 'running' ? `, ${phase}` : ''}`,
+    `${done}/${total} done${state === 'running' ? `, ${printableLine(activity?.detail ?? phase)}` : ''}`,
   ];
 }
 

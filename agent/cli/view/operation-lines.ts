@@ -55,10 +55,15 @@ function linesOf(operation: Operation): { readonly of: string; readonly state: s
     }));
   if (isStackOperation(operation)) {
     const active = operation.services.filter(({ state, detail }) => state !== 'waiting' || detail !== undefined);
-    return active.map((service) => {
-      const text = `${operation.group}/${service.name} ${serviceProgress(service)}`;
+    const { id, group, activity: { detail, codedDetail } = {} } = operation;
+    const steps = active.map((service) => {
+      const text = `${group}/${service.name} ${serviceProgress(service)}`;
       return { of: service.name, state: text, text };
     });
+    // The size in an activity changes every few seconds.
+    return detail
+      ? [{ of: id, state: codedDetail?.code ?? detail, text: `${group} ${printableLine(detail)}` }, ...steps]
+      : steps;
   }
   if (isImageOperation(operation)) {
     return operation.steps.map((step) => ({

@@ -118,7 +118,7 @@ export function routeLines(route: Route, paint: Paint): string[] {
     ['skipped', route.endpointWarning?.detail],
     ...route.urls.map((url) => ['url', url] as const),
     ...(options === undefined ? [] : optionFields(options)),
-    [`policies of ${route.previewOf}`, route.inheritedRules?.join(', ')],
+    [route.previewOf ? `policies of ${route.previewOf}` : 'limits of the fork', route.inheritedRules?.join(', ')],
     ['PROXY protocol', route.protocol === 'tls' ? yesNo(route.proxyProtocol === true) : undefined],
     ...(route.warnings ?? []).map(({ detail }) => ['warning', detail] as const),
     ['traffic', stats && `${rate(stats.requestsPerSecond)} requests/s, ${rate(stats.errorsPerSecond)} errors/s`],

@@ -26,7 +26,7 @@ const VERBS: Readonly<Record<Service['change'], readonly [running: string, done:
 
 /** Returns a title such as `deploy stack shop`. */
 export const stackOperationTitle = ({ kind, group }: StackOperation): string =>
-  `${kind.replace('stack-', '')} stack ${group}`;
+  kind === 'stack-fork' ? `create fork ${group}` : `${kind.replace('stack-', '')} stack ${group}`;
 
 /** Returns a service's progress, such as `updating 1/3`. */
 export function serviceProgress(

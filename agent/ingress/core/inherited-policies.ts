@@ -71,6 +71,10 @@ export function inheritedPolicies(route: RouteRecord, ofParent: readonly RouteRe
   return [...distinct.values()].sort((a, b) => compareText(policyPathOf(a), policyPathOf(b)));
 }
 
+/** Adds the sign-in of a fork to what a route inherits. A route without a name cannot have a sign-in, so it refuses all requests. */
+export const withForkSignIn = (route: RouteRecord, inherited: readonly RoutePolicy[]): readonly RoutePolicy[] =>
+  route.host === undefined ? CLOSED : [{ teamOnly: true }, ...inherited.map(({ teamOnly: _, ...rules }) => rules)];
+
 /** Adds inherited policies to a route, so that its own cannot weaken them. */
 export function withInherited(route: RouteRecord, inherited: readonly RoutePolicy[]): RouteRecord {
   if (route.options === undefined || inherited.length === 0) return route;
@@ -92,6 +96,7 @@ export function withInherited(route: RouteRecord, inherited: readonly RoutePolic
         basicAuth: undefined,
         forwardAuth: unlessInherited('forwardAuth', own),
         rateLimit: unlessInherited('rateLimit', own),
+        teamOnly: unlessInherited('teamOnly', own),
         requestHeaders: hasAuthApp ? undefined : own.requestHeaders,
       }),
     ),

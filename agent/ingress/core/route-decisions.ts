@@ -12,7 +12,7 @@ import {
   routeLimits,
 } from '../../../protocol/schemas/route.ts';
 import { activeApp, readApp } from '../../apps/core/apps.ts';
-import { previewParentOf } from '../../apps/core/groups.ts';
+import { forkOf, previewParentOf } from '../../apps/core/groups.ts';
 import { versionRecords } from '../../apps/records.ts';
 import {
   type CatalogView,
@@ -122,6 +122,7 @@ function decideRoute(
     ...address,
     ...(role && { role }),
     ...(previewOf && { previewOf }),
+    ...(forkOf(view, group) && { isOfFork: true }),
     ...(request.default === undefined ? {} : { default: request.default }),
     ...(request.proxyProtocol === undefined ? {} : { proxyProtocol: request.proxyProtocol }),
     ...(address.protocol === 'http'

@@ -5,13 +5,14 @@ import { formatRoute } from '../../../protocol/route-syntax.ts';
 import { type IngressSettings, type RouteRecord, routeLimits } from '../../../protocol/schemas/route.ts';
 import type { RoutePolicy } from '../../../protocol/schemas/route-policy.ts';
 import { ownerOf } from '../../access/core/access.ts';
+import { forkOf } from '../../apps/core/groups.ts';
 import { appRecords } from '../../apps/records.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { hash64 } from '../../lib/core/hash.ts';
 import { compareText } from '../../lib/core/order.ts';
 import type { PortKey } from '../../placement/core/ports.ts';
 import { ingressSettingsRecord, routeRecords } from '../records.ts';
-import { inheritedPolicies, withInherited } from './inherited-policies.ts';
+import { inheritedPolicies, withForkSignIn, withInherited } from './inherited-policies.ts';
 
 /** Something that only one route can have: a name with a path, a host port, a subdomain, or the role of the default route. */
 interface Binding {
@@ -136,18 +137,23 @@ function teamsOf(view: CatalogView, routes: readonly RouteRecord[]): RouteTable[
 }
 
 /** Returns what a route inherits. The records of a deleted app's routes still count, so its preview is not opened first. */
-export const inheritedBy = (view: CatalogView, route: RouteRecord): readonly RoutePolicy[] =>
-  route.previewOf === undefined
-    ? []
-    : inheritedPolicies(
-        route,
-        view.list(routeRecords.prefix(route.previewOf)).map(({ value }) => value),
-      );
+export function inheritedBy(view: CatalogView, route: RouteRecord): readonly RoutePolicy[] {
+  const { previewOf, isOfFork, internal, group } = route;
+  const ofParent =
+    previewOf === undefined
+      ? []
+      : inheritedPolicies(
+          route,
+          view.list(routeRecords.prefix(previewOf)).map(({ value }) => value),
+        );
+  const needsSignIn = isOfFork && !internal && forkOf(view, group)?.limits.includes('url') !== false;
+  return needsSignIn ? withForkSignIn(route, ofParent) : ofParent;
+}
 
-/** Reads the table for the proxy. In `served`, the routes of previews have their parents' current policies. */
+/** Reads the table for the proxy. In `served`, the routes of previews have their parents' current policies, and those of forks their sign-in. */
 export function readServedTable(view: CatalogView): RouteTable {
   const table = readRouteTable(view);
-  if (table.served.every(({ previewOf }) => previewOf === undefined)) return table;
+  if (table.served.every(({ previewOf, isOfFork }) => previewOf === undefined && !isOfFork)) return table;
   const served = table.served.map((route) => withInherited(route, inheritedBy(view, route)));
   return { ...table, served, teams: teamsOf(view, served) };
 }

@@ -48,6 +48,7 @@ export function link(command: CommandOf<'database.link'>, view: CatalogView, con
   if (rule === 'team')
     return refuseField('forbidden', '/group', msg('links.other-team', { database: names.database, group }));
   if (rule === 'preview') return refuseField('forbidden', '/group', msg('links.outside-preview'));
+  if (rule === 'fork') return refuseField('forbidden', '/group', msg('forks.link-outside'));
   if (app !== undefined && readDatabase(view, group, app))
     return refuseField('invalid-request', '/app', msg('links.target-is-database', { target: names.target }));
 

@@ -1,7 +1,7 @@
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { DatabaseLinkRecord } from '../../../protocol/schemas/database-link.ts';
 import { ownerOf } from '../../access/core/access.ts';
-import { previewParentOf } from '../../apps/core/groups.ts';
+import { forkOf, hasForkLimit, previewParentOf } from '../../apps/core/groups.ts';
 import { appRecords } from '../../apps/records.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { linkRecords } from '../records.ts';
@@ -18,7 +18,8 @@ export const targetOf = ({ group, app }: Pick<Link, 'group' | 'app'>): string =>
 export function brokenRuleOf(view: CatalogView, { group, database }: Pick<Link, 'group' | 'database'>) {
   if (group === database.group) return undefined;
   if (ownerOf(view, 'group', group) !== ownerOf(view, 'group', database.group)) return 'team';
-  return (previewParentOf(view, group) ?? previewParentOf(view, database.group)) ? 'preview' : undefined;
+  if (previewParentOf(view, group) ?? previewParentOf(view, database.group)) return 'preview';
+  return forkOf(view, database.group) || hasForkLimit(view, group, 'network') ? 'fork' : undefined;
 }
 
 /** Lists the stored links of a group's stack and apps. Of two with the same variable, that of an app comes last. */

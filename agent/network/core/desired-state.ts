@@ -3,6 +3,7 @@ import type { App } from '../../../protocol/schemas/app.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import { DEFAULT_NETWORK, type NetworkAttachment, type SubnetRecord } from '../../../protocol/schemas/network.ts';
 import type { RoleSpec, StoredSpec } from '../../../protocol/schemas/version.ts';
+import { hasForkLimit } from '../../apps/core/groups.ts';
 import { readVersion } from '../../apps/core/versions.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { compareText } from '../../lib/core/order.ts';
@@ -153,7 +154,7 @@ export function networkContainerOf(
     version,
     isHostMode,
     networks: sibling?.networks.join() === networks.join() ? sibling.networks : networks,
-    isInternal: !isHostMode && !names.some(hasRouteOut),
+    isInternal: !isHostMode && (!names.some(hasRouteOut) || hasForkLimit(catalog, group, 'network')),
     isReady: container.ready && container.phase === 'running' && isOfApp,
     ...(isLocal && !isHostMode && policyOf(catalog, container, names)),
     ...(phase && { phase }),

@@ -8,6 +8,7 @@ import { DEFAULT_NETWORK, type NetworkCheck } from '../../../protocol/schemas/ne
 import { ownerOf } from '../../access/core/access.ts';
 import { allowListOf } from '../../access/core/allow-lists.ts';
 import { allowListRecords, teamRecords } from '../../access/records.ts';
+import { hasForkLimit } from '../../apps/core/groups.ts';
 import { appRecords } from '../../apps/records.ts';
 import { type CatalogView, type Refused, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { exceptionRecords, networkRecords } from '../records.ts';
@@ -49,6 +50,8 @@ export function policyOf(
   app: AppIdentity,
   networks: readonly string[],
 ): Pick<NetworkContainer, 'egress' | 'canUseAnyAddress'> {
+  // An empty list also ends the connections that a fork had opened before its limit was applied again.
+  if (hasForkLimit(view, app.group, 'network')) return { egress: { canReachMetadata: false, allowLists: [[]] } };
   const { canReachMetadata, canUseAnyAddress } = exceptionsOf(view, app);
   const allowLists = [
     allowListOf(view, 'team', ownerOf(view, 'group', app.group)),

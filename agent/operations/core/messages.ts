@@ -33,6 +33,7 @@ const nameCodes = {
   'restore-stack': 'stack-snapshots.operation-restore',
   'stack-deploy': 'stacks.operation-deploy',
   'stack-rollback': 'stacks.operation-rollback',
+  'stack-fork': 'forks.operation',
   'stack-remove': 'stacks.operation-remove',
 } as const;
 

@@ -3,7 +3,14 @@ import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Group } from '../../../protocol/schemas/group.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import { ownerRecords } from '../../access/records.ts';
-import { deleteGroup, noSuchGroup, previewParentOf, putGroup, readGroup } from '../../apps/core/groups.ts';
+import {
+  deleteGroup,
+  inheritedSettingsOf,
+  noSuchGroup,
+  previewParentOf,
+  putGroup,
+  readGroup,
+} from '../../apps/core/groups.ts';
 import { groupRecords } from '../../apps/records.ts';
 import {
   accept,
@@ -68,8 +75,12 @@ export function createGroup(
     if (claim?.ok === false) return claim;
     owners.push(...(claim?.writes ?? []));
   }
-  const { description: _, ...defaults } = model;
-  const value: Group = { ...defaults, name, preview: { parent, number }, createdAt: timestamp(context) };
+  const value: Group = {
+    ...inheritedSettingsOf(model),
+    name,
+    preview: { parent, number },
+    createdAt: timestamp(context),
+  };
   return accept({ name }, { key: groupRecords.key(name), value }, ...owners);
 }
 

@@ -81,14 +81,16 @@ export function stateOf(
     const reason = obstacleOf(view, group) ?? (isFull ? msg('previews.limit-reached', { max }) : undefined);
     return reason ? { state: 'queued', reason } : { state: 'deploying' };
   }
-  if (push.state === 'succeeded')
+  if (push.state === 'succeeded') {
+    if (entry.isFork && record.copiesData) return { state: 'running', reason: msg('previews.fork-has-no-data') };
     return { state: 'running', ...(urlOf(view, stack) === undefined && { reason: msg('previews.no-route') }) };
+  }
   if (push.state === 'waiting') return { state: 'queued', reason: msg('forges.waiting', { stack }) };
   return push.finishedAt ? { state: 'failed', reason: publicReasonOf(view, stack, push) } : { state: 'deploying' };
 }
 
 function presentPreview(view: CatalogView, record: PreviewsRecord, entry: TrackedPullRequest): Preview {
-  const { sent: _, removedCommit: __, problem: ___, ...fields } = entry;
+  const { sent: _, removedCommit: __, problem: ___, copy: _copy, ...fields } = entry;
   const { state, reason } = stateOf(view, record, entry);
   const [url, expiryMs] = [entry.stack && urlOf(view, entry.stack), expiryOf(record, entry)];
   return {
@@ -103,7 +105,7 @@ function presentPreview(view: CatalogView, record: PreviewsRecord, entry: Tracke
 
 export function presentPreviews(view: CatalogView, group: string): Previews {
   const record = readPreviews(view, group);
-  const { isEnabled, maxPreviews, ttlMs } = record;
+  const { isEnabled, maxPreviews, ttlMs, copiesData } = record;
   const partial = msg('previews.partial', { max: previewLimits.pullRequests, forks: previewLimits.unapproved });
   const reason = obstacleOf(view, group) ?? (record.isPartial ? partial : undefined);
   const problem = isEnabled && (record.problem ?? (reason && toDetail(reason, 512)));
@@ -112,6 +114,7 @@ export function presentPreviews(view: CatalogView, group: string): Previews {
     isEnabled,
     maxPreviews,
     ttlMs,
+    ...(copiesData && { copiesData }),
     variables: Object.keys(record.variables).sort(),
     items: entries.map((entry) => presentPreview(view, record, entry)),
     ...(problem && { problem }),

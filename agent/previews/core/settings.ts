@@ -8,7 +8,7 @@ import {
   previewDefaults,
   previewLimits,
 } from '../../../protocol/schemas/preview.ts';
-import { ownerOf } from '../../access/core/access.ts';
+import { may, ownerOf } from '../../access/core/access.ts';
 import { parseGitUrl } from '../../builds/core/git-url.ts';
 import { refuseSecrets } from '../../builds/core/rights.ts';
 import {
@@ -87,9 +87,17 @@ export function setForge({ kind: _, ...change }: CommandOf<'stack-forge.set'>, v
   );
 }
 
-export function setPreviews({ kind: _, encrypted, ...change }: CommandOf<'previews.set'>, view: CatalogView): Verdict {
+export function setPreviews(
+  { kind: _, encrypted, ...change }: CommandOf<'previews.set'>,
+  view: CatalogView,
+  { actor }: DecideContext,
+): Verdict {
   if (change.isEnabled && readDomain(view) === undefined) return refuse('conflict', msg('previews.no-domain'));
   const before = readSettings(view, change.group);
+  // Anyone who can push a branch then runs code on production's data, even without being a member.
+  const mayCopy = may(actor, 'team.put', { type: 'team', team: ownerOf(view, 'group', change.group) }, view).ok;
+  if (change.copiesData && !before.copiesData && !mayCopy)
+    return refuseField('forbidden', '/copiesData', msg('previews.copy-needs-admin'));
   const names = Object.keys(encrypted);
   const removed = names.filter((name) => encrypted[name] === null);
   const name = removed.find((each) => !Object.hasOwn(before.variables, each));

@@ -2,6 +2,7 @@ import type { StackSource } from '../../../protocol/compose/source/stack-source.
 import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { StackInventory } from '../../../protocol/schemas/stack.ts';
 import type { StackDocument, StackService } from '../../../protocol/schemas/stack-document.ts';
+import type { ForkChanges } from './fork-changes.ts';
 import type { Change, Fields } from './overrides/fields.ts';
 import type { Promoted } from './promoted.ts';
 import type { ReleaseTurn } from './release-order.ts';
@@ -69,6 +70,8 @@ export interface ChangeSet {
   readonly document: PinnedDocument;
   /** What the document was loaded from. Absent in the revisions of 0.2.0. */
   readonly source?: StoredSource;
+  /** Present in the first deploy of a fork. */
+  readonly fork?: ForkChanges;
   /** Runs in order, before any service is deployed. */
   readonly setup: readonly Command[];
   readonly services: readonly ServiceChanges[];

@@ -91,7 +91,7 @@ function pendingCommands({ group, phase, services: steps }: StackOperationRecord
     return [...(state === 'done' || state === 'failed' ? [] : [own]), ...routes.flat()];
   });
   return [
-    ...(phase === 'preparing' ? changes.setup : []),
+    ...(phase === 'preparing' || phase === 'copying' ? changes.setup : []),
     ...ofServices,
     ...removals,
     ...(changes.rollsBack ? undo : []),

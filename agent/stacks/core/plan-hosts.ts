@@ -28,6 +28,7 @@ export interface Fleet {
 
 interface Replica extends ReplicaVolumes {
   readonly of: DraftedService;
+  readonly number: number;
   readonly requirement: Requirement;
   readonly selector: HostLimits['selector'];
 }
@@ -61,7 +62,13 @@ function unitsOf(draft: Draft, services: readonly DraftedService[], { volumesOf 
     const volumes = volumesOf(app, deployment.cluster, version);
     const links = app.mode === 'global' ? [] : [...sharedVolumesOf(draft, of), ...(service.dataPaths ?? [])];
     const length = app.mode === undefined ? Math.max(deployment.replicas, Math.min(1, links.length)) : 1;
-    const replicas = Array.from({ length }, (_, replica) => ({ of, requirement, selector, ...volumes.of(replica) }));
+    const replicas = Array.from({ length }, (_, number) => ({
+      of,
+      number,
+      requirement,
+      selector,
+      ...volumes.of(number),
+    }));
     if (links.length === 0) {
       single.push(...replicas.map((replica) => [replica]));
       continue;
@@ -137,7 +144,7 @@ function freeOn(host: Host, containers: readonly Container[], isLeaving: (contai
  * host with the most free memory. Auctions make the real choice, except for services with shared data.
  *
  * @param isLeaving whether a container is replaced or removed, so that its resources count as free
- * @returns a host for each service
+ * @returns a host for each service, and for each replica as `SERVICE@NUMBER`
  */
 export function planHosts(
   draft: Draft,
@@ -171,7 +178,7 @@ export function planHosts(
       .sort((a, b) => b.freeBytes - a.freeBytes);
     for (const fit of changed?.app.mode === 'global' ? fits : fits.slice(0, 1)) {
       free.set(fit.host.id, fit);
-      for (const { of } of unit) chosen.set(of.app.name, fit.host);
+      for (const { of, number } of unit) chosen.set(of.app.name, fit.host).set(`${of.app.name}@${number}`, fit.host);
     }
     if (fits.length > 0 || changed === undefined) continue;
     reported.add(changed);

@@ -1,6 +1,7 @@
 import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
+import type { Host } from '../../../protocol/schemas/host.ts';
 import type { ServiceStep } from '../../../protocol/schemas/operation.ts';
 import type { StackInventory, StackRequest } from '../../../protocol/schemas/stack.ts';
 import type { StackReview } from '../../../protocol/schemas/stack-review.ts';
@@ -41,8 +42,17 @@ import { reportFailing } from './report-failing.ts';
 import { type ReviewInput, reviewPlan } from './review/review-plan.ts';
 import { reportDiscardedWrites, writtenFilesOf } from './written-files.ts';
 
+/** What the first deploy of a fork has besides its document. */
+export interface CopyInput {
+  /** The services with the overrides of the source. */
+  readonly overridden?: readonly PinnedService[];
+  /** The databases that need room beside the services. */
+  readonly companions?: readonly DraftedService[];
+}
+
 export interface PlanInput
   extends Pick<StackRequest, 'prune' | 'rollback'>,
+    CopyInput,
     RoutesInput,
     DirectoriesInput,
     ReleasesInput,
@@ -62,6 +72,8 @@ export interface PlannedStack {
   readonly seeds: string[];
   /** The volumes that do not get the user's current files. */
   readonly outdated: ReadonlySet<string>;
+  /** See `planHosts`. */
+  readonly hosts: ReadonlyMap<string, Host>;
 }
 
 /** Plans the deploy of a stack. Errors and notes are reported to the draft. The result must not be used if there are errors. */
@@ -157,6 +169,7 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     },
     seeds: [...volumes.seeds, ...directories.seeds],
     outdated: directories.outdated,
+    hosts,
   };
 }
 
@@ -264,10 +277,12 @@ function draftServices(
     document.services.flatMap((service) => {
       const { name, at } = service;
       const declared = withPins(service, pins);
-      const merged = mergeService(draft.before, input, declared, drifts.get(name));
+      const merged =
+        input.overridden?.find((each) => each.name === name) ??
+        mergeService(draft.before, input, declared, drifts.get(name));
       const drafted = draftService(into, group, merged);
       const fields = drifts.get(name)?.wanted.map(fieldNameOf) ?? [];
-      if (!drafted && merged !== declared)
+      if (!drafted && merged !== declared && !input.overridden)
         into.report('error', msg('overrides.may-conflict', { stack: group, name, fields }), at);
       return drafted ? { ...drafted, declared } : [];
     });
@@ -275,7 +290,7 @@ function draftServices(
   const leaving = [...removed, ...trial.flatMap(({ app, change }) => (change === 'unchanged' ? [] : app.name))];
   const hosts = planHosts(
     draft,
-    trial,
+    [...trial, ...(input.companions ?? [])],
     fleet,
     (container) => container.group === group && leaving.includes(container.app),
   );

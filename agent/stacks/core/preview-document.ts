@@ -9,8 +9,12 @@ import { inventoryIdOf, wantedRoutes } from './plan-routes.ts';
 import { previewNetworkOf, previewVariablesOf } from './preview-names.ts';
 import { previewRoutes } from './preview-routes.ts';
 
-/** Gives a preview its own networks and volumes in place of shared ones. */
-function ownObjectsOf({ networks = [], volumes = [] }: StackDocument, group: string) {
+/** Gives a preview or a fork its own networks and volumes in place of shared ones. */
+export function ownObjectsOf(
+  { networks = [], volumes = [] }: StackDocument,
+  group: string,
+  code: 'previews.own-copy' | 'forks.own-copy',
+) {
   const shared = [
     ...networks.filter(({ external, macvlan }) => external || macvlan),
     ...volumes.filter(({ external, nfs, plugin }) => external || nfs || plugin),
@@ -21,7 +25,7 @@ function ownObjectsOf({ networks = [], volumes = [] }: StackDocument, group: str
       name: previewNetworkOf(group, network.name),
     })),
     volumes: volumes.map(({ external: _, nfs: __, plugin: ___, ...volume }) => volume),
-    notices: shared.map(({ name, at }) => notice('warning', msg('previews.own-copy', { name }), at)),
+    notices: shared.map(({ name, at }) => notice('warning', msg(code, { name }), at)),
   };
 }
 
@@ -61,6 +65,6 @@ export function adaptToPreview(
   for (const { name, valueBase64, at } of document.secrets ?? [])
     if (valueBase64 === undefined && !liveSecret(view, group, name) && liveSecret(view, parent, name))
       notices.push(notice('error', msg('previews.secret-missing', { name, parent }), at));
-  const { notices: ofObjects, ...objects } = ownObjectsOf(document, group);
+  const { notices: ofObjects, ...objects } = ownObjectsOf(document, group, 'previews.own-copy');
   return { document: { ...document, ...objects, services }, notices: [...notices, ...ofObjects] };
 }

@@ -26,6 +26,10 @@ export function isPreviewHost(group: string, domain: string | undefined, host = 
   return rest.join('.') === domain && (label === group || label.endsWith(`-${group}`));
 }
 
+/** Checks whether a host name is SERVICE-GROUP.DOMAIN. Users choose the names of forks, so they do not get GROUP.DOMAIN, which could be `www`. */
+export const isForkHost = (group: string, domain: string | undefined, host = ''): boolean =>
+  isPreviewHost(group, domain, host) && host !== `${group}.${domain}`;
+
 /** Checks whether a network has a name that Compose files give to those of this stack. */
 export const isPreviewNetwork = (group: string, name: string): boolean =>
   name.startsWith(`${group}--`) && !name.slice(group.length + 2).includes('--');

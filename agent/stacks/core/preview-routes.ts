@@ -8,12 +8,19 @@ import type { StackNotice, StackService } from '../../../protocol/schemas/stack-
 import { isRedirectOnly } from '../../ingress/core/inherited-policies.ts';
 import { normalizeAddress } from '../../ingress/core/route-validation.ts';
 import { notice } from './draft.ts';
-import { isPreviewHost, siteLabelOf } from './preview-names.ts';
+import { isForkHost, isPreviewHost, siteLabelOf } from './preview-names.ts';
 
 type Route = NonNullable<StackService['routes']>[number];
 interface Entry {
   readonly app: string;
   readonly route: Route;
+}
+
+/** The preview or fork that gets the routes. */
+interface Target {
+  readonly group: string;
+  readonly domain: string;
+  readonly isFork?: boolean;
 }
 
 /** SSH, SMTP, DNS, TLS, and the usual databases and brokers. */
@@ -45,9 +52,10 @@ function portEntryOf({ name: app, ports = [] }: StackService, routed: readonly E
 }
 
 /** Gives each site its host name. The most likely front page gets the preview's own name, unless the file has chosen. */
-function hostsOf(entries: readonly Entry[], group: string, domain: string): ReadonlyMap<string, string> {
-  const chosen = entries.map(siteOf).filter((site) => isPreviewHost(group, domain, site));
+function hostsOf(entries: readonly Entry[], { group, domain, isFork }: Target): ReadonlyMap<string, string> {
+  const chosen = entries.map(siteOf).filter((site) => (isFork ? isForkHost : isPreviewHost)(group, domain, site));
   const [hosts, taken] = [new Map(chosen.map((site) => [site, site])), new Set(chosen)];
+  if (isFork) taken.add(`${group}.${domain}`);
   const rankOf = ({ app, route }: Entry) =>
     (normalizeAddress(route).path ? 1_000 : 0) +
     (MAIN_SERVICES.includes(app) ? 0 : 200) +
@@ -79,15 +87,16 @@ function confined({ default: _, ...route }: Route, group: string): Route {
 }
 
 /**
- * Returns the routes of each service of a preview: only HTTP, and only under its own names.
+ * Returns the routes of each service of a preview or a fork: only HTTP, and only under its own names.
  *
  * @param added the parent's routes that its files do not declare
  */
 export function previewRoutes(
   services: readonly StackService[],
   added: readonly RouteRecord[],
-  { group, domain }: { readonly group: string; readonly domain: string },
+  target: Target,
 ): { routesOf(service: string): Route[]; notices: StackNotice[] } {
+  const { group, isFork } = target;
   const inFile = services.flatMap(({ name: app, routes = [] }) => routes.map((route) => ({ app, route })));
   const copied = added
     .filter((route) => isSite(route) && services.some(({ name }) => name === route.app))
@@ -97,7 +106,7 @@ export function previewRoutes(
   const addresses = new Set(declared.map(addressOf));
   const routed = [...declared, ...copied.filter((entry) => !addresses.has(addressOf(entry)))];
   const sites = [...routed, ...services.flatMap((service) => portEntryOf(service, routed))];
-  const hosts = hostsOf(sites, group, domain);
+  const hosts = hostsOf(sites, target);
   const entries = [
     ...sites.map((entry) => ({ ...entry, route: { ...entry.route, host: hosts.get(siteOf(entry)) ?? '' } })),
     ...inFile.filter(({ route }) => route.internal),
@@ -107,8 +116,14 @@ export function previewRoutes(
     notices: [
       ...inFile
         .filter(({ route }) => !route.internal && !isSite(route))
-        .map(({ route }) => notice('warning', msg('previews.route-left-out', { route: formatRoute(route) }), route.at)),
-      ...(sites.length === 0 ? [notice('warning', msg('previews.no-route'))] : []),
+        .map(({ route }) =>
+          notice(
+            'warning',
+            msg(isFork ? 'forks.route-left-out' : 'previews.route-left-out', { route: formatRoute(route) }),
+            route.at,
+          ),
+        ),
+      ...(sites.length === 0 && !isFork ? [notice('warning', msg('previews.no-route'))] : []),
     ],
   };
 }

@@ -78,7 +78,7 @@ export function withGitStacks(view: CatalogView, deployed: readonly Stack[]): St
       }),
     );
   return [...deployed, ...others].map((stack) => {
-    const preview = readGroup(view, stack.name)?.preview;
-    return withGit(view, preview ? { ...stack, preview } : stack);
+    const { preview, fork } = readGroup(view, stack.name) ?? {};
+    return withGit(view, { ...stack, ...(preview && { preview }), ...(fork && { fork }) });
   });
 }

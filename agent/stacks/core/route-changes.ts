@@ -16,7 +16,8 @@ const resetsOf = (used: object = {}): Options =>
  * @param canUseNewFields false while a member runs 0.2.0
  */
 export function restorationOf(record: RouteRecord, changed: RouteRecord | undefined, canUseNewFields: boolean): Put {
-  const { id: _id, appUid: _uid, subdomain: _name, assignedPort: _port, createdAt: _at, options, ...kept } = record;
+  const { id: _id, appUid: _uid, subdomain: _name, assignedPort: _port, createdAt: _at, options, ...stated } = record;
+  const { previewOf: _parent, isOfFork: _isOfFork, ...kept } = stated;
   const route = { ...(changed?.role && { role: null }), ...kept };
   if (options === undefined)
     return { kind: 'route.put', ...(changed?.proxyProtocol && { proxyProtocol: false }), ...route };

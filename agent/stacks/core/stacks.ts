@@ -3,6 +3,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { isStackOperation, type StackOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { StackRecord } from '../../../protocol/schemas/stack.ts';
+import { forkOf } from '../../apps/core/groups.ts';
 import {
   accept,
   type CatalogView,
@@ -60,7 +61,15 @@ const accepted = (operation: StackOperationRecord, writes: readonly Write[]): Ve
 });
 
 /** Stores a planned deploy and starts its operation. A plan is valid only if no other operation has started since. */
-export function deployStack(command: CommandOf<'stack.deploy'>, view: CatalogView, context: DecideContext): Verdict {
+export function deployStack(
+  command: CommandOf<'stack.deploy'>,
+  view: CatalogView,
+  context: DecideContext,
+  start: Pick<StackOperationRecord, 'kind' | 'phase'> = {
+    kind: command.isRollback ? 'stack-rollback' : 'stack-deploy',
+    phase: 'preparing',
+  },
+): Verdict {
   const { group, digest, content, inventory, ttlMs, source } = command;
   const key = stackRecords.key(group);
   const before = view.get(key);
@@ -71,11 +80,7 @@ export function deployStack(command: CommandOf<'stack.deploy'>, view: CatalogVie
   const lacksSettings = (source?.settingsId ?? savedId) !== savedId;
   if (before?.operationId !== command.basedOn || content === '' || lacksSettings)
     return refuse('conflict', msg('stacks.changed', { stack: group }));
-  const operation = newOperation(
-    { kind: command.isRollback ? 'stack-rollback' : 'stack-deploy', group, phase: 'preparing', digest },
-    command.services,
-    context,
-  );
+  const operation = newOperation({ ...start, group, digest }, command.services, context);
   const pushed = command.pushId === undefined ? [] : startPush(view, command.pushId, operation);
   if ('ok' in pushed) return pushed;
   const expiresAt =
@@ -210,7 +215,9 @@ export function finishWrites(
 ): Write[] {
   const { id: operationId, kind, problem, group, createdAt, actor: createdBy } = operation;
   const inventory = { ...remainingOf(view, group, stack.inventory), ...(revertedTo && { services: revertedTo }) };
-  const isRemoved = inventory.services.length === 0 && (kind === 'stack-remove' || revertedTo !== undefined);
+  // A fork whose removal has failed stays, so that a user can remove it again.
+  const isDone = kind === 'stack-remove' && !(problem && forkOf(view, group));
+  const isRemoved = inventory.services.length === 0 && (isDone || revertedTo !== undefined);
   const last = stack.revisions.at(-1);
   const { sourceDigest, commit, settingsId } = stack.nextSource ?? {};
   const isNew =

@@ -36,7 +36,8 @@ function faultsOf(view: CatalogView, spec: VersionSpec, group: string): FieldErr
   ];
 }
 
-function refuseRoute(view: CatalogView, command: CommandOf<'route.put'>): Refused | undefined {
+/** Checks a route under one of the names that a preview or a fork has without owning a domain. */
+export function refuseOwnRoute(view: CatalogView, command: CommandOf<'route.put'>): Refused | undefined {
   const { group, options } = command;
   const name = options?.policies?.map(({ forwardAuth }) => forwardAuth?.group ?? group).find((each) => each !== group);
   if (name !== undefined) return refuseField('forbidden', '/options/policies', msg('previews.outside', { name }));
@@ -65,7 +66,7 @@ export function refuseInPreview(command: AnyCommand, view: CatalogView): Refused
       return faults[0] && refuse('forbidden', msg('apps.invalid-spec', { errors: labelled(faults) }), faults);
     }
     case 'route.put':
-      return refuseRoute(view, command);
+      return refuseOwnRoute(view, command);
     case 'volume.create':
       // Even without options, a plugin's storage would outlive the preview.
       if (command.plugin) return refuse('forbidden', msg('previews.outside', { name: command.plugin.driver }));

@@ -5,7 +5,7 @@ import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import type { VolumeRecord } from '../../../protocol/schemas/volume.ts';
 import type { Privilege } from '../../../protocol/team-values.ts';
 import { ownerOf } from '../../access/core/access.ts';
-import { isDefaultCapability } from '../../apps/core/capabilities.ts';
+import { hostAccessFields } from '../../apps/core/capabilities.ts';
 import { type CatalogView, type Refused, refuse } from '../../catalog/core/verdict.ts';
 import { SHOAL_PORTS } from '../../ingress/core/route-validation.ts';
 import { labelled } from '../../network/core/networks.ts';
@@ -18,23 +18,6 @@ interface SpecTarget {
   readonly team: string;
   readonly group: string;
   readonly cluster?: string | undefined;
-}
-
-/** Returns the fields with which a container could take control of its host, or read other containers' data. */
-function hostAccessFields(spec: Omit<VersionSpec, 'files'>): string[] {
-  const { capAdd = [], securityOpt = [], ulimits = [] } = spec;
-  const used = {
-    capAdd: !capAdd.every(isDefaultCapability),
-    ipc: spec.ipc === 'host',
-    networkMode: spec.networkMode === 'host',
-    pid: spec.pid !== undefined,
-    privileged: spec.privileged === true,
-    runtime: spec.runtime !== undefined && spec.runtime !== 'nvidia',
-    securityOpt: securityOpt.some((option) => !option.startsWith('no-new-privileges')),
-    // A real-time process can starve the agent.
-    ulimits: ulimits.some((limit) => limit.startsWith('rtprio=')),
-  };
-  return Object.entries(used).flatMap(([field, isUsed]) => (isUsed ? field : []));
 }
 
 const pointersWhere = <T>(

@@ -5,7 +5,7 @@ import { isJob } from '../../../protocol/run-state.ts';
 import { may, ownerOf } from '../../access/core/access.ts';
 import { ownerRecords } from '../../access/records.ts';
 import { specOfCommand } from '../../apps/core/command-spec.ts';
-import { previewParentOf } from '../../apps/core/groups.ts';
+import { forkOf, previewParentOf } from '../../apps/core/groups.ts';
 import { appRecords, groupRecords, versionRecords } from '../../apps/records.ts';
 import type { AnyCommand, CommandGuard } from '../../catalog/core/command.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
@@ -16,6 +16,7 @@ import { networkRecords } from '../../network/records.ts';
 import { grantRecords, hostRequestRecords } from '../records.ts';
 import { candidateTeamsOf, namedBy } from './acquire-name.ts';
 import { refuseExcesses } from './check-ceilings.ts';
+import { isOwnForkRoute, refuseForForks } from './check-fork.ts';
 import { refuseInPreview } from './check-preview.ts';
 import { refuseRoute } from './check-route.ts';
 import { refuseForeignNames, refuseSpec } from './check-spec.ts';
@@ -35,7 +36,11 @@ export const isolationGuard: CommandGuard = {
     if (named === undefined) return [];
     const team = ownerOf(view, named.kind, named.name);
     const cluster = 'cluster' in command ? command.cluster : undefined;
-    const keys = [ownerRecords.key(named.kind, named.name), ...(cluster ? [ownerRecords.key('cluster', cluster)] : [])];
+    const keys: string[] = [
+      ownerRecords.key(named.kind, named.name),
+      ...(cluster ? [ownerRecords.key('cluster', cluster)] : []),
+    ];
+    if (named.kind === 'group' && forkOf(view, named.name)) keys.push(groupRecords.key(named.name));
     if (team === undefined) return keys;
     const networks = ('spec' in command && command.kind !== 'build-definition.put' && command.spec?.networks) || [];
     const domain =
@@ -60,7 +65,9 @@ export const isolationGuard: CommandGuard = {
     const team = ownerOf(view, named.kind, named.name) ?? candidateTeamsOf(actor, named.kind)[0];
     const isPreview = named.kind === 'group' && previewParentOf(view, named.name) !== undefined;
     const refused =
-      refuseForAnyone(command, view, team, actor) ?? (isPreview ? refuseInPreview(command, view) : undefined);
+      refuseForAnyone(command, view, team, actor) ??
+      (isPreview ? refuseInPreview(command, view) : undefined) ??
+      refuseForForks(command, view);
     return refused !== undefined || actor.role === 'admin' ? refused : refuseForTeam(command, view, team ?? '', actor);
   },
 
@@ -180,8 +187,10 @@ function refuseForTeam(command: AnyCommand, view: CatalogView, team: string, act
       return refuseResume(view, deployment.version, { ...command, team, cluster: deployment.cluster });
     }
     case 'route.put':
-      // A preview has its names without owning a domain.
-      return previewParentOf(view, command.group) === undefined ? refuseRoute(view, command, team) : undefined;
+      // Previews and forks have their names without owning a domain.
+      return previewParentOf(view, command.group) || isOwnForkRoute(view, command)
+        ? undefined
+        : refuseRoute(view, command, team);
     case 'network.create':
       return refuseUngranted(view, { team }, 'macvlan', command.macvlan ? ['/macvlan'] : []);
     case 'volume.create':

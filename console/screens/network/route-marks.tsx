@@ -28,6 +28,9 @@ export function RouteMarks({ route }: { readonly route: Route }) {
           {routeText('mark.inherited', { stack: route.previewOf })}
         </Badge>
       )}
+      {route.isOfFork && route.inheritedRules?.includes('teamOnly') && (
+        <Badge tone="ok">{routeText('mark.protected')}</Badge>
+      )}
       {route.role !== undefined && (
         <Badge tone="ok" title={t('replicaRole.routeHint')}>
           {route.role}

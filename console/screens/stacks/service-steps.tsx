@@ -20,7 +20,12 @@ const tones = {
 
 /** Shows the progress of each service in a stack operation, with a link to the service's own operation. */
 export function ServiceSteps({ operation }: { readonly operation: StackOperation }) {
-  if (operation.services.length === 0) return <Empty title={t('operation.hadNoSteps')} />;
+  const activity = operation.state === 'running' && operation.activity && (
+    <p class="note wrap" role="status">
+      {detailText(operation.activity)}
+    </p>
+  );
+  if (operation.services.length === 0) return activity || <Empty title={t('operation.hadNoSteps')} />;
   const hasEnded = operation.state !== 'running';
   const columns: readonly Column<Step>[] = [
     {
@@ -54,6 +59,9 @@ export function ServiceSteps({ operation }: { readonly operation: StackOperation
     },
   ];
   return (
-    <Table caption={t('operation.steps')} columns={columns} items={operation.services} keyOf={({ name }) => name} />
+    <>
+      {activity}
+      <Table caption={t('operation.steps')} columns={columns} items={operation.services} keyOf={({ name }) => name} />
+    </>
   );
 }

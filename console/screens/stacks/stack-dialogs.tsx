@@ -1,7 +1,9 @@
 import { useState } from 'preact/hooks';
+import type { Stack } from '../../../protocol/schemas/stack.ts';
 import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
 import { goTo } from '../../store/router.ts';
+import { forkText } from '../../text/fork-text.ts';
 import { stackText } from '../../text/stack-text.ts';
 import { templateText } from '../../text/template-text.ts';
 import { t } from '../../text/text.ts';
@@ -26,23 +28,23 @@ export function RollbackDialog({ name, number }: { readonly name: string; readon
 }
 
 /** Removes a stack, optionally with its volumes, and opens the operation. */
-export function RemoveDialog({ name, isPreview }: { readonly name: string; readonly isPreview: boolean }) {
+export function RemoveDialog({ stack: { name, preview, fork } }: { readonly stack: Stack }) {
   const [hasVolumes, setVolumes] = useState(false);
   const hasPasswords = useSource(name).value?.template?.variables.some(({ kind }) => kind === 'generated');
   return (
     <ConfirmDialog
       title={stackText('removeTitle', { name })}
       action={t('kind.stack-remove')}
-      description={stackText('removeDescription')}
+      description={fork ? forkText('removeDescription') : stackText('removeDescription')}
       name={name}
       onSubmit={async () => {
         const { id } = await call('deleteStack', { params: { group: name }, query: { volumes: hasVolumes } });
         goTo(linkTo(['operations', id]));
       }}
     >
-      {hasPasswords && !hasVolumes && <p class="note">{templateText('losesPasswords')}</p>}
-      {!isPreview && <KeptDatabases stack={name} />}
-      <CheckField label={stackText('removeVolumes')} isChecked={hasVolumes} onCheck={setVolumes} />
+      {hasPasswords && !hasVolumes && !fork && <p class="note">{templateText('losesPasswords')}</p>}
+      {!preview && !fork && <KeptDatabases stack={name} />}
+      {!fork && <CheckField label={stackText('removeVolumes')} isChecked={hasVolumes} onCheck={setVolumes} />}
     </ConfirmDialog>
   );
 }

@@ -3,6 +3,7 @@ import { operationState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { useOperation, useStack } from '../../store/lists.ts';
 import { route } from '../../store/router.ts';
+import { forkText } from '../../text/fork-text.ts';
 import { sourceText } from '../../text/source-text.ts';
 import { stackText } from '../../text/stack-text.ts';
 import { detailText, t } from '../../text/text.ts';
@@ -18,6 +19,8 @@ import { DialogButton } from '../builds/dialog-button.tsx';
 import { StackDatabasesPanel } from '../databases/links-panel.tsx';
 import { CompareButton } from './compare-button.tsx';
 import { formatExpiry, pushLink, stackTones } from './display.ts';
+import { ForkDialog } from './forks/fork-dialog.tsx';
+import { ForkPanel } from './forks/fork-panel.tsx';
 import { DeployHeadButton } from './git/deploy-head-button.tsx';
 import { PushScreen } from './git/push-screen.tsx';
 import { Commit, CommitId, PushStatus } from './git/push-status.tsx';
@@ -91,6 +94,11 @@ function Actions({ stack }: Props) {
       <IfAllowed permission="stack.deploy">
         <CompareButton name={name} />
       </IfAllowed>
+      {stack.revisions.length > 0 && (
+        <DialogButton permission="stack.fork" label={forkText('fork')}>
+          <ForkDialog source={name} />
+        </DialogButton>
+      )}
       {hasSource && (
         <DialogButton permission="stack.deploy" label={sourceText('promote')}>
           <PromoteDialog stack={stack} />
@@ -138,6 +146,7 @@ function Overview({ stack }: Props) {
   const { name } = stack;
   return (
     <>
+      {stack.fork && <ForkPanel name={name} fork={stack.fork} />}
       <LatestPush stack={stack} />
       <ServicesPanel stack={name} />
       {stack.hasSource && !stack.git && <TemplatePanel stack={name} />}
@@ -149,11 +158,7 @@ function Overview({ stack }: Props) {
           title={t('column.detail')}
           actions={
             <IfAllowed permission="stack.delete">
-              <button
-                type="button"
-                class="danger"
-                onClick={() => openDialog(() => <RemoveDialog name={name} isPreview={stack.preview !== undefined} />)}
-              >
+              <button type="button" class="danger" onClick={() => openDialog(() => <RemoveDialog stack={stack} />)}>
                 {t('kind.stack-remove')}
               </button>
             </IfAllowed>

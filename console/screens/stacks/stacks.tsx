@@ -2,6 +2,7 @@ import { mainUrl } from '../../../protocol/main-url.ts';
 import type { Stack } from '../../../protocol/schemas/stack.ts';
 import { linkTo } from '../../store/link.ts';
 import { useStacks } from '../../store/lists.ts';
+import { forkText } from '../../text/fork-text.ts';
 import { sourceText } from '../../text/source-text.ts';
 import { stackText } from '../../text/stack-text.ts';
 import { templateText } from '../../text/template-text.ts';
@@ -25,8 +26,9 @@ const withPreviewsUnderParents = (stacks: readonly Stack[]): Stack[] =>
   );
 
 /** Shows the commit that a stack runs, and its latest push unless that has succeeded. */
-function Source({ stack: { name, git, preview, revisions } }: { readonly stack: Stack }) {
+function Source({ stack: { name, git, preview, fork, revisions } }: { readonly stack: Stack }) {
   const commit = revisions.at(-1)?.commit;
+  if (fork && !git) return <span>{forkText('forkOf', { source: fork.source })}</span>;
   if (git === undefined && commit === undefined) return <span class="muted">{stackText('compose')}</span>;
   return (
     <span class="row" title={git?.url}>

@@ -725,6 +725,7 @@ export const zh: Messages = {
   'kind.database-upgrade': '升级数据库',
   'kind.database-remove': '移除数据库',
   'kind.stack-remove': '移除堆栈',
+  'kind.stack-fork': '创建分叉',
   'kind.stack-rollback': '回滚堆栈',
   'kind.undeploy': '下线',
   'kind.upgrade': '升级',

@@ -55,6 +55,14 @@ export const withoutEntries = (text: string, names: ReadonlySet<string>): string
 
 export const entryNamesOf = (text: string): string[] => [...statementsOf(text)].flatMap(({ name }) => name || []);
 
+/** Splits an env file without evaluating it. A value is as it was written, without its quotes. Comments and empty lines have no name. */
+export const rawEntriesOf = (text: string): { name: string; value: string; text: string }[] =>
+  [...statementsOf(text)].map((statement) => {
+    const written = statement.text.trim().replace(ASSIGNMENT, '').trim();
+    const [, , quoted] = /^(["'])(.*)\1/s.exec(written) ?? [];
+    return { ...statement, value: quoted ?? written.replace(/\s#.*/s, '').trim() };
+  });
+
 /** Splits an env file without evaluating it. Comments and empty lines have no name. */
 function* statementsOf(text: string): Generator<{ name: string; text: string }> {
   const lines = text.split('\n');

@@ -9,6 +9,7 @@ import type { CatalogView, Write } from '../../../catalog/core/verdict.ts';
 import { outsidePauseOf, resumedAtMs } from '../../../hosts/core/outside-pause.ts';
 import type { Context } from '../../../lib/core/context.ts';
 import { lastTickRecords } from '../../records.ts';
+import { hasForkLimit } from '../groups.ts';
 import { cancelRun, endRun, newRun, runsOf, runWrite } from '../runs.ts';
 
 /** A tick that is later than this starts no run. */
@@ -52,6 +53,7 @@ export function planTicks(view: CatalogView, app: App, context: Context, refusal
 
   const active = runsOf(view, app).filter(isActive);
   const due = dueTicks(cron, afterMs, nowMs);
+  const obstacle = hasForkLimit(view, app.group, 'cron') ? msg('forks.cron-suspended', { stack: app.group }) : refusal;
   const runs: Run[] = [];
   let stopped: Run[] = [];
   for (const tickMs of due) {
@@ -59,7 +61,7 @@ export function planTicks(view: CatalogView, app: App, context: Context, refusal
     const run = newRun(app, { ...deployment, id: runIdOf(scheduledAt), createdBy: 'schedule', scheduledAt }, context);
     const unused =
       whyNoRun(cron, { lateMs: nowMs - tickMs, isNewest: tickMs === due.at(-1), active }) ??
-      (refusal && { state: 'skipped' as const, why: refusal });
+      (obstacle && { state: 'skipped' as const, why: obstacle });
     // With an id of its own, this record cannot overwrite a run that a lost steward started for the same tick.
     if (unused !== undefined)
       runs.push(endRun({ ...run, id: `${run.id}-${unused.state}` }, unused.state, unused.why, context));

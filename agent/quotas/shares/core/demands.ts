@@ -14,8 +14,8 @@ import type { Demand, PoolState } from './standing.ts';
 /** Commands that remove or stop something, or that a user needs in order to sign in. */
 const ALWAYS_ACCEPTED =
   /\.(delete|undeploy|cancel|revoke|untag|stop|unschedule|remove-host)$|^(session|password|second-factor)\./;
-/** Agents send these with an admin's rights on behalf of a team: for upstream images, schedules and previews. */
-const SENT_FOR_TEAMS = /^(image\.push|snapshot\.|preview\.create)/;
+/** Agents send these with an admin's rights on behalf of a team: for upstream images, schedules, previews and drills. */
+const SENT_FOR_TEAMS = /^(image\.push|snapshot\.|preview\.create|stack\.fork)/;
 /** The kinds of records that a team adds while it only operates what it already has. */
 const ROUTINE_KINDS = new Set([
   'runs',

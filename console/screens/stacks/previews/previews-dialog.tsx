@@ -2,9 +2,11 @@ import { useState } from 'preact/hooks';
 import type { Previews } from '../../../../protocol/schemas/preview.ts';
 import { parseDuration, writeDuration } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';
+import { forkText } from '../../../text/fork-text.ts';
 import { previewText } from '../../../text/preview-text.ts';
 import { stackText } from '../../../text/stack-text.ts';
 import { t } from '../../../text/text.ts';
+import { CheckField } from '../../../ui/check-field.tsx';
 import { ActionDialog } from '../../../ui/dialog.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 import { changesOf, NO_EDITS } from '../source/variable-edits.ts';
@@ -14,6 +16,7 @@ import { VariableFields } from '../source/variable-fields.tsx';
 export function PreviewsDialog({ group, previews }: { readonly group: string; readonly previews: Previews }) {
   const [max, setMax] = useState(String(previews.maxPreviews));
   const [ttl, setTtl] = useState(writeDuration(previews.ttlMs));
+  const [copiesData, setCopiesData] = useState(previews.copiesData === true);
   const [edits, setEdits] = useState(NO_EDITS);
   const rows = previews.variables.map((name) => ({ name, hasValue: true, canRemove: true }));
   const body = {
@@ -21,6 +24,8 @@ export function PreviewsDialog({ group, previews }: { readonly group: string; re
     maxPreviews: /^[1-9]\d*$/.test(max) ? Number(max) : undefined,
     ttlMs: parseDuration(ttl),
     variables: changesOf(edits, rows),
+    // A mesh with older members refuses the field.
+    ...(copiesData !== (previews.copiesData === true) && { copiesData }),
   };
   const errorOf = (value: number | undefined) => (value === undefined ? t('form.invalid') : undefined);
   return (
@@ -40,6 +45,8 @@ export function PreviewsDialog({ group, previews }: { readonly group: string; re
           onText={setTtl}
         />
       </div>
+      <CheckField label={forkText('copiesData')} isChecked={copiesData} onCheck={setCopiesData} />
+      <p class="muted small">{forkText('copiesDataHint')}</p>
       <p>{previewText('variablesHint')}</p>
       <VariableFields rows={rows} edits={edits} onChange={setEdits} />
     </ActionDialog>

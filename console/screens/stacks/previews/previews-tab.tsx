@@ -4,6 +4,7 @@ import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useItem } from '../../../store/resource.ts';
 import { buildText } from '../../../text/build-text.ts';
+import { forkText } from '../../../text/fork-text.ts';
 import { previewText } from '../../../text/preview-text.ts';
 import { sourceText } from '../../../text/source-text.ts';
 import { stackText } from '../../../text/stack-text.ts';
@@ -173,6 +174,7 @@ function SettingsPanel({ group, previews }: Props) {
       <Facts
         facts={[
           [previewText('max'), maxPreviews],
+          [forkText('data'), forkText(previews.copiesData ? 'dataCopied' : 'dataEmpty')],
           [stackText('ttl'), ttlMs === 0 ? stackText('never') : writeDuration(ttlMs)],
           [stackText('variables'), variables.join(', ') || '–'],
         ]}

@@ -24,6 +24,7 @@ import { egress } from './egress.ts';
 import { events } from './events.ts';
 import { files } from './files.ts';
 import { forges } from './forges.ts';
+import { forks } from './forks.ts';
 import { grants } from './grants.ts';
 import { health } from './health.ts';
 import { hostPools } from './host-pools.ts';
@@ -104,6 +105,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...events,
   ...files,
   ...forges,
+  ...forks,
   ...grants,
   ...health,
   ...hostPools,

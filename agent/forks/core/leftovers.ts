@@ -1,6 +1,6 @@
-/** What is in the group of a preview besides its stack, whether a build or a member has put it there. */
+/** What is in the group of a fork or a preview besides its stack, whether a build or a member has put it there. */
 
-import type { Command } from '../../../protocol/schemas/commands.ts';
+import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import { appRecords } from '../../apps/records.ts';
 import { buildRecords, definitionRecords } from '../../builds/records.ts';
@@ -13,7 +13,6 @@ import { storedLinksOf } from '../../network/core/database-links.ts';
 import { liveSecret } from '../../secrets/core/usage.ts';
 import { secretRecords } from '../../secrets/records.ts';
 import { snapshotRecords, stackSnapshotRecords } from '../../snapshots/records.ts';
-import { stackRecords } from '../../stacks/records.ts';
 import { volumeRecords } from '../../volumes/records.ts';
 
 const valuesOf = <T>(view: CatalogView, prefix: KeyPrefix<T>): T[] => view.list(prefix).map(({ value }) => value);
@@ -24,8 +23,8 @@ export const isBusy = (view: CatalogView, group: string): boolean =>
   valuesOf(view, databaseRecords.prefix(group)).length > 0 ||
   valuesOf(view, buildRecords.prefix(group)).some(({ finishedAt }) => finishedAt === undefined);
 
-export function workloadDeletions(view: CatalogView, group: string): Command[] {
-  const services = view.get(stackRecords.key(group))?.inventory.services ?? [];
+/** Returns the commands that remove the builds, links, databases and apps of a group, except for some services. */
+export function workloadDeletions(view: CatalogView, group: string, services: readonly string[] = []): Command[] {
   return [
     ...valuesOf(view, definitionRecords.prefix(group)).map(
       ({ name }): Command => ({ kind: 'build-definition.delete', group, name }),
@@ -41,6 +40,21 @@ export function workloadDeletions(view: CatalogView, group: string): Command[] {
       .map(({ name: app }): Command => ({ kind: 'app.delete', group, app })),
   ];
 }
+
+/** Marks the snapshot that a fork takes of its source. */
+export const forkActorIdOf = (group: string): string => `fork:${group}`;
+
+export const snapshotDeletions = (
+  view: CatalogView,
+  group: string,
+  source: string,
+): CommandOf<'stack-snapshot.delete'>[] =>
+  valuesOf(view, stackSnapshotRecords.prefix(source))
+    .filter(
+      ({ createdBy }) =>
+        createdBy === forkActorIdOf(group) && ownerOf(view, 'group', source) === ownerOf(view, 'group', group),
+    )
+    .map(({ id: snapshot }) => ({ kind: 'stack-snapshot.delete', group: source, snapshot }));
 
 export const objectDeletions = (view: CatalogView, group: string): Command[] => [
   ...valuesOf(view, volumeRecords.prefix(group)).map(

@@ -1,0 +1,123 @@
+import { ShoalError } from '../../protocol/errors.ts';
+import type { OperationId } from '../../protocol/ids.ts';
+import { type Message, msg } from '../../protocol/messages/message.ts';
+import type { Command } from '../../protocol/schemas/commands.ts';
+import { isStackDataOperation } from '../../protocol/schemas/operation.ts';
+import type { RestoreTarget } from '../../protocol/schemas/stack-snapshot.ts';
+import { formatBytes } from '../../protocol/units.ts';
+import { forkOf } from '../apps/core/groups.ts';
+import { groupRecords } from '../apps/records.ts';
+import { sendToAllHosts } from '../hosts/send-to-all-hosts.ts';
+import { linkRecords } from '../network/records.ts';
+import { stackSnapshotIdOf } from '../snapshots/core/members.ts';
+import { stackSnapshotRecords } from '../snapshots/records.ts';
+import type { ChangeSet } from '../stacks/core/change-set.ts';
+import type { ForkVolume } from '../stacks/core/fork-changes.ts';
+import { type Execution, failureOf } from '../stacks/execution.ts';
+import { targetOfMember } from '../stacks/snapshots/core/plan-restore.ts';
+import { fullNameOf } from '../stacks/snapshots/core/stack-data.ts';
+import { currentCopy } from '../volumes/core/copies.ts';
+import { forkActorOf } from './core/forks.ts';
+import { snapshotDeletions } from './core/leftovers.ts';
+import type { ForksDeps } from './deps.ts';
+
+/** How long a fork waits for another operation on the same volumes, such as a backup or the snapshot of another fork. */
+const BUSY_MS = 30 * 60_000;
+/** How long the records of a finished operation may take to arrive. */
+const RECORDS_MS = 30_000;
+const REPORT_MS = 2_000;
+
+/** Runs an operation on data to its end, and shows its progress. @throws ShoalError its refusal or failure */
+async function perform(
+  deps: ForksDeps,
+  run: Execution,
+  command: Command,
+  describe: (size: string) => Message,
+): Promise<OperationId | undefined> {
+  const { clock, records, platform } = deps;
+  const waitUntil = (atMs: number, isDone = () => false) => run.until(() => isDone() || clock.monotonicMs() >= atMs);
+  const deadlineMs = clock.monotonicMs() + BUSY_MS;
+  let id: OperationId | undefined;
+  const send = async () => {
+    id = await run.send(command.kind, command, forkActorOf(records, run.group));
+  };
+  for (
+    let refusal = await failureOf(send()), waitMs = 1_000;
+    refusal;
+    refusal = await failureOf(send()), waitMs = Math.min(2 * waitMs, 60_000)
+  ) {
+    if (refusal.code !== 'in-progress' || clock.monotonicMs() >= deadlineMs) throw refusal;
+    await run.setActivity(msg('forks.waiting', { reason: refusal.codedMessage }));
+    await waitUntil(clock.monotonicMs() + waitMs);
+  }
+  const read = () => id && platform.operation(id);
+  let shown = '';
+  for (let child = read(); child?.state === 'running' && isStackDataOperation(child); child = read()) {
+    const size = formatBytes(child.steps.reduce((sum, { bytes }) => sum + bytes, 0));
+    if (size !== shown) await run.setActivity(describe(size));
+    shown = size;
+    await waitUntil(clock.monotonicMs() + REPORT_MS, () => read()?.state !== 'running');
+  }
+  await run.succeeded(id);
+  return id;
+}
+
+/** Waits for the records that an operation has written. @throws ShoalError conflict */
+async function awaitRecords<T>(
+  { clock }: ForksDeps,
+  run: Execution,
+  source: string,
+  read: () => T | undefined | false,
+): Promise<T> {
+  const deadlineMs = clock.monotonicMs() + RECORDS_MS;
+  await run.until(() => Boolean(read()) || clock.monotonicMs() >= deadlineMs);
+  const found = read();
+  if (!found) throw new ShoalError('conflict', msg('forks.source-changed', { source }));
+  return found;
+}
+
+/** Takes one snapshot of the source and its databases, and returns where the data of each volume is. */
+async function snapshotTargets(deps: ForksDeps, run: Execution, source: string, volumes: readonly ForkVolume[]) {
+  const { records } = deps;
+  const id = await perform(deps, run, { kind: 'stack-snapshot.create', group: source }, (size) =>
+    msg('forks.taking-snapshot', { source, size }),
+  );
+  return awaitRecords(deps, run, source, () => {
+    const set = id && records.get(stackSnapshotRecords.key(source, stackSnapshotIdOf(id)));
+    const targets = volumes.flatMap(({ from, group, volume, hostId }) => {
+      const member = set?.members.find((each) => fullNameOf(each) === from);
+      const target = set && member && targetOfMember(records, set, member, { group, volume });
+      return target ? { ...target, hostId } : [];
+    });
+    return targets.length === volumes.length && targets;
+  });
+}
+
+/** Gives a new fork its secrets, its data and its running databases. Its services are deployed only after this. */
+export async function copyData(deps: ForksDeps, run: Execution, { fork }: ChangeSet): Promise<void> {
+  const { records } = deps;
+  const { group } = run;
+  const { source } = await awaitRecords(deps, run, group, () => forkOf(records, group));
+  const { objects = [], volumes = [], databases = [] } = fork ?? {};
+  // Each host applies the limits from its own catalog.
+  await sendToAllHosts(deps, groupRecords.key(group), run);
+  await run.perform('objects', objects);
+  const isFilled = () => volumes.every(({ volume }) => currentCopy(records, group, volume));
+  if (!isFilled()) {
+    const stored = volumes.flatMap(({ data, from: _, ...volume }): RestoreTarget[] =>
+      data ? [{ ...volume, ...data }] : [],
+    );
+    const targets = stored.length > 0 ? stored : await snapshotTargets(deps, run, source, volumes);
+    await perform(deps, run, { kind: 'stack-snapshot.restore', group, targets }, (size) =>
+      msg('forks.filling', { size }),
+    );
+    await awaitRecords(deps, run, source, isFilled);
+  }
+  // A snapshot that cannot be deleted now is deleted with the fork.
+  for (const command of snapshotDeletions(records, group, source))
+    await failureOf(run.send(`delete ${command.snapshot}`, command, forkActorOf(records, group)));
+  if (databases.length > 0) await run.setActivity(msg('forks.starting-databases'));
+  await run.perform('databases', databases);
+  for (const { key } of records.list(linkRecords.prefix(group))) await sendToAllHosts(deps, key, run);
+  await run.setActivity();
+}

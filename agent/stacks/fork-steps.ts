@@ -1,0 +1,15 @@
+import type { ChangeSet } from './core/change-set.ts';
+import type { Execution } from './execution.ts';
+
+/** The steps of a stack's operations that only forks have. The later `forks` module provides them. Each can be repeated. */
+export interface ForkSteps {
+  /** Gives a new fork its secrets, data and databases. @throws ShoalError */
+  copyData(run: Execution, changes: ChangeSet): Promise<void>;
+  /** Deletes everything in the group of a fork. @throws ShoalError that says what is left */
+  remove(run: Execution): Promise<void>;
+}
+
+export function unconnectedForkSteps(): ForkSteps {
+  const fail = () => Promise.reject(new Error('the forks module is not connected'));
+  return { copyData: fail, remove: fail };
+}

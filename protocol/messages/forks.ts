@@ -1,0 +1,51 @@
+/** Messages about the forks of stacks. */
+export const forks = {
+  'forks.needs-upgrade': 'Forks need a newer Shoal on every host. Finish the upgrade with: shoal upgrade',
+  'forks.name-taken': 'The name "{name}" is in use. Choose another name for the fork.',
+  'forks.other-team':
+    'Stack "{source}" or the name of its fork now belongs to another team. A fork never leaves its team.',
+  'forks.not-a-fork': 'Stack "{stack}" is not a fork, so it has no limits. Check its name with: shoal stack ls',
+  'forks.lifted-and-applied': 'The limit "{limit}" cannot be both lifted and applied. Name it only once.',
+  'forks.cannot-apply': 'These would get around the limit "{limit}": {names}. Change or remove them first.',
+  'forks.breaks-limit':
+    'This would get around the limit "{limit}" of the fork "{stack}". Remove the setting, or run: shoal stack limits {stack} --lift {limit}',
+  'forks.link-outside':
+    'The databases of a fork serve only that fork, and a fork with the limit "network" can use no others. Use a database in the same group.',
+  'forks.managed-group': 'This group holds a fork. To remove it, run: shoal stack rm {stack}',
+  'forks.cron-suspended': 'Cron jobs are suspended in this fork. To run them: shoal stack limits {stack} --lift cron',
+  'forks.copying': 'Copies revision {revision} of "{source}", with the images and overrides that it runs with.',
+  'forks.unknown-secret':
+    'Stack "{source}" uses no secret or variable with these names: {names}. Check their spelling.',
+  'forks.withheld': 'These secrets get random values: {names}. To copy one, use: shoal stack fork --secret NAME',
+  'forks.opens-databases': "These secrets are copied, because they open the fork's databases: {names}.",
+  'forks.written-in-file':
+    'These look like secrets, and the fork gets them because a Compose file has their values: {names}. To withhold them, move them to variables.',
+  'forks.cannot-copy':
+    'Shoal cannot copy the data in {names}, and a fork never shares it with its source. To start without that data, use: shoal stack fork --empty-volumes',
+  'forks.starts-empty': 'The fork starts without the data in {names}.',
+  'forks.own-copy': 'A fork shares nothing with other stacks, so it uses its own "{name}".',
+  'forks.paths-replaced':
+    'A fork shares no host path, so "{name}" does not mount {paths}. It gets an empty volume for each writable directory.',
+  'forks.access-left-out': 'A fork has no access to its host, so "{name}" runs without: {fields}.',
+  'forks.ports-left-out':
+    'The ports of "{name}" are not published, because a fork is reached only through HTTP routes.',
+  'forks.route-left-out': 'The route {route} is left out, because a fork has only HTTP routes to its own services.',
+  'forks.apps-left-out':
+    'These apps are neither services of "{source}" nor linked databases, and are not copied: {names}.',
+  'forks.no-domain':
+    'The fork gets no URL, because the mesh has no domain. A mesh admin can set it with: shoal ingress set --domain DOMAIN',
+  'forks.source-changed': 'The volumes of "{source}" changed while they were copied. Fork it again.',
+  'forks.may-need-secrets':
+    'These secrets had random values: {names}. If the service needs one, use: shoal stack fork --secret NAME',
+  'forks.cleaned-up': 'The fork "{stack}" was removed again, with its data.',
+  'forks.not-removed': 'A part of the fork "{stack}" is left. {reason} Then run: shoal stack rm {stack}',
+  'forks.still-stopping': 'Its containers or operations have not stopped. Check their hosts with: shoal doctor.',
+  'forks.waiting': 'waiting: {reason}',
+  'forks.taking-snapshot': 'taking a snapshot of {source}: {size}',
+  'forks.filling': 'filling the volumes: {size}',
+  'forks.starting-databases': 'starting the databases',
+  'forks.removing': 'removing the databases and the data',
+  'forks.operation': 'creation of the fork {stack}',
+  'forks.event-forked': 'Copying stack "{source}" and its data to the fork "{stack}".',
+  'forks.event-limits': 'Changed the limits of the fork "{stack}": {changes}.',
+} as const;
