@@ -245,3 +245,41 @@ it('finds a template, asks for its host name and variables, and installs it afte
     },
   ]);
 });
+
+it('restores a snapshot without a shared database, and takes and deletes one', async () => {
+  const id = `ss_${'0'.repeat(26)}`;
+  const createdAt = new Date().toISOString();
+  const member = { group: 'data', volume: 'db-data-1', snapshot: `sn_${'0'.repeat(26)}`, hostId: mesh.hostId };
+  const members = [{ ...member, database: { name: 'db', engine: 'postgres' as const, version: '18', createdAt } }];
+  const sizes = { sizeBytes: 1, storedBytes: 1 };
+  mesh.stackSnapshots.list = () => [{ id, group: 'shop', createdAt, createdBy: 'admin', members, notices: [], missing: [], ...sizes }];
+  mesh.stackSnapshots.planRestore = (_stack, _id, { skipDatabases = [] }) => ({
+    volumes: [{ group: 'shop', volume: 'files' }],
+    notices: [],
+    errors: skipDatabases.length > 0 ? [] : [{ detail: 'blog uses it too' }],
+  });
+  const restore = vi.spyOn(mesh.stackSnapshots, 'restoreCommand');
+  const open = async (name: string) => {
+    await page.goto(`${url}/#/stacks/shop`);
+    await page.reload();
+    await button(name).click();
+  };
+  const submit = async (name: string) => {
+    await page.getByRole('dialog').getByRole('button', { name, exact: true }).click();
+    await page.getByRole('dialog').waitFor({ state: 'hidden' });
+    return mesh.commands.at(-1)?.command;
+  };
+  await open('Restore');
+  await page.getByText('blog uses it too').waitFor();
+  await field('Database data/db').selectOption('Leave it as it is');
+  await page.getByText('Volumes: shop/files').waitFor();
+  await expectAccessible('the restore of a stack');
+  await page.getByLabel('to confirm').fill('shop');
+  expect(await submit('Restore stack')).toMatchObject({ kind: 'stack-snapshot.restore', snapshot: id });
+  expect(restore.mock.lastCall?.[2]).toMatchObject({ skipDatabases: ['data/db'] });
+  await open('Take snapshot');
+  expect(await submit('Take snapshot')).toMatchObject({ kind: 'stack-snapshot.create', group: 'shop' });
+  await open('Delete snapshot');
+  await page.getByLabel('to confirm').fill('shop');
+  expect(await submit('Delete snapshot')).toMatchObject({ kind: 'stack-snapshot.delete', snapshot: id });
+});

@@ -28,6 +28,7 @@ import { RepositoryPanels } from './git/repository-panels.tsx';
 import { OverridesPanel } from './overrides-panel.tsx';
 import { PreviewsTab } from './previews/previews-tab.tsx';
 import { ServicesPanel } from './services-panel.tsx';
+import { StackSnapshotsPanel } from './snapshots-panel.tsx';
 import { FilesPanel } from './source/files-panel.tsx';
 import { PromoteDialog } from './source/promote-dialog.tsx';
 import { VariablesTab } from './source/variables-tab.tsx';
@@ -152,6 +153,7 @@ function Overview({ stack }: Props) {
       {stack.hasSource && !stack.git && <TemplatePanel stack={name} />}
       <StackDatabasesPanel stack={name} isPreview={stack.preview !== undefined} />
       <OverridesPanel stack={stack} />
+      <StackSnapshotsPanel stack={name} />
       <div class="columns">
         <RevisionsPanel stack={stack} />
         <Panel
