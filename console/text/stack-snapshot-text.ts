@@ -8,6 +8,7 @@ const en = {
   beforeRelease: 'Before the release command of {service}',
   incomplete: 'Incomplete. It has lost: {names}',
   restoreDescription: 'This replaces the data with the snapshot from {time}, and restarts the services that mount it.',
+  lastWithData: 'The last one before a volume was reset or lost most of its data',
   replaces: 'Volumes: {names}',
   database: 'Database {name}',
   restoreIfOwn: 'Restore it if only this stack uses it',
@@ -22,6 +23,7 @@ const zh: Record<keyof typeof en, string> = {
   beforeRelease: '{service} 的发布命令之前',
   incomplete: '不完整。已丢失：{names}',
   restoreDescription: '这会用 {time} 的快照替换数据，并重启挂载这些数据的服务。',
+  lastWithData: '某个卷被重置或丢失大部分数据之前的最后一个快照',
   replaces: '卷：{names}',
   database: '数据库 {name}',
   restoreIfOwn: '仅当只有此堆栈使用时恢复',
@@ -30,5 +32,7 @@ const zh: Record<keyof typeof en, string> = {
 };
 
 /** Works like `t`, for the snapshots of stacks, which are not part of the first load. */
-export const stackSnapshotText = (key: keyof typeof en, values: Readonly<Record<string, string | number>> = {}): string =>
-  fill({ en, zh }[language.value][key], values);
+export const stackSnapshotText = (
+  key: keyof typeof en,
+  values: Readonly<Record<string, string | number>> = {},
+): string => fill({ en, zh }[language.value][key], values);

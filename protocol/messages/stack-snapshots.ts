@@ -13,6 +13,7 @@ export const stackSnapshots = {
   'stack-snapshots.left-out-nfs': 'The snapshot leaves out NFS volumes: {names}.',
   'stack-snapshots.left-out-plugin': 'The snapshot leaves out plugin volumes: {names}.',
   'stack-snapshots.left-out-paths': 'The snapshot leaves out host paths: {names}.',
+  'stack-snapshots.use-stop': '{reason} Or run shoal stack snapshot --stop, which stops the containers instead.',
   'stack-snapshots.not-taken': 'No snapshot was taken.',
   'stack-snapshots.unchanged': 'No volume was changed.',
   'stack-snapshots.volume-taken': 'Another operation has started on volume "{volume}". Try again when it has ended.',

@@ -5,7 +5,7 @@ import { AppName, Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, Volum
 import { DatabaseRecord } from './database.ts';
 import { detailOf } from './message.ts';
 import { command, requestBody } from './request.ts';
-import { SnapshotRecord, StackSnapshotId } from './snapshot.ts';
+import { DataLoss, SnapshotRecord, StackSnapshotId } from './snapshot.ts';
 
 const feature = requiresFeature(POINT_IN_TIME);
 const volume = { group: Name, volume: VolumeName };
@@ -50,6 +50,8 @@ export const StackSnapshot = Type.Object(
     ...StackSnapshotRecord.properties,
     sizeBytes: Bytes,
     storedBytes: Bytes,
+    /** Set on the last snapshot before one of its volumes lost its data. */
+    lastBefore: Type.Optional(DataLoss),
     missing: Type.Array(Type.String(), {
       description: 'The volumes whose snapshots are gone or belong to another team. A restore cannot include them.',
     }),

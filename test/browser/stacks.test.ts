@@ -252,7 +252,9 @@ it('restores a snapshot without a shared database, and takes and deletes one', a
   const member = { group: 'data', volume: 'db-data-1', snapshot: `sn_${'0'.repeat(26)}`, hostId: mesh.hostId };
   const members = [{ ...member, database: { name: 'db', engine: 'postgres' as const, version: '18', createdAt } }];
   const sizes = { sizeBytes: 1, storedBytes: 1 };
-  mesh.stackSnapshots.list = () => [{ id, group: 'shop', createdAt, createdBy: 'admin', members, notices: [], missing: [], ...sizes }];
+  mesh.stackSnapshots.list = () => [
+    { id, group: 'shop', createdAt, createdBy: 'admin', members, notices: [], missing: [], ...sizes },
+  ];
   mesh.stackSnapshots.planRestore = (_stack, _id, { skipDatabases = [] }) => ({
     volumes: [{ group: 'shop', volume: 'files' }],
     notices: [],

@@ -76,15 +76,25 @@ async function listSnapshots(session: Session, _flags: object, args: readonly st
     ({ id }) => id,
     `no snapshots; to take one: shoal stack snapshot ${group}`,
   );
-  for (const { id, missing } of snapshots)
+  for (const { id, missing, lastBefore } of snapshots) {
     if (missing.length > 0) warn(session, `${id} is incomplete: it has lost ${missing.join(', ')}`);
+    if (lastBefore) warn(session, `${id} is the last one before a volume was reset or lost most of its data`);
+  }
   printNotices(session, snapshots.at(-1)?.notices ?? []);
 }
 
-/** Returns the snapshot with this id, or the latest one. */
+/** Returns the snapshot with this id, or the latest one unless that may lack data. */
 async function findSnapshot(session: Session, args: readonly string[]): Promise<StackSnapshot> {
   const [group, id] = [groupOf(args), positionals(args)[1]];
-  const found = (await fetchSnapshots(session, group)).findLast((snapshot) => id === '' || snapshot.id === id);
+  const snapshots = await fetchSnapshots(session, group);
+  const earlier = id === '' && snapshots.findLast(({ lastBefore }) => lastBefore);
+  if (earlier)
+    throw new CliError(
+      exitCodes.conflict,
+      `a volume was reset or lost most of its data after snapshot ${earlier.id}; name the snapshot to restore`,
+      { next: `shoal stack snapshots ${group}` },
+    );
+  const found = snapshots.findLast((snapshot) => id === '' || snapshot.id === id);
   if (found !== undefined) return found;
   const message = `stack ${group} has no ${id === '' ? 'snapshots' : `snapshot ${id}`}`;
   throw new CliError(exitCodes.notFound, message, { next: `shoal stack snapshots ${group}` });

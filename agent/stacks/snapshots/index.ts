@@ -19,7 +19,7 @@ import { coordinateOperations, deleteUnfinished, performParts } from './controll
 import { partsOf } from './core/next-writes.ts';
 import { planRestore } from './core/plan-restore.ts';
 import { fullNameOf, stackDataOf } from './core/stack-data.ts';
-import { describeStackSnapshot, isSameTeam, stackSnapshotsOf } from './core/stack-snapshots.ts';
+import { isSameTeam, listStackSnapshots, stackSnapshotsOf } from './core/stack-snapshots.ts';
 import { toNotices } from './core/start-operations.ts';
 import type { StackSnapshotsDeps, StackSnapshotsModuleDeps } from './deps.ts';
 import { placeTargets } from './place-targets.ts';
@@ -72,7 +72,7 @@ function createApi(deps: StackSnapshotsDeps): StackSnapshotsApi {
   };
   return {
     stackSnapshots: {
-      list: (stack) => stackSnapshotsOf(records, stack).map((set) => describeStackSnapshot(records, set)),
+      list: (stack) => listStackSnapshots(records, stack),
       planRestore(...args) {
         const { targets, errors, notices } = plan(...args);
         const volumes = targets.map(({ group, volume }) => ({ group, volume }));

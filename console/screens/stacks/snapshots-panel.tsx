@@ -74,13 +74,19 @@ export function StackSnapshotsPanel({ stack }: { readonly stack: string }) {
   );
 }
 
-function Contents({ snapshot: { members, missing, notices } }: Props) {
-  const lines = [...(missing.length > 0 ? [text('incomplete', { names: missing.join(', ') })] : []), ...notices.map(detailText)];
+function Contents({ snapshot: { members, missing, notices, lastBefore } }: Props) {
+  const lines = [
+    ...(missing.length > 0 ? [text('incomplete', { names: missing.join(', ') })] : []),
+    ...(lastBefore ? [text('lastWithData')] : []),
+    ...notices.map(detailText),
+  ];
   return (
     <div class="wrap">
       {namesOf(members)}
       {lines.map((line) => (
-        <div key={line} class="muted small">{line}</div>
+        <div key={line} class="muted small">
+          {line}
+        </div>
       ))}
     </div>
   );
@@ -105,7 +111,10 @@ function RestoreDialog({ snapshot }: Props) {
   const [choices, setChoices] = useState<Readonly<Record<string, string>>>({});
   const databases = members.flatMap((member) => (member.database ? `${member.group}/${member.database.name}` : []));
   const chosen = (choice: string) => databases.filter((name) => choices[name] === choice);
-  const request = { params: { group, snapshot: id }, body: { includeDatabases: chosen('include'), skipDatabases: chosen('skip') } };
+  const request = {
+    params: { group, snapshot: id },
+    body: { includeDatabases: chosen('include'), skipDatabases: chosen('skip') },
+  };
   const plan = useAsync(JSON.stringify(request), (signal) => call('planStackRestore', { ...request, signal }));
   return (
     <ConfirmDialog
@@ -118,9 +127,15 @@ function RestoreDialog({ snapshot }: Props) {
       {databases.map((name) => (
         <Field key={name} label={text('database', { name })}>
           {(inputProps) => (
-            <select {...inputProps} value={choices[name] ?? 'restoreIfOwn'} onChange={(event) => setChoices({ ...choices, [name]: event.currentTarget.value })}>
+            <select
+              {...inputProps}
+              value={choices[name] ?? 'restoreIfOwn'}
+              onChange={(event) => setChoices({ ...choices, [name]: event.currentTarget.value })}
+            >
               {(['restoreIfOwn', 'include', 'skip'] as const).map((choice) => (
-                <option key={choice} value={choice}>{text(choice)}</option>
+                <option key={choice} value={choice}>
+                  {text(choice)}
+                </option>
               ))}
             </select>
           )}

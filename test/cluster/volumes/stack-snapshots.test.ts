@@ -37,7 +37,8 @@ async function run(script: string): Promise<string> {
   expect(exitCode, `${script}\n${out}${err}`).toBe(0);
   return (err + out).trim();
 }
-const up = (migration: string) => attempt('mkdir -p shop; cd shop; cat >compose.yaml; shoal up shop --yes', composeOf(migration));
+const up = (migration: string) =>
+  attempt('mkdir -p shop; cd shop; cat >compose.yaml; shoal up shop --yes', composeOf(migration));
 const database = () => ({ hosts: [cluster.host(2)], app: 'data/db' });
 const rows = async () => Number(await queryPostgres(database(), 'SELECT count(*) FROM uploads'));
 const files = async () => Number((await attempt(`shoal exec shop/web -- sh -c 'ls /mnt | wc -l'`)).out);
@@ -72,7 +73,7 @@ it('restores a database and the files on another host to the same instant', asyn
 
 it('undoes a failed release command with the command that its error names', async () => {
   const before = [await rows(), await files()];
-  const { exitCode, out, err } = await up(`rm /mnt/1; ${sqlOf('DELETE FROM uploads')}; exit 1`);
+  const { exitCode, err } = await up(`rm /mnt/1; ${sqlOf('DELETE FROM uploads')}; exit 1`);
   expect([exitCode === 0, await rows()]).toEqual([false, 0]);
   await run(`${/shoal stack restore shop ss_\w+/.exec(err)?.[0]} --yes`);
   expect([await waitFor('the database', rows), await files()]).toEqual(before);

@@ -226,65 +226,49 @@ it("fills another group of the same team, but not another team's", () =>
     expect([onlyReplica(mesh, 'copy').files.get('row'), shop.read()]).toEqual(['saved', ['changed', 'changed']]);
   }));
 
-const releasing = (command: string, setting = '{ keep: 2 }') => ({
-  ...services,
-  web: `x-shoal: { release: "${command}", releaseSnapshot: ${setting} }`,
-});
-const releaseRuns = ({ via }: Shop) => via.platform.runs({ group: 'shop' });
-
-it('takes a snapshot before each release command, and keeps the one from before the first failure', () =>
+it('copies all hosts at one instant, also for more stacks at once than a host has slots', () =>
   withShop(async (shop) => {
-    const { mesh, stack } = shop;
-    const fresh = stackOn(mesh, 'fresh');
-    await fresh.up({
-      cache: 'volumes: ["one:/data"]',
-      web: 'depends_on: [cache], x-shoal: { release: "true", releaseSnapshot: true }',
-    });
-    expect(shop.members()).toEqual([]);
-    expect(JSON.stringify(await stack.plan(releasing('true', '{ kept: 2 }')))).toContain('from 1 to 50');
-
-    const problems: (string | undefined)[] = [];
-    for (let attempt = 0; attempt < 4; attempt++) {
-      problems.push(await shop.problemOf(await shop.begin(await stack.commandOf(releasing('exit 1')))));
-      await mesh.advance(500);
-      shop.write('half migrated');
+    const { mesh, first, second } = shop;
+    const others = ['b', 'c', 'd', 'e'];
+    for (const group of others) {
+      for (const [volume, { id: hostId }] of [
+        ['one', second],
+        ['two', first],
+      ] as const)
+        await deployed(mesh, 1, { kind: 'volume.create', group, volume, hostId });
+      await stackOn(mesh, group).up({ web: 'volumes: ["one:/data"]', more: 'volumes: ["two:/data"]' });
     }
-    const ids = problems.map((problem) => /shoal stack restore shop (ss_\w+)/.exec(problem ?? '')?.[1]);
-    expect(shop.list().map(({ id }) => id)).toEqual([ids[0], ids[2], ids[3]]);
-    await shop.succeeds(await shop.restoreOf({}, ids[0]));
-    await shop.runs('saved');
-
-    shop.second.volumeFiles.freeBytes = 0;
-    const runs = releaseRuns(shop).length;
-    const problem = await shop.problemOf(await shop.begin(await stack.commandOf(releasing('true'))));
-    expect(problem).toMatch(/not started, because the snapshot before it failed.*No space left/s);
-    expect(problem).not.toContain('shoal stack restore');
-    expect([releaseRuns(shop).length, shop.list().length]).toEqual([runs, 3]);
+    // A request writes to both services, so it waits while either is paused.
+    let requests = 0;
+    const load = mesh.clock.every(5, () => shop.read().length === 2 && shop.write(String(++requests)));
+    const archive = second.volumeFiles.archive.bind(second.volumeFiles);
+    vi.spyOn(second.volumeFiles, 'archive').mockImplementation(async function* (volume, signal) {
+      await pause(mesh.clock, 5_000, signal);
+      yield* archive(volume, signal);
+    });
+    const ids: string[] = [];
+    for (const group of ['b', 'c', 'd', 'shop']) ids.push(await shop.begin({ ...take, group }));
+    await expect(shop.begin({ ...take, group: 'e' })).rejects.toThrow('Too many stacks');
+    ids.push(await shop.begin({ kind: 'snapshot.create', group: 'e', volume: 'one' }));
+    for (const id of ids) expect(await shop.problemOf(id)).toBeUndefined();
+    load();
+    await shop.succeeds(await shop.restoreOf());
+    const [row = '', other] = shop.read();
+    expect([Number(row) < requests, other]).toEqual([true, row]);
   }));
 
-it.for(['snapshot', 'command'] as const)(
-  "waits for a busy volume, and takes one snapshot if the stack's steward restarts during the %s",
-  (moment) =>
-    withShop(async (shop) => {
-      const { mesh, stack, second } = shop;
-      const steward = mesh.host(mesh.stewardOf('stacks/shop'));
-      shop.via = mesh.hosts.find((host) => host !== steward) ?? expect.unreachable();
-      const deploy = await stack.commandOf(releasing('sleep 20'));
-      second.volumeFiles.passMs = 5_000;
-      await shop.begin({ kind: 'volume.move', group: 'shop', volume: 'two', toHostId: shop.first.id });
-      const id = await shop.begin(deploy);
-      const step = () => {
-        const operation = shop.via.platform.operation(id);
-        return operation && 'services' in operation ? operation.services.find(({ releaseOf }) => releaseOf) : undefined;
-      };
-      await mesh.until('the wait', () => step()?.detail?.startsWith('waiting to take a snapshot') === true);
-      await mesh.until(moment, () =>
-        moment === 'snapshot' ? shop.list().length > 0 : step()?.operationId !== undefined,
-      );
-      mesh.kill(steward.number);
-      await mesh.restart(steward.number);
-      expect(await shop.problemOf(id)).toBeUndefined();
-      expect(shop.list()).toMatchObject([{ id: step()?.snapshot, releaseOf: 'web', revision: { number: 1 } }]);
-      expect(releaseRuns(shop)).toHaveLength(1);
-    }),
-);
+it("counts towards the team's quota, and leaves nothing if it does not fit", () =>
+  withSnapshot(async (shop) => {
+    const { mesh } = shop;
+    await mesh.run(1, { kind: 'team.put', team: 'red' });
+    await mesh.run(1, { kind: 'owner.set', type: 'group', name: 'shop', team: 'red', from: null });
+    await mesh.run(1, {
+      kind: 'quota.set',
+      team: 'red',
+      snapshotBytes: Math.floor((shop.list()[0]?.storedBytes ?? 0) * 1.8),
+    });
+    await mesh.advance(1_000);
+    expect(await shop.problemOf(await shop.begin(take))).toContain('of snapshots');
+    await mesh.advance(2_000);
+    expect([shop.list().length, shop.members().length]).toEqual([1, 2]);
+  }));

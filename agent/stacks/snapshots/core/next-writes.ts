@@ -6,6 +6,7 @@ import type { Problem } from '../../../../protocol/schemas/common.ts';
 import type { StackDataOperationRecord, VolumeOperationRecord } from '../../../../protocol/schemas/operation.ts';
 import type { CatalogView, Write } from '../../../catalog/core/verdict.ts';
 import { endOperation, operationWrite } from '../../../operations/core/lifecycle.ts';
+import { dataSinceAfterRestore } from '../../../snapshots/core/snapshots.ts';
 import { stackSnapshotRecords } from '../../../snapshots/records.ts';
 import {
   activation,
@@ -106,7 +107,12 @@ function switchWrites(view: CatalogView, parent: Parent, parts: readonly Part[],
     .filter(({ generation }) => generation === 0)
     .flatMap((copy) => {
       const replaced = currentCopy(view, copy.group, copy.volume);
-      return [activation(view, copy), ...(replaced ? [expiry(replaced, nowMs + KEEP_REPLACED_MS)] : [])];
+      const { source } = parent.targets?.find((target) => fullNameOf(target) === fullNameOf(copy)) ?? {};
+      const dataSince = source?.type === 'snapshot' && dataSinceAfterRestore(view, { ...copy, id: source.id });
+      return [
+        activation(view, { ...copy, ...(dataSince && { dataSince }) }),
+        ...(replaced ? [expiry(replaced, nowMs + KEEP_REPLACED_MS)] : []),
+      ];
     });
   return [...writes, operationWrite({ ...parent, phase: 'starting' })];
 }

@@ -1,7 +1,7 @@
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { SnapshotRecord } from '../../../../protocol/schemas/snapshot.ts';
+import type { DataLoss, SnapshotRecord } from '../../../../protocol/schemas/snapshot.ts';
 import type {
   StackSnapshot,
   StackSnapshotMember,
@@ -9,6 +9,7 @@ import type {
 } from '../../../../protocol/schemas/stack-snapshot.ts';
 import { ownerOf } from '../../../access/core/access.ts';
 import { type CatalogView, refuse, type Verdict, type Write } from '../../../catalog/core/verdict.ts';
+import { lastWithData } from '../../../snapshots/core/last-with-data.ts';
 import { dropSnapshot, isBeingRestored } from '../../../snapshots/core/snapshots.ts';
 import { snapshotRecords, stackSnapshotRecords } from '../../../snapshots/records.ts';
 import { fullNameOf } from './stack-data.ts';
@@ -33,11 +34,33 @@ export const snapshotOfMember = (
 export const snapshotsIn = (view: CatalogView, set: StackSnapshotRecord): SnapshotRecord[] =>
   set.members.flatMap((member) => snapshotOfMember(view, set, member) ?? []);
 
-export function describeStackSnapshot(view: CatalogView, set: StackSnapshotRecord): StackSnapshot {
+/** Selects the stack snapshots, given oldest first, that are the last to have the data of one of their volumes. */
+function lastSetsWithData(view: CatalogView, sets: readonly StackSnapshotRecord[]): Map<StackSnapshotRecord, DataLoss> {
+  const points = sets.flatMap((set) => snapshotsIn(view, set).map((snapshot) => ({ ...snapshot, set })));
+  const byVolume = Map.groupBy(points, (point) => `${point.set.group} ${fullNameOf(point)}`);
+  return new Map(
+    [...byVolume.values()].flatMap((each) => [...lastWithData(each)].map(([{ set }, loss]) => [set, loss] as const)),
+  );
+}
+
+/** Lists stack snapshots as the API returns them. */
+export function listStackSnapshots(view: CatalogView, group?: string): StackSnapshot[] {
+  const sets = stackSnapshotsOf(view, group);
+  const losses = lastSetsWithData(view, sets);
+  return sets.map((set) => describe(view, set, losses.get(set)));
+}
+
+function describe(view: CatalogView, set: StackSnapshotRecord, lastBefore: DataLoss | undefined): StackSnapshot {
   const sum = (field: 'sizeBytes' | 'storedBytes') =>
     snapshotsIn(view, set).reduce((total, each) => total + each[field], 0);
   const missing = set.members.filter((member) => snapshotOfMember(view, set, member) === undefined).map(fullNameOf);
-  return { ...set, sizeBytes: sum('sizeBytes'), storedBytes: sum('storedBytes'), missing };
+  return {
+    ...set,
+    sizeBytes: sum('sizeBytes'),
+    storedBytes: sum('storedBytes'),
+    missing,
+    ...(lastBefore && { lastBefore }),
+  };
 }
 
 const isInUse = (view: CatalogView, set: StackSnapshotRecord): boolean =>
@@ -61,7 +84,7 @@ export function deleteStackSnapshot(
 
 /**
  * Returns the snapshots of the same release command that a new one replaces. The first one of the current revision stays, because
- * each retry of a failed migration adds a snapshot of half-migrated data.
+ * each retry of a failed migration adds a snapshot of half-migrated data. So does the last one before a volume lost its data.
  */
 export function expiredByRelease(
   view: CatalogView,
@@ -73,8 +96,9 @@ export function expiredByRelease(
     ({ id, releaseOf }) => releaseOf === added.releaseOf && id !== added.id,
   );
   const first = earlier.find(({ revision }) => revision?.operationId === added.revision?.operationId);
+  const withData = lastSetsWithData(view, [...earlier, added]);
   return earlier
     .toReversed()
     .slice(keep - 1)
-    .filter((set) => set !== first && !isInUse(view, set));
+    .filter((set) => set !== first && !withData.has(set) && !isInUse(view, set));
 }

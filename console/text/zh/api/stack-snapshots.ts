@@ -9,6 +9,7 @@ export const stackSnapshots = {
   'stack-snapshots.left-out-nfs': '快照不包含 NFS 卷：{names}。',
   'stack-snapshots.left-out-plugin': '快照不包含插件卷：{names}。',
   'stack-snapshots.left-out-paths': '快照不包含主机路径：{names}。',
+  'stack-snapshots.use-stop': '{reason} 也可以运行 shoal stack snapshot --stop，改为停止容器。',
   'stack-snapshots.not-taken': '未创建快照。',
   'stack-snapshots.unchanged': '未更改任何卷。',
   'stack-snapshots.volume-taken': '卷“{volume}”上已开始另一个操作。请在其结束后重试。',
