@@ -72,6 +72,7 @@ export const notShared = {
     upstreams volumesPerGroup team.membersPerTeam team.teamsPerUser team.claims team.namesPerTeam`,
   'only mesh admins and hosts use it': `nonMemberConnections members addresses quarantine joinTokens credentials team.teams
     certificate.uploads logForward.forwards meshKey.keys meshKey.excluded notification.channels release.archives
+    backup.targets backup.hostPaths backup.listed backup.page
     release.archiveBytes inventory.textLength inventory.disks inventory.interfaces
     template.catalogs template.perCatalog template.catalogBytes template.packedLength`,
   'anti-entropy repairs an overflow': 'gossipQueueBytes gossipOfflineQueueBytes',

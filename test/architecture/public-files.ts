@@ -12,6 +12,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/restore-pause core/rollout/rollout core/rollouts core/runs core/team-quota core/versions
     cron/tick-votes routes/resolve-image`,
   audit: 'audit-log core/attempt',
+  backups: 'offsite/core/schedule',
   blobs: `blob-calls blob-peers blob-references blobs private-blobs blob-store/append-bytes blob-store/blob-store blob-store/digests
     blob-store/disk-store blob-store/read-whole core/pieces core/tenant-of-repository pieces/buffer-pool
     pieces/certificate pieces/piece-client pieces/piece-server replication/local-blob-index
@@ -54,7 +55,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     pause-image prober require-container core/changed-files core/container core/describe-listening
     core/engine-name core/hostname core/image-digests core/roles core/startup`,
   secrets: 'restart-apps core/secrets core/usage',
-  snapshots: 'seeds snapshot-store core/last-with-data core/members core/schedules core/snapshots',
+  snapshots: 'seeds snapshot-store tasks core/last-with-data core/members core/schedules core/snapshots',
   stacks: `deps git-records stack-controllers stored-changes core/preview-names core/stacks source/load-stack
     source/stored-source source/plan-request source/stack-loader core/draft core/push-states execution
     resolve-document stack-planner core/inventory core/linked-variables core/release-jobs core/stack-actor

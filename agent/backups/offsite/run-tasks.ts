@@ -21,6 +21,8 @@ import { watchWhile } from './watch-while.ts';
 
 const ATTEMPTS_MAX = 3;
 const PROGRESS_MS = 5_000;
+/** restic reads the holes of sparse files. Without a limit, one huge empty file would keep a host from all its other volumes. */
+const readLimitOf = ({ sizeBytes }: FrozenVolume): number => 10 * sizeBytes + 64 * 1024 ** 3;
 
 /** Backs up this host's volumes and paths when the steward gives it a task. After a restart, it continues with the next volume. */
 export function runTasks(deps: OffsiteDeps): void {
@@ -166,7 +168,11 @@ class TaskRun {
       throw new ShoalError('not-found', msg('volumes.not-found', { volume: keyOfVolume(frozen) }));
     const { sharing, multiWriter, image, createdAt } = volume;
     const settings = { sharing, createdAt, ...(multiWriter && { multiWriter }), ...(image && { image }) };
-    const result = await this.#upload(repository, { source: { dockerName }, path: paths.volume(group, name) });
+    const result = await this.#upload(
+      repository,
+      { source: { dockerName }, path: paths.volume(group, name) },
+      readLimitOf(frozen),
+    );
     return {
       group,
       name,
@@ -181,17 +187,21 @@ class TaskRun {
     };
   }
 
-  async #upload(repository: Repository, request: Pick<BackupRequest, 'source' | 'path'>) {
+  async #upload(repository: Repository, request: Pick<BackupRequest, 'source' | 'path'>, limitBytes = Infinity) {
+    const tooLarge = new AbortController();
     const { restic, clock, meshId } = this.#deps;
     let reportedAtMs = clock.monotonicMs();
     const onProgress = (bytes: number) => {
+      if (bytes > limitBytes) tooLarge.abort(new ShoalError('too-large', msg('offsite.too-sparse')));
       if (clock.monotonicMs() - reportedAtMs < PROGRESS_MS) return;
       reportedAtMs = clock.monotonicMs();
       // The write of the result reports whatever makes this one fail.
       this.#save({ bytes }).catch(() => undefined);
     };
     const tags = tagsOf({ meshId, backupId: this.#task.operationId });
-    return restic.backUp(repository, { ...request, tags, onProgress }, this.#signal);
+    return restic
+      .backUp(repository, { ...request, tags, onProgress }, AbortSignal.any([this.#signal, tooLarge.signal]))
+      .catch((error: unknown) => Promise.reject(tooLarge.signal.reason ?? error));
   }
 
   /** A volume that was deleted meanwhile is no failure. */

@@ -47,7 +47,8 @@ export function ScheduleDialog({
     await call('putBackupSchedule', { body: { target: form.target, schedule, keep, hostPaths } });
     refresh('getBackupSchedule');
   };
-  const canSubmit = hostPaths.length === lines.length && rules.every((rule) => /^\d+$/.test(form[rule]));
+  const isValid = hostPaths.length === lines.length;
+  const canSubmit = isValid && rules.every((rule) => /^\d+$/.test(form[rule]));
   return (
     <ActionDialog title={text('setSchedule')} action={t('action.save')} canSubmit={canSubmit} onSubmit={submit}>
       <ChoiceField
@@ -64,7 +65,8 @@ export function ScheduleDialog({
       <TextField
         {...field('hostPaths')}
         rows={3}
-        {...{ [hostPaths.length === lines.length ? 'hint' : 'error']: text('hostPathsHint') }}
+        hint={isValid ? text('hostPathsHint') : undefined}
+        error={isValid ? undefined : text('hostPathsHint')}
       />
     </ActionDialog>
   );

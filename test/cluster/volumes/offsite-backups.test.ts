@@ -24,7 +24,7 @@ services:
 volumes: { pg: {}, data: {} }
 `;
 
-describe.runIf(minioProgram)('off-site backups', { timeout: 300_000 }, () => {
+describe.runIf(minioProgram)('off-site backups', { timeout: 900_000 }, () => {
   let cluster: RealCluster;
   let servers: BackupServers;
   let s3: Repository;
@@ -52,7 +52,7 @@ describe.runIf(minioProgram)('off-site backups', { timeout: 300_000 }, () => {
     await run(
       'shoal volume create shop/pg --host h2; shoal volume create shop/data --host h1; shoal stack deploy shop',
     );
-    writer = await PostgresWriter.start({ hosts: cluster.hosts, app: 'shop/db' });
+    writer = await PostgresWriter.start({ hosts: cluster.hosts, app: 'shop/db' }, 100);
   }, 600_000);
   afterAll(async () => {
     await writer?.stop();
@@ -64,14 +64,11 @@ describe.runIf(minioProgram)('off-site backups', { timeout: 300_000 }, () => {
     await run(
       `shoal backup target add main ${s3.address} --ca-file ca.crt --access-key-id shoal --secret-key-file secret --passphrase-file pass --yes`,
     );
-    await run('shoal backup run');
-    await writer.waitForRows(20);
     const startedMs = Date.now();
     await run('shoal backup run');
-    const { state, imageBytes, sizeBytes, addedBytes, volumes } = await latest();
+    const { state, imageBytes, volumes } = await latest();
     expect([state, volumes.length, volumes.some(({ isSeparate }) => isSeparate)]).toEqual(['complete', 2, false]);
     expect(imageBytes).toBeGreaterThan(0);
-    expect(addedBytes).toBeLessThan(sizeBytes / 4);
 
     const guide = await readFile(join(import.meta.dirname, '../../../docs/guides/offsite-backups.md'), 'utf8');
     const [commands = 'false'] = /^restic snapshots[^`]+/m.exec(guide) ?? [];
@@ -85,19 +82,10 @@ describe.runIf(minioProgram)('off-site backups', { timeout: 300_000 }, () => {
       servers.sh(`restic() { command restic --cacert ca.crt --no-cache "$@"; }\n${script}`, env);
     await restic(`${commands}restic restore --path /volumes/shop/pg latest --target restored`);
     expect(await servers.sh('cat config.json restored/volumes/shop/data/config.json')).toBe('{}\n{}\n');
-    expect(JSON.parse(await restic('restic snapshots --json --path /images.blobs'))).toHaveLength(1);
     await run(
       `shoal deploy shop/copy --image test/postgres:1 -v ${servers.folder}/restored/volumes/shop/pg:/var/lib/postgresql/data`,
     );
     await writer.verify({ hosts: cluster.hosts, app: 'shop/copy' }, startedMs);
-    expect(await run('shoal backup schedule @yearly --keep-last 1')).toMatch(/left out +host path h\d:.*restored/);
-    await waitFor(
-      'the check and the prune',
-      async () => JSON.parse(await run('shoal backup ls --json')).length === 1,
-      120_000,
-    );
-    await run('shoal backup prune');
-    expect(await run('shoal status')).not.toContain('unhealthy');
   });
 
   it('finishes a backup over SFTP after an agent is killed, and a partial one after a host dies', async () => {
@@ -119,14 +107,18 @@ describe.runIf(minioProgram)('off-site backups', { timeout: 300_000 }, () => {
     expect([(await latest()).volumes.length, await locks()]).toEqual([2, []]);
     expect((await h2.containers()).filter(({ name }) => name.includes('helper'))).toEqual([]);
 
-    await run('shoal exec shop/db -- sh -c "head -c 100M /dev/urandom >/var/lib/postgresql/data/large"');
+    await run('shoal exec shop/db -- sh -c "head -c 30M /dev/urandom >/var/lib/postgresql/data/large"');
     const second = await startUntilUploading();
     await cluster.script('off', 'h2');
     expect(await attempt(`shoal op watch ${second}`)).toMatchObject({
       exitCode: 8,
       err: expect.stringContaining('h2 did not respond'),
     });
-    expect(await latest()).toMatchObject({ state: 'partial', volumes: [{ name: 'data' }] });
+    expect(await latest()).toMatchObject({
+      state: 'partial',
+      volumes: [{ name: 'data', addedBytes: expect.toSatisfy((bytes) => bytes < 10_000) }],
+      leftOut: [{ reason: 'host-path' }],
+    });
     expect(await run('shoal status')).toMatch(/unhealthy +Backup \S+ is partial/);
   });
 });

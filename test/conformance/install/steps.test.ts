@@ -50,7 +50,7 @@ it.for([
 
 describe('packages', () => {
   it.for(['docker-ce', 'moby-engine'])('installs what is missing with dnf, including %s', (engine) => {
-    const machine = machineWith(['dnf', 'modprobe', 'curl', 'openssl', 'useradd'], { repository: engine });
+    const machine = machineWith(['dnf', 'modprobe', 'curl', 'openssl', 'useradd', 'restic'], { repository: engine });
     expect(machine.run('install_packages')).toMatchObject({ status: 0 });
     expect(machine.lines('installed')).toEqual([
       `rsync socat iproute ${engine} nftables iptables conntrack-tools wireguard-tools iputils`,
@@ -58,8 +58,19 @@ describe('packages', () => {
   });
 
   it('leaves an existing Docker alone', () => {
-    const machine = machineWith(['dnf', 'dockerd', 'curl', 'rsync', 'socat', 'ip']);
+    const machine = machineWith(['dnf', 'dockerd', 'curl', 'rsync', 'restic', 'socat', 'ip']);
     expect(machine.run('install_packages', { SHOAL_NETWORK: 'off' })).toEqual(SILENT);
+  });
+
+  it.for([
+    ['dnf', '- install restic with dnf'],
+    ['apt-get', 'warning: cannot install restic'],
+  ] as const)('adds restic to a host that has all else, and goes on if %s cannot', ([manager, text]) => {
+    const machine = machineWith([manager, 'dockerd', 'docker', 'curl', 'rsync', 'socat', 'ip']);
+    expect(machine.run('install_packages', { SHOAL_NETWORK: 'off' })).toEqual({
+      status: 0,
+      output: expect.stringContaining(text),
+    });
   });
 
   it('adds the docker command to an engine that lacks it, as on Debian 13', () => {

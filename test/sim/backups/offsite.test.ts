@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { readCatalog } from '../../../agent/backups/offsite/manifests.ts';
 import { readBackup } from '../../../agent/backups/read-backup.ts';
 import { seeds } from '../framework/agent-scenario.ts';
@@ -115,6 +115,12 @@ it('backs up the other volumes when one fails, and follows the snapshot schedule
     expect(await site.run()).toMatch(/shop\/two.*No space/);
     expect((await site.manifests())[0]?.volumes).toMatchObject([{ name: 'one', isSeparate: true }]);
     second.volumeFiles.freeBytes = 100;
+    const backUp = second.restic.backUp.bind(second.restic);
+    vi.spyOn(second.restic, 'backUp').mockImplementationOnce((target, request, signal) => {
+      request.onProgress?.(2 ** 40);
+      return backUp(target, request, signal);
+    });
+    expect(await site.run()).toMatch(/shop\/two.*sparse files/);
     const settings = {
       kind: 'snapshot.schedule',
       group: 'shop',
