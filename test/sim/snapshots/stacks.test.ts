@@ -239,6 +239,7 @@ it('copies all hosts at one instant, also for more stacks at once than a host ha
       await stackOn(mesh, group).up({ web: 'volumes: ["one:/data"]', more: 'volumes: ["two:/data"]' });
     }
     // A request writes to both services, so it waits while either is paused.
+    second.volumeFiles.cloneMs = { live: 2_000, final: 100 };
     let requests = 0;
     const load = mesh.clock.every(5, () => shop.read().length === 2 && shop.write(String(++requests)));
     const archive = second.volumeFiles.archive.bind(second.volumeFiles);
