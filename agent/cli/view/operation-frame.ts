@@ -145,7 +145,7 @@ function serviceLines(
   return [
     ...shown.map((service) => `  ${service.name.padEnd(width)}  ${serviceProgress(service, paint)}`),
     ...(shown.length < steps.length ? [paint('dim', `  and ${steps.length - shown.length} more`)] : []),
-    `${done}/${total} done${state === 'running' ? `, ${printableLine(activity?.detail ?? phase)}` : ''}`,
+    `${done}/${total} done${state === 'running' ? `, ${activity ? printableLine(activity.detail) : phase}` : ''}`,
   ];
 }
 

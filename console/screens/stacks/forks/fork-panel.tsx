@@ -4,6 +4,7 @@ import type { ForkOrigin } from '../../../../protocol/schemas/fork-origin.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
 import { forkText } from '../../../text/fork-text.ts';
+import { stackText } from '../../../text/stack-text.ts';
 import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { ActionDialog } from '../../../ui/dialog.tsx';
@@ -31,10 +32,11 @@ export function ForkPanel({ name, fork }: Props) {
         facts={[
           [
             forkText('source'),
-            <span key="source">
-              <a href={linkTo(['stacks', source])}>{source}</a> · {forkText('revision', { revision })}
-            </span>,
+            <a key="source" href={linkTo(['stacks', source])}>
+              {source}
+            </a>,
           ],
+          [stackText('revision'), `#${revision}`],
           [forkText('dataAt'), <Age key="data" at={dataAt} />],
           [
             forkText('limits'),
