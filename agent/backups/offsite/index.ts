@@ -93,7 +93,7 @@ function present({ records, view }: OffsiteDeps, record: BackupOperationRecord):
     ...record,
     done: isRunning ? Math.min(done, record.total) : record.phase === 'catalog' ? record.total : 0,
     active: tasks
-      .filter(({ isDone }) => !isDone)
+      .filter((task) => !task.isDone && (task.hostPath !== undefined || openVolumesOf(task).length > 0))
       .map((task) => ({
         hostName: view.nameOf(task.hostId),
         name: task.hostPath ?? openVolumesOf(task).map(keyOfVolume)[0] ?? '',

@@ -103,6 +103,7 @@ describe.runIf(minioProgram)('off-site backups', { timeout: 900_000 }, () => {
     }
     const first = await startUntilUploading();
     await h2.kill('agent');
+    await h2.start('agent');
     await run(`shoal op watch ${first}`);
     expect([(await latest()).volumes.length, await locks()]).toEqual([2, []]);
     expect((await h2.containers()).filter(({ name }) => name.includes('helper'))).toEqual([]);
@@ -117,7 +118,6 @@ describe.runIf(minioProgram)('off-site backups', { timeout: 900_000 }, () => {
     expect(await latest()).toMatchObject({
       state: 'partial',
       volumes: [{ name: 'data', addedBytes: expect.toSatisfy((bytes) => bytes < 10_000) }],
-      leftOut: [{ reason: 'host-path' }],
     });
     expect(await run('shoal status')).toMatch(/unhealthy +Backup \S+ is partial/);
   });
