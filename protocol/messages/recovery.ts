@@ -32,11 +32,11 @@ export const recovery = {
   'recovery.event-restore': 'Restoring {volume} on {host} from {source} in the backup {backup}',
   'recovery.backup-not-found': '{address} has no such backup. List its backups with "shoal restore {address} --list".',
   'recovery.several-meshes':
-    'Several meshes have backed up to {address}. List the backups with "shoal restore {address} --list", and choose one with --backup.',
+    'Several meshes have backed up to {address}. List the backups with "shoal restore {address} --list", and choose one with "shoal restore {address} --backup ID".',
   'recovery.host-not-fresh':
     '{dataDir} has the identity of a host of the old mesh. Move that directory away, then try again.',
   'recovery.no-rejoin':
-    'A host cannot rejoin a mesh that was restored from an off-site backup. This host is unchanged. Remove {name} from that mesh, then uninstall Shoal here with --purge and join as a new host.',
+    'A host cannot rejoin a mesh that was restored from an off-site backup. This host is unchanged. Remove {name} from that mesh, then run "install.sh uninstall --purge" here and join as a new host.',
   'recovery.volume-awaited': '{volume} is waiting for its data from the off-site backup. See "shoal restore status".',
   'recovery.volume-not-backed-up':
     'The backup does not have the data of {volume}. Start it empty with "shoal volume reset {volume}", or fill it with "shoal volume restore {volume}".',

@@ -15,7 +15,7 @@ const SHOWN_BY: Readonly<Record<string, RegExp>> = {
 
 /** Matches a command of Shoal, another program, or a flag. */
 const ADVICE =
-  /(?<![\w.-])(?:(?<!\/)shoal(?<words>(?: [a-z][a-z-]*(?![\w/-]))+| (?=\{))|(?:docker|firewall-cmd|htpasswd|install(?:\.sh)?(?= -| uninstall)|journalctl|mkdir|ssh|sh|systemctl|tail)(?= )|(?<flag>--[a-z][a-z\d-]*(?![\w{-])|(?<=^|[ ('"])-[a-zA-Z]\b))/g;
+  /(?<![\w.-])(?:(?<!\/)shoal(?<words>(?: [a-z][a-z-]*(?![\w/-]))+| (?=\{))|(?:docker|firewall-cmd|htpasswd|install(?:\.sh)?(?= -| uninstall)|journalctl|mkdir|restic|ssh|sh|systemctl|tail)(?= )|(?<flag>--[a-z][a-z\d-]*(?![\w{-])|(?<=^|[ ('"])-[a-zA-Z]\b))/g;
 const CLAUSE_END = /[.,;:] | \(|[\n，。；：]/;
 
 const pathOf = (command: Command): string => `${command.parent ? `${pathOf(command.parent)} ` : ''}${command.name()}`;

@@ -9,7 +9,7 @@ export const divided = `
   audit/index:SEARCHES_MAX audit/index:WAITING_SEARCHES_MAX builds/git-program:QUERIES_MAX builds/git-program:QUERIES_PER_FORGE_MAX
   builds/git-program:QUERIES_WAITING_MAX builds/place-build:BUILDS_PER_HOST_MAX builds/trigger-controller:RUNNING_MAX
   builds/uploaded-contexts:PARALLEL_MAX builds/uploaded-contexts:UPLOADS_MAX events/event-recorder:MAX_PER_MINUTE
-  databases/container-tasks:TASKS_MAX databases/uploads:UPLOADS_MAX
+  backups/volume-backups:LOOKUPS_MAX databases/container-tasks:TASKS_MAX databases/uploads:UPLOADS_MAX
   files/container-streams:STREAMS_MAX files/mesh-files:SESSIONS_MAX images/listener:CONNECTIONS_MAX images/registry:REQUESTS_MAX
   blobs/swarm:DOWNLOADS_MAX blobs/tracker-service:FETCHES_MAX blobs/tracker-service:SMALL_FETCHES_MAX images/upload-sessions:SESSIONS_MAX
   blobs/uploads:UPLOADS_MAX network/dns-server:dnsLimits network/loopback-relays:RELAYS_MAX placement/ledger:RESERVATIONS_MAX
@@ -46,15 +46,15 @@ export const notShared = {
     blobs/open-partials:OPEN_MAX images/origin-fetcher:DOWN_MAX blobs/peer-connections:IDLE_MAX images/pending-blobs:REMEMBERED_MAX
     blobs/piece-signer:BLOBS_MAX images/prefetch:IMAGES_MAX images/registry-gate:SESSIONS_MAX images/sent-blobs:REMEMBERED_MAX
     images/upstream-images:RESOLVED_MAX ingress/traffic-monitor:SKIPPED_MAX mesh/stream-pool:IDLE_STREAMS_MAX runtime/record-feed:IMAGES_MAX
-    runtime/bidder:UNAWARDED_MAX runtime/supervisor:GONE_MAX users/attempt-limit:KEYS_MAX`,
+    runtime/bidder:UNAWARDED_MAX runtime/supervisor:GONE_MAX users/attempt-limit:KEYS_MAX backups/volume-backups:CACHED_VOLUMES_MAX`,
   'applies to one group, team or user': `
     builds/definitions:DEFINITIONS_PER_GROUP_MAX builds/queue:queueLimits builds/trigger-controller:RUNNING_PER_GROUP_MAX
     files/mesh-files:SESSIONS_PER_ACTOR_MAX quotas/quota-guard:MAX_WAITING_PER_TEAM ssh/keys:KEYS_PER_OWNER_MAX ssh/listen-ssh:PER_ACTOR_MAX
     ssh/port-forwards:PER_ACTOR_MAX previews/http-forges:PAGES_MAX previews/http-forges:PAGE_ITEMS_MAX previews/send-statuses:REFUSALS_MAX`,
   'only mesh admins and hosts use it': `
     network/default-bridge:WAITING_MAX network/port-filter:WAITING_MAX network/host-resolvers:RESOLVERS_MAX runtime/disk-pressure:LOW_MARK_MAX
-    audit/segment-store:WAITING_MAX images/buckets:PREVIOUS_MAX
     backups/deps:WRITES_MAX backups/manifests:MANIFEST_MAX_BYTES backups/restic-containers:CACHE_MAX_BYTES
+    backups/read-offsite-backup:EARLIER_BACKUPS_MAX audit/segment-store:WAITING_MAX images/buckets:PREVIOUS_MAX
     audit/verifier:PROBLEMS_PER_HOST_MAX backups/archive:ENTRY_MAX_BYTES backups/read-backup:RECORDS_MAX_BYTES daemon/config:CORES_MAX
     daemon/config:PEERS_MAX daemon/config:STARTUP_LABELS_MAX daemon/console-files:LEVELS_MAX daemon/open-store:PAGES_MAX
     hosts/token-issuer:MAX_ADDRESSES integrity/routes:REPORTED_MAX keys/key-ring:WAITING_WRITES_MAX mesh/check-record:ANCESTORS_MAX
@@ -68,7 +68,7 @@ export const notShared = {
     ingress/traffic-monitor:EVENTS_MAX integrity/next-repair:RESTORED_MAX integrity/versions:ADOPTED_MAX
     catalog/values-under:DELETES_MAX`,
   'applies to one item, request or connection': `
-    stacks/lost-variables:LOADS_MAX
+    stacks/lost-variables:LOADS_MAX backups/volume-backups:MISSES_MAX
     builds/build-limiter:MISSES_MAX runtime/measure-files:SEEN_MAX teams/ceilings:CPU_SHARES_MAX
     teams/ceilings:PIDS_MAX teams/ceilings:TMPFS_BYTES_MAX teams/ceilings:TMPFS_PERCENT_MAX teams/ceilings:ULIMITS_MAX
     apps/deployment-driver:CRASHES_MAX apps/evaluate-moves:CODED_RECORD_BYTES_MAX apps/operation-writer:MAX_DECISIONS

@@ -70,7 +70,8 @@ export const notShared = {
     invitationsPerTeam signInsPerAddress signInFailuresPerAddress signInFailuresPerUser secretsPerGroup linksPerGroup snapshotsPerGroup
     snapshotsPerStack stackDataOperationsPerTeam
     upstreams volumesPerGroup team.membersPerTeam team.teamsPerUser team.claims team.namesPerTeam`,
-  'only mesh admins and hosts use it': `nonMemberConnections members addresses quarantine joinTokens credentials team.teams
+  'only mesh admins and hosts use it': `recovery.detailLength recovery.meshIds recovery.notes
+    nonMemberConnections members addresses quarantine joinTokens credentials team.teams
     certificate.uploads logForward.forwards meshKey.keys meshKey.excluded notification.channels release.archives
     backup.targets backup.hostPaths backup.listed backup.page
     release.archiveBytes inventory.textLength inventory.disks inventory.interfaces

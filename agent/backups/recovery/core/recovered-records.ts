@@ -1,9 +1,6 @@
 import { type HostId, ulid } from '../../../../protocol/ids.ts';
-import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
+import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { App } from '../../../../protocol/schemas/app.ts';
-import type { BackupManifest } from '../../../../protocol/schemas/backup-manifest.ts';
-import type { BackupTargetRecord } from '../../../../protocol/schemas/backup-target.ts';
-import type { MemberRecord } from '../../../../protocol/schemas/member.ts';
 import { recoveryLimits } from '../../../../protocol/schemas/recovery.ts';
 import type { Version } from '../../../../protocol/schemas/version.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/volume.ts';
@@ -31,6 +28,7 @@ import { restoredRecords, valuesOf } from '../../core/restored-records.ts';
 import { backupScheduleRecord, targetRecords, taskRecords } from '../../offsite/records.ts';
 import { recoveryRecord } from '../records.ts';
 import { restoredConstraints, withoutPins } from './drop-pins.ts';
+import type { Recovery } from './recovery.ts';
 import { listed, notesOf } from './recovery-notes.ts';
 import { sourceOf } from './restore-volume.ts';
 
@@ -51,19 +49,6 @@ const droppedKinds = [
 ];
 /** No Docker volume of this name has the label of a placeholder, so no host takes one for its own copy. */
 const PLACEHOLDER_NAME = 'not-restored';
-
-export interface Recovery {
-  readonly records: readonly CatalogRecord[];
-  /** The chosen backup, then the earlier ones of the same mesh that have what it lacks, newest first. */
-  readonly manifests: readonly [BackupManifest, ...BackupManifest[]];
-  readonly target: BackupTargetRecord;
-  /** The digests of the blobs that were restored. */
-  readonly blobs: ReadonlySet<string>;
-  readonly notes: readonly Message[];
-  readonly member: MemberRecord;
-  /** Returns the SHA-256 of a text in hex. */
-  readonly hash: (text: string) => string;
-}
 
 /** Returns the first catalog of a mesh that is restored from an off-site backup. It is paused, and names no old host. */
 export function recoveredRecords(recovery: Recovery): CatalogRecord[] {

@@ -6,7 +6,7 @@ import { bucketObjectRecords, tagRecords } from '../../../images/records.ts';
 import { snapshotRecords } from '../../../snapshots/records.ts';
 import { valuesOf } from '../../core/restored-records.ts';
 import { paths } from '../../offsite/core/layout.ts';
-import type { Recovery } from './recovered-records.ts';
+import type { Recovery } from './recovery.ts';
 
 const NAMES_MAX = 12;
 

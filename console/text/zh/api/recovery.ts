@@ -29,10 +29,10 @@ export const recovery: Record<keyof typeof english, string> = {
   'recovery.event-restore': '正在 {host} 上从备份 {backup} 中的 {source} 恢复 {volume}',
   'recovery.backup-not-found': '{address} 中没有该备份。请用 "shoal restore {address} --list" 列出其备份。',
   'recovery.several-meshes':
-    '有多个网格备份到了 {address}。请用 "shoal restore {address} --list" 列出备份，并用 --backup 选择其一。',
+    '有多个网格备份到了 {address}。请用 "shoal restore {address} --list" 列出备份，并用 "shoal restore {address} --backup ID" 选择其一。',
   'recovery.host-not-fresh': '{dataDir} 中有原网格某台主机的身份。请移走该目录后重试。',
   'recovery.no-rejoin':
-    '主机无法重新加入从异地备份恢复的网格。此主机未更改。请从该网格中移除 {name}，然后在此用 --purge 卸载 Shoal，并作为新主机加入。',
+    '主机无法重新加入从异地备份恢复的网格。此主机未更改。请从该网格中移除 {name}，然后在此运行 "install.sh uninstall --purge"，并作为新主机加入。',
   'recovery.volume-awaited': '{volume} 正在等待来自异地备份的数据。请查看 "shoal restore status"。',
   'recovery.volume-not-backed-up':
     '备份中没有 {volume} 的数据。请用 "shoal volume reset {volume}" 以空卷启动，或用 "shoal volume restore {volume}" 填充。',
