@@ -120,6 +120,45 @@ it('schedules, takes and restores a snapshot', async () => {
   expect(await submit('Restore')).toMatchObject({ kind: 'snapshot.restore', snapshot: mesh.allSnapshots[0]?.id });
 });
 
+it('restores an off-site backup under another name, and resumes a restored mesh', async () => {
+  const at = new Date().toISOString();
+  const source = {
+    target: 'main',
+    backupId: operationId,
+    group: 'shop',
+    volume: 'gone',
+    snapshotId: '0'.repeat(64),
+    takenAt: at,
+    sizeBytes: 1_000,
+  };
+  const unfinished = [{ kind: 'app', name: 'shop/db', state: 'blocked', detail: 'No host can run it' } as const];
+  const dns = [{ name: 'shop.example.com', addresses: ['192.0.2.7'] }];
+  const report = {
+    backupId: operationId,
+    backedUpAt: at,
+    volumeCount: 2,
+    volumesLeft: 1,
+    isPaused: true,
+    notes: [],
+    unfinished,
+    dns,
+  };
+  mesh.recovery = { backupsOf: async () => [source], sourceOf: async () => ({ source }), report: async () => report };
+  mesh.restoreStatus = () => ({ state: 'none', hasReport: true, missingHosts: [], adopted: 0, unmatched: [] });
+  await visit('volumes');
+  await button('Restore a backup').click();
+  await field('Volume that was backed up').fill('shop/gone');
+  await button('Find backups', dialog()).click();
+  await field('Restore as').fill('shop/copy');
+  await field('to confirm').fill('copy');
+  expect(await submit('Restore')).toMatchObject({ kind: 'volume.restore-backup', volume: 'copy', source });
+  await visit('access');
+  for (const text of ['No host can run it', '192.0.2.7']) await page.getByText(text).waitFor();
+  await button('Resume').click();
+  await button('Resume', dialog()).click();
+  await vi.waitFor(() => expect(mesh.commands.at(-1)?.command).toEqual({ kind: 'restore.resume' }));
+});
+
 it('adds, changes and deletes an NFS share', async () => {
   const volume = { group: 'media', volume: 'archive' };
   await visit('volumes');

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { readOffsiteBackup } from '../../../agent/backups/recovery/read-offsite-backup.ts';
 import type { Actor } from '../../../agent/catalog/core/permission.ts';
 import { subnetRecords } from '../../../agent/network/records.ts';
@@ -260,6 +260,15 @@ describe('the restore of a mesh', () => {
       await old.run(1, { kind: 'log-forward.put', forward: 'main', url: 'https://collector.test/', scope: {} });
       const encryptedUrl = old.host(1).platform.notifications.encrypt('ops', 'https://hooks.test/secret');
       await old.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
+      const spec = {
+        git: { url: 'https://git.test/team/web.git' },
+        recipe: { type: 'dockerfile' },
+        repository: 'team/web',
+        pollIntervalMs: 60_000,
+      } as const;
+      await old.run(1, { kind: 'build-definition.put', group: 'team', name: 'web', spec });
+      const newAccount = old.host(1).platform.certificates.newAcmeAccount();
+      await old.run(1, { kind: 'acme.set', isEnabled: true, email: 'ops@example.com', newAccount });
       // It stays down in the restored mesh, which is an incident.
       await withData(old, 'cache', 'left out');
       await old.run(1, { kind: 'volume.update', group: 'team', volume: 'cache', backup: false });
@@ -271,8 +280,10 @@ describe('the restore of a mesh', () => {
         const { platform, services } = mesh.host(1);
         let posts = 0;
         mesh.postWebhook = async () => void posts++;
+        const polls = vi.spyOn(mesh.git, 'listRefs');
         const runs = platform.runs({}).length;
         await mesh.advance(3_000);
+        await mesh.run(1, { kind: 'route.put', group: 'team', app: 'web', host: 'web.example.com', targetPort: 80 });
         const writer = await begin(mesh, 1, {
           kind: 'app.scale',
           group: 'team',
@@ -295,6 +306,7 @@ describe('the restore of a mesh', () => {
           runs,
           before,
         ]);
+        expect([polls.mock.calls, mesh.acme.orders]).toEqual([[], []]);
         expect(onEngines(mesh, 'web')).toHaveLength(1);
         expect(platform.view().pausedAt).toBeDefined();
         // A controller that lacks the condition would have failed at its adapter.
@@ -307,7 +319,10 @@ describe('the restore of a mesh', () => {
         await mesh.run(1, { kind: 'restore.resume' });
         const resumedAtMs = mesh.clock.nowMs();
         await mesh.until('a run', () => platform.runs({}).length > runs, 70_000);
-        await mesh.until('a notification', () => posts > 0);
+        await mesh.until(
+          'the other work',
+          () => posts > 0 && polls.mock.calls.length > 0 && mesh.acme.orders.length > 0,
+        );
         const ticks = platform
           .runs({})
           .slice(runs)
