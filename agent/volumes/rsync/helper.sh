@@ -36,6 +36,11 @@ run_tar() {
     --xattrs-exclude=security.selinux "$@"
 }
 
+# Status 1 means that files changed while tar read them.
+write_tar() { run_tar --create --format=posix --sparse . || [ $? = 1 ]; }
+
+read_tar() { run_tar --extract --read-full-records --same-owner --same-permissions --warning=no-timestamp; }
+
 # While containers run, files vanish and shrink. The final pass makes up for that.
 tolerate() { # STATUS
   case $pass:$1 in live:"$RSYNC_PARTIAL" | live:"$RSYNC_VANISHED") ;; *) exit "$1" ;; esac
@@ -55,6 +60,8 @@ send() { # live|final
   pass=$1
   request manifest </dev/null >previous
   list_changes
+  # A first copy has nothing to compare, and tar needs half of rsync's CPU time for it. rsync makes up for a failure.
+  if [ "$pass" = live ] && [ ! -s previous ] && connected send-tar 2>/dev/null; then : >changed; fi
   if [ -s changed ]; then
     # Updating in place writes only the changed blocks, but would also change a file that is no longer a hard link at the source.
     mode=--no-inplace
@@ -76,6 +83,16 @@ send() { # live|final
   [ "$response" = synced ] || fail "the copy was not synced to disk: $response"
 }
 
+send_tar() {
+  echo tar
+  # A receiver of release 0.2.0 closes the connection.
+  read -r _
+  write_tar
+  socat -u /dev/null FD:1,shut-down
+  read -r response
+  [ "$response" = extracted ]
+}
+
 serve() {
   read -r verb arguments
   case $verb in
@@ -87,6 +104,7 @@ serve() {
       # shellcheck disable=SC2086
       rsync $arguments 2>/dev/shm/errors
       ;;
+    tar) [ -z "$(find /volume -mindepth 1 -print -quit)" ] && echo empty && read_tar 2>/dev/null && cat >/dev/null && echo extracted ;;
     errors) tail -n 10 /dev/shm/errors ;;
   esac
 }
@@ -205,12 +223,12 @@ case $1 in
   serve) (serve) || : ;;
   serve-clone) clone ;;
   watch) watch ;;
-  # Status 1 means that files changed while tar read them.
-  write-tar) run_tar --create --format=posix --sparse . || [ $? = 1 ] ;;
+  send-tar) send_tar ;;
+  write-tar) write_tar ;;
   read-tar)
     xargs -0r rm -rf <removed
     xargs -0r rmdir --ignore-fail-on-non-empty <emptied
-    run_tar --extract --read-full-records --same-owner --same-permissions --warning=no-timestamp
+    read_tar
     cat >/dev/null
     sync -f /volume
     ;;
