@@ -8,6 +8,7 @@ import { waitFor } from '../../test/framework/wait.ts';
 import { agentPid, rssBytesOf, waitUntilAllAlive } from './lib/agent-process.ts';
 import { chosenParts, isQuick, median, round, runs, table, waitForIdle, writeResults } from './lib/results.ts';
 import { measureBackups } from './lib/volume-backups.ts';
+import { measurePauses } from './lib/volume-pauses.ts';
 
 /**
  * Moves a volume of 10 random files between two hosts, at two sizes to show whether the agents' memory grows. Each run measures:
@@ -123,15 +124,17 @@ async function measureMoves(cluster: RealCluster) {
   return medians;
 }
 
-const chosen = chosenParts(['moves', 'backups']);
+const chosen = chosenParts(['moves', 'backups', 'pauses']);
+const pauses = chosen.includes('pauses') ? await measurePauses() : {};
 const cluster = await RealCluster.up({ purpose: 'b', hosts: 2 });
 try {
   await waitUntilAllAlive(cluster.hosts);
   const backups = chosen.includes('backups') ? await measureBackups(cluster) : {};
   const medians = chosen.includes('moves') ? await measureMoves(cluster) : {};
-  writeResults('volumes', { medians, backups });
+  writeResults('volumes', { medians, backups, pauses });
   table('medians', medians);
   table('backups', backups);
+  table('pauses', pauses);
 } finally {
   await cluster.down();
 }

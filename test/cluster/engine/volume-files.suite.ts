@@ -77,8 +77,13 @@ export function volumeFilesSuite(host: RealHost): void {
       sh(source, VARIED_FILES);
       const ticket = await files.receive('target', MiB, signal);
       expect(await engine.list(signal)).toEqual([]);
-      await send(ticket, false);
+      let sentBytes = 0;
+      await send(ticket, false, (bytes) => {
+        sentBytes = bytes;
+      });
       expectEqualVolumes();
+      // Unlike rsync, tar does not send the holes of the sparse file.
+      expect(sentBytes).toBeLessThan(2 * MiB);
       sh(source, 'rm -r hard up fifo dir/empty; echo two > hard; mkdir up; echo new > up/file; echo new > dir/empty');
       await send(ticket, true);
       expectEqualVolumes();
