@@ -9,7 +9,7 @@ import { resticError } from './core/restic-errors.ts';
 import type { BackupRequest, BackupResult, Restic, ResticSnapshot } from './restic.ts';
 
 const STALE_MS = 30 * 60_000;
-export const FAKE_HOST_KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFakeFakeFakeFakeFakeFakeFakeFakeFakeFakeFak';
+const FAKE_HOST_KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFakeFakeFakeFakeFakeFakeFakeFakeFakeFakeFak';
 
 export interface FakeSnapshot extends ResticSnapshot {
   /** A stream, or the files of a volume or host path. */

@@ -9,7 +9,7 @@ export interface ResticSnapshot {
   readonly tags: readonly string[];
 }
 
-export type BackupSource =
+type BackupSource =
   /** A Docker volume that nothing writes to. */
   | { readonly dockerName: string }
   | { readonly hostPath: string }

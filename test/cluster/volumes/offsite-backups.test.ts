@@ -108,7 +108,7 @@ describe.runIf(minioProgram)('off-site backups', { timeout: 900_000 }, () => {
     expect([(await latest()).volumes.length, await locks()]).toEqual([2, []]);
     expect((await h2.containers()).filter(({ name }) => name.includes('helper'))).toEqual([]);
 
-    await run('shoal exec shop/db -- sh -c "head -c 30M /dev/urandom >/var/lib/postgresql/data/large"');
+    await run('shoal exec shop/db -- sh -c "head -c 30000000 /dev/urandom >/var/lib/postgresql/data/large"');
     const second = await startUntilUploading();
     await cluster.script('off', 'h2');
     expect(await attempt(`shoal op watch ${second}`)).toMatchObject({

@@ -21,7 +21,7 @@ const START_MS = 10 * 60_000;
 const BACKUP_MAX_MS = 24 * 3_600_000;
 
 export const keyOfVolume = ({ group, name }: VolumeRef): string => `${group}/${name}`;
-export const taskKey = ({ operationId, hostId, setId }: BackupTask) => taskRecords.key(operationId, hostId, setId);
+const taskKey = ({ operationId, hostId, setId }: BackupTask) => taskRecords.key(operationId, hostId, setId);
 export const taskWrite = (task: BackupTask): Write => ({ key: taskKey(task), value: task });
 export const tasksOf = (view: CatalogView, operationId: string): BackupTask[] =>
   view.list(taskRecords.prefix(operationId)).map(({ value }) => value);
