@@ -8,9 +8,9 @@ export const snapshots = {
   'snapshots.none': 'Volume "{volume}" has no snapshots. Name a snapshot of another volume, or import one.',
   'snapshots.latest-lacks-data':
     'Volume "{volume}" was reset or lost most of its data after snapshot {earlier}. Name the snapshot to restore: {earlier}, or the latest, {latest}.',
-  'snapshots.stop-and-live': 'A snapshot cannot use both --stop and --live. Choose one.',
+  'snapshots.stop-and-live': 'A snapshot cannot both stop the app and be live. Choose one of the two options.',
   'snapshots.use-stop-or-live':
-    '{reason} Or use --stop, which stops the app instead, or --live, which reads the files while the app writes.',
+    '{reason} Or stop the app instead, with shoal volume snapshot --stop. To read the files while the app writes, use shoal volume snapshot --live. A schedule has the same options.',
   'snapshots.no-data': 'Volume "{volume}" has no data on any host, so there is nothing to snapshot.',
   'snapshots.no-schedule': 'Volume "{volume}" has no snapshot schedule of its own.',
   'snapshots.host-down': 'The volume is on {host}, which is unreachable. Try again when the host is back.',

@@ -57,7 +57,7 @@ export const notShared = {
     buildUploadBytes keptVersions keptVersionsMax versionNumber deploymentsPerApp replicas platforms reachedVersions
     activeRunsPerJob runHistory runHistoryMax attemptsPerRun manifestBytes layersPerManifest manifestsPerIndex tagHistory
     tagsPerRepository blobBytes pieces recordingBytes lastOutputBytes envEntries labels ports volumes volumesPerMove
-    volumePlugins driverOptionsBytes
+    volumePlugins driverOptionsBytes pauseMs
     seedEntries listedSeedEntries seedVersions stackServices stackItems stackRevisions stackVariables stackSourceEntries
     sidecars initContainers
     roles scratchVolumes constraints affinities spreads secrets files fileBytes fileCopyBytes changedFiles fileChunkBytes
