@@ -47,6 +47,7 @@ import { createSnapshotsModule, snapshotsModule } from '../snapshots/index.ts';
 import { createSshModule, type SshAdapters, sshModule } from '../ssh/index.ts';
 import { createStacksModule, stacksModule } from '../stacks/index.ts';
 import { createStackSnapshotsModule, stackSnapshotsModule } from '../stacks/snapshots/index.ts';
+import { createStandbysModule, standbysModule } from '../standbys/index.ts';
 import { mayBuildUnconfined } from '../teams/core/grants.ts';
 import { isolationGuard } from '../teams/core/isolation-guard.ts';
 import { needsOfStack } from '../teams/core/stack-needs.ts';
@@ -114,6 +115,7 @@ export const modules = ModuleList.of<Base>()
   .add('snapshots', snapshotsModule, createSnapshotsModule)
   .add('releases', releasesModule, createReleasesModule)
   .add('network', networkModule, createNetworkModule)
+  .add('standbys', standbysModule, createStandbysModule)
   .add('certificates', certificatesModule, createCertificatesModule)
   .add('ingress', ingressModule, createIngressModule)
   .add('logs', logsModule, createLogsModule)

@@ -15,6 +15,8 @@ import { readApp } from '../apps/core/apps.ts';
 import { decideLocally } from '../apps/local-decisions.ts';
 import { resolveSpec } from '../apps/routes/resolve-image.ts';
 import type { CommandContext, CommandResult } from '../catalog/api.ts';
+import { readVolume } from '../volumes/core/copies.ts';
+import { refuseStandby } from '../volumes/core/standby-copies.ts';
 import { passwordSecretOf, readDatabase, volumesOf } from './core/databases.ts';
 import { withData } from './core/specs.ts';
 import type { DatabasesDeps } from './deps.ts';
@@ -37,7 +39,12 @@ export async function createDatabase(
   context: CommandContext,
 ): Promise<CommandResult> {
   const { runner, records, secretValues } = deps;
-  const { name, engine, version: _version, image: _image, cluster = 'default', volume, ...settings } = request;
+  const { name, engine, version: _version, image: _image, cluster = 'default', volume, ...others } = request;
+  const { standbyIntervalMs, autoFailover, ...settings } = others;
+  const standby = {
+    ...(standbyIntervalMs !== undefined && { standbyIntervalMs }),
+    ...(autoFailover !== undefined && { autoFailover }),
+  };
   const { actor, signal, idempotencyKey } = context;
   const password = Buffer.from(randomBytes(PASSWORD_BYTES).toString('hex'));
   const command: CommandOf<'database.create'> = {
@@ -50,6 +57,9 @@ export async function createDatabase(
     encryptedPassword: secretValues.encrypt(group, passwordSecretOf(name), password),
   };
   runner.authorize(command, actor);
+  const refused = refuseStandby(records, { group, name: volume ?? '', ...standby }, standby);
+  if (refused !== undefined)
+    throw new ShoalError(refused.code, refused.codedDetail, { fieldErrors: refused.fieldErrors });
   const template = { ...(await specOfTemplate(engine, passwordSecretOf(name))), ...settings };
   const deployOf = (record: DatabaseRecord): CommandOf<'app.deploy'> => {
     const spec = withData(template, record, record);
@@ -68,6 +78,10 @@ export async function createDatabase(
     return runner.run(step, { ...context, ...retry });
   };
   const record = (await send(command)).body as DatabaseRecord;
+  if (Object.keys(standby).length > 0) {
+    const kind = readVolume(records, group, record.volume) ? 'volume.update' : 'volume.create';
+    await send({ kind, group, volume: record.volume, ...standby });
+  }
   return send({ ...deployOf(record), ...pin });
 }
 

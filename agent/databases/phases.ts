@@ -14,7 +14,8 @@ import { pause } from '../lib/pause.ts';
 import { endOperation, operationWrite } from '../operations/core/lifecycle.ts';
 import { deleteSecret } from '../secrets/core/secrets.ts';
 import { scheduleRecords } from '../snapshots/records.ts';
-import { currentCopy } from '../volumes/core/copies.ts';
+import { currentCopy, readVolume } from '../volumes/core/copies.ts';
+import { canFailOverAutomatically } from '../volumes/core/standby-copies.ts';
 import { type Bytes, ignore } from './byte-streams.ts';
 import type { Server } from './container-tasks.ts';
 import { databaseWrite, dataOf, deployedVersionOf, fullNameOf, keptVolumesOf } from './core/databases.ts';
@@ -212,12 +213,21 @@ async function switchOver(execution: Execution): Promise<void> {
     const { updatedAt: _updatedAt, ...policy } = schedule;
     await execution.perform('schedule', { kind: 'snapshot.schedule', ...policy, volume: to.volume });
   }
+  const { standbyIntervalMs = 0, autoFailover = false } = readVolume(deps.records, group, volume) ?? {};
+  if (standbyIntervalMs > 0) {
+    const settings = { standbyIntervalMs, autoFailover: autoFailover && canFailOverAutomatically(deps.records) };
+    await execution.perform('standby', { kind: 'volume.update', group, volume: to.volume, ...settings });
+  }
   const extras = { ...(extraImages && { extraImages }), ...(extraPlatforms && { extraPlatforms }) };
   await deploy(execution, { ...onApp, spec, ...pinOf(to), ...extras });
   // From here on, clients have written to the new volume, so nothing may revert.
   if (schedule !== undefined)
     await execution
       .perform('unschedule', { kind: 'snapshot.unschedule', group, volume })
+      .catch((error: unknown) => (error instanceof ShoalError ? undefined : Promise.reject(error)));
+  if (standbyIntervalMs > 0)
+    await execution
+      .perform('no-standby', { kind: 'volume.update', group, volume, standbyIntervalMs: 0 })
       .catch((error: unknown) => (error instanceof ShoalError ? undefined : Promise.reject(error)));
   await end(execution, undefined, () => {
     const keptVolumes = [...keptVolumesOf(deps.records, database), { ...dataOf(database), image: old.spec.image }];

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { HostId } from '../../protocol/ids.ts';
 import { contains } from '../../protocol/ipv4.ts';
 import type { DatabaseLinkRecord } from '../../protocol/schemas/database-link.ts';
+import type { VolumeCopy } from '../../protocol/schemas/volume.ts';
 import { allowListRecords, ownerRecords, teamRecords } from '../access/records.ts';
 import { appRecords, groupRecords, versionRecords } from '../apps/records.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
@@ -13,6 +14,8 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import { type Controller, type Controllers, watch } from '../lib/controllers/controller.ts';
 import { MultiMap } from '../lib/core/multi-map.ts';
 import { Emitter } from '../lib/emitter.ts';
+import { isOnReplacedCopy } from '../volumes/core/standby-copies.ts';
+import { copyRecords } from '../volumes/records.ts';
 import { appsOf, databaseKeyOf, linkNetworksOf, storedLinksOf } from './core/database-links.ts';
 import {
   type AttachedContainer,
@@ -65,10 +68,15 @@ export class DesiredServices {
   readonly #linksByDatabase: RecordIndex<DatabaseLinkRecord>;
   /** The services to which database links have added a network. */
   readonly #linked = new Set<string>();
+  /** The copies of volumes that a failover has replaced, by group. */
+  readonly #failedOver: RecordIndex<VolumeCopy>;
   #controller: Controller | undefined;
 
   constructor(deps: DesiredServicesDeps) {
     this.#deps = deps;
+    this.#failedOver = new RecordIndex(deps.catalog, copyRecords.prefix(), (copy) =>
+      copy.failedOverAt ? [copy.group] : [],
+    );
     this.#linksByDatabase = new RecordIndex(deps.catalog, linkRecords.prefix(), (link) => [databaseKeyOf(link)]);
   }
 
@@ -103,6 +111,14 @@ export class DesiredServices {
         // The limits of a fork are in its group.
         watchCatalog([groupRecords], (key) =>
           catalog.keys(appRecords.prefix(key.slice(groupRecords.prefix().length))).map(serviceOfKey),
+        ),
+        watchRecords(catalog, [copyRecords], (key) =>
+          this.#failedOver.get(key.split('/')[1] ?? '').flatMap(({ value: { group, hostId: old } }) =>
+            this.#markStale(
+              old,
+              this.#keysOn(old).filter((service) => service.startsWith(`${group}/`)),
+            ),
+          ),
         ),
         watchCatalog([ownerRecords, teamRecords, allowListRecords], () => this.#keysOn(hostId)),
         watchCatalog([linkRecords, ownerRecords, groupRecords], () => [
@@ -213,8 +229,11 @@ export class DesiredServices {
       const all =
         listed?.flatMap((each) => networkContainerOf(each, allocation, catalog, context) ?? []) ??
         before.containers.filter((each) => each.hostId === hostId);
+      // The host may not know of the failover, and report its old writer as ready.
+      const failedOver = this.#failedOver.get(group).map(({ value }) => value);
+      const isReplaced = (each: NetworkContainer) => failedOver.some((copy) => isOnReplacedCopy(catalog, copy, each));
       // After a host has lost its subnet to another, its old addresses belong to the other host's containers.
-      found.push(...all.filter(({ address }) => contains(allocation.subnet, address)));
+      found.push(...all.filter((each) => contains(allocation.subnet, each.address) && !isReplaced(each)));
     }
     if (!isCurrent) this.#displaced.delete(key);
     let spec: ServiceSpec | undefined = isCurrent ? before.service : undefined;

@@ -13,6 +13,7 @@ import type { IngressApi } from '../ingress/api.ts';
 import type { Clock } from '../lib/clock.ts';
 import { elapsedMs } from '../lib/elapsed.ts';
 import { overdueVolumes } from '../snapshots/core/schedules.ts';
+import type { StandbysApi } from '../standbys/api.ts';
 import { expiryOf, failureOf, type Incident } from './core/incidents.ts';
 
 const EVENT_WINDOW_MS = 3_600_000;
@@ -22,7 +23,7 @@ export interface IncidentSources {
   readonly catalog: Catalog;
   readonly clock: Clock;
   readonly view: MeshView;
-  readonly platform: CertificatesApi & IngressApi;
+  readonly platform: CertificatesApi & IngressApi & StandbysApi;
 }
 
 export type GroupIncident = Incident & { readonly group?: string | undefined };
@@ -34,6 +35,7 @@ export function findIncidents(sources: IncidentSources, subject: string): GroupI
   if (subject === 'hosts') return [...downHosts(view), ...unhealthyHosts(view)];
   if (subject === 'routes') return degradedApps(sources);
   if (subject === 'certificates') return platform.certificates.list().flatMap((each) => expiryOf(each, nowMs) ?? []);
+  if (subject === 'standbys') return failingStandbys(sources);
   if (subject === 'failures') return eventKinds.flatMap((kind) => [...failuresIn(kind, sources)]);
   if (subject === 'backups')
     return backupProblems(catalogViewOf(catalog), nowMs).map(({ kind, target, message }) => ({
@@ -49,6 +51,14 @@ export function findIncidents(sources: IncidentSources, subject: string): GroupI
     message: `The scheduled snapshot of volume ${group}/${name} has not started. Check it with: shoal volume show ${group}/${name}`,
   }));
 }
+
+const failingStandbys = ({ platform }: IncidentSources): GroupIncident[] =>
+  platform.standbys.problems().map(({ group, volume, detail: message }) => ({
+    id: `standby/${group}/${volume}`,
+    group,
+    kind: 'standby.stale',
+    message,
+  }));
 
 function* downHosts(view: MeshView): Generator<Incident> {
   for (const { hostId, name } of view.hosts()) {

@@ -19,7 +19,7 @@ import { channelRecords, STEWARD_KEY } from './records.ts';
 export const CHECK_MS = 10_000;
 const CHECK_SNAPSHOTS_MS = 60_000;
 /** In the order in which they are reported, after hosts and apps. */
-const OTHER_SUBJECTS = ['routes', 'certificates', 'snapshots', 'backups', 'failures'];
+const OTHER_SUBJECTS = ['routes', 'certificates', 'snapshots', 'standbys', 'backups', 'failures'];
 
 export type TrackerDeps = IncidentSources & Pick<HostsServices, 'controllers' | 'hostChanges'>;
 
@@ -42,7 +42,7 @@ export function trackIncidents(deps: TrackerDeps): () => Incident[] {
   }
 
   function delayOf(subject: string): number | undefined {
-    if (subject === 'snapshots') return found.has(subject) ? CHECK_MS : CHECK_SNAPSHOTS_MS;
+    if (subject === 'snapshots' || subject === 'standbys') return found.has(subject) ? CHECK_MS : CHECK_SNAPSHOTS_MS;
     if (subject === 'backups') return catalog.get(backupScheduleRecord.key()) && CHECK_SNAPSHOTS_MS;
     if (subject !== 'certificates') return undefined;
     const delaysMs = platform.certificates.list().map((each) => warnAtMs(each) - clock.nowMs());

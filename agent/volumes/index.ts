@@ -5,6 +5,7 @@ import {
   type VolumeOperation,
   type VolumeOperationRecord,
 } from '../../protocol/schemas/operation.ts';
+import type { StandbyStatus, VolumeCopy } from '../../protocol/schemas/volume.ts';
 import type { VolumePlacement } from '../apps/core/deploy/version-volumes.ts';
 import { submitWithGroup } from '../apps/submit-with-group.ts';
 import { operationRecords } from '../catalog/records.ts';
@@ -73,6 +74,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   deps.presentOperations((record) => (isVolumeOperation(record) ? present(context, record) : undefined));
 
   let lastSnapshotOf: LastSnapshotLookup = () => undefined;
+  let standbyOf: (group: string, name: string) => StandbyStatus | undefined = () => undefined;
   const containerVolumes: ContainerVolumes = {
     mounts: (...args) => mounter.mounts(...args),
     guardStart: (...args) => guard.start(...args),
@@ -85,7 +87,8 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
       list: (group) =>
         listVolumes(records, stateOf, pluginProblemOf, group).map((volume) => {
           const lastSnapshotAt = lastSnapshotOf(volume.group, volume.name);
-          return { ...volume, ...(lastSnapshotAt && { lastSnapshotAt }) };
+          const standby = standbyOf(volume.group, volume.name);
+          return { ...volume, ...(standby && { standby }), ...(lastSnapshotAt && { lastSnapshotAt }) };
         }),
       chooseHost: (...args) => chooseHost(context, ...args),
       encryptPlugin: (...args) => encryptPlugin(deps.cipher, ...args),
@@ -103,6 +106,15 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
       localCopies: copies,
       volumeHost: { write: context.write, waitUntil: context.waitUntil, stateOf },
       pointInTime,
+      /** What the standbys module shares with this one. */
+      forStandbys: {
+        context,
+        copies,
+        connect(mayStart: (copy: VolumeCopy) => boolean, lookup: typeof standbyOf): void {
+          guard.addGate(mayStart);
+          standbyOf = lookup;
+        },
+      },
       setLastSnapshotLookup(lookup: LastSnapshotLookup): void {
         lastSnapshotOf = lookup;
       },
@@ -136,7 +148,7 @@ function addChecks(context: VolumesContext): void {
   for (const kind of writerCommands) runner.check(kind, (command) => checkSharing(records, command));
   runner.check('volume.move', ({ group, volume }) => {
     const copy = currentCopy(records, group, volume);
-    const problem = copy && problemOfCopy(copy, stateOf);
+    const problem = copy && problemOfCopy(copy, stateOf, records);
     if (problem !== undefined) throw new ShoalError('conflict', problem.reason);
   });
   runner.check('group.delete', ({ group }) => {

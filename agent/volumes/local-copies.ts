@@ -103,7 +103,7 @@ export class LocalCopies {
       await this.observe(copy, { isMissing: true });
     }
     const latest = currentCopy(records, group, name);
-    const problem = latest && problemOfCopy(latest, stateOf);
+    const problem = latest && problemOfCopy(latest, stateOf, records);
     throw new ShoalError('conflict', problem?.reason ?? msg('volumes.not-here', { volume: `${group}/${name}` }));
   }
 

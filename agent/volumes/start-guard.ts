@@ -30,12 +30,18 @@ export class StartGuard {
   readonly #copies: LocalCopies;
   readonly #target: MoveTarget;
   readonly #plugins: PluginVolumes;
+  #mayStart: (copy: VolumeCopy) => boolean = () => true;
 
   constructor(context: VolumesContext, copies: LocalCopies, target: MoveTarget, plugins: PluginVolumes) {
     this.#context = context;
     this.#copies = copies;
     this.#target = target;
     this.#plugins = plugins;
+  }
+
+  /** Makes containers wait until `mayStart` allows each of their copies. */
+  addGate(mayStart: (copy: VolumeCopy) => boolean): void {
+    this.#mayStart = mayStart;
   }
 
   async start(
@@ -58,6 +64,7 @@ export class StartGuard {
         throw new ShoalError('cancelled', msg('apps.cancelled'));
       if (copies.some((copy) => this.#copies.isHeld(copy))) return false;
       if (names.some((name) => isAwaitingSwitch(this.#context.records, identity.group, name))) return false;
+      if (!copies.every((copy) => this.#mayStart(copy))) return false;
       for (const each of mounted) {
         const container = await this.#otherWriter(identity, each, signal);
         if (container === undefined) continue;

@@ -131,6 +131,7 @@ interface Schemas {
   OidcRequest: Static<typeof import('../schemas/user.ts').OidcRequest>;
   OidcSettings: Static<typeof import('../schemas/user.ts').OidcSettings>;
   OidcStart: Static<typeof import('../schemas/user.ts').OidcStart>;
+  OldCopyRecovery: Static<typeof import('../schemas/standby.ts').OldCopyRecovery>;
   Operation: Static<typeof import('../schemas/operation.ts').Operation>;
   OwnerChange: Static<typeof import('../schemas/team-requests.ts').OwnerChange>;
   Ownership: Static<typeof import('../schemas/team.ts').Ownership>;
@@ -493,6 +494,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: undefined;
   };
+  deleteOldCopy: {
+    request: { params: { group: string | number; volume: string | number; copy: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
   deleteOwner: {
     request: { params: { kind: 'group' | 'namespace' | 'cluster' | 'network' | 'domain'; name: string | number }; query?: never; body?: never };
     response: undefined;
@@ -639,6 +644,10 @@ export interface RouteTypes {
   };
   exportUsageReport: {
     request: { params?: never; query?: { month?: string; team?: string; by?: 'team' | 'app' | 'day' }; body?: never };
+  };
+  failOverVolume: {
+    request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Operation'];
   };
   finishOidcSignIn: {
     request: { params?: never; query?: never; body: Schemas['OidcCallback'] };
@@ -1112,7 +1121,7 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'stack-fork' | 'mesh-upgrade' | 'database-import' | 'database-upgrade' | 'database-remove' | 'backup-run' | 'backup-prune' | 'backup-check' | 'snapshot-stack' | 'restore-stack' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'volume-failover' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'stack-fork' | 'mesh-upgrade' | 'database-import' | 'database-upgrade' | 'database-remove' | 'backup-run' | 'backup-prune' | 'backup-check' | 'snapshot-stack' | 'restore-stack' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -1400,6 +1409,10 @@ export interface RouteTypes {
   rebalance: {
     request: { params?: never; query?: never; body?: Schemas['RebalanceRequest'] };
     response: Schemas['Operation'];
+  };
+  recoverOldCopy: {
+    request: { params: { group: string | number; volume: string | number; copy: string | number }; query?: never; body: Schemas['OldCopyRecovery'] };
+    response: undefined;
   };
   refreshPreviews: {
     request: { params: { group: string | number }; query?: never; body?: Schemas['NoRequest'] };
@@ -1779,6 +1792,7 @@ export const routes = {
   deleteNetwork: { method: 'DELETE', path: '/v1/networks/{network}' },
   deleteNotificationChannel: { method: 'DELETE', path: '/v1/notification-channels/{channel}' },
   deleteOidc: { method: 'DELETE', path: '/v1/oidc' },
+  deleteOldCopy: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}/old-copies/{copy}' },
   deleteOwner: { method: 'DELETE', path: '/v1/owners/{kind}/{name}' },
   deleteRecording: { method: 'DELETE', path: '/v1/recordings/{recording}' },
   deleteReplication: { method: 'DELETE', path: '/v1/repositories/{repository}/replication' },
@@ -1817,6 +1831,7 @@ export const routes = {
   exportBackup: { method: 'GET', path: '/v1/backup' },
   exportSnapshot: { method: 'GET', path: '/v1/groups/{group}/snapshots/{snapshot}/archive' },
   exportUsageReport: { method: 'GET', path: '/v1/usage-report/csv' },
+  failOverVolume: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/failover', hasBody: true, hasIdempotencyKey: true },
   finishOidcSignIn: { method: 'POST', path: '/v1/sessions/oidc', hasBody: true },
   finishRestore: { method: 'POST', path: '/v1/restore/finish', hasIdempotencyKey: true },
   forgetImageBuckets: { method: 'DELETE', path: '/v1/image-bucket/previous' },
@@ -1994,6 +2009,7 @@ export const routes = {
   readRecording: { method: 'GET', path: '/v1/recordings/{recording}' },
   readRunLogs: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/runs/{run}/logs' },
   rebalance: { method: 'POST', path: '/v1/rebalance', hasBody: true, hasIdempotencyKey: true },
+  recoverOldCopy: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/old-copies/{copy}/recover', hasBody: true, hasIdempotencyKey: true },
   refreshPreviews: { method: 'POST', path: '/v1/stacks/{group}/previews/refresh', hasBody: true, hasIdempotencyKey: true },
   removeClusterHost: { method: 'DELETE', path: '/v1/clusters/{cluster}/hosts/{host}' },
   removeContainer: { method: 'DELETE', path: '/v1/containers/{container}' },

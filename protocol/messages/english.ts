@@ -68,6 +68,7 @@ import { sources } from './sources.ts';
 import { ssh } from './ssh.ts';
 import { stackSnapshots } from './stack-snapshots.ts';
 import { stacks } from './stacks.ts';
+import { standbys } from './standbys.ts';
 import { storage } from './storage.ts';
 import { teams } from './teams.ts';
 import { templates } from './templates.ts';
@@ -149,6 +150,7 @@ export const english = {
   ...ssh,
   ...stackSnapshots,
   ...stacks,
+  ...standbys,
   ...storage,
   ...teams,
   ...templates,

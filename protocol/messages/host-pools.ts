@@ -29,6 +29,8 @@ export const hostPools = {
   'host-pools.name-registry-uploads': 'registry uploads',
   'host-pools.name-blob-downloads': 'layer downloads',
   'host-pools.name-audit-searches': 'audit log searches',
+  'host-pools.name-standby-copies': 'standby copies',
+  'host-pools.name-standby-updates': 'updates of standbys',
   'host-pools.name-volume-operations': 'volume operations',
   'host-pools.name-build-uploads': 'build uploads',
   'host-pools.name-backup-lookups': 'lookups of backups',

@@ -40,6 +40,7 @@ import { snapshotCommands } from './snapshot.ts';
 import { sshCommands } from './ssh.ts';
 import { stackCommands } from './stack.ts';
 import { stackSnapshotCommands } from './stack-snapshot.ts';
+import { standbyCommands } from './standby.ts';
 import { teamCommands } from './team-requests.ts';
 import { templateCommands } from './template.ts';
 import { userCommands } from './user.ts';
@@ -88,6 +89,7 @@ export const Command = Type.Union([
   ...sshCommands,
   ...stackCommands,
   ...stackSnapshotCommands,
+  ...standbyCommands,
   ...teamCommands,
   ...templateCommands,
   ...userCommands,

@@ -6,6 +6,7 @@ import { command, requestBody } from './request.ts';
 import { SecretVersionRecord } from './secret.ts';
 import { SecretName } from './secret-ref.ts';
 import { VersionSpec } from './version.ts';
+import { standbySettings } from './volume.ts';
 
 /** How many earlier volumes a database can keep. */
 export const KEPT_VOLUMES_MAX = 16;
@@ -101,6 +102,7 @@ export const DatabaseRequest = requestBody(
       Type.String({ ...AppName, description: 'A kept volume of the removed database to start on.' }),
     ),
     ...Type.Pick(VersionSpec, ['memoryBytes', 'constraints']).properties,
+    ...standbySettings,
   },
   'Give at most one of `version` and `image`. Default: those of the kept data, or a recent version of the official image.',
 );

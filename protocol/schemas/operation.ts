@@ -7,6 +7,7 @@ import {
   requiresFeature,
   STACK_FORKS,
   STACK_SOURCES,
+  STANDBY_VOLUMES,
 } from '../features.ts';
 import type { OperationId } from '../ids.ts';
 import { limits } from '../limits.ts';
@@ -298,6 +299,7 @@ const VolumeOperationKind = Type.Union([
   Type.Literal('volume-reset'),
   Type.Literal('volume-snapshot'),
   Type.Literal('volume-restore'),
+  Type.Literal('volume-failover', requiresFeature(STANDBY_VOLUMES)),
 ]);
 
 /** An operation on the data of volumes. One host performs it, and writes its progress to the record. */

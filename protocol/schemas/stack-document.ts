@@ -10,7 +10,7 @@ import { SecretChange } from './secret.ts';
 import { SecretName } from './secret-ref.ts';
 import { SeedListing, Subpath } from './seed.ts';
 import { VersionSpec } from './version.ts';
-import { NfsShare } from './volume.ts';
+import { NfsShare, standbySettings } from './volume.ts';
 import { PluginRequest } from './volume-plugin.ts';
 
 const closed = { additionalProperties: false } as const;
@@ -156,6 +156,7 @@ const StackVolume = Type.Object(
     external,
     nfs: Type.Optional(NfsShare),
     plugin: Type.Optional(PluginRequest),
+    ...standbySettings,
     /** The relative path that the volume stands for. With a `listing`, changes to that directory are copied to the volume. */
     source: Type.Optional(
       Type.Object(

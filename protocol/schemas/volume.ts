@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { OFFSITE_BACKUPS, POINT_IN_TIME, requiresFeature } from '../features.ts';
+import { OFFSITE_BACKUPS, POINT_IN_TIME, requiresFeature, STANDBY_VOLUMES } from '../features.ts';
 import { limits } from '../limits.ts';
 import { BackupSource } from './backup-source.ts';
 import { AppName, Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from './common.ts';
@@ -30,6 +30,27 @@ export const NfsShare = Type.Object(
 );
 export type NfsShare = Type.Static<typeof NfsShare>;
 
+const ofStandbys = requiresFeature(STANDBY_VOLUMES);
+export const CopyId = Type.String({ pattern: '^[0-9A-Z]{26}$' });
+export const standbyIntervalsMs = { min: 10_000, max: 86_400_000 } as const;
+
+export const standbySettings = {
+  standbyIntervalMs: Type.Optional(
+    Type.Integer({
+      minimum: 0,
+      maximum: standbyIntervalsMs.max,
+      description: 'Keeps a copy on another host, and updates it this often. At least 10 s, or 0 to turn it off.',
+      ...ofStandbys,
+    }),
+  ),
+  autoFailover: Type.Optional(
+    Type.Boolean({
+      description: 'Starts the replicas on the standby when the host is lost. Needs three members.',
+      ...ofStandbys,
+    }),
+  ),
+};
+
 const settings = {
   backup: Type.Optional(
     Type.Boolean({
@@ -37,6 +58,7 @@ const settings = {
       description: 'Whether off-site backups include it. Default: yes, unless a mount of it has `noBackup`.',
     }),
   ),
+  ...standbySettings,
   multiWriter: Type.Optional(
     Type.Boolean({
       description: 'The data is safe for several writers, so a replica may overlap with its replacement.',
@@ -75,11 +97,11 @@ export const VolumeCopy = Type.Object({
   group: Name,
   volume: VolumeName,
   /** A ULID. The Docker volume carries it as a label, unless it was adopted. */
-  id: Type.String({ pattern: '^[0-9A-Z]{26}$' }),
+  id: CopyId,
   hostId: HostIdSchema,
   hostName: Name,
   dockerName: DockerVolumeName,
-  /** Grows with every move and restore. 0 means that the copy is still being filled, or that its volume was deleted. */
+  /** Grows with every move and restore. 0 means that the copy is still being filled, is a standby, or was deleted. */
   generation: Type.Integer({ minimum: 0 }),
   /** The operation that created the copy. */
   operationId: Type.Optional(OperationIdSchema),
@@ -99,6 +121,32 @@ export const VolumeCopy = Type.Object({
   wasCurrent: Type.Optional(Type.Boolean()),
   /** Present if the copy only stands for the data of the mesh that this one was restored from. Without a `source`, no backup has that. */
   awaited: Type.Optional(Type.Object({ source: Type.Optional(BackupSource) }, requiresFeature(OFFSITE_BACKUPS))),
+  /** Present on both copies of a standby. One is finished, and the other receives the next update. Only their host writes this. */
+  standby: Type.Optional(
+    Type.Object(
+      {
+        /** Orders the updates without a clock. Copies that were taken in one pause have the same number. */
+        sequence: Type.Integer({ minimum: 0 }),
+        finished: Type.Optional(
+          Type.Object({
+            takenAt: Timestamp,
+            /** The copy from which it was taken. */
+            sourceId: CopyId,
+            isEmpty: Type.Boolean(),
+            /** True if the source's host knew that it must stop its writers when it loses the majority. */
+            isFenced: Type.Boolean(),
+          }),
+        ),
+        /** True if it is kept as an old copy, because its data may exist nowhere else. */
+        isRetired: Type.Optional(Type.Boolean()),
+      },
+      ofStandbys,
+    ),
+  ),
+  /** On a current copy, why its standby is not updated. On a standby, why it is not promoted automatically. */
+  standbyProblem: Type.Optional(Type.Object({ detail: Type.String({ maxLength: 1_024 }), codedDetail }, ofStandbys)),
+  /** When a failover replaced the copy. */
+  failedOverAt: Type.Optional(Type.String({ ...Timestamp, ...ofStandbys })),
 });
 export type VolumeCopy = Type.Static<typeof VolumeCopy>;
 
@@ -112,6 +160,20 @@ export const VolumeDeletion = Type.Object({
 export type VolumeDeletion = Type.Static<typeof VolumeDeletion>;
 
 const place = Type.Pick(VolumeCopy, ['hostId', 'hostName', 'dockerName', 'sizeBytes']);
+
+const StandbyStatus = Type.Object({
+  state: Type.Union([Type.Literal('pending'), Type.Literal('current'), Type.Literal('stale')], {
+    description: '`pending`: no update has finished. `stale`: the copy is older than three intervals.',
+  }),
+  intervalMs: Type.Integer(),
+  autoFailover: Type.Boolean(),
+  volumes: Type.Array(VolumeName, { description: 'The volumes that are copied and fail over together.' }),
+  hostName: Type.Optional(Name),
+  takenAt: Type.Optional(Type.String({ ...Timestamp, description: 'A failover loses the writes after this time.' })),
+  detail: Type.Optional(Type.String({ description: 'What is wrong, and what to do.' })),
+  codedDetail,
+});
+export type StandbyStatus = Type.Static<typeof StandbyStatus>;
 
 /** A volume, as returned by the API. The host is absent for NFS and plugins, and until the volume is first used. */
 export const Volume = Type.Object(
@@ -139,8 +201,10 @@ export const Volume = Type.Object(
     operationId: Type.Optional(OperationIdSchema),
     /** The apps that mount the volume. */
     users: Type.Array(Type.Object({ app: AppName, target: Type.String(), readOnly: Type.Boolean() })),
-    /** Copies that are no longer current. One without `expiresAt` is kept until the volume is deleted. */
-    oldCopies: Type.Array(Type.Object({ ...place.properties, expiresAt: VolumeCopy.properties.expiresAt })),
+    /** Copies that are no longer current. One without `expiresAt` is kept until a user deletes it. */
+    oldCopies: Type.Array(Type.Object({ id: CopyId, ...place.properties, expiresAt: VolumeCopy.properties.expiresAt })),
+    /** Present if the volume has a standby, by its own settings or by those of a volume that it belongs with. */
+    standby: Type.Optional(StandbyStatus),
     lastSnapshotAt: Type.Optional(Timestamp),
   },
   { $id: 'Volume' },

@@ -6,6 +6,7 @@ import { RealCluster, runInCluster } from '../../test/framework/real-cluster.ts'
 import type { RealHost } from '../../test/framework/real-host.ts';
 import { waitFor } from '../../test/framework/wait.ts';
 import { agentPid, rssBytesOf, waitUntilAllAlive } from './lib/agent-process.ts';
+import { measureFailover } from './lib/failover.ts';
 import { chosenParts, isQuick, median, round, runs, table, waitForIdle, writeResults } from './lib/results.ts';
 import { measureBackups } from './lib/volume-backups.ts';
 import { measurePauses } from './lib/volume-pauses.ts';
@@ -124,14 +125,15 @@ async function measureMoves(cluster: RealCluster) {
   return medians;
 }
 
-const chosen = chosenParts(['moves', 'backups', 'pauses']);
+const chosen = chosenParts(['moves', 'backups', 'pauses', 'failover']);
+const failover = chosen.includes('failover') ? await measureFailover() : {};
 const pauses = chosen.includes('pauses') ? await measurePauses() : {};
 const cluster = await RealCluster.up({ purpose: 'b', hosts: 2 });
 try {
   await waitUntilAllAlive(cluster.hosts);
   const backups = chosen.includes('backups') ? await measureBackups(cluster) : {};
   const medians = chosen.includes('moves') ? await measureMoves(cluster) : {};
-  writeResults('volumes', { medians, backups, pauses });
+  writeResults('volumes', { failover, medians, backups, pauses });
   table('medians', medians);
   table('backups', backups);
   table('pauses', pauses);

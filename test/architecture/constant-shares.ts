@@ -18,6 +18,7 @@ export const divided = `
   terminal/mesh-shells:CONNECTIONS_MAX terminal/shell-calls:CLOSING_MAX terminal/shell-calls:OPENING_MAX terminal/shell-calls:WAITING_MAX
   terminal/tickets:TICKETS_MAX volumes/task-runner:AT_ONCE_MAX
   audit/chain-writer:PENDING_MAX audit/segments:CHAIN_BYTES_MAX builds/build-logs:FOLDER_BYTES_MAX
+  standbys/standby-sender:UPDATES_MAX standbys/standby-receiver:SESSIONS_MAX
   runtime/supervisor:COMPLETED_MAX runtime/supervisor:FAILED_MAX
   images/replicator:CHECKS_MAX images/replicator:COPIES_MAX
   previews/http-forges:REQUESTS_MAX previews/http-forges:WAITING_MAX`;
@@ -102,5 +103,6 @@ export const notShared = {
     teams/isolation-guard:GRANTS_SENT_MAX terminal/bridge-socket:UNSENT_BYTES_MAX terminal/find-end-reason:POLLS_MAX
     terminal/recordings:META_BYTES_MAX terminal/shell-session:INPUTS_MAX volumes/helper-containers:CONNECTIONS_MAX
     snapshots/last-with-data:KEPT_MAX volumes/local-point-in-time:LIVE_PASSES_MAX
+    standbys/copy-writes:RETIRED_MAX
     volumes/move-source:LIVE_PASSES_MAX volumes/splice:BUFFERED_BYTES_MAX volumes/transfer-client:ADDRESSES_MAX`,
 };

@@ -63,7 +63,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/plan-objects core/plan-services snapshots/core/plan-restore snapshots/core/stack-data`,
   teams: 'core/acquire-name core/check-fork core/names',
   volumes: `plugin-options point-in-time volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
-    core/cleanup-writes core/start-operation`,
+    choose-host volume-calls core/cleanup-writes core/standby-copies core/start-operation`,
 };
 
 /** Lists the files that only the daemon may import: adapters, and what it needs to connect modules and restore a backup. */

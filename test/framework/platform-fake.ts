@@ -264,6 +264,7 @@ export class FakePlatform implements Platform {
     planRollback: async () => ({ services: [], seeds: [], notices: [] }),
     rollbackCommand: async (group) => emptyStackDeploy(group, true),
   };
+  standbys: Platform['standbys'] = { problems: () => [] };
   volumes: Platform['volumes'] = {
     list: (group) => this.allVolumes.filter((volume) => (group ?? volume.group) === volume.group),
     chooseHost: async (_group, _name, wanted) => this.host(wanted ?? '')?.id ?? this.hostId,

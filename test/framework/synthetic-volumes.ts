@@ -34,7 +34,9 @@ export function addSampleVolumes(mesh: SyntheticMesh): void {
       dockerName: 'shoal_shop_uploads_2',
       sizeBytes: 4 * GiB,
       users: [{ app: 'web', target: '/srv/uploads', readOnly: false }],
-      oldCopies: [{ ...second, dockerName: 'shoal_shop_uploads', sizeBytes: 3 * GiB, expiresAt: inHours(20) }],
+      oldCopies: [
+        { id: '0'.repeat(26), ...second, dockerName: 'shoal_shop_uploads', sizeBytes: 3 * GiB, expiresAt: inHours(20) },
+      ],
       lastSnapshotAt: inHours(-2),
     },
     { ...base, group: 'media', name: 'archive', nfs: { server: 'nas.example.com', path: '/archive' } },

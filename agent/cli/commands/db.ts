@@ -16,13 +16,14 @@ import { fieldLines, tableLines } from '../view/table.ts';
 import { addDumpCommands } from './db-dumps.ts';
 import { addLinkCommands } from './db-links.ts';
 import { execIn } from './exec.ts';
+import { type StandbyFlags, standbyOfFlags, withStandbyFlags } from './volume-standbys.ts';
 
 interface ImageFlags extends DetachFlag {
   readonly version?: string;
   readonly image?: string;
 }
 
-interface CreateFlags extends ImageFlags {
+interface CreateFlags extends ImageFlags, StandbyFlags {
   readonly engine: DatabaseEngine;
   readonly cluster?: string;
   readonly volume?: string;
@@ -54,7 +55,7 @@ function addDb(program: Command, handle: Handle): void {
     .addOption(option('--memory <size>', 'Memory limit', parseMemory))
     .addOption(repeatable('--constraint <rule>', 'Require a host label, such as disk==ssd', parseConstraint))
     .option('--volume <name>', 'Start a removed database on one of its kept volumes');
-  handle(withImageFlags(create), createDatabase);
+  handle(withImageFlags(withStandbyFlags(create)), createDatabase);
   handle(db.command('ls').description('List databases').argument('[group]'), listDatabases);
   const show = onDatabase('show', "Show a database's address, volumes and links");
   handle(show.option('--url', 'Print only the connection string, which contains the password'), showDatabase);
@@ -76,7 +77,7 @@ async function createDatabase(session: Session, flags: CreateFlags, args: readon
   const { group, database: name } = parseDatabase(text);
   const { engine, version, image, cluster, volume, memory: memoryBytes } = flags;
   const constraints = flags.constraint?.length ? flags.constraint.map((rule) => parseConstraint(rule)) : undefined;
-  const body = { name, engine, version, image, cluster, volume, memoryBytes, constraints };
+  const body = { name, engine, version, image, cluster, volume, memoryBytes, constraints, ...standbyOfFlags(flags) };
   await followOperation(
     session,
     flags,

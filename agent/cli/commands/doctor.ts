@@ -185,9 +185,19 @@ function catalogChecks(fullness = 0): Check[] {
   return [{ ok: false, what, next: 'shoal image ls   (then remove unused images and apps, or set retention rules)' }];
 }
 
-function volumeChecks({ group, name, status, detail = `volume ${group}/${name} is ${status}` }: Volume): Check[] {
+function volumeChecks({
+  group,
+  name,
+  status,
+  standby,
+  detail = `volume ${group}/${name} is ${status}`,
+}: Volume): Check[] {
   const isUsable = status !== 'missing' && status !== 'unreachable';
-  return isUsable ? [] : [{ ok: false, what: detail, next: `shoal volume show ${group}/${name}` }];
+  const problems = [
+    ...(isUsable ? [] : [detail]),
+    ...(standby?.detail && standby.volumes[0] === name ? [standby.detail] : []),
+  ];
+  return problems.map((what) => ({ ok: false, what, next: `shoal volume show ${group}/${name}` }));
 }
 
 const referenceCheck = ({ group, app, kind, name }: DanglingReference): Check => ({

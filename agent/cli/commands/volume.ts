@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { NfsShare, Volume } from '../../../protocol/schemas/volume.ts';
+import { writeDuration } from '../../../protocol/units.ts';
 import { isRemote } from '../../../protocol/volume-mounts.ts';
 import { usageError } from '../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
@@ -11,11 +12,12 @@ import { parseNfs, parseVolumeName } from '../parse/volume.ts';
 import type { Session } from '../session.ts';
 import { formatAge, formatBytes } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
-import { volumeLocation, volumeName, volumeProblems } from '../view/volumes.ts';
+import { standbyText, volumeLocation, volumeName, volumeProblems } from '../view/volumes.ts';
 import { addPluginCommands, type DriverFlags, pluginOfFlags } from './volume-plugins.ts';
 import { addSnapshotCommands } from './volume-snapshots.ts';
+import { addStandbyCommands, type StandbyFlags, standbyOfFlags, withStandbyFlags } from './volume-standbys.ts';
 
-interface SettingFlags {
+interface SettingFlags extends StandbyFlags {
   readonly multiWriter?: boolean;
   readonly failover?: boolean;
   readonly backup?: boolean;
@@ -34,7 +36,7 @@ export const volumeCommands: CommandModule = {
 };
 
 const withSettingFlags = (command: Command): Command =>
-  command
+  withStandbyFlags(command)
     .option('--backup', 'Include it in off-site backups, even if a Compose file says otherwise')
     .option('--no-backup', 'Leave it out of off-site backups')
     .option('--multi-writer', 'The data is safe for several writers, so a replica may overlap with its replacement')
@@ -62,6 +64,8 @@ function addVolume(program: Command, handle: Handle): void {
     );
   handle(withDetachFlag(withSettingFlags(create)), createVolume);
   const update = withSettingFlags(subcommand('update', "Change a volume's settings"))
+    .option('--no-standby', 'Delete the standby')
+    .option('--no-auto-failover', 'Fail over only with `shoal volume failover`')
     .option('--no-multi-writer', 'Stop a replica before its replacement starts')
     .option('--no-failover', "NFS, plugins: wait for a writer's host to return");
   handle(update, updateVolume);
@@ -71,6 +75,7 @@ function addVolume(program: Command, handle: Handle): void {
   reset.option('--to <host>', 'Host for the empty volume (default: the current host, if it is alive)');
   handle(withConfirmFlags(withDetachFlag(reset)), resetVolume);
   handle(withConfirmFlags(subcommand('rm', 'Delete a volume that no app uses, with its data')), removeVolume);
+  addStandbyCommands(volume, handle);
   addSnapshotCommands(volume, handle);
   addPluginCommands(volume, handle);
 }
@@ -98,6 +103,7 @@ async function listVolumes(
       { title: 'SIZE', cell: sizeOf, isNumber: true },
       { title: 'USED BY', cell: ({ users }) => [...new Set(users.map(({ app }) => app))].join(',') || '-' },
       { title: 'LAST SNAPSHOT', cell: lastSnapshotOf },
+      ...(volumes.some(({ standby }) => standby) ? [{ title: 'STANDBY', cell: standbyText }] : []),
     ],
     volumes,
     volumeName,
@@ -107,15 +113,17 @@ async function listVolumes(
 }
 
 function oldCopyText(copy: Volume['oldCopies'][number]): string {
-  const until = `kept until ${copy.expiresAt ?? 'the volume is deleted'}`;
-  return [`${copy.dockerName} on ${copy.hostName}`, sizeOf(copy), until].filter(Boolean).join(', ');
+  const until = `kept until ${copy.expiresAt ?? 'you delete it'}`;
+  return [`${copy.dockerName} on ${copy.hostName}`, sizeOf(copy), until, copy.id && `id ${copy.id}`]
+    .filter(Boolean)
+    .join(', ');
 }
 
 async function showVolume(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const params = parseVolumeName(positionals(args)[0]);
   const volume = await (await session.api()).call('getVolume', { params });
   if (session.options.json === true) return session.json(volume);
-  const { group, nfs, plugin, image } = volume;
+  const { group, nfs, plugin, image, standby } = volume;
   const fields = [
     ['volume', volumeName(volume)],
     ['status', volume.status],
@@ -135,6 +143,11 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
       ({ app, target, readOnly }) =>
         ['used by', `${group}/${app} at ${target}${readOnly ? ' (read-only)' : ''}`] as const,
     ),
+    ['standby', standbyText(volume)],
+    ['standby interval', standby && writeDuration(standby.intervalMs)],
+    ['standby problem', standby?.detail],
+    ['auto-failover', standby && (standby.autoFailover ? 'yes' : 'no')],
+    ['fails over with', standby?.volumes.filter((name) => name !== volume.name).join(', ') || undefined],
     ['last snapshot', lastSnapshotOf(volume)],
     ...volume.oldCopies.map((copy) => ['old copy', oldCopyText(copy)] as const),
     ['created', volume.createdAt],
@@ -153,7 +166,7 @@ async function createVolume(session: Session, flags: CreateFlags, args: readonly
   if ((flags.nfs ?? plugin) === undefined && failover) throw usageError('--failover requires --nfs or --driver');
   const options = nfsOption === undefined ? {} : { options: nfsOption.flatMap((list) => list.split(',')) };
   const nfs = flags.nfs && { ...flags.nfs, ...options };
-  const body = { name: volume, host, adopt, nfs, plugin, multiWriter, failover, backup };
+  const body = { name: volume, host, adopt, nfs, plugin, multiWriter, failover, backup, ...standbyOfFlags(flags) };
   const response = await (await session.api()).send('createVolume', { params: { group }, body });
   const { operationId } = response.body;
   await followOperation(session, flags, { ...response, operationId }, `volume ${text} created`);
@@ -163,13 +176,17 @@ async function updateVolume(session: Session, flags: SettingFlags, args: readonl
   const [text] = positionals(args);
   const params = parseVolumeName(text);
   const { multiWriter, failover, backup } = flags;
-  if ((multiWriter ?? failover ?? backup) === undefined)
-    throw usageError('specify --[no-]backup, --[no-]multi-writer or --[no-]failover');
-  const api = await session.api();
-  session.done(
-    `volume ${text} updated`,
-    await api.call('updateVolume', { params, body: { multiWriter, failover, backup } }),
-  );
+  const body = { multiWriter, failover, backup, ...standbyOfFlags(flags) };
+  if (Object.values(body).every((value) => value === undefined))
+    throw usageError(
+      'specify --[no-]backup, --[no-]standby, --[no-]auto-failover, --[no-]multi-writer or --[no-]failover',
+    );
+  const volume = await (await session.api()).call('updateVolume', { params, body });
+  session.done(`volume ${text} updated`, volume);
+  const { standby } = volume;
+  if (flags.standby) session.suggest(`shoal volume show ${text}   (shows when the first copy has finished)`);
+  else if (standby && (flags.standby === false || (flags.autoFailover === false && standby.autoFailover)))
+    session.info(`warning: it stays on, because it is also set on one of these volumes: ${standby.volumes.join(', ')}`);
 }
 
 async function moveVolume(

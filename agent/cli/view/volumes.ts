@@ -1,7 +1,7 @@
 import type { VolumeOperation } from '../../../protocol/schemas/operation.ts';
 import type { Volume } from '../../../protocol/schemas/volume.ts';
 import { formatNfsShare } from '../../../protocol/volume-mounts.ts';
-import { printableLine } from './format.ts';
+import { formatAge, printableLine } from './format.ts';
 import { type Paint, toneOf } from './paint.ts';
 import { amount, bar, quarter } from './progress.ts';
 
@@ -14,9 +14,19 @@ export const volumeNames = (volumes: readonly Volume[]): string => volumes.map(v
 export const volumeLocation = ({ nfs, plugin, hostName }: Volume): string | undefined =>
   nfs ? formatNfsShare(nfs) : plugin ? `${plugin.driver} (plugin)` : hostName;
 
-/** Explains each volume that cannot be used. */
+/** Returns a text such as `h2, 40s old`. */
+export function standbyText({ standby }: Volume): string | undefined {
+  if (standby?.takenAt === undefined) return standby?.state;
+  return `${standby.hostName}, ${formatAge(standby.takenAt, Date.now())} old${standby.state === 'stale' ? ' (stale)' : ''}`;
+}
+
+/** Explains each volume that cannot be used, and each standby that has a problem. */
 export const volumeProblems = (volumes: readonly Volume[]): string[] => [
-  ...new Set(volumes.flatMap(({ detail }) => (detail === undefined ? [] : printableLine(detail)))),
+  ...new Set(
+    volumes.flatMap(({ detail, standby }) =>
+      [detail, standby?.detail].flatMap((text) => (text ? printableLine(text) : [])),
+    ),
+  ),
 ];
 
 const subjectOf = ({ group, volumes, hostName, toHostName = hostName }: VolumeOperation): string =>

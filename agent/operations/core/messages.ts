@@ -20,6 +20,7 @@ const nameCodes = {
   collect: 'images.operation-gc',
   'volume-create': 'volumes.operation-create',
   'volume-move': 'volumes.operation-move',
+  'volume-failover': 'standbys.operation-failover',
   'volume-reset': 'volumes.operation-reset',
   'volume-snapshot': 'volumes.operation-snapshot',
   'volume-restore': 'volumes.operation-restore',

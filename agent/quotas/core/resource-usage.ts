@@ -6,6 +6,7 @@ import { restoreTargetOf } from '../../snapshots/core/members.ts';
 import { snapshotRecords } from '../../snapshots/records.ts';
 import { currentCopy, runningOperationOf } from '../../volumes/core/copies.ts';
 import { baseName, volumeNameOf, workloadsOf } from '../../volumes/core/mounts.ts';
+import { standbyBytes } from '../../volumes/core/standby-copies.ts';
 import { volumeRecords } from '../../volumes/records.ts';
 import type { Span } from './usage-days.ts';
 
@@ -31,7 +32,9 @@ function sizeOfVolume(view: CatalogView, volume: VolumeRecord): number {
   const operation = runningOperationOf(view, volume);
   const id = operation?.kind === 'volume-restore' && nfs === undefined ? operation.snapshot?.id : undefined;
   const restored = id === undefined ? undefined : view.get(snapshotRecords.key(group, id));
-  return currentCopy(view, group, name)?.sizeBytes ?? (restored ?? restoreTargetOf(view, volume))?.sizeBytes ?? 0;
+  const sizeBytes =
+    currentCopy(view, group, name)?.sizeBytes ?? (restored ?? restoreTargetOf(view, volume))?.sizeBytes ?? 0;
+  return sizeBytes + standbyBytes(view, group, name, sizeBytes);
 }
 
 const measures = {

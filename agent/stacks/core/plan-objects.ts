@@ -119,5 +119,22 @@ export function draftVolumes(
     )
       commands.push(...applied(draft, { kind: 'volume.create', group, volume, plannedHostId: host.id }, { at }));
   }
-  return { commands, seeds };
+  return { commands: [...commands, ...volumes.flatMap((volume) => draftStandby(draft, group, volume))], seeds };
+}
+
+/** Applies the standby settings that a file states. One that it omits keeps its value, so a redeploy never drops a standby. */
+function draftStandby(
+  draft: Draft,
+  group: string,
+  declared: NonNullable<PinnedDocument['volumes']>[number],
+): Command[] {
+  const { name: volume, standbyIntervalMs, autoFailover, at } = declared;
+  const old = readVolume(draft.view, group, volume);
+  const settings = {
+    ...(standbyIntervalMs !== undefined &&
+      standbyIntervalMs !== (old?.standbyIntervalMs ?? 0) && { standbyIntervalMs }),
+    ...(autoFailover !== undefined && autoFailover !== (old?.autoFailover ?? false) && { autoFailover }),
+  };
+  if (Object.keys(settings).length === 0) return [];
+  return applied(draft, { kind: old ? 'volume.update' : 'volume.create', group, volume, ...settings }, { at });
 }

@@ -24,7 +24,9 @@ export function ownObjectsOf(
       ...network,
       name: previewNetworkOf(group, network.name),
     })),
-    volumes: volumes.map(({ external: _, nfs: __, plugin: ___, ...volume }) => volume),
+    volumes: volumes.map(
+      ({ external: _, nfs: __, plugin: ___, standbyIntervalMs: _interval, autoFailover: _auto, ...volume }) => volume,
+    ),
     notices: shared.map(({ name, at }) => notice('warning', msg(code, { name }), at)),
   };
 }

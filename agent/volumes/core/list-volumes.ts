@@ -6,6 +6,7 @@ import { volumeRecords } from '../records.ts';
 import { copiesOf, currentCopy, runningOperationOf } from './copies.ts';
 import { type HostStates, problemOfCopy } from './locations.ts';
 import { usesOf, workloadsOf } from './mounts.ts';
+import { isOldCopy } from './standby-copies.ts';
 
 const placeOf = ({ hostId, hostName, dockerName, sizeBytes }: VolumeCopy) => ({
   hostId,
@@ -44,7 +45,7 @@ export function listVolumes(
           group,
           users.map(({ app }) => app),
         );
-      const problem = reason ? { status: 'unreachable' as const, reason } : copy && problemOfCopy(copy, stateOf);
+      const problem = reason ? { status: 'unreachable' as const, reason } : copy && problemOfCopy(copy, stateOf, view);
       const idle = copy || isRemote(value) ? 'ready' : 'unplaced';
       return {
         ...volume,
@@ -59,8 +60,8 @@ export function listVolumes(
         ...(operation && { operationId: operation.id }),
         users: [...new Map(users.map((user) => [`${user.app} ${user.target}`, user])).values()],
         oldCopies: copiesOf(view, group, volume.name)
-          .filter((old) => old.id !== copy?.id && old.generation > 0 && !old.isDisposable && !old.isMissing)
-          .map((old) => ({ ...placeOf(old), ...(old.expiresAt && { expiresAt: old.expiresAt }) })),
+          .filter((old) => isOldCopy(view, old))
+          .map((old) => ({ id: old.id, ...placeOf(old), ...(old.expiresAt && { expiresAt: old.expiresAt }) })),
       };
     });
   });

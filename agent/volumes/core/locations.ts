@@ -18,22 +18,31 @@ import {
   usesOfAll,
   volumeNameOf,
 } from './mounts.ts';
+import { finishedStandbys } from './standby-copies.ts';
 
 /** `drained`: the host is up, but must run no containers. `gone`: it is no longer a member. */
 export type HostState = 'up' | 'drained' | 'down' | 'gone';
 export type HostStates = (hostId: HostId) => HostState;
 
-/** Returns why the data of a copy is not available, with the ways out. */
+/** Returns why the data of a copy is not available, with the ways out. With `view`, they include a failover to its standby. */
 export function problemOfCopy(
   copy: VolumeCopy,
   stateOf: HostStates,
+  view?: CatalogView,
 ): { readonly status: 'missing' | 'unreachable'; readonly reason: Message } | undefined {
   const names = { volume: `${copy.group}/${copy.volume}`, host: copy.hostName };
-  const params = { ...names, waysOut: msg('volumes.ways-out', { volume: names.volume }) };
   if (copy.awaited !== undefined) {
     const code = copy.awaited.source === undefined ? 'recovery.volume-not-backed-up' : 'recovery.volume-awaited';
     return { status: 'missing', reason: msg(code, { volume: names.volume }) };
   }
+  const [standby] = view
+    ? finishedStandbys(view, copy.group, copy.volume).filter((c) => stateOf(c.hostId) === 'up')
+    : [];
+  const others = msg('volumes.ways-out', { volume: names.volume });
+  const params = {
+    ...names,
+    waysOut: standby ? msg('standbys.ways-out', { volume: names.volume, host: standby.hostName }) : others,
+  };
   const state = stateOf(copy.hostId);
   if (state === 'gone') return { status: 'missing', reason: msg('volumes.host-gone', params) };
   if (state === 'down') return { status: 'unreachable', reason: msg('volumes.host-down', params) };
@@ -104,7 +113,7 @@ function locateReplica(
   }
   const copies = places.flatMap(({ copy }) => copy ?? []);
   for (const copy of copies) {
-    const problem = problemOfCopy(copy, stateOf);
+    const problem = problemOfCopy(copy, stateOf, view);
     if (problem !== undefined) return waitFor(copy, problem.reason);
   }
   for (const copy of copies) {

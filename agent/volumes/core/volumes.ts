@@ -18,6 +18,7 @@ import { copiesOf, copyWrite, currentCopy, readVolume, readVolumeOperation, volu
 import { baseName, linkedVolumes, usesOfAll } from './mounts.ts';
 import { isAllowedOption } from './nfs.ts';
 import { whyNotAllowed } from './plugins.ts';
+import { refuseStandby } from './standby-copies.ts';
 import { refuseBusy, refuseRemote, refuseUnknown, startOperation } from './start-operation.ts';
 
 const invalid = (pointer: string, detail: Message): Refused => refuse('invalid-request', detail, [{ pointer, detail }]);
@@ -54,6 +55,8 @@ export function createVolume(command: CommandOf<'volume.create'>, view: CatalogV
     ...settings,
     createdAt: timestamp(context),
   };
+  const refused = refuseStandby(view, volume, settings);
+  if (refused !== undefined) return refused;
   if (hostId === undefined) return stored(volume);
   return startOperation([volume], { kind: 'volume-create', hostId, ...(adopt && { adopt }) }, view, context);
 }
@@ -65,7 +68,9 @@ export function updateVolume(
   const volume = readVolume(view, group, name);
   if (volume === undefined) return refuseUnknown(group, name);
   if (!isRemote(volume) && settings.failover === true) return invalid('/failover', msg('volumes.failover-needs-nfs'));
-  return stored({ ...volume, ...settings, isAutomatic: false });
+  const turnedOff = settings.standbyIntervalMs === 0 && { autoFailover: false };
+  const updated = { ...volume, ...turnedOff, ...settings, isAutomatic: false };
+  return refuseStandby(view, updated, settings) ?? stored(updated);
 }
 
 /** Deletes a volume. Its copies expire at once, and their hosts delete them when they learn of it. */

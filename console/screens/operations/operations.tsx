@@ -11,7 +11,14 @@ const kinds = [
   ...(['deploy', 'upgrade', 'restart', 'rollback', 'scale', 'undeploy', 'delete-app'] as const),
   ...(['stack-deploy', 'stack-rollback', 'stack-fork', 'stack-remove', 'snapshot-stack', 'restore-stack'] as const),
   ...(['drain', 'rebalance', 'preheat', 'verify', 'collect', 'mesh-upgrade'] as const),
-  ...(['volume-create', 'volume-move', 'volume-reset', 'volume-snapshot', 'volume-restore'] as const),
+  ...([
+    'volume-create',
+    'volume-move',
+    'volume-reset',
+    'volume-failover',
+    'volume-snapshot',
+    'volume-restore',
+  ] as const),
   ...(['backup-run', 'backup-prune', 'backup-check'] as const),
 ] as const satisfies readonly Operation['kind'][];
 const states = ['running', 'succeeded', 'failed', 'cancelled'] as const;

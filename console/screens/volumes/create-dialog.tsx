@@ -25,9 +25,22 @@ const blank = {
 type Form = typeof blank & VolumeSettings;
 
 /** Returns the request's fields for the chosen source, or undefined while they are incomplete. */
-function sourceOf({ source, host, adopt, share, options, driver, driverOptions, failover }: Form) {
-  if (source === 'empty') return host === '' ? {} : { host };
-  if (source === 'adopt') return host === '' || adopt.trim() === '' ? undefined : { host, adopt: adopt.trim() };
+function sourceOf({
+  source,
+  host,
+  adopt,
+  share,
+  options,
+  driver,
+  driverOptions,
+  failover,
+  standbyIntervalMs,
+  autoFailover,
+}: Form) {
+  const standby = standbyIntervalMs ? { standbyIntervalMs, autoFailover } : {};
+  if (source === 'empty') return host === '' ? standby : { host, ...standby };
+  if (source === 'adopt')
+    return host === '' || adopt.trim() === '' ? undefined : { host, adopt: adopt.trim(), ...standby };
   if (source === 'plugin') {
     const parsed = parseDriverOptions(driverOptions.split('\n'));
     return driver === '' || typeof parsed === 'number' ? undefined : { plugin: { driver, options: parsed }, failover };

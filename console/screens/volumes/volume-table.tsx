@@ -33,6 +33,22 @@ export const sizeOf = ({ sizeBytes }: Pick<Volume, 'sizeBytes'>) =>
 export const lastSnapshotOf = ({ lastSnapshotAt }: Volume) =>
   lastSnapshotAt === undefined ? t('volume.never') : <Age at={lastSnapshotAt} />;
 
+export function standbyOf({ standby }: Volume) {
+  if (standby === undefined) return '–';
+  const { state, hostName, takenAt, detail } = standby;
+  return (
+    <span class="row">
+      <Status
+        tone={state === 'stale' || detail ? 'bad' : state === 'current' ? 'ok' : 'busy'}
+        title={detailText(standby)}
+      >
+        {t(`standby.state.${state}`)}
+      </Status>
+      {hostName} {takenAt && <Age at={takenAt} />}
+    </span>
+  );
+}
+
 export function usersOf({ group, users }: Volume) {
   if (users.length === 0) return '–';
   return (
@@ -62,6 +78,7 @@ export function VolumeTable({ volumes }: { readonly volumes: readonly Volume[] }
     { label: t('column.size'), cell: sizeOf, isNumber: true },
     { label: t('secret.usedBy'), cell: usersOf },
     { label: t('volume.lastSnapshot'), cell: lastSnapshotOf },
+    ...(volumes.some(({ standby }) => standby) ? [{ label: t('standby.one'), cell: standbyOf }] : []),
   ];
   return <Table caption={t('nav.volumes')} columns={columns} items={volumes} keyOf={volumeName} />;
 }

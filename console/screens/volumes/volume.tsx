@@ -12,6 +12,7 @@ import { Steps } from '../operations/steps.tsx';
 import { RestoreBackupButton } from './backup-dialog.tsx';
 import { VolumeProblem } from './related-volumes.tsx';
 import { SnapshotsPanel } from './snapshots-panel.tsx';
+import { OldCopyActions, StandbyPanel } from './standby-panel.tsx';
 import { useVolume, volumeName } from './use-volumes.ts';
 import { VolumeActions } from './volume-actions.tsx';
 import { lastSnapshotOf, locationOf, sizeOf, usersOf, volumeTones } from './volume-table.tsx';
@@ -43,8 +44,9 @@ function VolumeView({ volume }: { readonly volume: Volume }) {
         <VolumeProblem volume={volume} />
         {operationId !== undefined && <OperationPanel id={operationId} />}
         <DetailsPanel volume={volume} />
+        {volume.standby && <StandbyPanel volume={volume} standby={volume.standby} />}
         {!isRemote(volume) && <SnapshotsPanel volume={volume} />}
-        {oldCopies.length > 0 && <OldCopiesPanel copies={oldCopies} />}
+        {oldCopies.length > 0 && <OldCopiesPanel volume={volume} />}
       </div>
     </>
   );
@@ -90,7 +92,7 @@ function DetailsPanel({ volume }: { readonly volume: Volume }) {
   );
 }
 
-function OldCopiesPanel({ copies }: { readonly copies: Volume['oldCopies'] }) {
+function OldCopiesPanel({ volume }: { readonly volume: Volume }) {
   const columns: readonly Column<Volume['oldCopies'][number]>[] = [
     { label: t('host.one'), cell: ({ hostName }) => hostName },
     { label: t('volume.dockerName'), cell: ({ dockerName }) => <span class="wrap">{dockerName}</span> },
@@ -100,13 +102,14 @@ function OldCopiesPanel({ copies }: { readonly copies: Volume['oldCopies'] }) {
       cell: ({ expiresAt }) =>
         expiresAt === undefined ? t('volume.untilDeleted') : new Date(expiresAt).toLocaleString(language.value),
     },
+    { label: t('oldCopy.actions'), cell: (copy) => <OldCopyActions volume={volume} copy={copy} /> },
   ];
   return (
     <Panel title={t('volume.oldCopies')} isFlush>
       <Table
         caption={t('volume.oldCopies')}
         columns={columns}
-        items={copies}
+        items={volume.oldCopies}
         keyOf={({ hostId, dockerName }) => `${hostId} ${dockerName}`}
       />
     </Panel>

@@ -192,6 +192,8 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
     'volumes.*.x-shoal': [
       supported('multiWriter', 'Several replicas and services may write to the volume at once'),
       supported('backup', '`false` leaves the volume out of off-site backups'),
+      supported('standby', 'How often a [standby](../guides/standby.md) is updated, such as `1m`, or `off`'),
+      supported('autoFailover', 'Start the service on the standby when its host is lost'),
     ],
     'secrets.*': [
       supported('file environment name external'),

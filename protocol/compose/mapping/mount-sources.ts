@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { type Message, msg } from '../../messages/message.ts';
 import type { LocalMount, StackDocument } from '../../schemas/stack-document.ts';
+import { parseDuration } from '../../units.ts';
 import { isRemote, parseNfsShare } from '../../volume-mounts.ts';
 import { compact } from './compact.ts';
 import { type App, type Context, containersOf, customNameOf } from './context.ts';
@@ -80,7 +81,10 @@ function sourceOf(context: Context, service: Field, field: Field, target: string
   const found: ReturnType<typeof namedSourceOf> =
     source === ''
       ? { kind: 'volume', isAnonymous: true, volume: { name: hashedName(`${service.key}:${target}`), at: field.at } }
-      : (templatedVolumeOf(context, service, source) ?? namedSourceOf(context, context.root.get('volumes', source)));
+      : withStandby(
+          templatedVolumeOf(context, service, source) ?? namedSourceOf(context, context.root.get('volumes', source)),
+          context.root.get('volumes', source),
+        );
   const noCopy = field.get('volume', 'nocopy');
   if (noCopy.flag() && found?.kind === 'volume' && !isRemote(found.volume)) noCopy.refuse(msg('mapping.why-no-option'));
   const multiWriter = context.root.get('volumes', source, 'x-shoal', 'multiWriter');
@@ -88,6 +92,16 @@ function sourceOf(context: Context, service: Field, field: Field, target: string
   if (found.kind === 'volume') return { ...found, isMultiWriter: true };
   multiWriter.refuse(msg('mapping.why-no-option'));
   return found;
+}
+
+function withStandby(found: Source | LocalPath | undefined, definition: Field): Source | LocalPath | undefined {
+  const [standby, auto] = [definition.get('x-shoal', 'standby'), definition.get('x-shoal', 'autoFailover')];
+  if (found?.kind !== 'volume') {
+    for (const field of [standby, auto]) if (field.isSet) field.refuse(msg('mapping.why-no-option'));
+    return found;
+  }
+  const standbyIntervalMs = standby.parse('1m, off', (text) => (/^(off|false)$/i.test(text) ? 0 : parseDuration(text)));
+  return { ...found, volume: { ...found.volume, ...compact({ standbyIntervalMs, autoFailover: auto.flag() }) } };
 }
 
 function namedSourceOf(context: Context, definition: Field): Source | LocalPath | undefined {

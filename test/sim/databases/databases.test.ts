@@ -135,6 +135,24 @@ describe('a database', () => {
 
 describe('an upgrade', () => {
   it(
+    'moves the standby to the new volume',
+    withDatabase(async (db, mesh) => {
+      await deployed(mesh, db.other, { kind: 'database.delete', ...onDb });
+      await db.create({ standbyIntervalMs: 60_000, autoFailover: true });
+      db.insertRows();
+      const standbys = () =>
+        mesh
+          .host(1)
+          .platform.volumes.list('team')
+          .map(({ standby }) => standby);
+      await mesh.until('a standby', () => standbys()[0]?.state === 'current');
+      expect((await db.finished(await db.upgrade())).problem).toBeUndefined();
+      await mesh.until('a new standby', () => standbys()[1]?.state === 'current');
+      expect(standbys()).toMatchObject([undefined, { intervalMs: 60_000, autoFailover: true }]);
+    }),
+  );
+
+  it(
     'loses no write, moves the snapshot schedule, and keeps a volume that the database can return to',
     withDatabase(async (db, mesh) => {
       const schedule = { expression: '0 3 * * *', timeZone: 'UTC' };

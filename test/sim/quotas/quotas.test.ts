@@ -78,6 +78,7 @@ describe('a quota', () => {
       const snapshot = mesh.host(1).platform.snapshots.list('team')[0]?.id ?? '';
       const restore = { kind: 'snapshot.restore', ...onData, snapshot, toHostId: mesh.host(1).id } as const;
       await refused(mesh.run(1, { ...restore, volume: 'copy' }), 'in volumes');
+      await refused(mesh.run(1, { kind: 'volume.update', ...onData, standbyIntervalMs: 60_000 }), 'in volumes');
       await deployed(mesh, 1, restore);
     }),
   );

@@ -43,7 +43,9 @@ const move = {
 test('volume ls and show print the host, size, users and last snapshot', async () => {
   api.list('GET /v1/volumes', [data]).json(`GET ${PATH}`, data);
   expect((await run('volume ls')).stdout).toMatch(/shop\/data +ready +h1 +1(\.0)?G +db +never/);
-  expect((await run('volume show shop/data')).stdout).toMatch(/shop\/db at \/data.*old on h3, kept until the volume/s);
+  expect((await run('volume show shop/data')).stdout).toMatch(
+    /shop\/db at \/data.*old on h3, kept until you delete it/s,
+  );
 });
 
 test('volume create and update send an NFS share and its settings', async () => {

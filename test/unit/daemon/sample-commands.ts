@@ -142,6 +142,9 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'volume.update', group: 'shop', volume: 'data' },
   { kind: 'volume.delete', group: 'shop', volume: 'data' },
   { kind: 'volume.move', group: 'shop', volume: 'data', toHostId: hostId },
+  { kind: 'volume.failover', group: 'shop', volume: 'data' },
+  { kind: 'volume-copy.delete', group: 'shop', volume: 'data', copy: '0'.repeat(26) },
+  { kind: 'volume-copy.recover', group: 'shop', volume: 'data', copy: '0'.repeat(26), name: 'old' },
   { kind: 'volume.reset', group: 'shop', volume: 'data', toHostId: hostId },
   { kind: 'volume-operation.cancel', group: 'shop', operationId },
   {

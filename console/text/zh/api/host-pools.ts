@@ -29,6 +29,8 @@ export const hostPools: Record<keyof typeof english, string> = {
   'host-pools.name-registry-uploads': '镜像上传',
   'host-pools.name-blob-downloads': '镜像层下载',
   'host-pools.name-audit-searches': '审计日志搜索',
+  'host-pools.name-standby-copies': '备用副本',
+  'host-pools.name-standby-updates': '备用副本更新',
   'host-pools.name-volume-operations': '卷操作',
   'host-pools.name-build-uploads': '构建上传',
   'host-pools.name-backup-lookups': '备份查询',

@@ -1,0 +1,51 @@
+import type { standbys as english } from '../../../../protocol/messages/standbys.ts';
+
+export const standbys: Record<keyof typeof english, string> = {
+  'standbys.ways-out': '请在 {host} 上的备用副本上启动其应用（shoal volume failover {volume}）。',
+  'standbys.operation-failover': '卷 {volume} 的故障转移',
+  'standbys.interval-too-short': '备用副本的更新间隔至少为 {seconds} 秒。',
+  'standbys.not-local': '只有位于主机上的卷才能有备用副本。NFS 共享、插件卷和全局应用的卷不支持。',
+  'standbys.auto-needs-standby': '自动故障转移需要备用副本。请同时设置更新间隔，例如 1m。',
+  'standbys.auto-needs-members':
+    '自动故障转移至少需要三个成员，这样失去一个成员后仍有多数。请添加主机，或手动进行故障转移。',
+  'standbys.none':
+    '卷“{volume}”没有已完成的备用副本。请用 shoal volume update {volume} --standby 1m 开启，并用 shoal volume show {volume} 检查。',
+  'standbys.source-is-up':
+    '卷“{volume}”在 {host} 上仍可用，故障转移会造成不必要的数据丢失。请无损迁移：shoal volume move {volume} --to {standby}',
+  'standbys.host-down': '卷“{volume}”的备用副本位于 {host}，该主机不可达或已排空。请在该主机恢复后重试。',
+  'standbys.copy-missing': '{host} 上的 Docker 中缺少卷“{volume}”的备用副本。',
+  'standbys.changed': '卷在更新期间发生了变化。',
+  'standbys.no-host': '没有其他可用主机。请用 shoal host add 添加。',
+  'standbys.update-failed': '卷“{volume}”的备用副本未能更新：{reason}',
+  'standbys.unfit': '卷“{volume}”的备用副本位于 {host}，但其应用无法在那里启动：{reason}',
+  'standbys.stale':
+    '卷“{volume}”在 {host} 上的备用副本已有 {age} 未更新，超过三个间隔。请用 shoal volume show {volume} 检查。',
+  'standbys.too-few-members':
+    '网格成员少于三个，卷“{volume}”不会自动故障转移。请添加主机，或运行 shoal volume update {volume} --no-auto-failover。',
+  'standbys.needs-majority':
+    '只有 {host} 能连接多数成员时，卷“{volume}”的应用才会运行。如果其他成员已永久丢失，请运行 shoal volume update {volume} --no-auto-failover。',
+  'standbys.unconfirmed':
+    '卷“{volume}”可能已发生故障转移，其应用会等待 {host} 连接到备用副本或多数成员。如果确定没有，请运行 shoal volume update {volume} --no-standby。',
+  'standbys.blocked':
+    '卷“{volume}”未从 {host} 故障转移：{reason} 如需手动故障转移，请运行 shoal volume failover {volume}。',
+  'standbys.why-responds': '该主机仍通过隧道响应，其容器可能仍在运行。',
+  'standbys.why-unprobed': '无法探测通往该主机的隧道，其容器可能仍在运行。',
+  'standbys.why-shut-down': '该主机是按计划关机或重启的。',
+  'standbys.why-upgrading': '该主机正在升级。',
+  'standbys.why-removed': '该主机已不是成员。',
+  'standbys.why-no-majority': '没有多数成员确认该主机已丢失。',
+  'standbys.why-stale': '主机丢失时备用副本已有 {age} 未更新，超过三个间隔。',
+  'standbys.why-incomplete': '卷或其设置更改后，备用副本尚未更新。',
+  'standbys.not-healthy': '卷现已位于 {host}，但其应用未能及时恢复健康。请用 shoal status 检查。',
+  'standbys.no-old-copy': '卷“{volume}”没有旧拷贝 {id}。请用 shoal volume show {volume} 查看。',
+  'standbys.old-copy-unavailable': '旧拷贝位于 {host}，该主机不可达。请在该主机恢复后重试。',
+  'standbys.event-requested': '已请求卷 {volume} 的故障转移',
+  'standbys.event-failed-over':
+    '已将 {volumes} 从 {from} 故障转移到 {host}。{takenAt} 之后的写入只存在于 {from} 上的旧拷贝中。',
+  'standbys.event-failed-over-automatically':
+    '已自动将 {volumes} 从 {from} 故障转移到 {host}。约 {lost} 的写入（{takenAt} 之后）只存在于 {from} 上的旧拷贝中。',
+  'standbys.event-fenced': '{host} 无法连接到能确认其拷贝的多数成员，已停止卷 {volume} 的写入者',
+  'standbys.event-retired': '卷 {volume} 在 {host} 上的备用副本已作为旧拷贝保留，因为其数据可能没有其他副本',
+  'standbys.event-copy-deleted': '删除了卷 {volume} 的旧拷贝 {id}',
+  'standbys.event-copy-recovered': '卷 {volume} 的旧拷贝 {id} 已成为卷 {name}',
+};

@@ -1,0 +1,55 @@
+/** English templates for standby volumes and failover. */
+export const standbys = {
+  'standbys.ways-out': 'Start its apps on the standby on {host} (shoal volume failover {volume}).',
+  'standbys.operation-failover': 'failover of volume {volume}',
+  'standbys.interval-too-short': 'The interval of a standby must be at least {seconds} s.',
+  'standbys.not-local':
+    'Only a volume on a host can have a standby. NFS shares, plugin volumes and the volumes of global apps cannot.',
+  'standbys.auto-needs-standby': 'Automatic failover needs a standby. Also set its interval, such as 1m.',
+  'standbys.auto-needs-members':
+    'Automatic failover needs at least three members, so that a majority remains when one is lost. Add a host, or fail over by hand.',
+  'standbys.none':
+    'Volume "{volume}" has no finished standby. Turn it on with shoal volume update {volume} --standby 1m, and check it with shoal volume show {volume}.',
+  'standbys.source-is-up':
+    'Volume "{volume}" is available on {host}, so a failover would lose data needlessly. Move it without loss: shoal volume move {volume} --to {standby}',
+  'standbys.host-down':
+    'The standby of volume "{volume}" is on {host}, which is unreachable or drained. Try again when that host is back.',
+  'standbys.copy-missing': 'The standby of volume "{volume}" is missing from Docker on {host}.',
+  'standbys.changed': 'The volume changed during the update.',
+  'standbys.no-host': 'No other host is available. Add one with shoal host add.',
+  'standbys.update-failed': 'The standby of volume "{volume}" is not being updated: {reason}',
+  'standbys.unfit': 'The standby of volume "{volume}" is on {host}, but its apps could not start there: {reason}',
+  'standbys.stale':
+    'The standby of volume "{volume}" on {host} is {age} old, more than three intervals. Check it with shoal volume show {volume}.',
+  'standbys.too-few-members':
+    'Volume "{volume}" does not fail over automatically, because the mesh has fewer than three members. Add a host, or run shoal volume update {volume} --no-auto-failover.',
+  'standbys.needs-majority':
+    'The apps of volume "{volume}" run only while {host} reaches most members. If the others are lost for good, run shoal volume update {volume} --no-auto-failover.',
+  'standbys.unconfirmed':
+    'The apps of volume "{volume}" wait until {host} reaches its standby or most members, because it may have failed over. If it has not, run shoal volume update {volume} --no-standby.',
+  'standbys.blocked':
+    'Volume "{volume}" did not fail over from {host}: {reason} To fail over by hand, run shoal volume failover {volume}.',
+  'standbys.why-responds': 'The host still responds through the tunnel, so its containers may be running.',
+  'standbys.why-unprobed': 'The tunnel to the host cannot be probed, so its containers may be running.',
+  'standbys.why-shut-down': 'The host was shut down or rebooted on purpose.',
+  'standbys.why-upgrading': 'The host is being upgraded.',
+  'standbys.why-removed': 'The host is no longer a member.',
+  'standbys.why-no-majority': 'No majority of the members confirms that the host is lost.',
+  'standbys.why-stale': 'The standby was {age} old when the host was lost, more than three intervals.',
+  'standbys.why-incomplete': 'The standby has not been updated since the volumes or their settings changed.',
+  'standbys.not-healthy':
+    'The volume is now on {host}, but its app did not become healthy there in time. Check it with shoal status.',
+  'standbys.no-old-copy': 'Volume "{volume}" has no old copy {id}. List them with shoal volume show {volume}.',
+  'standbys.old-copy-unavailable': 'The old copy is on {host}, which is unreachable. Try again when that host is back.',
+  'standbys.event-requested': 'failover of volume {volume} was requested',
+  'standbys.event-failed-over':
+    'Failed over {volumes} from {from} to {host}. The writes after {takenAt} are only in the old copy on {from}.',
+  'standbys.event-failed-over-automatically':
+    'Failed over {volumes} from {from} to {host} automatically. About {lost} of writes, those after {takenAt}, are only in the old copy on {from}.',
+  'standbys.event-fenced':
+    '{host} stopped the writers of volume {volume}, because it cannot reach a majority that confirms its copy',
+  'standbys.event-retired':
+    'The standby of volume {volume} on {host} is kept as an old copy, because its data may exist nowhere else',
+  'standbys.event-copy-deleted': 'old copy {id} of volume {volume} was deleted',
+  'standbys.event-copy-recovered': 'old copy {id} of volume {volume} became the volume {name}',
+} as const;
