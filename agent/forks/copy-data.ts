@@ -25,7 +25,24 @@ import type { ForksDeps } from './deps.ts';
 const BUSY_MS = 30 * 60_000;
 /** How long the records of a finished operation may take to arrive. */
 const RECORDS_MS = 30_000;
+const RETRY_MS = { first: 1_000, max: 60_000 };
 const REPORT_MS = 2_000;
+
+/** Sends a command as soon as no other operation uses its volumes. @throws ShoalError its refusal */
+async function sendWhenFree({ clock, records }: ForksDeps, run: Execution, command: Command) {
+  const deadlineMs = clock.monotonicMs() + BUSY_MS;
+  for (let waitMs = RETRY_MS.first; ; waitMs = Math.min(2 * waitMs, RETRY_MS.max)) {
+    try {
+      return await run.send(command.kind, command, forkActorOf(records, run.group));
+    } catch (error) {
+      if (!(error instanceof ShoalError) || error.code !== 'in-progress' || clock.monotonicMs() >= deadlineMs)
+        throw error;
+      await run.setActivity(msg('forks.waiting', { reason: error.codedMessage }));
+    }
+    const dueMs = clock.monotonicMs() + waitMs;
+    await run.until(() => clock.monotonicMs() >= dueMs);
+  }
+}
 
 /** Runs an operation on data to its end, and shows its progress. @throws ShoalError its refusal or failure */
 async function perform(
@@ -34,29 +51,16 @@ async function perform(
   command: Command,
   describe: (size: string) => Message,
 ): Promise<OperationId | undefined> {
-  const { clock, records, platform } = deps;
-  const waitUntil = (atMs: number, isDone = () => false) => run.until(() => isDone() || clock.monotonicMs() >= atMs);
-  const deadlineMs = clock.monotonicMs() + BUSY_MS;
-  let id: OperationId | undefined;
-  const send = async () => {
-    id = await run.send(command.kind, command, forkActorOf(records, run.group));
-  };
-  for (
-    let refusal = await failureOf(send()), waitMs = 1_000;
-    refusal;
-    refusal = await failureOf(send()), waitMs = Math.min(2 * waitMs, 60_000)
-  ) {
-    if (refusal.code !== 'in-progress' || clock.monotonicMs() >= deadlineMs) throw refusal;
-    await run.setActivity(msg('forks.waiting', { reason: refusal.codedMessage }));
-    await waitUntil(clock.monotonicMs() + waitMs);
-  }
+  const { clock, platform } = deps;
+  const id = await sendWhenFree(deps, run, command);
   const read = () => id && platform.operation(id);
   let shown = '';
   for (let child = read(); child?.state === 'running' && isStackDataOperation(child); child = read()) {
     const size = formatBytes(child.steps.reduce((sum, { bytes }) => sum + bytes, 0));
     if (size !== shown) await run.setActivity(describe(size));
     shown = size;
-    await waitUntil(clock.monotonicMs() + REPORT_MS, () => read()?.state !== 'running');
+    const dueMs = clock.monotonicMs() + REPORT_MS;
+    await run.until(() => read()?.state !== 'running' || clock.monotonicMs() >= dueMs);
   }
   await run.succeeded(id);
   return id;
@@ -84,6 +88,8 @@ async function snapshotTargets(deps: ForksDeps, run: Execution, source: string, 
   );
   return awaitRecords(deps, run, source, () => {
     const set = id && records.get(stackSnapshotRecords.key(source, stackSnapshotIdOf(id)));
+    // A deploy since the plan may have migrated the data, which then no longer fits the fork's images.
+    if (set?.revision?.number !== forkOf(records, run.group)?.revision) return false;
     const targets = volumes.flatMap(({ from, group, volume, hostId }) => {
       const member = set?.members.find((each) => fullNameOf(each) === from);
       const target = set && member && targetOfMember(records, set, member, { group, volume });

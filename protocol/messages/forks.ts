@@ -34,7 +34,7 @@ export const forks = {
     'These apps are neither services of "{source}" nor linked databases, and are not copied: {names}.',
   'forks.no-domain':
     'The fork gets no URL, because the mesh has no domain. A mesh admin can set it with: shoal ingress set --domain DOMAIN',
-  'forks.source-changed': 'The volumes of "{source}" changed while they were copied. Fork it again.',
+  'forks.source-changed': 'Stack "{source}" or its volumes changed before they were copied. Fork it again.',
   'forks.may-need-secrets':
     'These secrets had random values: {names}. If the service needs one, use: shoal stack fork --secret NAME',
   'forks.cleaned-up': 'The fork "{stack}" was removed again, with its data.',

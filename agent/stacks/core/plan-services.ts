@@ -29,6 +29,14 @@ export interface DraftedService {
   readonly version: Version;
 }
 
+/** What the first deploy of a fork has besides its document. */
+export interface CopyInput {
+  /** The services with the overrides of the source. */
+  readonly overridden?: readonly PinnedService[];
+  /** The databases that need room beside the services. */
+  readonly companions?: readonly DraftedService[];
+}
+
 /** Returns the base64 content of one of an app's files. */
 export type FileReader = (app: string, sha256: string) => string;
 

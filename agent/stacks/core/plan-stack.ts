@@ -28,6 +28,7 @@ import { draftObjects, draftSecrets, draftVolumes, type PluginEncryptor } from '
 import { withAwaitedPorts } from './plan-ports.ts';
 import { draftReleases, type ReleasesInput } from './plan-releases.ts';
 import {
+  type CopyInput,
   type DraftedService,
   draftService,
   dropApp,
@@ -41,14 +42,6 @@ import { reportDifferences } from './report-differences.ts';
 import { reportFailing } from './report-failing.ts';
 import { type ReviewInput, reviewPlan } from './review/review-plan.ts';
 import { reportDiscardedWrites, writtenFilesOf } from './written-files.ts';
-
-/** What the first deploy of a fork has besides its document. */
-export interface CopyInput {
-  /** The services with the overrides of the source. */
-  readonly overridden?: readonly PinnedService[];
-  /** The databases that need room beside the services. */
-  readonly companions?: readonly DraftedService[];
-}
 
 export interface PlanInput
   extends Pick<StackRequest, 'prune' | 'rollback'>,

@@ -191,6 +191,14 @@ it('fails if its source is deleted before the snapshot, and does not need it aft
     expect(shop.leftovers()).toEqual([]);
   }));
 
+it('does not put the data of a newer revision under the images of its plan', () =>
+  withShop({ hosts: 1 }, async (shop) => {
+    const planned = await shop.commandOf();
+    await shop.stack.up({ ...services, web: `image: "other:1", ${services.web}` });
+    expect(await shop.problemOf(await shop.begin(planned))).toContain('changed before they were copied');
+    expect(shop.leftovers()).toEqual([]);
+  }));
+
 it('waits for the snapshot of another fork, joins a repeated request, and refuses a name that was taken since the plan', () =>
   withShop({ hosts: 2 }, async (shop) => {
     const [first, second, rival] = [

@@ -27,7 +27,7 @@ export const forks = {
   'forks.route-left-out': '已省略路由 {route}，因为分叉只有指向自身服务的 HTTP 路由。',
   'forks.apps-left-out': '这些应用既不是“{source}”的服务，也不是关联的数据库，因此不会被复制：{names}。',
   'forks.no-domain': '网格没有域名，因此分叉没有 URL。网格管理员可以这样设置：shoal ingress set --domain DOMAIN',
-  'forks.source-changed': '“{source}”的卷在复制期间发生了变化。请重新分叉。',
+  'forks.source-changed': '堆栈“{source}”或其卷在复制之前发生了变化。请重新分叉。',
   'forks.may-need-secrets':
     '这些密钥使用了随机值：{names}。如果服务需要其中某个，请使用：shoal stack fork --secret NAME',
   'forks.cleaned-up': '分叉“{stack}”及其数据已被移除。',
