@@ -105,7 +105,7 @@ describe('a fork of a stack with files and a linked PostgreSQL database', { tags
       60_000,
     );
     expect(await reachedFrom('copy/web')).toEqual([]);
-    await expect.poll(() => statusOf('site-copy.apps.test')).toBe('302');
+    await expect.poll(() => statusOf('site-copy.apps.test')).toBe('401');
     expect(await statusOf('shop.test')).toBe('200');
     await waitFor(
       'a tick in both stacks',
