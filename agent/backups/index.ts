@@ -72,6 +72,7 @@ const schedulingCommands = [
   'app.restart',
   'app.delete',
   'stack.deploy',
+  'stack.restore',
   'stack.fork',
   'stack.delete',
   'host.drain',

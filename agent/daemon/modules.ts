@@ -4,9 +4,11 @@ import type { VolumePlacement } from '../apps/core/deploy/version-volumes.ts';
 import { appsModule, createAppsModule } from '../apps/index.ts';
 import { auditModule, createAuditModule } from '../audit/index.ts';
 import { autoscalingModule, createAutoscalingModule } from '../autoscaling/index.ts';
+import { createDrillsModule, drillsModule } from '../backups/drills/index.ts';
 import { backupsModule, createBackupsModule } from '../backups/index.ts';
 import { createOffsiteModule, type OffsiteAdapters, offsiteModule } from '../backups/offsite/index.ts';
 import { createRecoveryModule, recoveryModule } from '../backups/recovery/index.ts';
+import { createStackBackupsModule, stackBackupsModule } from '../backups/stacks/index.ts';
 import { type BlobsUpcalls, blobsModule, createBlobsModule } from '../blobs/index.ts';
 import { bootstrapModule, createBootstrapModule } from '../bootstrap/index.ts';
 import type { BuildsAdapters } from '../builds/deps.ts';
@@ -156,6 +158,12 @@ export const modules = ModuleList.of<Base>()
   .add('backups/offsite', offsiteModule, createOffsiteModule)
   .add('backups', backupsModule, createBackupsModule)
   .add('backups/recovery', recoveryModule, (deps, _earlier, platform) => createRecoveryModule({ ...deps, platform }))
+  .add('backups/stacks', stackBackupsModule, (deps, _earlier, platform) =>
+    createStackBackupsModule({ ...deps, platform, isDeployedByBuild }),
+  )
+  .add('backups/drills', drillsModule, (deps, _earlier, platform) =>
+    createDrillsModule({ ...deps, platform, isDeployedByBuild }),
+  )
   .add('notifications', notificationsModule, (deps, _earlier, platform) =>
     createNotificationsModule({ ...deps, platform }),
   );

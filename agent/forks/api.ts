@@ -1,4 +1,4 @@
-import type { CommandOf } from '../../protocol/schemas/commands.ts';
+import type { Command, CommandOf } from '../../protocol/schemas/commands.ts';
 import type { ForkRequest } from '../../protocol/schemas/fork.ts';
 import type { StackPlan } from '../../protocol/schemas/stack.ts';
 import type { PlanContext } from '../apps/api.ts';
@@ -10,6 +10,8 @@ export interface StoredStack {
   /** The catalog of that time. It is read only while the fork is planned. */
   readonly records: CatalogView;
   readonly takenAt: string;
+  /** Bring back what the stack needs and the mesh no longer has, such as images. They run first. */
+  readonly objects?: readonly Command[];
   /** Returns where the data of a volume is. Without data, the fork is refused unless the request allows empty volumes. */
   dataOf(volume: { readonly group: string; readonly volume: string }): StoredData | undefined;
 }
@@ -18,6 +20,8 @@ export interface StoredStack {
 export interface ForkOptions extends ForkRequest {
   /** Replaces the running stack as the source of both the definition and the data. */
   readonly stored?: StoredStack;
+  /** Marks the fork as that of a drill. */
+  readonly drill?: number;
   /** Withholds no secret. */
   readonly keepsAllSecrets?: boolean;
   /** Deploys no service. The fork gets only the data, the databases and the secrets that open them. */

@@ -13,7 +13,9 @@ import { stackSnapshotIdOf } from '../snapshots/core/members.ts';
 import { stackSnapshotRecords } from '../snapshots/records.ts';
 import type { ChangeSet } from '../stacks/core/change-set.ts';
 import type { ForkVolume } from '../stacks/core/fork-changes.ts';
+import { firstStartDeadline } from '../stacks/deploy-service.ts';
 import { type Execution, failureOf } from '../stacks/execution.ts';
+import { withLastOutput } from '../stacks/last-output.ts';
 import { targetOfMember } from '../stacks/snapshots/core/plan-restore.ts';
 import { fullNameOf } from '../stacks/snapshots/core/stack-data.ts';
 import { currentCopy } from '../volumes/core/copies.ts';
@@ -33,7 +35,7 @@ async function sendWhenFree({ clock, records }: ForksDeps, run: Execution, comma
   const deadlineMs = clock.monotonicMs() + BUSY_MS;
   for (let waitMs = RETRY_MS.first; ; waitMs = Math.min(2 * waitMs, RETRY_MS.max)) {
     try {
-      return await run.send(command.kind, command, forkActorOf(records, run.group));
+      return await run.send(command.kind, command, forkOf(records, run.group) && forkActorOf(records, run.group));
     } catch (error) {
       if (!(error instanceof ShoalError) || error.code !== 'in-progress' || clock.monotonicMs() >= deadlineMs)
         throw error;
@@ -60,7 +62,10 @@ async function perform(
     if (size !== shown) await run.setActivity(describe(size));
     shown = size;
     const dueMs = clock.monotonicMs() + REPORT_MS;
-    await run.until(() => read()?.state !== 'running' || clock.monotonicMs() >= dueMs);
+    const cancelled = await failureOf(run.until(() => read()?.state !== 'running' || clock.monotonicMs() >= dueMs));
+    if (cancelled === undefined) continue;
+    await failureOf(run.send('cancel', { kind: 'stack-snapshot.cancel', group: child.group, operationId: child.id }));
+    throw cancelled;
   }
   await run.succeeded(id);
   return id;
@@ -99,17 +104,34 @@ async function snapshotTargets(deps: ForksDeps, run: Execution, source: string, 
   });
 }
 
-/** Gives a new fork its secrets, its data and its running databases. Its services are deployed only after this. */
+/** @throws ShoalError that names the database, with its last output */
+async function startDatabases(run: Execution, commands: readonly Command[], healthyDeadlineMs: number | undefined) {
+  for (const [index, command] of commands.entries()) {
+    const id = await run.send(`databases ${index}`, command);
+    if (command.kind !== 'app.deploy') continue;
+    const [name, scope] = [command.app, { deps: run.deps, group: command.group, signal: run.signal }];
+    const check = healthyDeadlineMs ? firstStartDeadline(scope, { name, rollout: { healthyDeadlineMs } }) : undefined;
+    const failure = await failureOf(run.succeeded(id, check));
+    if (failure === undefined) continue;
+    if (failure.code === 'cancelled') throw failure;
+    const { code, codedMessage: reason } = await withLastOutput(scope, name, failure);
+    throw new ShoalError(code, msg('stacks.service-failed', { name, reason }));
+  }
+}
+
+/** Gives a new fork, or a removed stack that is restored, its secrets, data and running databases. Its services are deployed after this. */
 export async function copyData(deps: ForksDeps, run: Execution, { fork }: ChangeSet): Promise<void> {
   const { records } = deps;
   const { group } = run;
-  const { source } = await awaitRecords(deps, run, group, () => forkOf(records, group));
+  const isFork = run.operation.kind === 'stack-fork';
+  const source = isFork ? (await awaitRecords(deps, run, group, () => forkOf(records, group))).source : group;
   const { objects = [], volumes = [], databases = [] } = fork ?? {};
   // Each host applies the limits from its own catalog.
   await sendToAllHosts(deps, groupRecords.key(group), run);
   await run.perform('objects', objects);
-  const isFilled = () => volumes.every(({ volume }) => currentCopy(records, group, volume));
-  if (!isFilled()) {
+  const isFilled = () => volumes.every((each) => currentCopy(records, each.group, each.volume));
+  // A removed stack may have kept its volumes, with other data.
+  if (!isFilled() || (!isFork && volumes.length > 0)) {
     const stored = volumes.flatMap(({ data, from: _, ...volume }): RestoreTarget[] =>
       data ? [{ ...volume, ...data }] : [],
     );
@@ -123,7 +145,7 @@ export async function copyData(deps: ForksDeps, run: Execution, { fork }: Change
   for (const command of snapshotDeletions(records, group, source))
     await failureOf(run.send(`delete ${command.snapshot}`, command, forkActorOf(records, group)));
   if (databases.length > 0) await run.setActivity(msg('forks.starting-databases'));
-  await run.perform('databases', databases);
+  await startDatabases(run, databases, fork?.healthyDeadlineMs);
   for (const { key } of records.list(linkRecords.prefix(group))) await sendToAllHosts(deps, key, run);
   await run.setActivity();
 }

@@ -9,7 +9,6 @@ import type { StackPlan } from '../../protocol/schemas/stack.ts';
 import type { StackNotice } from '../../protocol/schemas/stack-document.ts';
 import { ownerOf } from '../access/core/access.ts';
 import type { PlanContext } from '../apps/api.ts';
-import { readApp } from '../apps/core/apps.ts';
 import { forkOf } from '../apps/core/groups.ts';
 import { localContext, predictVerdict } from '../apps/local-decisions.ts';
 import { appRecords } from '../apps/records.ts';
@@ -34,6 +33,7 @@ import type { ForkOptions } from './api.ts';
 import { copyDefinition, copySecrets, readSecret } from './copy-definition.ts';
 import { draftDatabases } from './core/copy-databases.ts';
 import { placeVolumes, volumesToCopy } from './core/copy-volumes.ts';
+import { cronSettingsOf } from './core/cron-settings.ts';
 import { readOnlyDirectoriesOf, withoutServices } from './core/data-only.ts';
 import { decode } from './core/filter-source.ts';
 import { groupWrite, refuseName } from './core/forks.ts';
@@ -62,13 +62,6 @@ function checkRequest({ records }: ForksDeps, source: string, { name, stored }: 
     throw new ShoalError(refused.code, refused.codedDetail, { fieldErrors: refused.fieldErrors });
   return team;
 }
-
-/** Returns the commands that give cron jobs the settings that only a user can change. */
-const cronSettingsOf = (view: CatalogView, source: string, group: string, services: readonly string[]): Command[] =>
-  services.flatMap((app) => {
-    const { overlap = 'skip', suspended = false } = readApp(view, source, app)?.cron ?? {};
-    return overlap === 'skip' && !suspended ? [] : { kind: 'app.put', group, app, overlap, suspended };
-  });
 
 /** Names the apps in the source's group that are neither its services nor its linked databases. */
 function reportOthers(
@@ -106,7 +99,7 @@ export async function planFork(
   options: ForkOptions,
   context: PlanContext,
 ): Promise<{ plan: StackPlan; command?: () => ForkCommand }> {
-  const { name: group, stored, lift = [], ttlMs, healthyDeadlineMs, isDataOnly } = options;
+  const { name: group, stored, lift = [], ttlMs, healthyDeadlineMs, isDataOnly, drill } = options;
   const { secretValues, clock } = deps;
   const old = { ...deps, records: stored?.records ?? deps.records };
   const running = readRunningStack(old, source);
@@ -120,7 +113,13 @@ export async function planFork(
 
   const nowMs = clock.nowMs();
   const limits = FORK_LIMITS.filter((limit) => !lift.includes(limit));
-  const facts = { source, revision: running.revision, dataAt: stored?.takenAt ?? timestamp({ nowMs }), limits };
+  const facts = {
+    source,
+    revision: running.revision,
+    dataAt: stored?.takenAt ?? timestamp({ nowMs }),
+    limits,
+    ...(drill && { drill }),
+  };
   const view = overlay(deps.records, [
     groupWrite(deps.records, group, { ...facts, withheldSecrets: [], databaseSecrets: [], emptyVolumes: [] }, nowMs),
     ...(team === undefined ? [] : [ownerWrite({ kind: 'group', name: group, team, createdAt: facts.dataAt })]),
@@ -134,7 +133,9 @@ export async function planFork(
     secret,
     encrypted: secretValues.encrypt(group, secret, Buffer.from(value, 'base64')),
   });
-  const secrets = [...copied.external].map(setSecret).filter((command) => base.apply(command));
+  const prerequisites = [...(stored?.objects ?? []), ...[...copied.external].map(setSecret)].filter((command) =>
+    base.apply(command),
+  );
   const databases = draftDatabases(base, links, {
     records: old.records,
     passwordFor: (database, secret) => secretValues.encrypt(group, secret, Buffer.from(passwordOf(database))),
@@ -186,12 +187,16 @@ export async function planFork(
     const service = describeService(deps, draft.view, group, name);
     return service ? { ...service, change: 'create' as const } : [];
   });
-  const copy = { volumes: placeVolumes(volumes, hosts), databases: databases.commands };
+  const copy = {
+    volumes: placeVolumes(volumes, hosts),
+    databases: databases.commands,
+    ...(healthyDeadlineMs && { healthyDeadlineMs }),
+  };
   const contentOf = () => {
     if (!isDataOnly) {
       const settings = cronSettingsOf(old.records, source, group, names);
       const summary = summaryOf(deps, definition.source, undefined);
-      const fork = { ...copy, objects: [...secrets, ...databases.objects], settings };
+      const fork = { ...copy, objects: [...prerequisites, ...databases.objects], settings };
       const content = encodeChanges(deps, group, { ...changes, source: definition.source, fork });
       return { content, services: steps, inventory, ...(summary && { source: summary }) };
     }

@@ -2,6 +2,7 @@ import { endedOf } from '../../protocol/ended-replicas.ts';
 import type { OperationId } from '../../protocol/ids.ts';
 import { formatMessage } from '../../protocol/messages/message.ts';
 import { appRecords } from '../apps/records.ts';
+import { drilledStacks, drillProblems } from '../backups/drills/core/history.ts';
 import { backupProblems } from '../backups/offsite/core/schedule.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import { operationRecords } from '../catalog/records.ts';
@@ -43,6 +44,16 @@ export function findIncidents(sources: IncidentSources, subject: string): GroupI
       kind,
       message: formatMessage(message),
     }));
+  if (subject === 'drills')
+    return drilledStacks(catalogViewOf(catalog)).flatMap((group) =>
+      drillProblems(catalogViewOf(catalog), group, nowMs).map(({ kind, message }) => ({
+        id: `${kind}/${group}`,
+        group,
+        kind,
+        // The output of a service follows the first line, and may hold secrets.
+        message: formatMessage(message).replace(/\n.*/s, ''),
+      })),
+    );
   if (subject !== 'snapshots') return downApp(sources, subject);
   return overdueVolumes(catalogViewOf(catalog), nowMs - SNAPSHOT_OVERDUE_MS).map(({ group, name }) => ({
     id: `snapshot/${group}/${name}`,

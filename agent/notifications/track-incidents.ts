@@ -1,6 +1,8 @@
 import { notificationLimits } from '../../protocol/schemas/notification.ts';
 import { ownerOf } from '../access/core/access.ts';
 import { appRecords, groupRecords } from '../apps/records.ts';
+import { isCopyName } from '../backups/drills/core/decisions.ts';
+import { drillRecords, drillScheduleRecords } from '../backups/drills/records.ts';
 import { backupScheduleRecord, targetStateRecords } from '../backups/offsite/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import { operationRecords } from '../catalog/records.ts';
@@ -19,7 +21,7 @@ import { channelRecords, STEWARD_KEY } from './records.ts';
 export const CHECK_MS = 10_000;
 const CHECK_SNAPSHOTS_MS = 60_000;
 /** In the order in which they are reported, after hosts and apps. */
-const OTHER_SUBJECTS = ['routes', 'certificates', 'snapshots', 'standbys', 'backups', 'failures'];
+const OTHER_SUBJECTS = ['routes', 'certificates', 'snapshots', 'standbys', 'backups', 'drills', 'failures'];
 
 export type TrackerDeps = IncidentSources & Pick<HostsServices, 'controllers' | 'hostChanges'>;
 
@@ -38,12 +40,16 @@ export function trackIncidents(deps: TrackerDeps): () => Incident[] {
   /** A broken pull request or fork concerns only its author. A preview's events outlast its group. */
   function isOfPreview(name = ''): boolean {
     const group = catalog.get(groupRecords.key(name))?.value;
-    return group === undefined ? isPreviewName(name) : (group.preview ?? group.fork) !== undefined;
+    return group === undefined ? isPreviewName(name) || isCopyName(name) : (group.preview ?? group.fork) !== undefined;
   }
 
   function delayOf(subject: string): number | undefined {
     if (subject === 'snapshots' || subject === 'standbys') return found.has(subject) ? CHECK_MS : CHECK_SNAPSHOTS_MS;
     if (subject === 'backups') return catalog.get(backupScheduleRecord.key()) && CHECK_SNAPSHOTS_MS;
+    if (subject === 'drills')
+      return [drillScheduleRecords, drillRecords].some((kind) => catalog.keys(kind.prefix()).length > 0)
+        ? CHECK_SNAPSHOTS_MS
+        : undefined;
     if (subject !== 'certificates') return undefined;
     const delaysMs = platform.certificates.list().map((each) => warnAtMs(each) - clock.nowMs());
     return Math.min(...delaysMs.filter((ms) => ms > 0));
@@ -57,6 +63,7 @@ export function trackIncidents(deps: TrackerDeps): () => Incident[] {
       watchRecords(catalog, [routeRecords, ...certificatesModule.records], () => ifUsed('routes', 'certificates')),
       watchRecords(catalog, [operationRecords, ...eventKinds], () => ifUsed('failures')),
       watchRecords(catalog, [backupScheduleRecord, targetStateRecords], () => ifUsed('backups')),
+      watchRecords(catalog, [drillScheduleRecords, drillRecords], () => ifUsed('drills')),
       watch(hostChanges.record, (_record, apps) => ifUsed(...subjectsOf(apps))),
       watch(hostChanges.status, (hostId) => ifUsed(...subjectsOf(view.appsOn(hostId)))),
     ],
@@ -79,7 +86,9 @@ export function trackIncidents(deps: TrackerDeps): () => Incident[] {
     const all = ['hosts', ...apps, ...OTHER_SUBJECTS].flatMap((subject) => found.get(subject) ?? []);
     // An app that is down is not also reported as degraded.
     const covered = new Set(all.map(({ id }) => `degraded/${id}`));
-    const shown = all.filter(({ id, group }) => !covered.has(id) && !isOfPreview(group));
+    const shown = all.filter(
+      ({ id, group, kind }) => !covered.has(id) && (kind.startsWith('drill.') || !isOfPreview(group)),
+    );
     // Teams take turns, so that none can hide the others' incidents.
     const teamOf = ({ group }: GroupIncident) => group && ownerOf(catalogViewOf(catalog), 'group', group);
     return fairShare(shown, teamOf, notificationLimits.incidents).map(({ group: _group, ...incident }) => incident);

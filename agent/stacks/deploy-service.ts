@@ -65,7 +65,10 @@ export async function deployService(
 }
 
 /** Returns a check that throws once this deploy has waited too long for a first start. The app's own operation goes on. */
-function firstStartDeadline({ deps, group }: Execution, { name, rollout }: PinnedService): () => void {
+export function firstStartDeadline(
+  { deps, group }: Pick<Execution, 'deps' | 'group'>,
+  { name, rollout }: Pick<PinnedService, 'name' | 'rollout'>,
+): () => void {
   const { records, view, clock } = deps;
   const deadlineMs = rollout?.healthyDeadlineMs ?? HEALTHY_DEADLINE_MS;
   let sinceMs: number | undefined;

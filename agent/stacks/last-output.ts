@@ -21,7 +21,7 @@ export async function jobFailure({ deps, signal }: Execution, job: Run): Promise
 
 /** Adds the last output of the container that a failure names. A rollout can give up before the host has reported that output. */
 export async function withLastOutput(
-  { deps: { platform }, group, signal }: Execution,
+  { deps: { platform }, group, signal }: Pick<Execution, 'deps' | 'group' | 'signal'>,
   app: string,
   failure: ShoalError,
 ): Promise<ShoalError> {

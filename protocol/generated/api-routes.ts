@@ -69,6 +69,8 @@ interface Schemas {
   DetectBuildRequest: Static<typeof import('../schemas/build-detection.ts').DetectBuildRequest>;
   Detection: Static<typeof import('../schemas/build-detection.ts').Detection>;
   DrainRequest: Static<typeof import('../schemas/move.ts').DrainRequest>;
+  DrillRequest: Static<typeof import('../schemas/drill.ts').DrillRequest>;
+  DrillScheduleRequest: Static<typeof import('../schemas/drill.ts').DrillScheduleRequest>;
   EgressSettings: Static<typeof import('../schemas/egress.ts').EgressSettings>;
   Event: Static<typeof import('../schemas/event.ts').Event>;
   EvictRequest: Static<typeof import('../schemas/member.ts').EvictRequest>;
@@ -198,7 +200,11 @@ interface Schemas {
   SshKey: Static<typeof import('../schemas/ssh.ts').SshKey>;
   SshKeyRequest: Static<typeof import('../schemas/ssh.ts').SshKeyRequest>;
   Stack: Static<typeof import('../schemas/stack.ts').Stack>;
+  StackBackup: Static<typeof import('../schemas/stack-backup.ts').StackBackup>;
+  StackBackupPlan: Static<typeof import('../schemas/stack-backup.ts').StackBackupPlan>;
+  StackBackupRequest: Static<typeof import('../schemas/stack-backup.ts').StackBackupRequest>;
   StackDiff: Static<typeof import('../schemas/stack-review.ts').StackDiff>;
+  StackDrills: Static<typeof import('../schemas/drill.ts').StackDrills>;
   StackExport: Static<typeof import('../schemas/stack-source.ts').StackExport>;
   StackForge: Static<typeof import('../schemas/preview.ts').StackForge>;
   StackForgeChange: Static<typeof import('../schemas/preview.ts').StackForgeChange>;
@@ -301,6 +307,10 @@ export interface RouteTypes {
   cancelDrain: {
     request: { params: { host: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
+  };
+  cancelDrill: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['StackDrills'];
   };
   cancelOperation: {
     request: { params: { operation: string | number }; query?: never; body?: Schemas['NoRequest'] };
@@ -469,6 +479,10 @@ export interface RouteTypes {
   deleteDatabase: {
     request: { params: { group: string | number; database: string | number }; query?: { volumes?: boolean }; body?: never };
     response: Schemas['Operation'];
+  };
+  deleteDrillSchedule: {
+    request: { params: { group: string | number }; query?: never; body?: never };
+    response: Schemas['StackDrills'];
   };
   deleteGroup: {
     request: { params: { group: string | number }; query?: never; body?: never };
@@ -743,6 +757,10 @@ export interface RouteTypes {
   getDatabaseConnection: {
     request: { params: { group: string | number; database: string | number }; query?: never; body?: never };
     response: Schemas['DatabaseConnection'];
+  };
+  getDrills: {
+    request: { params: { group: string | number }; query?: never; body?: never };
+    response: Schemas['StackDrills'];
   };
   getFile: {
     request: { params: { group: string | number; app: string | number; sha256: string | number }; query?: never; body?: never };
@@ -1060,6 +1078,11 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Deployment']>; nextCursor?: string };
     item: Schemas['Deployment'];
   };
+  listDrills: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['StackDrills']>; nextCursor?: string };
+    item: Schemas['StackDrills'];
+  };
   listEvents: {
     request: { params?: never; query?: { kind?: string; severity?: 'info' | 'warning' | 'error'; group?: string; app?: string; host?: string; container?: string; operation?: string; actor?: string; since?: string; until?: string; text?: string; limit?: number; cursor?: string; after?: string; before?: string }; body?: never };
     response: { items: Array<Schemas['Event']>; nextCursor?: string };
@@ -1190,6 +1213,11 @@ export interface RouteTypes {
     response: { items: Array<Schemas['SshKey']>; nextCursor?: string };
     item: Schemas['SshKey'];
   };
+  listStackBackups: {
+    request: { params: { group: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['StackBackup']>; nextCursor?: string };
+    item: Schemas['StackBackup'];
+  };
   listStackSnapshots: {
     request: { params: { group: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['StackSnapshot']>; nextCursor?: string };
@@ -1291,6 +1319,10 @@ export interface RouteTypes {
     request: { params: { group: string | number }; query?: never; body?: Schemas['StackRequest'] };
     response: Schemas['StackPlan'];
   };
+  planStackBackupRestore: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['StackBackupRequest'] };
+    response: Schemas['StackBackupPlan'];
+  };
   planStackFork: {
     request: { params: { group: string | number }; query?: never; body: Schemas['ForkRequest'] };
     response: Schemas['StackPlan'];
@@ -1334,6 +1366,10 @@ export interface RouteTypes {
   putCluster: {
     request: { params: { cluster: string | number }; query?: never; body: Schemas['ClusterChange'] };
     response: Schemas['Cluster'];
+  };
+  putDrillSchedule: {
+    request: { params: { group: string | number }; query?: never; body: Schemas['DrillScheduleRequest'] };
+    response: Schemas['StackDrills'];
   };
   putGroup: {
     request: { params: { group: string | number }; query?: never; body?: Schemas['GroupChange'] };
@@ -1466,6 +1502,10 @@ export interface RouteTypes {
     request: { params: { group: string | number; volume: string | number }; query?: never; body?: Schemas['RestoreRequest'] };
     response: Schemas['Operation'];
   };
+  restoreStackBackup: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['StackBackupRequest'] };
+    response: Schemas['Operation'];
+  };
   restoreStackSnapshot: {
     request: { params: { group: string | number; snapshot: string | number }; query?: never; body?: Schemas['StackRestoreRequest'] };
     response: Schemas['Operation'];
@@ -1557,7 +1597,7 @@ export interface RouteTypes {
   };
   setForkLimits: {
     request: { params: { group: string | number }; query?: never; body?: Schemas['ForkLimitsChange'] };
-    response: { source: string; revision: number; dataAt: string; limits: Array<'cron' | 'network' | 'url'>; withheldSecrets: Array<string>; databaseSecrets: Array<string>; emptyVolumes: Array<string> };
+    response: { source: string; revision: number; dataAt: string; limits: Array<'cron' | 'network' | 'url'>; drill?: number; withheldSecrets: Array<string>; databaseSecrets: Array<string>; emptyVolumes: Array<string> };
   };
   setGrant: {
     request: { params: { team: string | number; cluster: string | number }; query?: never; body: Schemas['GrantChange'] };
@@ -1634,6 +1674,10 @@ export interface RouteTypes {
   startContainer: {
     request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Container'];
+  };
+  startDrill: {
+    request: { params: { group: string | number }; query?: never; body?: Schemas['DrillRequest'] };
+    response: Schemas['StackDrills'];
   };
   startOidcSignIn: {
     request: { params?: never; query?: never; body: Schemas['OidcStart'] };
@@ -1744,6 +1788,7 @@ export const routes = {
   buildUpload: { method: 'POST', path: '/v1/groups/{group}/builds', hasBody: true, hasIdempotencyKey: true },
   cancelBuild: { method: 'POST', path: '/v1/groups/{group}/builds/{build}/cancel', hasBody: true, hasIdempotencyKey: true },
   cancelDrain: { method: 'DELETE', path: '/v1/hosts/{host}/drain' },
+  cancelDrill: { method: 'POST', path: '/v1/stacks/{group}/drills/cancel', hasBody: true, hasIdempotencyKey: true },
   cancelOperation: { method: 'POST', path: '/v1/operations/{operation}/cancel', hasBody: true, hasIdempotencyKey: true },
   changeGroupDefaults: { method: 'PATCH', path: '/v1/group-defaults', hasBody: true },
   changeHost: { method: 'PATCH', path: '/v1/hosts/{host}', hasBody: true },
@@ -1786,6 +1831,7 @@ export const routes = {
   deleteCertificate: { method: 'DELETE', path: '/v1/certificates/{certificate}' },
   deleteCluster: { method: 'DELETE', path: '/v1/clusters/{cluster}' },
   deleteDatabase: { method: 'DELETE', path: '/v1/groups/{group}/databases/{database}' },
+  deleteDrillSchedule: { method: 'DELETE', path: '/v1/stacks/{group}/drills/schedule' },
   deleteGroup: { method: 'DELETE', path: '/v1/groups/{group}' },
   deleteImage: { method: 'DELETE', path: '/v1/repositories/{repository}/images/{reference}' },
   deleteLogForward: { method: 'DELETE', path: '/v1/log-forwards/{forward}' },
@@ -1856,6 +1902,7 @@ export const routes = {
   getContainerMetrics: { method: 'GET', path: '/v1/containers/{container}/metrics' },
   getDatabase: { method: 'GET', path: '/v1/groups/{group}/databases/{database}' },
   getDatabaseConnection: { method: 'GET', path: '/v1/groups/{group}/databases/{database}/connection' },
+  getDrills: { method: 'GET', path: '/v1/stacks/{group}/drills' },
   getFile: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/files/{sha256}' },
   getGitStack: { method: 'GET', path: '/v1/stacks/{group}/git' },
   getGrantUses: { method: 'GET', path: '/v1/teams/{team}/grants/{cluster}/uses' },
@@ -1932,6 +1979,7 @@ export const routes = {
   listDatabases: { method: 'GET', path: '/v1/databases' },
   listDecisions: { method: 'GET', path: '/v1/operations/{operation}/decisions' },
   listDeployments: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/deployments' },
+  listDrills: { method: 'GET', path: '/v1/drills' },
   listEvents: { method: 'GET', path: '/v1/events' },
   listGroups: { method: 'GET', path: '/v1/groups' },
   listHosts: { method: 'GET', path: '/v1/hosts' },
@@ -1958,6 +2006,7 @@ export const routes = {
   listSnapshotSchedules: { method: 'GET', path: '/v1/snapshot-schedules' },
   listSnapshots: { method: 'GET', path: '/v1/snapshots' },
   listSshKeys: { method: 'GET', path: '/v1/ssh-keys' },
+  listStackBackups: { method: 'GET', path: '/v1/stacks/{group}/backups' },
   listStackSnapshots: { method: 'GET', path: '/v1/stacks/{group}/snapshots' },
   listStacks: { method: 'GET', path: '/v1/stacks' },
   listTeamInvitations: { method: 'GET', path: '/v1/me/team-invitations' },
@@ -1980,6 +2029,7 @@ export const routes = {
   planRebalance: { method: 'GET', path: '/v1/rebalance' },
   planRoutes: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes/plan', hasBody: true, hasIdempotencyKey: true },
   planStack: { method: 'POST', path: '/v1/stacks/{group}/plan', hasBody: true },
+  planStackBackupRestore: { method: 'POST', path: '/v1/stacks/{group}/backups/restore/plan', hasBody: true },
   planStackFork: { method: 'POST', path: '/v1/stacks/{group}/forks/plan', hasBody: true },
   planStackRestore: { method: 'POST', path: '/v1/stacks/{group}/snapshots/{snapshot}/restore/plan', hasBody: true },
   planStackRollback: { method: 'POST', path: '/v1/stacks/{group}/rollback/plan', hasBody: true },
@@ -1991,6 +2041,7 @@ export const routes = {
   putBuildDefinition: { method: 'PUT', path: '/v1/groups/{group}/build-definitions/{definition}', hasBody: true },
   putCertificate: { method: 'PUT', path: '/v1/certificates/{certificate}', hasBody: true },
   putCluster: { method: 'PUT', path: '/v1/clusters/{cluster}', hasBody: true },
+  putDrillSchedule: { method: 'PUT', path: '/v1/stacks/{group}/drills/schedule', hasBody: true },
   putGroup: { method: 'PUT', path: '/v1/groups/{group}', hasBody: true },
   putLogForward: { method: 'PUT', path: '/v1/log-forwards/{forward}', hasBody: true },
   putNamespace: { method: 'PUT', path: '/v1/namespaces/{namespace}', hasBody: true },
@@ -2023,6 +2074,7 @@ export const routes = {
   restartApp: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/restarts', hasBody: true, hasIdempotencyKey: true },
   restartContainer: { method: 'POST', path: '/v1/containers/{container}/restart', hasBody: true, hasIdempotencyKey: true },
   restoreSnapshot: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/restore', hasBody: true, hasIdempotencyKey: true },
+  restoreStackBackup: { method: 'POST', path: '/v1/stacks/{group}/backups/restore', hasBody: true, hasIdempotencyKey: true },
   restoreStackSnapshot: { method: 'POST', path: '/v1/stacks/{group}/snapshots/{snapshot}/restore', hasBody: true, hasIdempotencyKey: true },
   restoreVolumeBackup: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/restore-backup', hasBody: true, hasIdempotencyKey: true },
   resumeMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operation}/resume', hasBody: true, hasIdempotencyKey: true },
@@ -2065,6 +2117,7 @@ export const routes = {
   startBackupOperation: { method: 'POST', path: '/v1/backup-operations', hasBody: true, hasIdempotencyKey: true },
   startBuild: { method: 'POST', path: '/v1/groups/{group}/build-definitions/{definition}/builds', hasBody: true, hasIdempotencyKey: true },
   startContainer: { method: 'POST', path: '/v1/containers/{container}/start', hasBody: true, hasIdempotencyKey: true },
+  startDrill: { method: 'POST', path: '/v1/stacks/{group}/drills', hasBody: true, hasIdempotencyKey: true },
   startOidcSignIn: { method: 'POST', path: '/v1/sign-in/oidc', hasBody: true },
   startRun: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/runs', hasBody: true, hasIdempotencyKey: true },
   stopContainer: { method: 'POST', path: '/v1/containers/{container}/stop', hasBody: true, hasIdempotencyKey: true },

@@ -19,6 +19,7 @@ import { databases } from './databases.ts';
 import { dataplane } from './dataplane.ts';
 import { detect } from './detect.ts';
 import { docker } from './docker.ts';
+import { drills } from './drills.ts';
 import { egress } from './egress.ts';
 import { events } from './events.ts';
 import { files } from './files.ts';
@@ -66,6 +67,7 @@ import { shares } from './shares.ts';
 import { snapshots } from './snapshots.ts';
 import { sources } from './sources.ts';
 import { ssh } from './ssh.ts';
+import { stackBackups } from './stack-backups.ts';
 import { stackSnapshots } from './stack-snapshots.ts';
 import { stacks } from './stacks.ts';
 import { standbys } from './standbys.ts';
@@ -101,6 +103,7 @@ export const english = {
   ...dataplane,
   ...detect,
   ...docker,
+  ...drills,
   ...egress,
   ...events,
   ...files,
@@ -148,6 +151,7 @@ export const english = {
   ...snapshots,
   ...sources,
   ...ssh,
+  ...stackBackups,
   ...stackSnapshots,
   ...stacks,
   ...standbys,

@@ -79,6 +79,10 @@ export const BackupFailure = Type.Object({
 });
 export type BackupFailure = Type.Static<typeof BackupFailure>;
 
+/** A stack whose definition is in the catalog of a backup. */
+export const BackedUpStack = Type.Object({ group: Name, owner: Type.Optional(BackupOwner) });
+export type BackedUpStack = Type.Static<typeof BackedUpStack>;
+
 /** Describes one backup. It is written last, so a backup without one does not exist. It is partial if anything `failed`. */
 export const BackupManifest = Type.Object({
   version: Type.Integer({ minimum: 1 }),
@@ -91,6 +95,7 @@ export const BackupManifest = Type.Object({
   catalog: Type.Object({ snapshotId: ResticId, sizeBytes: Bytes, addedBytes: Bytes }),
   /** The manifests, configs and layers of the mesh's own images that were deployed. */
   images: Type.Array(BlobBundle),
+  stacks: Type.Optional(Type.Array(BackedUpStack)),
   volumes: Type.Array(BackedUpVolume),
   hostPaths: Type.Array(BackedUpPath),
   leftOut: Type.Array(LeftOut),

@@ -12,6 +12,7 @@ import { clusterCommands } from './cluster.ts';
 import { credentialCommands } from './credential.ts';
 import { databaseCommands } from './database.ts';
 import { databaseLinkCommands } from './database-link.ts';
+import { drillCommands } from './drill.ts';
 import { egressCommands } from './egress.ts';
 import { forkCommands } from './fork.ts';
 import { gitStackCommands } from './git-stack.ts';
@@ -39,6 +40,7 @@ import { secretCommands } from './secret.ts';
 import { snapshotCommands } from './snapshot.ts';
 import { sshCommands } from './ssh.ts';
 import { stackCommands } from './stack.ts';
+import { stackBackupCommands } from './stack-backup.ts';
 import { stackSnapshotCommands } from './stack-snapshot.ts';
 import { standbyCommands } from './standby.ts';
 import { teamCommands } from './team-requests.ts';
@@ -61,6 +63,7 @@ export const Command = Type.Union([
   ...credentialCommands,
   ...databaseCommands,
   ...databaseLinkCommands,
+  ...drillCommands,
   ...egressCommands,
   ...forkCommands,
   ...gitStackCommands,
@@ -88,6 +91,7 @@ export const Command = Type.Union([
   ...snapshotCommands,
   ...sshCommands,
   ...stackCommands,
+  ...stackBackupCommands,
   ...stackSnapshotCommands,
   ...standbyCommands,
   ...teamCommands,

@@ -102,8 +102,10 @@ const repository = RepositoryName;
 const hostIds = Type.Array(HostIdSchema, { minItems: 1, maxItems: limits.members });
 const { password: _plaintext, ...upstreamChange } = UpstreamChange.properties;
 
+export const imagePushFields = { repository, tag: Type.Optional(TagName), manifest: ManifestFacts };
+
 export const imageCommands = [
-  command('image.push', { repository, tag: Type.Optional(TagName), manifest: ManifestFacts }),
+  command('image.push', imagePushFields),
   command('image.untag', { repository, tag: TagName }),
   command('image.delete', { repository, digest: DigestSchema, force }),
   command('image.preheat', {

@@ -5,6 +5,7 @@ import { limits } from '../limits.ts';
 import {
   BACKUP_DETAIL_MAX,
   BackedUpPath,
+  BackedUpStack,
   BackedUpVolume,
   BackupFailure,
   BackupManifest,
@@ -145,7 +146,10 @@ export const BackupRecord = Type.Object(
 export type BackupRecord = Type.Static<typeof BackupRecord>;
 
 /** Part of the lists of a manifest. */
-export const BackupPage = Type.Object({ ...results, leftOut: page(LeftOut), bundleIds: page(ResticId) }, feature);
+export const BackupPage = Type.Object(
+  { ...results, stacks: page(BackedUpStack), leftOut: page(LeftOut), bundleIds: page(ResticId) },
+  feature,
+);
 export type BackupPage = Type.Static<typeof BackupPage>;
 
 export const BackupSummary = Type.Object(
@@ -153,6 +157,7 @@ export const BackupSummary = Type.Object(
     ...summary,
     state: Type.Union([Type.Literal('complete'), Type.Literal('partial')]),
     isOfOtherMesh: Type.Boolean({ description: 'This mesh never deletes such a backup.' }),
+    provenStacks: Type.Array(Name, { description: 'The stacks whose recent drills have passed with it.' }),
     volumeCount: Count,
     sizeBytes: Bytes,
     addedBytes: Type.Integer({ description: 'How much of the volumes and host paths was new, before compression.' }),
@@ -165,6 +170,7 @@ export const Backup = Type.Object(
   {
     ...BackupSummary.properties,
     imageBytes: Type.Optional(Bytes),
+    stacks: Type.Array(Name),
     ...Type.Pick(BackupManifest, ['volumes', 'hostPaths', 'leftOut', 'failed']).properties,
   },
   { $id: 'Backup' },

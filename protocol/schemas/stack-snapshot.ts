@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { POINT_IN_TIME, requiresFeature } from '../features.ts';
 import { limits } from '../limits.ts';
+import { BackupSource } from './backup-source.ts';
 import { AppName, Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from './common.ts';
 import { DatabaseRecord } from './database.ts';
 import { detailOf } from './message.ts';
@@ -63,6 +64,7 @@ export type StackSnapshot = Type.Static<typeof StackSnapshot>;
 /** Where the data of a restored volume comes from. Each type has a `RestoreFiller` on every host. */
 export const RestoreSource = Type.Union([
   Type.Object({ type: Type.Literal('snapshot'), group: Name, id: SnapshotRecord.properties.id }),
+  Type.Object({ type: Type.Literal('backup'), backup: BackupSource }),
 ]);
 export type RestoreSource = Type.Static<typeof RestoreSource>;
 

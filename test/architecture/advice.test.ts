@@ -10,6 +10,7 @@ const { program, commands, texts } = readCli();
 const SHOWN_BY: Readonly<Record<string, RegExp>> = {
   loader: /^shoal (up|stack (deploy|config))$/,
   mapping: /^shoal (up|stack (deploy|config))$/,
+  'stack-backups': /^shoal stack restore$/,
   daemon: /^shoal (agent \w+|restore from)$/,
 };
 

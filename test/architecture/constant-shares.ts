@@ -20,7 +20,7 @@ export const divided = `
   audit/chain-writer:PENDING_MAX audit/segments:CHAIN_BYTES_MAX builds/build-logs:FOLDER_BYTES_MAX
   standbys/standby-sender:UPDATES_MAX standbys/standby-receiver:SESSIONS_MAX
   runtime/supervisor:COMPLETED_MAX runtime/supervisor:FAILED_MAX
-  images/replicator:CHECKS_MAX images/replicator:COPIES_MAX
+  backups/index:PLANS_MAX images/replicator:CHECKS_MAX images/replicator:COPIES_MAX
   previews/http-forges:REQUESTS_MAX previews/http-forges:WAITING_MAX`;
 
 /** Pools that are used before authentication, and are divided between client addresses. */
@@ -69,6 +69,7 @@ export const notShared = {
     ingress/traffic-monitor:EVENTS_MAX integrity/next-repair:RESTORED_MAX integrity/versions:ADOPTED_MAX
     catalog/values-under:DELETES_MAX`,
   'applies to one item, request or connection': `
+    backups/plan-restore:NOTICES_MAX backups/read-stack:KEPT_BYTES_MAX backups/run-drills:DRILL_HOURS_MAX
     stacks/lost-variables:LOADS_MAX backups/volume-backups:MISSES_MAX
     builds/build-limiter:MISSES_MAX runtime/measure-files:SEEN_MAX teams/ceilings:CPU_SHARES_MAX
     teams/ceilings:PIDS_MAX teams/ceilings:TMPFS_BYTES_MAX teams/ceilings:TMPFS_PERCENT_MAX teams/ceilings:ULIMITS_MAX

@@ -68,7 +68,7 @@ export const notShared = {
   'applies to one group, team, user or address': `apiFailedLogins appsPerGroup sessionsPerUser accessTokensPerOwner
     preview.previews preview.pullRequests preview.unapproved preview.variables preview.variablesLength
     invitationsPerTeam signInsPerAddress signInFailuresPerAddress signInFailuresPerUser secretsPerGroup linksPerGroup snapshotsPerGroup
-    snapshotsPerStack stackDataOperationsPerTeam
+    snapshotsPerStack stackDataOperationsPerTeam drill.history drill.notices drill.noticeLength drill.detailLength
     upstreams volumesPerGroup team.membersPerTeam team.teamsPerUser team.claims team.namesPerTeam`,
   'only mesh admins and hosts use it': `recovery.detailLength recovery.meshIds recovery.notes
     nonMemberConnections members addresses quarantine joinTokens credentials team.teams

@@ -11,6 +11,7 @@ const allowed = {
   'a watchdog, heartbeat or lease that ends with one request': `blobs/private-blobs blobs/replication/replication
     databases/phases docker/dockerode/docker-engine files/mesh-files http/event-stream images/mesh-registry images/registry/request-context
     images/upstream-images images/upstream/stall-watch logs/access/access-reader ssh/container-gate terminal/bridge-socket
+    backups/stacks/read-stack backups/stacks/restore-image
     backups/recovery/restore-task volumes/local-point-in-time volumes/rsync/local-clones volumes/rsync/transfer-server`,
   'housekeeping in the image thread': 'blobs/blob-store/last-use-times blobs/blob-store/uploads',
   'the watchdogs of the process': 'daemon/notify-systemd daemon/watchdog images/thread/start-image-thread',

@@ -12,7 +12,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/restore-pause core/rollout/rollout core/rollouts core/runs core/team-quota core/versions
     cron/tick-votes routes/resolve-image`,
   audit: 'audit-log core/attempt',
-  backups: 'offsite/core/schedule',
+  backups: 'drills/core/decisions drills/core/history offsite/core/schedule',
   blobs: `blob-calls blob-peers blob-references blobs private-blobs blob-store/append-bytes blob-store/blob-store blob-store/digests
     blob-store/disk-store blob-store/read-whole core/pieces core/tenant-of-repository pieces/buffer-pool
     pieces/certificate pieces/piece-client pieces/piece-server replication/local-blob-index
@@ -27,12 +27,13 @@ export const publicFiles: Readonly<Record<string, string>> = {
   docker: `brief-pauses engine engine-fake dockerode/docker-engine dockerode/errors dockerode/json-lines dockerode/pull-progress
     dockerode/subpaths`,
   events: 'event-recorder',
-  forks: 'core/leftovers core/links',
+  forks: 'core/copy-volumes core/cron-settings core/forks core/leftovers core/links',
   hosts: `send-to-all-hosts check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
     token-issuer core/admission core/clusters core/constraints core/hosts core/members core/placed-container
     core/outside-pause core/usable-feature`,
   http: 'auth command event-stream list-changes pages permission resolve-time route-context schemas typed upload',
-  images: 'engine-pushes images registry-backend core/image-access core/quotas core/repository-contents core/sizes',
+  images:
+    'engine-pushes images registry-backend core/image-access core/images core/quotas core/repository-contents core/sizes',
   ingress: `proxy core/awaited-ports core/bypasses core/proxy-state core/route-decisions core/route-table
     core/route-validation core/inherited-policies`,
   keys: 'key-ring',
@@ -60,7 +61,8 @@ export const publicFiles: Readonly<Record<string, string>> = {
     source/stored-source source/plan-request source/stack-loader core/draft core/push-states execution
     resolve-document stack-planner core/inventory core/linked-variables core/release-jobs core/stack-actor
     fork-steps present running-stack source/apply-template core/change-set core/fork-changes core/fork-document
-    core/plan-objects core/plan-services snapshots/core/plan-restore snapshots/core/stack-data`,
+    core/plan-objects core/plan-services snapshots/core/plan-restore snapshots/core/stack-data
+    deploy-service last-output stored-revisions core/plan-stack core/route-changes snapshots/core/start-operations`,
   teams: 'core/acquire-name core/check-fork core/names',
   volumes: `plugin-options point-in-time volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
     choose-host volume-calls core/cleanup-writes core/standby-copies core/start-operation`,

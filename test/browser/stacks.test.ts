@@ -5,6 +5,7 @@ import { readConsoleFiles } from '../../agent/daemon/console-files.ts';
 import type { Api } from '../../agent/http/typed.ts';
 import { silentLog } from '../../agent/lib/log.ts';
 import { ShoalError } from '../../protocol/errors.ts';
+import type { OperationId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { ServiceStep, StackOperationRecord } from '../../protocol/schemas/operation.ts';
 import { brokenRules, openBrowser, openPage, signIn } from '../framework/browser.ts';
@@ -284,4 +285,48 @@ it('restores a snapshot without a shared database, and takes and deletes one', a
   await open('Delete snapshot');
   await page.getByLabel('to confirm').fill('shop');
   expect(await submit('Delete snapshot')).toMatchObject({ kind: 'stack-snapshot.delete', snapshot: id });
+});
+
+it('shows a failed drill, schedules drills, and restores a backup as a fork', async () => {
+  const [id, at] = [`op_${'0'.repeat(26)}` as OperationId, new Date().toISOString()];
+  const problem = { detail: 'web is unhealthy' };
+  const drill = { group: 'shop', number: 1, copy: 'copy', createdAt: at, notices: [], problem };
+  mesh.drills.of = (group) => ({
+    group,
+    drills: [{ ...drill, phase: 'done', result: 'failed' }],
+    problems: [{ kind: 'drill.failed', detail: 'The last drill failed' }],
+  });
+  mesh.stackBackups.list = () => [{ id, target: 'main', startedAt: at, isProven: true }];
+  mesh.stackBackups.plan = async () => ({
+    backup: id,
+    startedAt: at,
+    mode: 'fork',
+    volumes: [],
+    errors: [],
+    notices: [],
+  });
+  const restore = vi.spyOn(mesh.stackBackups, 'command').mockResolvedValue({ kind: 'stack.delete', group: 'shop' });
+  const dialog = page.getByRole('dialog');
+  const submit = async (name: string) => {
+    await dialog.getByRole('button', { name, exact: true }).click();
+    await dialog.waitFor({ state: 'hidden' });
+    return mesh.commands.at(-1)?.command;
+  };
+  await page.goto(`${url}/#/stacks/shop`);
+  await page.reload();
+  for (const text of ['The last drill failed', problem.detail]) await page.getByText(text).waitFor();
+  await button('Schedule drills').click();
+  await dialog.getByLabel('Health deadline').fill('10m');
+  expect(await submit('Schedule drills')).toMatchObject({
+    schedule: { expression: '@weekly' },
+    healthyDeadlineMs: 600_000,
+  });
+  await button('Run a drill').click();
+  expect(await submit('Run a drill')).toMatchObject({ kind: 'drill.start', group: 'shop' });
+  await button('Restore from a backup').click();
+  await dialog.getByLabel('Restore as').fill('old');
+  await dialog.locator('button[type=submit]').click();
+  await dialog.getByText('This creates a confined fork').waitFor();
+  await submit('Restore');
+  expect(restore.mock.lastCall?.[1]).toMatchObject({ as: 'old', backup: id });
 });

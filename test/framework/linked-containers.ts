@@ -14,7 +14,7 @@ export function watchContainers(mesh: MemoryMesh) {
   for (const { engine } of mesh.hosts) {
     const create = engine.create.bind(engine);
     engine.create = (request, signal) => {
-      const databases = mesh.host(1).platform.databases.list(request.labels[labelKeys.group]);
+      const databases = mesh.running[0]?.platform.databases.list(request.labels[labelKeys.group]) ?? [];
       created.push({
         app: nameOf(request.labels),
         env: request.env,

@@ -156,6 +156,12 @@ export class FakePlatform implements Platform {
     sourceOf: ({ volume }) => Promise.reject(new ShoalError('not-found', msg('recovery.no-backup', { volume }))),
     report: () => Promise.reject(new ShoalError('not-found', msg('backups.not-restored'))),
   };
+  stackBackups: Platform['stackBackups'] = {
+    list: () => [],
+    plan: (stack) => Promise.reject(new ShoalError('not-found', msg('stack-backups.not-found', { stack }))),
+    command: (stack) => Promise.reject(new ShoalError('not-found', msg('stack-backups.not-found', { stack }))),
+  };
+  drills: Platform['drills'] = { stacks: () => [], of: (group) => ({ group, drills: [], problems: [] }) };
   restoreStatus: Platform['restoreStatus'] = () => ({ state: 'none', missingHosts: [], adopted: 0, unmatched: [] });
   meshKeyStatus: Platform['meshKeyStatus'] = async () => ({
     id: '3f9a1c0e7b2d4a65',

@@ -11,7 +11,7 @@ import type { Repository } from '../../../protocol/schemas/backup-target.ts';
 import type { BackupOperationRecord } from '../../../protocol/schemas/operation.ts';
 import { exportBackup } from '../export-backup.ts';
 import { indexWrites, sumOf } from './core/backup-index.ts';
-import { deployedBlobs, leftOutOf } from './core/coverage.ts';
+import { deployedBlobs, leftOutOf, restorableStacks } from './core/coverage.ts';
 import { paths, tagsOf } from './core/layout.ts';
 import { isDamaged, stateOf } from './core/schedule.ts';
 import { failureOf, tasksOf } from './core/tasks.ts';
@@ -37,11 +37,13 @@ export async function finishBackup(
   const tasks = tasksOf(records, id);
   const tags = tagsOf({ meshId, backupId: id });
   const blobsBefore = deployedBlobs(records);
+  const stacksBefore = new Set(restorableStacks(records).map(({ group }) => group));
   const catalog = await restic.backUp(
     repository,
     { source: { chunks: exportBackup(deps, {}, signal) }, path: paths.catalog, tags },
     signal,
   );
+  const stacks = restorableStacks(records).filter(({ group }) => stacksBefore.has(group));
   // The archive may have the state of before or after a deploy that ran meanwhile.
   const blobs = new Map([...blobsBefore, ...deployedBlobs(records)]);
   const images =
@@ -66,6 +68,7 @@ export async function finishBackup(
     finishedAt: new Date(clock.nowMs()).toISOString(),
     catalog,
     images,
+    stacks,
     volumes: tasks.flatMap((task) => task.volumes),
     hostPaths: tasks.flatMap((task) => task.hostPaths),
     leftOut: currentLeftOut(deps),

@@ -212,7 +212,7 @@ export const backupListRoutes: Routes<OffsiteApi> = (app, { platform }) => {
     },
     async (request) => {
       const summaries = visibleTo(request, {}).map(
-        ({ volumes: _v, hostPaths: _h, leftOut: _l, failed: _f, imageBytes: _i, ...summary }) => summary,
+        ({ stacks: _s, volumes: _v, hostPaths: _h, leftOut: _l, failed: _f, imageBytes: _i, ...summary }) => summary,
       );
       return pageOfItems(summaries, ({ id, target }) => `${id}/${target}`, request.query, 'descending');
     },

@@ -1,6 +1,7 @@
 import assert from 'node:assert';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { BackupSource } from '../../../protocol/schemas/backup-source.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import { pause } from '../../lib/pause.ts';
 import type { TaskContext } from '../../volumes/volume-task.ts';
@@ -14,9 +15,23 @@ const MEASURE_SHARE = 10;
 
 /** Performs a `volume-restore` operation whose source is an off-site backup. */
 export async function restoreTask(deps: RecoveryDeps, context: TaskContext): Promise<void> {
-  const { records, cipher, restic, name: host } = deps;
   const { backup } = context.operation;
   assert(backup !== undefined);
+  context.report({ totalBytes: backup.sizeBytes });
+  await context.replaceCopy((dockerName) =>
+    fillFromBackup(deps, backup, dockerName, (bytes) => context.report({ bytes }), context.signal),
+  );
+}
+
+/** Writes the data of a backup to an empty Docker volume. @throws ShoalError disk-full, and the errors of `Restic` */
+export async function fillFromBackup(
+  deps: RecoveryDeps,
+  backup: BackupSource,
+  dockerName: string,
+  onProgress: (bytes: number) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const { records, cipher, restic, name: host } = deps;
   const { snapshotId, sizeBytes, neededBytes = sizeBytes } = backup;
   const target = records.get(targetRecords.key(backup.target));
   if (target === undefined) throw new ShoalError('not-found', msg('recovery.no-target', { target: backup.target }));
@@ -25,31 +40,29 @@ export async function restoreTask(deps: RecoveryDeps, context: TaskContext): Pro
     const sizes = { free: formatBytes(freeBytes), needed: formatBytes(neededBytes) };
     throw new ShoalError('disk-full', msg('recovery.disk-too-small', { host, ...sizes }));
   }
-  context.report({ totalBytes: sizeBytes });
-  await context.replaceCopy(async (dockerName) => {
-    const ended = new AbortController();
-    const reporting = reportProgress(deps, context, dockerName, AbortSignal.any([context.signal, ended.signal]));
-    try {
-      await restic.restoreVolume(repositoryOf(cipher, target), snapshotId, dockerName, context.signal);
-    } finally {
-      ended.abort();
-      await reporting;
-    }
-    context.report({ bytes: sizeBytes });
-  });
+  const ended = new AbortController();
+  const report = (bytes: number) => onProgress(Math.min(bytes, sizeBytes));
+  const reporting = reportProgress(deps, report, dockerName, AbortSignal.any([signal, ended.signal]));
+  try {
+    await restic.restoreVolume(repositoryOf(cipher, target), snapshotId, dockerName, signal);
+  } finally {
+    ended.abort();
+    await reporting;
+  }
+  report(sizeBytes);
 }
 
 /** restic 0.14 reports no progress of a restore, so this measures the volume. */
 async function reportProgress(
   { clock, volumeFiles }: RecoveryDeps,
-  { operation, report }: TaskContext,
+  report: (bytes: number) => void,
   dockerName: string,
   signal: AbortSignal,
 ): Promise<void> {
   for (let delayMs = MEASURE_MS; await pause(clock, delayMs, signal); ) {
     const startMs = clock.monotonicMs();
     const usage = await volumeFiles.measure(dockerName, signal).catch(() => undefined);
-    if (usage !== undefined) report({ bytes: Math.min(usage.sizeBytes, operation.backup?.sizeBytes ?? 0) });
+    if (usage !== undefined) report(usage.sizeBytes);
     delayMs = Math.max(MEASURE_MS, MEASURE_SHARE * (clock.monotonicMs() - startMs));
   }
 }

@@ -12,6 +12,7 @@ import type { Session } from '../session.ts';
 import { leftOutText } from '../view/backups.ts';
 import { formatAge, formatBytes, printableLine } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
+import { addDrillCommand } from './backup-drill.ts';
 import { addBackupTargets } from './backup-targets.ts';
 
 interface ScheduleFlags extends Partial<Record<`keep${Capitalize<keyof Retention>}`, number>> {
@@ -62,6 +63,7 @@ export function addOffsiteBackups(backup: Command, handle: Handle): void {
       .argument('[backup]', 'Default: the latest'),
     showBackup,
   );
+  addDrillCommand(backup, handle);
   start('check', 'backup-check', 'Download and verify all data of a target');
   start(
     'prune',
@@ -170,6 +172,7 @@ async function listBackups(session: Session): Promise<void> {
       { title: 'TARGET', cell: ({ target, isOfOtherMesh }) => `${target}${isOfOtherMesh ? ' (other mesh)' : ''}` },
       { title: 'AGE', cell: ({ startedAt }) => formatAge(startedAt, Date.now()) },
       { title: 'STATE', cell: ({ state }) => state },
+      { title: 'PROVEN', cell: ({ provenStacks }) => provenStacks.join(',') || undefined },
       { title: 'VOLUMES', cell: ({ volumeCount }) => volumeCount, isNumber: true },
       { title: 'SIZE', cell: ({ sizeBytes }) => formatBytes(sizeBytes), isNumber: true },
       { title: 'NEW', cell: ({ addedBytes }) => formatBytes(addedBytes), isNumber: true },
@@ -193,6 +196,8 @@ async function showBackup(session: Session, _flags: object, [given]: readonly st
     ['target', backup.target],
     ['mesh', backup.isOfOtherMesh ? `${backup.meshId} (not this one)` : undefined],
     ['state', backup.state],
+    ['stacks', backup.stacks.join(', ') || undefined],
+    ['proven', backup.provenStacks.join(', ') || 'by no drill'],
     ['started', backup.startedAt],
     ['finished', backup.finishedAt],
     ['images', backup.imageBytes === undefined ? undefined : formatBytes(backup.imageBytes)],

@@ -8,12 +8,7 @@ import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detac
 import { parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { count, formatAge, formatBytes, printableLine } from '../view/format.ts';
-
-interface RestoreFlags extends ConfirmFlags, DetachFlag {
-  readonly includeDatabase?: string[];
-  readonly skipDatabase?: string[];
-  readonly dryRun?: boolean;
-}
+import { type BackupFlags, listBackups, refuseBackupFlags, restoreBackup, withBackupFlags } from './stack-backups.ts';
 
 const collect = (value: string, earlier: readonly string[] = []) => [...earlier, value];
 
@@ -25,12 +20,16 @@ export function addStackSnapshotCommands(named: (name: string, description: stri
   );
   handle(withDetachFlag(take), takeSnapshot);
   handle(named('snapshots', "List a stack's snapshots, oldest first"), listSnapshots);
-  const restore = named('restore', "Replace the data of a stack's volumes and linked databases with a snapshot")
-    .argument('[snapshot]', "Snapshot ID (default: the stack's latest)")
+  const restore = named(
+    'restore',
+    "Replace the data of a stack's volumes and linked databases with a snapshot or a backup",
+  )
+    .argument('[snapshot]', "Snapshot ID, or backup ID with --backup (default: the stack's latest)")
     .option('--include-database <group/name>', 'Restore this database although others use it (repeatable)', collect)
     .option('--skip-database <group/name>', 'Leave this database as it is (repeatable)', collect)
     .option('--dry-run', 'Show what would be replaced without restoring');
-  handle(withConfirmFlags(withDetachFlag(restore)), restoreSnapshot);
+  handle(withConfirmFlags(withDetachFlag(withBackupFlags(restore))), restoreSnapshot);
+  handle(named('backups', 'List the off-site backups that have a stack, newest first'), listBackups);
   handle(withConfirmFlags(named('rm-snapshot', 'Delete a snapshot of a stack').argument('<snapshot>')), removeSnapshot);
 }
 
@@ -100,7 +99,9 @@ async function findSnapshot(session: Session, args: readonly string[]): Promise<
   throw new CliError(exitCodes.notFound, message, { next: `shoal stack snapshots ${group}` });
 }
 
-async function restoreSnapshot(session: Session, flags: RestoreFlags, args: readonly string[]): Promise<void> {
+async function restoreSnapshot(session: Session, flags: BackupFlags, args: readonly string[]): Promise<void> {
+  if (flags.backup) return restoreBackup(session, flags, args);
+  refuseBackupFlags(flags);
   const { group, id, createdAt } = await findSnapshot(session, args);
   const body = { includeDatabases: flags.includeDatabase, skipDatabases: flags.skipDatabase };
   const request = { params: { group, snapshot: id }, body };

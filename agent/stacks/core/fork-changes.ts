@@ -19,6 +19,8 @@ export interface ForkChanges {
   readonly volumes: readonly ForkVolume[];
   /** Starts and links the databases. */
   readonly databases: readonly Command[];
+  /** Without it, a database may take any time to start. */
+  readonly healthyDeadlineMs?: number;
   /** Runs after the services are deployed. */
   readonly settings: readonly Command[];
 }

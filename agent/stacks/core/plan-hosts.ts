@@ -144,7 +144,7 @@ function freeOn(host: Host, containers: readonly Container[], isLeaving: (contai
  * host with the most free memory. Auctions make the real choice, except for services with shared data.
  *
  * @param isLeaving whether a container is replaced or removed, so that its resources count as free
- * @returns a host for each service, and for each replica as `SERVICE@NUMBER`
+ * @returns a host for each service, and for each replica as `SERVICE@NUMBER`. One that is not in the group of the first is `GROUP/APP`
  */
 export function planHosts(
   draft: Draft,
@@ -165,6 +165,8 @@ export function planHosts(
           volumeHost !== undefined || requirement.constraints.length > 0 || requirement.volumePlugins !== undefined,
       ),
     );
+  const nameOf = ({ app }: DraftedService) =>
+    app.group === services[0]?.app.group ? app.name : `${app.group}/${app.name}`;
   const chosen = new Map<string, Host>();
   const reported = new Set<DraftedService>();
   for (const unit of unitsOf(draft, services, fleet).sort(
@@ -178,7 +180,7 @@ export function planHosts(
       .sort((a, b) => b.freeBytes - a.freeBytes);
     for (const fit of changed?.app.mode === 'global' ? fits : fits.slice(0, 1)) {
       free.set(fit.host.id, fit);
-      for (const { of, number } of unit) chosen.set(of.app.name, fit.host).set(`${of.app.name}@${number}`, fit.host);
+      for (const { of, number } of unit) chosen.set(nameOf(of), fit.host).set(`${nameOf(of)}@${number}`, fit.host);
     }
     if (fits.length > 0 || changed === undefined) continue;
     reported.add(changed);

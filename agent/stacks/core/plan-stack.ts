@@ -245,7 +245,7 @@ function draftOrphans(draft: Draft, { group, document, prune }: PlanInput, befor
 }
 
 /** Restricts a service to the hosts that hold its data paths. If those are several, it fits nowhere. */
-function withPins(service: PinnedService, pins: StackInventory['pins']): PinnedService {
+export function withPins(service: PinnedService, pins: StackInventory['pins']): PinnedService {
   const { spec, dataPaths = [] } = service;
   const { constraints = [] } = spec;
   // A user who has copied the data to another host says so with a constraint.

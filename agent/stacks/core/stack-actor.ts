@@ -7,6 +7,9 @@ import { accessTokenRecords } from '../../access/records.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 
+/** Drills act for the team of their stack. No user or robot can have this name. */
+export const DRILL_ACTOR_ID = 'shoal:drill';
+
 /** Makes an actor acquire a stack's new networks for the team that owns its group. */
 export function actingFor(view: CatalogView, group: string, actor: Actor): Actor {
   const chosenTeam = ownerOf(view, 'group', group);
@@ -25,6 +28,7 @@ export function operationActor(
   if (actorRole === 'admin') return actingFor(view, group, { id, role: 'admin' });
   const team = ownerOf(view, 'group', group);
   if (team !== undefined && id === teamPushActor(team).id) return teamPushActor(team);
+  if (team !== undefined && id === DRILL_ACTOR_ID) return { id, role: 'member', teams: [{ team, role: 'developer' }] };
   const user = findUser(view, id);
   const current = user
     ? userActor(view, user)

@@ -17,7 +17,7 @@ import type { StackSnapshotsApi } from './api.ts';
 import { stackSnapshotCommands } from './commands.ts';
 import { coordinateOperations, deleteUnfinished, performParts } from './controllers.ts';
 import { partsOf } from './core/next-writes.ts';
-import { planRestore } from './core/plan-restore.ts';
+import { planRestore, targetOfMember } from './core/plan-restore.ts';
 import { fullNameOf, stackDataOf } from './core/stack-data.ts';
 import { isSameTeam, listStackSnapshots, stackSnapshotsOf } from './core/stack-snapshots.ts';
 import { toNotices } from './core/start-operations.ts';
@@ -68,7 +68,7 @@ function createApi(deps: StackSnapshotsDeps): StackSnapshotsApi {
   const plan = (stack: string, id: string, request: StackRestoreRequest) => {
     const set = records.get(stackSnapshotRecords.key(stack, id));
     if (set === undefined) throw new ShoalError('not-found', msg('stack-snapshots.not-found', { stack, id }));
-    return planRestore(records, set, request);
+    return planRestore(records, set, request, (member) => targetOfMember(records, set, member));
   };
   return {
     stackSnapshots: {

@@ -3,6 +3,7 @@ import type { BackupSummary } from '../../../protocol/schemas/offsite-backup.ts'
 import { formatBytes } from '../../../protocol/units.ts';
 import { formatDateTime } from '../../format/time.ts';
 import { useList, useOnce } from '../../store/resource.ts';
+import { drillText } from '../../text/drill-text.ts';
 import { offsiteText as text } from '../../text/offsite-text.ts';
 import { detailText, language, t } from '../../text/text.ts';
 import { openDialog } from '../../ui/dialog.tsx';
@@ -10,7 +11,9 @@ import { Empty, Panel } from '../../ui/panel.tsx';
 import { ResourceView } from '../../ui/resource-view.tsx';
 import { Status } from '../../ui/status.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
+import { DialogButton } from '../builds/dialog-button.tsx';
 import { InfoDialog } from './info-dialog.tsx';
+import { RestoreStackDialog } from './restore-stack-dialog.tsx';
 
 const keyOf = ({ id, target }: BackupSummary) => `${id}/${target}`;
 
@@ -42,6 +45,7 @@ const columns = (): readonly Column<BackupSummary>[] => [
     label: text('state'),
     cell: ({ state }) => <Status tone={state === 'complete' ? 'ok' : 'warn'}>{text(state)}</Status>,
   },
+  { label: drillText('proven'), cell: ({ provenStacks }) => provenStacks.join(', ') || '–' },
   { label: text('volumes'), cell: ({ volumeCount }) => volumeCount },
   { label: text('size'), cell: ({ sizeBytes }) => formatBytes(sizeBytes) },
   { label: text('added'), cell: ({ addedBytes }) => formatBytes(addedBytes) },
@@ -63,12 +67,25 @@ const dataColumns = (): readonly Column<BackedUpPath & { readonly isSeparate?: b
   { label: text('snapshot'), cell: ({ snapshotId }) => <code>{snapshotId.slice(0, 8)}</code> },
 ];
 
+const stackColumns = (backup: string): readonly Column<string>[] => [
+  { label: drillText('stacks'), cell: String },
+  {
+    label: t('column.actions'),
+    isActions: true,
+    cell: (stack) => (
+      <DialogButton permission="snapshot.restore" label={t('snapshot.restore')}>
+        <RestoreStackDialog stack={stack} backup={backup} />
+      </DialogButton>
+    ),
+  },
+];
+
 function BackupDialog({ id }: Pick<BackupSummary, 'id'>) {
   const result = useOnce('getBackup', { params: { backup: id } });
   return (
     <InfoDialog title={id}>
       <ResourceView of={result}>
-        {({ volumes, hostPaths, failed, leftOut }) => (
+        {({ stacks, volumes, hostPaths, failed, leftOut }) => (
           <>
             {failed.map((each) => (
               <p key={`${each.group}/${each.name}`}>
@@ -82,6 +99,9 @@ function BackupDialog({ id }: Pick<BackupSummary, 'id'>) {
               keyOf={({ snapshotId }) => snapshotId}
             />
             <LeftOutList items={leftOut} />
+            {stacks.length > 0 && (
+              <Table caption={drillText('stacks')} columns={stackColumns(id)} items={stacks} keyOf={String} />
+            )}
           </>
         )}
       </ResourceView>

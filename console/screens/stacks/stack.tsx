@@ -19,6 +19,7 @@ import { DialogButton } from '../builds/dialog-button.tsx';
 import { StackDatabasesPanel } from '../databases/links-panel.tsx';
 import { CompareButton } from './compare-button.tsx';
 import { formatExpiry, pushLink, stackTones } from './display.ts';
+import { DrillProblems, DrillsPanel } from './drills-panel.tsx';
 import { ForkDialog } from './forks/fork-dialog.tsx';
 import { ForkPanel } from './forks/fork-panel.tsx';
 import { DeployHeadButton } from './git/deploy-head-button.tsx';
@@ -148,12 +149,14 @@ function Overview({ stack }: Props) {
   return (
     <>
       {stack.fork && <ForkPanel name={name} fork={stack.fork} />}
+      <DrillProblems stack={name} />
       <LatestPush stack={stack} />
       <ServicesPanel stack={name} />
       {stack.hasSource && !stack.git && <TemplatePanel stack={name} />}
       <StackDatabasesPanel stack={name} isPreview={stack.preview !== undefined} />
       <OverridesPanel stack={stack} />
       <StackSnapshotsPanel stack={name} />
+      <DrillsPanel stack={name} />
       <div class="columns">
         <RevisionsPanel stack={stack} />
         <Panel

@@ -42,7 +42,16 @@ function backup(
     catalogBytes: 0,
     imageBytes: 0,
   };
-  return { ...summary, volumes, hostPaths: [], leftOut: [], bundleIds: [], failed: volume ? [] : [failure], ...change };
+  return {
+    ...summary,
+    volumes,
+    hostPaths: [],
+    leftOut: [],
+    bundleIds: [],
+    stacks: [],
+    failed: volume ? [] : [failure],
+    ...change,
+  };
 }
 
 describe('retention', () => {

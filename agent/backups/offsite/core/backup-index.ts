@@ -8,6 +8,7 @@ import {
 } from '../../../../protocol/schemas/offsite-backup.ts';
 import type { CatalogView, Write } from '../../../catalog/core/verdict.ts';
 import { compareText } from '../../../lib/core/order.ts';
+import { isProven } from '../../drills/core/history.ts';
 import { backupRecords, pageRecords } from '../records.ts';
 import { hasSameOwner } from './owners.ts';
 
@@ -20,7 +21,14 @@ export const sumOf = <T>(items: readonly T[], pick: (item: T) => number): number
 /** Returns the writes that list a backup. Its own record is last, so that it never appears without its pages. */
 export function indexWrites(view: CatalogView, target: string, snapshotId: string, manifest: BackupManifest): Write[] {
   const { id, meshId, startedAt, finishedAt, catalog, images, volumes, hostPaths, leftOut, failed } = manifest;
-  const lists = { volumes, hostPaths, leftOut, failed, bundleIds: images.map((bundle) => bundle.snapshotId) };
+  const lists = {
+    stacks: manifest.stacks ?? [],
+    volumes,
+    hostPaths,
+    leftOut,
+    failed,
+    bundleIds: images.map((bundle) => bundle.snapshotId),
+  };
   const size = backupLimits.page;
   const length = Math.ceil(Math.max(...Object.values(lists).map((list) => list.length)) / size);
   const pages = Array.from({ length }, (_, page) => ({
@@ -70,6 +78,7 @@ export function withPages(view: CatalogView, record: BackupRecord): IndexedBacku
   const pages = view.list(pageRecords.prefix(record.target, record.id)).map(({ value }) => value);
   return {
     ...record,
+    stacks: pages.flatMap((page) => page.stacks),
     volumes: pages.flatMap((page) => page.volumes),
     hostPaths: pages.flatMap((page) => page.hostPaths),
     leftOut: pages.flatMap((page) => page.leftOut),
@@ -95,7 +104,8 @@ export function describeBackup(
     mayRead === undefined ||
     (entry.group !== undefined && mayRead(entry.group) && hasSameOwner(view, { ...entry, group: entry.group }));
   const [volumes, failed] = [all.volumes.filter(isShown), all.failed.filter(isShown)];
-  if (mayRead !== undefined && volumes.length + failed.length === 0) return undefined;
+  const stacks = all.stacks.filter(isShown).map(({ group }) => group);
+  if (mayRead !== undefined && stacks.length + volumes.length + failed.length === 0) return undefined;
   const { id, target, startedAt, finishedAt, imageBytes, catalogBytes } = record;
   const hostPaths = mayRead ? [] : all.hostPaths;
   const stored = [...volumes, ...hostPaths];
@@ -107,10 +117,12 @@ export function describeBackup(
     finishedAt,
     state: failed.length > 0 ? 'partial' : 'complete',
     isOfOtherMesh: record.meshId !== meshId,
+    provenStacks: stacks.filter((stack) => isProven(view, stack, id)),
     volumeCount: volumes.length,
     sizeBytes: sumOf(stored, (each) => each.sizeBytes) + (mayRead ? 0 : imageBytes + catalogBytes),
     addedBytes: sumOf(stored, (each) => each.addedBytes),
     ...(mayRead === undefined && { imageBytes }),
+    stacks,
     volumes,
     hostPaths,
     leftOut: mayRead ? [] : all.leftOut,

@@ -1,30 +1,35 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import { fromAllContainers, imagesOf } from '../../../../protocol/extra-containers.ts';
 import { parseResolvedImage, upstreamOf } from '../../../../protocol/image-reference.ts';
-import type { LeftOut } from '../../../../protocol/schemas/backup-manifest.ts';
+import type { BackedUpStack, LeftOut } from '../../../../protocol/schemas/backup-manifest.ts';
 import type { Version } from '../../../../protocol/schemas/version.ts';
 import type { VolumeCopy, VolumeRecord } from '../../../../protocol/schemas/volume.ts';
 import { isSystemPath } from '../../../../protocol/system-paths.ts';
+import { forkOf } from '../../../apps/core/groups.ts';
 import { readVersion } from '../../../apps/core/versions.ts';
 import { appRecords } from '../../../apps/records.ts';
 import type { CatalogView } from '../../../catalog/core/verdict.ts';
 import { manifestRecords } from '../../../images/records.ts';
+import { runningOperationOf } from '../../../stacks/core/stacks.ts';
+import { stackRecords } from '../../../stacks/records.ts';
 import { currentCopy, readVolume } from '../../../volumes/core/copies.ts';
 import { baseName, normalPath, workloadsOf } from '../../../volumes/core/mounts.ts';
 import { volumeRecords } from '../../../volumes/records.ts';
 import { backupScheduleRecord } from '../records.ts';
+import { backupOwnerOf } from './owners.ts';
 
 export interface CoveredVolume {
   readonly volume: VolumeRecord;
   readonly copy: VolumeCopy;
 }
 
-/** Splits all volumes into those that a backup must have, and those that it leaves out. One that has never held anything is in neither. */
+/** Splits all volumes into those that a backup must have, and those that it leaves out. One that has never held anything, or is a drill's, is in neither. */
 export function volumeCoverage(view: CatalogView): { covered: CoveredVolume[]; leftOut: LeftOut[] } {
   const covered: CoveredVolume[] = [];
   const leftOut: LeftOut[] = [];
   const all = view.list(volumeRecords.prefix()).map(({ value }) => value);
   for (const [group, volumes] of Map.groupBy(all, (volume) => volume.group)) {
+    if (forkOf(view, group)?.drill !== undefined) continue;
     const mounts = workloadsOf(view, group).flatMap((workload) => workload.mounts);
     for (const volume of volumes) {
       const { name, nfs, plugin, image } = volume;
@@ -42,7 +47,16 @@ export function volumeCoverage(view: CatalogView): { covered: CoveredVolume[]; l
   return { covered, leftOut };
 }
 
-const deployedVersions = (view: CatalogView): Version[] =>
+/** Lists the stacks that can be restored from the catalog as it is now. */
+export const restorableStacks = (view: CatalogView): BackedUpStack[] =>
+  view.list(stackRecords.prefix()).flatMap(({ value: stack }) => {
+    const [group, owner] = [stack.name, backupOwnerOf(view, stack.name)];
+    const isLeaving =
+      runningOperationOf(view, stack)?.kind === 'stack-remove' || forkOf(view, group)?.drill !== undefined;
+    return isLeaving || stack.revisions.length === 0 ? [] : { group, ...(owner && { owner }) };
+  });
+
+export const deployedVersions = (view: CatalogView): Version[] =>
   view
     .list(appRecords.prefix())
     .flatMap(({ value: app }) =>

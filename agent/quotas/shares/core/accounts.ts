@@ -49,7 +49,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('groups apps versions files runs ticks routes vips secrets secretversions stacks stackchunks', byGroup),
   ...each('builddefs builds buildhooks buildtriggers gitstacks stackpushes stacksettings', byGroup),
   ...each('volumes volumecopies volumedeletions snapshots snapshotschedules snapshotticks databases', byGroup),
-  ...each('stacksnapshots', byGroup),
+  ...each('drills drillschedules stacksnapshots', byGroup),
   ...each('previews pullrequests forges forgestatuses dblinks', byGroup),
   ...each('namespaces', ([name]) => account('namespace', name)),
   ...each('repositories replications', (path) => ofRepository(path.join('/'))),

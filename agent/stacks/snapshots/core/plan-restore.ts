@@ -74,7 +74,10 @@ function planDatabase(
 }
 
 /** Says how to get the code that belongs to the data, if the stack runs another revision. */
-function revisionNotices(view: CatalogView, { group: stack, revision }: StackSnapshotRecord): Message[] {
+function revisionNotices(
+  view: CatalogView,
+  { group: stack, revision }: Pick<StackSnapshotRecord, 'group' | 'revision'>,
+): Message[] {
   const { revisions = [], isIncomplete } = view.get(stackRecords.key(stack)) ?? {};
   const index = revisions.findIndex(({ operationId }) => operationId === revision?.operationId);
   if (revision === undefined) return revisions.length === 0 ? [] : [msg('stack-snapshots.before-first-revision')];
@@ -83,8 +86,13 @@ function revisionNotices(view: CatalogView, { group: stack, revision }: StackSna
   return isCurrent ? [] : [msg('stack-snapshots.other-revision', { stack, revision: revision.number })];
 }
 
-/** Plans the restore of a stack from its own snapshot. It can go ahead if there are no errors. */
-export function planRestore(view: CatalogView, set: StackSnapshotRecord, request: StackRestoreRequest) {
+/** Plans the restore of a stack from its own snapshot or backup. It can go ahead if there are no errors. */
+export function planRestore<Member extends Pick<StackSnapshotMember, 'group' | 'volume' | 'database'>>(
+  view: CatalogView,
+  set: Pick<StackSnapshotRecord, 'group' | 'revision' | 'notices'> & { readonly members: readonly Member[] },
+  request: StackRestoreRequest,
+  targetFor: (member: Member) => RestoreTarget | undefined,
+) {
   const { group: stack } = set;
   const { includeDatabases = [], skipDatabases = [] } = request;
   const targets: RestoreTarget[] = [];
@@ -99,7 +107,7 @@ export function planRestore(view: CatalogView, set: StackSnapshotRecord, request
   for (const member of set.members) {
     const { group, database } = member;
     if (database && skipDatabases.includes(`${group}/${database.name}`)) continue;
-    const target = targetOfMember(view, set, member);
+    const target = targetFor(member);
     if (target === undefined) {
       errors.push(msg('stack-snapshots.member-missing', { volume: fullNameOf(member) }));
       continue;

@@ -20,6 +20,7 @@ import { databases } from './databases.ts';
 import { dataplane } from './dataplane.ts';
 import { detect } from './detect.ts';
 import { docker } from './docker.ts';
+import { drills } from './drills.ts';
 import { egress } from './egress.ts';
 import { events } from './events.ts';
 import { files } from './files.ts';
@@ -67,6 +68,7 @@ import { shares } from './shares.ts';
 import { snapshots } from './snapshots.ts';
 import { sources } from './sources.ts';
 import { ssh } from './ssh.ts';
+import { stackBackups } from './stack-backups.ts';
 import { stackSnapshots } from './stack-snapshots.ts';
 import { stacks } from './stacks.ts';
 import { standbys } from './standbys.ts';
@@ -102,6 +104,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...dataplane,
   ...detect,
   ...docker,
+  ...drills,
   ...egress,
   ...events,
   ...files,
@@ -149,6 +152,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...snapshots,
   ...sources,
   ...ssh,
+  ...stackBackups,
   ...stackSnapshots,
   ...stacks,
   ...standbys,
