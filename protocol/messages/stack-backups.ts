@@ -15,6 +15,8 @@ export const stackBackups = {
     '--include-database and --skip-database do not apply with --as. A fork has its own databases.',
   'stack-backups.was-copy': 'Stack "{stack}" was a fork or a preview. Restore it under a new name with --as.',
   'stack-backups.secrets-kept': 'These secrets have changed since the backup, and keep their current values: {names}.',
+  'stack-backups.manual-failover':
+    'These volumes no longer fail over automatically, because the mesh has fewer than three members: {names}.',
   'stack-backups.git-left-out': 'The stack was deployed from a git repository. Connect it again after the restore.',
   'stack-backups.image-missing':
     'Neither the mesh nor the backup has all layers of {image}. Push the image again, or choose another backup.',

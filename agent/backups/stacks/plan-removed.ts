@@ -35,6 +35,7 @@ import { existingStack } from '../../stacks/stored-revisions.ts';
 import { volumeRecords } from '../../volumes/records.ts';
 import { drillScheduleRecords } from '../drills/records.ts';
 import type { SavedStack } from './core/saved-stack.ts';
+import { planVolumeSettings } from './core/volume-settings.ts';
 import type { StackBackupsDeps } from './deps.ts';
 import { isUnchanged, planData } from './plan-data.ts';
 
@@ -157,6 +158,8 @@ export async function planRemoved(
     saved,
     request,
   );
+  const volumeSettings = planVolumeSettings(base.draft.view, saved, data.targets);
+  for (const command of volumeSettings.before) base.add(command);
   base.draft.write(
     saved.volumes.flatMap(({ volume: value, database }) =>
       database ? [] : { key: volumeRecords.key(group, value.name), value },
@@ -203,6 +206,7 @@ export async function planRemoved(
       databases: [...companions.map(({ deploy, service }): Command => ({ ...deploy, spec: service.spec })), ...links],
       settings: [
         ...cronSettingsOf(old, group, group, inventory.services),
+        ...volumeSettings.after,
         ...('schedule' in drills ? [{ kind: 'drill.schedule', ...drills } as const] : []),
       ],
     };
@@ -230,6 +234,7 @@ export async function planRemoved(
     ],
     notices: [
       ...data.notices,
+      ...volumeSettings.notices,
       ...notices.filter(({ level }) => level === 'warning').map(fromDetail),
       ...(old.get(gitStackRecords.key(group)) ? [msg('stack-backups.git-left-out')] : []),
     ],

@@ -11,6 +11,7 @@ export const stackBackups = {
   'stack-backups.not-for-forks': '--include-database 和 --skip-database 不能与 --as 一起使用。分叉有自己的数据库。',
   'stack-backups.was-copy': '堆栈“{stack}”曾是分叉或预览。请使用 --as 以新名称恢复。',
   'stack-backups.secrets-kept': '这些密钥在备份之后已更改，并保留当前值：{names}。',
+  'stack-backups.manual-failover': '网格的成员少于三个，因此这些卷不再自动故障转移：{names}。',
   'stack-backups.git-left-out': '该堆栈曾从 git 仓库部署。请在恢复后重新连接。',
   'stack-backups.image-missing': '网格和备份都没有 {image} 的全部层。请重新推送镜像，或选择其他备份。',
   'stack-backups.event-restore': '已请求从异地备份恢复已移除的堆栈 {stack}',
