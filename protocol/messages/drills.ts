@@ -16,6 +16,7 @@ export const drills = {
   'drills.failed': 'The last drill of stack {stack} failed: {reason}',
   'drills.missed':
     'The drill of stack {stack} that was due at {at} did not start in time. Check it with: shoal backup drill {stack} --history',
+  'drills.reading': 'A drill of stack "{stack}" is reading its backup. Try again when it has ended.',
   'drills.leftover':
     'The drill of stack {stack} has not been able to remove its copy. Check it with: shoal stack show {copy}',
   'drills.event-started': 'Drill of stack {stack} requested',

@@ -19,6 +19,8 @@ export const offsite = {
   'offsite.no-host': 'Host "{host}" is not a member. Remove its host paths from the schedule.',
   'offsite.no-backup': 'Backup {id} does not exist. List them with "shoal backup ls".',
   'offsite.busy': 'Operation {id} is running. Wait for it with "shoal op watch {id}".',
+  'offsite.during-prune':
+    'The restore ran during a prune, so the backup may be intact. Wait with "shoal op watch {id}", then try again. The error was: {reason}',
   'offsite.no-majority':
     'Old backups are deleted only while most hosts are reachable. Check them with "shoal host ls".',
   'offsite.append-only': 'Backup target "{name}" is append-only, so Shoal deletes nothing there.',

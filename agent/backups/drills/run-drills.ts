@@ -17,6 +17,7 @@ import { DRILL_ACTOR_ID } from '../../stacks/core/stack-actor.ts';
 import { runningOperationOf } from '../../stacks/core/stacks.ts';
 import { transient } from '../../stacks/execution.ts';
 import { stackRecords } from '../../stacks/records.ts';
+import { runningPrune } from '../offsite/maintenance.ts';
 import { about, storedStackOf } from '../stacks/core/saved-stack.ts';
 import type { StackBackupsDeps } from '../stacks/deps.ts';
 import { openStack } from '../stacks/plan-restore.ts';
@@ -116,7 +117,7 @@ async function advance(deps: StackBackupsDeps, drill: Drill, isRemoving: boolean
   }
   if (outsidePauseOf(records) !== undefined || !hasStack(records, drill.group)) return end('cancelled');
   if (drill.phase === 'waiting') {
-    if (isRemoving || !isNext(records, drill)) return;
+    if (isRemoving || runningPrune(deps) || !isNext(records, drill)) return;
     const startedAt = timestamp({ nowMs: clock.nowMs() });
     return update(deps, drill, (each) => isNext(records, each) && { ...each, phase: 'restoring', startedAt });
   }

@@ -1,9 +1,15 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { backupLimits } from '../../../protocol/schemas/offsite-backup.ts';
-import type { BackupOperationRecord, OperationRecord } from '../../../protocol/schemas/operation.ts';
+import {
+  type BackupOperationRecord,
+  isBackupOperation,
+  isStackOperation,
+  type OperationRecord,
+} from '../../../protocol/schemas/operation.ts';
 import { watchRecords } from '../../catalog/watch-records.ts';
 import { volumeRecords } from '../../volumes/records.ts';
+import { drillsOf } from '../drills/core/history.ts';
 import { backupRecordsOf, indexWrites, unindexWrites, withPages } from './core/backup-index.ts';
 import { expiredBackups, planPrune } from './core/retention.ts';
 import { CHECK_PARTS, stateOf } from './core/schedule.ts';
@@ -79,14 +85,23 @@ export function indexBackups(deps: OffsiteDeps): void {
   });
 }
 
-const isRestore = (operation: OperationRecord): operation is OperationRecord => /restore|drill/.test(operation.kind);
+const isRestore = (operation: OperationRecord): operation is OperationRecord => operation.kind.includes('restore');
 
 /** Returns why nothing may be deleted now. restic's lock covers only one step of a restore, and the other side of a partition has its own steward. */
-export function whyNotPrune({ view, runningOperations }: OffsiteDeps): ShoalError | undefined {
+export function whyNotPrune({ view, records, runningOperations }: OffsiteDeps): ShoalError | undefined {
   if (!view.conditions().majority) return new ShoalError('in-progress', msg('offsite.no-majority'));
-  const [restore] = runningOperations.list(isRestore);
-  return restore && new ShoalError('in-progress', msg('offsite.busy', { id: restore.id }));
+  // A fork, a drill and the restore of a removed stack read images and volumes in several steps of one phase.
+  const copying = runningOperations.list(isStackOperation).filter(({ phase }) => phase === 'copying');
+  const [restore] = [...copying, ...runningOperations.list(isRestore)];
+  if (restore !== undefined) return new ShoalError('in-progress', msg('offsite.busy', { id: restore.id }));
+  // A drill reads its backup before it has an operation.
+  const drill = drillsOf(records).find(({ phase, operationId }) => phase === 'restoring' && operationId === undefined);
+  return drill && new ShoalError('in-progress', msg('drills.reading', { stack: drill.group }));
 }
+
+/** Returns the running prune. It moves data between files, so a read without a lock can fail although the backup is intact. */
+export const runningPrune = ({ runningOperations }: Pick<OffsiteDeps, 'runningOperations'>) =>
+  runningOperations.list(isBackupOperation).find(({ kind }) => kind === 'backup-prune');
 
 /** Applies the retention, and frees the space of what it no longer keeps. */
 export async function prune(deps: OffsiteDeps, { target }: BackupOperationRecord, signal: AbortSignal): Promise<void> {

@@ -5,6 +5,7 @@ import type { BackupSource } from '../../../protocol/schemas/backup-source.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import { pause } from '../../lib/pause.ts';
 import type { TaskContext } from '../../volumes/volume-task.ts';
+import { runningPrune } from '../offsite/maintenance.ts';
 import { targetRecords } from '../offsite/records.ts';
 import { repositoryOf } from '../offsite/target-keys.ts';
 import type { RecoveryDeps } from './deps.ts';
@@ -43,8 +44,14 @@ export async function fillFromBackup(
   const ended = new AbortController();
   const report = (bytes: number) => onProgress(Math.min(bytes, sizeBytes));
   const reporting = reportProgress(deps, report, dockerName, AbortSignal.any([signal, ended.signal]));
+  const prune = runningPrune(deps);
   try {
     await restic.restoreVolume(repositoryOf(cipher, target), snapshotId, dockerName, signal);
+  } catch (cause) {
+    if (prune?.target !== target.name || !(cause instanceof ShoalError) || signal.aborted) throw cause;
+    throw new ShoalError('conflict', msg('offsite.during-prune', { id: prune.id, reason: cause.codedMessage }), {
+      cause,
+    });
   } finally {
     ended.abort();
     await reporting;

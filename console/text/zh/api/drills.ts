@@ -11,6 +11,7 @@ export const drills = {
   'drills.too-slow': '演练未在 {hours} 小时内结束。请尝试用 shoal stack restore --backup --as 恢复。',
   'drills.failed': '堆栈 {stack} 的上一次演练失败：{reason}',
   'drills.missed': '堆栈 {stack} 应在 {at} 进行的演练未按时开始。请检查：shoal backup drill {stack} --history',
+  'drills.reading': '堆栈“{stack}”的演练正在读取其备份。请在演练结束后重试。',
   'drills.leftover': '堆栈 {stack} 的演练未能移除其副本。请检查：shoal stack show {copy}',
   'drills.event-started': '已请求堆栈 {stack} 的演练',
   'drills.event-cancelled': '已取消堆栈 {stack} 的演练',

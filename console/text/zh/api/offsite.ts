@@ -18,6 +18,7 @@ export const offsite: Record<keyof typeof english, string> = {
   'offsite.no-host': '主机“{host}”不是成员。请从计划中移除它的主机路径。',
   'offsite.no-backup': '备份 {id} 不存在。请用 "shoal backup ls" 查看。',
   'offsite.busy': '操作 {id} 正在运行。请用 "shoal op watch {id}" 等待它结束。',
+  'offsite.during-prune': '恢复时正在清理，因此备份可能完好。请用“shoal op watch {id}”等待，然后重试。错误为：{reason}',
   'offsite.no-majority': '只有在多数主机可达时才会删除旧备份。请用 "shoal host ls" 检查。',
   'offsite.append-only': '备份目标“{name}”是仅追加的，因此 Shoal 不会删除其中的任何内容。',
   'offsite.no-retention': '没有计划使用备份目标“{name}”，因此它没有保留策略。',
