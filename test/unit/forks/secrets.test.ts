@@ -59,13 +59,30 @@ it('keeps a listed value and the password of a database under all their names', 
 });
 
 it.each([
-  ['postgres:17', true],
-  ['bitnami/redis:7', true],
-  ['mcr.microsoft.com/mssql/server:2022', true],
-  ['prometheuscommunity/postgres-exporter', false],
-  ['mongo-express', false],
-  ['nextcloud', false],
-])('%s is a database server: %s', (image, isServer) => {
-  const env = { POSTGRES_PASSWORD: 'own', STRIPE_KEY: 'other', POSTGRES_BACKUP_KEY: 'bucket' };
-  expect(credentialsOf({ image, env }, () => undefined)).toEqual(isServer ? ['own'] : []);
+  ['postgres:17', ['postgres']],
+  ['bitnami/redis:7', ['redis']],
+  ['mcr.microsoft.com/mssql/server:2022', ['mssql']],
+  ['mariadb:11', ['generic']],
+  ['prometheuscommunity/postgres-exporter', []],
+  ['mongo-express', []],
+  ['nextcloud', []],
+])('of a shared env file, %s reads only the passwords %j', (image, read) => {
+  const env = {
+    POSTGRES_PASSWORD: 'postgres',
+    REDIS_PASSWORD: 'redis',
+    SA_PASSWORD: 'mssql',
+    DB_PASSWORD: 'generic',
+    DATABASE_URL: 'mysql://app:outside@db.example.com/app',
+    REDIS_URL: 'rediss://:outside@cache.example.com',
+    MINIO_SECRET_KEY: 'outside',
+    STRIPE_KEY: 'other',
+    POSTGRES_BACKUP_KEY: 'bucket',
+  };
+  expect(credentialsOf({ image, env }, () => undefined)).toEqual(read);
+});
+
+it('recognizes a server in an image of its own by its data directory', () => {
+  const volumes = [{ name: 'data', target: '/var/lib/postgresql/data', sharing: 'shared' as const }];
+  const env = { PGPASSWORD: 'own', MYSQL_PASSWORD: 'outside' };
+  expect(credentialsOf({ image: 'shop/db:1', env, volumes }, () => undefined)).toEqual(['own']);
 });
