@@ -14,7 +14,7 @@ import type { Log } from '../lib/log.ts';
 import type { AuctionCalls } from './auction-calls.ts';
 import { Auction } from './core/auction.ts';
 import type { AuctionEffect, AuctionOutcome, AuctionSetup, AwardReply, Placement } from './core/auction-types.ts';
-import { chooseCandidates } from './core/filter.ts';
+import { chooseCandidates, refusal } from './core/filter.ts';
 import { mergeOutcomes } from './core/merge-outcomes.ts';
 import { requirementOf } from './core/requirement.ts';
 import { healthyDeadlineOf, resolvedSpec } from './core/resolved-spec.ts';
@@ -60,10 +60,23 @@ export interface AuctioneerDeps {
   readonly view: Pick<MeshView, 'hosts' | 'containersOf'>;
   readonly hosts: AuctionCalls;
   readonly teamOf?: (group: string) => string | undefined;
-  readonly volumePlacement?: () => { pluginsOf(app: App, version: Version): readonly string[] };
+  readonly volumePlacement?: () => {
+    pluginsOf(app: App, version: Version): readonly string[];
+    whyHeldBack(app: App, cluster: string, version: Version, hostName: string): Message | undefined;
+  };
   readonly clock: Clock;
   readonly log: Log;
 }
+
+const refused = ({ replicas }: PlacementRequest, reason: Refusal): AuctionOutcome => ({
+  kind: 'unplaceable',
+  placed: [],
+  unknown: [],
+  decisions: [],
+  missing: replicas,
+  refusals: [reason],
+  isTransient: false,
+});
 
 /** Runs auctions. The `Auction` state machine decides which hosts to ask and award, and this class makes the calls. */
 export class Auctioneer {
@@ -121,11 +134,7 @@ export class Auctioneer {
   }
 
   async #runAll(request: PlacementRequest, hosts: Bidders<Award>, signal?: AbortSignal): Promise<AuctionOutcome> {
-    const { volumeRefusal, replicas: missing } = request;
-    if (volumeRefusal !== undefined) {
-      const nothing = { placed: [], unknown: [], decisions: [] };
-      return { kind: 'unplaceable', ...nothing, missing, refusals: [volumeRefusal], isTransient: false };
-    }
+    if (request.volumeRefusal !== undefined) return refused(request, request.volumeRefusal);
     const head = { ...headOf(request), team: this.#deps.teamOf?.(request.app.group) };
     const bidders = withAward(hosts, (hostId, award) => hosts.award(hostId, { ...head, ...award }));
     const plugins = this.#deps.volumePlacement?.().pluginsOf(request.app, request.version);
@@ -135,8 +144,12 @@ export class Auctioneer {
     };
     if (request.hosts === undefined) return this.#run(this.#open(request, requirement), bidders, signal);
     const limiter = new Limiter(PINNED_AT_ONCE);
-    const outcomes = request.hosts.map((hostId, index) => {
+    const hostNames = new Map(this.#deps.view.hosts().map(({ hostId, name }) => [hostId, name]));
+    const outcomes = request.hosts.map(async (hostId, index) => {
       const one = { ...request, hosts: [hostId], replicas: request.replicas.slice(index, index + 1) };
+      const [{ app, deployment, version }, name = hostId] = [request, hostNames.get(hostId)];
+      const held = this.#deps.volumePlacement?.().whyHeldBack(app, deployment.cluster, version, name);
+      if (held !== undefined) return refused(one, refusal({ id: hostId, name }, 'volume', held));
       return limiter.run(() => this.#run(this.#open(one, requirement), bidders, signal));
     });
     return mergeOutcomes(await Promise.all(outcomes));

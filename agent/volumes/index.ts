@@ -18,6 +18,7 @@ import { CopyReconciler } from './copy-reconciler.ts';
 import { currentCopy } from './core/copies.ts';
 import { acknowledgeDeletions } from './core/deletions.ts';
 import { planDrain } from './core/drains.ts';
+import { whyHeldBack } from './core/left-behind.ts';
 import { listVolumes, type PluginProblems } from './core/list-volumes.ts';
 import { problemOfCopy, versionVolumes } from './core/locations.ts';
 import { pluginsOf } from './core/mounts.ts';
@@ -166,6 +167,7 @@ function placementOf(context: VolumesContext): VolumePlacement {
   return {
     ofVersion: (app, cluster, version) => versionVolumes(records, app, cluster, version, stateOf),
     pluginsOf: (app, version) => pluginsOf(records, app, version),
+    whyHeldBack: (...args) => whyHeldBack(records, ...args),
     ofDrain: (drain) => planDrain(records, drain, movesOfDrain(drain.id)),
     movesOf(drain) {
       const latest = new Map(movesOfDrain(drain.id).map((move) => [`${move.group}/${move.volumes[0]}`, move]));

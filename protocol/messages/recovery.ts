@@ -40,6 +40,12 @@ export const recovery = {
   'recovery.volume-awaited': '{volume} is waiting for its data from the off-site backup. See "shoal restore status".',
   'recovery.volume-not-backed-up':
     'The backup does not have the data of {volume}. Start it empty with "shoal volume reset {volume}", or fill it with "shoal volume restore {volume}".',
+  'recovery.volume-left-behind':
+    'A global app had it on {host}. Add a host of that name. Or restore it under the name of another host, if you need its data, and then run "shoal volume rm {volume}".',
+  'recovery.global-held':
+    '{host} would start without the data of {old}. Run "shoal volume restore {volume} --backup --from {old}". To start empty, run "shoal volume create {volume} --host {host}".',
+  'recovery.latest-lacks-data':
+    '{volume} was reset or lost most of its data after the backup {earlier}. Name the backup to restore: {earlier}, or the latest, {latest}.',
   'recovery.restore-failed': 'The restore has failed, and will be tried again: {reason}',
   'recovery.no-host': 'No host can run it. Add one with "shoal host add", or label one:',
   'recovery.no-ingress-host':
@@ -52,6 +58,10 @@ export const recovery = {
   'recovery.note-pins': 'No longer pinned to the old hosts: {names}.',
   'recovery.note-older':
     'The backup is partial, so these volumes come from the earlier backup {backup} of {at}: {names}.',
+  'recovery.note-losses':
+    'These volumes were reset or lost most of their data after the backup {backup}: {names}. To get that data, run "shoal volume restore VOLUME --backup {backup}".',
+  'recovery.note-global-paths':
+    'These global apps start without the files in the host paths of their old hosts: {names}.',
   'recovery.note-images':
     'The backup lacks {count} {count|image|images}: {names}. Push or build an image again before you deploy it.',
   'recovery.note-damaged-images': 'Some images could not be read: {reason}',

@@ -16,7 +16,18 @@ const fields = {
 };
 
 /** The data of one volume in an off-site backup, as returned by the API. */
-export const VolumeBackup = Type.Object(fields, { $id: 'VolumeBackup' });
+export const VolumeBackup = Type.Object(
+  {
+    ...fields,
+    lostAfter: Type.Optional(
+      Type.String({
+        ...OperationIdSchema,
+        description: 'An earlier backup, after which the volume was reset or lost most of its data.',
+      }),
+    ),
+  },
+  { $id: 'VolumeBackup' },
+);
 export type VolumeBackup = Type.Static<typeof VolumeBackup>;
 
 /** What a restore reads from an off-site backup. */

@@ -21,6 +21,8 @@ import type { ResticSnapshot } from './restic.ts';
 
 const INDEX_MS = 24 * 3_600_000;
 const INDEX_RETRY_MS = 3_600_000;
+/** Enough for a day of backups at one a minute. */
+const PRUNE_ROUNDS_MAX = 16;
 
 /** Makes the catalog list the newest backups of a repository, and returns all its snapshots. */
 async function syncIndex(deps: OffsiteDeps, target: string, signal: AbortSignal): Promise<ResticSnapshot[]> {
@@ -105,6 +107,18 @@ export const runningPrune = ({ runningOperations }: Pick<OffsiteDeps, 'runningOp
 
 /** Applies the retention, and frees the space of what it no longer keeps. */
 export async function prune(deps: OffsiteDeps, { target }: BackupOperationRecord, signal: AbortSignal): Promise<void> {
+  let result = await forgetExpired(deps, target, signal);
+  for (let round = 1; result === 'more' && round < PRUNE_ROUNDS_MAX; round++)
+    result = await forgetExpired(deps, target, signal);
+  if (result !== 'skipped') await deps.restic.prune(openTarget(deps, target).repository, signal);
+}
+
+/** Deletes the expired backups among those that the catalog lists. Returns `more` if that has made room for older ones in the list. */
+async function forgetExpired(
+  deps: OffsiteDeps,
+  target: string,
+  signal: AbortSignal,
+): Promise<'done' | 'more' | 'skipped'> {
   const { restic, records, meshId, clock } = deps;
   const own = () =>
     backupRecordsOf(records, target)
@@ -117,7 +131,7 @@ export async function prune(deps: OffsiteDeps, { target }: BackupOperationRecord
     repository,
     target: { isAppendOnly },
   } = openTarget(deps, target);
-  if (schedule?.target !== target || isAppendOnly) return;
+  if (schedule?.target !== target || isAppendOnly) return 'skipped';
   const refusal = whyNotPrune(deps);
   if (refusal !== undefined) throw refusal;
   const listed = own();
@@ -135,7 +149,7 @@ export async function prune(deps: OffsiteDeps, { target }: BackupOperationRecord
     expired.flatMap((backup) => unindexWrites(records, backup)),
   );
   await restic.forget(repository, data, signal);
-  await restic.prune(repository, signal);
+  return expired.length > 0 && backupsAmong(snapshots).length > backupLimits.listed ? 'more' : 'done';
 }
 
 /** Checks the repository. A scheduled check reads the next part of its data, and a user's check reads all. */

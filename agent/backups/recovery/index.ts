@@ -44,12 +44,16 @@ export function createRecoveryModule(base: RecoveryModuleDeps) {
   deps.volumeTasks.register('backup-restore', (context) => restoreTask(deps, context));
   deps.runner.handle('volume.restore-backup', (command, context) => submitWithGroup(deps, command, context));
   const recovery: RecoveryApi['recovery'] = {
-    backupsOf: async (...args) => (await backups.list(...args)).map(({ source }) => source),
+    backupsOf: async (...args) =>
+      (await backups.list(...args)).map(({ source, lostAfter }) => ({ ...source, ...(lostAfter && { lostAfter }) })),
     async sourceOf(query, group, actor, signal) {
       if (query.group !== group) deps.access.authorize(actor, 'snapshot.export', { type: 'group', group: query.group });
       const [found] = await backups.list(query, 1, actor, signal);
-      if (found !== undefined) return found;
-      throw new ShoalError('not-found', msg('recovery.no-backup', { volume: `${query.group}/${query.volume}` }));
+      const volume = `${query.group}/${query.volume}`;
+      if (found === undefined) throw new ShoalError('not-found', msg('recovery.no-backup', { volume }));
+      const { source, settings, lostAfter: earlier } = found;
+      if (earlier === undefined || query.backup !== undefined) return { source, settings };
+      throw new ShoalError('conflict', msg('recovery.latest-lacks-data', { volume, earlier, latest: source.backupId }));
     },
     report: (signal) => buildReport(deps, volumes, signal),
   };

@@ -12,6 +12,7 @@ import { readCluster } from '../../hosts/core/clusters.ts';
 import { match } from '../../hosts/core/constraints.ts';
 import { outsidePauseOf } from '../../hosts/core/outside-pause.ts';
 import { isCurrent, readVolume, runningOperationOf } from '../../volumes/core/copies.ts';
+import { isLeftBehind } from '../../volumes/core/left-behind.ts';
 import { dataPathsOf, pathsLabelOf } from './core/drop-pins.ts';
 import type { RecoveryDeps } from './deps.ts';
 import { recoveryRecord } from './records.ts';
@@ -81,7 +82,11 @@ async function unfinishedVolumes({ records, view }: RecoveryDeps, recovery: Volu
         items.push({ ...itemOf('volume', name, { state: 'working', reason }), bytes, totalBytes });
       } else if (!isCurrent(records, copy)) {
         if (step.kind === 'move') items.push(itemOf('volume', name, WORKING));
-      } else if (awaited?.source === undefined)
+      } else if (isLeftBehind(records, group, volume))
+        items.push(
+          itemOf('volume', name, blocked(msg('recovery.volume-left-behind', { volume: name, host: copy.hostName }))),
+        );
+      else if (awaited?.source === undefined)
         items.push(itemOf('volume', name, blocked(msg('recovery.volume-not-backed-up', { volume: name }))));
       else items.push(itemOf('volume', name, step.kind === 'blocked' ? blocked(step.reason) : WORKING));
     }
@@ -104,7 +109,9 @@ async function checkDeployment(
   const { finished, failed } = endedOf(deployment);
   const wanted = isJob(app) ? 1 : deployment.replicas - finished.length - failed.length;
   const own = containers.filter(({ phase }) => phase !== 'completed' && phase !== 'removing');
-  if (isJob(app) ? containers.length > 0 : own.length >= wanted) {
+  // The replica count of a global app follows its hosts, and does not include those that it lacks.
+  const hasNoHost = app.mode === 'global' && deployment.replicas === 0 && deployment.skipped === undefined;
+  if (isJob(app) ? containers.length > 0 : own.length >= wanted && !hasNoHost) {
     const [skipped] = deployment.skipped ?? [];
     if (skipped !== undefined) return blocked(fromDetail({ detail: skipped.rule, ...skipped }));
     const waiting = isJob(app) ? [] : own.filter(({ ready, wanted }) => !ready && wanted === 'running');
@@ -118,7 +125,7 @@ async function checkDeployment(
   const needsPaths = version.spec.constraints?.filter((constraint) => constraint.label === label) ?? [];
   if (!view.hosts().some(({ labels }) => match(labels, needsPaths).ok))
     return blocked(msg('recovery.needs-paths', { paths: dataPathsOf(version.spec), label }));
-  if (app.mode === 'global') return WORKING;
+  if (app.mode === 'global' && !hasNoHost) return WORKING;
   const replicas = [...Array(Math.max(1, deployment.replicas)).keys()].filter(
     (number) => ![...own.map(({ replica }) => replica), ...finished, ...failed].includes(number),
   );

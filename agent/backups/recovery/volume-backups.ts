@@ -1,6 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { BackedUpVolume } from '../../../protocol/schemas/backup-manifest.ts';
+import type { VolumeBackup } from '../../../protocol/schemas/backup-source.ts';
 import type { BackupTargetRecord } from '../../../protocol/schemas/backup-target.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import { SharedPool } from '../../lib/shared-pool.ts';
@@ -10,6 +11,7 @@ import { backupsAmong, readManifest, type StoredBackup } from '../offsite/manife
 import { targetRecords } from '../offsite/records.ts';
 import { repositoryOf } from '../offsite/target-keys.ts';
 import type { BackupQuery } from './api.ts';
+import { recentLosses } from './core/recent-losses.ts';
 import { sourceOf } from './core/restore-volume.ts';
 import type { RecoveryDeps } from './deps.ts';
 import { recoveryRecord } from './records.ts';
@@ -21,7 +23,7 @@ const MISSES_MAX = 8;
 /** The total number of volumes in the cached manifests. */
 const CACHED_VOLUMES_MAX = 20_000;
 
-type Found = ReturnType<typeof sourceOf>;
+type Found = ReturnType<typeof sourceOf> & Pick<VolumeBackup, 'lostAfter'>;
 
 /** Finds the backups of a volume in the targets themselves, so it also finds those that the catalog does not know. */
 export class VolumeBackups {
@@ -43,25 +45,33 @@ export class VolumeBackups {
       each.name === query.volume &&
       (actor.role === 'admin' || hasSameOwner(records, each));
     const found: Found[] = [];
+    const lossBefore = recentLosses(records, this.#meshIds());
     let misses = 0;
     for (const { target, backup } of await this.#candidates(query, signal)) {
       const { id, volumes } = await this.#read(target, backup, signal);
       const volume = volumes.find(isWanted);
+      const lostAfter = volume && lossBefore(volume);
       if (volume === undefined) misses += 1;
-      else found.push(sourceOf(target.name, id, volume));
+      else found.push({ ...sourceOf(target.name, id, volume), ...(lostAfter && { lostAfter }) });
       if (found.length >= limit || misses >= MISSES_MAX) break;
     }
     return found;
   }
 
+  /** Lists this mesh and those that it was restored from. */
+  #meshIds(): string[] {
+    const { records, meshId } = this.#deps;
+    return [meshId, ...(records.get(recoveryRecord.key())?.meshIds ?? [])];
+  }
+
   /** Returns the finished backups that have a snapshot of the volume, newest first. */
   async #candidates({ group, volume, target: name, backup: id }: BackupQuery, signal: AbortSignal) {
-    const { records, restic, cipher, meshId } = this.#deps;
+    const { records, restic, cipher } = this.#deps;
     const all = records.list(targetRecords.prefix()).map(({ value }) => value);
     const targets = all.filter((target) => name === undefined || target.name === name);
     if (name !== undefined && targets.length === 0)
       throw new ShoalError('not-found', msg('recovery.no-target', { target: name }));
-    const meshIds = [meshId, ...(records.get(recoveryRecord.key())?.meshIds ?? [])];
+    const meshIds = this.#meshIds();
     const candidates: { target: BackupTargetRecord; backup: StoredBackup }[] = [];
     for (const target of targets) {
       // A target that is down fails the lookup, because the others may only have older backups.

@@ -48,6 +48,7 @@ async function listBackups(
       { title: 'TARGET', cell: ({ target }) => target },
       { title: 'SIZE', cell: ({ sizeBytes }) => formatBytes(sizeBytes), isNumber: true },
       { title: 'AGE', cell: ({ takenAt }) => formatAge(takenAt, Date.now()), isNumber: true },
+      { title: 'NOTE', cell: ({ lostAfter }) => lostAfter && `may lack data that ${lostAfter} has` },
     ],
     (await (await session.api()).call('listVolumeBackups', request)).backups,
     ({ backupId }) => backupId,
@@ -71,6 +72,11 @@ export async function restoreBackup(
   if (found === undefined) {
     const message = `no off-site backup ${query.backup === undefined ? '' : 'with that ID '}has ${fromName}`;
     throw new CliError(exitCodes.notFound, message, { next: `shoal volume backups ${fromName}` });
+  }
+  if (found.lostAfter !== undefined && query.backup === undefined) {
+    const message = `${fromName} was reset or lost most of its data after backup ${found.lostAfter}, so its latest backup, ${found.backupId}, may lack that data`;
+    const next = `shoal volume restore ${name} --backup ${found.lostAfter}${fromName === name ? '' : ` --from ${fromName}`}`;
+    throw new CliError(exitCodes.conflict, message, { next });
   }
   if ((await api.find('getVolume', { params })).item !== undefined)
     await confirm(

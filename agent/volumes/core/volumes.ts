@@ -15,6 +15,7 @@ import {
 import { requestCancel } from '../../operations/core/lifecycle.ts';
 import { deletionRecords, volumeRecords } from '../records.ts';
 import { copiesOf, copyWrite, currentCopy, readVolume, readVolumeOperation, volumeWrite } from './copies.ts';
+import { isLeftBehind } from './left-behind.ts';
 import { baseName, linkedVolumes, usesOfAll } from './mounts.ts';
 import { isAllowedOption } from './nfs.ts';
 import { whyNotAllowed } from './plugins.ts';
@@ -81,13 +82,15 @@ export function deleteVolume(
 ): Verdict {
   const volume = readVolume(view, group, name);
   if (volume === undefined) return refuseUnknown(group, name);
-  const apps = [...new Set(usesOfAll(view, group, [name]).map(({ app }) => app.name))];
-  if (apps.length > 0) return refuse('conflict', msg('volumes.in-use', { volume: `${group}/${name}`, apps }));
+  const uses = usesOfAll(view, group, [name]);
+  const apps = [...new Set(uses.map(({ app }) => app.name))];
+  if (apps.length > 0 && !isLeftBehind(view, group, name))
+    return refuse('conflict', msg('volumes.in-use', { volume: `${group}/${name}`, apps }));
   const primaryKey = volumeRecords.key(group, name);
   const current = currentCopy(view, group, name);
   const deletion = {
     key: deletionRecords.key(group, name),
-    value: { volume, ...(current && { copy: current }), seenBy: [] },
+    value: { volume, ...(current && { copy: current }), seenBy: [...new Set(uses.map(({ app }) => app.uid))] },
   };
   const expired = copiesOf(view, group, name).map((copy) =>
     copyWrite({ ...copy, generation: 0, expiresAt: timestamp(context), wasCurrent: copy.id === current?.id }),

@@ -66,7 +66,12 @@ function RestoreDialog({ backups, initial }: { readonly backups: readonly Volume
   };
   const choices = backups.map((each) => ({
     value: each.snapshotId,
-    label: [formatDateTime(each.takenAt, language.value), sizeOf(each), each.target].join(' · '),
+    label: [
+      formatDateTime(each.takenAt, language.value),
+      sizeOf(each),
+      each.target,
+      ...(each.lostAfter ? [text('afterLoss')] : []),
+    ].join(' · '),
   }));
   return (
     <ActionDialog

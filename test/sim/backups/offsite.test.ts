@@ -1,6 +1,7 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { readCatalog } from '../../../agent/backups/offsite/manifests.ts';
 import { readBackup } from '../../../agent/backups/read-backup.ts';
+import { backupLimits } from '../../../protocol/schemas/offsite-backup.ts';
 import { seeds } from '../framework/agent-scenario.ts';
 import { context } from '../stacks/stack-scenario.ts';
 import { onlyReplica, powerOff } from '../volumes/scenario.ts';
@@ -61,6 +62,19 @@ it('keeps the last good backup of a dead host, deletes only its own snapshots, a
     expect(await site.rows()).toEqual(['one=c', 'one=b two=b']);
     expect([...stored.snapshots.values()].filter(({ path }) => path.startsWith('/volumes'))).toHaveLength(5);
     expect(site.first.platform.offsite.backups({}).map(({ state }) => state)).toEqual(['partial', 'complete']);
+  }));
+
+it('also prunes the backups that are too old to be listed', () =>
+  withTarget(async (site) => {
+    const limit = vi.spyOn<{ listed: number }, 'listed'>(backupLimits, 'listed', 'get').mockReturnValue(2);
+    onTestFinished(() => limit.mockRestore());
+    for (const row of 'abcd') {
+      site.write(row);
+      await site.run();
+    }
+    await site.schedule();
+    await site.idle();
+    expect(await site.rows()).toEqual(['one=d two=d']);
   }));
 
 it.for(['steward', 'second'].flatMap((role) => seeds(2).map((seed) => ({ role, seed }))))(

@@ -128,7 +128,77 @@ describe('the restore of one volume', () => {
   );
 });
 
+describe('a backup from after a loss of data', () => {
+  it(
+    'is not chosen for a volume, and is named in the report of a mesh',
+    scenario(async (old) => {
+      await withData(old, 'db', 'precious');
+      const good = await backUp(old);
+      await deployed(old, 1, { kind: 'volume.reset', ...onData, toHostId: onlyReplica(old).host.id });
+      const latest = await backUp(old);
+      const choose = (backup?: string) =>
+        old.settle(
+          old.host(1).platform.recovery.sourceOf({ ...onData, ...(backup && { backup }) }, 'team', admin, signal),
+        );
+      await expect(choose()).rejects.toThrow(`Name the backup to restore: ${good}, or the latest, ${latest}`);
+      expect((await choose(latest)).source.backupId).toBe(latest);
+      await onRestored(old, {}, async (mesh) => {
+        await mesh.advance(3_000);
+        expect((await report(mesh)).notes).toMatchObject([
+          { detail: expect.stringContaining(`after the backup ${good}: team/data`) },
+        ]);
+      });
+    }),
+  );
+});
+
 describe('the restore of a mesh', () => {
+  it('holds a global app back on a host with a new name, and reports those that lack a host or their paths', () =>
+    onMesh({ hosts: 3, latencyMs: 2 }, async (old) => {
+      await putTarget(old, old.host(1));
+      const deploy = (app: string, spec: Partial<VersionSpec>) => {
+        const { replicas: _none, ...command } = deployOf(app, 1, spec);
+        return deployed(old, 1, { ...command, mode: 'global' });
+      };
+      await old.run(1, { kind: 'host.set', hostId: old.host(3).id, labels: { disk: 'ssd' } });
+      await old.advance(1_000);
+      await deploy('db', { ...pinnedTo('h3'), volumes: [{ ...data, sharing: 'per-replica' }] });
+      await deploy('fast', { constraints: [{ label: 'disk', op: '==', values: ['ssd'] }] });
+      await deploy('logs', { binds: ['/srv/logs:/logs'] });
+      onlyReplica(old).files.set('row', 'of h3');
+      await backUp(old);
+
+      await onRestored(old, {}, async (mesh) => {
+        const empty = watchEmptyStarts(mesh, 'db');
+        await mesh.advance(20_000);
+        expect(await blockers(mesh)).toEqual({
+          'volume team/data@h3': expect.stringContaining('shoal volume rm team/data@h3'),
+          'app team/db': expect.stringContaining('shoal volume restore team/data@h1 --backup --from team/data@h3'),
+          'app team/fast': expect.stringContaining('disk == ssd'),
+        });
+        expect((await report(mesh)).notes.at(-1)?.detail).toContain('host paths of their old hosts: team/logs');
+        const { id: toHostId, platform } = mesh.host(1);
+        const [from, to] = [
+          { ...onData, volume: 'data@h3' },
+          { ...onData, volume: 'data@h1' },
+        ];
+        const found = await mesh.settle(platform.recovery.sourceOf(from, 'team', admin, signal));
+        await deployed(mesh, 1, { kind: 'volume.restore-backup', ...to, toHostId, ...found });
+        await mesh.until('the data', () => rowOf(mesh) === 'of h3');
+        await join(mesh);
+        await mesh.advance(20_000);
+        expect([replicasOf(mesh, 'db').length, ...empty]).toEqual([1]);
+
+        await expect(mesh.run(1, { kind: 'volume.delete', ...to })).rejects.toThrow('is used by db');
+        await mesh.run(1, { kind: 'volume.delete', ...from });
+        await mesh.until('a replica on the new host', () => replicasOf(mesh, 'db').length === 2);
+        expect(Object.keys(await blockers(mesh)).filter((key) => key.startsWith('volume'))).toEqual([]);
+        await mesh.run(1, { kind: 'restore.resume' });
+        await backUp(mesh);
+        expect(platform.offsite.backups({})[0]).toMatchObject({ state: 'complete', volumeCount: 2 });
+      });
+    }));
+
   it(
     'drops pins, completes a partial backup, and never starts a replica without its data',
     scenario(async (old) => {

@@ -46,6 +46,8 @@ export interface VolumePlacement {
   ofVersion(app: App, cluster: string, version: Version | undefined): VersionVolumes;
   /** Lists the volume plugins that a host needs to run a version. */
   pluginsOf(app: App, version: Version): readonly string[];
+  /** Returns why the replica of a global app must not start on a host yet. */
+  whyHeldBack(app: App, cluster: string, version: Version, hostName: string): Message | undefined;
   ofDrain(drain: MoveOperationRecord): DrainVolumes;
   movesOf(drain: MoveOperationRecord): VolumeOperation[];
 }

@@ -36,6 +36,12 @@ export const recovery: Record<keyof typeof english, string> = {
   'recovery.volume-awaited': '{volume} 正在等待来自异地备份的数据。请查看 "shoal restore status"。',
   'recovery.volume-not-backed-up':
     '备份中没有 {volume} 的数据。请用 "shoal volume reset {volume}" 以空卷启动，或用 "shoal volume restore {volume}" 填充。',
+  'recovery.volume-left-behind':
+    '某个全局应用曾在 {host} 上使用它。请添加同名主机；或在需要其数据时以另一台主机的名称恢复它，然后运行 "shoal volume rm {volume}"。',
+  'recovery.global-held':
+    '{host} 将在缺少 {old} 数据的情况下启动。请运行 "shoal volume restore {volume} --backup --from {old}"。要以空卷启动，请运行 "shoal volume create {volume} --host {host}"。',
+  'recovery.latest-lacks-data':
+    '{volume} 在备份 {earlier} 之后被重置或丢失了大部分数据。请指定要恢复的备份：{earlier}，或最新的 {latest}。',
   'recovery.restore-failed': '恢复失败，稍后将重试：{reason}',
   'recovery.no-host': '没有主机能运行它。请用 "shoal host add" 添加主机，或为主机添加标签：',
   'recovery.no-ingress-host': '没有主机符合入口的选择器，因此不会提供任何路由。请查看 "shoal ingress --help"。',
@@ -46,6 +52,9 @@ export const recovery: Record<keyof typeof english, string> = {
   'recovery.failing': '某个副本持续失败。请检查其日志。',
   'recovery.note-pins': '已不再固定到原有主机：{names}。',
   'recovery.note-older': '该备份不完整，因此以下卷来自 {at} 的较早备份 {backup}：{names}。',
+  'recovery.note-losses':
+    '以下卷在备份 {backup} 之后被重置或丢失了大部分数据：{names}。要取回这些数据，请运行 "shoal volume restore VOLUME --backup {backup}"。',
+  'recovery.note-global-paths': '以下全局应用启动时不带原主机上主机路径中的文件：{names}。',
   'recovery.note-images': '备份中缺少 {count} 个镜像：{names}。部署前请重新推送或构建。',
   'recovery.note-damaged-images': '部分镜像无法读取：{reason}',
   'recovery.note-snapshots': '快照不会被备份，因此 {count} 个快照已丢失。',
