@@ -110,6 +110,24 @@ describe.each(versions)('the $version restic', { timeout: 300_000 }, ({ version,
     expect(await restic.snapshots(sftp, signal)).toMatchObject([{ path: '/volumes/shop/data@1', tags: ['a=b'] }]);
   });
 
+  it('backs up a host path whose files are deleted meanwhile, but not a volume that is deleted', async () => {
+    const repository = await servers.sftp(`${version}-live`);
+    await restic.init(repository, signal);
+    const dockerName = `${version}-live`;
+    const hostPath = await emptyVolume(dockerName);
+    // restic lists the folder, and then reads only a few files at a time.
+    const fill = () => sh(hostPath, 'truncate -s 200M a b c d e f; touch $(seq -f z%g 200)');
+    const onProgress = (bytes: number) => void (bytes > 0 && sh(hostPath, 'rm -f z*'));
+    fill();
+    await restic.backUp(repository, { source: { hostPath }, path: '/hosts/h1/srv', tags: [], onProgress }, signal);
+    const removed = new AbortController();
+    const request = { source: { dockerName }, path: '/volumes/a/b', tags: [], onProgress: () => removed.abort() };
+    const result = errorOf(restic.backUp(repository, request, signal));
+    await waitFor('the upload', () => removed.signal.aborted);
+    await engine.removeVolume(dockerName, signal);
+    expect(await result).toMatch(/volume-files.not-found|restic.failed/);
+  });
+
   it('finds a corrupt pack', async () => {
     await restic.check(sftp, 1, 1, signal);
     sh(

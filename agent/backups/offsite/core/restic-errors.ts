@@ -28,6 +28,10 @@ const causeOf = (output: string): Cause | undefined =>
 export const isHopeless = (line: string): boolean =>
   /retrying after/.test(line) && ['keys', 'certificate', 'full'].includes(causeOf(line) ?? '');
 
+/** Checks whether a line of `restic backup --json` reports a file that could not be read, although it still exists. ENOENT is 2. */
+export const isUnreadFile = (line: string): boolean =>
+  line.startsWith('{"message_type":"error"') && !/(?:,"Err":2|: no such file or directory")\},"during":/.test(line);
+
 /** Turns what a failed restic has printed into an error of the `Restic` port. */
 export function resticError(address: string, output: string): ShoalError {
   const cause = causeOf(output);

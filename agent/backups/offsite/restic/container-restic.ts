@@ -93,7 +93,7 @@ export class ContainerRestic implements Restic {
     if ('chunks' in source)
       run = { args: [...args, '--stdin', `--stdin-filename=${path}`], input: source.chunks, ...TRANSFER };
     else if ('hostPath' in source)
-      run = { args: [...args, path], mount: { source: source.hostPath, target: path }, ...TRANSFER };
+      run = { args: [...args, path], mount: { source: source.hostPath, target: path }, isLive: true, ...TRANSFER };
     else {
       const mount = { source: await this.#pathOf(source.dockerName, signal), target: path };
       run = { args: [...args, '--force', path], mount, ...TRANSFER };
@@ -104,6 +104,8 @@ export class ContainerRestic implements Restic {
       if (Value.Check(Status, message)) onProgress?.(message.bytes_done);
       if (Value.Check(Summary, message)) summary = message;
     }
+    // No container holds a temporary copy, so `docker volume prune` can delete it while restic reads it.
+    if ('dockerName' in source) await this.#pathOf(source.dockerName, signal);
     if (summary === undefined) throw resticError(repository.address, 'restic printed no summary');
     // restic 0.14 prints a short id.
     const { snapshot_id: id, total_bytes_processed: sizeBytes, data_added: addedBytes } = summary;

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
 import { basename, join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Repository } from '../../../../protocol/schemas/backup-target.ts';
@@ -12,7 +13,7 @@ import { makePrivateDirectory } from '../../../lib/local-files.ts';
 import { measureDirectory } from '../../../lib/measure-directory.ts';
 import { PAUSE_IMAGE, pauseArchive } from '../../../runtime/pause-image.ts';
 import { problemOfRepository } from '../core/address.ts';
-import { isHopeless, resticError } from '../core/restic-errors.ts';
+import { isHopeless, isUnreadFile, resticError } from '../core/restic-errors.ts';
 import { findPrograms } from './find-programs.ts';
 import { CHANNELS, optionsOf, runFiles } from './run-files.ts';
 
@@ -25,6 +26,8 @@ const ERROR_TAIL_LENGTH = 16_384;
 /** Longer than the script gives restic to remove its lock. */
 const STOP_MS = 15_000;
 const KILLED = 137;
+/** restic has stored a snapshot that lacks some files. */
+const INCOMPLETE = 3;
 /** All are among Docker's defaults, so a restore can create only what an ordinary container can. */
 const WRITER_CAPABILITIES = ['CHOWN', 'FOWNER', 'FSETID', 'MKNOD', 'SETFCAP'];
 const NEVER = new AbortController().signal;
@@ -47,6 +50,8 @@ export interface ResticRun {
   readonly input?: AsyncIterable<Uint8Array>;
   /** Ends the run once restic has retried this many requests. */
   readonly retriesMax?: number;
+  /** Apps are writing to the mount, so a file may be deleted before restic reads it. */
+  readonly isLive?: boolean;
 }
 
 /** Runs the host's restic in containers that have the host's network, a memory limit and a low CPU weight, and see none of its files. */
@@ -80,7 +85,7 @@ export class ResticContainers {
     const stop = AbortSignal.any([signal, ended.signal]);
     const timedOut = () =>
       new ShoalError('timeout', msg('restic.timeout', { address, minutes: run.timeoutMs / 60_000 }));
-    let [errors, retries] = ['', 0];
+    let [errors, retries, unread] = ['', 0, ''];
     const timer = setTimeout(() => ended.abort(retries > 0 ? resticError(address, errors) : timedOut()), run.timeoutMs);
     await using stack = new AsyncDisposableStack();
     stack.defer(() => clearTimeout(timer));
@@ -106,6 +111,12 @@ export class ResticContainers {
         if (retries > (run.retriesMax ?? Infinity) || (retries > 2 && isHopeless(text)))
           ended.abort(resticError(address, errors));
       });
+      if (run.isLive)
+        createInterface(stderr)
+          .on('error', () => undefined)
+          .on('line', (line) => {
+            if (isUnreadFile(line)) unread = line;
+          });
       // The input stays open after its error, because restic would take its end as that of a complete file.
       feed(stdin, run.input).catch((error: unknown) => ended.abort(error));
       yield* stdout;
@@ -113,6 +124,10 @@ export class ResticContainers {
       stop.throwIfAborted();
       await errorsRead;
       if (status === KILLED) throw new ShoalError('not-ready', msg('restic.killed'));
+      if (status === INCOMPLETE && run.isLive) {
+        if (unread === '') return;
+        throw resticError(address, unread);
+      }
       if (status !== 0 || /^ignoring error for /m.test(errors))
         throw resticError(address, `${errors}${await logs()}` || `exit ${status}`);
     } catch (error) {
