@@ -27,7 +27,7 @@ export const stacks = {
   'stacks.directory-conflict':
     'Nothing is copied from {path}, because the app has changed or deleted: {names}. To replace them with your files, use shoal stack deploy --overwrite {path}',
   'stacks.directory-untracked':
-    'Nothing is copied from {path}. Its volume has no record of the files that you supplied, as after Shoal 0.2.0, so it counts as changed by the app. These differ: {names}. To replace them with your files, use shoal stack deploy --overwrite {path}',
+    'Nothing is copied from {path}. Its volume has no record of the files that you supplied, as after Shoal 0.2.0 or the restore of a mesh, so it counts as changed by the app. These differ: {names}. To replace them with your files, use shoal stack deploy --overwrite {path}',
   'stacks.directory-unchecked':
     'Nothing is copied from {path}, because it cannot be compared with its volume: {reason}',
   'stacks.directory-slow':

@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import type { Command } from 'commander';
 import type { Repository } from '../../../protocol/schemas/backup-target.ts';
 import { ask, canAsk } from '../ask.ts';
@@ -25,6 +26,19 @@ interface HostFlags {
   readonly name?: string;
   readonly advertise?: string;
   readonly dataDir?: string;
+}
+
+/** `AWS_CA_BUNDLE` often names all public CAs, which do not fit in a target. restic trusts those of the host. */
+function caFileOf(session: Session): string | undefined {
+  const file = session.io.env.AWS_CA_BUNDLE;
+  if (!file || (statSync(file, { throwIfNoEntry: false })?.size ?? 0) <= KEY_MAX_BYTES) return file;
+  session.info(
+    session.paint(
+      'busy',
+      `warning: AWS_CA_BUNDLE is larger than ${formatBytes(KEY_MAX_BYTES)}, so this host's CAs are used. For a private CA, use --ca-file`,
+    ),
+  );
+  return undefined;
 }
 
 export const isOffsiteAddress = (text: string): boolean => /^(s3|sftp):/.test(text);
@@ -81,7 +95,7 @@ export async function readKeys(
     ? (await read(flags.secretKeyFile)).trim()
     : env.AWS_SECRET_ACCESS_KEY ||
       (await prompt('secret key', 'use --secret-key-file FILE, or set AWS_SECRET_ACCESS_KEY', true));
-  const [region, caFile] = [flags.region ?? env.AWS_DEFAULT_REGION, flags.caFile ?? env.AWS_CA_BUNDLE];
+  const [region, caFile] = [flags.region ?? env.AWS_DEFAULT_REGION, flags.caFile ?? caFileOf(session)];
   return {
     address,
     accessKeyId,

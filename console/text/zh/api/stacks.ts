@@ -22,7 +22,7 @@ export const stacks = {
   'stacks.directory-conflict':
     '不会从 {path} 复制任何内容，因为应用已更改或删除：{names}。如需用你的文件替换，请使用 shoal stack deploy --overwrite {path}',
   'stacks.directory-untracked':
-    '不会从 {path} 复制任何内容。其卷没有你所提供文件的记录（例如由 Shoal 0.2.0 创建），因此视为已被应用更改。存在差异：{names}。如需用你的文件替换，请使用 shoal stack deploy --overwrite {path}',
+    '不会从 {path} 复制任何内容。其卷没有你所提供文件的记录（例如由 Shoal 0.2.0 创建，或网格经过恢复），因此视为已被应用更改。存在差异：{names}。如需用你的文件替换，请使用 shoal stack deploy --overwrite {path}',
   'stacks.directory-unchecked': '不会从 {path} 复制任何内容，因为无法与其卷比较：{reason}',
   'stacks.directory-slow': '比较耗时过长。请重试，或不经比较直接复制：shoal stack deploy --overwrite {path}',
   'stacks.directory-expired': '该修订版本中 {path} 的文件已不再保存，因此其卷保持不变。如需恢复，请重新部署这些文件。',
