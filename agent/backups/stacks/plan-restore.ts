@@ -10,6 +10,8 @@ import { fullNameOf } from '../../stacks/snapshots/core/stack-data.ts';
 import { toNotices } from '../../stacks/snapshots/core/start-operations.ts';
 import { isError } from '../../stacks/stack-planner.ts';
 import { currentCopy } from '../../volumes/core/copies.ts';
+import { keyOfVolume } from '../offsite/core/tasks.ts';
+import { recentLosses } from '../recovery/core/recent-losses.ts';
 import { about, backupsOf, type SavedStack, storedStackOf } from './core/saved-stack.ts';
 import type { StackBackupsDeps } from './deps.ts';
 import { planData } from './plan-data.ts';
@@ -55,6 +57,17 @@ function lackedBy({ records }: StackBackupsDeps, { missing, optedOut, external }
     ({ copy }) => mode === 'fork' || (mode === 'stack' && !currentCopy(records, copy.group, copy.volume)),
   );
   return [...missing, ...empty.map(({ copy }) => fullNameOf(copy)), ...(mode === 'fork' ? external : [])];
+}
+
+/** Says which of the replaced volumes had lost their data before the backup. The user must then choose a backup. */
+function lossesIn({ records, meshId }: StackBackupsDeps, { backup }: SavedStack, { volumes }: Planned): Message[] {
+  const lossBefore = recentLosses(records, [meshId, backup.meshId]);
+  const replaced = new Set(volumes.map(fullNameOf));
+  return backup.volumes.flatMap((each) => {
+    const volume = keyOfVolume(each);
+    const earlier = replaced.has(volume) ? lossBefore(each) : undefined;
+    return earlier === undefined ? [] : msg('recovery.latest-lacks-data', { volume, earlier, latest: backup.id });
+  });
 }
 
 async function planMode(
@@ -106,10 +119,11 @@ export async function planRestore(
   const mode = modeOf(deps, stack, request);
   const planned = await planMode(deps, saved, mode, request, context);
   const lacked = request.allowMissing ? [] : lackedBy(deps, saved, mode);
-  const errors = [...about(lacked, (names) => msg('stack-backups.lacks', { names })), ...planned.errors].slice(
-    0,
-    NOTICES_MAX,
-  );
+  const errors = [
+    ...about(lacked, (names) => msg('stack-backups.lacks', { names })),
+    ...(request.backup === undefined ? lossesIn(deps, saved, planned) : []),
+    ...planned.errors,
+  ].slice(0, NOTICES_MAX);
   return {
     plan: {
       backup: saved.backup.id,

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { services } from '../forks/fork-scenario.ts';
+import type { OperationId } from '../../../protocol/ids.ts';
+import { filesOf, services } from '../forks/fork-scenario.ts';
 import { context } from '../stacks/stack-scenario.ts';
 import { withBackups } from './stack-scenario.ts';
 
@@ -21,6 +22,16 @@ it('replaces the data of a stack and its database, or none of it, and restores i
     expect(await site.restore({ as: 'copy' })).toBeUndefined();
     expect([site.rows(), shop.rowsOf('copy/web'), shop.hasRouteOut('copy/web')]).toEqual([['b', 'b'], ['a'], false]);
     expect(await site.restore()).toBeUndefined();
+    expect(site.rows()).toEqual(['a', 'a']);
+  }));
+
+it('does not choose a backup from after a volume was emptied', () =>
+  withBackups({ hosts: 2 }, async (site, { mesh }) => {
+    const backup = (await site.backUp()) as OperationId;
+    filesOf(mesh, 'team/db').clear();
+    await site.backUp();
+    await expect(site.command()).rejects.toThrow(`Name the backup to restore: ${backup}`);
+    expect(await site.restore({ backup })).toBeUndefined();
     expect(site.rows()).toEqual(['a', 'a']);
   }));
 
