@@ -65,7 +65,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     deploy-service last-output stored-revisions core/plan-stack core/route-changes snapshots/core/start-operations`,
   teams: 'core/acquire-name core/check-fork core/names',
   volumes: `plugin-options point-in-time volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
-    choose-host volume-calls core/cleanup-writes core/standby-copies core/start-operation`,
+    choose-host volume-calls core/cleanup-writes core/left-behind core/standby-copies core/start-operation`,
 };
 
 /** Lists the files that only the daemon may import: adapters, and what it needs to connect modules and restore a backup. */
