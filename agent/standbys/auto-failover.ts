@@ -1,12 +1,13 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
+import { isStaleStandby } from '../../protocol/standby-age.ts';
 import { formatDuration } from '../../protocol/units.ts';
 import { type Result, watch } from '../lib/controllers/controller.ts';
 import { elapsedMs } from '../lib/elapsed.ts';
 import { checkTarget } from '../volumes/choose-host.ts';
 import { readVolume, runningOperationOf } from '../volumes/core/copies.ts';
 import type { StandbysContext } from './context.ts';
-import { keyOf, STALE_INTERVALS, type Standby, type StandbySet, standbyOf } from './core/sets.ts';
+import { keyOf, type Standby, type StandbySet, standbyOf } from './core/sets.ts';
 import { timing } from './core/timing.ts';
 import type { StandbyReceiver } from './standby-receiver.ts';
 import { type Opinion, voteCall, type Witness } from './witness.ts';
@@ -88,7 +89,7 @@ export class AutoFailover {
     if (own !== 'lost') return vetoes[own] ?? msg('standbys.why-unprobed');
     if (!standby.isComplete) return msg('standbys.why-incomplete');
     const lostMs = Math.max(0, elapsedMs(clock, standby.takenAt) - this.#witness.lostMs(lost));
-    if (lostMs > STALE_INTERVALS * set.intervalMs) return msg('standbys.why-stale', { age: formatDuration(lostMs) });
+    if (isStaleStandby(lostMs, set.intervalMs)) return msg('standbys.why-stale', { age: formatDuration(lostMs) });
     // A user may be restoring the volume. The operations of the lost host end by themselves.
     const isBusy = () => names.some((name) => runningOperationOf(records, readVolume(records, group, name)));
     if (isBusy()) return undefined;

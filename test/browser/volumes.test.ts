@@ -200,3 +200,29 @@ it('allows a plugin, creates a volume with its options, and disallows it', async
     options: { type: 'sftp', 'sftp-pass': 'a=b' },
   });
 });
+
+it('shows that a standby has become stale although nothing was reloaded, and fails over to it', async () => {
+  const takenAt = new Date(Date.now() - 3_600_000).toISOString();
+  mesh.allVolumes.push({
+    group: 'shop',
+    name: 'orders',
+    sharing: 'shared',
+    status: 'unreachable',
+    createdAt: takenAt,
+    users: [],
+    oldCopies: [],
+    standby: {
+      state: 'current',
+      intervalMs: 60_000,
+      autoFailover: false,
+      volumes: ['orders'],
+      hostName: 'h002',
+      takenAt,
+    },
+  });
+  await visit('volumes/shop/orders');
+  await page.getByRole('region', { name: 'Standby' }).getByText('Stale').waitFor();
+  await button('Fail over').click();
+  await field('to confirm').fill('orders');
+  expect(await submit('Fail over')).toMatchObject({ kind: 'volume.failover', group: 'shop', volume: 'orders' });
+});

@@ -13,9 +13,6 @@ import {
 } from '../../volumes/core/standby-copies.ts';
 import { volumeRecords } from '../../volumes/records.ts';
 
-/** A standby that is older than this many intervals is stale. */
-export const STALE_INTERVALS = 3;
-
 /** Volumes on one host that replicas mount together, of which at least one has a standby. They are copied and fail over as one. */
 export interface StandbySet {
   readonly group: string;

@@ -1,9 +1,10 @@
 import { fromDetail, type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { StandbyStatus } from '../../../protocol/schemas/volume.ts';
+import { isStaleStandby } from '../../../protocol/standby-age.ts';
 import { formatDuration } from '../../../protocol/units.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import type { HostStates } from '../../volumes/core/locations.ts';
-import { keyOf, STALE_INTERVALS, type StandbySet, standbyOf } from './sets.ts';
+import { keyOf, type StandbySet, standbyOf } from './sets.ts';
 
 interface Observed {
   readonly stateOf: HostStates;
@@ -20,7 +21,7 @@ export function statusOf(view: CatalogView, set: StandbySet, name: string, obser
   } = set;
   const standby = standbyOf(view, set, name, (hostId) => hostId !== set.hostId && stateOf(hostId) !== 'gone');
   const ageMs = standby === undefined ? 0 : ageMsOf(standby.takenAt);
-  const isStale = ageMs > STALE_INTERVALS * intervalMs;
+  const isStale = isStaleStandby(ageMs, intervalMs);
   const volume = keyOf(set);
   const problemOf = (): Message | undefined => {
     const isUp = stateOf(set.hostId) === 'up' || stateOf(set.hostId) === 'drained';

@@ -1,7 +1,9 @@
-import type { Volume } from '../../../protocol/schemas/volume.ts';
+import type { StandbyStatus, Volume } from '../../../protocol/schemas/volume.ts';
+import { isStaleStandby } from '../../../protocol/standby-age.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import { formatNfsShare } from '../../../protocol/volume-mounts.ts';
 import type { Tone } from '../../format/tone.ts';
+import { nowMs } from '../../store/clock.ts';
 import { linkTo } from '../../store/link.ts';
 import { detailText, t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
@@ -33,9 +35,12 @@ export const sizeOf = ({ sizeBytes }: Pick<Volume, 'sizeBytes'>) =>
 export const lastSnapshotOf = ({ lastSnapshotAt }: Volume) =>
   lastSnapshotAt === undefined ? t('volume.never') : <Age at={lastSnapshotAt} />;
 
-export function standbyOf({ standby }: Volume) {
-  if (standby === undefined) return '–';
-  const { state, hostName, takenAt, detail } = standby;
+export const standbyOf = ({ standby }: Volume) => (standby === undefined ? '–' : <StandbyState standby={standby} />);
+
+function StandbyState({ standby }: { readonly standby: StandbyStatus }) {
+  const { hostName, takenAt, intervalMs, detail } = standby;
+  // No record changes when a standby becomes stale, so an open page is not reloaded.
+  const state = takenAt && isStaleStandby(nowMs.value - Date.parse(takenAt), intervalMs) ? 'stale' : standby.state;
   return (
     <span class="row">
       <Status
