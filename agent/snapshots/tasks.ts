@@ -69,6 +69,10 @@ export async function snapshotTask(deps: TaskDeps, context: TaskContext): Promis
   report({ bytes: sizeBytes, totalBytes: sizeBytes });
 }
 
+/** Checks whether a point-in-time copy has failed because it does not fit on the disk, or its last pass not in the pause. */
+export const isCopyTooLarge = (error: unknown): error is ShoalError =>
+  error instanceof ShoalError && (error.code === 'disk-full' || error.codedMessage.code === 'volumes.pause-too-short');
+
 /** Returns undefined if the copy does not fit and the app may be stopped instead, for as long as its volume is read. */
 async function takeCopy({ pointInTime }: TaskDeps, context: TaskContext): Promise<PointInTimeCopy | undefined> {
   const { group, volume: name, stop = false } = targetOf(context);
@@ -76,10 +80,9 @@ async function takeCopy({ pointInTime }: TaskDeps, context: TaskContext): Promis
   try {
     return await pointInTime.take([{ group, name }], { stop, onProgress }, context.signal);
   } catch (cause) {
-    if (!(cause instanceof ShoalError)) throw cause;
+    if (!isCopyTooLarge(cause)) throw cause;
     const { code, codedMessage: reason } = cause;
     if (code === 'disk-full' && stop) return undefined;
-    if (code !== 'disk-full' && reason.code !== 'volumes.pause-too-short') throw cause;
     throw new ShoalError(code, msg('snapshots.use-stop-or-live', { reason }), { cause });
   }
 }

@@ -49,7 +49,7 @@ export class LocalPointInTime implements PointInTime {
   }
 
   async take(refs: readonly VolumeRef[], options: TakeOptions, signal: AbortSignal): Promise<PointInTimeCopy> {
-    const { volumeFiles, records } = this.#context;
+    const { volumeFiles } = this.#context;
     await using stack = new AsyncDisposableStack();
     using barrier = this.#barriers.join(options.together);
     const sources = await this.#currentCopies(refs, signal);
@@ -69,23 +69,30 @@ export class LocalPointInTime implements PointInTime {
       ? this.#finishStopped(sources, barrier, passes, signal)
       : this.#finishPaused(sources, barrier, passes, signal));
     const volumes: FrozenVolume[] = [];
-    for (const { source, clone } of pairs) {
-      const { dockerName } = clone;
-      const usage = await volumeFiles.measure(dockerName, signal);
-      const { group, volume: name, id: copyId } = source;
-      volumes.push({
-        group,
-        name,
-        copyId,
-        dockerName,
-        ...usage,
-        dataSince: source.dataSince ?? readVolume(records, group, name)?.createdAt,
-      });
-    }
+    for (const { source, clone } of pairs) volumes.push(await this.#describe(source, clone.dockerName, signal));
     options.onProgress?.(volumes.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
     const resources = stack.move();
     const takenAt = new Date(pausedAtMs).toISOString();
     return { takenAt, pausedMs, volumes, [Symbol.asyncDispose]: () => resources.disposeAsync() };
+  }
+
+  async readInPlace(
+    refs: readonly VolumeRef[],
+    { stop }: Pick<TakeOptions, 'stop'>,
+    read: (volumes: readonly FrozenVolume[]) => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const sources = await this.#currentCopies(refs, signal);
+    const work = async () =>
+      read(await Promise.all(sources.map((each) => this.#describe(each, each.dockerName, signal))));
+    await (stop ? this.#copies.whileStoppedUntilReady(sources, signal, work) : work());
+  }
+
+  async #describe(source: VolumeCopy, dockerName: string, signal: AbortSignal): Promise<FrozenVolume> {
+    const { volumeFiles, records } = this.#context;
+    const { group, volume: name, id: copyId } = source;
+    const dataSince = source.dataSince ?? readVolume(records, group, name)?.createdAt;
+    return { group, name, copyId, dockerName, ...(await volumeFiles.measure(dockerName, signal)), dataSince };
   }
 
   async #currentCopies(refs: readonly VolumeRef[], signal: AbortSignal): Promise<VolumeCopy[]> {

@@ -46,6 +46,16 @@ export interface TakeOptions {
  * Errors are ShoalErrors: `conflict` if a copy is elsewhere or missing, `disk-full` if the copy would not fit, and `timeout` if the pause was too short.
  */
 export interface PointInTime {
+  /**
+   * Lets `read` use the current copies themselves, which needs no disk space. With `stop`, their containers are stopped meanwhile.
+   * Without it, the files can change while they are read.
+   */
+  readInPlace(
+    volumes: readonly VolumeRef[],
+    options: Pick<TakeOptions, 'stop'>,
+    read: (volumes: readonly FrozenVolume[]) => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<void>;
   /** Copies the volumes within one pause of all their writers. */
   take(volumes: readonly VolumeRef[], options: TakeOptions, signal: AbortSignal): Promise<PointInTimeCopy>;
   /**

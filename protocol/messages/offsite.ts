@@ -30,6 +30,8 @@ export const offsite = {
   'offsite.host-lost': '{host} did not respond. Check it with "shoal doctor", then run "shoal backup run".',
   'offsite.interrupted': 'The agent of {host} was interrupted three times. Check its log.',
   'offsite.too-slow': 'The backup did not finish within 24 hours. Check the bandwidth to the target.',
+  'offsite.use-stop-or-live':
+    '{reason} Or let backups stop the app, with shoal volume schedule --stop. To read the files while the app writes, use shoal volume schedule --live.',
   'offsite.too-sparse':
     'The files of the volume are far larger than the disk space that they use. Remove its sparse files, or leave it out of backups.',
   'offsite.command-failed': 'The volume was backed up without the command of its snapshot schedule. {reason}',

@@ -11,7 +11,8 @@ export interface ResticSnapshot {
 
 type BackupSource =
   /** A Docker volume that nothing writes to. */
-  | { readonly dockerName: string }
+  /** With `isLive`, files may vanish while they are read. */
+  | { readonly dockerName: string; readonly isLive?: boolean }
   | { readonly hostPath: string }
   /** The content of one file. Its error is passed on, and leaves no snapshot. */
   | { readonly chunks: AsyncIterable<Uint8Array> };

@@ -8,7 +8,7 @@ import { operationRecords } from '../../catalog/records.ts';
 import { watchRecords } from '../../catalog/watch-records.ts';
 import { readOperation } from '../../operations/core/lifecycle.ts';
 import { scheduleOf } from '../../snapshots/core/schedules.ts';
-import { runCommand } from '../../snapshots/tasks.ts';
+import { isCopyTooLarge, runCommand } from '../../snapshots/tasks.ts';
 import { currentCopy, readVolume } from '../../volumes/core/copies.ts';
 import type { FrozenVolume, PointInTimeCopy, TakeOptions, VolumeRef } from '../../volumes/point-in-time.ts';
 import { paths, tagsOf } from './core/layout.ts';
@@ -23,6 +23,12 @@ const ATTEMPTS_MAX = 3;
 const PROGRESS_MS = 5_000;
 /** restic reads the holes of sparse files. Without a limit, one huge empty file would keep a host from all its other volumes. */
 const readLimitOf = ({ sizeBytes }: FrozenVolume): number => 10 * sizeBytes + 64 * 1024 ** 3;
+
+/** When volumes were read, and whether their apps were writing to them. */
+interface Reading {
+  readonly takenAt: string;
+  readonly isLive?: boolean;
+}
 
 /** Backs up this host's volumes and paths when the steward gives it a task. After a restart, it continues with the next volume. */
 export function runTasks(deps: OffsiteDeps): void {
@@ -112,12 +118,27 @@ class TaskRun {
     // A volume that cannot be copied must not keep the rest of its stack out of the backup.
     for (const set of sets) {
       try {
-        await using copy = await this.#take(set);
-        await this.#uploadAll(repository, copy, isSeparate || !isAlone || volumes.length < this.#task.wanted.length);
+        await this.#backUpSet(repository, set, isSeparate || !isAlone || volumes.length < this.#task.wanted.length);
       } catch (error) {
         for (const volume of set) await this.#fail(volume, this.#reasonOf(error));
       }
     }
+  }
+
+  /** If no copy fits on the disk, or can be finished within a pause, it reads the volumes as their snapshot schedules allow. */
+  async #backUpSet(repository: Repository, set: readonly VolumeRef[], isSeparate: boolean): Promise<void> {
+    const { records, pointInTime, clock } = this.#deps;
+    const stop = set.some((volume) => isStopped(records, volume));
+    const isLive = !stop && set.every(({ group, name }) => scheduleOf(records, group, name)?.live);
+    await using copy = await this.#take(set).catch((cause: unknown) => {
+      if (!isCopyTooLarge(cause)) throw cause;
+      if (stop || isLive) return undefined;
+      throw new ShoalError(cause.code, msg('offsite.use-stop-or-live', { reason: cause.codedMessage }), { cause });
+    });
+    if (copy) return await this.#uploadAll(repository, copy, isSeparate);
+    const read = (volumes: readonly FrozenVolume[]) =>
+      this.#uploadAll(repository, { volumes, takenAt: new Date(clock.nowMs()).toISOString(), isLive }, isSeparate);
+    await pointInTime.readInPlace(set, { stop }, read, this.#signal);
   }
 
   async #take(volumes: readonly VolumeRef[], together?: TakeOptions['together']): Promise<PointInTimeCopy> {
@@ -142,10 +163,14 @@ class TaskRun {
     }
   }
 
-  async #uploadAll(repository: Repository, { volumes, takenAt }: PointInTimeCopy, isSeparate: boolean): Promise<void> {
+  async #uploadAll(
+    repository: Repository,
+    { volumes, ...reading }: Reading & Pick<PointInTimeCopy, 'volumes'>,
+    isSeparate: boolean,
+  ): Promise<void> {
     for (const frozen of volumes) {
       try {
-        const entry = await this.#uploadVolume(repository, frozen, takenAt);
+        const entry = await this.#uploadVolume(repository, frozen, reading);
         const reason = this.#commandFailures.get(keyOfVolume(frozen));
         const failed = [...this.#task.failed, ...(reason ? [volumeFailure(this.#deps.records, frozen, reason)] : [])];
         await this.#save({
@@ -159,7 +184,11 @@ class TaskRun {
     }
   }
 
-  async #uploadVolume(repository: Repository, frozen: FrozenVolume, takenAt: string): Promise<BackedUpVolume> {
+  async #uploadVolume(
+    repository: Repository,
+    frozen: FrozenVolume,
+    { takenAt, isLive = false }: Reading,
+  ): Promise<BackedUpVolume> {
     const { records } = this.#deps;
     const { group, name, dockerName, copyId, isEmpty, dataSince } = frozen;
     // Read before the upload, during which the group could be deleted and its name taken by another team.
@@ -170,9 +199,12 @@ class TaskRun {
     const settings = { sharing, createdAt, ...(multiWriter && { multiWriter }), ...(image && { image }) };
     const result = await this.#upload(
       repository,
-      { source: { dockerName }, path: paths.volume(group, name) },
+      { source: { dockerName, isLive }, path: paths.volume(group, name) },
       readLimitOf(frozen),
     );
+    // Vanished files are no error then, so a copy that was replaced and deleted would look like a complete one.
+    if (isLive && currentCopy(records, group, name)?.id !== copyId)
+      throw new ShoalError('conflict', msg('volumes.not-here', { volume: keyOfVolume(frozen) }));
     return {
       group,
       name,

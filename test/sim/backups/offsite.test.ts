@@ -64,6 +64,30 @@ it('keeps the last good backup of a dead host, deletes only its own snapshots, a
     expect(site.first.platform.offsite.backups({}).map(({ state }) => state)).toEqual(['partial', 'complete']);
   }));
 
+it('reads a volume whose copy does not fit only as its snapshot schedule allows', () =>
+  withTarget(async (site) => {
+    const { mesh, second } = site;
+    const yearly = {
+      kind: 'snapshot.schedule',
+      group: 'shop',
+      volume: 'two',
+      schedule: { expression: '@yearly' },
+      keep: 1,
+    } as const;
+    second.volumeFiles.freeBytes = 0;
+    expect(await site.run()).toMatch(/is partial.*shop\/two.*schedule --stop/);
+    await mesh.run(1, { ...yearly, live: true });
+    site.write('b');
+    expect(await site.run()).toBeUndefined();
+    expect(second.engine.calls.get('stop')).toBeUndefined();
+    await mesh.run(1, { ...yearly, stop: true });
+    site.write('c');
+    expect(await site.run()).toBeUndefined();
+    expect(second.engine.calls.get('stop')).toBe(1);
+    expect(second.engine.containers.map(({ state }) => state)).toEqual(['running']);
+    expect(await site.rows()).toEqual(['one=c two=c', 'one=b two=b', 'one=a']);
+  }));
+
 it('also prunes the backups that are too old to be listed', () =>
   withTarget(async (site) => {
     const limit = vi.spyOn<{ listed: number }, 'listed'>(backupLimits, 'listed', 'get').mockReturnValue(2);

@@ -96,7 +96,7 @@ export class ContainerRestic implements Restic {
       run = { args: [...args, path], mount: { source: source.hostPath, target: path }, isLive: true, ...TRANSFER };
     else {
       const mount = { source: await this.#pathOf(source.dockerName, signal), target: path };
-      run = { args: [...args, '--force', path], mount, ...TRANSFER };
+      run = { args: [...args, '--force', path], mount, isLive: source.isLive === true, ...TRANSFER };
     }
     let summary: Type.Static<typeof Summary> | undefined;
     for await (const line of createInterface(Readable.from(this.#containers.run(repository, run, signal)))) {
