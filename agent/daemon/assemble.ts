@@ -57,7 +57,7 @@ export function assemble(adapters: Adapters): Services {
     networkReport: () => services.networkReport(),
   };
   const volumePlacement = (): VolumePlacement => services.volumeLocations;
-  const briefPauses = new BriefPauses(adapters.engine);
+  const briefPauses = new BriefPauses(adapters.engine, adapters.clock);
   const { services, api, instances } = modules.create({
     ...guardOutside(adapters, (): void => checkResumed(catalogViewOf(services.catalog))),
     engine: briefPauses.engine,

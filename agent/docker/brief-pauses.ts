@@ -1,6 +1,16 @@
-import type { Engine, EngineContainer, EngineEvent } from './engine.ts';
+import type { Clock } from '../lib/clock.ts';
+import { pause } from '../lib/pause.ts';
+import type { Engine, EngineContainer, EngineEvent, Exec, ExecRequest } from './engine.ts';
+import { MissedChecks } from './missed-checks.ts';
+
+/** A pause waits this long for the execs that Docker is still starting. */
+const EXEC_START_MS = 5_000;
+const EXEC_POLL_MS = 50;
+const RECENT_EXECS_MAX = 256;
+const NEVER = new AbortController().signal;
 
 type Paused = Pick<EngineContainer, 'engineId' | 'name' | 'labels'>;
+type RecentExec = { readonly container: string; execId?: string };
 type Matcher = (container: Paused) => boolean;
 
 /**
@@ -16,18 +26,29 @@ export class BriefPauses {
   /** How many `pause` events are still to be dropped, by container. An event can arrive after its pause has ended. */
   readonly #expectedEvents = new Map<string, number>();
 
-  constructor(real: Engine) {
+  /** The latest execs that may not run yet. Docker confirms a start early, and reports its failure only as the exec's output. */
+  readonly #recentExecs = new Set<RecentExec>();
+  readonly #clock: Clock;
+  readonly #checks: MissedChecks;
+
+  constructor(real: Engine, clock: Clock) {
     this.#real = real;
+    this.#clock = clock;
+    this.#checks = new MissedChecks(real, clock, (id, check) =>
+      this.undisturbed(named(id), check, ({ exitCode }) => exitCode === 0),
+    );
+    const shown = (container: EngineContainer, paused: readonly Paused[]) =>
+      asRunning(this.#checks.apply(container), paused);
     const afterPause = <T>(idOrName: string, call: () => Promise<T>): Promise<T> => {
       const ends = this.#endsOf(named(idOrName));
       return ends.length === 0 ? call() : Promise.all(ends).then(call);
     };
     const overrides: Partial<Engine> = {
-      list: (signal) => this.#track(async (paused) => (await real.list(signal)).map((each) => asRunning(each, paused))),
+      list: (signal) => this.#track(async (paused) => (await real.list(signal)).map((each) => shown(each, paused))),
       inspect: (id, signal) =>
         this.#track(async (paused) => {
           const container = await real.inspect(id, signal);
-          return container && asRunning(container, paused);
+          return container && shown(container, paused);
         }),
       events: (signal) => this.#events(signal),
       stop: (id, ...rest) => afterPause(id, () => real.stop(id, ...rest)),
@@ -36,7 +57,7 @@ export class BriefPauses {
       exec: (id, ...rest) =>
         this.undisturbed(
           named(id),
-          () => real.exec(id, ...rest),
+          () => this.#exec(id, ...rest),
           () => true,
         ),
     };
@@ -54,8 +75,22 @@ export class BriefPauses {
       [Symbol.dispose]: () => {
         for (const container of containers) this.#active.delete(container);
         resolve();
+        for (const { engineId } of containers) void this.#checks.afterPause(engineId);
       },
     };
+  }
+
+  /** Waits for the execs that are starting in hidden containers, because a pause would make them fail. */
+  async awaitExecs(containers: readonly Paused[]): Promise<void> {
+    const endMs = this.#clock.monotonicMs() + EXEC_START_MS;
+    for (const exec of this.#recentExecs) {
+      if (!containers.some(named(exec.container))) continue;
+      const isStarting = async () =>
+        this.#recentExecs.has(exec) &&
+        (exec.execId === undefined || (await this.#real.isExecStarting(exec.execId, NEVER)));
+      while (this.#clock.monotonicMs() < endMs && (await isStarting())) await pause(this.#clock, EXEC_POLL_MS, NEVER);
+      this.#recentExecs.delete(exec);
+    }
   }
 
   /** Pauses a container without an event. */
@@ -86,6 +121,20 @@ export class BriefPauses {
     }
   }
 
+  async #exec(container: string, request: ExecRequest, signal: AbortSignal): Promise<Exec> {
+    const recent: RecentExec = { container };
+    const [oldest] = this.#recentExecs.add(recent);
+    if (oldest !== undefined && this.#recentExecs.size > RECENT_EXECS_MAX) this.#recentExecs.delete(oldest);
+    try {
+      const exec = await this.#real.exec(container, request, signal);
+      recent.execId = exec.id;
+      return exec;
+    } catch (error) {
+      this.#recentExecs.delete(recent);
+      throw error;
+    }
+  }
+
   #endsOf(matches: Matcher): Promise<void>[] {
     return [...this.#active].flatMap(([container, end]) => (matches(container) ? end : []));
   }
@@ -103,7 +152,7 @@ export class BriefPauses {
   async *#events(signal: AbortSignal): AsyncIterable<EngineEvent> {
     // The events of an earlier stream will not arrive.
     this.#expectedEvents.clear();
-    for await (const event of this.#real.events(signal)) {
+    for await (const event of this.#checks.merge(this.#real.events(signal))) {
       if (event.action === 'pause' && this.#expectedEvents.has(event.engineId)) this.#expect(event.engineId, -1);
       else yield event;
     }

@@ -16,6 +16,7 @@ import {
   type EngineImage,
   type Exec,
   type ExecRequest,
+  type HealthcheckState,
   type LogMessage,
   type LogRange,
   type PullProgress,
@@ -55,6 +56,7 @@ interface Entry {
   container: EngineContainer;
   script: Script | undefined;
   cancelHealth: () => void;
+  lastCheck?: HealthcheckState['lastRun'];
   output: string;
   readonly messages: LogMessage[];
   /** Callbacks to run when a log message is added or the log ends. */
@@ -420,6 +422,7 @@ export class FakeEngine implements Engine {
         mounted: (path) => mounted.get(path),
       });
       this.#emit(entry, 'start');
+      entry.lastCheck = { atMs: this.#clock.nowMs(), failures: 0 };
       this.#probe(entry);
     });
   }
@@ -459,6 +462,15 @@ export class FakeEngine implements Engine {
       if (this.#get(engineId).container.state !== 'paused')
         throw new ShoalError('conflict', verbatim(`Container ${engineId} is not paused`));
       this.change(engineId, 'unpause', { state: 'running' });
+      this.#probe(this.#get(engineId));
+    });
+  }
+
+  healthcheckOf(engineId: string, signal: AbortSignal): Promise<HealthcheckState | undefined> {
+    return this.#call('healthcheckOf', 0, signal, () => {
+      const { request, lastCheck } = this.#get(engineId);
+      const check = this.#checkOf(request);
+      return check && lastCheck && { ...check, lastRun: lastCheck };
     });
   }
 
@@ -487,6 +499,10 @@ export class FakeEngine implements Engine {
       await request.onCreated?.(exec.id);
       return exec;
     });
+  }
+
+  isExecStarting(_execId: string, signal: AbortSignal): Promise<boolean> {
+    return this.#call('isExecStarting', 0, signal, () => false);
   }
 
   endExec(execId: string, signal: AbortSignal): Promise<void> {
@@ -591,14 +607,15 @@ export class FakeEngine implements Engine {
     return { command: ['true'], intervalMs: 1_000, timeoutMs: 1_000, retries: 3, startPeriodMs: 0 };
   }
 
-  /** Runs the health check every interval. */
+  /** Runs the health check every interval from now on. */
   #probe(entry: Entry): void {
     const check = this.#checkOf(entry.request);
     if (check === undefined) return;
-    let failures = 0;
+    entry.cancelHealth();
     entry.cancelHealth = this.#clock.every(check.intervalMs, () => {
       const isHealthy = check.command.at(-1) === 'true' || check.command.at(-1) === 'exit 0';
-      failures = isHealthy ? 0 : failures + 1;
+      const failures = isHealthy ? 0 : (entry.lastCheck?.failures ?? 0) + 1;
+      entry.lastCheck = { atMs: this.#clock.nowMs(), failures };
       if (isHealthy) this.setHealth(entry.container.engineId, 'healthy');
       else if (failures >= check.retries) this.setHealth(entry.container.engineId, 'unhealthy');
     });

@@ -59,6 +59,12 @@ export interface EngineHealthcheck {
   readonly startPeriodMs: number;
 }
 
+/** A container's health check, and how far Docker has come with it. */
+export interface HealthcheckState extends EngineHealthcheck {
+  /** When Docker last ran it, or else started the container, and how many checks in a row had failed then. */
+  readonly lastRun: { readonly atMs: number; readonly failures: number };
+}
+
 /** The properties of a local image that affect its containers. */
 export interface EngineImage {
   /** Changes with the content of the image. */
@@ -347,10 +353,12 @@ export interface Engine {
   /** Stops a container, killing it after the grace period. Resolves once it has stopped, or if it was not running. */
   stop(engineId: string, graceMs: number, signal: AbortSignal): Promise<void>;
   kill(engineId: string, killSignal: string, signal: AbortSignal): Promise<void>;
-  /** Freezes a container's processes. Its health stays as it is. @throws ShoalError conflict unless it is running */
+  /** Freezes a container's processes. Its health stays as it is, but the interval of its check starts again afterwards. @throws ShoalError conflict unless it is running */
   pause(engineId: string, signal: AbortSignal): Promise<void>;
   /** @throws ShoalError conflict unless it is paused. A stop or kill also ends a pause. */
   unpause(engineId: string, signal: AbortSignal): Promise<void>;
+  /** Returns undefined if the container has no health check. @throws ShoalError not-found */
+  healthcheckOf(engineId: string, signal: AbortSignal): Promise<HealthcheckState | undefined>;
   /** Force-removes a container and its anonymous volumes, and keeps named volumes. Succeeds if the container does not exist. */
   remove(engineId: string, signal: AbortSignal): Promise<void>;
   /**
@@ -364,6 +372,8 @@ export interface Engine {
    * @throws ShoalError not-found, conflict if the container is not running, invalid-request for an unknown user (Docker 28)
    */
   exec(engineId: string, request: ExecRequest, signal: AbortSignal): Promise<Exec>;
+  /** Checks whether Docker is still starting a process. `exec` can return before that has succeeded or failed. */
+  isExecStarting(execId: string, signal: AbortSignal): Promise<boolean>;
   /** Exports a container without pausing it. @throws ShoalError not-found */
   exportContainer(engineId: string, signal: AbortSignal): Promise<ContainerExport>;
   /** Ends a process by its exec id, as {@link Exec.kill} does. Succeeds if the process has ended or is unknown. */

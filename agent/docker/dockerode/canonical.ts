@@ -1,13 +1,16 @@
 import { isIPv4 } from 'node:net';
 import type Docker from 'dockerode';
 import { compareText, sortedByKey } from '../../lib/core/order.ts';
-import type { EngineContainer } from '../engine.ts';
+import type { EngineContainer, HealthcheckState } from '../engine.ts';
 import { subpathsOf } from './subpaths.ts';
 
 type Ports = EngineContainer['ports'];
 
 const NANOS_PER_MILLI_CPU = 1e6;
+const NANOS_PER_MS = 1e6;
 const DEFAULT_RETRIES = 3;
+/** Docker's default for both the interval and the timeout of a health check. */
+const DEFAULT_CHECK_MS = 30_000;
 /** The timestamp that Docker uses for "never". */
 const NEVER = '0001-01-01T00:00:00Z';
 
@@ -132,6 +135,26 @@ const stateOf = (state: string): EngineContainer['state'] =>
 export function hasHealthcheck(test: readonly string[] | undefined): boolean {
   const [way = 'NONE'] = test ?? [];
   return way !== 'NONE';
+}
+
+/** Returns a container's health check with Docker's defaults, if it has one. */
+export function healthcheckStateOf({
+  State: state,
+  Config: config,
+}: Docker.ContainerInspectInfo): HealthcheckState | undefined {
+  const { Test = [], Interval = 0, Timeout = 0, Retries, StartPeriod = 0 } = config.Healthcheck ?? {};
+  if (!hasHealthcheck(Test)) return undefined;
+  const [way, ...words] = Test;
+  const shell: string[] = 'Shell' in config && Array.isArray(config.Shell) ? config.Shell : ['/bin/sh', '-c'];
+  const checkedAtMs = Date.parse(state.Health?.Log?.at(-1)?.End ?? '') || 0;
+  return {
+    command: way === 'CMD-SHELL' ? [...shell, ...words] : words,
+    intervalMs: Interval / NANOS_PER_MS || DEFAULT_CHECK_MS,
+    timeoutMs: Timeout / NANOS_PER_MS || DEFAULT_CHECK_MS,
+    retries: Retries || DEFAULT_RETRIES,
+    startPeriodMs: StartPeriod / NANOS_PER_MS,
+    lastRun: { atMs: Math.max(checkedAtMs, Date.parse(state.StartedAt)), failures: state.Health?.FailingStreak ?? 0 },
+  };
 }
 
 /** Returns the address on the default bridge, or else on the first network in name order. */

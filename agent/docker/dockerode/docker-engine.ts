@@ -24,6 +24,7 @@ import {
   type Exec,
   type ExecRequest,
   HELPER_PREFIX,
+  type HealthcheckState,
   type LogMessage,
   type LogRange,
   type PullProgress,
@@ -31,7 +32,7 @@ import {
   SUBSCRIBED,
   type VolumeUser,
 } from '../engine.ts';
-import { canonical, canonicalFromList, hasHealthcheck } from './canonical.ts';
+import { canonical, canonicalFromList, hasHealthcheck, healthcheckStateOf } from './canonical.ts';
 import { isInit, networkOptions, seconds } from './create-options.ts';
 import { cancelled, withDeadline } from './deadline.ts';
 import { type CallKind, isCorruptLayer, isDiskFull, isErrorResponse, translate } from './errors.ts';
@@ -494,6 +495,11 @@ export class DockerEngine implements Engine {
     await this.#call('change', READ_MS, signal, (abortSignal) => container.unpause({ abortSignal }));
   }
 
+  async healthcheckOf(engineId: string, signal: AbortSignal): Promise<HealthcheckState | undefined> {
+    const container = this.#docker.getContainer(engineId);
+    return healthcheckStateOf(await this.#read(signal, (abortSignal) => container.inspect({ abortSignal })));
+  }
+
   async remove(engineId: string, signal: AbortSignal): Promise<void> {
     const container = this.#docker.getContainer(engineId);
     try {
@@ -533,6 +539,14 @@ export class DockerEngine implements Engine {
     return this.#call('change', READ_MS, signal, (abortSignal) =>
       DockerExec.start(this.#docker, engineId, request, abortSignal),
     );
+  }
+
+  async isExecStarting(execId: string, signal: AbortSignal): Promise<boolean> {
+    const exec = this.#docker.getExec(execId);
+    const found = await this.#read(signal, (abortSignal) => exec.inspect({ abortSignal })).catch((error: unknown) =>
+      undefinedIf('not-found', error),
+    );
+    return found?.Pid === 0 && found.ExitCode === null;
   }
 
   exportContainer(engineId: string, signal: AbortSignal): Promise<ContainerExport> {
