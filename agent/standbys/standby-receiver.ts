@@ -40,6 +40,7 @@ const Commit = Type.Object({
   updateId: CopyId,
   /** The time since the pause, so that the age does not depend on the sender's clock. */
   ageMs: Type.Integer({ minimum: 0, maximum: 86_400_000 }),
+  pausedMs: Type.Integer({ minimum: 0, maximum: 86_400_000 }),
   isFenced: Type.Boolean(),
 });
 type Commit = Type.Static<typeof Commit>;
@@ -211,6 +212,7 @@ export class StandbyReceiver {
   async #commit(request: Commit, from: HostId): Promise<Type.Static<typeof Committed>> {
     const { records, volumeFiles, clock, stateOf, stopped } = this.#context;
     const takenAt = timestamp({ nowMs: clock.nowMs() - request.ageMs });
+    const { pausedMs, isFenced } = request;
     const received = [];
     for (const { name, sourceId } of request.volumes) {
       const spare = this.#own(request.group, name).find(
@@ -220,7 +222,7 @@ export class StandbyReceiver {
       if (spare === undefined || session?.sourceId !== sourceId) throw changed();
       session.updateId = undefined;
       const { sizeBytes, isEmpty } = await volumeFiles.measure(spare.dockerName, stopped);
-      received.push({ spare, sizeBytes, finished: { takenAt, sourceId, isEmpty, isFenced: request.isFenced } });
+      received.push({ spare, sizeBytes, finished: { takenAt, sourceId, isEmpty, isFenced, pausedMs } });
     }
     const set = this.#setOf(request, from);
     const sequence = this.#nextSequence(set);

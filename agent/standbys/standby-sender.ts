@@ -9,7 +9,9 @@ import { hostInAddress } from '../mesh/core/host-in-address.ts';
 import { checkTarget, rankHosts } from '../volumes/choose-host.ts';
 import { currentCopy } from '../volumes/core/copies.ts';
 import { baseName } from '../volumes/core/mounts.ts';
+import type { Captured } from '../volumes/point-in-time.ts';
 import { volumeRecords } from '../volumes/records.ts';
+import type { StagedTransfer } from '../volumes/volume-files.ts';
 import type { StandbysContext } from './context.ts';
 import { keyOf, type StandbySet, standbyOf } from './core/sets.ts';
 import type { StandbyReceiver } from './standby-receiver.ts';
@@ -18,7 +20,7 @@ const UPDATES_MAX = 8;
 const RETRY_MS = 10_000;
 /** The least time between the end of an update and the next one. */
 const REST_MS = 2_000;
-/** Copying is repeated while the app runs, until a pass is this short or the limit is reached. That keeps the pause short. */
+/** Copying is repeated while the app runs, until a pass is this short or the limit is reached. That keeps the staged files few. */
 const SHORT_PASS_MS = 5_000;
 const LIVE_ATTEMPTS_MAX = 4;
 /** A standby stays on a host that is down or unfit for this long, because another host needs a full copy. */
@@ -118,8 +120,8 @@ export class StandbySender {
     try {
       const { updateId, tickets } = await this.#receiver.begin(hostId, subject, request, signal);
       progress.needsNewTickets = false;
-      const pausedAtMs = await this.#transfer(set, hostId, tickets, signal);
-      const update = { updateId, ageMs: Math.round(clock.monotonicMs() - pausedAtMs), isFenced: set.isAutomatic };
+      const { atMs, pausedMs } = await this.#transfer(set, hostId, tickets, signal);
+      const update = { updateId, ageMs: Math.round(clock.monotonicMs() - atMs), pausedMs, isFenced: set.isAutomatic };
       const { imageProblem } = await this.#receiver.commit(hostId, subject, { ...request, ...update }, signal);
       const reason = unfit ?? (imageProblem && fromDetail(imageProblem));
       return reason && msg('standbys.unfit', { volume: keyOf(set), host: view.nameOf(hostId), reason });
@@ -134,25 +136,19 @@ export class StandbySender {
     }
   }
 
-  /** Copies while the app runs, and then once more within one pause. Returns when that pause began. */
-  async #transfer(set: StandbySet, hostId: HostId, tickets: readonly string[], signal: AbortSignal): Promise<number> {
+  /** Sends while the app runs, stages the remaining changes of one instant on this host, and sends those after the pause. */
+  async #transfer(set: StandbySet, hostId: HostId, tickets: readonly string[], signal: AbortSignal): Promise<Captured> {
     const { volumeFiles, pointInTime, copies, view, clock } = this.#context;
     const addresses = view.addressesOf(hostId).flatMap((address) => hostInAddress(address) ?? []);
-    const pass = async (isFinal: boolean, passSignal: AbortSignal) => {
-      const results = await Promise.allSettled(
-        set.sources.map(({ dockerName }, at) =>
-          volumeFiles.send(
-            dockerName,
-            { addresses, ticket: tickets[at] ?? '', isFinal, onProgress: () => {} },
-            passSignal,
-          ),
-        ),
+    await using stack = new AsyncDisposableStack();
+    const transfers: StagedTransfer[] = [];
+    for (const [at, { dockerName }] of set.sources.entries())
+      transfers.push(
+        stack.use(await volumeFiles.startTransfer(dockerName, { addresses, ticket: tickets[at] ?? '' }, signal)),
       );
-      for (const result of results) if (result.status === 'rejected') throw result.reason;
-    };
     for (let passes = 0; passes < LIVE_ATTEMPTS_MAX; passes++) {
       const startMs = clock.monotonicMs();
-      await pass(false, signal);
+      await Promise.all(transfers.map((transfer) => transfer.send()));
       if (clock.monotonicMs() - startMs < SHORT_PASS_MS) break;
     }
     // An operation that holds the containers may be changing the files.
@@ -161,16 +157,14 @@ export class StandbySender {
     };
     checkUnheld();
     const refs = set.names.map((name) => ({ group: set.group, name }));
-    return pointInTime.whilePaused(
-      refs,
-      async (paused) => {
-        const pausedAtMs = clock.monotonicMs();
-        await pass(true, paused);
-        checkUnheld();
-        return pausedAtMs;
-      },
-      signal,
-    );
+    const captured = await pointInTime.capture(refs, transfers, signal).catch((error: unknown) => {
+      // It is this host's disk that is full, so the standby's host must not be replaced.
+      const isFull = error instanceof ShoalError && error.code === 'disk-full';
+      throw isFull ? new ShoalError('conflict', error.codedMessage) : error;
+    });
+    checkUnheld();
+    await Promise.all(transfers.map((transfer) => transfer.finish()));
+    return captured;
   }
 
   /** Returns the best host that can run the apps. If none can, an existing standby is still updated, because it holds the data. */

@@ -4,8 +4,8 @@ import type { VolumesContext } from './context.ts';
 import { type Barrier, CopyBarriers } from './copy-barriers.ts';
 import { readVolume } from './core/copies.ts';
 import type { LocalCopies } from './local-copies.ts';
-import type { FrozenVolume, PointInTime, PointInTimeCopy, TakeOptions, VolumeRef } from './point-in-time.ts';
-import type { VolumeClone } from './volume-files.ts';
+import type { Captured, FrozenVolume, PointInTime, PointInTimeCopy, TakeOptions, VolumeRef } from './point-in-time.ts';
+import type { StagedTransfer, VolumeClone } from './volume-files.ts';
 import { type Paused, WriterPauses } from './writer-pauses.ts';
 
 /** Passes are repeated while the app runs, until one is this short, is hardly shorter than the last, or the limit is reached. */
@@ -40,12 +40,34 @@ export class LocalPointInTime implements PointInTime {
     this.#barriers = new CopyBarriers(context);
   }
 
-  async whilePaused<T>(
-    volumes: readonly VolumeRef[],
-    work: (signal: AbortSignal) => Promise<T>,
+  async capture(
+    refs: readonly VolumeRef[],
+    transfers: readonly StagedTransfer[],
     signal: AbortSignal,
-  ): Promise<T> {
-    return (await this.#pauses.run(await this.#currentCopies(volumes, signal), { during: work }, signal)).result;
+  ): Promise<Captured> {
+    const { clock } = this.#context;
+    const sources = await this.#currentCopies(refs, signal);
+    const stage = async (isFinal: boolean, passSignal: AbortSignal) =>
+      void (await Promise.all(transfers.map((transfer) => transfer.stage(isFinal, passSignal))));
+    const live = () => stage(false, signal);
+    await this.#converge({ live });
+    // Each volume is confirmed from before this instant until after it, so they also match each other.
+    const atMs = clock.monotonicMs();
+    if ((await Promise.all(transfers.map((transfer) => transfer.confirm()))).every(Boolean))
+      return { atMs, pausedMs: 0 };
+    const { result, pausedMs } = await this.#pauses.run(
+      sources,
+      {
+        before: async (waitedMs) => (waitedMs > SHORT_PASS_MS ? live() : undefined),
+        async during(limited) {
+          const startMs = clock.monotonicMs();
+          await stage(true, limited);
+          return startMs;
+        },
+      },
+      signal,
+    );
+    return { atMs: result, pausedMs };
   }
 
   async take(refs: readonly VolumeRef[], options: TakeOptions, signal: AbortSignal): Promise<PointInTimeCopy> {
@@ -101,7 +123,7 @@ export class LocalPointInTime implements PointInTime {
     return copies;
   }
 
-  async #converge(passes: Passes): Promise<void> {
+  async #converge(passes: Pick<Passes, 'live'>): Promise<void> {
     const { clock } = this.#context;
     let lastMs = Number.POSITIVE_INFINITY;
     for (let count = 0; count < LIVE_PASSES_MAX; count++) {
@@ -145,7 +167,6 @@ export class LocalPointInTime implements PointInTime {
     return this.#pauses.run(
       sources,
       {
-        isUnlimitedIfIdle: true,
         async before(waitedMs) {
           barrier.reach('first');
           if (waitedMs > SHORT_PASS_MS) await passes.live();

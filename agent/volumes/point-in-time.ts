@@ -1,4 +1,5 @@
 import type { HostId } from '../../protocol/ids.ts';
+import type { StagedTransfer } from './volume-files.ts';
 
 /** Names a volume. The copy of one replica has a name such as `data@0`. */
 export interface VolumeRef {
@@ -28,6 +29,13 @@ export interface PointInTimeCopy extends AsyncDisposable {
   readonly volumes: readonly FrozenVolume[];
 }
 
+export interface Captured {
+  /** The instant, on the monotonic clock. */
+  readonly atMs: number;
+  /** 0 if no pause was needed. */
+  readonly pausedMs: number;
+}
+
 export interface TakeOptions {
   /** Stops the containers for the last pass, instead of pausing them. */
   readonly stop?: boolean;
@@ -42,6 +50,7 @@ export interface TakeOptions {
 
 /**
  * The mechanism behind snapshots, backups, forks and standbys. It works on volumes whose current copies are on this host.
+ * A pause ends after 10 s even if the agent dies. It does not change routing and fails no health check.
  *
  * Errors are ShoalErrors: `conflict` if a copy is elsewhere or missing, `disk-full` if the copy would not fit, and `timeout` if the pause was too short.
  */
@@ -58,13 +67,6 @@ export interface PointInTime {
   ): Promise<void>;
   /** Copies the volumes within one pause of all their writers. */
   take(volumes: readonly VolumeRef[], options: TakeOptions, signal: AbortSignal): Promise<PointInTimeCopy>;
-  /**
-   * Pauses all writers of the volumes, runs `work`, and resumes them. The pause ends after 10 s even if the agent dies. `work` is then
-   * aborted, and this throws. A pause does not change routing and fails no health check.
-   */
-  whilePaused<T>(
-    volumes: readonly VolumeRef[],
-    work: (signal: AbortSignal) => Promise<T>,
-    signal: AbortSignal,
-  ): Promise<T>;
+  /** Brings the transfers of these volumes to their final stage, at one instant. It pauses the writers only if the files keep changing. */
+  capture(volumes: readonly VolumeRef[], transfers: readonly StagedTransfer[], signal: AbortSignal): Promise<Captured>;
 }

@@ -5,7 +5,16 @@ import { hashSeed, itemsOfTexts, unpackSeed } from '../../protocol/seed-archive.
 import type { FakeEngine } from '../docker/engine-fake.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
-import type { PauseWatchdog, Removals, SendOptions, VolumeClone, VolumeFiles, VolumeUsage } from './volume-files.ts';
+import type {
+  PauseWatchdog,
+  Receiver,
+  Removals,
+  SendOptions,
+  StagedTransfer,
+  VolumeClone,
+  VolumeFiles,
+  VolumeUsage,
+} from './volume-files.ts';
 
 type Files = ReadonlyMap<string, string>;
 
@@ -15,7 +24,7 @@ export class FakeVolumeFiles implements VolumeFiles {
   freeBytes = Number.POSITIVE_INFINITY;
   /** How long each `send` takes. It copies the files as they were when it started. */
   passMs = 500;
-  /** How long each pass of a clone takes. */
+  /** How long each pass of a clone, and each `stage` of a transfer, takes. */
   cloneMs = { live: 0, final: 0 };
   /** How long `receive` takes. */
   prepareMs = 0;
@@ -57,7 +66,26 @@ export class FakeVolumeFiles implements VolumeFiles {
   }
 
   async send(volume: string, { ticket, onProgress }: SendOptions, signal: AbortSignal): Promise<void> {
-    const files = new Map(this.#files(volume, signal));
+    await this.#send(new Map(this.#files(volume, signal)), ticket, onProgress, signal);
+  }
+
+  async startTransfer(volume: string, { ticket }: Receiver, signal: AbortSignal): Promise<StagedTransfer> {
+    let staged: Files = new Map();
+    const send = (files: Files) => this.#send(files, ticket, () => {}, signal);
+    return {
+      send: async () => send(new Map(this.#files(volume, signal))),
+      stage: async (isFinal, passSignal) => {
+        staged = new Map(this.#files(volume, passSignal));
+        await pause(this.#clock, this.cloneMs[isFinal ? 'final' : 'live'], passSignal);
+        this.#files(volume, passSignal);
+      },
+      confirm: async () => JSON.stringify([...staged]) === JSON.stringify([...this.#files(volume, signal)]),
+      finish: () => send(staged),
+      [Symbol.asyncDispose]: async () => {},
+    };
+  }
+
+  async #send(files: Files, ticket: string, onProgress: SendOptions['onProgress'], signal: AbortSignal): Promise<void> {
     const kills = this.#kills;
     for (const share of [0.5, 1]) {
       await pause(this.#clock, this.passMs / 2, signal);

@@ -22,11 +22,15 @@ export interface Removals {
   readonly emptied: readonly string[];
 }
 
-export interface SendOptions {
+/** The host to which a volume is sent. */
+export interface Receiver {
   /** The IP addresses of the receiving host, best first. */
   readonly addresses: readonly string[];
   /** What `receive` returned on that host. It contains a secret, so it must not be logged or stored. */
   readonly ticket: string;
+}
+
+export interface SendOptions extends Receiver {
   /** True once all writers have stopped. The pass then succeeds only if the copy is verified and on the receiver's disk. */
   readonly isFinal: boolean;
   /** Reports the bytes that this pass has copied so far. */
@@ -42,6 +46,25 @@ export interface VolumeClone extends AsyncDisposable {
    * @param isFinal true once nothing writes to the source. The clone is then equal to it, and gets no further pass.
    */
   update(isFinal: boolean, signal: AbortSignal): Promise<void>;
+}
+
+/**
+ * Sends one instant of a volume without using the network while its writers are paused. The files that differ from what was sent
+ * are staged in a temporary volume, which disposal deletes. After a failure, only disposal is allowed.
+ */
+export interface StagedTransfer extends AsyncDisposable {
+  /** Sends what has changed while the writers run. Call it at least once before `stage`. */
+  send(): Promise<void>;
+  /**
+   * Copies the files that have changed since the last `send` or `stage`, with reflinks if possible.
+   *
+   * @param isFinal true once nothing writes to the volume
+   */
+  stage(isFinal: boolean, signal: AbortSignal): Promise<void>;
+  /** Returns true if the volume has not changed since the last `stage` began. That one then counts as final. */
+  confirm(): Promise<boolean>;
+  /** Makes the receiver's volume equal to what the final `stage` found, verifies it, and syncs it to disk. */
+  finish(): Promise<void>;
 }
 
 /** A process outside the agent that resumes paused containers. */
@@ -68,6 +91,7 @@ export interface VolumeFiles {
   receive(volume: string, sizeBytes: number, signal: AbortSignal): Promise<string>;
   /** Makes the receiver's volume equal to this one. Later passes with the same ticket copy only what has changed. */
   send(volume: string, options: SendOptions, signal: AbortSignal): Promise<void>;
+  startTransfer(volume: string, receiver: Receiver, signal: AbortSignal): Promise<StagedTransfer>;
   /**
    * Creates an empty clone of a volume. Its passes start at once, and use reflinks if the file system has them.
    *

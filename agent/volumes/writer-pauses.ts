@@ -28,8 +28,6 @@ export interface PauseSteps<T> {
   /** Runs last before the pause, when no container can start on the volumes. */
   readonly whenReady?: () => Promise<void>;
   readonly during: (signal: AbortSignal) => Promise<T>;
-  /** Lifts the time limit if there is nothing to pause. */
-  readonly isUnlimitedIfIdle?: boolean;
 }
 
 /** Pauses all containers that write to some volumes. See docs/decisions/0021-point-in-time-copies.md. */
@@ -61,12 +59,10 @@ export class WriterPauses {
         await steps.whenReady?.();
         const writers = watchdog ? await this.#writers(copies, signal) : [];
         const pausedAtMs = clock.nowMs();
-        const startMs = clock.monotonicMs();
         let pausedMs = 0;
-        const isLimited = writers.length > 0 || steps.isUnlimitedIfIdle !== true;
-        const result = await this.#whilePaused(writers, watchdog, isLimited, steps.during, signal, () => {
+        const result = await this.#whilePaused(writers, watchdog, steps.during, signal, (tookMs) => {
           if (writers.length === 0) return;
-          pausedMs = Math.round(clock.monotonicMs() - startMs);
+          pausedMs = Math.round(tookMs);
           restMs = Math.max(REST_MS, pausedMs);
         });
         // Only Shoal's own containers are kept from starting.
@@ -112,10 +108,9 @@ export class WriterPauses {
   async #whilePaused<T>(
     writers: readonly VolumeUser[],
     watchdog: PauseWatchdog | undefined,
-    isLimited: boolean,
     work: (signal: AbortSignal) => Promise<T>,
     outer: AbortSignal,
-    onResumed: () => void,
+    onResumed: (tookMs: number) => void,
   ): Promise<T> {
     const { clock, briefPauses } = this.#context;
     const limit = new AbortController();
@@ -123,12 +118,14 @@ export class WriterPauses {
     const tooSlow = () =>
       new ShoalError('timeout', msg('volumes.pause-too-short', { seconds: limits.pauseMs / 1_000 }));
     using stack = new DisposableStack();
-    if (isLimited) stack.defer(clock.after(AGENT_MS, () => limit.abort(tooSlow())));
     stack.use(briefPauses.hide(writers));
+    await briefPauses.awaitExecs(writers);
+    if (writers.length > 0) stack.defer(clock.after(AGENT_MS, () => limit.abort(tooSlow())));
     await watchdog?.arm(
       writers.map(({ engineId }) => engineId),
       WATCHDOG_MS,
     );
+    const startMs = clock.monotonicMs();
     // Docker would complete an aborted pause after the resume, so each container is resumed only after its response.
     const pauses = writers.map((writer) => ({ writer, isPaused: this.#pause(writer) }));
     const outcome = unlessAborted(Promise.all(pauses.map(({ isPaused }) => isPaused)), signal).then(() =>
@@ -140,7 +137,7 @@ export class WriterPauses {
         if (await isPaused.catch(() => true)) await this.#resume(writer);
       }),
     );
-    onResumed();
+    onResumed(clock.monotonicMs() - startMs);
     const [failure] = resumes.flatMap((resume): unknown[] => (resume.status === 'rejected' ? [resume.reason] : []));
     if (failure === undefined) await watchdog?.disarm();
     const result = await outcome;

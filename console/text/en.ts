@@ -1392,6 +1392,7 @@ export const en = {
   'standby.interval': 'Interval',
   'standby.automatic': 'Fail over automatically (needs three members)',
   'standby.manual': 'Wait for a manual failover',
+  'standby.lastPause': 'Last pause',
   'standby.together': 'Fail over together',
   'standby.state.pending': 'No copy yet',
   'standby.state.current': 'Current',

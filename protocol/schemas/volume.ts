@@ -135,6 +135,7 @@ export const VolumeCopy = Type.Object({
             isEmpty: Type.Boolean(),
             /** True if the source's host knew that it must stop its writers when it loses the majority. */
             isFenced: Type.Boolean(),
+            pausedMs: Type.Optional(Type.Integer({ minimum: 0 })),
           }),
         ),
         /** True if it is kept as an old copy, because its data may exist nowhere else. */
@@ -170,6 +171,9 @@ const StandbyStatus = Type.Object({
   volumes: Type.Array(VolumeName, { description: 'The volumes that are copied and fail over together.' }),
   hostName: Type.Optional(Name),
   takenAt: Type.Optional(Type.String({ ...Timestamp, description: 'A failover loses the writes after this time.' })),
+  pausedMs: Type.Optional(
+    Type.Integer({ description: 'How long the last update paused the writers. 0 if it needed no pause.' }),
+  ),
   detail: Type.Optional(Type.String({ description: 'What is wrong, and what to do.' })),
   codedDetail,
 });

@@ -12,7 +12,7 @@ import { parseNfs, parseVolumeName } from '../parse/volume.ts';
 import type { Session } from '../session.ts';
 import { formatAge, formatBytes } from '../view/format.ts';
 import { fieldLines } from '../view/table.ts';
-import { standbyText, volumeLocation, volumeName, volumeProblems } from '../view/volumes.ts';
+import { formatPause, standbyText, volumeLocation, volumeName, volumeProblems } from '../view/volumes.ts';
 import { addPluginCommands, type DriverFlags, pluginOfFlags } from './volume-plugins.ts';
 import { addSnapshotCommands } from './volume-snapshots.ts';
 import { addStandbyCommands, type StandbyFlags, standbyOfFlags, withStandbyFlags } from './volume-standbys.ts';
@@ -145,6 +145,7 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
     ),
     ['standby', standbyText(volume)],
     ['standby interval', standby && writeDuration(standby.intervalMs)],
+    ['standby last pause', standby?.pausedMs === undefined ? undefined : formatPause(standby.pausedMs)],
     ['standby problem', standby?.detail],
     ['auto-failover', standby && (standby.autoFailover ? 'yes' : 'no')],
     ['fails over with', standby?.volumes.filter((name) => name !== volume.name).join(', ') || undefined],

@@ -34,12 +34,14 @@ export function statusOf(view: CatalogView, set: StandbySet, name: string, obser
     return set.wantsAutoFailover && !set.isAutomatic ? msg('standbys.too-few-members', { volume }) : undefined;
   };
   const problem = problemOf();
+  const pausedMs = standby?.copies[0]?.standby.finished.pausedMs;
   return {
     state: standby === undefined ? 'pending' : isStale ? 'stale' : 'current',
     intervalMs,
     autoFailover: set.wantsAutoFailover,
     volumes: [...set.names],
     ...(standby && { hostName: standby.hostName, takenAt: standby.takenAt }),
+    ...(pausedMs !== undefined && { pausedMs }),
     ...(problem && toDetail(problem, 1_024)),
   };
 }

@@ -33,7 +33,7 @@ const NEVER = new AbortController().signal;
 /** The arguments of `helper.sh`. */
 type HelperCommand =
   | readonly ['send', 'live' | 'final']
-  | readonly ['receive' | 'archive' | 'extract' | 'clone' | 'watchdog']
+  | readonly ['receive' | 'archive' | 'extract' | 'clone' | 'transfer' | 'watchdog']
   | readonly ['connect', address: string, port: string]
   | readonly ['prepare' | 'hold', ...string[]];
 
@@ -221,7 +221,8 @@ function helperRequest(
 ): Omit<CreateContainer, keyof HostPrograms | 'volumes'> {
   const [verb] = command;
   const isWriter = verb === 'receive' || verb === 'extract' || verb === 'prepare';
-  const isWorkReadOnly = verb === 'extract' || verb === 'clone' || verb === 'watchdog';
+  const isCopier = verb === 'clone' || verb === 'transfer';
+  const isWorkReadOnly = verb === 'extract' || isCopier || verb === 'watchdog';
   const volumeBinds = volumePath === undefined ? [] : [`${volumePath}:/volume:${isWriter ? 'rw' : 'ro'}`];
   return {
     name: basename(folder),
@@ -238,10 +239,10 @@ function helperRequest(
     options: {
       // Mounting by name would make the helper a user of the volume, and would recreate a volume that was just removed.
       binds: [...volumeBinds, ...binds, `${folder}:/work:${isWorkReadOnly ? 'ro' : 'rw'}`],
-      ...(verb === 'clone' && { tmpfs: ['/lists'] }),
+      ...(isCopier && { tmpfs: ['/lists'] }),
       readOnly: true,
       capDrop: ['ALL'],
-      capAdd: ['DAC_OVERRIDE', ...(isWriter || verb === 'clone' ? WRITER_CAPABILITIES : [])],
+      capAdd: ['DAC_OVERRIDE', ...(isWriter || isCopier ? WRITER_CAPABILITIES : [])],
       securityOpt: ['no-new-privileges', 'label=disable'],
     },
   };

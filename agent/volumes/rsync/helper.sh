@@ -23,8 +23,14 @@ exact_rsync() {
     --filter='-x security.selinux' --filter='-x system.*' "$@"
 }
 
-run_rsync() {
-  exact_rsync --blocking-io --rsh="$0 rsh" "$@" /volume/ receiver:/volume/ || {
+sorted() { sort -z -S 32M -T . "$@"; }
+
+run_rsync() { rsync_from /volume/ "$@"; }
+
+rsync_from() { # FOLDER OPTION...
+  from=$1
+  shift
+  exact_rsync --blocking-io --rsh="$0 rsh" "$@" "$from" receiver:/volume/ || {
     status=$?
     request errors </dev/null >&2
     return "$status"
@@ -49,38 +55,47 @@ tolerate() { # STATUS
 # A file can change and keep its size and mtime, but not its inode and ctime. The manifest lists those as they were before a pass.
 list_changes() {
   find /volume -ignore_readdir_race -type f -printf '%i:%C@ ./%P\0' -o -type d -fprintf folders './%P\0' >manifest || [ "$pass" = live ]
-  sort -z -S 32M -T . -o manifest manifest
+  sorted -o manifest manifest
   # A write through mmap updates the ctime only if the page was clean.
   [ "$pass" = final ] || sync -f /volume
   comm -z -13 previous manifest >entries
   cut -z -d ' ' -f 2- entries >changed
 }
 
-send() { # live|final
+# Updating in place writes only the changed blocks, but would also change a file that is no longer a hard link at the source.
+write_mode() { if [ "$(request links </dev/null)" = none ]; then echo --inplace; else echo --no-inplace; fi; }
+
+commit() {
+  response=$(request commit <manifest)
+  [ "$response" = synced ] || fail "the copy was not synced to disk: $response"
+}
+
+send() { # live|final [staged]
   pass=$1
   request manifest </dev/null >previous
   list_changes
   # A first copy has nothing to compare, and tar needs half of rsync's CPU time for it. rsync makes up for a failure.
   if [ "$pass" = live ] && [ ! -s previous ] && connected send-tar 2>/dev/null; then : >changed; fi
   if [ -s changed ]; then
-    # Updating in place writes only the changed blocks, but would also change a file that is no longer a hard link at the source.
-    mode=--no-inplace
-    [ "$(request links </dev/null)" != none ] || mode=--inplace
-    run_rsync --existing --ignore-times "$mode" --from0 --files-from=changed --ignore-missing-args || {
+    run_rsync --existing --ignore-times "$(write_mode)" --from0 --files-from=changed --ignore-missing-args || {
       status=$?
       tolerate "$status"
       [ "$status" = "$RSYNC_VANISHED" ] || cat previous >manifest
     }
   fi
-  run_rsync --delete || tolerate $?
+  run_rsync --delete || {
+    status=$?
+    tolerate "$status"
+    # A staged pass sends only what the manifest lacks, so it would not make up for this error.
+    [ "$status" = "$RSYNC_VANISHED" ] || [ "${2-}" != staged ] || cat previous >manifest
+  }
   if [ "$pass" = final ]; then
     # rsync has compared a checksum of each file that it wrote. This compares the names and attributes.
     run_rsync --delete --dry-run --itemize-changes >differences
     [ ! -s differences ] || fail "the copy differs: $(tail -n 3 differences)"
     cat previous >manifest
   fi
-  response=$(request commit <manifest)
-  [ "$response" = synced ] || fail "the copy was not synced to disk: $response"
+  commit
 }
 
 send_tar() {
@@ -105,6 +120,9 @@ serve() {
       rsync $arguments 2>/dev/shm/errors
       ;;
     tar) [ -z "$(find /volume -mindepth 1 -print -quit)" ] && echo empty && read_tar 2>/dev/null && cat >/dev/null && echo extracted ;;
+    # The last entry proves that the list is complete.
+    prune) cat >names && [ "$(tail -c 4 names)" = /end ] && prune /volume && echo pruned ;;
+    describe) describe ;;
     errors) tail -n 10 /dev/shm/errors ;;
   esac
 }
@@ -126,8 +144,8 @@ clone() {
 clone_pass() {
   list_changes
   # cp would follow a link of the last pass that has become a folder since.
-  sort -z -S 32M -T . -o folders folders
-  find /copy ! -type d -printf './%P\0' | sort -z -S 32M -T . | comm -z -12 - folders >replaced
+  sorted -o folders folders
+  find /copy ! -type d -printf './%P\0' | sorted | comm -z -12 - folders >replaced
   (cd /copy && xargs -0r rm -f </lists/replaced && xargs -0r rm -rf </lists/changed)
   (cd /volume && xargs -0r cp -PR --parents --reflink=auto --preserve=mode,ownership,timestamps,links -t /copy </lists/changed) || :
   if [ "$pass" = final ]; then
@@ -137,6 +155,86 @@ clone_pass() {
     exact_rsync --delete --no-hard-links --max-size=1 /volume/ /copy/ || tolerate $?
   fi
   mv manifest previous
+}
+
+# Lists the names and attributes in the volume. The arguments are further actions of find.
+describe() {
+  find /volume -ignore_readdir_race "$@" \( -type f -printf '%s ' -o -printf '%l ' \) -printf '%y %m %U:%G %T@ ./%P\0'
+}
+
+# Deletes what the file `names` does not list with the same type.
+prune() { # FOLDER
+  find "$1" -printf '%y ./%P\0' | sorted | comm -z -23 - names | cut -z -b 3- | (cd "$1" && xargs -0r rm -rf)
+}
+
+# Runs one step for each line from the agent. /copy gets all folders, links and special files, but only the files that the receiver lacks.
+transfer() {
+  cd /lists
+  : >staged
+  while read -r step; do
+    reply=ok
+    case $step in
+      send)
+        send live staged
+        mv manifest sent
+        ;;
+      live | final) stage "$step" ;;
+      confirm) { is_unchanged && complete_stage && is_unchanged; } 2>/dev/null || reply=changed ;;
+      finish) send_staged ;;
+    esac </dev/null >&2
+    echo "$reply"
+  done
+}
+
+stage() { # live|final
+  pass=$1
+  describe -fprintf state '%i:%C@ ./%P\0' -fprintf names '%y ./%P\0' \
+    \( -type f -fprintf manifest '%i:%C@ ./%P\0' -o -path /volume -o -fprintf others './%P\0' \) >described || [ "$pass" = live ]
+  [ "$pass" = final ] || sync -f /volume
+  sorted -o manifest manifest
+  sorted -o names names
+  # The other names of a hard link are staged too, so that the receiver links them.
+  comm -z -13 sent manifest >entries
+  cut -z -d ' ' -f 1 entries >inodes
+  sorted -u -o inodes inodes
+  join -z -t ' ' inodes manifest >wanted
+  comm -z -13 staged wanted | cut -z -d ' ' -f 2- >changed
+  prune /copy
+  comm -z -3 staged wanted | cut -z -d ' ' -f 2- | (cd /copy && xargs -0r rm -rf)
+  (cd /volume && xargs -0r cp -PR --parents --reflink=auto --preserve=mode,ownership,timestamps,links -t /copy </lists/changed) || :
+  mv wanted staged
+  if [ "$pass" = final ]; then complete_stage; else stage_listed others --ignore-missing-args || tolerate $?; fi
+}
+
+stage_listed() { # LIST OPTION...
+  list=$1
+  shift
+  exact_rsync --from0 --files-from="$list" "$@" /volume/ /copy/
+}
+
+# Sets the attributes, and copies whatever cp has failed to copy. A list cannot name the root without its content.
+complete_stage() {
+  cut -z -d ' ' -f 2- staged >paths && cat others >>paths && stage_listed paths && exact_rsync --exclude='*' /volume/ /copy/
+}
+
+is_unchanged() {
+  find /volume -printf '%i:%C@ ./%P\0' >now && sorted -o now now && sorted -o state state &&
+    comm -z -3 state now >differences && [ ! -s differences ]
+}
+
+send_staged() {
+  printf z/end >>names
+  [ "$(request prune <names)" = pruned ] || fail 'the receiver did not delete the old files'
+  rsync_from /copy/ --ignore-times "$(write_mode)"
+  request describe </dev/null >received
+  sorted -o received received
+  sorted -o described described
+  comm -z -3 described received >differences
+  [ ! -s differences ] || fail "the copy differs: $(tail -z -n 1 differences)"
+  # The staged files are left out, because a later write through mmap may keep their ctime.
+  comm -z -12 sent manifest >kept
+  mv kept manifest
+  commit
 }
 
 call_docker() { # METHOD PATH
@@ -205,6 +303,7 @@ case $1 in
   archive) connected write-tar ;;
   extract) connected read-tar ;;
   clone) connected serve-clone ;;
+  transfer) connected serve-transfer ;;
   watchdog)
     case $(call_docker GET /_ping) in *' 200 '*) connected watch ;; *) fail 'the watchdog cannot reach Docker' ;; esac
     ;;
@@ -222,6 +321,7 @@ case $1 in
   # In a subshell, so that the SIGPIPE of a broken pass does not end the receiver.
   serve) (serve) || : ;;
   serve-clone) clone ;;
+  serve-transfer) transfer ;;
   watch) watch ;;
   send-tar) send_tar ;;
   write-tar) write_tar ;;

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { statfs } from 'node:fs/promises';
+import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
@@ -7,7 +8,7 @@ import { formatBytes } from '../../../protocol/units.ts';
 import { measureDirectory } from '../../lib/measure-directory.ts';
 import { isLow, lowMarkOf } from '../../runtime/core/disk-pressure.ts';
 import type { VolumeClone } from '../volume-files.ts';
-import type { HelperContainers } from './helper-containers.ts';
+import type { Helper, HelperContainers } from './helper-containers.ts';
 
 const SPACE_CHECK_MS = 250;
 
@@ -26,13 +27,7 @@ export class LocalClones {
     const { name: dockerName, path } = stack.use(await this.#helpers.createVolume());
     const helper = stack.use(await this.#helpers.start(sourcePath, ['clone'], signal, { copyPath: path }));
     const socket = await helper.accept();
-    const lines = createInterface({ input: socket })[Symbol.asyncIterator]();
-    const nextLine = async (): Promise<string> => {
-      const line = await Promise.race([lines.next().catch(() => undefined), helper.done]);
-      if (line?.done === false) return line.value;
-      await helper.done;
-      throw new Error('the helper ended early');
-    };
+    const nextLine = linesOf(helper, socket);
     const hasReflinks = (await nextLine()) === 'reflinks';
     const claim = { sizeBytes: hasReflinks ? 0 : (await measureDirectory(sourcePath, signal)).sizeBytes };
     const disk = await diskOf(path);
@@ -63,6 +58,17 @@ export class LocalClones {
   }
 }
 
+/** Returns a function that reads a helper's next response, or throws the reason why the helper has failed. */
+export function linesOf(helper: Helper, socket: Socket): () => Promise<string> {
+  const lines = createInterface({ input: socket })[Symbol.asyncIterator]();
+  return async () => {
+    const line = await Promise.race([lines.next().catch(() => undefined), helper.done]);
+    if (line?.done === false) return line.value;
+    await helper.done;
+    throw new Error('the helper ended early');
+  };
+}
+
 async function diskOf(path: string) {
   const { bavail, blocks, bsize, files, ffree } = await statfs(path);
   return {
@@ -72,7 +78,7 @@ async function diskOf(path: string) {
 }
 
 /** A volume can grow during a pass, and so can everything else on the disk. */
-async function whileSpaceLasts(path: string, pass: Promise<unknown>, signal: AbortSignal): Promise<void> {
+export async function whileSpaceLasts(path: string, pass: Promise<unknown>, signal: AbortSignal): Promise<void> {
   const full = Promise.withResolvers<never>();
   const ended = new AbortController();
   const check = async () => {

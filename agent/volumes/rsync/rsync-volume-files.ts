@@ -11,8 +11,10 @@ import { undefinedIfMissing } from '../../lib/local-files.ts';
 import { measureDirectory } from '../../lib/measure-directory.ts';
 import type {
   PauseWatchdog,
+  Receiver,
   Removals,
   SendOptions,
+  StagedTransfer,
   SubpathMount,
   VolumeClone,
   VolumeFiles,
@@ -20,7 +22,7 @@ import type {
 } from '../volume-files.ts';
 import { type Helper, HelperContainers } from './helper-containers.ts';
 import { inspectDirectory } from './inspect-directory.ts';
-import { LocalClones } from './local-clones.ts';
+import { LocalClones, linesOf, whileSpaceLasts } from './local-clones.ts';
 import { splice } from './splice.ts';
 import { formatTicket, parseTicket } from './ticket.ts';
 import { TransferClient } from './transfer-client.ts';
@@ -74,6 +76,34 @@ export class RsyncVolumeFiles implements VolumeFiles {
       await client.start(addresses);
       await using helper = await this.#helpers.start(path, ['send', isFinal ? 'final' : 'live'], signal);
       await Promise.race([client.lost, helper.done, forward(helper, client, onProgress)]);
+    });
+  }
+
+  startTransfer(volume: string, { addresses, ticket }: Receiver, signal: AbortSignal): Promise<StagedTransfer> {
+    return translating(signal, async () => {
+      const path = await this.#pathOf(volume, signal);
+      await using stack = new AsyncDisposableStack();
+      const copyPath = stack.use(await this.#helpers.createVolume()).path;
+      const client = stack.use(new TransferClient(parseTicket(ticket), signal));
+      await client.start(addresses);
+      const helper = stack.use(await this.#helpers.start(path, ['transfer'], signal, { copyPath }));
+      const socket = await helper.accept();
+      const nextLine = linesOf(helper, socket);
+      const lost = Promise.race([client.lost, forward(helper, client, () => {})]);
+      lost.catch(() => {});
+      const run = (step: string) => {
+        socket.write(`${step}\n`);
+        return Promise.race([lost, nextLine()]);
+      };
+      const resources = stack.move();
+      return {
+        send: () => translating(signal, async () => void (await run('send'))),
+        stage: (isFinal, passSignal) =>
+          translating(passSignal, () => whileSpaceLasts(copyPath, run(isFinal ? 'final' : 'live'), passSignal)),
+        confirm: () => translating(signal, async () => (await run('confirm')) === 'ok'),
+        finish: () => translating(signal, async () => void (await run('finish'))),
+        [Symbol.asyncDispose]: () => resources.disposeAsync(),
+      };
     });
   }
 

@@ -35,6 +35,7 @@ export function StandbyPanel({ volume, standby }: Props) {
     [t('column.state'), standbyOf(volume)],
     [t('column.detail'), detailText(standby) || undefined],
     [t('standby.interval'), writeDuration(standby.intervalMs)],
+    [t('standby.lastPause'), standby.pausedMs === undefined ? undefined : `${standby.pausedMs} ms`],
     [t('volume.onHostLoss'), t(standby.autoFailover ? 'standby.automatic' : 'standby.manual')],
     [t('standby.together'), standby.volumes.length > 1 ? standby.volumes.join(', ') : undefined],
   ] as const;

@@ -1360,6 +1360,7 @@ export const zh: Messages = {
   'standby.interval': '更新间隔',
   'standby.automatic': '自动故障转移（需要三个成员）',
   'standby.manual': '等待手动故障转移',
+  'standby.lastPause': '上次暂停时长',
   'standby.together': '一起故障转移',
   'standby.state.pending': '尚无拷贝',
   'standby.state.current': '最新',

@@ -6,7 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { BriefPauses } from '../../../agent/docker/brief-pauses.ts';
 import { DockerEngine } from '../../../agent/docker/dockerode/docker-engine.ts';
+import { systemClock } from '../../../agent/lib/system-clock.ts';
 import { RsyncVolumeFiles } from '../../../agent/volumes/rsync/rsync-volume-files.ts';
 import { formatTicket, newTicket } from '../../../agent/volumes/rsync/ticket.ts';
 import type { RealHost } from './real-host.ts';
@@ -101,6 +103,36 @@ export function volumeFilesSuite(host: RealHost): void {
       expect(progress.at(-1)).toBeLessThan(MiB);
     });
 
+    it('sends the staged instant, whatever is written afterwards, and stages only what has changed', async () => {
+      sh(source, `${VARIED_FILES}; mkdir a b; echo a > a/f; echo b > b/f; ln -s dir link; touch -d @1 a/f b/f`);
+      const receiver = { addresses: ['127.0.0.1'], ticket: await files.receive('target', MiB, signal) };
+      {
+        await using transfer = await files.startTransfer('source', receiver, signal);
+        await transfer.send();
+        sh(source, 'mv a c; mv b a; mv c b; rm -r up link fifo; mkdir link; echo new > "link/a  b "; echo x > gone');
+        await transfer.stage(false, signal);
+        sh(source, 'mv dir moved; rm gone absolute; mkdir absolute; echo c > a/f; touch -d @1 a/f; chmod 700 .');
+        expect(await transfer.confirm()).toBe(false);
+        await transfer.stage(true, signal);
+        const instant = String(sh(source, LISTING));
+        const staging = readdirSync(folder).find((name) => name.startsWith('shoal__copy-')) ?? '';
+        expect((await files.measure(staging, signal)).sizeBytes).toBeLessThan(MiB / 2);
+        sh(source, 'echo later >> program; echo later > a/f; rm -r b; echo later > later');
+        await transfer.finish();
+        expect(String(sh(target, LISTING))).toBe(instant);
+      }
+      await using transfer = await files.startTransfer('source', receiver, signal);
+      await transfer.send();
+      await transfer.stage(false, signal);
+      expect(await transfer.confirm()).toBe(true);
+      await transfer.finish();
+      expectEqualVolumes();
+      await transfer.send();
+      await transfer.stage(true, signal);
+      sh(target, 'rm program');
+      await expect(transfer.finish()).rejects.toThrow('the copy differs');
+    });
+
     it('clones all attributes, and follows changes that keep the size and mtime', async () => {
       sh(
         source,
@@ -137,10 +169,35 @@ export function volumeFilesSuite(host: RealHost): void {
       await using watchdog = await files.startWatchdog(signal);
       await engine.pause(id, signal);
       expect(await engine.inspect(id, signal)).toMatchObject({ state: 'paused', health: 'healthy' });
+      expect(await engine.healthcheckOf(id, signal)).toMatchObject({ ...health, lastRun: { failures: 0 } });
       await watchdog.arm([id], 100);
       await poll().toMatchObject({ state: 'running' });
       await expect(engine.unpause(id, signal)).rejects.toMatchObject({ code: 'conflict' });
       await engine.remove(id, signal);
+    });
+
+    it('lets an exec start before a pause, and runs the health check that pauses delay', async () => {
+      const health = { command: ['false'], intervalMs: 3_000, timeoutMs: 30_000, retries: 2, startPeriodMs: 0 };
+      const limits = { memoryLimitBytes: 0, cpuMilli: 0, stopGraceMs: 0, logMaxBytes: MiB };
+      const empty = { env: {}, labels: {}, ports: [], volumes: [], files: [] };
+      const request = { name: 'busy', image: 'shoal-test:1', command: ['sleep', '600'], health, ...limits, ...empty };
+      const container = { engineId: await engine.create(request, signal), name: 'busy', labels: {} };
+      await engine.start('busy', signal);
+      const pauses = new BriefPauses(engine, systemClock);
+      const run = async () => {
+        const exec = await pauses.engine.exec('busy', { command: ['true'], tty: false, cols: 0, rows: 0 }, signal);
+        await Array.fromAsync(exec.output);
+        return exec.exitCode();
+      };
+      const pause = async () => {
+        using _hidden = pauses.hide([container]);
+        await pauses.awaitExecs([container]);
+        await pauses.pause(container.engineId, signal);
+        await engine.unpause(container.engineId, signal);
+      };
+      do expect(await Promise.all([run(), pause()])).toEqual([0, undefined]);
+      while ((await pauses.engine.inspect('busy', signal))?.health !== 'unhealthy');
+      await engine.remove('busy', signal);
     });
 
     it('refuses a wrong ticket, and fails when the receiver ends', async () => {

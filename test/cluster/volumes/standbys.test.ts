@@ -8,7 +8,7 @@ import { waitFor } from '../../framework/wait.ts';
 const VOLUME = 'shop/db-data-1';
 const WAIT_MS = 150_000;
 
-/** Docker refuses to run a command in a container while an update pauses it. */
+/** These commands bypass the agent, and Docker refuses them while an update pauses the container. */
 const betweenPauses = (work: () => Promise<unknown>) => waitFor('the commands', () => work().then(() => true), WAIT_MS);
 
 describe('a standby of PostgreSQL under inserts', { tags: 'long', timeout: 480_000 }, () => {
@@ -55,6 +55,7 @@ describe('a standby of PostgreSQL under inserts', { tags: 'long', timeout: 480_0
     await using writer = await PostgresWriter.start(on(...cluster.hosts));
     await nextUpdate(cluster.host(1));
     const { source, target, third, sinceMs } = await nextUpdate(cluster.host(1));
+    expect(await shoal(third, `volume show ${VOLUME}`)).toMatch(/standby last pause:? +\d/i);
     await waitFor('a pause', async () => (await containersOn(source)).some(({ State }) => State === 'paused'), WAIT_MS);
     await cluster.script('off', source.name);
     await writer.stop();

@@ -58,6 +58,8 @@ export async function withStandby(mesh: MemoryMesh, autoFailover = false) {
   await deployed(mesh, 1, deployDb);
   const stopWriting = writeRows(mesh);
   const source = onlyReplica(mesh).host;
+  // Staging takes long enough for a row to be written meanwhile, so each update needs a pause.
+  for (const { volumeFiles } of mesh.hosts) volumeFiles.cloneMs = { live: 200, final: 200 };
   await mesh.run(1, { kind: 'volume.update', ...onData, standbyIntervalMs: INTERVAL_MS, autoFailover });
   await hasStandby(mesh, source);
   const standby = hostNamed(mesh, volumeOn(source).standby?.hostName);

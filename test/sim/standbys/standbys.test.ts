@@ -49,6 +49,26 @@ describe('a standby', () => {
   );
 
   it(
+    'pauses the app only for staging, however slow the link is, and not at all while nothing changes',
+    scenario(async (mesh) => {
+      const { source, standby, stopWriting } = await withStandby(mesh);
+      const updates = async (count: number) => {
+        const seen = new Set<string | undefined>();
+        await mesh.until('updates', () => seen.add(volumeOn(standby).standby?.takenAt).size > count, 300_000);
+      };
+      source.volumeFiles.passMs = 12_000;
+      await updates(2);
+      expect(volumeOn(standby).standby?.pausedMs).toBe(200);
+      stopWriting();
+      await updates(1);
+      const pauses = source.engine.calls.get('pause');
+      await updates(1);
+      expect([volumeOn(standby).standby?.pausedMs, source.engine.calls.get('pause')]).toEqual([0, pauses]);
+      expect(standbyRows(standby)[0]).toBe(Number(onlyReplica(mesh).files.get('rows')));
+    }, 2),
+  );
+
+  it(
     'refuses settings that cannot work, and a failover that would lose data needlessly',
     scenario(async (mesh) => {
       await deployed(mesh, 1, deployDb);

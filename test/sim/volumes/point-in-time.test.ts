@@ -68,13 +68,7 @@ it('ends a pause within 10 s if the last pass is slow, and leaves nothing behind
     const pausesMs = watchPauses(mesh, host);
     host.volumeFiles.cloneMs.final = 60_000;
     expect(await failureOf(mesh, take(host))).toMatchObject({ code: 'timeout' });
-    const stuck = host.services.pointInTime.whilePaused(
-      [{ group: 'team', name: 'data' }],
-      () => new Promise(() => {}),
-      signal,
-    );
-    expect(await failureOf(mesh, stuck)).toMatchObject({ code: 'timeout' });
-    expect([pausesMs.length, Math.max(...pausesMs) <= 10_000, isPaused(host)]).toEqual([2, true, false]);
+    expect([pausesMs.length, Math.max(...pausesMs) <= 10_000, isPaused(host)]).toEqual([1, true, false]);
     expect(dockerVolumes(mesh)).toHaveLength(2);
   }));
 
