@@ -34,7 +34,12 @@ export class BriefPauses {
   constructor(real: Engine, clock: Clock) {
     this.#real = real;
     this.#clock = clock;
-    this.#checks = new MissedChecks(real, clock, (id, check) =>
+    const forChecks: Pick<Engine, 'inspect' | 'healthcheckOf' | 'exec'> = {
+      inspect: (...args) => real.inspect(...args),
+      healthcheckOf: (...args) => real.healthcheckOf(...args),
+      exec: (...args) => this.#exec(...args),
+    };
+    this.#checks = new MissedChecks(forChecks, clock, (id, check) =>
       this.undisturbed(named(id), check, ({ exitCode }) => exitCode === 0),
     );
     const shown = (container: EngineContainer, paused: readonly Paused[]) =>

@@ -8,6 +8,7 @@ const OUTPUT_LENGTH_MAX = 4_096;
 const TIMED_OUT = -1;
 const NEVER = new AbortController().signal;
 
+type CheckEngine = Pick<Engine, 'inspect' | 'healthcheckOf' | 'exec'>;
 type Outcome = NonNullable<EngineContainer['failedCheck']>;
 
 /** The last check that the agent has run in a container. */
@@ -25,14 +26,14 @@ type Undisturbed = (engineId: string, check: () => Promise<Outcome>) => Promise<
 
 /** Docker restarts the interval of a health check after each pause. This runs the checks that frequent pauses keep it from running. */
 export class MissedChecks {
-  readonly #real: Engine;
+  readonly #real: CheckEngine;
   readonly #clock: Clock;
   readonly #undisturbed: Undisturbed;
   readonly #results = new Map<string, Result>();
   readonly #running = new Set<string>();
   readonly #listeners = new Set<(event: EngineEvent) => void>();
 
-  constructor(real: Engine, clock: Clock, undisturbed: Undisturbed) {
+  constructor(real: CheckEngine, clock: Clock, undisturbed: Undisturbed) {
     this.#real = real;
     this.#clock = clock;
     this.#undisturbed = undisturbed;

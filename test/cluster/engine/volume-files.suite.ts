@@ -177,7 +177,7 @@ export function volumeFilesSuite(host: RealHost): void {
     });
 
     it('lets an exec start before a pause, and runs the health check that pauses delay', async () => {
-      const health = { command: ['false'], intervalMs: 3_000, timeoutMs: 30_000, retries: 2, startPeriodMs: 0 };
+      const health = { command: ['false'], intervalMs: 8_000, timeoutMs: 30_000, retries: 1, startPeriodMs: 0 };
       const limits = { memoryLimitBytes: 0, cpuMilli: 0, stopGraceMs: 0, logMaxBytes: MiB };
       const empty = { env: {}, labels: {}, ports: [], volumes: [], files: [] };
       const request = { name: 'busy', image: 'shoal-test:1', command: ['sleep', '600'], health, ...limits, ...empty };
