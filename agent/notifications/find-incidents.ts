@@ -64,10 +64,10 @@ export function findIncidents(sources: IncidentSources, subject: string): GroupI
 }
 
 const failingStandbys = ({ platform }: IncidentSources): GroupIncident[] =>
-  platform.standbys.problems().map(({ group, volume, detail: message }) => ({
-    id: `standby/${group}/${volume}`,
+  platform.standbys.problems().map(({ group, volume, isCurrent, detail: message }) => ({
+    id: `${isCurrent ? 'degraded-standby' : 'standby'}/${group}/${volume}`,
     group,
-    kind: 'standby.stale',
+    kind: isCurrent ? 'standby.degraded' : 'standby.stale',
     message,
   }));
 

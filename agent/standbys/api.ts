@@ -1,7 +1,12 @@
 /** What other modules use of the standbys module. */
 export interface StandbysApi {
   readonly standbys: {
-    /** Lists the standbys that are stale, or that have a problem and no finished copy. One volume stands for each set. */
-    problems(): readonly { readonly group: string; readonly volume: string; readonly detail: string }[];
+    /** Lists the standbys with a problem, other than a failed update of one that is still current. One volume stands for each set. */
+    problems(): readonly {
+      readonly group: string;
+      readonly volume: string;
+      readonly isCurrent: boolean;
+      readonly detail: string;
+    }[];
   };
 }

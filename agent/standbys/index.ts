@@ -50,7 +50,9 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
       problems: () =>
         allSets().flatMap((set) => {
           const { state, detail } = describe(set, set.names[0]);
-          return state === 'current' || detail === undefined ? [] : { group: set.group, volume: set.names[0], detail };
+          const isCurrent = state === 'current';
+          if (detail === undefined || (isCurrent && set.sources[0].standbyProblem !== undefined)) return [];
+          return { group: set.group, volume: set.names[0], isCurrent, detail };
         }),
     },
   };

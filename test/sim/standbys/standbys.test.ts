@@ -106,6 +106,19 @@ describe('a standby', () => {
   );
 
   it(
+    'reports that automatic failover is off once the mesh has too few members',
+    scenario(async (mesh) => {
+      const { source, third } = await withStandby(mesh, true);
+      const { problems } = source.platform.standbys;
+      expect(problems()).toEqual([]);
+      await mesh.finished(source.number, await drain(mesh, source.number, third.number));
+      await mesh.run(source.number, { kind: 'host.remove', hostId: third.id });
+      await mesh.until('an incident', () => problems().length > 0);
+      expect(problems()).toMatchObject([{ isCurrent: true, detail: expect.stringContaining('members') }]);
+    }),
+  );
+
+  it(
     'follows a move, a drain of its host and the loss of its host',
     scenario(async (mesh) => {
       const { standby: source } = await withStandby(mesh);
