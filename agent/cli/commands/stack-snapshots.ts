@@ -5,12 +5,11 @@ import { CliError, usageError } from '../cli-error.ts';
 import { type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../flags/detach.ts';
+import { repeatable } from '../flags/option.ts';
 import { parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { count, formatAge, formatBytes, printableLine } from '../view/format.ts';
 import { type BackupFlags, listBackups, refuseBackupFlags, restoreBackup, withBackupFlags } from './stack-backups.ts';
-
-const collect = (value: string, earlier: readonly string[] = []) => [...earlier, value];
 
 /** Adds the snapshot commands to `shoal stack`. */
 export function addStackSnapshotCommands(named: (name: string, description: string) => Command, handle: Handle): void {
@@ -25,8 +24,8 @@ export function addStackSnapshotCommands(named: (name: string, description: stri
     "Replace the data of a stack's volumes and linked databases with a snapshot or a backup",
   )
     .argument('[snapshot]', "Snapshot ID, or backup ID with --backup (default: the stack's latest)")
-    .option('--include-database <group/name>', 'Restore this database although others use it (repeatable)', collect)
-    .option('--skip-database <group/name>', 'Leave this database as it is (repeatable)', collect)
+    .addOption(repeatable('--include-database <group/name>', 'Restore this database although others use it'))
+    .addOption(repeatable('--skip-database <group/name>', 'Leave this database as it is'))
     .option('--dry-run', 'Show what would be replaced without restoring');
   handle(withConfirmFlags(withDetachFlag(withBackupFlags(restore))), restoreSnapshot);
   handle(named('backups', 'List the off-site backups that have a stack, newest first'), listBackups);
