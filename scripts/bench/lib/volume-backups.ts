@@ -41,7 +41,8 @@ export async function measureBackups(cluster: RealCluster) {
     '--cache-dir',
     join(folder, 'cache'),
   ];
-  await host.exec(...restic, 'init');
+  // Each repository cuts files at its own random points, which alone changes the size of a second backup by tens of percent.
+  await servers.sh('restic init -r plain -p pass --copy-chunker-params --from-repo shoal --from-password-file pass');
 
   async function measure(repository: string, command: readonly string[]) {
     const size = async () => Number.parseInt(await servers.sh(`du -sb ${repository}`), 10);
