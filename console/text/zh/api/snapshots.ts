@@ -7,7 +7,8 @@ export const snapshots = {
   'snapshots.latest-lacks-data':
     '卷“{volume}”在快照 {earlier} 之后被重置或丢失了大部分数据。请指定要恢复的快照：{earlier}，或最新的 {latest}。',
   'snapshots.stop-and-live': '快照不能既停止应用又在应用运行时读取。请选择其一。',
-  'snapshots.use-stop-or-live': '{reason}也可以用 shoal volume snapshot --stop 改为停止应用，或用 shoal volume snapshot --live 在应用写入时读取文件。快照计划也有这两个选项。',
+  'snapshots.use-stop-or-live':
+    '{reason}也可以用 shoal volume snapshot --stop 改为停止应用，或用 shoal volume snapshot --live 在应用写入时读取文件。快照计划也有这两个选项。',
   'snapshots.no-data': '卷“{volume}”在任何主机上都没有数据，无法创建快照。',
   'snapshots.no-schedule': '卷“{volume}”没有自己的快照计划。',
   'snapshots.host-down': '该卷位于无法访问的主机 {host} 上。请在主机恢复后重试。',
