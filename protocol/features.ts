@@ -66,6 +66,24 @@ export const NAT_TRAVERSAL = 'nat-traversal';
 /** The feature of apps that prefer the zone of another app. */
 export const ZONE_AFFINITY = 'zone-affinity';
 
+/** The feature of hosts that hold neither the catalog nor the mesh key, and of the apps that may run on them. */
+export const WORKER_HOSTS = 'worker-hosts';
+
+/** The feature of app priorities and preemption. */
+export const PRIORITIES = 'priorities';
+
+/** The feature of CPU reservations that differ from the limit, and of CPU overcommit. */
+export const CPU_RESERVATIONS = 'cpu-reservations';
+
+/** The feature of rolling reboots and their weekly window. */
+export const ROLLING_REBOOTS = 'rolling-reboots';
+
+/** The feature of pools that create and delete machines, and of the prices of hosts. */
+export const MACHINE_POOLS = 'machine-pools';
+
+/** The feature of apps that sleep while they get no requests. */
+export const SCALE_TO_ZERO = 'scale-to-zero';
+
 /**
  * The features of this build: additions to commands and records since the first release that an older agent would misread.
  * Never remove or rename one. See "Change a format" in CONTRIBUTING.md.
@@ -94,6 +112,12 @@ export const FEATURES: readonly string[] = [
   FLOATING_ADDRESSES,
   NAT_TRAVERSAL,
   ZONE_AFFINITY,
+  WORKER_HOSTS,
+  PRIORITIES,
+  CPU_RESERVATIONS,
+  ROLLING_REBOOTS,
+  MACHINE_POOLS,
+  SCALE_TO_ZERO,
 ];
 
 const PREFIX = 'Requires the feature ';
