@@ -9,9 +9,10 @@ import type { ContainerState } from '../../protocol/schemas/host.ts';
 import { Tenant } from '../../protocol/schemas/tenant.ts';
 import type { Engine } from '../docker/engine.ts';
 import { SharedPool } from '../lib/shared-pool.ts';
+import { type Bytes, exchangeBytes, ignore, receiveBytes, sendBytes } from '../mesh/byte-streams.ts';
 import type { Calls } from '../mesh/calls.ts';
 import { defineStream } from '../mesh/define-call.ts';
-import { type Bytes, drain, exchangeBytes, ignore, peek, receiveBytes, sendBytes, through } from './byte-streams.ts';
+import { drain, peek, through } from './byte-streams.ts';
 import { DUMP_EDGE_BYTES, formatOf, type Task, taskCommandOf } from './scripts.ts';
 
 /** Concurrent dumps and loads on one host. */

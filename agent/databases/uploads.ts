@@ -5,8 +5,9 @@ import { OperationIdSchema } from '../../protocol/schemas/common.ts';
 import type { DatabaseOperationRecord } from '../../protocol/schemas/operation.ts';
 import { tenantOfGroup } from '../access/core/tenants.ts';
 import { SharedPool } from '../lib/shared-pool.ts';
+import { type Bytes, exchangeBytes, ignore, receiveBytes, sendBytes } from '../mesh/byte-streams.ts';
 import { defineStream } from '../mesh/define-call.ts';
-import { type Bytes, drain, exchangeBytes, ignore, receiveBytes, sendBytes } from './byte-streams.ts';
+import { drain } from './byte-streams.ts';
 import type { DatabasesDeps } from './deps.ts';
 import { stewardKeyOf } from './records.ts';
 

@@ -28,7 +28,6 @@ export const databases = {
     'This secret is the password of database {database}. It is deleted with the data, by `shoal db rm {database} --volumes`.',
   'databases.not-waiting': 'Operation {id} is not waiting for a dump. Check it with `shoal op show {id}`.',
   'databases.no-upload': 'No dump arrived within {seconds} s.',
-  'databases.broken-off': 'The transfer of the dump broke off.',
   'databases.steward-lost': 'The agent that was passing on the dump has stopped or lost contact with the mesh.',
   'databases.empty-dump': 'The dump is empty.',
   'databases.bad-gzip': 'The dump is not a complete gzip file.',

@@ -93,7 +93,7 @@ export const notShared = {
     builds/load-commit:DIRECTORY_BYTES_MAX
     builds/watch-refs:POLLED_REFS_MAX builds/with-dockerfile:DOCKERFILE_KIB_MAX builds/with-dockerfile:ENTRIES_MAX
     catalog/command-service:RELAYS_MAX catalog/steward:MAX_WAITING_PER_KEY events/event-recorder:MAX_PER_APP_AND_MINUTE
-    databases/byte-streams:DATA_BYTES_MAX
+    mesh/byte-streams:DATA_BYTES_MAX
     docker/read-log:COUNTED_MAX docker/read-log:MESSAGES_MAX
     events/routes:LATE_EVENTS_MAX files/commit-image:CONFIG_BYTES_MAX files/container-tree:PARTS_MAX files/serve-sftp:PACKET_BYTES_MAX
     files/sftp-session:ENTRIES_MAX files/sftp-session:HANDLES_MAX files/sftp-session:READ_BYTES_MAX http/auth:TOKEN_MAX

@@ -40,7 +40,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/route-validation core/inherited-policies core/traffic nginx-responses floating/core/pool`,
   keys: 'key-ring',
   logs: 'log-reader routes/logs',
-  mesh: `calls define-call frame-stream identity mesh-disk mesh-service store transport codec/body codec/join
+  mesh: `byte-streams calls define-call frame-stream identity mesh-disk mesh-service store transport codec/body codec/join
     codec/json codec/shape core/host-in-address core/membership/isolation core/membership/liveness
     core/records/capacity core/records/catalog core/records/check-record core/records/clock-skew
     core/records/codec core/records/draft

@@ -27,7 +27,6 @@ export const databases: Record<keyof typeof english, string> = {
     '此密钥是数据库 {database} 的密码。它会随数据一起被 `shoal db rm {database} --volumes` 删除。',
   'databases.not-waiting': '操作 {id} 未在等待转储文件。请用 `shoal op show {id}` 检查。',
   'databases.no-upload': '{seconds} 秒内未收到转储文件。',
-  'databases.broken-off': '转储文件的传输已中断。',
   'databases.steward-lost': '负责转发转储文件的代理已停止，或与网格失去联系。',
   'databases.empty-dump': '转储文件为空。',
   'databases.bad-gzip': '转储文件不是完整的 gzip 文件。',
