@@ -18,3 +18,11 @@ export const isReservedForOther = (labels: Labels, cluster: string): boolean =>
 /** Checks whether a host with these labels belongs to a cluster. */
 export const isInCluster = (labels: Labels, { name, selector }: Pick<Cluster, 'name' | 'selector'>): boolean =>
   !isReservedForOther(labels, name) && selector.every((rule) => fitsConstraint(labels, rule));
+
+/** Returns a host's CPU overcommit ratio: the lowest that one of its clusters sets, or 1. */
+export function cpuOvercommitOf(labels: Labels, clusters: readonly Cluster[]): number {
+  const ratios = clusters.flatMap((cluster) =>
+    cluster.cpuOvercommit && isInCluster(labels, cluster) ? cluster.cpuOvercommit : [],
+  );
+  return ratios.length === 0 ? 1 : Math.min(...ratios);
+}

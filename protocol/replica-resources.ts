@@ -1,8 +1,7 @@
+import { type CpuSpec, cpuReservationOf } from './cpu.ts';
 import { type MemorySpec, reservationOf } from './memory.ts';
 
-interface Resources extends MemorySpec {
-  readonly cpuMilli?: number | undefined;
-}
+type Resources = MemorySpec & CpuSpec;
 
 interface ReplicaResources extends Resources {
   readonly initContainers?: readonly Resources[];
@@ -19,8 +18,12 @@ export function peakOf(spec: ReplicaResources, amountOf: (container: Resources) 
 /** Returns the memory and CPU that a host reserves for a replica, given its resolved spec. */
 export const replicaReservationOf = (spec: ReplicaResources): { memoryReservationBytes: number; cpuMilli: number } => ({
   memoryReservationBytes: peakOf(spec, reservationOf),
-  cpuMilli: peakOf(spec, ({ cpuMilli = 0 }) => cpuMilli),
+  cpuMilli: peakOf(spec, cpuReservationOf),
 });
+
+/** Adds up the CPU limits of a replica. A container without one counts with its reservation. */
+export const replicaCpuLimitOf = (spec: ReplicaResources): number =>
+  peakOf(spec, (container) => container.cpuMilli || cpuReservationOf(container));
 
 /** Returns the memory limit of a running replica, or undefined if its main container or a sidecar has none. */
 export function replicaLimitOf({ initContainers: _ended, ...spec }: ReplicaResources): number | undefined {

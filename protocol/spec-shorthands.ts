@@ -11,6 +11,7 @@ export const shorthands = {
   memory: 'memoryBytes',
   memoryReservation: 'memoryReservationBytes',
   cpu: 'cpuMilli',
+  cpuReservation: 'cpuReservationMilli',
   shmSize: 'shmSizeBytes',
   stopGrace: 'stopGraceMs',
   timeout: 'timeoutMs',

@@ -99,7 +99,11 @@ export class UsageRecorder {
       const { id, group, app, phase, startedAt = '' } = container;
       const team = ownerOf(catalogViewOf(catalog), 'group', group);
       if (team === undefined || (phase !== 'running' && phase !== 'paused')) continue;
-      const rates: Span['rates'] = [(container.memoryLimitBytes ?? container.memoryBytes) / MiB, container.cpuMilli, 0];
+      const rates: Span['rates'] = [
+        (container.memoryLimitBytes ?? container.memoryBytes) / MiB,
+        container.cpuLimitMilli || container.cpuMilli,
+        0,
+      ];
       const fromMs = Date.parse(startedAt) || nowMs;
       spans.set(`${id} ${startedAt}`, { team, app: `${group}/${app}`, rates, fromMs, toMs: Infinity });
     }

@@ -34,6 +34,8 @@ import { type HostTeams, TeamShares } from './team-shares.ts';
 const UNLIMITED_BYTES = 256 * 1024 ** 2;
 const EXPIRE_EVERY_MS = 1_000;
 const UNAWARDED_MAX = 4_096;
+/** The most CPU that a host record can state. */
+const RECORD_CPU_MILLI = 4_096_000;
 
 /** Returns the memory to keep for the system, Docker and the agent: 5 % of the total, between 256 MiB and 1 GiB. */
 export const defaultReserveBytes = (memoryCapacityBytes: number): number =>
@@ -68,6 +70,7 @@ export class Bidder {
   /** The latest reservations that were neither awarded nor revoked, including those that have ended. */
   readonly #unawarded = new Set<ReservationId>();
   #capacity: CapacityOptions = { memoryCapacityBytes: 0, reserveBytes: 0, cpuMilli: 0 };
+  #cpuOvercommit = 1;
   #unmanagedBytes = 0;
   #unmanagedCount = 0;
   #unmanagedPorts: ReadonlySet<PortKey> = new Set();
@@ -89,9 +92,27 @@ export class Bidder {
     this.#cancelExpiry();
   }
 
-  get memory(): Pick<Capacity, 'memoryBytes' | 'reserveBytes' | 'unmanagedBytes'> {
+  get memory(): Pick<Capacity, 'memoryBytes' | 'reserveBytes' | 'unmanagedBytes' | 'cpuOvercommit'> {
     const { memoryCapacityBytes, reserveBytes } = this.#capacity;
-    return { memoryBytes: memoryCapacityBytes, reserveBytes, unmanagedBytes: this.#unmanagedBytes };
+    return {
+      memoryBytes: memoryCapacityBytes,
+      reserveBytes,
+      unmanagedBytes: this.#unmanagedBytes,
+      ...(this.#cpuOvercommit > 1 && { cpuOvercommit: this.#cpuOvercommit }),
+    };
+  }
+
+  /** Changes the CPU that can be reserved. Containers keep running if their reservations no longer fit. */
+  setCpuOvercommit(ratio: number): void {
+    if (ratio === this.#cpuOvercommit) return;
+    this.#cpuOvercommit = ratio;
+    this.#setAllocatable(this.ledger.capacity.allocatableBytes);
+    this.#deps.changed();
+  }
+
+  #setAllocatable(allocatableBytes: number): void {
+    const cpuMilli = Math.min(RECORD_CPU_MILLI, Math.round(this.#capacity.cpuMilli * this.#cpuOvercommit));
+    setCapacity(this.ledger, { allocatableBytes, cpuMilli });
   }
 
   /** Bids and reserves the offered resources. A request that cannot be met returns a refusal rather than throwing. */
@@ -215,11 +236,11 @@ export class Bidder {
 
   /** Updates the unmanaged containers and their host ports, and recalculates the allocatable memory. */
   setUnmanaged(unmanaged: readonly UnmanagedContainer[], ports: ReadonlySet<PortKey>): void {
-    const { memoryCapacityBytes: totalBytes, reserveBytes, cpuMilli } = this.#capacity;
+    const { memoryCapacityBytes: totalBytes, reserveBytes } = this.#capacity;
     const capacity = memoryCapacity({ totalBytes, reserveBytes, unmanaged, unlimitedBytes: UNLIMITED_BYTES });
     this.#unmanagedBytes = capacity.unmanagedBytes;
     this.#unmanagedCount = unmanaged.length;
     this.#unmanagedPorts = ports;
-    setCapacity(this.ledger, { allocatableBytes: capacity.allocatableBytes, cpuMilli });
+    this.#setAllocatable(capacity.allocatableBytes);
   }
 }

@@ -1,4 +1,5 @@
 import { optionsOf } from '../../protocol/container-options.ts';
+import { cpuSharesOf } from '../../protocol/cpu.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import { extraName, extrasOf } from '../../protocol/extra-containers.ts';
 import type { MeshId } from '../../protocol/ids.ts';
@@ -346,7 +347,10 @@ function createRequest(
     ...(spec.init === undefined ? {} : { init: spec.init }),
     ...(spec.stopSignal === undefined ? {} : { stopSignal: spec.stopSignal }),
     stopGraceMs: spec.stopGraceMs ?? STOP_GRACE_MS,
-    options: optionsOf(spec),
+    options: {
+      ...(spec.cpuReservationMilli ? { cpuShares: cpuSharesOf(spec.cpuReservationMilli) } : {}),
+      ...optionsOf(spec),
+    },
     logMaxBytes: LOG_MAX_BYTES,
   };
 }

@@ -308,6 +308,10 @@ export class HostAgent implements HostService {
     this.#bidder.setMemoryUse(usedBytes);
   }
 
+  setCpuOvercommit(ratio: number): void {
+    this.#bidder.setCpuOvercommit(ratio);
+  }
+
   /** Claims a reservation for work that is not a container. Returns the function that frees it, or undefined if it has expired. */
   claimReservation(reservationId: ReservationId, claimId: ContainerId): (() => void) | undefined {
     return this.#bidder.claimReservation(reservationId, claimId);

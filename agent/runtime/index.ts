@@ -1,6 +1,7 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import type { ContainerId, HostId, MeshId } from '../../protocol/ids.ts';
 import { type Message, msg } from '../../protocol/messages/message.ts';
+import { cpuOvercommitOf } from '../../protocol/private-cluster.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { HostRecord } from '../../protocol/schemas/host.ts';
 import { teamCountOf } from '../access/core/tenants.ts';
@@ -8,9 +9,11 @@ import type { AccessServices } from '../access/index.ts';
 import type { CommandResult } from '../catalog/api.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import { watchRecords } from '../catalog/watch-records.ts';
 import type { EventsServices } from '../events/index.ts';
 import { isReachable } from '../hosts/core/placed-container.ts';
 import type { HostsServices } from '../hosts/index.ts';
+import { clusterRecords, hostIntentRecords } from '../hosts/records.ts';
 import { gauge, type MetricDefinition } from '../lib/module.ts';
 import type { MeshServices } from '../mesh/index.ts';
 import type { Transport } from '../mesh/transport.ts';
@@ -134,8 +137,16 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
     }
   };
   hostChanges.members.on(removeContainersIfEvicted);
+  const applyOvercommit = (): void => {
+    const labels = { ...view.recordOf(hostId)?.labels, ...view.addedLabelsOf(hostId) };
+    const clusters = deps.catalog.list(clusterRecords.prefix()).map(({ value }) => value);
+    host.setCpuOvercommit(cpuOvercommitOf(labels, clusters));
+  };
+  watchRecords(deps.catalog, [clusterRecords, hostIntentRecords])(applyOvercommit);
   hostChanges.record.on((record) => {
-    if (record.hostId === hostId) removeContainersIfEvicted();
+    if (record.hostId !== hostId) return;
+    removeContainersIfEvicted();
+    applyOvercommit();
   });
 
   return {

@@ -147,6 +147,8 @@ export const en = {
   'cluster.none': 'No clusters yet',
   'cluster.noneDescription': 'A cluster is a named set of hosts. By default, apps can run on any host.',
   'cluster.one': 'Cluster',
+  'cluster.overcommit': 'CPU overcommit',
+  'cluster.overcommitHint': 'Cores that can be reserved for each real core: 1 to 16',
   'cluster.rules': 'Label selector',
   'cluster.rulesHint':
     'One rule per line: zone==a, arch!=arm64, zone in (a,b), cores>=16. Leave empty to select all hosts.',
@@ -295,6 +297,8 @@ export const en = {
   'deploy.constraints': 'Constraints',
   'deploy.constraintsHint': 'One rule per line: zone==a, arch!=arm64, zone in (a,b), cores>=16',
   'deploy.container': 'Container',
+  'deploy.cpuReservation': 'CPU reservation',
+  'deploy.cpuReservationHint': 'Cores set aside on the host. Default: the limit',
   'deploy.cpuHint': 'Cores, for example 0.5',
   'deploy.descriptionHint': 'A note about this version',
   'deploy.env': 'Environment variables',

@@ -250,6 +250,7 @@ export const apps = {
   'apps.field-size-required': 'required unless an app is given',
   'apps.field-invalid-image': 'must be an image reference, such as nginx:1.27 or registry.example/team/web:2',
   'apps.field-unresolved': 'could not be resolved',
+  'apps.field-reservation-above-cpu-limit': 'must not exceed the CPU limit of {limit}',
   'apps.field-reservation-above-limit': 'must not exceed the memory limit of {limit}',
   'apps.field-reservation-above-group-limit':
     "must not exceed the group's default memory limit of {limit}, unless you also set a higher limit",

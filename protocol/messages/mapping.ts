@@ -122,7 +122,6 @@ export const mapping = {
   'mapping.why-build-output': 'Shoal pushes only the image, and only to the mesh.',
   'mapping.why-build': 'Build and push this image yourself, and name it in image.',
   'mapping.why-rollback': 'A rollback has no settings of its own.',
-  'mapping.why-cpu-reservation': 'Shoal has no CPU reservation apart from the CPU limit.',
   'mapping.why-failure': 'A rollout pauses or rolls back when a replica fails.',
   'mapping.why-start-interval': 'Shoal decides how often to check a starting container.',
   'mapping.why-logs': 'Shoal stores and rotates container logs itself. To send them elsewhere, use log forwarding.',

@@ -67,6 +67,8 @@ export const stacks = {
     'This service has finished and has not changed, so it does not run again. To run it: shoal restart {group}/{name}',
   'stacks.no-fit': 'No host can take {names}{names|| together}. {reasons*; }',
   'stacks.no-memory': '{app} needs {needed} of memory, and {left} would be left',
+  'stacks.cpu-needs-upgrade':
+    'CPU reservations are ignored until every host has been upgraded. Deploy the stack again then.',
   'stacks.no-cpu': '{app} needs {needed} CPUs, and {left} would be left',
   'stacks.no-port': 'port {port} is taken',
   'stacks.max-per-host': '{app} allows {max} per host',

@@ -25,7 +25,7 @@ export type AutoscaleSchedule = Type.Static<typeof AutoscaleSchedule>;
 
 /** Each target is an average per replica. */
 const targets = {
-  cpuPercent: target(409_600, 'A percentage of the CPU limit, or of one core if there is no limit.'),
+  cpuPercent: target(409_600, 'A percentage of the CPU limit, or else of the reservation, or else of one core.'),
   cpuMilli: target(4_096_000, 'Thousandths of a core.'),
   memoryPercent: target(1_000, 'A percentage of the memory limit, or of the reservation if there is no limit.'),
   memoryBytes: target(limits.memoryBytesMax, 'Bytes.'),

@@ -105,7 +105,10 @@ export const ContainerState = Type.Object(
     memoryBytes: Bytes,
     /** Absent if the container has no memory limit. */
     memoryLimitBytes: Type.Optional(Bytes),
+    /** The CPU reservation. */
     cpuMilli: CpuMilli,
+    /** Present if it differs from the reservation. Zero means no limit. */
+    cpuLimitMilli: Type.Optional(Type.Integer({ minimum: 0 })),
     ports: Type.Array(PublishedPort, { maxItems: limits.ports }),
     ...containerNetworkFields,
     phase: ContainerPhase,
@@ -169,7 +172,9 @@ export const Capacity = Type.Object({
   promisedBytes: Bytes,
   /** The memory held by open auction reservations. */
   heldBytes: Bytes,
+  /** The CPU that can be reserved: the host's cores times `cpuOvercommit`. */
   cpuMilli: CpuMilli,
+  cpuOvercommit: Type.Optional(Type.Number({ minimum: 1 })),
   promisedCpuMilli: Type.Integer({ minimum: 0 }),
 });
 export type Capacity = Type.Static<typeof Capacity>;

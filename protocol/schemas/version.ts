@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import {
   COMPOSE_PARITY,
+  CPU_RESERVATIONS,
   HARDENING,
   OFFSITE_BACKUPS,
   REPLICA_ROLES,
@@ -304,6 +305,15 @@ const MainSpec = Type.Object(
       ),
     ),
     cpuMilli: Type.Optional(CpuMilli),
+    cpuReservationMilli: Type.Optional(
+      Type.Integer({
+        ...requiresFeature(CPU_RESERVATIONS),
+        minimum: 0,
+        maximum: 4_096_000,
+        description:
+          'The thousandths of a core that a host reserves for the container. Default: the limit, `cpuMilli`.',
+      }),
+    ),
     volumes: Type.Optional(Type.Array(VolumeSpec, { maxItems: limits.volumes })),
     scratch: Type.Optional(
       Type.Array(ScratchSpec, {
@@ -407,6 +417,7 @@ export const ExtraSpec = Type.Object(
       'memoryBytes',
       'memoryReservationBytes',
       'cpuMilli',
+      'cpuReservationMilli',
     ]).properties,
     ...Type.Pick(MainSpec, ['volumes', 'scratch', 'files', 'secrets', 'init', 'stopSignal', 'stopGraceMs']).properties,
     ...ownOptions,

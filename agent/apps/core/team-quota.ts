@@ -1,3 +1,4 @@
+import type { CpuSpec } from '../../../protocol/cpu.ts';
 import { mapExtras } from '../../../protocol/extra-containers.ts';
 import type { MemorySpec } from '../../../protocol/memory.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
@@ -22,8 +23,8 @@ export function quotaOfOwner(view: Pick<CatalogView, 'get'>, kind: OwnedKind, na
 export function withQuotaLimits(spec: VersionSpec, group: Group | undefined, quota: Quota | undefined): VersionSpec {
   if (quota === undefined) return spec;
   const { defaultMemoryBytes = DEFAULT_MEMORY_BYTES, defaultCpuMilli = DEFAULT_CPU_MILLI } = quota;
-  const cpu = ({ cpuMilli }: Pick<VersionSpec, 'cpuMilli'>) =>
-    quota.cpuMilli === undefined || cpuMilli ? {} : { cpuMilli: defaultCpuMilli };
+  const cpu = ({ cpuMilli, cpuReservationMilli = 0 }: CpuSpec) =>
+    quota.cpuMilli === undefined || cpuMilli ? {} : { cpuMilli: Math.max(defaultCpuMilli, cpuReservationMilli) };
   const memory = (container: MemorySpec, defaultReservationBytes?: number) => {
     const { memoryBytes, memoryReservationBytes = defaultReservationBytes } = container;
     if (quota.memoryBytes === undefined || memoryBytes !== undefined) return {};

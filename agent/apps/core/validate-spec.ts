@@ -1,3 +1,4 @@
+import type { CpuSpec } from '../../../protocol/cpu.ts';
 import type { FieldError } from '../../../protocol/errors.ts';
 import { extrasWithPointers } from '../../../protocol/extra-containers.ts';
 import { parseImageReference } from '../../../protocol/image-reference.ts';
@@ -6,6 +7,7 @@ import { DEV_LOG, isLogFilePath } from '../../../protocol/log-sources.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { roleCheckKinds } from '../../../protocol/role-settings.ts';
 import type { PortSpec, VersionSpec } from '../../../protocol/schemas/version.ts';
+import { writeCores } from '../../../protocol/units.ts';
 import { HIDDEN } from '../../access/core/hide-config.ts';
 import { validateConstraints } from '../../hosts/core/constraints.ts';
 import { validateContainerOptions } from './container-options.ts';
@@ -22,10 +24,11 @@ export function validateSpec(spec: VersionSpec, groupDefaultMemoryBytes: number 
   return [
     ...validateContainer(spec),
     ...extrasWithPointers(spec).flatMap(({ extra, pointer }) =>
-      atPointer(pointer, [...validateContainer(extra), ...validateMemory(extra, undefined)]),
+      atPointer(pointer, [...validateContainer(extra), ...validateMemory(extra, undefined), ...validateCpu(extra)]),
     ),
     ...validateExtras(spec),
     ...validateMemory(spec, groupDefaultMemoryBytes),
+    ...validateCpu(spec),
     ...validatePorts(spec.ports ?? []),
     ...validateNetworkMode(spec),
     ...validateMaxPerHost(spec),
@@ -184,4 +187,10 @@ function validateLabels(spec: VersionSpec): FieldError[] {
       pointer: `/spec/labels/${pointerPart(label)}`,
       detail: msg('apps.field-reserved-label', { prefix: RESERVED_LABELS }),
     }));
+}
+
+function validateCpu({ cpuMilli, cpuReservationMilli = 0 }: CpuSpec): FieldError[] {
+  if (!cpuMilli || cpuReservationMilli <= cpuMilli) return [];
+  const detail = msg('apps.field-reservation-above-cpu-limit', { limit: writeCores(cpuMilli) });
+  return [{ pointer: '/spec/cpuReservationMilli', detail }];
 }

@@ -29,7 +29,8 @@ type ResourceMetric = Exclude<AutoscaleMetric, 'requestsPerSecond'>;
 
 const amountOf: Record<ResourceMetric, (usage: Usage, container: PlacedContainer) => number> = {
   cpuMilli: ({ cpuMilli }) => cpuMilli,
-  cpuPercent: ({ cpuMilli }, container) => (100 * cpuMilli) / (container.cpuMilli || ONE_CORE_MILLI),
+  cpuPercent: ({ cpuMilli }, container) =>
+    (100 * cpuMilli) / (container.cpuLimitMilli || container.cpuMilli || ONE_CORE_MILLI),
   memoryBytes: ({ memoryBytes }) => memoryBytes,
   memoryPercent: ({ memoryBytes }, container) =>
     (100 * memoryBytes) / Math.max(1, container.memoryLimitBytes ?? container.memoryBytes),

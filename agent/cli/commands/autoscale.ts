@@ -51,7 +51,7 @@ function addAutoscale(program: Command, handle: Handle): void {
     .option('--max <number>', 'Maximum number of replicas; required for a new policy')
     .option(
       '--cpu <target>',
-      "CPU per replica: 70% of the limit (of one core without a limit), cores such as 0.5, or 'none'",
+      "CPU per replica: 70% of the limit (or reservation, or one core), cores such as 0.5, or 'none'",
     )
     .option('--memory <target>', "Memory per replica: 80% of the limit or reservation, a size such as 200m, or 'none'")
     .option('--rps <target>', "Requests per second per replica through the app's HTTP routes, or 'none'")

@@ -4,7 +4,7 @@ import type { Cluster } from '../../../protocol/schemas/cluster.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
-import { repeatable } from '../flags/option.ts';
+import { option, repeatable } from '../flags/option.ts';
 import { parseConstraint } from '../parse/container.ts';
 import { parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
@@ -18,6 +18,7 @@ interface ClusterFlags {
   readonly selector?: readonly string[];
   readonly allHosts?: boolean;
   readonly description?: string;
+  readonly cpuOvercommit?: number;
 }
 
 export const clusterCommands: CommandModule = {
@@ -38,6 +39,13 @@ function addCluster(program: Command, handle: Handle): void {
     create
       .addOption(repeatable('-s, --selector <rule>', 'Select hosts by label, such as zone==a'))
       .option('--all-hosts', 'Remove the selector, so that the cluster includes all hosts')
+      .addOption(
+        option(
+          '--cpu-overcommit <ratio>',
+          'Cores that can be reserved for each real core: 1 to 16 (default: 1)',
+          parseRatio,
+        ),
+      )
       .option('--description <text>', 'Description of the cluster'),
     createCluster,
   );
@@ -52,6 +60,12 @@ function addCluster(program: Command, handle: Handle): void {
     ),
     removeCluster,
   );
+}
+
+function parseRatio(text: string): number {
+  const ratio = Number(text);
+  if (!(ratio >= 1 && ratio <= 16)) throw usageError(`invalid ratio '${text}': expected a number from 1 to 16`);
+  return ratio;
 }
 
 async function listClusters(session: Session): Promise<void> {
@@ -70,7 +84,7 @@ async function listClusters(session: Session): Promise<void> {
 
 async function createCluster(session: Session, flags: ClusterFlags, args: readonly string[]): Promise<void> {
   const name = parseName(positionals(args)[0], 'cluster');
-  const { selector, allHosts, description } = flags;
+  const { selector, allHosts, description, cpuOvercommit } = flags;
   if (allHosts === true && selector !== undefined)
     throw usageError('--all-hosts and --selector cannot be used together');
   const api = await session.api();
@@ -80,6 +94,7 @@ async function createCluster(session: Session, flags: ClusterFlags, args: readon
     selector:
       allHosts === true ? [] : (selector?.map(forFlag('--selector', parseConstraint)) ?? before?.selector ?? []),
     description,
+    cpuOvercommit,
   };
   const { status, body } = await api.send('putCluster', { params, body: change, ifMatch: etag });
   session.done(`cluster ${name} ${status === 201 ? 'created' : 'updated'}`, body);
@@ -96,6 +111,7 @@ async function showCluster(session: Session, _flags: object, args: readonly stri
     ['cluster', cluster.name],
     ['description', cluster.description],
     ['selector', selectorText(cluster)],
+    ['cpu overcommit', cluster.cpuOvercommit?.toString()],
     [
       'hosts',
       `${count(hosts.length, 'host')}: ${hosts

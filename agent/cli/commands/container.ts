@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { isPhaseKnown, staleReason } from '../../../protocol/container-status.ts';
+import { cpuLimitOf } from '../../../protocol/cpu.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { shownRolesOf } from '../../../protocol/held-roles.ts';
 import { portRuns } from '../../../protocol/port-mapping.ts';
@@ -185,7 +186,8 @@ async function showContainer(session: Session, _flags: object, args: readonly st
     ['exit code', container.exitCode],
     ['reason', reason === undefined ? undefined : `${reason.code}: ${reason.detail}`],
     ['memory', formatMemory(container)],
-    ['cpu', container.cpuMilli === 0 ? undefined : formatCpu(container.cpuMilli)],
+    ['cpu', cpuLimitOf(container) === 0 ? undefined : formatCpu(cpuLimitOf(container))],
+    ['cpu reservation', container.cpuLimitMilli === undefined ? undefined : formatCpu(container.cpuMilli)],
     ...(container.extras ?? []).map(
       (extra) => [extra.isInit ? 'init container' : 'sidecar', describeExtra(extra)] as const,
     ),

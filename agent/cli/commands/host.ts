@@ -72,7 +72,11 @@ async function listHosts(session: Session): Promise<void> {
       },
       { title: 'CONTAINERS', cell: (host) => host.containers, isNumber: true },
       { title: 'MEMORY', cell: reservedMemory, isNumber: true },
-      { title: 'CPU', cell: (host) => formatCpu(host.capacity.cpuMilli), isNumber: true },
+      {
+        title: 'CPU',
+        cell: (host) => formatCpu(host.capacity.cpuMilli / (host.capacity.cpuOvercommit ?? 1)),
+        isNumber: true,
+      },
       { title: 'AGENT', cell: (host) => host.agentVersion },
       ...(hosts.some(({ isBehindNat }) => isBehindNat) ? [{ title: 'NETWORK', cell: networkOf }] : []),
     ],
@@ -116,6 +120,7 @@ async function showHost(session: Session, _flags: object, args: readonly string[
       `${formatBytes(capacity.reserveBytes)} for the system, ${formatBytes(capacity.unmanagedBytes)} for unmanaged containers`,
     ],
     ['cpu', `${formatCpu(capacity.promisedCpuMilli)} of ${formatCpu(capacity.cpuMilli)} cores reserved`],
+    ['cpu overcommit', capacity.cpuOvercommit?.toString()],
     [
       'unmanaged',
       host.unmanaged.length === 0 ? undefined : `${count(host.unmanaged.length, 'container')} not created by Shoal`,

@@ -23,6 +23,7 @@ const OWN_FLAGS = new Set([
   'memory',
   'memoryReservation',
   'cpu',
+  'cpuReservation',
   'env',
   'envFile',
   'volume',

@@ -71,7 +71,8 @@ const SCHEMA_ERROR_CODES = ['http.invalid-body', 'http.invalid-path', 'http.inva
 const KEY_ERROR_CODES = ['http.field-argument-name', 'http.field-label-name', 'http.field-variable-name'];
 const RANGE_ERROR_CODES = ['http.field-minimum', 'http.field-exclusive-minimum', 'http.field-maximum'];
 /** Keys of a spec file that the CLI converts, so the API cannot suggest them. */
-const SPEC_FILE_KEYS = 'autoscale cluster cpu memory memoryReservation mode replicas routes schedule'.split(' ');
+const SPEC_FILE_KEYS =
+  'autoscale cluster cpu cpuReservation memory memoryReservation mode replicas routes schedule'.split(' ');
 const DAY_MS = 86_400_000;
 
 /**

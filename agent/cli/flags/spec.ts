@@ -21,6 +21,7 @@ import { parseSpecFile, type SpecFile } from '../parse/spec-file.ts';
 import {
   type AppName,
   parseCpu,
+  parseCpuReservation,
   parseDuration,
   parseMemoryOrNone,
   parsePair,
@@ -65,6 +66,11 @@ export function withSpecFlags(
       ),
     )
     .addOption(option('--cpu <cores>', 'CPU limit in cores, such as 0.5 or 500m', parseCpu))
+    .addOption(
+      option('--cpu-reservation <cores>', "Cores to reserve on the host, or 'none' (default: --cpu)", (text) =>
+        text === 'none' ? text : parseCpuReservation(text),
+      ),
+    )
     .addOption(
       repeatable(
         '-p, --publish <port>',

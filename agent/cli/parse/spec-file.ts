@@ -12,7 +12,7 @@ import { filesOfSpec, type ReadFile } from './config-file.ts';
 import { type CronSettings, splitCronSettings } from './cron.ts';
 import { routesOfSpec } from './route.ts';
 import type { DraftSpec } from './spec.ts';
-import { parseCpu, parseDuration, parseMemory, parseMode, parseReplicas } from './values.ts';
+import { parseCpu, parseCpuReservation, parseDuration, parseMemory, parseMode, parseReplicas } from './values.ts';
 
 /** The content of a `--file`. The server validates the spec and names any invalid field. */
 export interface SpecFile extends CronSettings {
@@ -56,6 +56,7 @@ export async function parseSpecFile(text: string, name: string, readFile: ReadFi
     memory: collecting('memory', parseMemory),
     memoryReservation: collecting('memoryReservation', parseMemory),
     cpu: collecting('cpu', parseCpu),
+    cpuReservation: collecting('cpuReservation', parseCpuReservation),
     shmSize: collecting('shmSize', parseMemory),
     stopGrace: collecting('stopGrace', parseDuration),
     timeout: collecting('timeout', parseDuration),

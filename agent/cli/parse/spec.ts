@@ -24,6 +24,7 @@ export interface SpecFlags {
   readonly memory?: Limit;
   readonly memoryReservation?: Limit;
   readonly cpu?: number;
+  readonly cpuReservation?: Limit;
   readonly publish?: readonly string[];
   readonly network?: readonly string[];
   readonly networkAlias?: readonly string[];
@@ -96,6 +97,7 @@ const SPEC_FLAGS = [
   'memory',
   'memoryReservation',
   'cpu',
+  'cpuReservation',
   'publish',
   'network',
   'networkAlias',
@@ -235,6 +237,8 @@ export function specFromFlags(
   if (flags.memoryReservation === 'none') delete spec.memoryReservationBytes;
   else if (flags.memoryReservation !== undefined) spec.memoryReservationBytes = flags.memoryReservation;
   if (flags.cpu !== undefined) spec.cpuMilli = flags.cpu;
+  if (flags.cpuReservation === 'none') delete spec.cpuReservationMilli;
+  else if (flags.cpuReservation !== undefined) spec.cpuReservationMilli = flags.cpuReservation;
   if (isSet(flags.publish)) spec.ports = (flags.publish ?? []).flatMap(forFlag('--publish', parsePorts));
   Object.assign(spec, optionsFromFlags(flags));
   if (isSet(flags.volume)) {

@@ -52,6 +52,9 @@ export function parseCpu(text: string): number {
   return milli;
 }
 
+/** Parses a CPU reservation. Unlike a limit, it can be 0. */
+export const parseCpuReservation = (text: string): number => (text === '0' ? 0 : parseCpu(text));
+
 /** Parses `500ms`, `30s`, `1h30m` or `7d`. Returns milliseconds. */
 export function parseDuration(text: string): number {
   const ms = units.parseDuration(text);

@@ -1,4 +1,4 @@
-import { COMPOSE_PARITY } from '../../../protocol/features.ts';
+import { COMPOSE_PARITY, CPU_RESERVATIONS } from '../../../protocol/features.ts';
 import { withoutFeature } from '../../../protocol/features-used.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { StackPlan } from '../../../protocol/schemas/stack.ts';
@@ -18,7 +18,10 @@ export async function planStack(
     if (!hasCode(error, 'invalid-request')) throw error;
     const hosts = await (await session.api()).list('listHosts').catch(() => []);
     if (hosts.every(({ features }) => features?.includes(COMPOSE_PARITY))) throw error;
-    const older = withoutFeature(StackDocument, document, COMPOSE_PARITY);
+    const older = [COMPOSE_PARITY, CPU_RESERVATIONS].reduce(
+      (left, feature) => withoutFeature(StackDocument, left, feature),
+      document,
+    );
     const planned = await request(older);
     planned.notices.push({ level: 'warning', ...toDetail(msg('stacks.parity-needs-upgrade'), 1_024) });
     return { document: older, planned };

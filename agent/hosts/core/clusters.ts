@@ -12,7 +12,7 @@ export const readCluster = (view: CatalogView, name: string): Cluster | undefine
 
 const reserved = () => refuse('conflict', msg('hosts.cluster-reserved'));
 
-/** Creates a cluster or replaces its selector. The description is kept unless the command has one. */
+/** Creates a cluster or replaces its selector. Other settings are kept unless the command has them. */
 export function putCluster(command: CommandOf<'cluster.put'>, view: CatalogView, context: DecideContext): Verdict {
   if (command.cluster === 'default') return reserved();
   const fieldErrors = validateConstraints(command.selector, '/selector');
@@ -22,8 +22,14 @@ export function putCluster(command: CommandOf<'cluster.put'>, view: CatalogView,
   if (before === undefined && view.list(clusterRecords.prefix()).length >= limits.clusters) {
     return refuse('conflict', msg('hosts.too-many-clusters', { max: limits.clusters }));
   }
+  const { cpuOvercommit: ratioBefore = 1, ...kept }: Omit<Cluster, 'selector'> = before ?? {
+    name: command.cluster,
+    createdAt: timestamp(context),
+  };
+  const { cpuOvercommit = ratioBefore } = command;
   const cluster: Cluster = {
-    ...(before ?? { name: command.cluster, createdAt: timestamp(context) }),
+    ...kept,
+    ...(cpuOvercommit > 1 && { cpuOvercommit }),
     ...(command.description === undefined ? {} : { description: command.description }),
     selector:
       ownerOf(view, 'cluster', command.cluster) === undefined ? command.selector : privateSelector(command.cluster),

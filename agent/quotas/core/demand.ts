@@ -1,6 +1,6 @@
 import { extrasOf } from '../../../protocol/extra-containers.ts';
 import { reservationOf } from '../../../protocol/memory.ts';
-import { peakOf } from '../../../protocol/replica-resources.ts';
+import { peakOf, replicaCpuLimitOf } from '../../../protocol/replica-resources.ts';
 import { isActive, isJob } from '../../../protocol/run-state.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import { runningOperation } from '../../apps/core/operations.ts';
@@ -45,7 +45,7 @@ function sizeDemand(view: CatalogView, app: App, { version: number, replicas }: 
   const all = [spec, ...extrasOf(spec)];
   return {
     memoryBytes: replicas * peakOf(spec, (container) => container.memoryBytes ?? reservationOf(container)),
-    cpuMilli: replicas * peakOf(spec, ({ cpuMilli = 0 }) => cpuMilli),
+    cpuMilli: replicas * replicaCpuLimitOf(spec),
     containers: replicas * peakOf(spec, () => 1),
     withoutMemoryLimit: replicas * all.filter(({ memoryBytes }) => memoryBytes === undefined).length,
     withoutCpuLimit: replicas * all.filter(({ cpuMilli }) => !cpuMilli).length,

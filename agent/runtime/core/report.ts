@@ -1,5 +1,5 @@
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
-import { replicaLimitOf, replicaReservationOf } from '../../../protocol/replica-resources.ts';
+import { replicaCpuLimitOf, replicaLimitOf, replicaReservationOf } from '../../../protocol/replica-resources.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import {
   type ContainerIdentity,
@@ -66,10 +66,12 @@ const described = (identity: ContainerIdentity) => ({
 function held({ spec, ports }: ContainerIdentity) {
   const { memoryReservationBytes, cpuMilli } = replicaReservationOf(spec);
   const memoryLimitBytes = replicaLimitOf(spec);
+  const cpuLimitMilli = spec.cpuMilli || spec.cpuReservationMilli === undefined ? replicaCpuLimitOf(spec) : 0;
   return {
     memoryBytes: memoryReservationBytes,
     cpuMilli,
     ...(memoryLimitBytes === undefined ? {} : { memoryLimitBytes }),
+    ...(cpuLimitMilli === cpuMilli ? {} : { cpuLimitMilli }),
     ports: [...ports],
   };
 }

@@ -1,5 +1,5 @@
 import { fromAllContainers } from '../../../protocol/extra-containers.ts';
-import { COMPOSE_PARITY } from '../../../protocol/features.ts';
+import { COMPOSE_PARITY, CPU_RESERVATIONS } from '../../../protocol/features.ts';
 import { featuresUsed, withoutFeature } from '../../../protocol/features-used.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { StackDocument, type StackNotice } from '../../../protocol/schemas/stack-document.ts';
@@ -16,6 +16,10 @@ export function adaptToRelease(
   group: string,
   document: StackDocument,
 ): { document: StackDocument; notices: StackNotice[] } {
+  if (!isFeatureUsable(view, CPU_RESERVATIONS) && featuresUsed(StackDocument, document).includes(CPU_RESERVATIONS)) {
+    const older = adaptToRelease(view, group, withoutFeature(StackDocument, document, CPU_RESERVATIONS));
+    return { ...older, notices: [...older.notices, notice('warning', msg('stacks.cpu-needs-upgrade'))] };
+  }
   if (!isFeatureUsable(view, COMPOSE_PARITY) && featuresUsed(StackDocument, document).includes(COMPOSE_PARITY)) {
     const notices = [notice('warning', msg('stacks.parity-needs-upgrade'))];
     return { document: withoutFeature(StackDocument, document, COMPOSE_PARITY), notices };

@@ -57,6 +57,10 @@ function fieldsOf(version: Version): readonly (readonly [string, string | undefi
     [t('deploy.command'), [...(spec.entrypoint ?? []), ...(spec.command ?? [])].join(' ') || appText('fromImage')],
     [t('capacity.memory'), memoryText(version)],
     [t('capacity.cpu'), spec.cpuMilli ? formatCpu(spec.cpuMilli) : undefined],
+    [
+      t('deploy.cpuReservation'),
+      spec.cpuReservationMilli === undefined ? undefined : formatCpu(spec.cpuReservationMilli),
+    ],
     [t('deploy.health'), healthText(spec.health ?? {})],
     [t('replicaRole.many'), spec.roles?.map((role) => `${role.name}: ${healthText(role)}`).join(', ')],
     [appText('ports'), writePorts(spec.ports ?? [])],

@@ -82,9 +82,9 @@ export function ContainerTable({ containers, isOnHost = false }: ContainerTableP
     ...(isOnHost ? [sizeColumn] : []),
     {
       label: t('metrics.used'),
-      cell: ({ id, cpuMilli, memoryBytes, memoryLimitBytes = memoryBytes }) => (
+      cell: ({ id, cpuMilli, cpuLimitMilli, memoryBytes, memoryLimitBytes = memoryBytes }) => (
         <span class="used-pair">
-          <CpuUsed samples={recentUsage.get(id)} max={cpuMilli} />
+          <CpuUsed samples={recentUsage.get(id)} max={cpuLimitMilli || cpuMilli} />
           <MemoryUsed samples={recentUsage.get(id)} max={memoryLimitBytes} />
         </span>
       ),

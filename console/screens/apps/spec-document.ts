@@ -10,6 +10,7 @@ export function specDocument({ sidecars, initContainers, ...main }: StoredSpec, 
     memoryBytes,
     memoryReservationBytes,
     cpuMilli,
+    cpuReservationMilli,
     env,
     ...rest
   }: StoredSpec | StoredExtra) => ({
@@ -17,6 +18,7 @@ export function specDocument({ sidecars, initContainers, ...main }: StoredSpec, 
     memory: memoryBytes && writeBytes(memoryBytes),
     memoryReservation: memoryReservationBytes && writeBytes(memoryReservationBytes),
     ...(cpuMilli ? { cpu: Number(writeCores(cpuMilli)) } : { cpuMilli }),
+    cpuReservation: cpuReservationMilli && Number(writeCores(cpuReservationMilli)),
     env:
       isShown || env === undefined
         ? env

@@ -28,5 +28,5 @@ function quantity(limit: number | bigint, pointer: string): string {
   const number = Number(limit);
   if (pointer.endsWith('Bytes')) return formatBytes(number);
   if (pointer.endsWith('Ms')) return writeDuration(number);
-  return pointer.endsWith('cpuMilli') ? formatCores(number) : String(number);
+  return pointer.endsWith('Milli') ? formatCores(number) : String(number);
 }

@@ -56,6 +56,7 @@ export interface Form extends ScheduleDraft, OptionDraft {
   readonly memory: string;
   readonly memoryReservation: string;
   readonly cpu: string;
+  readonly cpuReservation: string;
   readonly ports: string;
   readonly routes: string;
   readonly endpointMode: '' | 'dnsrr';
@@ -128,6 +129,7 @@ export function formOf(request: Request): Form {
     memory: size(memoryBytes),
     memoryReservation: size(spec?.memoryReservationBytes),
     cpu: cpuMilli === undefined ? '' : writeCores(cpuMilli),
+    cpuReservation: spec?.cpuReservationMilli === undefined ? '' : writeCores(spec.cpuReservationMilli),
     ports: writePorts(ports),
     routes: writeRouteLines(routes),
     endpointMode: spec?.endpointMode ?? '',
@@ -263,7 +265,7 @@ const writtenKeys = [
   ...(['endpointMode', 'zoneRouting'] as const),
   'secrets' as const,
   ...(['retries', 'timeoutMs'] as const),
-  'memoryReservationBytes' as const,
+  ...(['memoryReservationBytes', 'cpuReservationMilli'] as const),
   ...(['scratch', 'sidecars', 'initContainers', 'imageHealth', 'roles', 'logFiles', 'devLog'] as const),
   ...optionNames,
 ];
@@ -275,6 +277,7 @@ function specOf(form: Form, before: VersionSpec, read: Read): VersionSpec {
     ...defined('memoryBytes', read('memory', parseBytes, before.memoryBytes)),
     ...defined('memoryReservationBytes', read('memoryReservation', parseBytes, before.memoryReservationBytes)),
     ...defined('cpuMilli', read('cpu', parseCores, before.cpuMilli)),
+    ...defined('cpuReservationMilli', read('cpuReservation', parseCores, before.cpuReservationMilli)),
     ...defined('ports', read('ports', parsePorts, before.ports)),
     ...defined('endpointMode', form.endpointMode || undefined),
     ...(form.zoneRouting === 'off' && { zoneRouting: false }),

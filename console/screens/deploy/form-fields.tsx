@@ -32,6 +32,7 @@ const pointers: Partial<Record<FieldName, string>> = {
   memory: '/spec/memoryBytes',
   memoryReservation: '/spec/memoryReservationBytes',
   cpu: '/spec/cpuMilli',
+  cpuReservation: '/spec/cpuReservationMilli',
   ports: '/spec/ports',
   routes: '/routes',
   networks: '/spec/networks',

@@ -50,6 +50,7 @@ export function SpecFields({ app, ...props }: SpecFieldsProps) {
           {input('memory', 'memory.limit', 'deploy.memoryHint')}
           {input('memoryReservation', 'memory.reservation', 'deploy.reservationHint')}
           {input('cpu', 'capacity.cpu', 'deploy.cpuHint', '0.5')}
+          {input('cpuReservation', 'deploy.cpuReservation', 'deploy.cpuReservationHint')}
           {input('ports', 'column.ports', 'deploy.portsHint', '8080:80')}
         </div>
       </Panel>

@@ -18,6 +18,7 @@ const readers = {
   memory: orAsWritten(parseBytes),
   memoryReservation: orAsWritten(parseBytes),
   cpu: orAsWritten(parseCores),
+  cpuReservation: orAsWritten(parseCores),
   shmSize: orAsWritten(parseBytes),
   stopGrace: orAsWritten(parseDurationOrSeconds),
   timeout: orAsWritten(parseDurationOrSeconds),

@@ -88,20 +88,31 @@ function EditCluster({ cluster }: { readonly cluster?: Cluster }) {
   const [name, setName] = useState(cluster?.name ?? '');
   const [rules, setRules] = useState((cluster?.selector ?? []).map(writeConstraint).join('\n'));
   const [description, setDescription] = useState(cluster?.description ?? '');
+  const [ratioText, setRatioText] = useState(String(cluster?.cpuOvercommit ?? ''));
+  const ratio = Number(ratioText.trim() || 1);
+  const isRatioValid = ratio >= 1 && ratio <= 16;
   const selector = eachLine(parseConstraint)(rules);
   return (
     <ActionDialog
       title={cluster === undefined ? t('cluster.create') : t('cluster.editTitle', { name })}
       action={t('action.save')}
-      canSubmit={isName(name) && selector !== undefined}
+      canSubmit={isName(name) && selector !== undefined && isRatioValid}
       onSubmit={async () => {
-        const typed = { selector: selector ?? [], description: description.trim() };
+        const typed = {
+          selector: selector ?? [],
+          description: description.trim(),
+          ...(ratio !== (cluster?.cpuOvercommit ?? 1) && { cpuOvercommit: ratio }),
+        };
         if (cluster === undefined) await call('putCluster', { params: { cluster: name }, body: typed });
         else
           await edit(
             'putCluster',
             { cluster: name },
-            { selector: cluster.selector, description: cluster.description ?? '' },
+            {
+              selector: cluster.selector,
+              description: cluster.description ?? '',
+              ...(cluster.cpuOvercommit && { cpuOvercommit: cluster.cpuOvercommit }),
+            },
             typed,
           );
         refresh('listClusters');
@@ -122,6 +133,14 @@ function EditCluster({ cluster }: { readonly cluster?: Cluster }) {
         placeholder="zone==a"
         value={rules}
         onText={setRules}
+      />
+      <TextField
+        label={t('cluster.overcommit')}
+        hint={t('cluster.overcommitHint')}
+        error={isRatioValid ? undefined : t('form.invalid')}
+        placeholder="1"
+        value={ratioText}
+        onText={setRatioText}
       />
       <TextField label={t('column.description')} value={description} onText={setDescription} />
     </ActionDialog>

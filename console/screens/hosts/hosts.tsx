@@ -140,7 +140,9 @@ const columns = (recentUsage: ReadonlyMap<string, RecentUsage>, hasClasses: bool
   { label: t('capacity.cpu'), cell: (host) => <CpuMeter host={host} /> },
   {
     label: t('metrics.cpuUsed'),
-    cell: ({ id, capacity }) => <CpuUsed samples={recentUsage.get(id)} max={capacity.cpuMilli} />,
+    cell: ({ id, capacity }) => (
+      <CpuUsed samples={recentUsage.get(id)} max={capacity.cpuMilli / (capacity.cpuOvercommit ?? 1)} />
+    ),
   },
   {
     label: t('metrics.memoryUsed'),

@@ -113,6 +113,7 @@ function resourcesOf(service: Field) {
     memoryReservationBytes: reserved && Math.max(reserved, limits.memoryBytesMin),
     memorySwap: (service.get('memswap_limit').bytes() || undefined)?.toString(),
     cpuMilli: positive(Math.round((limit('cpus', 'cpus').number() || quota) * 1_000)),
+    cpuReservationMilli: positive(Math.round((resources.get('reservations', 'cpus').number() ?? 0) * 1_000)),
     cpuShares: positive(service.get('cpu_shares').number()),
     pidsLimit: positive(pids.number()),
     shmSizeBytes: positive(service.get('shm_size').bytes()),

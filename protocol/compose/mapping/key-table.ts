@@ -106,8 +106,7 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
     'services.*.deploy.resources': [supported('limits reservations')],
     'services.*.deploy.resources.limits': [supported('cpus memory pids')],
     'services.*.deploy.resources.reservations': [
-      supported('memory devices'),
-      ignored('cpus', msg('mapping.why-cpu-reservation')),
+      supported('cpus memory devices'),
       refused('generic_resources', noOption),
     ],
     'services.*.deploy.resources.reservations.devices': gpuRequest,

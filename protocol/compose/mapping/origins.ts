@@ -17,6 +17,7 @@ const containerSources: Sources = {
   unsetEnv: 'environment',
   memoryBytes: 'deploy.resources.limits.memory mem_limit',
   memoryReservationBytes: 'deploy.resources.reservations.memory mem_reservation',
+  cpuReservationMilli: 'deploy.resources.reservations.cpus',
   cpuMilli: 'deploy.resources.limits.cpus cpus cpu_quota',
   volumes: 'volumes',
   files: 'configs volumes',

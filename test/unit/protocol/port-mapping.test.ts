@@ -43,6 +43,7 @@ describe('port mappings', () => {
       memory: String,
       memoryReservation: String,
       cpu: String,
+      cpuReservation: String,
       shmSize: String,
       stopGrace: String,
       timeout: String,

@@ -228,6 +228,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.field-size-required': '未指定应用时必填',
   'apps.field-invalid-image': '必须是镜像引用，例如 nginx:1.27 或 registry.example/team/web:2',
   'apps.field-unresolved': '无法解析',
+  'apps.field-reservation-above-cpu-limit': '不能超过 CPU 上限 {limit}',
   'apps.field-reservation-above-limit': '不能超过内存限制 {limit}',
   'apps.field-reservation-above-group-limit': '不能超过该组的默认内存限制 {limit}，除非同时设置更高的限制',
   'apps.field-reserved-container-name': '“{name}”是保留名称，请换一个名称',

@@ -103,7 +103,6 @@ export const mapping = {
   'mapping.why-build-output': 'Shoal 只推送镜像，且只推送到网格。',
   'mapping.why-build': '请自行构建并推送该镜像，然后在 image 中指定。',
   'mapping.why-rollback': '回滚没有单独的设置。',
-  'mapping.why-cpu-reservation': '除 CPU 上限外，Shoal 没有单独的 CPU 预留。',
   'mapping.why-failure': '副本失败时，发布会暂停或回滚。',
   'mapping.why-start-interval': '启动中容器的检查频率由 Shoal 决定。',
   'mapping.why-logs': 'Shoal 自行保存并轮转容器日志。如需发送到别处，请使用日志转发。',

@@ -52,6 +52,7 @@ export const stacks = {
   'stacks.finished-not-repeated': '此服务已结束且没有变化，因此不会再次运行。如需运行：shoal restart {group}/{name}',
   'stacks.no-fit': '没有主机能容纳 {names}。{reasons*；}',
   'stacks.no-memory': '{app} 需要 {needed} 内存，仅剩 {left}',
+  'stacks.cpu-needs-upgrade': '在所有主机升级之前，CPU 预留会被忽略。升级后请重新部署。',
   'stacks.no-cpu': '{app} 需要 {needed} 个 CPU，仅剩 {left}',
   'stacks.no-port': '端口 {port} 已被占用',
   'stacks.max-per-host': '{app} 每台主机最多 {max} 个',
