@@ -71,7 +71,7 @@ export class Uploads {
       try {
         yield* body;
       } catch (cause) {
-        throw new ShoalError('host-unreachable', msg('databases.broken-off'), { cause });
+        throw new ShoalError('host-unreachable', msg('mesh.broken-off'), { cause });
       }
     })();
     const { records, calls, view } = this.#deps;
