@@ -25,6 +25,7 @@ interface Membership {
   aliveIds(): readonly HostId[];
   stewardOf(key: string): HostId | undefined;
   isEvicted(hostId: HostId): boolean;
+  isWorker(hostId: HostId): boolean;
   nameOf(hostId: HostId): string;
   zoneOf(hostId: HostId): string;
   /** Returns the other live members, in the order in which they should be asked to store a second copy. */
@@ -54,7 +55,7 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
   const isReady = () => mesh.isCaughtUp() && !isEvicted();
   const hostName = (hostId: HostId) => membership().nameOf(hostId);
   const isFar = (hostId: HostId) => membership().zoneOf(hostId) !== membership().zoneOf(transport.hostId);
-  const calls = new Calls({ ...deps, hostName, isFar });
+  const calls = new Calls({ ...deps, hostName, isFar, isWorker: (hostId) => membership().isWorker(hostId) });
   const replicator = new Replicator({
     calls,
     catalog,

@@ -186,6 +186,7 @@ export const modules = ModuleList.of<Base>()
   .add('backups/drills', drillsModule, (deps, _earlier, platform) =>
     createDrillsModule({ ...deps, platform, isDeployedByBuild }),
   )
+  .library('workers')
   .add('whatif', whatIfModule, createWhatIfModule)
   .add('notifications', notificationsModule, (deps, _earlier, platform) =>
     createNotificationsModule({ ...deps, platform }),

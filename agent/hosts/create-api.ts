@@ -103,5 +103,6 @@ function memberItem(view: MeshView, { name, joinedAt, joinedWith, ...member }: M
     status: view.isEvicted(hostId) ? 'evicted' : (host?.status ?? 'dead'),
     joinedAt,
     joinedWith,
+    ...(member.worker && { worker: member.worker }),
   };
 }

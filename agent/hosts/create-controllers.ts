@@ -62,7 +62,7 @@ export function createControllers(deps: ControllersDeps): ControllerRuntime {
       watch(hostChanges.status, (id) => (Number.isFinite(view.statusTimeoutMs(id)) ? [id] : [])),
       watchRecords(deps.catalog, [restartRecords], (key) => [key.slice(restartRecords.prefix().length)]),
     ],
-    keys: () => view.memberIds(),
+    keys: () => view.hostIds(),
     reconcile(id) {
       const requeueAfterMs = view.statusTimeoutMs(id as HostId);
       hostChanges.checkStatus(id as HostId);

@@ -87,7 +87,7 @@ export class HostChanges {
     const prefix = evictionRecords.prefix();
     const evicted = catalog.list(prefix).map(({ key }) => key.slice(prefix.length) as HostId);
     this.members.emit(evicted);
-    for (const hostId of [...view.memberIds(), ...evicted]) this.checkStatus(hostId);
+    for (const hostId of [...view.hostIds(), ...evicted]) this.checkStatus(hostId);
     for (const hostId of evicted) {
       view.forget(hostId);
       transport.drop(hostId);

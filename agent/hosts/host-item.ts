@@ -23,6 +23,7 @@ export function hostItem(host: HostView, self: HostId): Host {
     since: new Date(host.sinceMs).toISOString(),
     incarnation: host.incarnation,
     isSelf: host.hostId === self,
+    ...(host.worker && { worker: host.worker }),
     ...(host.status === 'alive' && record?.isShuttingDown && { isShuttingDown: true }),
     cordoned: host.cordoned,
     ...(host.drainedBy === undefined ? {} : { drainedBy: host.drainedBy }),

@@ -25,6 +25,7 @@ import { MeshView, type MeshViewDeps } from './mesh-view.ts';
 import { NatDetector, type NatDetectorDeps } from './nat-detector.ts';
 import {
   activeFeatureRecords,
+  assignmentRecords,
   clusterRecords,
   evictionRecords,
   hostIntentRecords,
@@ -57,6 +58,7 @@ export const hostsModule = {
     reachabilityRecords,
     supportedFeatureRecords,
     activeFeatureRecords,
+    assignmentRecords,
   ],
   commands: hostCommands,
   routes: [meshRoutes, hostRoutes, clusterRoutes, memberRoutes, tokenRoutes],
@@ -118,7 +120,8 @@ export function createHostsModule(base: HostsModuleDeps) {
       hostsApi: api,
       checkOwnAddresses: () => natDetector.checkAddresses(),
       /** Checks whether a member may forward the traffic of other hosts, which it can then read. An older one would drop it. */
-      canRelay: (hostId: HostId): boolean => features.supportedBy(hostId).includes(NAT_TRAVERSAL),
+      canRelay: (hostId: HostId): boolean =>
+        !view.isWorker(hostId) && features.supportedBy(hostId).includes(NAT_TRAVERSAL),
       /** Reports this host as shut down when the agent stops. While a member is too old for that, the host is found dead instead. */
       announceShutdown(): void {
         if (view.memberIds().every((hostId) => features.supportedBy(hostId).includes(GRACEFUL_SHUTDOWN)))

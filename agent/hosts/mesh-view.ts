@@ -3,6 +3,8 @@ import { isReservedForOther } from '../../protocol/private-cluster.ts';
 import type { Container, ContainerState, HostIntent, HostRecord, Liveness } from '../../protocol/schemas/host.ts';
 import { type HostPath, shortIdOf } from '../../protocol/schemas/nat-paths.ts';
 import { BEHIND_NAT_LABEL, WAS_REACHABLE_LABEL } from '../../protocol/schemas/reachability.ts';
+import type { WorkerAssignment, WorkerRole } from '../../protocol/schemas/worker.ts';
+import { WORKER_LABEL } from '../../protocol/worker-labels.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
 import { isStewardOf, stewardOf } from '../mesh/core/rendezvous.ts';
@@ -11,7 +13,14 @@ import { AddressView, type AddressViewDeps } from './address-view.ts';
 import { pathBetween } from './core/path-between.ts';
 import { type MeshConditions, mayBeRunning, type PlacedContainer } from './core/placed-container.ts';
 import { EffectiveStatuses, isUp } from './effective-statuses.ts';
-import { evictionRecords, hostIntentRecords, memberRecords, reachabilityRecords, rebalanceRecord } from './records.ts';
+import {
+  assignmentRecords,
+  evictionRecords,
+  hostIntentRecords,
+  memberRecords,
+  reachabilityRecords,
+  rebalanceRecord,
+} from './records.ts';
 
 /** The maximum number of keys in the steward cache. */
 const STEWARD_CACHE_MAX = 10_000;
@@ -21,6 +30,8 @@ const CONTAINER_PREFIX_MIN = 6;
 export interface HostView {
   readonly hostId: HostId;
   readonly name: string;
+  /** Present for a worker. */
+  readonly worker?: WorkerRole | undefined;
   readonly status: Liveness;
   /** When this member saw the status change. Milliseconds since the epoch. */
   readonly sinceMs: number;
@@ -61,6 +72,8 @@ export class MeshView extends AddressView {
   readonly #containersByHost = new Map<HostId, readonly Container[]>();
   #members: readonly HostId[] | undefined;
   #alive: readonly HostId[] | undefined;
+  #hostIds: readonly HostId[] | undefined;
+  #liveHostIds: readonly HostId[] | undefined;
   readonly #stewards = new Map<string, HostId | undefined>();
   #hosts: readonly HostView[] | undefined;
   #containers: readonly Container[] | undefined;
@@ -94,7 +107,8 @@ export class MeshView extends AddressView {
     const record = this.#records.get(hostId);
     if (status === 'left' && record?.isShuttingDown) this.#records.set(hostId, { ...record, isShuttingDown: false });
     // A change between alive and suspect leaves the list of live members, and so the stewards, as they are.
-    if (this.#alive?.includes(hostId) !== isUp(status)) {
+    if (this.#liveHostIds?.includes(hostId) !== isUp(status)) this.#liveHostIds = undefined;
+    if (!this.isWorker(hostId) && this.#alive?.includes(hostId) !== isUp(status)) {
       this.#alive = undefined;
       this.#stewards.clear();
     }
@@ -119,6 +133,7 @@ export class MeshView extends AddressView {
     const { isBehindNat, wasReachable } = this.reachabilityOf(hostId);
     return {
       ...this.intentOf(hostId)?.labels,
+      ...(this.isWorker(hostId) && { [WORKER_LABEL]: 'true' }),
       ...(isBehindNat && { [BEHIND_NAT_LABEL]: 'true' }),
       ...(wasReachable && { [WAS_REACHABLE_LABEL]: 'true' }),
     };
@@ -137,17 +152,44 @@ export class MeshView extends AddressView {
     return this.#catalog.get(evictionRecords.key(hostId as HostId)) !== undefined;
   }
 
-  isMember(hostId: string): boolean {
+  /** Checks whether a host is a full member or a worker. */
+  isHost(hostId: string): boolean {
     return this.#catalog.get(memberRecords.key(hostId as HostId)) !== undefined && !this.isEvicted(hostId);
   }
 
-  /** Returns the hosts that were admitted and not evicted, sorted by id. */
-  memberIds(): readonly HostId[] {
-    this.#members ??= this.#catalog
+  /** Checks whether a host joined as a worker. It stays true after an eviction. */
+  isWorker(hostId: string): boolean {
+    return this.#catalog.get(memberRecords.key(hostId as HostId))?.value.worker !== undefined;
+  }
+
+  isMember(hostId: string): boolean {
+    return this.isHost(hostId) && !this.isWorker(hostId);
+  }
+
+  /** Returns the members and workers that were admitted and not evicted, sorted by id. */
+  hostIds(): readonly HostId[] {
+    this.#hostIds ??= this.#catalog
       .list(memberRecords.prefix())
       .map((member) => member.value.hostId as HostId)
       .filter((hostId) => !this.isEvicted(hostId));
+    return this.#hostIds;
+  }
+
+  /** Returns the members and workers that are alive or only suspect, sorted by id. */
+  liveHostIds(): readonly HostId[] {
+    this.#liveHostIds ??= this.hostIds().filter((hostId) => isUp(this.#liveness.status(hostId).status));
+    return this.#liveHostIds;
+  }
+
+  /** Returns the full members, sorted by id. */
+  memberIds(): readonly HostId[] {
+    this.#members ??= this.hostIds().filter((hostId) => !this.isWorker(hostId));
     return this.#members;
+  }
+
+  /** Returns the replicas that stewards have awarded to a worker. */
+  assignmentsOn(hostId: HostId): readonly WorkerAssignment[] {
+    return this.#catalog.list(assignmentRecords.prefix(hostId)).map(({ value }) => value);
   }
 
   /** Returns the members that are alive or only suspect, sorted by id. */
@@ -249,6 +291,7 @@ export class MeshView extends AddressView {
     const view: HostView = {
       hostId,
       name: record?.name ?? member.value.name,
+      ...(member.value.worker && { worker: member.value.worker }),
       ...this.#liveness.status(hostId),
       labels: { ...record?.labels, ...this.addedLabelsOf(hostId) },
       cordoned: intent?.cordoned ?? false,
@@ -260,9 +303,9 @@ export class MeshView extends AddressView {
     return view;
   }
 
-  /** Returns every member, sorted by name. */
+  /** Returns every member and worker, sorted by name. */
   hosts(): readonly HostView[] {
-    this.#hosts ??= this.memberIds()
+    this.#hosts ??= this.hostIds()
       .flatMap((hostId) => this.host(hostId) ?? [])
       .sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : a.hostId < b.hostId ? -1 : 1));
     return this.#hosts;
@@ -288,7 +331,7 @@ export class MeshView extends AddressView {
     const found: PlacedContainer[] = [];
     for (const [hostId, byApp] of this.#byApp) {
       const containers = byApp.get(`${group}/${app}`);
-      if (containers === undefined || !this.isMember(hostId)) continue;
+      if (containers === undefined || !this.isHost(hostId)) continue;
       const status = this.effectiveStatusOf(hostId);
       const isHandingOver = isUp(status.hostStatus) && this.#isHandingOver(hostId);
       for (const container of containers) {
@@ -330,6 +373,8 @@ export class MeshView extends AddressView {
     const isAdmission = (key: string) => memberRecords.owns(key) || evictionRecords.owns(key);
     if (changed.some(isAdmission)) {
       this.#members = undefined;
+      this.#hostIds = undefined;
+      this.#liveHostIds = undefined;
       this.#alive = undefined;
       this.#stewards.clear();
       this.#views.clear();

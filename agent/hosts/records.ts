@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import type { HostId } from '../../protocol/ids.ts';
+import type { ContainerId, HostId } from '../../protocol/ids.ts';
 import { OutsidePause } from '../../protocol/schemas/backup.ts';
 import { Cluster } from '../../protocol/schemas/cluster.ts';
 import { Timestamp } from '../../protocol/schemas/common.ts';
@@ -9,6 +9,7 @@ import { MemberRecord } from '../../protocol/schemas/member.ts';
 import { RebalanceRecord } from '../../protocol/schemas/move.ts';
 import { NetworkSettings } from '../../protocol/schemas/network.ts';
 import { Reachability } from '../../protocol/schemas/reachability.ts';
+import { WorkerAssignment } from '../../protocol/schemas/worker.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 /** Hosts that were admitted to the mesh. */
@@ -106,4 +107,13 @@ export const outsidePauseRecord = defineRecordKind({
   name: 'settings/outside-pause',
   schema: OutsidePause,
   topics: ['members'],
+});
+
+/** The replicas that stewards have awarded to workers. */
+export const assignmentRecords = defineRecordKind({
+  name: 'assignments',
+  schema: WorkerAssignment,
+  path: (hostId: HostId, containerId: ContainerId) => `${hostId}/${containerId}`,
+  idOf: ({ hostId, containerId }) => [hostId, containerId] as const,
+  retention: { isEssential: true },
 });

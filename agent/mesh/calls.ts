@@ -3,6 +3,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
+import { Emitter } from '../lib/emitter.ts';
 import type { CallDefinition, Method, StreamDefinition } from './define-call.ts';
 import type { CallOptions, Transport } from './transport.ts';
 
@@ -12,10 +13,17 @@ type Handler<Request, Response> = (
   context: { readonly from: HostId; readonly signal: AbortSignal },
 ) => Response | Promise<Response>;
 
+/** Without `allowWorker`, a handler refuses all workers. */
+interface ServeOptions<Request> {
+  /** Checks whether a worker may make this request. */
+  readonly allowWorker?: (request: Request, from: HostId) => boolean;
+}
+
 export interface CallsDeps {
   readonly transport: Pick<Transport, 'hostId' | 'call' | 'handle' | 'openStream' | 'handleStream'>;
   readonly clock: Clock;
   readonly hostName: (hostId: HostId) => string;
+  readonly isWorker?: (hostId: HostId) => boolean;
   /** Checks whether a host is in another zone. */
   readonly isFar?: (hostId: HostId) => boolean;
   /** Calls `onLost` once, when a host is dead or gone. Returns the unsubscribe function. */
@@ -35,6 +43,8 @@ const either = (own: AbortSignal, other: AbortSignal | undefined) => (other ? Ab
 /** Makes and serves all calls and streams between agents. It validates every request and response that it receives. */
 export class Calls {
   readonly hostId: HostId;
+  /** A worker made a call or opened a stream that it may not. */
+  readonly workerRefused = new Emitter<[from: HostId, method: Method]>();
   readonly #deps: CallsDeps;
   readonly #handlers = new Map<Method, unknown>();
 
@@ -43,11 +53,16 @@ export class Calls {
     this.#deps = deps;
   }
 
-  serve<Q, R>({ method, request, response }: CallDefinition<Q, R>, handle: NoInfer<Handler<Q, R>>): void {
+  serve<Q, R>(
+    call: CallDefinition<Q, R>,
+    handle: NoInfer<Handler<Q, R>>,
+    options: NoInfer<ServeOptions<Q>> = {},
+  ): void {
+    const { method, response } = call;
     if (this.#handlers.has(method)) throw new Error(`${method} already has a handler`);
     this.#handlers.set(method, handle);
     this.#deps.transport.handle(method, async (from, body, signal) =>
-      response.encode(await handle(request.decode(body), { from, signal })),
+      response.encode(await handle(this.#admit(from, call, body, options), { from, signal })),
     );
   }
 
@@ -72,6 +87,7 @@ export class Calls {
       const handle = this.#handlers.get(method) as Handler<Q, R>;
       return await handle(request, { from: to, signal: either(end.signal, signal) });
     }
+    this.#checkTarget(to, call);
     if (isEndedByHostLoss) {
       cleanup.defer(watchHostLoss(to, (error) => end.abort(error)));
       signal = either(end.signal, signal);
@@ -97,11 +113,12 @@ export class Calls {
 
   /** `accept` throws to refuse, or returns the function that receives the stream. Its signal aborts when the stream closes. */
   serveStream<Q>(
-    { method, request }: StreamDefinition<Q>,
+    definition: StreamDefinition<Q>,
     accept: NoInfer<Handler<Q, (stream: Duplex) => void>>,
+    options: NoInfer<ServeOptions<Q>> = {},
   ): void {
-    this.#deps.transport.handleStream(method, async (from, header, signal) =>
-      accept(request.decode(header), { from, signal }),
+    this.#deps.transport.handleStream(definition.method, async (from, header, signal) =>
+      accept(this.#admit(from, definition, header, options), { from, signal }),
     );
   }
 
@@ -118,6 +135,7 @@ export class Calls {
   ): Promise<Duplex> {
     const { transport, watchHostLoss } = this.#deps;
     const { method, timeoutMs } = definition;
+    this.#checkTarget(to, definition);
     try {
       const stream = await transport.openStream(to, method, definition.request.encode(request), { timeoutMs, signal });
       const unwatch = watchHostLoss(to, (error) => stream.destroy(error));
@@ -125,6 +143,23 @@ export class Calls {
     } catch (error) {
       throw this.#explain(error, to, method, timeoutMs);
     }
+  }
+
+  /** Decodes a request. @throws ShoalError forbidden if it is from a worker that may not make it */
+  #admit<Q>(from: HostId, call: StreamDefinition<Q>, body: Uint8Array, { allowWorker }: ServeOptions<Q>): Q {
+    if (!this.#deps.isWorker?.(from)) return call.request.decode(body);
+    if (allowWorker !== undefined) {
+      const request = call.request.decode(body);
+      if (allowWorker(request, from)) return request;
+    }
+    this.workerRefused.emit(from, call.method);
+    throw new ShoalError('forbidden', msg('workers.call-refused', { activity: msg(`calls.${call.method}`) }));
+  }
+
+  #checkTarget<Q>(to: HostId, { method, toWorkers }: StreamDefinition<Q>): void {
+    if (toWorkers || !this.#deps.isWorker?.(to)) return;
+    const [host, activity] = [this.#deps.hostName(to), msg(`calls.${method}`)];
+    throw new ShoalError('forbidden', msg('workers.call-unsupported', { host, activity }));
   }
 
   /** Names the host and the call if the host itself failed, or in the transport's timeout. A timeout that the host reports is about something else. */

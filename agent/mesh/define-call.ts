@@ -13,6 +13,8 @@ export interface StreamDefinition<Request> {
   readonly request: BodyCodec<Request>;
   /** The time until the response, or until a stream is accepted. It includes dialling. */
   readonly timeoutMs: number;
+  /** Whether it may be sent to a worker, which learns the request and may respond with anything. */
+  readonly toWorkers?: boolean;
 }
 
 /** Describes a call between agents. Its callers and its handler take their types and validation from it. */
@@ -52,7 +54,7 @@ export function defineCall<Request extends Type.TSchema, Response extends Type.T
 /** Defines a stream, for `Calls.serveStream` and `Calls.open`. */
 export function defineStream<Request extends Type.TSchema>(
   method: Method,
-  { request, timeoutMs }: { readonly request: Request; readonly timeoutMs: number },
+  { request, ...options }: { readonly request: Request } & Pick<Timing, 'timeoutMs' | 'toWorkers'>,
 ): StreamDefinition<ValueOf<Request>> {
-  return { method, request: codecOf(request, method), timeoutMs };
+  return { method, request: codecOf(request, method), ...options };
 }

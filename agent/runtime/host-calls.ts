@@ -41,16 +41,28 @@ const PowerBody = Type.Object({
 });
 type PowerRequest = PowerOptions & { readonly containerId: ContainerId; readonly action: PowerAction };
 
-const askCall = defineCall('host.ask', { request: askCodec, response: bidCodec, timeoutMs: 2_000 });
-const quoteCall = defineCall('host.quote', { request: askCodec, response: bidCodec, timeoutMs: 2_000 });
-const awardCall = defineCall('host.award', { request: awardCodec, response: claimsCodec, timeoutMs: 1_500 });
-const releaseCall = defineCall('host.release', { request: releaseCodec, response: noBody, timeoutMs: 2_000 });
-const revokeCall = defineCall('host.revoke', { request: releaseCodec, response: Type.Boolean(), timeoutMs: 5_000 });
+const toWorkers = true;
+const askCall = defineCall('host.ask', { request: askCodec, response: bidCodec, timeoutMs: 2_000, toWorkers });
+const quoteCall = defineCall('host.quote', { request: askCodec, response: bidCodec, timeoutMs: 2_000, toWorkers });
+const awardCall = defineCall('host.award', { request: awardCodec, response: claimsCodec, timeoutMs: 1_500, toWorkers });
+const releaseCall = defineCall('host.release', {
+  request: releaseCodec,
+  response: noBody,
+  timeoutMs: 2_000,
+  toWorkers,
+});
+const revokeCall = defineCall('host.revoke', {
+  request: releaseCodec,
+  response: Type.Boolean(),
+  timeoutMs: 5_000,
+  toWorkers,
+});
 /** The host responds once it has accepted the request, so the timeout excludes the stop grace period. */
 const powerCall = defineCall('host.power', {
   request: Type.Unsafe<PowerRequest>(PowerBody),
   response: noBody,
   timeoutMs: 10_000,
+  toWorkers,
 });
 
 /** Gives auctions and controllers the `HostService` of any host, and serves that of this host. */

@@ -22,3 +22,6 @@ export const secretVersionRecords = defineRecordKind({
 
 /** The secrets of a group share one steward, so that a host needs a single call to check all secrets of a container. */
 export const stewardKeyOf = (group: string): string => secretRecords.prefix(group);
+
+/** Binds a ciphertext to its secret, so that it cannot be copied to another name or group. */
+export const secretPurposeOf = (group: string, name: string): string => `secret ${group}/${name}`;

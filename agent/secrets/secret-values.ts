@@ -12,7 +12,7 @@ import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
 import type { Calls } from '../mesh/calls.ts';
 import { defineCall } from '../mesh/define-call.ts';
-import { secretVersionRecords, stewardKeyOf } from './records.ts';
+import { secretPurposeOf, secretVersionRecords, stewardKeyOf } from './records.ts';
 
 /** A missing secret, or its mesh key, may still be replicating, so it is looked up several times. */
 const ROUNDS = 3;
@@ -31,9 +31,6 @@ const newerCall = defineCall('secrets.newer', {
   response: Type.Array(SecretVersionRecord, { maxItems: limits.secrets }),
   timeoutMs: 2_000,
 });
-
-/** Binds a ciphertext to its secret, so that it cannot be copied to another name or group. */
-const purposeOf = (group: string, name: string): string => `secret ${group}/${name}`;
 
 export interface SecretValuesDeps {
   readonly calls: Calls;
@@ -55,12 +52,12 @@ export class SecretValues {
   }
 
   encrypt(group: string, name: string, value: Buffer): string {
-    return this.#deps.cipher.encrypt(value.toString('base64'), purposeOf(group, name));
+    return this.#deps.cipher.encrypt(value.toString('base64'), secretPurposeOf(group, name));
   }
 
   /** @throws ShoalError not-ready if this host has no mesh key, or another one */
   decrypt({ group, name, encrypted }: Pick<SecretVersionRecord, 'group' | 'name' | 'encrypted'>): Buffer {
-    return Buffer.from(this.#deps.cipher.decrypt(encrypted, purposeOf(group, name)), 'base64');
+    return Buffer.from(this.#deps.cipher.decrypt(encrypted, secretPurposeOf(group, name)), 'base64');
   }
 
   /** Returns the current version of each secret, by name. @throws ShoalError create-failed if one is missing */

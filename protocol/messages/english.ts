@@ -88,6 +88,7 @@ import { users } from './users.ts';
 import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
 import { whatif } from './whatif.ts';
+import { workers } from './workers.ts';
 
 /** The English template of every message, by code. */
 export const english = {
@@ -180,6 +181,7 @@ export const english = {
   ...volumeFiles,
   ...volumes,
   ...whatif,
+  ...workers,
 };
 
 export type MessageCode = keyof typeof english;

@@ -24,6 +24,7 @@ import { command, force, requestBody } from './request.ts';
 import { HeldRoles } from './role.ts';
 import { ProxyReport } from './route-health.ts';
 import { PluginReport } from './volume-plugin.ts';
+import { WorkerRole } from './worker.ts';
 
 /** The lifecycle phase of a container on its host. */
 export const ContainerPhase = Type.Union([
@@ -272,6 +273,7 @@ export const Host = Type.Object(
     since: Timestamp,
     incarnation: Type.Integer({ minimum: 0 }),
     isSelf: Type.Boolean(),
+    worker: Type.Optional(WorkerRole),
     isShuttingDown: Type.Optional(
       Type.Boolean({
         description: 'Present while the host stops its containers for a shutdown. Its status then becomes `left`.',
@@ -355,6 +357,7 @@ export const Member = Type.Object(
     status: Type.Union([Liveness, Type.Literal('evicted')]),
     joinedAt: Timestamp,
     joinedWith: Type.String(),
+    worker: Type.Optional(WorkerRole),
   },
   { $id: 'Member' },
 );

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { requiresFeature, WORKER_HOSTS } from '../features.ts';
 import { Description, Labels, Name, Timestamp, TokenIdSchema } from './common.ts';
 import { command, requestBody } from './request.ts';
 
@@ -7,6 +8,19 @@ const hostSettings = {
   labels: Type.Optional(Labels),
   zone: Type.Optional(Type.String({ minLength: 1, maxLength: 128 })),
   cluster: Type.Optional(Name),
+  worker: Type.Optional(
+    Type.Literal(true, {
+      ...requiresFeature(WORKER_HOSTS),
+      description: 'The hosts become workers, which get neither the catalog nor the mesh key.',
+    }),
+  ),
+  team: Type.Optional(
+    Type.String({
+      ...Name,
+      ...requiresFeature(WORKER_HOSTS),
+      description: 'The team that owns the workers. `cluster` must be its private cluster.',
+    }),
+  ),
 };
 
 /** A join token as stored in the catalog. Only the SHA-256 of its secret is stored. */

@@ -2,6 +2,7 @@ import Type from 'typebox';
 import { limits } from '../limits.ts';
 import { HostIdSchema, Name, Timestamp } from './common.ts';
 import { command, requestBody } from './request.ts';
+import { WorkerRole } from './worker.ts';
 
 /** Records that a host was admitted to the mesh. It is written once, when the host joins. */
 export const MemberRecord = Type.Object(
@@ -13,6 +14,7 @@ export const MemberRecord = Type.Object(
     joinedAt: Timestamp,
     /** The id of the join token, or `init` for the first member. */
     joinedWith: Type.String({ maxLength: 64 }),
+    worker: Type.Optional(WorkerRole),
   },
   { $id: 'MemberRecord' },
 );

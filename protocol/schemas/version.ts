@@ -6,6 +6,7 @@ import {
   OFFSITE_BACKUPS,
   REPLICA_ROLES,
   requiresFeature,
+  WORKER_HOSTS,
   ZONE_AFFINITY,
 } from '../features.ts';
 import { limits } from '../limits.ts';
@@ -365,6 +366,12 @@ const MainSpec = Type.Object(
       }),
     ),
     constraints: Type.Optional(Type.Array(Constraint, { maxItems: limits.constraints })),
+    allowWorkers: Type.Optional(
+      Type.Literal(true, {
+        ...requiresFeature(WORKER_HOSTS),
+        description: "Replicas may also run on workers. Root on such a host can read the app's secrets and data.",
+      }),
+    ),
     affinity: Type.Optional(Type.Array(Affinity, { maxItems: limits.affinities })),
     spread: Type.Optional(
       Type.Array(Spread, {

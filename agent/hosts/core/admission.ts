@@ -30,6 +30,12 @@ export function decideAdmission(request: AdmissionRequest, view: CatalogView, co
   if (tokenError !== undefined) return refuse('token-invalid', tokenError);
   if (view.get(evictionRecords.key(request.hostId)) !== undefined) return refuse('evicted', msg('hosts.join-evicted'));
   const known = view.get(memberRecords.key(request.hostId));
+  const worker = token.worker && { ...(token.team && { team: token.team }) };
+  if (known !== undefined && (known.worker !== undefined || worker !== undefined)) {
+    // A member has seen the mesh key, and a worker's assignments and data belong to its role and cluster.
+    if (!isRepeat) return refuse('conflict', msg('workers.role-fixed', { host: known.name }));
+    return { ok: true, writes: [], body: known, primaryKey: memberRecords.key(request.hostId) };
+  }
   const others = view
     .list(memberRecords.prefix())
     .map(({ value }) => value)
@@ -52,6 +58,7 @@ export function decideAdmission(request: AdmissionRequest, view: CatalogView, co
     addresses: [...request.addresses],
     joinedAt: known?.joinedAt ?? timestamp(context),
     joinedWith: request.tokenId,
+    ...(worker && { worker }),
   };
   const used: TokenRecord = isRepeat ? token : { ...token, usedBy: [...token.usedBy, request.hostId] };
   const primaryKey = memberRecords.key(request.hostId);

@@ -12,7 +12,7 @@ import { activeMember, evictMember } from './members.ts';
 
 /** Labels that a host reports about itself. Overriding one could place containers on a host where they cannot run. */
 export const DETECTED_LABELS: ReadonlySet<string> = new Set(
-  'host arch os distro kernel cores memory virtual engine behind-nat was-reachable'.split(' '),
+  'host arch os distro kernel cores memory virtual engine behind-nat was-reachable worker-host'.split(' '),
 );
 
 /** Updates the labels that operators have set for a host (`null` removes one), and cordons or uncordons it. */

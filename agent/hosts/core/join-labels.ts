@@ -2,7 +2,9 @@ import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/private-cluster.ts';
 import type { Token } from '../../../protocol/schemas/join-token.ts';
-import { type CatalogView, type Refused, refuse } from '../../catalog/core/verdict.ts';
+import { WORKER_CLUSTER_LABEL } from '../../../protocol/worker-labels.ts';
+import { ownerOf } from '../../access/core/access.ts';
+import { type CatalogView, type Refused, refuse, refuseField } from '../../catalog/core/verdict.ts';
 import { sortedByKey } from '../../lib/core/order.ts';
 import { readCluster } from './clusters.ts';
 import { match } from './constraints.ts';
@@ -13,7 +15,13 @@ import { DETECTED_LABELS } from './hosts.ts';
  * that its selector requires. Rules on detected labels, such as `arch`, are left to the machine.
  */
 export function joinLabels(
-  { labels: given = {}, zone, cluster = 'default' }: Pick<Token, 'labels' | 'zone' | 'cluster'>,
+  {
+    labels: given = {},
+    zone,
+    cluster = 'default',
+    worker,
+    team,
+  }: Pick<Token, 'labels' | 'zone' | 'cluster' | 'worker' | 'team'>,
   view: CatalogView,
   existing: Readonly<Record<string, string>> = {},
 ): { readonly ok: true; readonly labels: Record<string, string> } | Refused {
@@ -22,13 +30,23 @@ export function joinLabels(
   if (detected !== undefined) return refuse('invalid-request', msg('hosts.label-read-only', { label: detected }));
   const selector = cluster === 'default' ? [] : readCluster(view, cluster)?.selector;
   if (selector === undefined) return refuse('not-found', msg('hosts.cluster-not-found', { cluster }));
+  const owner = ownerOf(view, 'cluster', cluster);
+  if (team !== undefined && (!worker || owner !== team))
+    return refuseField('invalid-request', '/cluster', msg('workers.team-cluster', { team }));
+  const ofWorker = worker && cluster !== 'default' && owner === undefined && { [WORKER_CLUSTER_LABEL]: cluster };
   const rules = selector.filter(({ label }) => !DETECTED_LABELS.has(label));
   const required = rules.flatMap((rule) => {
     const [value = '', ...others] = rule.values;
     const isOnlyChoice = (rule.op === '==' || rule.op === 'in') && others.length === 0;
     return isOnlyChoice ? [[rule.label, value] as const] : [];
   });
-  const labels = sortedByKey({ ...Object.fromEntries(required), ...existing, ...given, ...(zone && { zone }) });
+  const labels = sortedByKey({
+    ...Object.fromEntries(required),
+    ...existing,
+    ...given,
+    ...ofWorker,
+    ...(zone && { zone }),
+  });
   const matched = match(labels, rules);
   if (!matched.ok)
     return refuse('invalid-request', msg('bootstrap.cluster-mismatch', { cluster, reason: matched.detail }));

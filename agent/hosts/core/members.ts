@@ -12,6 +12,7 @@ import {
   type Verdict,
 } from '../../catalog/core/verdict.ts';
 import { evictionRecords, memberRecords } from '../records.ts';
+import { fullMembersOf } from './worker-rules.ts';
 
 const isEvicted = (view: CatalogView, hostId: string): boolean =>
   view.get(evictionRecords.key(hostId as HostId)) !== undefined;
@@ -35,10 +36,7 @@ export function evictMember(
 ): Verdict {
   const found = activeMember(view, command.hostId);
   if (!found.ok) return found;
-  const others = view
-    .list(memberRecords.prefix())
-    .filter(({ value }) => value.hostId !== command.hostId && !isEvicted(view, value.hostId));
-  if (others.length === 0) {
+  if (fullMembersOf(view).every(({ hostId }) => hostId === command.hostId)) {
     return refuse('conflict', msg('hosts.last-member', { host: found.member.name }));
   }
   const key = evictionRecords.key(command.hostId);

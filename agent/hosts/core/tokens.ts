@@ -24,7 +24,7 @@ export function createToken(command: CommandOf<'token.create'>, view: CatalogVie
   if (context.tokenSecretHash === undefined) throw new Error('token.create needs tokenSecretHash');
   const checked = joinLabels(command, view);
   if (!checked.ok) return checked;
-  const { labels, zone, cluster } = command;
+  const { labels, zone, cluster, worker, team } = command;
   const stale = staleTokens(view, context.nowMs);
   if (view.list(tokenRecords.prefix()).length - stale.length >= limits.joinTokens) {
     const days = limits.operationRetentionMs / DAY_MS;
@@ -37,6 +37,8 @@ export function createToken(command: CommandOf<'token.create'>, view: CatalogVie
     ...(labels && { labels }),
     ...(zone && { zone }),
     ...(cluster && { cluster }),
+    ...(worker && { worker }),
+    ...(team && { team }),
     createdAt: timestamp(context),
     expiresAt: new Date(context.nowMs + command.expiresInMs).toISOString(),
     maxUses: command.maxUses,

@@ -89,6 +89,7 @@ import { users } from './users.ts';
 import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
 import { whatif } from './whatif.ts';
+import { workers } from './workers.ts';
 
 /** The Chinese template of every message that the API sends, by code. */
 export const apiMessages: Readonly<Record<MessageCode, string>> = {
@@ -181,4 +182,5 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...volumeFiles,
   ...volumes,
   ...whatif,
+  ...workers,
 };

@@ -1,0 +1,44 @@
+import type { Event } from '../../../../protocol/schemas/event.ts';
+import { eventRecords } from '../../../events/records.ts';
+import {
+  activeFeatureRecords,
+  assignmentRecords,
+  evictionRecords,
+  hostIntentRecords,
+  memberRecords,
+  supportedFeatureRecords,
+} from '../../../hosts/records.ts';
+import type { WorkerScope } from '../scope.ts';
+import { recordsAt, type ViewPart } from '../view-part.ts';
+
+/** The events that a host records about itself and its containers. Others, such as `host.dead`, are for members to judge. */
+const OWN_EVENT_KINDS =
+  /^(container|engine|controller|events|recording)\.|^host\.(cleaned|disk-low)$|^network\.(failed|recovered)$|^volume\.(fenced|copy-)/;
+
+/** Gives a worker its own settings, and lets it report its features and events. */
+export const hostPart: ViewPart = {
+  records: ({ catalog, hostId }) => [
+    ...recordsAt(
+      catalog,
+      [memberRecords, evictionRecords, hostIntentRecords, supportedFeatureRecords].map((kind) => kind.key(hostId)),
+    ),
+    ...catalog.list(assignmentRecords.prefix(hostId)),
+    ...catalog.list(activeFeatureRecords.prefix()),
+  ],
+  mayWrite(scope, { key, value }) {
+    if (value === undefined) return false;
+    if (key === supportedFeatureRecords.key(scope.hostId)) return true;
+    return eventRecords.owns(key) && scope.catalog.get(key) === undefined && isOwnEvent(scope, value as Event);
+  },
+};
+
+function isOwnEvent({ hostId, assignments }: WorkerScope, event: Event): boolean {
+  const { source, host = hostId, group, app, container, kind } = event;
+  if (source !== hostId || host !== hostId || !OWN_EVENT_KINDS.test(kind)) return false;
+  if (event.actor !== undefined || event.build !== undefined) return false;
+  if ([group, app, container, event.operation].every((field) => field === undefined)) return true;
+  return assignments.some(
+    (each) =>
+      each.group === group && each.app === (app ?? each.app) && each.containerId === (container ?? each.containerId),
+  );
+}

@@ -1,0 +1,3 @@
+import type { ViewPart } from '../view-part.ts';
+
+export const networkPart: ViewPart = {};

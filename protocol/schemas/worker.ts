@@ -1,0 +1,33 @@
+import Type from 'typebox';
+import { requiresFeature, WORKER_HOSTS } from '../features.ts';
+import { AppName, ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
+
+/** Marks a host as a worker. It is set from the join token, and never changes. */
+export const WorkerRole = Type.Object(
+  {
+    team: Type.Optional(Type.String({ ...Name, description: 'The team that owns the host. Only its apps run there.' })),
+  },
+  {
+    ...requiresFeature(WORKER_HOSTS),
+    description: 'Present for a worker, which has neither the catalog nor the mesh key.',
+  },
+);
+export type WorkerRole = Type.Static<typeof WorkerRole>;
+
+/** Records that a steward has awarded a replica to a worker. Members believe a worker only about replicas that have one. */
+export const WorkerAssignment = Type.Object({
+  hostId: HostIdSchema,
+  containerId: ContainerIdSchema,
+  group: Name,
+  app: AppName,
+  appUid: Type.String({ maxLength: 64 }),
+  cluster: Name,
+  version: Type.Integer({ minimum: 1 }),
+  specHash: Type.String({ maxLength: 64 }),
+  replica: Type.Integer({ minimum: 0 }),
+  operationId: Type.String({ maxLength: 64 }),
+  awardedAt: Timestamp,
+  /** Present once the worker was told to remove the container: when the assignment ends, even if the worker keeps reporting it. */
+  endsAt: Type.Optional(Timestamp),
+});
+export type WorkerAssignment = Type.Static<typeof WorkerAssignment>;

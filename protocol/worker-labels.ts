@@ -1,0 +1,16 @@
+import { PRIVATE_CLUSTER_LABEL } from './private-cluster.ts';
+
+/** The label that the mesh gives every worker. */
+export const WORKER_LABEL = 'worker-host';
+
+/** The label that names the public cluster whose apps may run on a worker. It comes from the join token or a mesh admin. */
+export const WORKER_CLUSTER_LABEL = 'worker-cluster';
+
+/** Checks whether a host is a worker that an app has asked for neither by its cluster nor with `allowWorkers`. */
+export function isUnwantedWorker(
+  labels: Readonly<Record<string, string>>,
+  { cluster, allowWorkers }: { readonly cluster: string; readonly allowWorkers?: boolean | undefined },
+): boolean {
+  if (labels[WORKER_LABEL] === undefined || allowWorkers === true) return false;
+  return cluster === 'default' || cluster !== (labels[PRIVATE_CLUSTER_LABEL] ?? labels[WORKER_CLUSTER_LABEL]);
+}
