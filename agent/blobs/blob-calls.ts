@@ -3,7 +3,7 @@ import { limits } from '../../protocol/limits.ts';
 import { Bytes, HostIdSchema } from '../../protocol/schemas/common.ts';
 import { DigestSchema, RepositoryName } from '../../protocol/schemas/image.ts';
 import { codedDetail } from '../../protocol/schemas/message.ts';
-import { defineCall, NoFields, QUERY_MS, type ResponseOf } from '../mesh/define-call.ts';
+import { defineCall, defineStream, NoFields, QUERY_MS, type ResponseOf } from '../mesh/define-call.ts';
 
 /** The maximum number of blobs in one announcement. Longer lists are split across several calls. */
 export const ANNOUNCED_MAX = 8_192;
@@ -117,6 +117,21 @@ export const transfersCall = defineCall('images.transfers', {
     ),
   }),
   timeoutMs: QUERY_MS,
+});
+
+export const TICKETS_MAX = 32;
+/** Each proves that a member has allowed this worker to pull one image. */
+export const Tickets = Type.Array(Type.String({ maxLength: 1_024 }), { maxItems: TICKETS_MAX });
+
+/** Asks an uplink for the bytes of a blob, from a piece to the end. A private blob has no repository. */
+export const readStream = defineStream('images.worker-read', {
+  request: Type.Object({
+    digest: DigestSchema,
+    firstPiece: Type.Integer({ minimum: 0, maximum: limits.pieces }),
+    repository: Type.Optional(RepositoryName),
+    tickets: Type.Optional(Tickets),
+  }),
+  timeoutMs: 10_000,
 });
 
 export type BlobLocations = ResponseOf<typeof locateCall>['blobs'];

@@ -1,5 +1,7 @@
 import type { Digest } from '../../protocol/digest.ts';
+import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
+import { msg } from '../../protocol/messages/message.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import { elapsedMs } from '../lib/elapsed.ts';
@@ -26,12 +28,20 @@ export interface BlobPeersDeps {
   readonly hostId: HostId;
   readonly view: Pick<
     MeshView,
-    'aliveIds' | 'memberIds' | 'isEvicted' | 'isRelayed' | 'host' | 'recordOf' | 'serverAddressesOf'
+    | 'aliveIds'
+    | 'memberIds'
+    | 'isEvicted'
+    | 'isWorker'
+    | 'stewardOf'
+    | 'isRelayed'
+    | 'host'
+    | 'recordOf'
+    | 'serverAddressesOf'
   >;
   readonly clock: Clock;
 }
 
-/** Maps each blob to its trackers and holders, based on this member's view of the mesh. */
+/** Maps each blob to its trackers and holders, based on this member's view of the mesh. A worker is alone in its own swarm. */
 export class BlobPeers {
   readonly hostId: HostId;
   readonly #deps: BlobPeersDeps;
@@ -41,16 +51,34 @@ export class BlobPeers {
   #membersAtMs = Number.NEGATIVE_INFINITY;
   readonly #trackers: MemoCache<Digest, readonly HostId[]>;
   #trackersFor: readonly HostId[] = [];
+  readonly #alone: readonly HostId[];
 
   constructor(deps: BlobPeersDeps) {
     this.#deps = deps;
     this.hostId = deps.hostId;
+    this.#alone = [deps.hostId];
     this.#holders = new MemoCache(() => deps.clock.monotonicMs(), CACHED_MAX);
     this.#trackers = new MemoCache(() => deps.clock.monotonicMs(), CACHED_MAX);
   }
 
+  isWorker(): boolean {
+    return this.#deps.view.isWorker(this.hostId);
+  }
+
+  /** On a worker, returns the member that provides its blobs. @throws ShoalError not-ready while it is cut off */
+  uplink(): HostId {
+    const uplink = this.#deps.view.stewardOf('blobs');
+    if (uplink === undefined) throw new ShoalError('not-ready', msg('images.no-uplink'));
+    return uplink;
+  }
+
+  /** Returns the hosts that may exchange pieces with this one. */
+  members(): readonly HostId[] {
+    return this.isWorker() ? this.#alone : this.#deps.view.memberIds();
+  }
+
   alive(): readonly HostId[] {
-    return this.#deps.view.aliveIds();
+    return this.isWorker() ? this.#alone : this.#deps.view.aliveIds();
   }
 
   isAlive(hostId: HostId): boolean {
@@ -105,7 +133,7 @@ export class BlobPeers {
   /** Whether a host is a member or an evicted member. It may be dead. */
   wasAdmitted(hostId: HostId): boolean {
     const { view } = this.#deps;
-    return view.memberIds().includes(hostId) || view.isEvicted(hostId);
+    return view.memberIds().includes(hostId) || (view.isEvicted(hostId) && !view.isWorker(hostId));
   }
 
   /** Returns the hosts that should store the replicas of a pushed blob. */
@@ -145,7 +173,7 @@ export class BlobPeers {
       if (host.status === 'alive' || host.status === 'suspect') return true;
       return host.incarnation > 0 && elapsedMs(clock, host.sinceMs) < AWAY_MS;
     };
-    const eligible = view.memberIds().filter(isEligible);
+    const eligible = this.members().filter(isEligible);
     // Draining hosts get no replicas unless there are no other hosts.
     const staying = eligible.filter((hostId) => !this.isDraining(hostId));
     const members = (staying.length === 0 ? eligible : staying).map((hostId) => ({

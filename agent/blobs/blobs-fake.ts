@@ -120,6 +120,10 @@ export class FakeBlobs implements Blobs {
     return this.#store.readPiece(digest, piece);
   }
 
+  putPiece(digest: Digest, piece: number, bytes: Uint8Array, sha256: string) {
+    return this.#store.putPiece(digest, piece, bytes, sha256);
+  }
+
   beginUpload() {
     return this.#store.beginUpload();
   }

@@ -1,7 +1,7 @@
 import type { Digest } from '../../protocol/digest.ts';
 import type { AllowList } from '../../protocol/egress.ts';
 import type { HostId } from '../../protocol/ids.ts';
-import type { BlobPieces, BlobStoreEvent, StoredBlob, StoreUsage, Upload } from './blob-store/blob-store.ts';
+import type { BlobPieces, BlobStoreEvent, PutPiece, StoredBlob, StoreUsage, Upload } from './blob-store/blob-store.ts';
 
 /** The address of another member's piece server. */
 export interface PieceSource {
@@ -94,6 +94,7 @@ export interface Blobs {
   readAll(digest: Digest, maxBytes: number): Promise<Uint8Array>;
   write(bytes: Uint8Array, like?: Digest): Promise<Digest>;
   readPiece(digest: Digest, piece: number): Promise<Uint8Array | undefined>;
+  putPiece(digest: Digest, piece: number, bytes: Uint8Array, sha256: string): Promise<PutPiece>;
   beginUpload(): Promise<Upload>;
   append(id: string, bytes: Uint8Array): Promise<Upload>;
   finishUpload(id: string, digest: Digest): Promise<StoredBlob>;

@@ -12,6 +12,7 @@ import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
 import { transfersCall } from './blob-calls.ts';
 import { BlobPeers } from './blob-peers.ts';
 import type { Blobs, TransferStats } from './blobs.ts';
+import { HeldTickets } from './held-tickets.ts';
 import { PrivateBlobs } from './private-blobs.ts';
 import { hiddenBlobRecords } from './records.ts';
 import { LocalBlobIndex } from './replication/local-blob-index.ts';
@@ -20,6 +21,7 @@ import { Replication } from './replication/replication.ts';
 import { UsageReporter } from './replication/usage-reporter.ts';
 import { Swarm } from './swarm/swarm.ts';
 import { TrackerService, type TrackerServiceDeps } from './swarm/tracker-service.ts';
+import { WorkerReads } from './worker-reads.ts';
 
 export const blobsModule = { records: [hiddenBlobRecords] };
 
@@ -48,9 +50,11 @@ export function createBlobsModule(deps: BlobsModuleDeps) {
   const usage = new UsageReporter(common);
   const localIndex = new LocalBlobIndex(common);
   const pieceArrived = new Emitter<[]>();
+  const [records, heldTickets] = [catalogViewOf(catalog), new HeldTickets()];
   const swarm = new Swarm({
     ...common,
-    records: catalogViewOf(catalog),
+    records,
+    heldTickets,
     send: (to, message) => transport.send(to, message),
     heldBytes: (digest) => localIndex.sizeOf(digest),
     onPiece: () => pieceArrived.emit(),
@@ -59,6 +63,7 @@ export function createBlobsModule(deps: BlobsModuleDeps) {
   const replication = new Replication({ ...common, localIndex, swarm });
   const privateBlobs = new PrivateBlobs({ ...common, replication, swarm });
   const replicas = new ReplicaReconciler({ ...common, localIndex, replication, privateBlobs });
+  const workerReads = new WorkerReads({ ...common, records, localIndex, swarm, pieceArrived });
   const onRemoved = (digest: Digest): void => {
     localIndex.removed(digest);
     swarm.removed(digest);
@@ -74,12 +79,13 @@ export function createBlobsModule(deps: BlobsModuleDeps) {
     privateBlobs.catalogChanged(keys);
     if (keys.some(hostIntentRecords.owns)) replicas.wake();
   });
-  followMembers(deps, [tracker, swarm], localIndex, replicas);
+  followMembers(deps, peers, [tracker, swarm], localIndex, replicas);
   let stopListening = () => {};
 
   return {
     services: {
-      meshBlobs: { peers, localIndex, swarm, replication, replicas, usage, pieceArrived, onRemoved },
+      meshBlobs: { peers, localIndex, swarm, replication, replicas, usage, pieceArrived, onRemoved, heldTickets },
+      workerReads,
       privateBlobs,
     },
     metrics: transferCounters.map(([name, help, field]) =>
@@ -107,13 +113,14 @@ export type BlobsServices = ReturnType<typeof createBlobsModule>['services'];
 
 function followMembers(
   { hostChanges, meshEvents, view, blobs, log }: BlobsModuleDeps,
+  peers: BlobPeers,
   transfers: readonly [TrackerService, Swarm],
   localIndex: LocalBlobIndex,
   replicas: ReplicaReconciler,
 ): void {
   const incarnations = new Map<HostId, number>();
   const membersChanged = (): void => {
-    blobs.setMembers([...view.memberIds()]).catch((error: unknown) => {
+    blobs.setMembers([...peers.members()]).catch((error: unknown) => {
       log.error({ error }, 'could not update the member list of the piece server');
     });
     for (const each of [...transfers, localIndex]) each.membersChanged();
@@ -124,6 +131,7 @@ function followMembers(
     membersChanged();
   });
   hostChanges.liveness.on((hostId, status, previous) => {
+    if (view.isWorker(hostId)) return;
     if (status === 'dead' || status === 'left') for (const each of transfers) each.gone(hostId);
     if (status === 'alive') {
       const [before, incarnation] = [incarnations.get(hostId), view.host(hostId)?.incarnation ?? 0];

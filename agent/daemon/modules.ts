@@ -98,7 +98,7 @@ export type Adapters = MeshModuleDeps &
 export type Upcalls = Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'watchHostLoss' | 'recordEvent'> &
   HostsUpcalls &
   BlobsUpcalls &
-  Pick<ImagesModuleDeps, 'acquireNamespace'> &
+  Pick<ImagesModuleDeps, 'acquireNamespace' | 'imagesOfWorker'> &
   AppsUpcalls &
   Pick<CertificatesModuleDeps, 'challengeZones'> &
   RuntimeUpcalls;

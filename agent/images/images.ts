@@ -47,10 +47,12 @@ import { Replicator } from './replication/replicator.ts';
 import type { Upstream } from './upstream/upstream.ts';
 import { UpstreamConfigs } from './upstream-configs.ts';
 import { UpstreamImages } from './upstream-images.ts';
+import { WorkerPulls, type WorkerPullsDeps } from './worker-pulls.ts';
 
 export interface ImagesDeps
   extends BlobsServices,
     Pick<RuntimeServices, 'engineCleaner' | 'diskShortage' | 'recordCleanup'>,
+    Pick<WorkerPullsDeps, 'imagesOfWorker'>,
     Pick<ImageTasksDeps, 'controllers' | 'runningOperations'> {
   readonly identity: Identity;
   readonly blobs: Blobs;
@@ -88,6 +90,7 @@ export class Images implements HostImages {
   readonly catalog: ImageCatalog;
   readonly upstreamConfigs: UpstreamConfigs;
   readonly pushes: EnginePushes;
+  readonly workerPulls: WorkerPulls;
   readonly bucket: MeshBucket;
   readonly bucketViews: BucketViews;
   readonly replicator: Replicator;
@@ -122,7 +125,8 @@ export class Images implements HostImages {
       images,
       records,
       upstreams,
-      view,
+      // What a worker says about its engine must not decide which image a name means.
+      view: { hosts: () => view.hosts().filter(({ worker }) => worker === undefined) },
       ownHosts,
       platformsOf: (record, signal) => this.registry.platformsOf(record, signal),
       isOnOwnEngine: (reference, signal) => this.#isOnOwnEngine(reference, signal),
@@ -131,7 +135,9 @@ export class Images implements HostImages {
     this.#tasks = new ImageTasks({ ...common, collector, sweeper, pull: (...args) => this.#pull(...args) });
     this.#prefetch = new Prefetch(common);
     const gate = new AuditedGate({ ...common, gate: this.#gate });
-    this.registry = new MeshRegistry({ ...common, gate, prefetch: this.#prefetch, upstreams });
+    const workerPulls = new WorkerPulls({ ...common, registry: () => this.registry });
+    this.workerPulls = workerPulls;
+    this.registry = new MeshRegistry({ ...common, gate, prefetch: this.#prefetch, upstreams, workerPulls });
     this.pushes = new EnginePushes(this.#gate, this.registry, deps.registryHost);
     this.platform = new ImageViews({ ...common, bucket: this.bucket, resolver, ownHosts });
     deps.controllers.define({

@@ -6,6 +6,7 @@ import { msg } from '../../protocol/messages/message.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
 import type { ManifestFacts, ManifestRecord } from '../../protocol/schemas/image.ts';
 import { formatBytesRoundedDown } from '../../protocol/units.ts';
+import type { BlobPeers } from '../blobs/blob-peers.ts';
 import { hashLike } from '../blobs/blob-store/digests.ts';
 import type { Blobs } from '../blobs/blobs.ts';
 import { tenantOfRepository } from '../blobs/core/tenant-of-repository.ts';
@@ -48,6 +49,7 @@ import type {
 } from './registry-backend.ts';
 import type { ListPath, UpstreamList } from './upstream/upstream.ts';
 import type { UpstreamImages } from './upstream-images.ts';
+import type { WorkerPulls } from './worker-pulls.ts';
 
 const SERVED_MAX = 64;
 const RENEW_MS = 60_000;
@@ -63,6 +65,8 @@ export interface MeshRegistryDeps {
   readonly log: Log;
   readonly images: ImageCatalog;
   readonly upstreams: UpstreamImages;
+  readonly peers: Pick<BlobPeers, 'isWorker'>;
+  readonly workerPulls: Pick<WorkerPulls, 'fetchRecord'>;
   readonly localIndex: LocalBlobIndex;
   readonly swarm: Pick<Swarm, 'download'>;
   readonly replication: Replication;
@@ -219,6 +223,8 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   async upstreamList(repository: string, path: ListPath, query: string, signal: AbortSignal): Promise<UpstreamList> {
+    if (this.#deps.peers.isWorker())
+      throw new ShoalError('not-found', msg('images.repository-not-found', { repository }));
     return this.#deps.upstreams.list(repository, path, query, signal);
   }
 
@@ -339,7 +345,8 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   async #record(repository: string, reference: string, signal: AbortSignal): Promise<ManifestRecord | undefined> {
-    const { upstreams } = this.#deps;
+    const { upstreams, peers, workerPulls } = this.#deps;
+    if (peers.isWorker()) return workerPulls.fetchRecord(repository, reference, signal);
     if (upstreamOf(repository) === undefined) return upstreams.resolvePushed(repository, reference, signal);
     return (await upstreams.resolve(repository, reference, signal))?.record;
   }
@@ -348,7 +355,7 @@ export class MeshRegistry implements RegistryBackend {
   async #downloadManifest({ repository, digest, sizeBytes, pushedTo: holder }: ManifestRecord, signal: AbortSignal) {
     const { localIndex, swarm, upstreams, clock } = this.#deps;
     if (localIndex.sizeOf(digest) !== undefined) return;
-    if (upstreamOf(repository) === undefined)
+    if (upstreamOf(repository) === undefined || this.#deps.peers.isWorker())
       return swarm.download({ repository, digest, sizeBytes, holder }, signal).done;
     const timeout = new AbortController();
     const cancel = clock.after(MANIFEST_TIMEOUT_MS, () =>

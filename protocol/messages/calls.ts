@@ -38,6 +38,8 @@ export const calls = {
   'calls.images.locate': 'locating blobs',
   'calls.images.resolve': 'resolving the image',
   'calls.images.touch': 'checking its blobs',
+  'calls.images.worker-manifest': 'looking up an image for a worker',
+  'calls.images.worker-read': 'sending a blob to a worker',
   'calls.images.transfers': 'listing its downloads',
   'calls.ingress.listening': 'listing the ports of its containers',
   'calls.ingress.ports': 'listing its used ports',

@@ -29,6 +29,7 @@ export const hostPools = {
   'host-pools.name-registry-requests': 'registry connections',
   'host-pools.name-registry-uploads': 'registry uploads',
   'host-pools.name-blob-downloads': 'layer downloads',
+  'host-pools.name-worker-downloads': 'downloads of workers',
   'host-pools.name-audit-searches': 'audit log searches',
   'host-pools.name-standby-copies': 'standby copies',
   'host-pools.name-standby-updates': 'updates of standbys',

@@ -34,6 +34,10 @@ export const images = {
   'images.manifest-unavailable': 'No host could provide the manifest {digest}.',
   'images.tag-not-found': 'Repository "{repository}" has no tag "{tag}".',
   'images.repository-not-found': 'Repository "{repository}" does not exist.',
+  'images.uplink-failed': 'This worker could not download {digest} from a member: {reason}',
+  'images.no-uplink': 'This worker has no connection to a member. Check its network.',
+  'images.host-is-worker':
+    '{name} is a worker, which gets only the images of its replicas and cleans up by itself. Name only full members.',
   'images.blob-not-found': 'No host has the blob {digest}.',
 
   // Pushing and deleting

@@ -12,6 +12,7 @@ export const divided = `
   backups/volume-backups:LOOKUPS_MAX databases/container-tasks:TASKS_MAX databases/uploads:UPLOADS_MAX
   files/container-streams:STREAMS_MAX files/mesh-files:SESSIONS_MAX images/listener:CONNECTIONS_MAX images/registry:REQUESTS_MAX
   blobs/swarm:DOWNLOADS_MAX blobs/tracker-service:FETCHES_MAX blobs/tracker-service:SMALL_FETCHES_MAX images/upload-sessions:SESSIONS_MAX
+  blobs/worker-reads:READS_MAX blobs/worker-reads:READS_PER_WORKER_MAX
   blobs/uploads:UPLOADS_MAX network/dns-server:dnsLimits network/loopback-relays:RELAYS_MAX placement/ledger:RESERVATIONS_MAX
   runtime/executor:CREATES_AND_STARTS_MAX runtime/executor:STOPS_AND_REMOVALS_MAX runtime/health-checker:CHECKS_MAX
   snapshots/index:IMPORTS_MAX ssh/listen-ssh:CONNECTIONS_MAX ssh/port-forwards:CONNECTIONS_MAX ssh/port-forwards:RELAYS_MAX
@@ -58,6 +59,7 @@ export const notShared = {
     files/mesh-files:SESSIONS_PER_ACTOR_MAX quotas/quota-guard:MAX_WAITING_PER_TEAM ssh/keys:KEYS_PER_OWNER_MAX ssh/listen-ssh:PER_ACTOR_MAX
     ssh/port-forwards:PER_ACTOR_MAX previews/http-forges:PAGES_MAX previews/http-forges:PAGE_ITEMS_MAX previews/send-statuses:REFUSALS_MAX`,
   'only mesh admins and hosts use it': `
+    blobs/uplink-client:STREAMS_MAX
     dns/apply-changes:BATCH_RECORDS_MAX dns/cloudflare:PAGES_MAX dns/rfc2136:TRANSFER_BYTES_MAX
     network/default-bridge:WAITING_MAX network/port-filter:WAITING_MAX network/host-resolvers:RESOLVERS_MAX runtime/disk-pressure:LOW_MARK_MAX
     backups/deps:WRITES_MAX backups/manifests:MANIFEST_MAX_BYTES backups/restic-containers:CACHE_MAX_BYTES
@@ -102,6 +104,7 @@ export const notShared = {
     blobs/blob-calls:LOCATED_MAX blobs/blob-calls:SKIPPED_TRACKERS_MAX images/image-views:BASE_TAGS_MAX images/images:DELETED_MANIFESTS_MAX
     images/manifest-facts:ANNOTATIONS_MAX images/mesh-registry:CONFIG_BYTES_MAX blobs/partial-file:UNSYNCED_BYTES_MAX
     blobs/peer-connections:ADDRESSES_MAX blobs/pieces:PIECES_MAX blobs/pieces:PIECE_BYTES_MAX blobs/replication:SKIPPED_MAX
+    blobs/blob-calls:TICKETS_MAX
     images/start-image-thread:MISSED_PINGS_MAX blobs/tracker-client:JOINS_MAX ingress/host-queries:BREAKERS_MAX
     ingress/holders:HOST_PROBLEMS_MAX ingress/ingress-reader:WARNINGS_MAX ingress/nginx-proxy:MAX_STATE_BYTES ingress/password-hasher:PASSWORDS_MAX
     ingress/password-hasher:PASSWORD_BYTES_MAX ingress/route-probes:HOSTS_MAX ingress/route-probes:PORTS_MAX ingress/route-urls:HOSTS_MAX

@@ -14,7 +14,8 @@ export const publicFiles: Readonly<Record<string, string>> = {
     cron/tick-votes routes/resolve-image`,
   audit: 'audit-log core/attempt',
   backups: 'drills/core/decisions drills/core/history offsite/core/backup-index offsite/core/schedule',
-  blobs: `blob-calls blob-peers blob-references blobs private-blobs blob-store/append-bytes blob-store/blob-store blob-store/digests
+  blobs: `blob-calls blob-peers blob-references blobs held-tickets private-blobs worker-reads
+    blob-store/append-bytes blob-store/blob-store blob-store/digests
     blob-store/disk-store blob-store/read-whole core/eviction core/pieces core/tenant-of-repository pieces/buffer-pool
     pieces/certificate pieces/piece-client pieces/piece-server replication/local-blob-index
     replication/replication replication/usage-reporter swarm/swarm`,
@@ -100,5 +101,6 @@ export const daemonOnlyFiles: Readonly<Record<string, string>> = {
   ssh: 'ports/net-port-dialer server/listen-ssh server/ssh-backend',
   teams: 'core/grants core/isolation-guard core/stack-needs',
   volumes: 'rsync/helper-containers rsync/rsync-volume-files',
+  workers: 'core/images-in-view core/scope',
   whatif: 'resolve-name',
 };

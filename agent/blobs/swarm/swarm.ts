@@ -17,11 +17,13 @@ import type { PeerEffect, PeerEvent } from '../core/swarm/events.ts';
 import { SWARM_TICK_MS } from '../core/swarm/limits.ts';
 import { createPeer, isIdle, stepPeer, wouldAccept } from '../core/swarm/peer.ts';
 import { tenantOfRepository } from '../core/tenant-of-repository.ts';
+import type { HeldTickets } from '../held-tickets.ts';
 import { Download, type DownloadHandle, type DownloadRequest, type TransferProgress } from './download.ts';
 import { openBlob } from './open-blob.ts';
 import { PieceSigner } from './piece-signer.ts';
 import { Ticker } from './ticker.ts';
 import { TrackerClient } from './tracker-client.ts';
+import { UplinkClient } from './uplink-client.ts';
 
 /** The maximum number of concurrent blob downloads on this host. Docker requests only a few at a time. */
 const DOWNLOADS_MAX = 240;
@@ -31,6 +33,7 @@ export interface SwarmDeps {
   readonly blobBucket: () => Pick<BlobBucket, 'canRead'>;
   readonly records: CatalogView;
   readonly peers: BlobPeers;
+  readonly heldTickets: HeldTickets;
   readonly calls: Calls;
   readonly identity: Identity;
   readonly send: (to: HostId, message: SwarmMessage) => void;
@@ -52,6 +55,7 @@ export class Swarm {
   readonly #signer: PieceSigner;
   readonly #ticker: Ticker;
   readonly #trackerClient: TrackerClient;
+  readonly #uplinkClient: UplinkClient;
   #isStopped = false;
 
   constructor(deps: SwarmDeps) {
@@ -68,6 +72,11 @@ export class Swarm {
       ...deps,
       isActive: (download) => this.#downloads.get(download.blob.digest) === download,
       onPeers: ({ blob: { digest } }, peers) => this.#step({ type: 'peers', digest, peers }),
+      onRefused: (download, error) => this.#end(download.blob.digest, download, error),
+    });
+    this.#uplinkClient = new UplinkClient({
+      ...deps,
+      onPiece: (...piece) => this.originPiece(...piece),
       onRefused: (download, error) => this.#end(download.blob.digest, download, error),
     });
   }
@@ -104,7 +113,7 @@ export class Swarm {
     if (blob.isForOthers !== true) download.isOwn = true;
     download.origin ??= blob.origin ?? (this.#deps.blobBucket().canRead(blob.digest) ? BUCKET_ORIGIN : undefined);
     if (blob.holder !== undefined) download.holderNamedAtMs = this.#deps.clock.monotonicMs();
-    this.#trackerClient.begin(download);
+    this.#findSources(download);
     if (blob.holder !== undefined && download.isOpen) this.#addPeer(download, blob.holder);
     const aborted = Promise.withResolvers<never>();
     const leave = () => {
@@ -177,7 +186,11 @@ export class Swarm {
     download.isOpen = true;
     this.#step(openedEvent(digest, pieces));
     if (holder !== undefined) this.#addPeer(download, holder);
-    this.#trackerClient.begin(download);
+    this.#findSources(download);
+  }
+
+  #findSources(download: Download): void {
+    (this.#deps.peers.isWorker() ? this.#uplinkClient : this.#trackerClient).begin(download);
   }
 
   #addPeer({ blob: { digest } }: Download, holder: HostId): void {
@@ -288,7 +301,7 @@ export class Swarm {
     const { blobs, log } = this.#deps;
     const download = this.#downloads.get(digest);
     try {
-      const isAllFromOrigin = download?.originBytes === download?.blob.sizeBytes;
+      const isAllFromOrigin = download?.originBytes === download?.blob.sizeBytes || this.#deps.peers.isWorker();
       const mismatchError = isAllFromOrigin ? upstreamMismatch(digest, download?.origin) : peerMismatch(digest);
       const { ok } = await blobs.complete(digest, mismatchError);
       if (!ok && isAllFromOrigin) throw mismatchError;

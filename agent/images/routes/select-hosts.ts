@@ -18,7 +18,7 @@ export interface HostSelection {
 
 /**
  * Returns the sorted, unique ids of the hosts that a request targets. Hosts that are named explicitly must be up. For a cluster or
- * the whole mesh, hosts that are down are skipped.
+ * the whole mesh, workers and hosts that are down are skipped.
  *
  * @throws ShoalError invalid-request, not-found or conflict, with a field error
  */
@@ -40,6 +40,11 @@ function namedHosts(platform: ImagesPlatform, sender: Sender, names: readonly st
     const fieldErrors = [{ pointer: `/hosts/${index}`, detail: msg('images.field-host-not-found') }];
     throw new ShoalError('not-found', msg('images.host-not-found', { name }), { fieldErrors });
   });
+  const name = found.find(({ worker }) => worker)?.name;
+  if (name !== undefined) {
+    const detail = msg('images.host-is-worker', { name });
+    throw new ShoalError('invalid-request', detail, { fieldErrors: [{ pointer: '/hosts', detail }] });
+  }
   const down = found.filter((host) => !isUp(host));
   if (down.length === 0) return found;
   const hosts = [...new Map(down.map((host) => [host.id, host])).values()].map(({ name, status }) =>
@@ -54,7 +59,7 @@ function upHosts(platform: ImagesPlatform, sender: Sender, cluster: string | und
   const selector = cluster === undefined || cluster === 'default' ? [] : selectorOf(platform, sender, cluster);
   const found = platform
     .hosts()
-    .filter((host) => isUp(host) && isVisible(sender, host) && match(host.labels, selector).ok);
+    .filter((host) => isUp(host) && !host.worker && isVisible(sender, host) && match(host.labels, selector).ok);
   if (found.length > 0) return found;
   const message = cluster === undefined ? msg('images.no-hosts-up') : msg('images.no-cluster-hosts-up', { cluster });
   const pointer = cluster === undefined ? '/hosts' : '/cluster';

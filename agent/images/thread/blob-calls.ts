@@ -20,6 +20,7 @@ export const blobMethods = [
   'readAll',
   'write',
   'readPiece',
+  'putPiece',
   'beginUpload',
   'append',
   'finishUpload',

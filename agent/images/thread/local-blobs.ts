@@ -34,6 +34,7 @@ export class LocalBlobs implements BlobCalls {
   readAll = (digest: Digest, maxBytes: number) => readWhole(this.#deps.store, digest, maxBytes);
   write = (bytes: Uint8Array, like?: Digest) => this.#deps.store.write(bytes, like);
   readPiece = (digest: Digest, piece: number) => this.#deps.store.readPiece(digest, piece);
+  putPiece = (...piece: Parameters<BlobStore['putPiece']>) => this.#deps.store.putPiece(...piece);
   beginUpload = () => this.#deps.store.beginUpload();
   append = (id: string, bytes: Uint8Array) => appendBytes(this.#deps.store, id, bytes);
   finishUpload = (id: string, digest: Digest) => this.#deps.store.finishUpload(id, digest);

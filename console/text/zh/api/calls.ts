@@ -39,6 +39,8 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.images.locate': '定位数据块',
   'calls.images.resolve': '解析镜像',
   'calls.images.touch': '检查数据块',
+  'calls.images.worker-manifest': '为工作主机查找镜像',
+  'calls.images.worker-read': '向工作主机发送数据块',
   'calls.images.transfers': '列出下载任务',
   'calls.ingress.listening': '列出容器端口',
   'calls.ingress.ports': '列出已用端口',

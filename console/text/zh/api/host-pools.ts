@@ -29,6 +29,7 @@ export const hostPools: Record<keyof typeof english, string> = {
   'host-pools.name-registry-requests': '镜像仓库连接',
   'host-pools.name-registry-uploads': '镜像上传',
   'host-pools.name-blob-downloads': '镜像层下载',
+  'host-pools.name-worker-downloads': '工作主机的下载',
   'host-pools.name-audit-searches': '审计日志搜索',
   'host-pools.name-standby-copies': '备用副本',
   'host-pools.name-standby-updates': '备用副本更新',
