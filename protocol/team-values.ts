@@ -18,7 +18,7 @@ export const firstPrivileges = [
 ] as const;
 
 /** What a mesh admin can grant to a team in a cluster, besides single paths and devices. */
-export const privileges = [...firstPrivileges, 'gpus', 'kernel-tuning', 'driver-options'] as const;
+export const privileges = [...firstPrivileges, 'gpus', 'kernel-tuning', 'driver-options', 'own-hosts'] as const;
 
 /** The kinds of privileges that name a file on the hosts, as in `path:/srv/models`. */
 export const namedPrivilegeKinds = ['path', 'device'] as const;
@@ -33,9 +33,11 @@ export const pathOfPrivilege = (privilege: NamedPrivilege): string => privilege.
 const isPartOfHostAccess = (privilege: Privilege): boolean =>
   privilege === 'gpus' || privilege === 'kernel-tuning' || isNamedPrivilege(privilege);
 
-/** Checks whether one of the held privileges is the needed one, or includes it. */
+/** Checks whether one of the held privileges is the needed one, or includes it. What `own-hosts` includes holds only on those hosts. */
 export const includesPrivilege = (held: readonly Privilege[], needed: Privilege): boolean =>
-  held.includes(needed) || (held.includes('host-access') && isPartOfHostAccess(needed));
+  held.includes(needed) ||
+  (held.includes('host-access') && isPartOfHostAccess(needed)) ||
+  (held.includes('own-hosts') && includesPrivilege(['host-access', 'low-ports'], needed));
 
 /** The request header that chooses the team for which new names are acquired. */
 export const TEAM_HEADER = 'x-shoal-team';

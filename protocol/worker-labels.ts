@@ -6,6 +6,9 @@ export const WORKER_LABEL = 'worker-host';
 /** The label that names the public cluster whose apps may run on a worker. It comes from the join token or a mesh admin. */
 export const WORKER_CLUSTER_LABEL = 'worker-cluster';
 
+/** The label with the memory in MiB that a worker first reported. Members believe no more than that, until an admin removes it. */
+export const WORKER_MEMORY_LABEL = 'worker-memory-mib';
+
 /** Checks whether a host is a worker that an app has asked for neither by its cluster nor with `allowWorkers`. */
 export function isUnwantedWorker(
   labels: Readonly<Record<string, string>>,

@@ -1,5 +1,7 @@
+import type { HostId } from '../../protocol/ids.ts';
 import { CredentialRecord } from '../../protocol/schemas/credential.ts';
 import { AllowListRecord } from '../../protocol/schemas/egress.ts';
+import { MemberRecord } from '../../protocol/schemas/member.ts';
 import { LastSignIn, SecondFactorRecord, SignInPolicyRecord } from '../../protocol/schemas/second-factor.ts';
 import { SshKeyRecord } from '../../protocol/schemas/ssh.ts';
 import { Membership, type OwnedKind, Ownership, TeamRecord } from '../../protocol/schemas/team.ts';
@@ -107,5 +109,14 @@ export const sshKeyRecords = defineRecordKind({
   schema: SshKeyRecord,
   path: (id: string) => id,
   idOf: (key) => [key.id] as const,
+  topics: ['members'],
+});
+
+/** Hosts that were admitted to the mesh. The `hosts` module writes them. Access rules read which team owns a worker. */
+export const memberRecords = defineRecordKind({
+  name: 'members',
+  schema: MemberRecord,
+  path: (hostId: HostId) => hostId,
+  idOf: (member) => [member.hostId as HostId] as const,
   topics: ['members'],
 });

@@ -9,6 +9,8 @@ import type { HostsServices } from '../hosts/index.ts';
 import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
 import type { OperationsServices } from '../operations/index.ts';
 import { Auctioneer } from '../placement/auctioneer.ts';
+import { resolvedSpec } from '../placement/core/resolved-spec.ts';
+import type { Requirement } from '../placement/core/types.ts';
 import type { RuntimeServices } from '../runtime/index.ts';
 import type { AppsApi } from './api.ts';
 import { capacityOf } from './capacity.ts';
@@ -128,6 +130,10 @@ export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopies
       files,
       fileCopies,
       auctioneer,
+      specOfAsk({ group, app, revision = '' }: Requirement) {
+        const version = deps.catalog.get(versionRecords.key(group, app, Number.parseInt(revision, 10) || 0))?.value;
+        return version && resolvedSpec(version);
+      },
       /** Runs the controllers of a group's apps and of drains, because something that another module owns has changed. */
       wakeGroup(group: string): void {
         for (const key of deps.catalog.keys(appRecords.prefix(group))) controller.wake(appOfKey(key));

@@ -3,7 +3,9 @@ import Type from 'typebox';
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { type CreatedToken, JoinCommand, TokenRequest } from '../../protocol/schemas/join-token.ts';
+import type { AccessApi } from '../access/api.ts';
 import type { CatalogApi } from '../catalog/api.ts';
+import { tokenCommandOf } from '../hosts/routes/token-command.ts';
 import { bearerToken } from '../http/auth.ts';
 import { run } from '../http/command.ts';
 import { publicRoute, requires } from '../http/permission.ts';
@@ -20,11 +22,11 @@ const file = (type: string, description: string) =>
   responses({ 200: { description, content: { [type]: { schema: Type.String({ format: 'binary' }) } } } });
 
 /** Serves the route that creates a join command. */
-export const joinCommandRoutes: Routes<BootstrapApi & CatalogApi> = (app, { platform }) => {
+export const joinCommandRoutes: Routes<BootstrapApi & CatalogApi & AccessApi> = (app, { platform }) => {
   app.post(
     '/v1/join/commands',
     {
-      config: requires('token.create', 'mesh'),
+      config: requires('token.create', 'team'),
       schema: {
         operationId: 'createJoinCommand',
         description:
@@ -35,8 +37,8 @@ export const joinCommandRoutes: Routes<BootstrapApi & CatalogApi> = (app, { plat
       },
     },
     async (request, reply) => {
-      const createToken = async () =>
-        (await run(platform, request, reply, { kind: 'token.create', ...request.body })).body as CreatedToken;
+      const command = tokenCommandOf(platform, request, request.body);
+      const createToken = async () => (await run(platform, request, reply, command)).body as CreatedToken;
       const created = await platform.bootstrap.createCommand(createToken, request.signal);
       return reply.code(201).header('cache-control', 'no-store').send(created);
     },

@@ -5,12 +5,14 @@ import { resourceOfOperation } from '../operations/resource-of-operation.ts';
 import type { Platform } from './modules.ts';
 
 /** Connects the access rules to the HTTP API. A container or an operation has the permissions of what it belongs to. */
-export function accessPolicyOf(platform: Pick<Platform, 'access' | 'container' | 'operation'>): AccessPolicy {
+export function accessPolicyOf(platform: Pick<Platform, 'access' | 'container' | 'operation' | 'host'>): AccessPolicy {
   const parentOf = (resource: Resource): Resource | undefined => {
     if (resource.type === 'container' && resource.container !== undefined) {
       const container = platform.container(resource.container);
       return container && appResource(container);
     }
+    if (resource.type === 'host' && resource.host !== undefined)
+      return { type: 'host', host: platform.host(resource.host)?.id };
     if (resource.type !== 'operation' || resource.operation === undefined) return undefined;
     const operation = platform.operation(resource.operation);
     return operation && resourceOfOperation(operation);

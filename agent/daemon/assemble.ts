@@ -46,6 +46,8 @@ export function assemble(adapters: Adapters): Services {
     contentOf: (file, signal) => services.files.fetch(file, signal),
     copyOf: (...request) => services.fileCopies.provide(...request),
     confinementOf: (...request) => services.confinementOf(...request),
+    specOfAsk: (requirement) => services.specOfAsk(requirement),
+    needsOwnHost: (replica) => services.needsOwnHost(replica),
     volumeQuotaBytesOf: (team) => services.volumeQuotaBytesOf(team),
     isCopyChanged: (...request) => services.fileCopies.isChanged(...request),
     acquireNamespace: (name, context) => services.ownership.acquire('namespace', name, context),

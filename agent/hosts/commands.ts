@@ -68,15 +68,15 @@ export const hostCommands = [
     stewardKey: ({ tokenId }) => tokenRecords.key(tokenId),
     references: (command) => [...onHost.references(command), tokenRecords.key(command.tokenId)],
     decide: decideAdmission,
-    event: ({ hostId, name }) => ({
+    event: ({ hostId }, hostName) => ({
       kind: 'host.joined',
-      message: msg('hosts.event-joined', { host: name }),
+      message: msg('hosts.event-joined', { host: hostName(hostId) }),
       host: hostId,
     }),
   }),
   defineCommand('token.create', {
     action: 'token.create',
-    resource: meshResource,
+    resource: ({ team, cluster }) => (team && cluster ? { type: 'cluster', cluster } : meshResource()),
     stewardKey: () => tokenRecords.key('new'),
     references: ({ cluster = 'default' }) => (cluster === 'default' ? [] : [clusterRecords.key(cluster)]),
     decide: createToken,
@@ -84,7 +84,7 @@ export const hostCommands = [
   }),
   defineCommand('token.revoke', {
     action: 'token.revoke',
-    resource: meshResource,
+    resource: ({ team }) => (team ? { type: 'team', team } : meshResource()),
     stewardKey: ({ tokenId }) => tokenRecords.key(tokenId),
     references: ({ tokenId }) => [tokenRecords.key(tokenId)],
     decide: revokeToken,

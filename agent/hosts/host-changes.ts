@@ -7,6 +7,7 @@ import type { Transport } from '../mesh/transport.ts';
 import { changedApps } from './changed-apps.ts';
 import type { MeshView } from './mesh-view.ts';
 import { evictionRecords, hostIntentRecords, memberRecords, reachabilityRecords } from './records.ts';
+import { WorkerRecords } from './worker-records.ts';
 
 export interface HostChangesDeps extends MeshServices, Pick<CatalogServices, 'catalog' | 'watchers'> {
   readonly view: MeshView;
@@ -23,6 +24,7 @@ export class HostChanges {
   readonly members = new Emitter<[evicted: readonly HostId[]]>();
   /** A host's status for scheduling changed, also by a timeout, or its membership, engine state, labels, addresses, volume plugins, cordon or drain did. */
   readonly status = new Emitter<[hostId: HostId]>();
+  readonly workers: WorkerRecords;
   readonly #deps: HostChangesDeps;
   /** What `status` last announced for each member. */
   readonly #announced = new Map<HostId, string | undefined>();
@@ -30,7 +32,9 @@ export class HostChanges {
   constructor(deps: HostChangesDeps) {
     this.#deps = deps;
     const { meshEvents, catalog, view, watchers } = deps;
+    this.workers = new WorkerRecords(catalog, view, deps.mesh.state.self);
     catalog.onChange((keys) => {
+      for (const hostId of this.workers.affectedBy(keys)) this.#refreshWorker(hostId);
       if (keys.some((key) => memberRecords.owns(key) || evictionRecords.owns(key))) this.applyMembers();
       for (const key of keys) {
         if (hostIntentRecords.owns(key)) this.checkStatus(key.slice(hostIntentRecords.prefix().length) as HostId);
@@ -40,13 +44,7 @@ export class HostChanges {
         if (this.checkStatus(hostId) && record !== undefined) this.record.emit(record, new Set());
       }
     });
-    meshEvents.hostRecord.on((record, incarnation) => {
-      const before = view.recordOf(record.hostId)?.containers ?? [];
-      view.setRecord(record, incarnation);
-      const all = this.checkStatus(record.hostId) ? view.appsOn(record.hostId) : [];
-      this.record.emit(record, new Set([...changedApps(before, record.containers), ...all]));
-      for (const topic of ['hosts', 'containers', 'operations'] as const) watchers.touch(topic);
-    });
+    meshEvents.hostRecord.on((record, incarnation) => this.#applyRecord(record, incarnation));
     meshEvents.liveness.on((hostId, status, previous) => {
       view.livenessChanged(hostId);
       this.liveness.emit(hostId, status, previous);
@@ -58,6 +56,21 @@ export class HostChanges {
       for (const topic of ['hosts', 'members'] as const) watchers.touch(topic);
     });
     meshEvents.isolated.on(() => watchers.touch('hosts'));
+  }
+
+  #applyRecord(reported: HostRecord, incarnation: number): void {
+    const { view, watchers } = this.#deps;
+    const record = this.workers.accept(reported, incarnation);
+    const before = view.recordOf(record.hostId)?.containers ?? [];
+    const assumed = view.recordOf(record.hostId) ? [] : view.appsOn(record.hostId);
+    view.setRecord(record, incarnation);
+    const all = this.checkStatus(record.hostId) ? view.appsOn(record.hostId) : [];
+    this.record.emit(record, new Set([...changedApps(before, record.containers), ...assumed, ...all]));
+    for (const topic of ['hosts', 'containers', 'operations'] as const) watchers.touch(topic);
+  }
+
+  #refreshWorker(hostId: HostId): void {
+    this.workers.refresh(hostId, (record, incarnation) => this.#applyRecord(record, incarnation));
   }
 
   /** Emits `status` if it has changed, and returns whether it has. */
@@ -86,6 +99,8 @@ export class HostChanges {
     mesh.step({ type: 'members', members: view.memberIds().map((hostId) => ({ hostId })) });
     const prefix = evictionRecords.prefix();
     const evicted = catalog.list(prefix).map(({ key }) => key.slice(prefix.length) as HostId);
+    for (const hostId of [...view.hostIds(), ...evicted])
+      if (!view.recordOf(hostId) || view.isEvicted(hostId)) this.#refreshWorker(hostId);
     this.members.emit(evicted);
     for (const hostId of [...view.hostIds(), ...evicted]) this.checkStatus(hostId);
     for (const hostId of evicted) {

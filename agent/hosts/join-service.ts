@@ -91,7 +91,10 @@ export class JoinService {
     }
     this.attempts.emit(attempt);
     log.info({ hostId: from }, 'a host joined the mesh');
-    events.record({ ...commandTable.eventOf(command, () => request.name), actor: request.tokenId });
+    events.record({
+      ...commandTable.eventOf(command, () => this.#deps.view.host(from)?.name ?? request.name),
+      actor: request.tokenId,
+    });
     return joinReplyCodec.encode({
       meshId,
       records: this.#initialRecords(from),

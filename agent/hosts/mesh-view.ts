@@ -5,13 +5,14 @@ import { type HostPath, shortIdOf } from '../../protocol/schemas/nat-paths.ts';
 import { BEHIND_NAT_LABEL, WAS_REACHABLE_LABEL } from '../../protocol/schemas/reachability.ts';
 import type { WorkerAssignment, WorkerRole } from '../../protocol/schemas/worker.ts';
 import { WORKER_LABEL } from '../../protocol/worker-labels.ts';
-import type { Catalog } from '../catalog/catalog.ts';
+import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
 import { isStewardOf, stewardOf } from '../mesh/core/rendezvous.ts';
 import type { LivenessView } from '../mesh/mesh-service.ts';
 import { AddressView, type AddressViewDeps } from './address-view.ts';
 import { pathBetween } from './core/path-between.ts';
 import { type MeshConditions, mayBeRunning, type PlacedContainer } from './core/placed-container.ts';
+import { mayRunOn } from './core/worker-rules.ts';
 import { EffectiveStatuses, isUp } from './effective-statuses.ts';
 import {
   assignmentRecords,
@@ -91,12 +92,17 @@ export class MeshView extends AddressView {
   /** Stores a host record. `incarnation` is the host's incarnation when it published the record. */
   setRecord(record: HostRecord, incarnation: number): void {
     this.#records.set(record.hostId, record);
-    this.#byApp.set(
-      record.hostId,
-      Map.groupBy(record.containers, (c) => `${c.group}/${c.app}`),
-    );
+    this.assumeContainers(record.hostId, record.containers);
     this.#statuses.setRecord(record, incarnation);
     this.#invalidate(record.hostId);
+  }
+
+  /** Sets the containers that planners count on a host. */
+  assumeContainers(hostId: HostId, containers: readonly ContainerState[]): void {
+    this.#byApp.set(
+      hostId,
+      Map.groupBy(containers, (c) => `${c.group}/${c.app}`),
+    );
   }
 
   /** Must be called when a member's status or incarnation changes. */
@@ -187,6 +193,11 @@ export class MeshView extends AddressView {
     return this.#members;
   }
 
+  /** Returns the live members that have a session with a worker. */
+  uplinksOf(_hostId: HostId): readonly HostId[] {
+    return [];
+  }
+
   /** Returns the replicas that stewards have awarded to a worker. */
   assignmentsOn(hostId: HostId): readonly WorkerAssignment[] {
     return this.#catalog.list(assignmentRecords.prefix(hostId)).map(({ value }) => value);
@@ -275,9 +286,18 @@ export class MeshView extends AddressView {
     const moved = new Set<ContainerId>(this.#catalog.get(rebalanceRecord.key())?.value.moves);
     // The end of a drain can reach this member before the removal of the host's last container does.
     const isDrained = (host: HostView | undefined) => host?.drainedBy !== undefined || host?.drainedAt !== undefined;
+    const isMisplaced = (hostId: HostId, id: ContainerId) => {
+      const assignment = this.#catalog.get(assignmentRecords.key(hostId, id))?.value;
+      return assignment !== undefined && !mayRunOn(catalogViewOf(this.#catalog), hostId, assignment);
+    };
     return ({ id, hostId, cluster }) => {
       const host = this.host(hostId);
-      return moved.has(id) || isDrained(host) || isReservedForOther(host?.labels ?? {}, cluster);
+      return (
+        moved.has(id) ||
+        isDrained(host) ||
+        isReservedForOther(host?.labels ?? {}, cluster) ||
+        (host?.worker !== undefined && isMisplaced(hostId, id))
+      );
     };
   }
 

@@ -5,21 +5,13 @@ import { Cluster } from '../../protocol/schemas/cluster.ts';
 import { Timestamp } from '../../protocol/schemas/common.ts';
 import { HostIntent } from '../../protocol/schemas/host.ts';
 import { TokenRecord } from '../../protocol/schemas/join-token.ts';
-import { MemberRecord } from '../../protocol/schemas/member.ts';
 import { RebalanceRecord } from '../../protocol/schemas/move.ts';
 import { NetworkSettings } from '../../protocol/schemas/network.ts';
 import { Reachability } from '../../protocol/schemas/reachability.ts';
 import { WorkerAssignment } from '../../protocol/schemas/worker.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
-/** Hosts that were admitted to the mesh. */
-export const memberRecords = defineRecordKind({
-  name: 'members',
-  schema: MemberRecord,
-  path: (hostId: HostId) => hostId,
-  idOf: (member) => [member.hostId as HostId] as const,
-  topics: ['members'],
-});
+export { memberRecords } from '../access/records.ts';
 
 /** Hosts that were evicted. The key names the host, so an eviction takes effect whatever its value is. */
 export const evictionRecords = defineRecordKind({

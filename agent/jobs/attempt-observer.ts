@@ -18,7 +18,7 @@ import { hasEnded, type Observed } from './core/attempts.ts';
 const UNREPORTED_MS = RESERVATION_MS + 5_000;
 
 export interface AttemptObserverDeps extends StepContext {
-  readonly view: Pick<MeshView, 'isMember' | 'effectiveStatusOf' | 'recordOf' | 'conditions'>;
+  readonly view: Pick<MeshView, 'isHost' | 'effectiveStatusOf' | 'recordOf' | 'conditions'>;
   readonly clock: Clock;
 }
 
@@ -36,7 +36,7 @@ export class AttemptObserver {
     const { view, clock, requeueAfter, watchAllHosts } = this.#deps;
     const container = containers.find(({ id }) => id === containerId);
     if (container !== undefined && hasEnded(container)) return { kind: 'reported', container };
-    if (!view.isMember(hostId)) return { kind: 'host-lost' };
+    if (!view.isHost(hostId)) return { kind: 'host-lost' };
     watchAllHosts();
     const status = view.effectiveStatusOf(hostId);
     if (!isReachable(status)) {

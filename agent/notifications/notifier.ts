@@ -214,7 +214,7 @@ export class Notifier {
 
   #isDownSender(key: string): boolean {
     const { view } = this.#deps;
-    return view.memberIds().some((id) => key.endsWith(`/${id}`) && !view.aliveIds().includes(id));
+    return view.hostIds().some((id) => key.endsWith(`/${id}`) && !view.liveHostIds().includes(id));
   }
 
   /** While a member runs 0.2.0, keeps the list up to date from which it knows what not to send. */

@@ -51,7 +51,7 @@ export class UsageRecorder {
         watch(hostChanges.status, (hostId) => [hostId]),
         watchRecords(catalog, [ownerRecords]),
       ],
-      keys: () => [...view.memberIds(), ...this.#spans.keys()],
+      keys: () => [...view.hostIds(), ...this.#spans.keys()],
       debounceMs: 250,
       reconcile: (hostId) => this.#updateSpans(hostId as HostId),
       forget: (hostId) => this.#spans.delete(hostId),

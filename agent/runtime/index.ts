@@ -18,10 +18,12 @@ import { gauge, type MetricDefinition } from '../lib/module.ts';
 import type { MeshServices } from '../mesh/index.ts';
 import type { Transport } from '../mesh/transport.ts';
 import { runtimeCommands } from './commands.ts';
+import { defineAssignments } from './define-assignments.ts';
 import { DiskShortage } from './disk-guard/disk-shortage.ts';
 import { EngineCleaner } from './engine-cleaner.ts';
+import { GuardedHostCalls, type GuardedHostCallsDeps } from './guarded-host-calls.ts';
 import { HostAgent } from './host-agent.ts';
-import { HostCalls } from './host-calls.ts';
+import type { HostCalls } from './host-calls.ts';
 import type { HostAgentOptions, HostImages } from './options.ts';
 import { containerRoutes } from './routes.ts';
 import { shutDownHost } from './shut-down-host.ts';
@@ -75,9 +77,10 @@ export type RuntimeUpcalls = Required<
     | 'pathReport'
     | 'alertReport'
   >
-> & {
-  readonly images: () => HostImages;
-};
+> &
+  Pick<GuardedHostCallsDeps, 'specOfAsk' | 'needsOwnHost'> & {
+    readonly images: () => HostImages;
+  };
 
 export type RuntimeModuleDeps = RuntimeAdapters &
   RuntimeUpcalls &
@@ -126,7 +129,8 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
     onEvent: (event) => events.record({ ...event, host: hostId }),
     beforeRemove: async (...args) => void (await Promise.all(preRemoveHooks.map((hook) => hook(...args)))),
   });
-  const hostCalls = new HostCalls(deps.calls, host);
+  const hostCalls = new GuardedHostCalls(deps, host);
+  defineAssignments(deps, hostCalls);
   deps.runner.handle('container.power', (command, { signal }) => powerContainer(deps, hostCalls, command, signal));
 
   // The other hosts replace the containers of an evicted host, so it must not keep running them.

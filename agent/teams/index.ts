@@ -13,6 +13,7 @@ import { confinementOf } from './core/confinement.ts';
 import { grantUses } from './core/grant-uses.ts';
 import { listTeams } from './core/list-teams.ts';
 import { recordUsedNames } from './core/names.ts';
+import { needsOwnHost } from './core/own-hosts.ts';
 import { pendingInvitations } from './core/team-invitations.ts';
 import { checkAdoption, checkHostIsVacant } from './host-checks.ts';
 import { NameOwnership } from './name-ownership.ts';
@@ -79,5 +80,12 @@ export function createTeamsModule(deps: TeamsModuleDeps) {
     grantUses: (revoked) =>
       grantUses(records, revoked, ({ group, name }) => deps.hostsApi.containers({ group, app: name })),
   };
-  return { services: { ownership, confinementOf: confinementOf.bind(undefined, records) }, api };
+  return {
+    services: {
+      ownership,
+      confinementOf: confinementOf.bind(undefined, records),
+      needsOwnHost: needsOwnHost.bind(undefined, records),
+    },
+    api,
+  };
 }

@@ -46,6 +46,7 @@ export const enTeams = {
   'privilege.unconfined-builds': 'Unconfined builds',
   'privilege.adopt-volumes': 'Adopting Docker volumes',
   'privilege.kernel-tuning': 'Higher limits and all sysctls',
+  'privilege.own-hosts': 'Add its own hosts as workers, and use host options there',
   'privilege.driver-options': 'Options of volume plugins (can give control of the whole mesh)',
   'privilege.gpus': 'GPUs',
   'privilege.host-access': 'Host access (gives control of the whole mesh)',

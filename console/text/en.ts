@@ -414,6 +414,7 @@ export const en = {
   'deploy.option.interactive': 'Keep stdin open',
   'deploy.option.on': 'On',
   'deploy.option.off': 'Off',
+  'deploy.allowWorkers': 'Also run on worker hosts',
   'deploy.zoneRouting': 'Traffic between zones',
   'deploy.zoneRouting.on': 'Prefer the same zone',
   'deploy.zoneRouting.off': 'Spread evenly',

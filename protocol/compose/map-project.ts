@@ -148,6 +148,7 @@ function mapApp(context: Context, app: App, layout: Layout) {
           .flatMap(
             (item) => item.parse('/var/log/app/*.log', (path) => (isLogFilePath(path) ? path : undefined)) ?? [],
           ),
+        allowWorkers: app.main.get('x-shoal', 'allowWorkers').flag() || undefined,
         devLog: app.main.get('x-shoal', 'devLog').flag() || undefined,
         retries: mapRetries(app),
         restartRules: mapRestartRules(app, isServer),

@@ -14,6 +14,14 @@ const hostSettings = {
       description: 'The hosts become workers, which get neither the catalog nor the mesh key.',
     }),
   ),
+  name: Type.Optional(
+    Type.String({
+      ...Name,
+      ...requiresFeature(WORKER_HOSTS),
+      description:
+        'The name of the worker. If the token has several uses, each name gets a random suffix. Default: `worker` and a suffix.',
+    }),
+  ),
   team: Type.Optional(
     Type.String({
       ...Name,
@@ -73,5 +81,5 @@ export const TokenRequest = requestBody('TokenRequest', {
 
 export const joinTokenCommands = [
   command('token.create', TokenRequest.properties),
-  command('token.revoke', { tokenId: TokenIdSchema }),
+  command('token.revoke', { tokenId: TokenIdSchema, team: hostSettings.team }),
 ] as const;

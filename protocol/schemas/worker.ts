@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { requiresFeature, WORKER_HOSTS } from '../features.ts';
-import { AppName, ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
+import { AppName, Bytes, ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
+import { ResolvedImageName } from './image.ts';
 
 /** Marks a host as a worker. It is set from the join token, and never changes. */
 export const WorkerRole = Type.Object(
@@ -26,6 +27,12 @@ export const WorkerAssignment = Type.Object({
   specHash: Type.String({ maxLength: 64 }),
   replica: Type.Integer({ minimum: 0 }),
   operationId: Type.String({ maxLength: 64 }),
+  name: Type.String({ maxLength: 200 }),
+  image: Type.String({ maxLength: 512 }),
+  resolvedImage: Type.Optional(ResolvedImageName),
+  allowWorkers: Type.Optional(Type.Boolean()),
+  memoryReservationBytes: Bytes,
+  cpuMilli: Type.Integer({ minimum: 0 }),
   awardedAt: Timestamp,
   /** Present once the worker was told to remove the container: when the assignment ends, even if the worker keeps reporting it. */
   endsAt: Type.Optional(Timestamp),

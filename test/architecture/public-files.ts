@@ -33,7 +33,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   forks: 'core/copy-volumes core/cron-settings core/forks core/leftovers core/links core/secret-filter',
   hosts: `send-to-all-hosts check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
     token-issuer core/admission core/clusters core/constraints core/hosts core/members core/placed-container
-    core/outside-pause core/path-between core/usable-feature`,
+    core/outside-pause core/path-between core/usable-feature core/worker-rules routes/token-command`,
   http: 'auth command event-stream list-changes pages permission resolve-time route-context schemas typed upload',
   images:
     'engine-pushes images registry-backend core/image-access core/images core/quotas core/repository-contents core/sizes',

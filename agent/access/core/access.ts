@@ -1,11 +1,12 @@
 import { type AccessAction, accessActions } from '../../../protocol/actions.ts';
+import type { HostId } from '../../../protocol/ids.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { OwnedKind, TeamRole } from '../../../protocol/schemas/team.ts';
 import { parseCachedName } from '../../../protocol/upstream-cache.ts';
 import type { Actor, Resource } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-import { ownerRecords } from '../records.ts';
+import { memberRecords, ownerRecords } from '../records.ts';
 import { TEAMLESS_PUSH } from './push-actors.ts';
 import { isIssuingAction, isRegistryAction, roleAllows, roleNeededFor } from './roles.ts';
 import { refuseSuspended } from './suspension.ts';
@@ -45,7 +46,11 @@ export function may(actor: Actor, action: AccessAction, resource: Resource, reco
 function decideByTeams(actor: Actor, action: AccessAction, resource: Resource, records: Records): AccessVerdict {
   const adminsOnly = () => forbidden(msg('access.mesh-admin-required', { action }));
   if (resource.type === 'mesh' || resource.type === 'self') return adminsOnly();
-  if (resource.type === 'host') return action === 'read' ? allowed : adminsOnly();
+  if (resource.type === 'host') {
+    if (action === 'read') return allowed;
+    const role = roleIn(actor, records.get(memberRecords.key(resource.host as HostId))?.worker?.team);
+    return role !== undefined && roleAllows(role, action) ? allowed : adminsOnly();
+  }
   const kind = resource.type === 'app' ? 'group' : resource.type;
   const name = (resource as Partial<Record<typeof kind, string>>)[kind];
   const needed = roleNeededFor(action);

@@ -20,7 +20,7 @@ import { type Stuck, StuckReporter, type StuckReporterDeps } from './stuck-repor
 
 export interface AppControllerDeps extends StepContext, StuckReporterDeps, WithVolumePlacement {
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'aliveIds' | 'memberIds' | 'nameOf' | 'host'> &
+  readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'liveHostIds' | 'memberIds' | 'nameOf' | 'host'> &
     RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
   readonly hosts: Pick<HostCalls, 'power'>;

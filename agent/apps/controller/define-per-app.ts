@@ -99,7 +99,7 @@ export function definePerApp(deps: PerAppDeps, { name, includes = () => true, cr
       watch(meshEvents.isolated, () => watching),
     ],
     keys() {
-      const withContainers = view.memberIds().flatMap((hostId) => view.appsOn(hostId));
+      const withContainers = view.hostIds().flatMap((hostId) => view.appsOn(hostId));
       return new Set([...catalog.keys(appRecords.prefix()).map(appOfKey), ...withContainers]).values().filter(includes);
     },
     stewardKey: (key) => `${appRecords.prefix()}${key}`,

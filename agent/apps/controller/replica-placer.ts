@@ -29,7 +29,7 @@ import type { Stuck } from './stuck-reporter.ts';
 const EVENT_LENGTH_MAX = 2_048;
 
 export interface ReplicaPlacerDeps extends StepContext {
-  readonly view: Pick<MeshView, 'conditions' | 'aliveIds'>;
+  readonly view: Pick<MeshView, 'conditions' | 'liveHostIds'>;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
   readonly operations: OperationWriter;
   readonly rollout: RolloutDriver;
@@ -83,7 +83,7 @@ export class ReplicaPlacer {
   /** Call this at the start of each step. */
   begin(app: App, containers: readonly PlacedContainer[]): void {
     this.stuck = [];
-    const alive = this.#deps.view.aliveIds();
+    const alive = this.#deps.view.liveHostIds();
     if (alive !== this.#alive && alive.some((hostId) => !this.#alive.includes(hostId))) {
       this.#missingBackoff.retryNow();
       this.#replacementBackoff.retryNow();

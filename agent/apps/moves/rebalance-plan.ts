@@ -2,6 +2,7 @@ import { formatMessage } from '../../../protocol/messages/message.ts';
 import { isReservedForOther } from '../../../protocol/private-cluster.ts';
 import { isJob } from '../../../protocol/run-state.ts';
 import type { Move } from '../../../protocol/schemas/operation.ts';
+import { isUnwantedWorker } from '../../../protocol/worker-labels.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import { match } from '../../hosts/core/constraints.ts';
 import type { HostView, MeshView } from '../../hosts/mesh-view.ts';
@@ -103,6 +104,7 @@ function mayMove(
   const affinity = affinityLimits(rules, (app) => ({ running: countOf(app), held: 0 }));
   const isSuitable =
     !isReservedForOther(to, rules.cluster) &&
+    !isUnwantedWorker(to, rules) &&
     match(to, rules.constraints).ok &&
     platformMismatch(to, rules.platforms) === undefined;
   return isAlike && isSuitable && affinity.every(({ slots }) => slots > 0);

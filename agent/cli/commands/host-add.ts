@@ -15,7 +15,6 @@ import { untilInterrupt } from '../until-interrupt.ts';
 import { count, printable } from '../view/format.ts';
 
 interface AddFlags extends TokenFlags {
-  readonly name?: string;
   readonly advertise?: string;
   readonly detach?: boolean;
 }
@@ -35,7 +34,11 @@ export function addHostAdd(host: Command, handle: Handle): void {
     );
   handle(
     withTokenFlags(add, '1h')
-      .addOption(option('--name <name>', 'Name of the host. Default: its hostname', (text) => parseName(text, 'host')))
+      .addOption(
+        option('--name <name>', 'Name of the host. Default: its hostname, or a generated name for a worker', (text) =>
+          parseName(text, 'host'),
+        ),
+      )
       .option('--advertise <address>', 'Address that other hosts use to reach it, if it has several')
       .option('-d, --detach', 'Print the command without waiting for the host. This is the default outside a terminal'),
     addHost,
@@ -43,12 +46,12 @@ export function addHostAdd(host: Command, handle: Handle): void {
 }
 
 async function addHost(session: Session, flags: AddFlags, [destination]: readonly string[]): Promise<void> {
-  if (flags.uses > 1 && (destination ?? flags.name ?? flags.advertise) !== undefined)
+  if (flags.uses > 1 && (destination ?? flags.advertise ?? (flags.worker ? undefined : flags.name)) !== undefined)
     throw usageError('--uses cannot be combined with a destination, --name or --advertise, which describe one host');
   const api = await session.api();
   const response = await api.call('createJoinCommand', { body: tokenRequestOf(flags) });
   const options = (['name', 'advertise'] as const).flatMap((key) =>
-    flags[key] ? `--${key} ${shellQuote(flags[key])}` : [],
+    flags[key] && !(flags.worker && key === 'name') ? `--${key} ${shellQuote(flags[key])}` : [],
   );
   const created = { ...response, command: [response.command, ...options].join(' ') };
   if (destination !== undefined) return addOverSsh(session, destination, created);
@@ -114,11 +117,13 @@ async function waitForHosts(session: Session, { id, maxUses }: JoinCommand): Pro
 /** A new host has not probed its tunnel yet, so the connected member does. */
 async function whyUnhealthy(
   session: Session,
-  { name, status, engine, networkProblem }: Host,
+  { name, status, engine, networkProblem, worker }: Host,
 ): Promise<string | undefined> {
   if (status !== 'alive') return `it is ${status}`;
   if (engine.state !== 'ready') return 'its Docker engine is not responding';
   if (networkProblem !== undefined) return networkProblem.detail;
+  // A worker has no tunnels before its first replica.
+  if (worker !== undefined) return undefined;
   const { checks } = await (await session.api()).call('checkNetwork');
   return checks.find(({ hostName, kind, ok }) => hostName === name && kind === 'tunnel' && !ok)?.detail;
 }

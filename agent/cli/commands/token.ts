@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import type { Token } from '../../../protocol/schemas/join-token.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../flags/confirm.ts';
@@ -19,7 +19,9 @@ function addToken(program: Command, handle: Handle): void {
   const token = program.command('token').description('Manage join tokens, which add hosts to the mesh');
   const create = token.command('create').description('Create a join token; it is shown only once');
   handle(
-    withTokenFlags(create, '24h').option('-o, --out <file>', 'Write the token to a file that only you can read'),
+    withTokenFlags(create, '24h')
+      .addOption(new Option('--name <name>', 'Name of the worker. Implies --worker').implies({ worker: true }))
+      .option('-o, --out <file>', 'Write the token to a file that only you can read'),
     createToken,
   );
   handle(token.command('ls').description('List join tokens'), listTokens);

@@ -9,6 +9,8 @@ export interface TokenFlags {
   readonly label?: readonly string[];
   readonly zone?: string;
   readonly cluster?: string;
+  readonly worker?: true;
+  readonly name?: string;
 }
 
 const parseUses = wholeNumber('number of uses', 1, 1_000);
@@ -26,14 +28,17 @@ export const withTokenFlags = (command: Command, expires: string): Command =>
     .addOption(repeatable('--label <key=value>', 'Label of the hosts that join'))
     .option('--zone <zone>', 'Zone of the hosts that join')
     .option('--cluster <cluster>', 'Cluster of the hosts that join, public or private')
+    .option('--worker', 'Add workers, which get only the data of their own replicas')
     .option('--description <text>', 'Description of the token');
 
 /** Converts the flags to the body of a request. */
-export const tokenRequestOf = ({ expires, uses, description, label, zone, cluster }: TokenFlags) => ({
+export const tokenRequestOf = ({ expires, uses, description, label, zone, cluster, worker, name }: TokenFlags) => ({
   expiresInMs: expires,
   maxUses: uses,
   description,
   labels: label && Object.fromEntries(label.map((pair) => parsePair(pair, 'label'))),
   zone,
   cluster,
+  worker,
+  name: worker && name,
 });

@@ -153,6 +153,8 @@ export function withSpecFlags(
         wholeNumber('number of replicas', 1, limits.replicas),
       ),
     )
+    .option('--allow-workers', "Also run on workers. Root on such a host can read the app's secrets and data")
+    .option('--no-allow-workers', 'Run only on full members, and on the workers of its cluster')
     .option('--health-cmd <command>', 'Check health with a shell command in the container; exit code 0 is healthy')
     .option(
       '--health-http <port/path>',

@@ -40,6 +40,7 @@ export interface SpecFlags {
   readonly affinity?: readonly string[];
   readonly spread?: readonly string[];
   readonly maxPerHost?: number;
+  readonly allowWorkers?: boolean;
   readonly healthCmd?: string;
   readonly healthHttp?: string;
   readonly healthTcp?: string;
@@ -115,6 +116,7 @@ const SPEC_FLAGS = [
   'affinity',
   'spread',
   'maxPerHost',
+  'allowWorkers',
   'healthCmd',
   'healthHttp',
   'healthTcp',
@@ -276,6 +278,8 @@ export function specFromFlags(
   if (isSet(flags.role) || isSet(flags.sharedRole)) spec.roles = rolesFromFlags(flags, spec.roles);
   if (flags.logFiles === false) delete spec.logFiles;
   if (isSet(flags.logFile)) spec.logFiles = [...(flags.logFile ?? [])];
+  if (flags.allowWorkers === false) delete spec.allowWorkers;
+  else if (flags.allowWorkers === true) spec.allowWorkers = true;
   if (flags.devLog === false) delete spec.devLog;
   else if (flags.devLog === true) spec.devLog = true;
   if (isSet(flags.affinity)) spec.affinity = (flags.affinity ?? []).map(forFlag('--affinity', parseAffinity));

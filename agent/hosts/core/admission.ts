@@ -40,9 +40,8 @@ export function decideAdmission(request: AdmissionRequest, view: CatalogView, co
     .list(memberRecords.prefix())
     .map(({ value }) => value)
     .filter(({ hostId }) => hostId !== request.hostId && view.get(evictionRecords.key(hostId as HostId)) === undefined);
-  if (others.some(({ name }) => name === request.name)) {
-    return refuse('already-exists', msg('hosts.name-taken', { name: request.name }));
-  }
+  const name = worker ? workerNameOf(token, request.hostId) : request.name;
+  if (others.some((other) => other.name === name)) return refuse('already-exists', msg('hosts.name-taken', { name }));
   if (others.length >= limits.members) {
     return refuse('conflict', msg('hosts.too-many-members', { max: limits.members }));
   }
@@ -54,7 +53,7 @@ export function decideAdmission(request: AdmissionRequest, view: CatalogView, co
   const hasNewLabels = Object.entries(labels).some(([key, value]) => intent.labels[key] !== value);
   const member: MemberRecord = {
     hostId: request.hostId,
-    name: request.name,
+    name,
     addresses: [...request.addresses],
     joinedAt: known?.joinedAt ?? timestamp(context),
     joinedWith: request.tokenId,
@@ -72,6 +71,12 @@ export function decideAdmission(request: AdmissionRequest, view: CatalogView, co
     body: member,
     primaryKey,
   };
+}
+
+/** A worker does not choose its name, or it could pose as another host. */
+function workerNameOf({ name, team, maxUses }: TokenRecord, hostId: HostId): string {
+  if (name !== undefined && maxUses === 1) return name;
+  return `${(name ?? team ?? 'worker').slice(0, 56).replace(/-+$/, '')}-${hostId.slice(-6).toLowerCase()}`;
 }
 
 /** Returns why a token admits no host, or undefined if it does. A repeated join needs no remaining use. */

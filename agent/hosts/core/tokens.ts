@@ -7,6 +7,7 @@ import {
   type CatalogView,
   type DecideContext,
   refuse,
+  refuseField,
   timestamp,
   type Verdict,
   type Write,
@@ -24,7 +25,8 @@ export function createToken(command: CommandOf<'token.create'>, view: CatalogVie
   if (context.tokenSecretHash === undefined) throw new Error('token.create needs tokenSecretHash');
   const checked = joinLabels(command, view);
   if (!checked.ok) return checked;
-  const { labels, zone, cluster, worker, team } = command;
+  const { labels, zone, cluster, worker, team, name } = command;
+  if (name !== undefined && !worker) return refuseField('invalid-request', '/name', msg('workers.name-needs-worker'));
   const stale = staleTokens(view, context.nowMs);
   if (view.list(tokenRecords.prefix()).length - stale.length >= limits.joinTokens) {
     const days = limits.operationRetentionMs / DAY_MS;
@@ -39,6 +41,7 @@ export function createToken(command: CommandOf<'token.create'>, view: CatalogVie
     ...(cluster && { cluster }),
     ...(worker && { worker }),
     ...(team && { team }),
+    ...(name && { name }),
     createdAt: timestamp(context),
     expiresAt: new Date(context.nowMs + command.expiresInMs).toISOString(),
     maxUses: command.maxUses,
@@ -62,7 +65,8 @@ function staleTokens(view: CatalogView, nowMs: number): Write[] {
 export function revokeToken(command: CommandOf<'token.revoke'>, view: CatalogView): Verdict {
   const key = tokenRecords.key(command.tokenId);
   const before = view.get(key);
-  if (before === undefined) return refuse('not-found', msg('hosts.token-not-found', { id: command.tokenId }));
+  if (before === undefined || before.team !== (command.team ?? before.team))
+    return refuse('not-found', msg('hosts.token-not-found', { id: command.tokenId }));
   const token: TokenRecord = { ...before, revoked: true };
   const writes = before.revoked ? [] : [{ key, value: token }];
   return { ok: true, writes, body: tokenView(token), primaryKey: key };

@@ -1,5 +1,6 @@
-import type { ContainerState, HostRecord } from '../../../protocol/schemas/host.ts';
+import type { Capacity, ContainerState, HostRecord } from '../../../protocol/schemas/host.ts';
 import type { WorkerAssignment } from '../../../protocol/schemas/worker.ts';
+import { WORKER_MEMORY_LABEL } from '../../../protocol/worker-labels.ts';
 
 /** What the catalog says about a worker. */
 export interface WorkerFacts {
@@ -12,6 +13,28 @@ export interface WorkerFacts {
 /** The labels that only the machine can know. A false one harms only the worker's own replicas. */
 const MACHINE_LABELS = ['arch', 'os', 'distro', 'kernel', 'cores', 'memory', 'virtual', 'engine'];
 
+/** What a worker can claim in vain. */
+export type FalseClaim = 'name' | 'zone' | 'labels' | 'memory' | 'containers' | 'bid';
+
+/** The memory that the kernel reports differs a little between boots. */
+const MEMORY_TOLERANCE = 1.05;
+
+const memoryLimitOf = (labels: WorkerFacts['labels']): number =>
+  Math.floor(Number(labels[WORKER_MEMORY_LABEL]) * 1024 ** 2 * MEMORY_TOLERANCE) || Number.POSITIVE_INFINITY;
+
+/** Lists the claims about the host itself that {@link trustedRecord} overrules. */
+export function falseClaimsIn(record: HostRecord, { name, labels }: WorkerFacts): FalseClaim[] {
+  const isMadeUp = ([label, value]: [string, string]) =>
+    !['host', 'zone', ...MACHINE_LABELS].includes(label) && labels[label] !== value;
+  const claims = {
+    name: record.name !== name,
+    zone: !['', labels.zone].includes(record.zone),
+    labels: Object.entries(record.labels).some(isMadeUp),
+    memory: record.capacity.memoryBytes > memoryLimitOf(labels),
+  };
+  return (['name', 'zone', 'labels', 'memory'] as const).filter((claim) => claims[claim]);
+}
+
 /** Returns the part of a worker's record that members believe. A field that is not named here is dropped. */
 export function trustedRecord(record: HostRecord, { name, labels, assignments }: WorkerFacts): HostRecord {
   const zone = labels.zone ?? '';
@@ -21,12 +44,12 @@ export function trustedRecord(record: HostRecord, { name, labels, assignments }:
     hostId: record.hostId,
     name,
     zone,
-    labels: { ...Object.fromEntries(detected), host: name, ...(zone && { zone }) },
+    labels: { ...Object.fromEntries(detected), host: name, zone },
     addresses: record.addresses,
     agentVersion: record.agentVersion,
     protocolVersion: record.protocolVersion,
     engine: record.engine,
-    capacity: record.capacity,
+    capacity: trustedCapacity(record.capacity, memoryLimitOf(labels)),
     containers: trustedContainers(record.containers, assignments),
     unmanaged: record.unmanaged,
     images: record.images,
@@ -48,7 +71,27 @@ function trustedContainers(
     const assignment = left.get(container.id);
     if (assignment === undefined) return [];
     left.delete(container.id);
-    const { group, app, appUid, cluster, version, specHash, replica, operationId } = assignment;
-    return { ...container, group, app, appUid, cluster, version, specHash, replica, operationId };
+    const { resolvedImage: _image, ...state } = container;
+    const hasEnded = container.phase === 'completed' || container.phase === 'failed';
+    return { ...state, ...assignedFields(assignment), ...(hasEnded && { memoryBytes: 0, cpuMilli: 0 }) };
   });
+}
+
+function trustedCapacity(capacity: Capacity, limitBytes: number): Capacity {
+  const memoryBytes = Math.min(capacity.memoryBytes, limitBytes);
+  return { ...capacity, memoryBytes, allocatableBytes: Math.min(capacity.allocatableBytes, memoryBytes) };
+}
+
+function assignedFields(assignment: WorkerAssignment) {
+  const { containerId: id, name, group, app, appUid, cluster, version, specHash, replica, operationId } = assignment;
+  const { image, resolvedImage, memoryReservationBytes: memoryBytes, cpuMilli } = assignment;
+  const identity = { id, name, group, app, appUid, cluster, version, specHash, replica, operationId };
+  return { ...identity, image, ...(resolvedImage && { resolvedImage }), memoryBytes, cpuMilli };
+}
+
+/** Returns the container that a worker is taken to run while no member has its record. */
+export function assumedContainer(assignment: WorkerAssignment): ContainerState[] {
+  if (assignment.endsAt !== undefined) return [];
+  const state = { phase: 'running', wanted: 'running', health: 'none', ready: false, restarts: 0 } as const;
+  return [{ ...assignedFields(assignment), ...state, ports: [], createdAt: assignment.awardedAt }];
 }

@@ -33,7 +33,7 @@ export function findRaised(sources: Sources): CodedIncident[] {
     if (record?.alerts === undefined) continue;
     const status = sources.view.effectiveStatusOf(hostId);
     // A full disk may be the reason why Docker is down, so only the agent's status counts.
-    const isLost = isDown(status.hostStatus) && !isRebooting(status) && !sources.view.aliveIds().includes(hostId);
+    const isLost = isDown(status.hostStatus) && !isRebooting(status) && !sources.view.liveHostIds().includes(hostId);
     for (const alert of record.alerts.raised) {
       // The replicas of a lost host are replaced, but its disk is still full.
       const incident = isLost && alert.app ? undefined : incidentOf(sources, alert, hostId);

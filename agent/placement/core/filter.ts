@@ -5,6 +5,7 @@ import { isReservedForOther } from '../../../protocol/private-cluster.ts';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import { REFUSAL_DETAIL_MAX, type Refusal, type RefusalRule } from '../../../protocol/schemas/operation.ts';
+import { isUnwantedWorker } from '../../../protocol/worker-labels.ts';
 import { match } from '../../hosts/core/constraints.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { extraPlatformMismatch, platformMismatch } from './platforms.ts';
@@ -131,13 +132,15 @@ export function pluginProblem(
 /** Returns why a host's labels rule it out, whatever its state: it is outside the cluster, fails a constraint, or has the wrong CPU. */
 export function refuseAsUnsuitable(
   host: Pick<HostView, 'id' | 'name' | 'labels'>,
-  { cluster, constraints, platforms, extraPlatforms = {} }: Requirement,
+  { cluster, allowWorkers, constraints, platforms, extraPlatforms = {} }: Requirement,
   selector: HostLimits['selector'],
 ): Refusal | undefined {
   if (isReservedForOther(host.labels, cluster)) return refusal(host, 'not-in-cluster', msg('teams.host-private'));
   const inCluster = match(host.labels, selector);
   if (!inCluster.ok)
     return refusal(host, 'not-in-cluster', msg('placement.not-in-cluster', { cluster, mismatch: inCluster.detail }));
+  if (isUnwantedWorker(host.labels, { cluster, allowWorkers }))
+    return refusal(host, 'not-in-cluster', msg('workers.not-allowed'));
   const matched = match(host.labels, constraints);
   if (!matched.ok) return refusal(host, 'constraint', matched.detail);
   const mismatch = platformMismatch(host.labels, platforms) ?? extraPlatformMismatch(host.labels, extraPlatforms);

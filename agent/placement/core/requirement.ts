@@ -32,6 +32,7 @@ export function requirementOf(
     entryBytes: entryBytesOf({ group: app.group, app: app.name, cluster: deployment.cluster }, resolvedSpec(version)),
     constraints: [...selector, ...(spec.constraints ?? [])],
     ...(spec.maxPerHost === undefined ? {} : { maxPerHost: spec.maxPerHost }),
+    ...(spec.allowWorkers && { allowWorkers: true }),
     ...(affinity && { affinity }),
     ...(near && { near: near.map((rule) => rule.app) }),
     ...(spec.spread === undefined ? {} : { spread: spec.spread }),

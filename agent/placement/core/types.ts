@@ -25,6 +25,8 @@ export interface Requirement {
   /** The cluster's selector and the version's constraints. A host must match all of them. */
   readonly constraints: readonly Constraint[];
   readonly maxPerHost?: number;
+  /** Only the auctioneer checks this. */
+  readonly allowWorkers?: boolean;
   /** The size of one replica in the host record. See `entryBytesOf`. */
   readonly entryBytes?: number;
   /** The asked host holds the replica's volumes. It bids even if it is cordoned, because the replica can run nowhere else. */

@@ -9,6 +9,7 @@ import {
   type Privilege,
   pathOfPrivilege,
 } from '../../../protocol/team-values.ts';
+import { ownerOf } from '../../access/core/access.ts';
 import { teamRecords } from '../../access/records.ts';
 import { type CatalogView, type Refused, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { clusterRecords } from '../../hosts/records.ts';
@@ -43,6 +44,8 @@ export function setGrant(command: CommandOf<'grant.set'>, view: CatalogView): Ve
   if (view.get(teamRecords.key(team)) === undefined) return noSuchTeam(team);
   if (privileges.length > 0 && cluster !== 'default' && view.get(clusterRecords.key(cluster)) === undefined)
     return refuse('not-found', msg('hosts.cluster-not-found', { cluster }));
+  if (privileges.includes('own-hosts') && ownerOf(view, 'cluster', cluster) !== team)
+    return refuse('invalid-request', msg('workers.grant-needs-own-cluster', { team }));
   const invalid = privileges.filter(isNamedPrivilege).find((each) => !isGrantable(each));
   if (invalid !== undefined) {
     const path = pathOfPrivilege(invalid);

@@ -25,6 +25,7 @@ import { refuseDuringUndeploy, refuseResume, refuseStart } from './check-start.t
 import { confineNewVersion } from './confinement.ts';
 import { refuseUngranted } from './grants.ts';
 import { domainOf, isFree, ownerWrite } from './names.ts';
+import { refuseOwnHost } from './own-hosts.ts';
 import { refuseWithHosts } from './transfers.ts';
 
 /** How many grants are sent to the steward with a command that names no cluster. */
@@ -60,6 +61,7 @@ export const isolationGuard: CommandGuard = {
   },
 
   refuse(command, resource, view, actor) {
+    if (command.kind === 'token.create' || command.kind === 'member.admit') return refuseOwnHost(view, command);
     const named = namedBy(resource);
     if (named === undefined) return undefined;
     // In a dry run, a free name has not been acquired.

@@ -36,6 +36,8 @@ function labelWrite(view: CatalogView, hostId: HostId, cluster: string | undefin
   return { key: hostIntentRecords.key(hostId), value: { ...intent, labels } };
 }
 
+const refuseOwnHost = (host: string) => refuse('conflict', msg('workers.team-host-fixed', { host }));
+
 function refuseUnavailable({ cluster, hostId }: HostCommand, view: CatalogView): Refused | undefined {
   if (view.get(clusterRecords.key(cluster)) === undefined)
     return refuse('not-found', msg('hosts.cluster-not-found', { cluster }));
@@ -43,6 +45,7 @@ function refuseUnavailable({ cluster, hostId }: HostCommand, view: CatalogView):
     return refuse('conflict', msg('teams.cluster-public', { cluster }));
   const found = activeMember(view, hostId);
   if (!found.ok) return found;
+  if (found.member.worker?.team !== undefined) return refuseOwnHost(found.member.name);
   if ((privateClusterOf(view, hostId) ?? cluster) === cluster) return undefined;
   return refuse('conflict', msg('teams.host-reserved'));
 }
@@ -72,6 +75,8 @@ export function addHost(command: HostCommand, view: CatalogView): Verdict {
 /** Returns a host to the public clusters, or deletes the request for it. */
 export function removeHost(command: HostCommand, view: CatalogView): Verdict {
   const { cluster, hostId } = command;
+  const found = activeMember(view, hostId);
+  if (found.ok && found.member.worker?.team !== undefined) return refuseOwnHost(found.member.name);
   if (privateClusterOf(view, hostId) === cluster) return accept(labelWrite(view, hostId, undefined));
   if (view.get(hostRequestRecords.key(cluster, hostId)) !== undefined) return accept(requestDeletion(command));
   return refuse('not-found', msg('teams.host-not-in-cluster', { cluster }));

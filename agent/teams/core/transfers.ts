@@ -1,3 +1,4 @@
+import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { privateSelector } from '../../../protocol/private-cluster.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
@@ -17,6 +18,7 @@ import {
   type Verdict,
   type Write,
 } from '../../catalog/core/verdict.ts';
+import { workerRoleOf } from '../../hosts/core/worker-rules.ts';
 import { clusterRecords } from '../../hosts/records.ts';
 import { routeRecords } from '../../ingress/records.ts';
 import { brokenRuleOf, databaseKeyOf, targetOf } from '../../network/core/database-links.ts';
@@ -64,7 +66,13 @@ export function setOwner(
     ...(cluster ? [{ key: clusterRecords.key(name), value: { ...cluster, selector: privateSelector(name) } }] : []),
   ];
   const after = overlay(view, writes);
+  const hasOwnHosts =
+    kind === 'cluster' &&
+    before !== undefined &&
+    before.team !== team &&
+    privateHosts(view).some((host) => host.cluster === name && workerRoleOf(view, host.hostId as HostId)?.team);
   return (
+    (hasOwnHosts ? refuseWithHosts(view, name) : undefined) ??
     refuseShared(after, kind, name) ??
     refuseLinked(after, kind, name) ??
     (kind === 'group' && actor.role !== 'admin' ? refuseApps(after, name, team) : undefined) ??

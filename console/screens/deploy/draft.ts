@@ -74,6 +74,7 @@ export interface Form extends ScheduleDraft, OptionDraft {
   readonly roles: readonly RoleDraft[];
   readonly scratch: string;
   readonly logFiles: string;
+  readonly allowWorkers: '' | 'on';
   readonly devLog: '' | 'on';
   readonly constraints: string;
   readonly affinity: string;
@@ -149,6 +150,7 @@ export function formOf(request: Request): Form {
     roles: (spec?.roles ?? []).map((role, index) => roleDraftOf(role, String(index))),
     scratch: (spec?.scratch ?? []).map(writeVolume).join('\n'),
     logFiles: (spec?.logFiles ?? []).join('\n'),
+    allowWorkers: spec?.allowWorkers ? 'on' : '',
     devLog: spec?.devLog ? 'on' : '',
     constraints: (spec?.constraints ?? []).map(writeConstraint).join('\n'),
     affinity: (spec?.affinity ?? []).map(writeAffinity).join('\n'),
@@ -266,7 +268,7 @@ const writtenKeys = [
   'secrets' as const,
   ...(['retries', 'timeoutMs'] as const),
   ...(['memoryReservationBytes', 'cpuReservationMilli'] as const),
-  ...(['scratch', 'sidecars', 'initContainers', 'imageHealth', 'roles', 'logFiles', 'devLog'] as const),
+  ...(['scratch', 'sidecars', 'initContainers', 'imageHealth', 'roles', 'logFiles', 'devLog', 'allowWorkers'] as const),
   ...optionNames,
 ];
 
@@ -312,6 +314,7 @@ function specOf(form: Form, before: VersionSpec, read: Read): VersionSpec {
         before.logFiles,
       ),
     ),
+    ...(form.allowWorkers === 'on' && { allowWorkers: true }),
     ...(form.devLog === 'on' && { devLog: true }),
     ...defined('constraints', read('constraints', eachLine(parseConstraint), before.constraints)),
     ...defined('affinity', read('affinity', eachLine(parseAffinity), before.affinity)),

@@ -42,6 +42,7 @@ const pointers: Partial<Record<FieldName, string>> = {
   volumes: '/spec/volumes',
   scratch: '/spec/scratch',
   logFiles: '/spec/logFiles',
+  allowWorkers: '/spec/allowWorkers',
   devLog: '/spec/devLog',
   description: '/spec/description',
   constraints: '/spec/constraints',

@@ -1,4 +1,5 @@
 import { t } from '../../text/text.ts';
+import { CheckField } from '../../ui/check-field.tsx';
 import { Collapsible } from '../../ui/collapsible.tsx';
 import type { Form } from './draft.ts';
 import { type FieldsProps, fieldsOf } from './form-fields.tsx';
@@ -17,6 +18,11 @@ export function PlacementFields(props: FieldsProps) {
         {area('affinity', 'deploy.affinity', 'deploy.affinityHint', 2)}
         {area('spread', 'deploy.spread', 'deploy.spreadHint', 2)}
         {input('maxPerHost', 'deploy.maxPerHost', 'deploy.maxPerHostHint')}
+        <CheckField
+          label={t('deploy.allowWorkers')}
+          isChecked={props.form.allowWorkers === 'on'}
+          onCheck={(isOn) => props.onChange({ allowWorkers: isOn ? 'on' : '' })}
+        />
       </div>
     </Collapsible>
   );

@@ -407,6 +407,7 @@ export const zh: Messages = {
   'deploy.option.interactive': '保持标准输入打开',
   'deploy.option.on': '开',
   'deploy.option.off': '关',
+  'deploy.allowWorkers': '也可在工作主机上运行',
   'deploy.zoneRouting': '区域之间的流量',
   'deploy.zoneRouting.on': '优先同一区域',
   'deploy.zoneRouting.off': '均匀分配',

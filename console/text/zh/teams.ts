@@ -46,6 +46,7 @@ export const zhTeams: Readonly<Record<keyof typeof enTeams, string>> = {
   'privilege.unconfined-builds': '不受限的构建',
   'privilege.adopt-volumes': '接管 Docker 卷',
   'privilege.kernel-tuning': '更高的限制和全部 sysctl',
+  'privilege.own-hosts': '添加自有主机作为工作主机，并在其上使用主机选项',
   'privilege.driver-options': '卷插件选项（可能获得整个网格的控制权）',
   'privilege.gpus': 'GPU 设备',
   'privilege.host-access': '主机访问（可控制整个网格）',

@@ -29,6 +29,7 @@ const containerSources: Sources = {
   imageHealth: 'healthcheck',
   roles: 'x-shoal.roles',
   logFiles: 'x-shoal.logFiles',
+  allowWorkers: 'x-shoal.allowWorkers',
   devLog: 'x-shoal.devLog',
   labels: 'labels deploy.labels',
   constraints: 'deploy.placement.constraints platform',

@@ -1,0 +1,63 @@
+import type { HostId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { AdmitCommand } from '../../../protocol/schemas/admission.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import { includesPrivilege, type Privilege } from '../../../protocol/team-values.ts';
+import { ownerOf } from '../../access/core/access.ts';
+import { type CatalogView, type Refused, refuse } from '../../catalog/core/verdict.ts';
+import { evictionRecords, memberRecords, tokenRecords } from '../../hosts/records.ts';
+import { excessesOf } from './ceilings.ts';
+import { gpuVariablesOf, needsOfSpec } from './check-spec.ts';
+import { privilegesOf, refuseUngranted } from './grants.ts';
+
+/** Each team's share of the mesh's hosts and join tokens. Removed hosts stay in the catalog for good. */
+const HOSTS_MAX = 32;
+const HOSTS_EVER_MAX = 500;
+const TOKENS_MAX = 64;
+
+const hostsOf = (view: CatalogView, team: string) =>
+  view
+    .list(memberRecords.prefix())
+    .flatMap(({ value }) => (value.worker?.team === team ? (value.hostId as HostId) : []));
+
+/** Refuses a join token for a team's own hosts, or a join with it, unless the team has the grant and is within its share. */
+export function refuseOwnHost(
+  view: CatalogView,
+  command: CommandOf<'token.create'> | AdmitCommand,
+): Refused | undefined {
+  const isJoin = command.kind === 'member.admit';
+  const stored = isJoin ? view.get(tokenRecords.key(command.tokenId)) : undefined;
+  if (isJoin && (stored?.secretHash !== command.secretHash || stored.usedBy.includes(command.hostId))) return undefined;
+  const { team, cluster } = (isJoin ? stored : command) ?? {};
+  if (team === undefined || cluster === undefined) return undefined;
+  const ever = hostsOf(view, team);
+  const hosts = ever.filter((hostId) => view.get(evictionRecords.key(hostId)) === undefined);
+  const tokens = view.list(tokenRecords.prefix()).filter(({ value }) => value.team === team);
+  if (hosts.length >= HOSTS_MAX || ever.length >= HOSTS_EVER_MAX)
+    return refuse('quota-exceeded', msg('workers.too-many-hosts', { team, max: HOSTS_MAX, maxEver: HOSTS_EVER_MAX }));
+  if (!isJoin && tokens.length >= TOKENS_MAX)
+    return refuse('quota-exceeded', msg('workers.too-many-tokens', { team, max: TOKENS_MAX }));
+  return refuseUngranted(view, { team, cluster }, 'own-hosts', ['/cluster']);
+}
+
+/** Checks whether a replica uses an option that its team has no grant for, other than `own-hosts`. */
+export function needsOwnHost(
+  view: CatalogView,
+  {
+    group,
+    cluster,
+    spec,
+  }: { readonly group: string; readonly cluster: string; readonly spec: VersionSpec | undefined },
+): boolean {
+  const team = cluster === 'default' ? undefined : ownerOf(view, 'cluster', cluster);
+  if (team === undefined || spec === undefined) return false;
+  const held = privilegesOf(view, team, cluster);
+  // After the grant is revoked, such replicas must not move to the cluster's other hosts.
+  if (!held.includes('own-hosts') && hostsOf(view, team).length === 0) return false;
+  const needs: Privilege[] = needsOfSpec(view, spec, group).map(({ privilege }) => privilege);
+  if (gpuVariablesOf(spec).length > 0) needs.push('gpus');
+  if (excessesOf(spec, undefined).length > 0) needs.push('kernel-tuning');
+  const others = held.filter((privilege) => privilege !== 'own-hosts');
+  return needs.some((need) => includesPrivilege(['own-hosts'], need) && !includesPrivilege(others, need));
+}
