@@ -5,6 +5,7 @@ import {
   type MeshUpgrade,
   type Operation,
 } from '../../protocol/schemas/operation.ts';
+import { rebootDefaults } from '../../protocol/schemas/reboot.ts';
 import { releaseLimits } from '../../protocol/schemas/release.ts';
 import { CliError, exitCodeOf, formatProblem, nextStep } from './cli-error.ts';
 import type { Api } from './client/api.ts';
@@ -89,6 +90,7 @@ async function follow(
       extraWaitMs = releaseLimits.restartMs;
       throwIfPaused(operation);
     }
+    if (operation.kind === 'reboot') extraWaitMs = operation.bootTimeoutMs ?? rebootDefaults.bootTimeoutMs;
     if (mayBeHeld && isHeld(operation)) return operation;
     mayBeHeld ||= untilHeld === 'next' && !isHeld(operation);
   }

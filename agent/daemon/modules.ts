@@ -51,6 +51,7 @@ import { createOperationsModule, operationsModule } from '../operations/index.ts
 import type { PreviewsAdapters } from '../previews/deps.ts';
 import { createPreviewsModule, previewsModule } from '../previews/index.ts';
 import { createQuotasModule, quotasModule } from '../quotas/index.ts';
+import { createRebootsModule, type RebootsAdapters, rebootsModule } from '../reboots/index.ts';
 import { createReleasesModule, type ReleasesAdapters, releasesModule } from '../releases/index.ts';
 import { createRuntimeModule, type RuntimeAdapters, type RuntimeUpcalls, runtimeModule } from '../runtime/index.ts';
 import { createSecretsModule, type SecretsAdapters, secretsModule } from '../secrets/index.ts';
@@ -91,6 +92,7 @@ export type Adapters = MeshModuleDeps &
   OffsiteAdapters &
   DiagnosticsAdapters &
   WhatIfAdapters &
+  RebootsAdapters &
   NotificationsAdapters &
   MetricsAdapters;
 
@@ -188,6 +190,7 @@ export const modules = ModuleList.of<Base>()
   )
   .library('workers')
   .add('whatif', whatIfModule, createWhatIfModule)
+  .add('reboots', rebootsModule, createRebootsModule)
   .add('notifications', notificationsModule, (deps, _earlier, platform) =>
     createNotificationsModule({ ...deps, platform }),
   );

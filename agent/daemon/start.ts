@@ -42,6 +42,7 @@ import { SocketDataplane } from '../network/socket-dataplane.ts';
 import { httpWebhooks } from '../notifications/post-webhook.ts';
 import { sendMail } from '../notifications/send-mail.ts';
 import { HttpForges } from '../previews/forges/http-forges.ts';
+import { systemMaintainer } from '../reboots/system-maintainer.ts';
 import { openInstallation } from '../releases/disk-installation.ts';
 import { SystemDiskMeter } from '../runtime/disk-guard/system-disk-meter.ts';
 import { COPIES, DiskMountFiles } from '../runtime/disk-mount-files.ts';
@@ -132,6 +133,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       meter: createUsageMeter(),
       scraper: httpScraper,
       installation: await openInstallation(join(config.dataDir, 'upgrade')),
+      maintainer: systemMaintainer(join(config.dataDir, 'reboot')),
       natSettings: config.nat,
       zone: config.zone,
       labels: config.labels,

@@ -10,6 +10,7 @@ export const SERVICES = [
   'shoal-wireguard',
   'shoal-floating',
   'shoal-upgrade',
+  'shoal-reboot',
 ] as const;
 type Service = (typeof SERVICES)[number];
 

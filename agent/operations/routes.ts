@@ -21,6 +21,7 @@ import {
   MoveOperation,
   Operation,
   OperationState,
+  RebootOperation,
   StackDataOperation,
   StackOperation,
   VolumeOperation,
@@ -62,6 +63,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
               VolumeOperation.properties.kind,
               StackOperation.properties.kind,
               MeshUpgrade.properties.kind,
+              RebootOperation.properties.kind,
               DatabaseOperation.properties.kind,
               BackupOperation.properties.kind,
               StackDataOperation.properties.kind,
@@ -153,6 +155,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
 function cancellationOf(operation: Operation): Command {
   const { id: operationId } = operation;
   if (operation.kind === 'mesh-upgrade') return { kind: 'mesh-upgrade.control', operationId, action: 'cancel' };
+  if (operation.kind === 'reboot') return { kind: 'reboot.cancel', operationId };
   if (isBackupOperation(operation)) return { kind: 'backup-operation.cancel', operationId };
   if (isImageOperation(operation)) return { kind: 'image-operation.cancel', operationId };
   if (isStackOperation(operation)) return { kind: 'stack-operation.cancel', group: operation.group, operationId };

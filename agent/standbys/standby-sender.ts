@@ -183,6 +183,8 @@ export class StandbySender {
       }
       reasons.set(hostId, reason);
       if (hostId !== existing) continue;
+      // The host returns soon, and another one would need a full copy.
+      if (view.intentOf(hostId)?.reboot !== undefined && stateOf(hostId) !== 'down') break;
       progress.unfitSinceMs ??= clock.monotonicMs();
       if (stateOf(hostId) !== 'drained' && clock.monotonicMs() - progress.unfitSinceMs < REPLACE_AFTER_MS) break;
     }

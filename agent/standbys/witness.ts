@@ -84,6 +84,7 @@ export class Witness {
     const { view, clock } = this.#context;
     const host = view.host(hostId);
     if (host?.status === 'left' || host?.record?.isShuttingDown) return 'shut-down';
+    if (view.intentOf(hostId)?.reboot?.mayGoDown) return 'shut-down';
     if (host?.status !== 'dead') return 'undecided';
     const responds = await this.#probe(hostId, signal);
     if (responds) this.#respondedMs.set(hostId, clock.monotonicMs());

@@ -23,6 +23,7 @@ import { isUp, readHosts } from './read-hosts.ts';
 import { readNames } from './read-names.ts';
 import { readVolumes } from './read-volumes.ts';
 import { readDependents, readWorkloads } from './read-workloads.ts';
+import { rebootOutages } from './reboot-outages.ts';
 import { whatIfRoutes } from './routes.ts';
 
 export type { WhatIfAdapters } from './deps.ts';
@@ -117,13 +118,20 @@ function present(
   };
 }
 
+export interface WhatIfServices {
+  rebootOutages(hostIds: readonly HostId[], movesVolumes: boolean): ReturnType<typeof rebootOutages>;
+}
+
 /** Creates the API that predicts the loss of hosts. It computes one prediction at a time, and only on request. */
-export function createWhatIfModule(base: WhatIfModuleDeps): { api: WhatIfApi } {
+export function createWhatIfModule(base: WhatIfModuleDeps): { api: WhatIfApi; services: WhatIfServices } {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const pool = new SharedPool('predictions', PREDICTIONS_MAX);
   const limiter = new Limiter(1);
   let ofAllHosts: Prediction | undefined;
   return {
+    services: {
+      rebootOutages: (hostIds, movesVolumes) => limiter.run(() => rebootOutages(deps, hostIds, movesVolumes)),
+    },
     api: {
       async whatIf(query, caller) {
         const isOfAll = query.host === undefined && query.zone === undefined;

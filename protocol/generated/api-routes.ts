@@ -166,6 +166,10 @@ interface Schemas {
   QuotaChange: Static<typeof import('../schemas/quota.ts').QuotaChange>;
   QuotaStatus: Static<typeof import('../schemas/quota.ts').QuotaStatus>;
   RebalanceRequest: Static<typeof import('../schemas/move.ts').RebalanceRequest>;
+  RebootPlan: Static<typeof import('../schemas/reboot.ts').RebootPlan>;
+  RebootRequest: Static<typeof import('../schemas/reboot.ts').RebootRequest>;
+  RebootWindow: Static<typeof import('../schemas/reboot.ts').RebootWindow>;
+  RebootWindowStatus: Static<typeof import('../schemas/reboot.ts').RebootWindowStatus>;
   Recording: Static<typeof import('../schemas/recording.ts').Recording>;
   RecoveryCodes: Static<typeof import('../schemas/second-factor.ts').RecoveryCodes>;
   RecoveryReport: Static<typeof import('../schemas/recovery.ts').RecoveryReport>;
@@ -562,6 +566,10 @@ export interface RouteTypes {
     request: { params: { kind: 'group' | 'namespace' | 'cluster' | 'network' | 'domain'; name: string | number }; query?: never; body?: never };
     response: undefined;
   };
+  deleteRebootWindow: {
+    request: { params?: never; query?: never; body?: never };
+    response: undefined;
+  };
   deleteRecording: {
     request: { params: { recording: string | number }; query?: never; body?: never };
     response: undefined;
@@ -950,6 +958,10 @@ export interface RouteTypes {
     request: { params: { team: string | number }; query?: never; body?: never };
     response: Schemas['QuotaStatus'];
   };
+  getRebootWindow: {
+    request: { params?: never; query?: never; body?: never };
+    response: Schemas['RebootWindowStatus'];
+  };
   getRecoveryReport: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['RecoveryReport'];
@@ -1235,7 +1247,7 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'volume-failover' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'stack-fork' | 'mesh-upgrade' | 'database-import' | 'database-upgrade' | 'database-remove' | 'backup-run' | 'backup-prune' | 'backup-check' | 'snapshot-stack' | 'restore-stack' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; group?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'preheat' | 'verify' | 'collect' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'volume-failover' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'stack-fork' | 'mesh-upgrade' | 'reboot' | 'database-import' | 'database-upgrade' | 'database-remove' | 'backup-run' | 'backup-prune' | 'backup-check' | 'snapshot-stack' | 'restore-stack' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -1407,6 +1419,10 @@ export interface RouteTypes {
     request: { params?: never; query?: { maxMoves?: number }; body?: never };
     response: { moves: Array<Schemas['Move']> };
   };
+  planReboot: {
+    request: { params?: never; query?: never; body?: Schemas['RebootRequest'] };
+    response: Schemas['RebootPlan'];
+  };
   planRoutes: {
     request: { params: { group: string | number; app: string | number }; query?: { ports?: boolean }; body: Schemas['RoutePlanRequest'] };
     response: Schemas['RoutePlan'];
@@ -1541,6 +1557,10 @@ export interface RouteTypes {
   rebalance: {
     request: { params?: never; query?: never; body?: Schemas['RebalanceRequest'] };
     response: Schemas['Operation'];
+  };
+  rebootHosts: {
+    request: { params?: never; query?: never; body?: Schemas['RebootRequest'] };
+    response: Schemas['RebootPlan'] | Schemas['Operation'];
   };
   recoverOldCopy: {
     request: { params: { group: string | number; volume: string | number; copy: string | number }; query?: never; body: Schemas['OldCopyRecovery'] };
@@ -1749,6 +1769,10 @@ export interface RouteTypes {
   setPreviews: {
     request: { params: { group: string | number }; query?: never; body?: Schemas['PreviewsChange'] };
     response: Schemas['Previews'];
+  };
+  setRebootWindow: {
+    request: { params?: never; query?: never; body: Schemas['RebootWindow'] };
+    response: Schemas['RebootWindowStatus'];
   };
   setReleaseKey: {
     request: { params?: never; query?: never; body: Schemas['ReleaseKey'] };
@@ -1985,6 +2009,7 @@ export const routes = {
   deleteOidc: { method: 'DELETE', path: '/v1/oidc' },
   deleteOldCopy: { method: 'DELETE', path: '/v1/groups/{group}/volumes/{volume}/old-copies/{copy}' },
   deleteOwner: { method: 'DELETE', path: '/v1/owners/{kind}/{name}' },
+  deleteRebootWindow: { method: 'DELETE', path: '/v1/reboot-window' },
   deleteRecording: { method: 'DELETE', path: '/v1/recordings/{recording}' },
   deleteReplication: { method: 'DELETE', path: '/v1/repositories/{repository}/replication' },
   deleteRepository: { method: 'DELETE', path: '/v1/repositories/{repository}' },
@@ -2085,6 +2110,7 @@ export const routes = {
   getPrices: { method: 'GET', path: '/v1/prices' },
   getPushPlan: { method: 'GET', path: '/v1/stacks/{group}/git/pushes/{push}/plan' },
   getQuota: { method: 'GET', path: '/v1/teams/{team}/quota' },
+  getRebootWindow: { method: 'GET', path: '/v1/reboot-window' },
   getRecoveryReport: { method: 'GET', path: '/v1/restore/report' },
   getReleaseKey: { method: 'GET', path: '/v1/release-key' },
   getRepository: { method: 'GET', path: '/v1/repositories/{repository}' },
@@ -2184,6 +2210,7 @@ export const routes = {
   planDeployment: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/deployments/plan', hasBody: true },
   planGitStack: { method: 'POST', path: '/v1/stacks/{group}/git/plan', hasBody: true },
   planRebalance: { method: 'GET', path: '/v1/rebalance' },
+  planReboot: { method: 'POST', path: '/v1/reboots/plan', hasBody: true },
   planRoutes: { method: 'POST', path: '/v1/groups/{group}/apps/{app}/routes/plan', hasBody: true, hasIdempotencyKey: true },
   planStack: { method: 'POST', path: '/v1/stacks/{group}/plan', hasBody: true },
   planStackBackupRestore: { method: 'POST', path: '/v1/stacks/{group}/backups/restore/plan', hasBody: true },
@@ -2217,6 +2244,7 @@ export const routes = {
   readRecording: { method: 'GET', path: '/v1/recordings/{recording}' },
   readRunLogs: { method: 'GET', path: '/v1/groups/{group}/apps/{app}/runs/{run}/logs' },
   rebalance: { method: 'POST', path: '/v1/rebalance', hasBody: true, hasIdempotencyKey: true },
+  rebootHosts: { method: 'POST', path: '/v1/reboots', hasBody: true, hasIdempotencyKey: true },
   recoverOldCopy: { method: 'POST', path: '/v1/groups/{group}/volumes/{volume}/old-copies/{copy}/recover', hasBody: true, hasIdempotencyKey: true },
   refreshPreviews: { method: 'POST', path: '/v1/stacks/{group}/previews/refresh', hasBody: true, hasIdempotencyKey: true },
   releaseAppAddress: { method: 'DELETE', path: '/v1/groups/{group}/apps/{app}/floating-address' },
@@ -2269,6 +2297,7 @@ export const routes = {
   setOidc: { method: 'PUT', path: '/v1/oidc', hasBody: true },
   setOwner: { method: 'PUT', path: '/v1/owners/{kind}/{name}', hasBody: true },
   setPreviews: { method: 'PUT', path: '/v1/stacks/{group}/previews', hasBody: true },
+  setRebootWindow: { method: 'PUT', path: '/v1/reboot-window', hasBody: true },
   setReleaseKey: { method: 'PUT', path: '/v1/release-key', hasBody: true },
   setRolloutTraffic: { method: 'PUT', path: '/v1/groups/{group}/apps/{app}/rollout/traffic', hasBody: true },
   setSecret: { method: 'PUT', path: '/v1/groups/{group}/secrets/{secret}', hasBody: true },

@@ -66,6 +66,7 @@ export const calls = {
   'calls.recovery.addresses': 'looking up the addresses of a host',
   'calls.recovery.catalog': 'sending the catalog',
   'calls.recovery.duplicate': 'recording a cloned host',
+  'calls.reboots.machine': 'preparing its reboot',
   'calls.releases.status': 'reporting its release',
   'calls.releases.step': 'upgrading',
   'calls.secrets.newer': 'looking up secrets',

@@ -60,6 +60,7 @@ import { previews } from './previews.ts';
 import { proxy } from './proxy.ts';
 import { pushes } from './pushes.ts';
 import { quotas } from './quotas.ts';
+import { reboots } from './reboots.ts';
 import { recovery } from './recovery.ts';
 import { registry } from './registry.ts';
 import { releaseCommands } from './release-commands.ts';
@@ -153,6 +154,7 @@ export const english = {
   ...proxy,
   ...pushes,
   ...quotas,
+  ...reboots,
   ...recovery,
   ...registry,
   ...releaseCommands,

@@ -32,6 +32,7 @@ import { notificationSettingsCommands } from './notification-settings.ts';
 import { offsiteBackupCommands } from './offsite-backup.ts';
 import { previewCommands } from './preview.ts';
 import { quotaCommands } from './quota.ts';
+import { rebootCommands } from './reboot.ts';
 import { shellCommands } from './recording.ts';
 import { recoveryCommands } from './recovery.ts';
 import { registryStorageCommands } from './registry-storage.ts';
@@ -87,6 +88,7 @@ export const Command = Type.Union([
   ...offsiteBackupCommands,
   ...previewCommands,
   ...quotaCommands,
+  ...rebootCommands,
   ...shellCommands,
   ...recoveryCommands,
   ...registryStorageCommands,

@@ -20,6 +20,7 @@ import { codedDetail } from './message.ts';
 import { HostPath, PathReport } from './nat-paths.ts';
 import { containerNetworkFields, Ipv4 } from './network.ts';
 import { NetworkReport } from './network-health.ts';
+import { RebootHold } from './reboot.ts';
 import { command, force, requestBody } from './request.ts';
 import { HeldRoles } from './role.ts';
 import { ProxyReport } from './route-health.ts';
@@ -374,6 +375,7 @@ export const HostIntent = Type.Object(
     drain: Type.Optional(Type.Object({ operationId: OperationIdSchema, wasCordoned: Type.Boolean() })),
     /** When the drain ended. The host gets no more containers and may leave. Containers that were unreachable are stopped when it returns. */
     drainedAt: Type.Optional(Timestamp),
+    reboot: Type.Optional(RebootHold),
   },
   { $id: 'HostIntent' },
 );

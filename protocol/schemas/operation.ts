@@ -4,6 +4,7 @@ import {
   OFFSITE_BACKUPS,
   POINT_IN_TIME,
   REGISTRY_STORAGE,
+  ROLLING_REBOOTS,
   requiresFeature,
   STACK_FORKS,
   STACK_SOURCES,
@@ -30,6 +31,7 @@ import { ContainerPhase, PullProgress } from './host.ts';
 import { DigestSchema, RepositoryName } from './image.ts';
 import { CodedMessage, codedDetail, detailOf } from './message.ts';
 import { type BackupOperationKind, backupOperationFields } from './offsite-backup.ts';
+import { rebootOperationFields } from './reboot.ts';
 import { ReleaseId, UpgradeStep, unverified } from './release.ts';
 import { RolloutView } from './rollout.ts';
 import { AwaitedPorts } from './route-health.ts';
@@ -501,6 +503,13 @@ export const BackupOperationRecord = Type.Object(
 );
 export type BackupOperationRecord = Type.Static<typeof BackupOperationRecord>;
 
+/** Reboots hosts one at a time, in the order of `steps`. */
+export const RebootOperationRecord = Type.Object(
+  { ...common, ...rebootOperationFields },
+  requiresFeature(ROLLING_REBOOTS),
+);
+export type RebootOperationRecord = Type.Static<typeof RebootOperationRecord>;
+
 export const OperationRecord = Type.Union([
   AppOperationRecord,
   ImageOperationRecord,
@@ -508,6 +517,7 @@ export const OperationRecord = Type.Union([
   VolumeOperationRecord,
   StackOperationRecord,
   MeshUpgradeRecord,
+  RebootOperationRecord,
   DatabaseOperationRecord,
   BackupOperationRecord,
   StackDataOperationRecord,
@@ -580,10 +590,12 @@ export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
       | StackDataKind
       | DatabaseKind
       | BackupOperationKind
+      | 'reboot'
       | 'mesh-upgrade';
   }
 > =>
   operation.kind !== 'mesh-upgrade' &&
+  operation.kind !== 'reboot' &&
   !isImageOperation(operation) &&
   !isMoveOperation(operation) &&
   !isVolumeOperation(operation) &&
@@ -756,6 +768,12 @@ export type StackOperation = Type.Static<typeof StackOperation>;
 export const MeshUpgrade = Type.Object({ ...MeshUpgradeRecord.properties, ...apiFields }, { $id: 'MeshUpgrade' });
 export type MeshUpgrade = Type.Static<typeof MeshUpgrade>;
 
+export const RebootOperation = Type.Object(
+  { ...RebootOperationRecord.properties, ...apiFields },
+  { $id: 'RebootOperation' },
+);
+export type RebootOperation = Type.Static<typeof RebootOperation>;
+
 export const DatabaseOperation = Type.Object(
   { ...DatabaseOperationRecord.properties, ...apiFields },
   { $id: 'DatabaseOperation' },
@@ -787,6 +805,7 @@ export const Operation = Type.Union(
     VolumeOperation,
     StackOperation,
     MeshUpgrade,
+    RebootOperation,
     DatabaseOperation,
     BackupOperation,
     StackDataOperation,

@@ -45,6 +45,17 @@ command_off() { # HOST
   host_off "$1"
 }
 
+# systemd cannot restart its own namespaces, so a reboot ends like a shutdown.
+command_autoboot() {
+  local host
+  while [[ -d $DATA ]]; do
+    for host in $(host_names); do
+      if host_has_systemd "$host" && ! host_is_on "$host"; then (command_on "$host"); fi
+    done
+    sleep 1
+  done
+}
+
 command_on() { # HOST
   local unit
   host_check "${1-}"

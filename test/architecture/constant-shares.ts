@@ -70,7 +70,8 @@ export const notShared = {
     hosts/token-issuer:MAX_ADDRESSES integrity/routes:REPORTED_MAX keys/key-ring:WAITING_WRITES_MAX mesh/check-record:ANCESTORS_MAX
     mesh/gossip-limits:gossipLimits mesh/gossip-schemas:LIST_MAX mesh/history:HISTORY_MAX mesh/hlc:COUNTER_MAX mesh/liveness:INCARNATION_MAX
     mesh/stream-opening:PREFIX_BYTES_MAX mesh/sync-limits:syncLimits mesh/tombstone-packer:NUMBERED_MAX network/control-server:CONNECTIONS_MAX
-    network/network-service:WAITING_ROUNDS_MAX network/peer-prober:PROBES_MAX releases/host-upgrader:WAITING_MAX`,
+    network/network-service:WAITING_ROUNDS_MAX network/peer-prober:PROBES_MAX releases/host-upgrader:WAITING_MAX
+    reboots/serve-machine:WAITING_MAX`,
   'the size of one batch of work': `
     notifications/advance:HELD_FAILURES_MAX
     runtime/disk-pressure:SCANS_MAX images/replicator:TAGS_MAX

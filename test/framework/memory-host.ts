@@ -11,6 +11,7 @@ import type { FakeIdentity } from '../../agent/mesh/identity-fake.ts';
 import type { Transport } from '../../agent/mesh/transport.ts';
 import type { FakeUsageMeter } from '../../agent/metrics/usage-meter-fake.ts';
 import type { FakeDataplane } from '../../agent/network/dataplane-fake.ts';
+import { FakeMaintainer } from '../../agent/reboots/maintainer-fake.ts';
 import { FakeInstallation } from '../../agent/releases/installation-fake.ts';
 import { FakeDiskMeter } from '../../agent/runtime/disk-guard/disk-meter-fake.ts';
 import { FakeMachine } from '../../agent/runtime/machine-fake.ts';
@@ -41,6 +42,7 @@ export class MemoryHost {
   /** Its HTTP proxy, which also outlives the agent. */
   readonly proxy = new FakeProxy();
   readonly installation = new FakeInstallation();
+  readonly maintainer = new FakeMaintainer();
   readonly meter: FakeUsageMeter;
   readonly volumeFiles: FakeVolumeFiles;
   readonly restic: FakeRestic;

@@ -350,6 +350,7 @@ export class MemoryMesh {
       meter: host.meter,
       scraper: { get: async ({ address, port, path }) => Buffer.from(`# ${address}:${port}${path}\n`) },
       installation: host.installation,
+      maintainer: host.maintainer,
       disk,
       clock,
       log: this.#options.log ?? silentLog,

@@ -252,6 +252,11 @@ export class FakePlatform implements Platform {
     verify: () => ({ kind: 'release.verify', archives: [], signedBy: 'RWQ'.padEnd(56, 'X') }),
     add: () => Promise.reject(new ShoalError('invalid-request', msg('releases.invalid-archive'))),
   };
+  planReboot: Platform['planReboot'] = async () => ({
+    steps: this.hosts().map(({ id: hostId, name: hostName }) => ({ hostId, hostName, step: 'waiting' })),
+    outages: [],
+  });
+  rebootWindow: Platform['rebootWindow'] = (window) => ({ ...(window && { window }), isOpen: false });
   planMeshUpgrade: Platform['planMeshUpgrade'] = async ({ release }) => ({
     kind: 'mesh-upgrade.start',
     release,
@@ -459,7 +464,8 @@ export class FakePlatform implements Platform {
         if (isStackDataOperation(item)) return { ...item, steps: [], done: 0, total: item.parts.length };
         if (isBackupOperation(item)) return { ...item, done: 0, active: [] };
         if (isDatabaseOperation(item)) return { ...item, done: 0, total: 1 };
-        if (item.kind === 'mesh-upgrade') return { ...item, done: 0, total: item.steps.length };
+        if (item.kind === 'mesh-upgrade' || item.kind === 'reboot')
+          return { ...item, done: 0, total: item.steps.length };
         if (isStackOperation(item)) {
           const done = item.services.filter(({ state }) => state === 'done').length;
           return { ...item, done, total: item.services.length };

@@ -79,7 +79,7 @@ function restored(record: CatalogRecord, at: string): CatalogRecord | undefined 
   // The run may have started since, and must not start twice.
   if (runRecords.owns(key) && isActive(value)) return undefined;
   if (operationRecords.owns(key) && value.state === 'running') return changed({ state: 'cancelled', finishedAt: at });
-  if (hostIntentRecords.owns(key)) return changed({ drain: undefined });
+  if (hostIntentRecords.owns(key)) return changed({ drain: undefined, reboot: undefined });
   // The time to live may have been extended since, and expiry deletes volumes.
   if (stackRecords.owns(key)) return changed({ expiresAt: undefined, temporarySince: undefined });
   return record;

@@ -15,6 +15,7 @@ import { containerTable } from './container.ts';
 import { addDrain } from './drain.ts';
 import { addHostAdd } from './host-add.ts';
 import { addHostDf } from './host-df.ts';
+import { addReboot } from './host-reboot.ts';
 import { addWhatIf } from './host-whatif.ts';
 import { addUsage } from './usage.ts';
 
@@ -39,6 +40,7 @@ function addHost(program: Command, handle: Handle): void {
   );
   addWhatIf(host, handle);
   addDrain(program, host, handle);
+  addReboot(host, handle);
 }
 
 const reservedMemory = ({ capacity }: Host): string =>

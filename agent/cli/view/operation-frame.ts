@@ -12,6 +12,7 @@ import {
   type MeshUpgrade,
   type Operation,
   type OperationStep,
+  type RebootOperation,
   type StackDataOperation,
   type StackOperation,
   type VolumeOperation,
@@ -23,6 +24,7 @@ import { IMAGE_URGENCY, imageOperationTitle, imageStepLines } from './image-step
 import { blobsLine, dnsLine, MOVE_URGENCY, moveOperationTitle, moveStepLines } from './move-steps.ts';
 import { type Paint, toneOf } from './paint.ts';
 import { amount, bar, sources } from './progress.ts';
+import { rebootStepText } from './reboots.ts';
 import { SERVICE_URGENCY, serviceProgress, stackOperationTitle } from './stacks.ts';
 import { volumeOperationTitle, volumeStepText } from './volumes.ts';
 
@@ -38,7 +40,13 @@ export interface FrameContext {
 type Step = OperationStep['step'];
 type OperationWithSteps = Exclude<
   Operation,
-  VolumeOperation | StackOperation | StackDataOperation | MeshUpgrade | BackupOperation | DatabaseOperation
+  | VolumeOperation
+  | StackOperation
+  | StackDataOperation
+  | MeshUpgrade
+  | RebootOperation
+  | BackupOperation
+  | DatabaseOperation
 >;
 
 const MARKS: Readonly<Record<Step, readonly [unicode: string, ascii: string]>> = {
@@ -79,6 +87,7 @@ export function operationTitle(operation: Operation): string {
   if (isDatabaseOperation(operation)) return databaseOperationTitle(operation);
   if (isStackOperation(operation)) return stackOperationTitle(operation);
   if (operation.kind === 'mesh-upgrade') return `upgrade mesh to ${operation.release}`;
+  if (operation.kind === 'reboot') return 'rolling reboot';
   const version = operation.version === undefined ? '' : ` v${operation.version}`;
   const isJob = operation.runId !== undefined;
   const counted = operation.replicas === undefined || isJob ? '' : `, ${count(operation.replicas, 'replica')}`;
@@ -103,6 +112,25 @@ export function operationFrame(operation: Operation, context: FrameContext): str
   if (isDatabaseOperation(operation)) return [title, `  ${databaseStepText(operation)}`];
   if (isStackOperation(operation)) return [title, ...serviceLines(operation, context)];
   if (operation.kind === 'mesh-upgrade') return [title, ...upgradeLines(operation, context)];
+  if (operation.kind === 'reboot') {
+    const urgency = [
+      'failed',
+      'draining',
+      'upgrading',
+      'rebooting',
+      'recovering',
+      'uncordoning',
+      'skipped',
+      'waiting',
+      'done',
+    ] as const;
+    const shown = mostUrgent(operation.steps, urgency, Math.max(1, context.height - 2));
+    return [
+      title,
+      ...shown.map((step) => `  ${rebootStepText(step, operation)}`),
+      `${operation.done}/${operation.total} done`,
+    ];
+  }
   const moves = ((isMoveOperation(operation) && operation.volumeMoves) || []).map((move) => ({
     move,
     step: move.state,

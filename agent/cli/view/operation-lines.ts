@@ -17,6 +17,7 @@ import { imageStepKey, imageStepText } from './image-steps.ts';
 import { moveStepKey, moveStepText } from './move-steps.ts';
 import { operationTitle, rolloutLines } from './operation-frame.ts';
 import { amount, quarter, sources } from './progress.ts';
+import { rebootStepText } from './reboots.ts';
 import { serviceProgress } from './stacks.ts';
 import { volumeStepKey, volumeStepText } from './volumes.ts';
 
@@ -47,6 +48,11 @@ function linesOf(operation: Operation): { readonly of: string; readonly state: s
     return [{ of: operation.id, state: backupStepKey(operation), text: backupStepText(operation) }];
   if (isDatabaseOperation(operation))
     return [{ of: operation.id, state: databaseStepKey(operation), text: databaseStepText(operation) }];
+  if (operation.kind === 'reboot')
+    return operation.steps.map((step) => {
+      const text = rebootStepText(step, operation);
+      return { of: step.hostId, state: text, text };
+    });
   if (operation.kind === 'mesh-upgrade')
     return operation.steps.map(({ hostId, hostName, step }) => ({
       of: hostId,

@@ -50,6 +50,7 @@ export function setHost(command: CommandOf<'host.set'>, view: CatalogView): Verd
     labels,
     cordoned,
     ...(cordoned && drainedAt !== undefined ? { drainedAt } : {}),
+    ...(before.reboot && { reboot: { ...before.reboot, wasCordoned: command.cordoned ?? before.reboot.wasCordoned } }),
   };
   return { ok: true, writes: [{ key, value: intent }], body: intent, primaryKey: key };
 }

@@ -43,6 +43,7 @@ const kindsByEvent = new Map([
   ['volume.failed-over', 'volume.failed-over'],
   ['volume.failover-blocked', 'volume.failover-blocked'],
   ['volume.fenced', 'volume.fenced'],
+  ['reboot-window.blocked', 'maintenance.failed'],
   ['run.failed', 'job.failed'],
   ['run.timed-out', 'job.failed'],
   ['run.unknown', 'job.failed'],
@@ -65,7 +66,9 @@ function kindOf(operation: OperationRecord): string | undefined {
     return undefined;
   if (operation.kind === 'snapshot-stack' || (operation.kind === 'volume-snapshot' && !operation.parentId))
     return 'snapshot.failed';
-  if (['drain', 'volume-move', 'volume-restore', 'restore-stack', 'database-upgrade'].includes(operation.kind))
+  if (
+    ['drain', 'reboot', 'volume-move', 'volume-restore', 'restore-stack', 'database-upgrade'].includes(operation.kind)
+  )
     return 'parentId' in operation || 'drainId' in operation ? undefined : 'maintenance.failed';
   return ['deploy', 'upgrade', 'restart', 'rollback', 'stack-deploy', 'stack-rollback'].includes(operation.kind)
     ? 'deploy.failed'

@@ -16,6 +16,7 @@ const nameCodes = {
   'delete-app': 'apps.kind-delete-app',
   drain: 'apps.kind-drain',
   rebalance: 'apps.kind-rebalance',
+  reboot: 'reboots.operation',
   verify: 'images.operation-verify',
   collect: 'images.operation-gc',
   'volume-create': 'volumes.operation-create',

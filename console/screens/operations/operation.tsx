@@ -5,6 +5,7 @@ import { formatElapsed } from '../../format/time.ts';
 import { nowMs } from '../../store/clock.ts';
 import { linkTo } from '../../store/link.ts';
 import { useOperation } from '../../store/lists.ts';
+import { rebootText } from '../../text/reboot-text.ts';
 import { stackText } from '../../text/stack-text.ts';
 import { detailText, t } from '../../text/text.ts';
 import { upgradeText } from '../../text/upgrade-text.ts';
@@ -156,5 +157,6 @@ function Cancel({ operation }: { readonly operation: Operation }) {
 
 function cancelDescription(operation: Operation): string {
   if (operation.kind === 'mesh-upgrade') return upgradeText('cancelDescription');
+  if (operation.kind === 'reboot') return rebootText('cancelDescription');
   return isStackOperation(operation) ? stackText('cancelDescription') : t('operation.cancelDescription');
 }

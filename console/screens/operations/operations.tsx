@@ -10,7 +10,7 @@ import { OperationTable } from './operation-table.tsx';
 const kinds = [
   ...(['deploy', 'upgrade', 'restart', 'rollback', 'scale', 'undeploy', 'delete-app'] as const),
   ...(['stack-deploy', 'stack-rollback', 'stack-fork', 'stack-remove', 'snapshot-stack', 'restore-stack'] as const),
-  ...(['drain', 'rebalance', 'preheat', 'verify', 'collect', 'mesh-upgrade'] as const),
+  ...(['drain', 'rebalance', 'preheat', 'verify', 'collect', 'mesh-upgrade', 'reboot'] as const),
   ...([
     'volume-create',
     'volume-move',

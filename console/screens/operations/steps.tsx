@@ -6,6 +6,7 @@ import type {
   MoveStep,
   Operation,
   OperationStep,
+  RebootOperation,
   StackDataOperation,
   StackOperation,
   VolumeOperation,
@@ -22,6 +23,7 @@ import { type Column, Table } from '../../ui/table.tsx';
 import { BackupStep } from '../backups/backup-step.tsx';
 import { DatabaseStep } from '../databases/database-step.tsx';
 import { ServiceSteps } from '../stacks/service-steps.tsx';
+import { RebootSteps } from './reboot-steps.tsx';
 import {
   isBackupOperation,
   isDatabaseOperation,
@@ -58,6 +60,7 @@ const tones: Readonly<Record<OperationStep['step'] | ImageOperationStep['step'] 
 /** Lists an operation's steps per service, replica, container or host. For a drain, it also shows the image data left to hand off. */
 export function Steps({ operation }: { readonly operation: Operation }) {
   if (operation.kind === 'mesh-upgrade') return <UpgradeSteps operation={operation} />;
+  if (operation.kind === 'reboot') return <RebootSteps operation={operation} />;
   if (isBackupOperation(operation)) return <BackupStep operation={operation} />;
   if (isDatabaseOperation(operation)) return <DatabaseStep operation={operation} />;
   if (isStackOperation(operation)) return <ServiceSteps operation={operation} />;
@@ -124,7 +127,13 @@ function StepTable({
 }: {
   readonly operation: Exclude<
     Operation,
-    VolumeOperation | StackOperation | StackDataOperation | DatabaseOperation | BackupOperation | MeshUpgrade
+    | VolumeOperation
+    | StackOperation
+    | StackDataOperation
+    | DatabaseOperation
+    | BackupOperation
+    | MeshUpgrade
+    | RebootOperation
   >;
 }) {
   if (isImageOperation(operation))

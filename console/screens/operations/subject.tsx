@@ -29,6 +29,7 @@ export const isBackupOperation = (operation: Operation): operation is BackupOper
   ['backup-run', 'backup-prune', 'backup-check'].includes(operation.kind);
 export const isAppOperation = (operation: Operation): operation is AppOperation =>
   operation.kind !== 'mesh-upgrade' &&
+  operation.kind !== 'reboot' &&
   !isImageOperation(operation) &&
   !isMoveOperation(operation) &&
   !isVolumeOperation(operation) &&
@@ -43,6 +44,8 @@ export function Subject({ operation }: { readonly operation: Operation }) {
     return <AppSubject operation={operation} />;
   }
   if (operation.kind === 'mesh-upgrade') return <span class="wrap">{operation.release}</span>;
+  if (operation.kind === 'reboot')
+    return <span>{operation.steps.length === 1 ? operation.steps[0]?.hostName : t('operation.allHosts')}</span>;
   if (isStackOperation(operation) || isStackDataOperation(operation)) return <StackSubject name={operation.group} />;
   if (isBackupOperation(operation)) return <a href={linkTo(['settings'], { tab: 'backups' })}>{operation.target}</a>;
   if (isDatabaseOperation(operation))

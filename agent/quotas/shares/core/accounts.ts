@@ -72,7 +72,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('settings credentials removedusers quotas grants usage forwards notified', byAdmins),
   ...each('templatecatalogs templatechunks', byAdmins),
   ...each(
-    'members evictions tokens hosts restarts moves features reachability subnets adoptions releases upgrades',
+    'members evictions tokens hosts restarts moves features reachability subnets adoptions releases upgrades reboots',
     byAdmins,
   ),
   ...each('authorities uploadedcerts meshkeys sshhostkey allowlists networkexceptions', byAdmins),

@@ -67,6 +67,7 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.recovery.addresses': '查询主机地址',
   'calls.recovery.catalog': '发送目录',
   'calls.recovery.duplicate': '记录克隆的主机',
+  'calls.reboots.machine': '准备重启',
   'calls.releases.status': '报告版本',
   'calls.releases.step': '升级',
   'calls.secrets.newer': '查询机密',

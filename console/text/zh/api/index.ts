@@ -61,6 +61,7 @@ import { previews } from './previews.ts';
 import { proxy } from './proxy.ts';
 import { pushes } from './pushes.ts';
 import { quotas } from './quotas.ts';
+import { reboots } from './reboots.ts';
 import { recovery } from './recovery.ts';
 import { registry } from './registry.ts';
 import { releaseCommands } from './release-commands.ts';
@@ -154,6 +155,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...proxy,
   ...pushes,
   ...quotas,
+  ...reboots,
   ...recovery,
   ...registry,
   ...releaseCommands,
