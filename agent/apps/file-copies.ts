@@ -45,8 +45,8 @@ const Found = Type.Union([
     access: StoredFile.properties.writable,
   }),
 ]);
-const findCall = defineCall('files.find-copy', { request: Request, response: Found, timeoutMs: 5_000 });
-const readCall = defineCall('files.read-copy', { request: Request, response: rawBytes, timeoutMs: 5_000 });
+const findCall = defineCall('files.find-copy', { request: Request, response: Found, timeoutMs: 5_000 , toWorkers: true});
+const readCall = defineCall('files.read-copy', { request: Request, response: rawBytes, timeoutMs: 5_000 , toWorkers: true});
 type Source = NonNullable<Type.Static<typeof Found>> & { readonly hostId: HostId };
 
 export type FileCopiesDeps = Pick<RuntimeAdapters, 'mountFiles' | 'clock' | 'log'> &
@@ -69,9 +69,16 @@ export class FileCopies {
   constructor(deps: FileCopiesDeps, contents: FileContents) {
     this.#deps = deps;
     this.#contents = contents;
-    const { calls, mountFiles } = deps;
-    calls.serve(findCall, async ({ name }) => (await mountFiles.findCopy(name)) ?? null);
-    calls.serve(readCall, ({ name, offset }) => mountFiles.readCopy(name, offset, CHUNK_BYTES));
+    const { calls, mountFiles, view } = deps;
+    const allowWorker = ({ name }: { readonly name: string }, from: HostId) => {
+      const [group = '', app = ''] = name.split('+');
+      const isOwn = (each: { readonly hostId: HostId; readonly group: string; readonly app: string }) =>
+        each.hostId === from && each.group === group && each.app === app;
+      // A worker has no assignments of other workers.
+      return view.assignmentsOn(from).some(isOwn) || view.containersOf(group, app).some(isOwn);
+    };
+    calls.serve(findCall, async ({ name }) => (await mountFiles.findCopy(name)) ?? null, { allowWorker });
+    calls.serve(readCall, ({ name, offset }) => mountFiles.readCopy(name, offset, CHUNK_BYTES), { allowWorker });
     this.#cleanup = this.#defineCleanup();
   }
 
@@ -168,7 +175,7 @@ export class FileCopies {
       });
     return (
       (await newest(predecessors.map(({ hostId }) => this.#find(hostId, name, signal)))) ??
-      newest(view.aliveIds().map(tryHost))
+      newest(view.liveHostIds().filter((hostId) => view.hasRun(hostId, identity)).map(tryHost))
     );
   }
 
@@ -234,6 +241,9 @@ export class FileCopies {
     const containersOf = (group: string, app: string) => view.containersOf(group, app).filter(isReachable);
     const isMovable = ((await mountFiles.findCopy(name))?.sizeBytes ?? 0) <= limits.fileCopyBytes;
     if (isCopyNeeded(records, { name, isMovable }, calls.hostId, containersOf)) return;
+    // An app leaves a worker's view with its last replica, but its next one may still need the copy.
+    const [group = '', app = ''] = name.split('+');
+    if (view.isWorker(calls.hostId) && !readApp(records, group, app) && view.hasRun(calls.hostId, { group, app })) return;
     // A stack that fails goes back to the old versions, even of the services that it had finished.
     if (this.#deps.runningOperations.list(isStackOperation).some(({ group }) => name.startsWith(`${group}+`))) return;
     await mountFiles.removeCopy(name);

@@ -6,7 +6,7 @@ import { catalogViewOf } from '../catalog/catalog.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
-import { queryAllHosts } from '../hosts/query-all-hosts.ts';
+import { membersOf, queryAllHosts } from '../hosts/query-all-hosts.ts';
 import type { OpenFolder } from '../lib/folder.ts';
 import { Limiter } from '../lib/limiter.ts';
 import { counter } from '../lib/module.ts';
@@ -81,7 +81,7 @@ export function createAuditModule(base: AuditModuleDeps) {
       async search(search, actor) {
         using _slot = requests.take(base.access.tenantOf(actor));
         const allowed = { ...search, ...readableBy(actor, base) };
-        const { responses, missing } = await queryAllHosts(view, (hostId) => calls.call(hostId, searchCall, allowed));
+        const { responses, missing } = await queryAllHosts(membersOf(view), (hostId) => calls.call(hostId, searchCall, allowed));
         return {
           items: newest(
             responses.flatMap(({ response }) => response),

@@ -3,7 +3,7 @@ import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { AuditVerification } from '../../protocol/schemas/audit.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
-import { queryAllHosts } from '../hosts/query-all-hosts.ts';
+import { membersOf, queryAllHosts } from '../hosts/query-all-hosts.ts';
 import type { Clock } from '../lib/clock.ts';
 import { compareText } from '../lib/core/order.ts';
 import { Limiter } from '../lib/limiter.ts';
@@ -38,7 +38,7 @@ export class Verifier {
   /** @param host the id or name of the only host whose entries are checked */
   async verify(host: string | undefined, signal: AbortSignal): Promise<AuditVerification> {
     const { view, calls } = this.#deps;
-    const { responses, missing } = await queryAllHosts(view, (hostId) => calls.call(hostId, filesCall, {}));
+    const { responses, missing } = await queryAllHosts(membersOf(view), (hostId) => calls.call(hostId, filesCall, {}));
     const files = responses.flatMap(({ hostId, response }) => response.map((file) => ({ ...file, hostId })));
     const segments = this.#retained(files).filter(({ origin }) =>
       [undefined, origin, view.nameOf(origin)].includes(host),

@@ -19,7 +19,7 @@ const loadCall = defineCall('autoscale.load', {
     usage: Type.Array(Type.Object({ id: ContainerIdSchema, cpuMilli: Amount, memoryBytes: Amount }), perContainer),
     traffic: Type.Array(Type.Object({ app: AppKey, perSecond: Amount }), perApp),
   }),
-  timeoutMs: QUERY_MS,
+  timeoutMs: QUERY_MS, toWorkers: true,
 });
 
 export interface LoadCollectorDeps {
@@ -59,14 +59,16 @@ export function createLoadCollector({ calls, view, localUsage, localRequestRates
     // A dead host counts as missing, because its proxy may keep serving requests while its agent is down.
     const hosts = view
       .hosts()
-      .filter(({ hostId, status }) => status !== 'left' && (apps.length > 0 || byHost.has(hostId)));
+      .filter(({ hostId, status, worker }) => status !== 'left' && ((apps.length > 0 && !worker) || byHost.has(hostId)));
+    const memberCount = hosts.filter(({ worker }) => !worker).length;
     const responses = await Promise.all(
-      hosts.map(({ hostId, status }) => {
+      hosts.map(async ({ hostId, status, worker }) => {
         const request = {
           containers: (byHost.get(hostId) ?? []).map(({ id }) => id),
-          apps: apps.slice(0, perApp.maxItems),
+          apps: worker ? [] : apps.slice(0, perApp.maxItems),
         };
-        return status === 'dead' ? undefined : calls.tryCall(hostId, loadCall, request);
+        const load = status === 'dead' ? undefined : await calls.tryCall(hostId, loadCall, request);
+        return worker && load ? { usage: load.usage.filter(({ id }) => request.containers.includes(id)), traffic: [] } : load;
       }),
     );
     return {
@@ -74,7 +76,7 @@ export function createLoadCollector({ calls, view, localUsage, localRequestRates
       trafficOf(app) {
         const rates = responses.flatMap((response) => response?.traffic.find((each) => each.app === app) ?? []);
         const perSecond = rates.reduce((sum, rate) => sum + rate.perSecond, 0);
-        return rates.length === 0 ? undefined : { perSecond, isComplete: rates.length === hosts.length };
+        return rates.length === 0 ? undefined : { perSecond, isComplete: rates.length === memberCount };
       },
     };
   };

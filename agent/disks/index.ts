@@ -19,7 +19,7 @@ const SCAN_MS = 20_000;
 const usageCall = defineCall('disks.usage', {
   request: NoFields,
   response: HostDisks,
-  timeoutMs: SCAN_MS + 5_000,
+  timeoutMs: SCAN_MS + 5_000, toWorkers: true,
   isEndedByHostLoss: true,
 });
 
@@ -46,9 +46,9 @@ export function createDisksModule(deps: DisksModuleDeps): { api: DisksApi } {
     const hosts = view.hosts().filter(({ hostId, name }) => host === undefined || host === hostId || host === name);
     if (host !== undefined && hosts.length === 0) throw new ShoalError('not-found', msg('hosts.not-found', { host }));
     const { responses, missing } = await queryAllHosts({ hosts: () => hosts }, async (hostId, hostName) => ({
+      ...(await calls.call(hostId, usageCall, {}, { signal })),
       hostId,
       hostName,
-      ...(await calls.call(hostId, usageCall, {}, { signal })),
     }));
     const byName = (a: { hostName: string }, b: { hostName: string }) =>
       a.hostName.localeCompare(b.hostName, 'en', { numeric: true });
@@ -68,7 +68,7 @@ async function measure(deps: DisksModuleDeps): Promise<HostDisks> {
     // A machine that has joined again may still have the copies of its earlier identity.
     copies: records
       .list(copyRecords.prefix())
-      .flatMap(({ value }) => (value.hostId === hostId || !view.isMember(value.hostId) ? value : []))
+      .flatMap(({ value }) => (value.hostId === hostId || !view.isHost(value.hostId) ? value : []))
       .sort((a, b) => Number(a.hostId === hostId) - Number(b.hostId === hostId)),
     containerLabel: labelKeys.mesh,
     images: imageFacts,

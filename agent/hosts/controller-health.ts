@@ -12,11 +12,13 @@ import { queryAllHosts } from './query-all-hosts.ts';
 
 /** For each controller of a host. */
 const LISTED_MAX = 5;
+/** For each host. */
+const FAILURES_MAX = 100;
 
 const failuresCall = defineCall('controllers.failures', {
   request: NoFields,
   response: Type.Object({ failures: Type.Array(ControllerCheck) }),
-  timeoutMs: QUERY_MS,
+  timeoutMs: QUERY_MS, toWorkers: true,
 });
 
 /** Returns the parameters of the messages about a failure. */
@@ -45,7 +47,7 @@ export function serveControllerChecks(runtime: ControllerRuntime, calls: Calls, 
   });
   return async (): Promise<ControllerCheck[]> => {
     const { responses } = await queryAllHosts(view, (hostId) => calls.call(hostId, failuresCall, {}));
-    return responses.flatMap(({ response }) => response.failures);
+    return responses.flatMap(({ hostId, response }) => response.failures.slice(0, FAILURES_MAX).map((each) => ({ ...each, hostName: view.nameOf(hostId) })));
   };
 }
 

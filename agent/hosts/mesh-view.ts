@@ -12,7 +12,7 @@ import type { LivenessView } from '../mesh/mesh-service.ts';
 import { AddressView, type AddressViewDeps } from './address-view.ts';
 import { pathBetween } from './core/path-between.ts';
 import { type MeshConditions, mayBeRunning, type PlacedContainer } from './core/placed-container.ts';
-import { mayRunOn } from './core/worker-rules.ts';
+import { type AppFilter, appsRunBy, mayRunOn } from './core/worker-rules.ts';
 import { EffectiveStatuses, isUp } from './effective-statuses.ts';
 import {
   assignmentRecords,
@@ -198,6 +198,11 @@ export class MeshView extends AddressView {
     return [];
   }
 
+  /** Checks whether a host may know and report anything about an app: it is a full member, or a worker that has run the app. */
+  hasRun(hostId: HostId, app: AppFilter): boolean {
+    return !this.isWorker(hostId) || appsRunBy(this.#catalog, hostId, app).length > 0;
+  }
+
   /** Returns the replicas that stewards have awarded to a worker. */
   assignmentsOn(hostId: HostId): readonly WorkerAssignment[] {
     return this.#catalog.list(assignmentRecords.prefix(hostId)).map(({ value }) => value);
@@ -329,6 +334,11 @@ export class MeshView extends AddressView {
       .flatMap((hostId) => this.host(hostId) ?? [])
       .sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : a.hostId < b.hostId ? -1 : 1));
     return this.#hosts;
+  }
+
+  /** Returns every full member, sorted by name. */
+  members(): readonly HostView[] {
+    return this.hosts().filter(({ worker }) => worker === undefined);
   }
 
   /** Returns the managed containers of all members, including dead ones. */

@@ -1,3 +1,4 @@
+import type { AppFilter } from './core/worker-rules.ts';
 import { type ErrorCode, ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { isDown } from './core/placed-container.ts';
@@ -10,6 +11,16 @@ export interface MissingHost {
   readonly hostName: string;
   readonly code: ErrorCode;
 }
+
+/** Limits a query to the hosts that may know an app. */
+export const hostsThatRan = (view: Pick<MeshView, 'hosts' | 'hasRun'>, app: AppFilter): Pick<MeshView, 'hosts'> => ({
+  hosts: () => view.hosts().filter(({ hostId }) => view.hasRun(hostId, app)),
+});
+
+/** Limits a query to the full members. */
+export const membersOf = (view: Pick<MeshView, 'hosts'>): Pick<MeshView, 'hosts'> => ({
+  hosts: () => view.hosts().filter(({ worker }) => worker === undefined),
+});
 
 /** Queries all hosts in parallel. Hosts that are down or whose query fails are listed in `missing`. */
 export async function queryAllHosts<T>(

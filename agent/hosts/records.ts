@@ -8,7 +8,7 @@ import { TokenRecord } from '../../protocol/schemas/join-token.ts';
 import { RebalanceRecord } from '../../protocol/schemas/move.ts';
 import { NetworkSettings } from '../../protocol/schemas/network.ts';
 import { Reachability } from '../../protocol/schemas/reachability.ts';
-import { WorkerAssignment } from '../../protocol/schemas/worker.ts';
+import { PastAssignment, WorkerAssignment } from '../../protocol/schemas/worker.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 export { memberRecords } from '../access/records.ts';
@@ -108,4 +108,13 @@ export const assignmentRecords = defineRecordKind({
   path: (hostId: HostId, containerId: ContainerId) => `${hostId}/${containerId}`,
   idOf: ({ hostId, containerId }) => [hostId, containerId] as const,
   retention: { isEssential: true },
+});
+
+/** The apps whose replicas have left a worker. They are kept as long as its history of usage. */
+export const pastAssignmentRecords = defineRecordKind({
+  name: 'pastassignments',
+  schema: PastAssignment,
+  path: (hostId: HostId, appUid: string) => `${hostId}/${appUid}`,
+  idOf: ({ hostId, appUid }) => [hostId, appUid] as const,
+  retention: { maxAgeMs: 31 * 86_400_000 },
 });

@@ -7,7 +7,7 @@ import { msg } from '../../protocol/messages/message.ts';
 import { MeshKeyId, MeshKeyRecord, meshKeyLimits } from '../../protocol/schemas/mesh-key.ts';
 import { keyIdOf, type SecretCipher } from '../catalog/secret-cipher.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
-import { queryAllHosts } from '../hosts/query-all-hosts.ts';
+import { membersOf, queryAllHosts } from '../hosts/query-all-hosts.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Folder, OpenFolder } from '../lib/folder.ts';
 import { KeyedQueue } from '../lib/keyed-queue.ts';
@@ -88,7 +88,7 @@ export class KeyRing {
   /** Sends a key to all reachable members. @throws ShoalError not-replicated if no other member stored it */
   async share(id: string): Promise<void> {
     const { view, calls } = this.#deps;
-    const { responses } = await queryAllHosts(view, async (hostId) => {
+    const { responses } = await queryAllHosts(membersOf(view), async (hostId) => {
       if (hostId !== calls.hostId) await calls.call(hostId, putCall, this.#keyFor(hostId, id));
     });
     if (responses.length < 2) throw new ShoalError('not-replicated', msg('trust.key-not-shared'));
@@ -113,7 +113,7 @@ export class KeyRing {
   /** Returns the names of the members that do not confirm that they have a key. */
   async hostsWithout(id: string): Promise<string[]> {
     const { view, calls } = this.#deps;
-    const { responses } = await queryAllHosts(view, (hostId) => calls.call(hostId, checkCall, id));
+    const { responses } = await queryAllHosts(membersOf(view), (hostId) => calls.call(hostId, checkCall, id));
     const holders = new Set(responses.map(({ hostId }) => hostId));
     return view
       .memberIds()

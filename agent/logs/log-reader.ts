@@ -16,7 +16,7 @@ import {
 } from '../../protocol/schemas/logs.ts';
 import { checkHostAvailable } from '../hosts/check-host-available.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
-import { queryAllHosts } from '../hosts/query-all-hosts.ts';
+import { hostsThatRan, queryAllHosts } from '../hosts/query-all-hosts.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
 import type { Calls } from '../mesh/calls.ts';
@@ -51,12 +51,12 @@ type LoggedContainer = Pick<
 const lastOutputsCall = defineCall('logs.last', {
   request: LastOutputFilter,
   response: Type.Array(LastOutput, { maxItems: 10_000 }),
-  timeoutMs: QUERY_MS,
+  timeoutMs: QUERY_MS, toWorkers: true,
 });
 
 export interface LogReaderDeps {
   readonly calls: Calls;
-  readonly view: Pick<MeshView, 'hosts'>;
+  readonly view: Pick<MeshView, 'hosts' | 'hasRun'>;
   readonly history: Pick<HistorySource, 'removed'>;
   readonly source: LogSource;
   readonly clock: Clock;
@@ -124,8 +124,8 @@ export class LogReader {
     signal: AbortSignal,
   ): Promise<AsyncIterable<readonly LogEntry[]>> {
     const { view, calls } = this.#deps;
-    const { responses, missing } = await queryAllHosts(view, async (hostId, hostName) => {
-      const kept = await calls.call(hostId, lastOutputsCall, filter);
+    const { responses, missing } = await queryAllHosts(hostsThatRan(view, { ...filter, ...filter.scope }), async (hostId, hostName) => {
+      const kept = (await calls.call(hostId, lastOutputsCall, filter)).filter((each) => view.hasRun(hostId, each));
       return kept.map(({ containerId, container, replica, extra, version }) => ({
         ...(version && { version }),
         ...(extra === undefined ? {} : { extra }),

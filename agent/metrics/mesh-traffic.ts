@@ -3,7 +3,7 @@ import { limits } from '../../protocol/limits.ts';
 import { RouteId } from '../../protocol/schemas/route.ts';
 import type { TrafficHistory } from '../../protocol/schemas/traffic.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
-import { queryAllHosts } from '../hosts/query-all-hosts.ts';
+import { membersOf, queryAllHosts } from '../hosts/query-all-hosts.ts';
 import { PathCountsSchema } from '../ingress/nginx-responses.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Calls } from '../mesh/calls.ts';
@@ -42,7 +42,7 @@ export interface MeshTrafficDeps {
   readonly store: Pick<HistoryStore, 'read' | 'routesOf'>;
   /** Runs a read of an app's files when it is its team's turn. */
   readonly inTurn: <T>(appUid: string | undefined, read: () => Promise<T>) => Promise<T>;
-  readonly view: Pick<MeshView, 'hosts'>;
+  readonly view: Pick<MeshView, 'hosts' | 'hasRun'>;
   readonly clock: Clock;
 }
 
@@ -66,7 +66,7 @@ export function createMeshTraffic({ calls, store, inTurn, view, clock }: MeshTra
   calls.serve(trafficCall, (request) => inTurn(request.appUid, () => readOwn(request)));
 
   return async (request: TrafficRequest): Promise<TrafficHistory> => {
-    const { responses, missing } = await queryAllHosts(view, async (hostId, name) => ({
+    const { responses, missing } = await queryAllHosts(membersOf(view), async (hostId, name) => ({
       ...(await calls.call(hostId, trafficCall, request)),
       name,
     }));

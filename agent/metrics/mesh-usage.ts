@@ -5,7 +5,7 @@ import { limits } from '../../protocol/limits.ts';
 import { ContainerIdSchema, ExtraName } from '../../protocol/schemas/common.ts';
 import type { Container } from '../../protocol/schemas/host.ts';
 import { type AppUsageHistory, type Usage, UsageHistory, type UsagePoint } from '../../protocol/schemas/usage.ts';
-import { queryAllHosts } from '../hosts/query-all-hosts.ts';
+import { hostsThatRan, queryAllHosts } from '../hosts/query-all-hosts.ts';
 import { defineCall, NoFields, QUERY_MS } from '../mesh/define-call.ts';
 import { usageFormat } from './core/formats.ts';
 import { fitRange, type RangeRequest } from './core/range.ts';
@@ -38,12 +38,12 @@ const AppHistoryRequest = Type.Object({
 });
 type AppHistoryRequest = Type.Static<typeof AppHistoryRequest>;
 
-const nowCall = defineCall('usage.now', { request: NoFields, response: CurrentUsage, timeoutMs: QUERY_MS });
-const historyCall = defineCall('usage.history', { request: HistoryRequest, response: UsageHistory, timeoutMs: 5_000 });
+const nowCall = defineCall('usage.now', { request: NoFields, response: CurrentUsage, timeoutMs: QUERY_MS , toWorkers: true});
+const historyCall = defineCall('usage.history', { request: HistoryRequest, response: UsageHistory, timeoutMs: 5_000 , toWorkers: true});
 const appHistoryCall = defineCall('usage.app-history', {
   request: AppHistoryRequest,
   response: UsageHistory,
-  timeoutMs: 5_000,
+  timeoutMs: 5_000, toWorkers: true,
 });
 
 export interface MeshUsageDeps extends MeshTrafficDeps {
@@ -76,7 +76,7 @@ export class MeshUsage {
   async appHistory({ appUid, ...wanted }: AppHistoryRequest): Promise<AppUsageHistory> {
     const { calls, view, clock } = this.#deps;
     const range = fitRange(wanted, clock.nowMs());
-    const { responses, missing } = await queryAllHosts(view, async (hostId) => {
+    const { responses, missing } = await queryAllHosts(hostsThatRan(view, { appUid }), async (hostId) => {
       const history = await calls.call(hostId, appHistoryCall, { appUid, ...range });
       if (history.stepMs !== range.stepMs) throw new Error('an agent of 0.2.0 has no steps of an hour');
       return endAt(history, range.untilMs);

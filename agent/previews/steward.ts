@@ -33,7 +33,7 @@ export function guardOf(deps: StacksDeps): () => boolean {
   let [wasCutOff, settledAtMs] = [false, 0];
   hostChanges.liveness.on(() => {
     const isCutOff =
-      view.aliveIds().length * 2 <= view.memberIds().length && view.hosts().some(({ status }) => status === 'dead');
+      view.aliveIds().length * 2 <= view.memberIds().length && view.members().some(({ status }) => status === 'dead');
     if (wasCutOff && !isCutOff) settledAtMs = clock.monotonicMs() + WAIT_MS;
     wasCutOff = isCutOff;
   });

@@ -1,3 +1,4 @@
+import type { WorkerAssignment } from '../../protocol/schemas/worker.ts';
 import type { ContainerId, HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { formatBytes } from '../../protocol/units.ts';
@@ -9,7 +10,7 @@ import type { EventsServices } from '../events/index.ts';
 import { intentOf } from '../hosts/core/hosts.ts';
 import { isReachable } from '../hosts/core/placed-container.ts';
 import type { HostsServices } from '../hosts/index.ts';
-import { assignmentRecords, hostIntentRecords } from '../hosts/records.ts';
+import { assignmentRecords, hostIntentRecords, pastAssignmentRecords } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
 import { watch } from '../lib/controllers/controller.ts';
 import { sortedByKey } from '../lib/core/order.ts';
@@ -45,17 +46,21 @@ export function defineAssignments(deps: AssignmentsDeps, hostCalls: HostCalls): 
     forget: (hostId) => void differences.delete(hostId),
     async reconcile(key, signal) {
       const hostId = key as HostId;
-      const remove = (ids: readonly ContainerId[]) =>
-        steward.change(assignmentRecords.prefix(hostId), () =>
-          ids.map((id) => ({ key: assignmentRecords.key(hostId, id), value: undefined })),
-        );
       const assignments = view.assignmentsOn(hostId);
-      if (view.isEvicted(hostId)) return remove(assignments.map(({ containerId }) => containerId));
+      const remove = (ended: readonly WorkerAssignment[]) =>
+        steward.change(assignmentRecords.prefix(hostId), () => [
+          ...ended.map(({ containerId }) => ({ key: assignmentRecords.key(hostId, containerId), value: undefined })),
+          ...[...new Map(ended.map((each) => [each.appUid, each])).values()].map(({ group, app, appUid }) => ({
+            key: pastAssignmentRecords.key(hostId, appUid),
+            value: { hostId, group, app, appUid },
+          })),
+        ]);
+      if (view.isEvicted(hostId)) return remove(assignments);
       const record = isReachable(view.effectiveStatusOf(hostId)) ? workers.reportedBy(hostId) : undefined;
       const reported = record?.engine.state === 'ready' ? record.containers.map(({ id }) => id) : undefined;
       const repairs = repairAssignments(assignments, reported, differences.get(key) ?? new Map(), clock.nowMs());
       differences.set(key, repairs.differsSinceMs);
-      await remove(repairs.ended);
+      await remove(assignments.filter(({ containerId }) => repairs.ended.includes(containerId)));
       if (record?.capacity.memoryBytes) await recordMemory(deps, hostId, record.capacity.memoryBytes);
       if (repairs.unassigned.length > 0) workers.distrusted.emit(hostId, 'containers');
       // A refusal is audited above, and is no failure of this member.

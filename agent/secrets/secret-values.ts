@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { ShoalError } from '../../protocol/errors.ts';
-import type { HostId } from '../../protocol/ids.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { Name } from '../../protocol/schemas/common.ts';
@@ -32,11 +32,14 @@ const newerCall = defineCall('secrets.newer', {
   timeoutMs: 2_000,
 });
 
+/** A worker gets secrets only through its view, so it asks whether to wait for that. */
+const isCurrentCall = defineCall('secrets.is-current', { request: NewerRequest, response: Type.Boolean(), timeoutMs: 3_000 });
+
 export interface SecretValuesDeps {
   readonly calls: Calls;
   readonly catalog: Pick<Catalog, 'list' | 'record'>;
   readonly cipher: SecretCipher;
-  readonly view: { stewardOf(key: string): HostId | undefined };
+  readonly view: Pick<MeshView, 'stewardOf' | 'isWorker' | 'assignmentsOn'>;
   readonly clock: Clock;
 }
 
@@ -46,8 +49,18 @@ export class SecretValues {
 
   constructor(deps: SecretValuesDeps) {
     this.#deps = deps;
-    deps.calls.serve(newerCall, ({ group, known }) =>
+    const { calls, view } = deps;
+    calls.serve(newerCall, ({ group, known }) =>
       known.flatMap(({ name, id }) => this.#local(group, name).filter((current) => current.id > id)),
+    );
+    calls.serve(
+      isCurrentCall,
+      async (request, { signal }) => {
+        const { group, known } = request;
+        const isNewer = ({ name, id }: (typeof known)[number]) => this.#local(group, name).some((one) => one.id > id);
+        return !known.some(isNewer) && (await this.#askSteward(request, signal)).length === 0;
+      },
+      { allowWorker: ({ group }, from) => view.assignmentsOn(from).some((each) => each.group === group) },
     );
   }
 
@@ -77,8 +90,9 @@ export class SecretValues {
       const missing = names.find(
         (name) => !found.has(name) || this.#deps.cipher.lacksKeyFor(found.get(name)?.encrypted ?? ''),
       );
-      if (missing === undefined) return found;
-      if (round === ROUNDS || signal.aborted)
+      const isLast = round === ROUNDS || signal.aborted;
+      if (missing === undefined && (isLast || !(await this.#isViewBehind({ group, known }, signal)))) return found;
+      if (isLast)
         throw new ShoalError('create-failed', msg('secrets.unavailable', { secret: `${group}/${missing}` }));
       await pause(this.#deps.clock, PAUSE_MS, signal);
     }
@@ -90,11 +104,17 @@ export class SecretValues {
     return versions.slice(-1).map(({ value }) => value);
   }
 
+  async #isViewBehind(request: NewerRequest, signal: AbortSignal): Promise<boolean> {
+    const { calls, view } = this.#deps;
+    const uplink = view.isWorker(calls.hostId) ? view.stewardOf(stewardKeyOf(request.group)) : undefined;
+    return uplink !== undefined && (await calls.tryCall(uplink, isCurrentCall, request, { signal })) === false;
+  }
+
   /** Returns nothing if the steward does not respond, so that containers can start on an isolated host. */
   async #askSteward(request: NewerRequest, signal: AbortSignal): Promise<readonly SecretVersionRecord[]> {
     const { calls, view } = this.#deps;
     const steward = view.stewardOf(stewardKeyOf(request.group));
-    if (steward === undefined || steward === calls.hostId) return [];
+    if (steward === undefined || steward === calls.hostId || view.isWorker(calls.hostId)) return [];
     return (await calls.tryCall(steward, newerCall, request, { signal })) ?? [];
   }
 }

@@ -70,7 +70,7 @@ export const hasHalf = ({ view }: Pick<StacksDeps, 'view'>): boolean =>
 /** A minority would see services fail, and undo what the majority has deployed. It performs only what began after it lost contact. */
 export const mayPerform = (deps: Pick<StacksDeps, 'view'>, { createdAt }: { readonly createdAt: string }): boolean =>
   hasHalf(deps) ||
-  deps.view.hosts().every(({ status, sinceMs }) => status !== 'dead' || sinceMs <= Date.parse(createdAt));
+  deps.view.members().every(({ status, sinceMs }) => status !== 'dead' || sinceMs <= Date.parse(createdAt));
 
 /** Ends the operations that lost a conflict over the stack, and removes the stack once it has expired. */
 async function cleanUp(deps: StacksDeps, group: string, signal: AbortSignal): Promise<Result> {

@@ -1,3 +1,4 @@
+import { revocationChecks } from './revocation-checks.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import type { AccessServices } from '../access/index.ts';
 import {
@@ -68,8 +69,8 @@ export function createTerminalModule(deps: TerminalModuleDeps) {
     ...local,
     execTracker,
     recordings,
-    isRevoked: (holder, group) =>
-      credentials.isRevoked(holder, (actor) => deps.access.may(actor, 'shell.open', { type: 'group', group })),
+    isRevoked: revocationChecks(calls, deps.view, (holder, group) =>
+      credentials.isRevoked(holder, (actor) => deps.access.may(actor, 'shell.open', { type: 'group', group }))),
     isRecorded: (group) => isRecorded(catalog.get(groupRecords.key(group))?.value, settings()),
   });
   catalog.onChange((keys) => {

@@ -38,3 +38,7 @@ export const WorkerAssignment = Type.Object({
   endsAt: Type.Optional(Timestamp),
 });
 export type WorkerAssignment = Type.Static<typeof WorkerAssignment>;
+
+/** Records that a worker has run an app, so that its logs and metrics of that app are still read. */
+export const PastAssignment = Type.Pick(WorkerAssignment, ['hostId', 'group', 'app', 'appUid']);
+export type PastAssignment = Type.Static<typeof PastAssignment>;

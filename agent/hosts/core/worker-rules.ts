@@ -4,7 +4,8 @@ import type { MemberRecord } from '../../../protocol/schemas/member.ts';
 import { isUnwantedWorker, WORKER_LABEL } from '../../../protocol/worker-labels.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-import { evictionRecords, hostIntentRecords, memberRecords, supportedFeatureRecords } from '../records.ts';
+import type { PastAssignment } from '../../../protocol/schemas/worker.ts';
+import { assignmentRecords, pastAssignmentRecords, evictionRecords, hostIntentRecords, memberRecords, supportedFeatureRecords } from '../records.ts';
 
 /** An app, job, build or standby that is looking for a host. */
 export interface Workload {
@@ -36,3 +37,12 @@ export function mayRunOn(view: Pick<CatalogView, 'get'>, hostId: HostId, workloa
   const supported = view.get(supportedFeatureRecords.key(hostId))?.features ?? [];
   return (workload.features ?? []).every((feature) => supported.includes(feature));
 }
+
+/** Selects apps. A field that is absent matches all. */
+export type AppFilter = { readonly [Field in 'group' | 'app' | 'appUid']?: string | undefined };
+
+/** Returns the apps that a worker runs, or has run recently. An app can appear several times. */
+export const appsRunBy = (view: Pick<CatalogView, 'list'>, hostId: HostId, filter: AppFilter = {}): PastAssignment[] =>
+  [...view.list(assignmentRecords.prefix(hostId)), ...view.list(pastAssignmentRecords.prefix(hostId))]
+    .map(({ value }) => value)
+    .filter((each) => (['group', 'app', 'appUid'] as const).every((key) => each[key] === (filter[key] ?? each[key])));

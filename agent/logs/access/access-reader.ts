@@ -37,7 +37,7 @@ interface Progress {
 
 export interface AccessReaderDeps extends RecordStreamDeps {
   readonly hostId: HostId;
-  readonly view: Pick<MeshView, 'hosts' | 'host'>;
+  readonly view: Pick<MeshView, 'members' | 'host'>;
   readonly source: Pick<AccessSource, 'read'>;
   readonly records: CatalogView;
   readonly watchers: Pick<Watchers, 'watch'>;
@@ -59,7 +59,7 @@ export class AccessReader {
     const done = new AbortController();
     const signal = AbortSignal.any([outer, done.signal]);
     const beganMs = clock.monotonicMs();
-    const hosts: Progress[] = view.hosts().map(({ hostId, name }) => ({ hostId, hostName: name }));
+    const hosts: Progress[] = view.members().map(({ hostId, name }) => ({ hostId, hostName: name }));
     using cleanup = new DisposableStack();
     cleanup.defer(() => done.abort());
 
@@ -72,7 +72,7 @@ export class AccessReader {
     const followed = new Set<HostId>();
     const update = () => {
       if (records.get(appRecords.key(request.group, app))?.uid !== request.appUid) return done.abort();
-      for (const { hostId, name } of view.hosts().filter((member) => !followed.has(member.hostId))) {
+      for (const { hostId, name } of view.members().filter((member) => !followed.has(member.hostId))) {
         followed.add(hostId);
         const host = hosts.find((each) => each.hostId === hostId) ?? { hostId, hostName: name };
         live.add(this.#follow(host, request, beganMs, signal), true);

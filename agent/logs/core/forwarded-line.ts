@@ -32,6 +32,9 @@ export interface ContainerLine {
   readonly isCut?: boolean;
 }
 
+/** The origin of the line that reports lost lines. */
+export const LOSS_ORIGIN = { group: 'shoal', app: 'log-forward' };
+
 /** The facility `user`, and the severities: RFC 5424, 6.2.1. */
 const [FACILITY, WARNING, INFORMATIONAL] = [1, 4, 6];
 /** Shoal has no enterprise number of its own, so it uses the one that RFC 5612 reserves for documentation. */
@@ -72,7 +75,7 @@ const escaped = (value: string): string => value.replace(/["\\\]]/g, '\\$&');
 /** Creates the line that reports to the collector how many lines were dropped. */
 export function lossLine(host: string, count: number, at: string): ForwardedLine {
   const text = `${count} log lines from this host were dropped because the collector did not accept them in time`;
-  const origin = { group: 'shoal', app: 'log-forward', replica: 0, version: 0, container: 'shoal', containerId: '-' };
+  const origin = { ...LOSS_ORIGIN, replica: 0, version: 0, container: 'shoal', containerId: '-' };
   return { at, host, ...origin, stream: 'stderr', source: NOTICE_SOURCE, text };
 }
 

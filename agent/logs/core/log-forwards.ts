@@ -1,3 +1,4 @@
+import type { ForwardScope } from '../../../protocol/schemas/log-forward.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { LogForwardRecord } from '../../../protocol/schemas/log-forward.ts';
@@ -66,3 +67,7 @@ const next = <T>(change: T | null | undefined, before: T | undefined): T | undef
 
 const invalid = (pointer: string, detail: Message, message: Message): Verdict =>
   refuse('invalid-request', message, [{ pointer, detail }]);
+
+/** Checks whether a log forward covers an app. */
+export const isInScope = (scope: ForwardScope, { group, app }: Required<ForwardScope>): boolean =>
+  (scope.group ?? group) === group && (scope.app ?? app) === app;

@@ -1,3 +1,6 @@
+import { isInScope } from '../core/log-forwards.ts';
+import { serveWorkerForwards, uplinkCollector } from './worker-forwards.ts';
+import type { Calls } from '../../mesh/calls.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { containerKey } from '../../../protocol/extra-containers.ts';
 import { formatMessage, msg } from '../../../protocol/messages/message.ts';
@@ -31,7 +34,8 @@ import { Spool } from './spool.ts';
 /** The delay before a log is read again after an error. */
 const RETRY_MS = 5_000;
 
-export interface LogForwardingDeps extends Pick<HostsServices, 'controllers' | 'hostChanges'> {
+export interface LogForwardingDeps extends Pick<HostsServices, 'controllers' | 'hostChanges' | 'view'> {
+  readonly calls: Calls;
   readonly hostId: string;
   readonly catalog: Catalog;
   readonly source: Pick<LogSource, 'tail'>;
@@ -73,11 +77,13 @@ export class LogForwarding {
   readonly #destinations = new Map<string, Destination>();
   readonly #tails = new Map<string, Tail>();
   readonly #tailer: Controller;
+  readonly #closeWorkerForwards: () => void;
   #changing: Promise<void> = Promise.resolve();
 
   constructor(deps: LogForwardingDeps) {
     this.#deps = deps;
     const { catalog, controllers, hostChanges } = deps;
+    this.#closeWorkerForwards = serveWorkerForwards(deps, (record) => this.#open(record));
     const nameIn = (key: string) => key.slice(logForwardRecords.prefix().length);
     controllers.define({
       name: 'log-forwards',
@@ -105,6 +111,7 @@ export class LogForwarding {
   }
 
   async stop(): Promise<void> {
+    this.#closeWorkerForwards();
     await Promise.all(
       [...this.#destinations.values()].flatMap(({ forwarder, accessForwarder }) => [
         forwarder.stop(),
@@ -170,7 +177,8 @@ export class LogForwarding {
   }
 
   #open({ name, url, verify, caPem, headerName, sealedHeader }: LogForwardRecord): Collector {
-    const { collectors, cipher } = this.#deps;
+    const { collectors, cipher, view, hostId } = this.#deps;
+    if (view.isWorker(hostId)) return uplinkCollector(this.#deps, name);
     const header =
       headerName === undefined || sealedHeader === undefined
         ? {}
@@ -203,11 +211,8 @@ export class LogForwarding {
     }
   }
 
-  #destinationsOf({ group, app }: Pick<LoggingContainer, 'group' | 'app'>): readonly Destination[] {
-    return [...this.#destinations.values()].filter(
-      ({ record: { scope } }) =>
-        (scope.group === undefined || scope.group === group) && (scope.app === undefined || scope.app === app),
-    );
+  #destinationsOf(app: Pick<LoggingContainer, 'group' | 'app'>): readonly Destination[] {
+    return [...this.#destinations.values()].filter(({ record }) => isInScope(record.scope, app));
   }
 
   /** Follows a container's log until the container is removed or the destinations change. */

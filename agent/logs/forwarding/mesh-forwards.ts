@@ -4,7 +4,7 @@ import { type LogForward, LogForwardState, logForwardLimits } from '../../../pro
 import type { Catalog } from '../../catalog/catalog.ts';
 import type { SecretCipher } from '../../catalog/secret-cipher.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
-import { queryAllHosts } from '../../hosts/query-all-hosts.ts';
+import { hostsThatRan, queryAllHosts } from '../../hosts/query-all-hosts.ts';
 import type { Calls } from '../../mesh/calls.ts';
 import { defineCall, NoFields, QUERY_MS } from '../../mesh/define-call.ts';
 import type { ForwardPlatform } from '../api.ts';
@@ -14,12 +14,12 @@ import type { LogForwarding } from './log-forwarding.ts';
 
 const { hostId: _id, hostName: _name, ...progress } = LogForwardState.properties;
 const State = Type.Array(Type.Object({ name: Name, ...progress }), { maxItems: 2 * logForwardLimits.forwards });
-const stateCall = defineCall('forward.state', { request: NoFields, response: State, timeoutMs: QUERY_MS });
+const stateCall = defineCall('forward.state', { request: NoFields, response: State, timeoutMs: QUERY_MS , toWorkers: true});
 
 export interface MeshForwardsDeps {
   readonly calls: Calls;
   readonly catalog: Pick<Catalog, 'list'>;
-  readonly view: Pick<MeshView, 'hosts'>;
+  readonly view: Pick<MeshView, 'hosts' | 'hasRun'>;
   readonly own: LogForwarding;
   readonly cipher: Pick<SecretCipher, 'encrypt'>;
 }
@@ -37,7 +37,7 @@ export class MeshForwards implements ForwardPlatform {
     const { catalog, view, calls } = this.#deps;
     const records = catalog.list(logForwardRecords.prefix()).map(({ value }) => value);
     if (records.length === 0) return [];
-    const { responses, missing } = await queryAllHosts(view, async (hostId, hostName) => ({
+    const { responses, missing } = await queryAllHosts(hostsThatRan(view, {}), async (hostId, hostName) => ({
       hostName,
       states: await calls.call(hostId, stateCall, {}),
     }));
@@ -46,7 +46,7 @@ export class MeshForwards implements ForwardPlatform {
       hasSecret: sealedHeader !== undefined,
       hosts: responses
         .flatMap(({ hostId, response: { hostName, states } }) =>
-          states.flatMap(({ name, ...rest }) => (name === record.name ? [{ hostId, hostName, ...rest }] : [])),
+          states.flatMap(({ name, ...rest }) => (name === record.name ? [{ ...rest, hostId, hostName }] : [])),
         )
         .sort((a, b) => (a.hostName < b.hostName ? -1 : 1)),
       missing: [...missing],

@@ -26,7 +26,7 @@ interface SearchedHost {
 
 export interface HistoryReaderDeps extends RecordStreamDeps {
   readonly hostId: HostId;
-  readonly view: Pick<MeshView, 'hosts' | 'host'>;
+  readonly view: Pick<MeshView, 'hosts' | 'host' | 'hasRun'>;
   readonly source: Pick<HistorySource, 'read'>;
   readonly clock: Clock;
 }
@@ -49,7 +49,7 @@ export class HistoryReader {
     const positions = new Map<string, LogPositions>();
     let hosts: SearchedHost[] = view
       .hosts()
-      .filter(({ hostId }) => (onlyHost ?? hostId) === hostId)
+      .filter(({ hostId }) => (onlyHost ?? hostId) === hostId && view.hasRun(hostId, { ...request, ...request.scope }))
       .map(({ hostId, name }) => ({ hostId, hostName: name }));
     const { tail: _, sinceMs, ...later } = request;
     const beganMs = clock.monotonicMs();
@@ -81,7 +81,7 @@ export class HistoryReader {
       for await (const records of this.#records(host, { ...request, ...(cursors && { cursors }) }, signal)) {
         const entries: LogEntry[] = [];
         for (const { entry, end } of records) {
-          if (entry !== undefined) entries.push(entry);
+          if (entry !== undefined) entries.push(entry.hostName === host.hostName ? entry : { ...entry, hostName: host.hostName });
           // If the search breaks off, Docker's logs continue after these.
           if (entry?.type === 'line') {
             const known = positions.get(entry.container) ?? {};

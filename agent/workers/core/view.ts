@@ -1,3 +1,4 @@
+import { logsPart } from './parts/logs.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { HostRecord } from '../../../protocol/schemas/host.ts';
 import type { AnyCommand } from '../../catalog/core/command.ts';
@@ -12,7 +13,7 @@ import type { WorkerScope } from './scope.ts';
 import type { ViewPart, ViewRecord } from './view-part.ts';
 
 /** If two parts give the same record, the earlier one wins. */
-const parts: readonly ViewPart[] = [hostPart, appsPart, volumesPart, imagesPart, buildsPart, networkPart];
+const parts: readonly ViewPart[] = [hostPart, appsPart, logsPart, volumesPart, imagesPart, buildsPart, networkPart];
 
 /** All that a worker learns about the mesh. */
 export interface WorkerView {

@@ -65,7 +65,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('users', ([name]) => account('actor', name)),
   ...each('sshkeys', (_, fields) => account('actor', fields().owner)),
   ...each('accesstokens', (_, fields) => account('actor', fields().user) ?? account('team', fields().team)),
-  ...each('operations events surplusevents stuck assignments', bySubject),
+  ...each('operations events surplusevents stuck assignments pastassignments', bySubject),
   ...each('idempotency', byRequest),
   ...each('deleted history', (path, fields) => accountOf(path.slice(0, -1).join('/'), fields)),
   // Only mesh admins and hosts add these.

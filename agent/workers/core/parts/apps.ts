@@ -1,6 +1,6 @@
 import type { Version } from '../../../../protocol/schemas/version.ts';
 import { ownerOf } from '../../../access/core/access.ts';
-import { ownerRecords } from '../../../access/records.ts';
+import { ownerRecords, teamRecords } from '../../../access/records.ts';
 import { readChunks } from '../../../apps/core/file-chunks.ts';
 import { appRecords, groupRecords, quotaRecords, versionRecords } from '../../../apps/records.ts';
 import type { CatalogView } from '../../../catalog/core/verdict.ts';
@@ -18,7 +18,7 @@ export const appsPart: ViewPart = {
         groupRecords.key(group),
         ownerRecords.key('group', group),
         ...(isSameApp ? [appRecords.key(group, app)] : []),
-        ...(team === undefined ? [] : [grantRecords.key(team, cluster), quotaRecords.key(team)]),
+        ...(team === undefined ? [] : [teamRecords.key(team), grantRecords.key(team, cluster), quotaRecords.key(team)]),
       ]);
     }),
     ...versions.flatMap((version) => [

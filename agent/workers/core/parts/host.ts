@@ -1,3 +1,4 @@
+import { appsRunBy } from '../../../hosts/core/worker-rules.ts';
 import type { Event } from '../../../../protocol/schemas/event.ts';
 import { eventRecords } from '../../../events/records.ts';
 import {
@@ -6,6 +7,7 @@ import {
   evictionRecords,
   hostIntentRecords,
   memberRecords,
+  pastAssignmentRecords,
   supportedFeatureRecords,
 } from '../../../hosts/records.ts';
 import type { WorkerScope } from '../scope.ts';
@@ -13,7 +15,7 @@ import { recordsAt, type ViewPart } from '../view-part.ts';
 
 /** The events that a host records about itself and its containers. Others, such as `host.dead`, are for members to judge. */
 const OWN_EVENT_KINDS =
-  /^(container|engine|controller|events|recording)\.|^host\.(cleaned|disk-low)$|^network\.(failed|recovered)$|^volume\.(fenced|copy-)/;
+  /^(container|engine|controller|events|recording|shell)\.|^host\.(cleaned|disk-low)$|^network\.(failed|recovered)$|^volume\.(fenced|copy-)/;
 
 /** Gives a worker its own settings, and lets it report its features and events. */
 export const hostPart: ViewPart = {
@@ -23,6 +25,7 @@ export const hostPart: ViewPart = {
       [memberRecords, evictionRecords, hostIntentRecords, supportedFeatureRecords].map((kind) => kind.key(hostId)),
     ),
     ...catalog.list(assignmentRecords.prefix(hostId)),
+    ...catalog.list(pastAssignmentRecords.prefix(hostId)),
     ...catalog.list(activeFeatureRecords.prefix()),
   ],
   mayWrite(scope, { key, value }) {
@@ -32,13 +35,11 @@ export const hostPart: ViewPart = {
   },
 };
 
-function isOwnEvent({ hostId, assignments }: WorkerScope, event: Event): boolean {
-  const { source, host = hostId, group, app, container, kind } = event;
-  if (source !== hostId || host !== hostId || !OWN_EVENT_KINDS.test(kind)) return false;
-  if (event.actor !== undefined || event.build !== undefined) return false;
-  if ([group, app, container, event.operation].every((field) => field === undefined)) return true;
-  return assignments.some(
-    (each) =>
-      each.group === group && each.app === (app ?? each.app) && each.containerId === (container ?? each.containerId),
-  );
+function isOwnEvent({ catalog, hostId }: WorkerScope, event: Event): boolean {
+  const { source, host = hostId, group, app, kind, actor } = event;
+  if (source !== hostId || host !== hostId || !OWN_EVENT_KINDS.test(kind) || event.build !== undefined) return false;
+  if (group === undefined) return [app, actor, event.container, event.operation].every((field) => field === undefined);
+  // Only the host of a shell knows when it ends. The audit log has the request that opened it.
+  if (actor !== undefined && !/^(shell|recording)\./.test(kind)) return false;
+  return appsRunBy(catalog, hostId, { group, app }).length > 0;
 }
