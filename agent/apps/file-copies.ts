@@ -45,8 +45,18 @@ const Found = Type.Union([
     access: StoredFile.properties.writable,
   }),
 ]);
-const findCall = defineCall('files.find-copy', { request: Request, response: Found, timeoutMs: 5_000 , toWorkers: true});
-const readCall = defineCall('files.read-copy', { request: Request, response: rawBytes, timeoutMs: 5_000 , toWorkers: true});
+const findCall = defineCall('files.find-copy', {
+  request: Request,
+  response: Found,
+  timeoutMs: 5_000,
+  toWorkers: true,
+});
+const readCall = defineCall('files.read-copy', {
+  request: Request,
+  response: rawBytes,
+  timeoutMs: 5_000,
+  toWorkers: true,
+});
 type Source = NonNullable<Type.Static<typeof Found>> & { readonly hostId: HostId };
 
 export type FileCopiesDeps = Pick<RuntimeAdapters, 'mountFiles' | 'clock' | 'log'> &
@@ -175,7 +185,12 @@ export class FileCopies {
       });
     return (
       (await newest(predecessors.map(({ hostId }) => this.#find(hostId, name, signal)))) ??
-      newest(view.liveHostIds().filter((hostId) => view.hasRun(hostId, identity)).map(tryHost))
+      newest(
+        view
+          .liveHostIds()
+          .filter((hostId) => view.hasRun(hostId, identity))
+          .map(tryHost),
+      )
     );
   }
 
@@ -243,7 +258,8 @@ export class FileCopies {
     if (isCopyNeeded(records, { name, isMovable }, calls.hostId, containersOf)) return;
     // An app leaves a worker's view with its last replica, but its next one may still need the copy.
     const [group = '', app = ''] = name.split('+');
-    if (view.isWorker(calls.hostId) && !readApp(records, group, app) && view.hasRun(calls.hostId, { group, app })) return;
+    if (view.isWorker(calls.hostId) && !readApp(records, group, app) && view.hasRun(calls.hostId, { group, app }))
+      return;
     // A stack that fails goes back to the old versions, even of the services that it had finished.
     if (this.#deps.runningOperations.list(isStackOperation).some(({ group }) => name.startsWith(`${group}+`))) return;
     await mountFiles.removeCopy(name);

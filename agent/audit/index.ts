@@ -81,7 +81,9 @@ export function createAuditModule(base: AuditModuleDeps) {
       async search(search, actor) {
         using _slot = requests.take(base.access.tenantOf(actor));
         const allowed = { ...search, ...readableBy(actor, base) };
-        const { responses, missing } = await queryAllHosts(membersOf(view), (hostId) => calls.call(hostId, searchCall, allowed));
+        const { responses, missing } = await queryAllHosts(membersOf(view), (hostId) =>
+          calls.call(hostId, searchCall, allowed),
+        );
         return {
           items: newest(
             responses.flatMap(({ response }) => response),

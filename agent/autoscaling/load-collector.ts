@@ -19,7 +19,8 @@ const loadCall = defineCall('autoscale.load', {
     usage: Type.Array(Type.Object({ id: ContainerIdSchema, cpuMilli: Amount, memoryBytes: Amount }), perContainer),
     traffic: Type.Array(Type.Object({ app: AppKey, perSecond: Amount }), perApp),
   }),
-  timeoutMs: QUERY_MS, toWorkers: true,
+  timeoutMs: QUERY_MS,
+  toWorkers: true,
 });
 
 export interface LoadCollectorDeps {
@@ -59,7 +60,9 @@ export function createLoadCollector({ calls, view, localUsage, localRequestRates
     // A dead host counts as missing, because its proxy may keep serving requests while its agent is down.
     const hosts = view
       .hosts()
-      .filter(({ hostId, status, worker }) => status !== 'left' && ((apps.length > 0 && !worker) || byHost.has(hostId)));
+      .filter(
+        ({ hostId, status, worker }) => status !== 'left' && ((apps.length > 0 && !worker) || byHost.has(hostId)),
+      );
     const memberCount = hosts.filter(({ worker }) => !worker).length;
     const responses = await Promise.all(
       hosts.map(async ({ hostId, status, worker }) => {
@@ -68,7 +71,9 @@ export function createLoadCollector({ calls, view, localUsage, localRequestRates
           apps: worker ? [] : apps.slice(0, perApp.maxItems),
         };
         const load = status === 'dead' ? undefined : await calls.tryCall(hostId, loadCall, request);
-        return worker && load ? { usage: load.usage.filter(({ id }) => request.containers.includes(id)), traffic: [] } : load;
+        return worker && load
+          ? { usage: load.usage.filter(({ id }) => request.containers.includes(id)), traffic: [] }
+          : load;
       }),
     );
     return {

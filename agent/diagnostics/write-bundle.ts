@@ -26,7 +26,8 @@ const OMITTED = /^(coded[A-Z].*|params|env|spec|output|command)$/;
 export const serviceLogCall = defineCall('diagnostics.log', {
   request: Type.Object({ service: Type.Enum(SERVICES) }),
   response: rawBytes,
-  timeoutMs: 15_000, toWorkers: true,
+  timeoutMs: 15_000,
+  toWorkers: true,
   isEndedByHostLoss: true,
 });
 

@@ -19,7 +19,8 @@ const SCAN_MS = 20_000;
 const usageCall = defineCall('disks.usage', {
   request: NoFields,
   response: HostDisks,
-  timeoutMs: SCAN_MS + 5_000, toWorkers: true,
+  timeoutMs: SCAN_MS + 5_000,
+  toWorkers: true,
   isEndedByHostLoss: true,
 });
 

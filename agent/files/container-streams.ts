@@ -26,7 +26,7 @@ const StreamRequest = Type.Object({
   tenant: Type.Optional(Tenant),
 });
 export type StreamRequest = Type.Static<typeof StreamRequest>;
-const fileStream = defineStream('files.open', { request: StreamRequest, timeoutMs: 30_000 , toWorkers: true});
+const fileStream = defineStream('files.open', { request: StreamRequest, timeoutMs: 30_000, toWorkers: true });
 
 export interface ContainerStreamsDeps {
   readonly name: string;

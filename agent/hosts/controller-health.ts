@@ -18,7 +18,8 @@ const FAILURES_MAX = 100;
 const failuresCall = defineCall('controllers.failures', {
   request: NoFields,
   response: Type.Object({ failures: Type.Array(ControllerCheck) }),
-  timeoutMs: QUERY_MS, toWorkers: true,
+  timeoutMs: QUERY_MS,
+  toWorkers: true,
 });
 
 /** Returns the parameters of the messages about a failure. */
@@ -47,7 +48,9 @@ export function serveControllerChecks(runtime: ControllerRuntime, calls: Calls, 
   });
   return async (): Promise<ControllerCheck[]> => {
     const { responses } = await queryAllHosts(view, (hostId) => calls.call(hostId, failuresCall, {}));
-    return responses.flatMap(({ hostId, response }) => response.failures.slice(0, FAILURES_MAX).map((each) => ({ ...each, hostName: view.nameOf(hostId) })));
+    return responses.flatMap(({ hostId, response }) =>
+      response.failures.slice(0, FAILURES_MAX).map((each) => ({ ...each, hostName: view.nameOf(hostId) })),
+    );
   };
 }
 

@@ -51,7 +51,8 @@ type LoggedContainer = Pick<
 const lastOutputsCall = defineCall('logs.last', {
   request: LastOutputFilter,
   response: Type.Array(LastOutput, { maxItems: 10_000 }),
-  timeoutMs: QUERY_MS, toWorkers: true,
+  timeoutMs: QUERY_MS,
+  toWorkers: true,
 });
 
 export interface LogReaderDeps {
@@ -124,19 +125,22 @@ export class LogReader {
     signal: AbortSignal,
   ): Promise<AsyncIterable<readonly LogEntry[]>> {
     const { view, calls } = this.#deps;
-    const { responses, missing } = await queryAllHosts(hostsThatRan(view, { ...filter, ...filter.scope }), async (hostId, hostName) => {
-      const kept = (await calls.call(hostId, lastOutputsCall, filter)).filter((each) => view.hasRun(hostId, each));
-      return kept.map(({ containerId, container, replica, extra, version }) => ({
-        ...(version && { version }),
-        ...(extra === undefined ? {} : { extra }),
-        id: containerId,
-        name: container,
-        replica,
-        hostId,
-        hostName,
-        hostStatus: 'alive' as const,
-      }));
-    });
+    const { responses, missing } = await queryAllHosts(
+      hostsThatRan(view, { ...filter, ...filter.scope }),
+      async (hostId, hostName) => {
+        const kept = (await calls.call(hostId, lastOutputsCall, filter)).filter((each) => view.hasRun(hostId, each));
+        return kept.map(({ containerId, container, replica, extra, version }) => ({
+          ...(version && { version }),
+          ...(extra === undefined ? {} : { extra }),
+          id: containerId,
+          name: container,
+          replica,
+          hostId,
+          hostName,
+          hostStatus: 'alive' as const,
+        }));
+      },
+    );
     const found = responses.flatMap(({ response }) => response).filter(isNamed(name));
     if (found.length === 0) {
       if (missing.length === 0) throw new ShoalError('not-found', msg('logs.no-last-output'));

@@ -20,7 +20,7 @@ import { ReaderPool } from './reader-pool.ts';
 import { sendRecords } from './record-stream.ts';
 import { tailLines } from './tail-lines.ts';
 
-export const logStream = defineStream('logs.read', { request: LogRequest, timeoutMs: 5_000 , toWorkers: true});
+export const logStream = defineStream('logs.read', { request: LogRequest, timeoutMs: 5_000, toWorkers: true });
 
 /** How often a followed container is checked while it is stopped or not yet created. */
 const POLL_MS = 1_000;

@@ -38,12 +38,23 @@ const AppHistoryRequest = Type.Object({
 });
 type AppHistoryRequest = Type.Static<typeof AppHistoryRequest>;
 
-const nowCall = defineCall('usage.now', { request: NoFields, response: CurrentUsage, timeoutMs: QUERY_MS , toWorkers: true});
-const historyCall = defineCall('usage.history', { request: HistoryRequest, response: UsageHistory, timeoutMs: 5_000 , toWorkers: true});
+const nowCall = defineCall('usage.now', {
+  request: NoFields,
+  response: CurrentUsage,
+  timeoutMs: QUERY_MS,
+  toWorkers: true,
+});
+const historyCall = defineCall('usage.history', {
+  request: HistoryRequest,
+  response: UsageHistory,
+  timeoutMs: 5_000,
+  toWorkers: true,
+});
 const appHistoryCall = defineCall('usage.app-history', {
   request: AppHistoryRequest,
   response: UsageHistory,
-  timeoutMs: 5_000, toWorkers: true,
+  timeoutMs: 5_000,
+  toWorkers: true,
 });
 
 export interface MeshUsageDeps extends MeshTrafficDeps {

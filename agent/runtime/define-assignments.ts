@@ -1,6 +1,6 @@
-import type { WorkerAssignment } from '../../protocol/schemas/worker.ts';
 import type { ContainerId, HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import type { WorkerAssignment } from '../../protocol/schemas/worker.ts';
 import { formatBytes } from '../../protocol/units.ts';
 import { WORKER_MEMORY_LABEL } from '../../protocol/worker-labels.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';

@@ -1,6 +1,5 @@
 import Type from 'typebox';
 import { ShoalError } from '../../protocol/errors.ts';
-import type { MeshView } from '../hosts/mesh-view.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { Name } from '../../protocol/schemas/common.ts';
@@ -8,6 +7,7 @@ import { SecretVersionRecord } from '../../protocol/schemas/secret.ts';
 import { SecretName } from '../../protocol/schemas/secret-ref.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { SecretCipher } from '../catalog/secret-cipher.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import { pause } from '../lib/pause.ts';
 import type { Calls } from '../mesh/calls.ts';
@@ -33,7 +33,11 @@ const newerCall = defineCall('secrets.newer', {
 });
 
 /** A worker gets secrets only through its view, so it asks whether to wait for that. */
-const isCurrentCall = defineCall('secrets.is-current', { request: NewerRequest, response: Type.Boolean(), timeoutMs: 3_000 });
+const isCurrentCall = defineCall('secrets.is-current', {
+  request: NewerRequest,
+  response: Type.Boolean(),
+  timeoutMs: 3_000,
+});
 
 export interface SecretValuesDeps {
   readonly calls: Calls;
@@ -92,8 +96,7 @@ export class SecretValues {
       );
       const isLast = round === ROUNDS || signal.aborted;
       if (missing === undefined && (isLast || !(await this.#isViewBehind({ group, known }, signal)))) return found;
-      if (isLast)
-        throw new ShoalError('create-failed', msg('secrets.unavailable', { secret: `${group}/${missing}` }));
+      if (isLast) throw new ShoalError('create-failed', msg('secrets.unavailable', { secret: `${group}/${missing}` }));
       await pause(this.#deps.clock, PAUSE_MS, signal);
     }
   }

@@ -1,4 +1,3 @@
-import { revocationChecks } from './revocation-checks.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import type { AccessServices } from '../access/index.ts';
 import {
@@ -26,6 +25,7 @@ import { MeshShells } from './mesh-shells.ts';
 import { MeshRecordings } from './recordings/mesh-recordings.ts';
 import { Recordings } from './recordings/recordings.ts';
 import { shellSettingsRecord } from './records.ts';
+import { revocationChecks } from './revocation-checks.ts';
 import { recordingRoutes } from './routes/recordings.ts';
 import { shellRoutes } from './routes/shells.ts';
 import { ShellCalls } from './shell-calls.ts';
@@ -70,7 +70,8 @@ export function createTerminalModule(deps: TerminalModuleDeps) {
     execTracker,
     recordings,
     isRevoked: revocationChecks(calls, deps.view, (holder, group) =>
-      credentials.isRevoked(holder, (actor) => deps.access.may(actor, 'shell.open', { type: 'group', group }))),
+      credentials.isRevoked(holder, (actor) => deps.access.may(actor, 'shell.open', { type: 'group', group })),
+    ),
     isRecorded: (group) => isRecorded(catalog.get(groupRecords.key(group))?.value, settings()),
   });
   catalog.onChange((keys) => {

@@ -2,7 +2,7 @@ import Type from 'typebox';
 import { Name } from '../../protocol/schemas/common.ts';
 import type { Holder } from '../access/credentials.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
-import { dropOldest } from '../lib/drop-oldest.ts';
+import { dropOldest } from '../lib/core/drop-oldest.ts';
 import type { Calls } from '../mesh/calls.ts';
 import { defineCall, QUERY_MS } from '../mesh/define-call.ts';
 

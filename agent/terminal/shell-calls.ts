@@ -50,12 +50,28 @@ const Sessions = Type.Array(ShellSession, { maxItems: limits.shells });
 const openCall = defineCall('shell.open', {
   request: Type.Unsafe<OpenShell>(Open),
   response: ShellSession,
-  timeoutMs: 15_000, toWorkers: true,
+  timeoutMs: 15_000,
+  toWorkers: true,
 });
-const ticketCall = defineCall('shell.ticket', { request: TicketRequest, response: Ticket, timeoutMs: 5_000 , toWorkers: true});
-const listCall = defineCall('shell.list', { request: ListRequest, response: Sessions, timeoutMs: 5_000 , toWorkers: true});
-const closeCall = defineCall('shell.close', { request: SessionRef, response: ShellSession, timeoutMs: 5_000 , toWorkers: true});
-const attachStream = defineStream('shell.attach', { request: Attach, timeoutMs: 5_000 , toWorkers: true});
+const ticketCall = defineCall('shell.ticket', {
+  request: TicketRequest,
+  response: Ticket,
+  timeoutMs: 5_000,
+  toWorkers: true,
+});
+const listCall = defineCall('shell.list', {
+  request: ListRequest,
+  response: Sessions,
+  timeoutMs: 5_000,
+  toWorkers: true,
+});
+const closeCall = defineCall('shell.close', {
+  request: SessionRef,
+  response: ShellSession,
+  timeoutMs: 5_000,
+  toWorkers: true,
+});
+const attachStream = defineStream('shell.attach', { request: Attach, timeoutMs: 5_000, toWorkers: true });
 
 /** Calls the shells of any host. Calls to this host bypass the network. */
 export class ShellCalls {

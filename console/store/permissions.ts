@@ -2,6 +2,7 @@ import { computed, signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import type { AccessAction } from '../../protocol/actions.ts';
 import type { Me } from '../../protocol/schemas/credential.ts';
+import type { Host } from '../../protocol/schemas/host.ts';
 import { useItem } from './resource.ts';
 
 /** The signed-in user, or undefined until it is loaded. */
@@ -14,6 +15,10 @@ export const can = (action: AccessAction): boolean => allowed.value?.has(action)
 
 /** Returns whether the user may read mesh-wide settings and state. A team member may not. */
 export const canReadMesh = (): boolean => me.value !== undefined && me.value.role !== 'member';
+
+/** Returns whether the user's permissions on hosts apply to this one. Those of a team's admin apply only to the team's own hosts. */
+export const canManage = ({ worker }: Pick<Host, 'worker'>): boolean =>
+  canReadMesh() || (me.value?.teams ?? []).some(({ team, role }) => team === worker?.team && role === 'admin');
 
 /** Loads the user's permissions and keeps them up to date. */
 export function usePermissions(): void {

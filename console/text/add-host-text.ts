@@ -6,6 +6,15 @@ const texts = {
     zh: '创建一条命令，在 Linux 机器上安装 Shoal 并加入此网格。',
   },
   create: { en: 'Create command', zh: '创建命令' },
+  worker: {
+    en: 'Worker: it gets only the secrets and data of its own replicas, and runs only apps that ask for it',
+    zh: '工作主机：仅获得自身副本的密钥和数据，且只运行请求它的应用',
+  },
+  ownHosts: {
+    en: "It becomes a worker of one of your team's private clusters. The team needs the grant own-hosts there.",
+    zh: '它将成为本团队某个私有集群的工作主机。团队需要在该集群拥有 own-hosts 授权。',
+  },
+  name: { en: 'Name (optional)', zh: '名称（可选）' },
   labels: { en: 'Labels', zh: '标签' },
   labelsHint: { en: 'One key=value per line.', zh: '每行一个 key=value。' },
   hosts: { en: 'Number of hosts', zh: '主机数量' },

@@ -608,6 +608,7 @@ export const en = {
   'host.agent': 'Agent',
   'host.alive': 'alive',
   'host.publicAddresses': 'Public addresses',
+  'host.worker': 'Worker',
   'host.behindNat': 'behind NAT',
   'host.api': 'API',
   'host.cordon': 'Cordon',

@@ -56,6 +56,9 @@ function stateOf(host: Host): string {
 
 const networkOf = ({ isBehindNat }: Host): string => (isBehindNat ? 'behind NAT' : 'reachable');
 
+const roleOf = ({ worker }: Host): string =>
+  worker === undefined ? 'member' : worker.team === undefined ? 'worker' : `worker of ${worker.team}`;
+
 async function listHosts(session: Session): Promise<void> {
   const api = await session.api();
   const hosts = await api.list('listHosts');
@@ -63,6 +66,7 @@ async function listHosts(session: Session): Promise<void> {
   session.table(
     [
       { title: 'HOST', cell: (host) => host.name + (host.isSelf ? ' *' : '') },
+      ...(hosts.some(({ worker }) => worker) ? [{ title: 'ROLE', cell: roleOf }] : []),
       { title: 'STATE', cell: stateOf, isState: true },
       { title: 'SINCE', cell: (host) => formatAge(host.since, nowMs), isNumber: true },
       { title: 'ZONE', cell: (host) => host.zone },
@@ -100,6 +104,7 @@ async function showHost(session: Session, _flags: object, args: readonly string[
   const fields = [
     ['host', host.name],
     ['id', host.id],
+    ['role', host.worker && roleOf(host)],
     ['state', stateOf(host)],
     ['state since', host.since],
     ...hostProblems(host).map((problem) => ['problem', problem] as const),

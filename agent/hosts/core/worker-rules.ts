@@ -1,11 +1,18 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { isReservedForOther } from '../../../protocol/private-cluster.ts';
 import type { MemberRecord } from '../../../protocol/schemas/member.ts';
+import type { PastAssignment } from '../../../protocol/schemas/worker.ts';
 import { isUnwantedWorker, WORKER_LABEL } from '../../../protocol/worker-labels.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-import type { PastAssignment } from '../../../protocol/schemas/worker.ts';
-import { assignmentRecords, pastAssignmentRecords, evictionRecords, hostIntentRecords, memberRecords, supportedFeatureRecords } from '../records.ts';
+import {
+  assignmentRecords,
+  evictionRecords,
+  hostIntentRecords,
+  memberRecords,
+  pastAssignmentRecords,
+  supportedFeatureRecords,
+} from '../records.ts';
 
 /** An app, job, build or standby that is looking for a host. */
 export interface Workload {

@@ -1,7 +1,6 @@
-import type { ForwardScope } from '../../../protocol/schemas/log-forward.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { LogForwardRecord } from '../../../protocol/schemas/log-forward.ts';
+import type { ForwardScope, LogForwardRecord } from '../../../protocol/schemas/log-forward.ts';
 import { logForwardLimits } from '../../../protocol/schemas/log-forward.ts';
 import { type CatalogView, type DecideContext, refuse, timestamp, type Verdict } from '../../catalog/core/verdict.ts';
 import { logForwardRecords } from '../records.ts';

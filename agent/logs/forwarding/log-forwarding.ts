@@ -1,6 +1,3 @@
-import { isInScope } from '../core/log-forwards.ts';
-import { serveWorkerForwards, uplinkCollector } from './worker-forwards.ts';
-import type { Calls } from '../../mesh/calls.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { containerKey } from '../../../protocol/extra-containers.ts';
 import { formatMessage, msg } from '../../../protocol/messages/message.ts';
@@ -18,11 +15,12 @@ import type { Clock } from '../../lib/clock.ts';
 import { type Controller, type Result, watch } from '../../lib/controllers/controller.ts';
 import type { Folder } from '../../lib/folder.ts';
 import type { Log } from '../../lib/log.ts';
+import type { Calls } from '../../mesh/calls.ts';
 import type { Store } from '../../mesh/store.ts';
 import type { AppLines } from '../access/access-writer.ts';
 import { accessLineOf, scanPage } from '../core/access-lines.ts';
 import { type ForwardedLine, forwardedAccessLine } from '../core/forwarded-line.ts';
-import { forwardPurpose } from '../core/log-forwards.ts';
+import { forwardPurpose, isInScope } from '../core/log-forwards.ts';
 import { loggingContainersOf } from '../history/history-collector.ts';
 import type { LoggingContainer } from '../history/log-sink.ts';
 import type { LogSource } from '../log-source.ts';
@@ -30,6 +28,7 @@ import { logForwardRecords } from '../records.ts';
 import type { Collector, Collectors } from './collector.ts';
 import { Forwarder, type ForwardProgress, sumProgress } from './forwarder.ts';
 import { Spool } from './spool.ts';
+import { serveWorkerForwards, uplinkCollector } from './worker-forwards.ts';
 
 /** The delay before a log is read again after an error. */
 const RETRY_MS = 5_000;

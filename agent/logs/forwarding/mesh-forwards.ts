@@ -14,7 +14,12 @@ import type { LogForwarding } from './log-forwarding.ts';
 
 const { hostId: _id, hostName: _name, ...progress } = LogForwardState.properties;
 const State = Type.Array(Type.Object({ name: Name, ...progress }), { maxItems: 2 * logForwardLimits.forwards });
-const stateCall = defineCall('forward.state', { request: NoFields, response: State, timeoutMs: QUERY_MS , toWorkers: true});
+const stateCall = defineCall('forward.state', {
+  request: NoFields,
+  response: State,
+  timeoutMs: QUERY_MS,
+  toWorkers: true,
+});
 
 export interface MeshForwardsDeps {
   readonly calls: Calls;

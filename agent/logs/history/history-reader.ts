@@ -81,7 +81,8 @@ export class HistoryReader {
       for await (const records of this.#records(host, { ...request, ...(cursors && { cursors }) }, signal)) {
         const entries: LogEntry[] = [];
         for (const { entry, end } of records) {
-          if (entry !== undefined) entries.push(entry.hostName === host.hostName ? entry : { ...entry, hostName: host.hostName });
+          if (entry !== undefined)
+            entries.push(entry.hostName === host.hostName ? entry : { ...entry, hostName: host.hostName });
           // If the search breaks off, Docker's logs continue after these.
           if (entry?.type === 'line') {
             const known = positions.get(entry.container) ?? {};

@@ -36,7 +36,11 @@ import type { LoggingContainer } from './log-sink.ts';
 import type { Origin } from './scan-segment.ts';
 import type { SegmentCursor } from './segment-store.ts';
 
-export const historyStream = defineStream('logs.history', { request: HistoryRequest, timeoutMs: 5_000 , toWorkers: true});
+export const historyStream = defineStream('logs.history', {
+  request: HistoryRequest,
+  timeoutMs: 5_000,
+  toWorkers: true,
+});
 
 /** How many removed containers are listed, and remembered for the reads that follow. */
 const REMOVED_MAX = 1_000;

@@ -30,7 +30,7 @@ const Request = Type.Object({
   tenant: Type.Optional(Tenant),
 });
 type Request = Type.Static<typeof Request>;
-const portStream = defineStream('port.connect', { request: Request, timeoutMs: OPEN_MS , toWorkers: true});
+const portStream = defineStream('port.connect', { request: Request, timeoutMs: OPEN_MS, toWorkers: true });
 
 export interface PortForwardsDeps extends Pick<RuntimeServices, 'findLocalContainer'> {
   readonly calls: Calls;

@@ -8,7 +8,7 @@ import { ShellIdSchema } from '../../../protocol/schemas/shell.ts';
 import type { AccessControl } from '../../access/access-control.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
-import { type MissingHost, hostsThatRan, queryAllHosts } from '../../hosts/query-all-hosts.ts';
+import { hostsThatRan, type MissingHost, queryAllHosts } from '../../hosts/query-all-hosts.ts';
 import type { Calls } from '../../mesh/calls.ts';
 import { defineCall, defineStream, NoFields, QUERY_MS } from '../../mesh/define-call.ts';
 import type { RecordingPlatform } from '../api.ts';
@@ -16,9 +16,23 @@ import type { Recordings } from './recordings.ts';
 
 const Removal = Type.Object({ id: ShellIdSchema, actor: Type.String({ maxLength: 128 }) });
 const List = Type.Array(Recording, { maxItems: 2 * limits.recordings });
-const listCall = defineCall('recording.list', { request: NoFields, response: List, timeoutMs: QUERY_MS , toWorkers: true});
-const removeCall = defineCall('recording.remove', { request: Removal, response: NoFields, timeoutMs: 5_000 , toWorkers: true});
-const readStream = defineStream('recording.read', { request: Type.Object({ id: ShellIdSchema }), timeoutMs: 5_000 , toWorkers: true});
+const listCall = defineCall('recording.list', {
+  request: NoFields,
+  response: List,
+  timeoutMs: QUERY_MS,
+  toWorkers: true,
+});
+const removeCall = defineCall('recording.remove', {
+  request: Removal,
+  response: NoFields,
+  timeoutMs: 5_000,
+  toWorkers: true,
+});
+const readStream = defineStream('recording.read', {
+  request: Type.Object({ id: ShellIdSchema }),
+  timeoutMs: 5_000,
+  toWorkers: true,
+});
 
 export interface MeshRecordingsDeps {
   readonly access: AccessControl;
@@ -52,11 +66,15 @@ export class MeshRecordings implements RecordingPlatform {
   ): Promise<{ readonly items: readonly Recording[]; readonly missing: readonly MissingHost[] }> {
     this.#deps.access.authorize(actor, 'recording.read', { type: 'app' });
     const { view, calls } = this.#deps;
-    const { responses, missing } = await queryAllHosts(hostsThatRan(view, {}), (hostId) => calls.call(hostId, listCall, {}));
+    const { responses, missing } = await queryAllHosts(hostsThatRan(view, {}), (hostId) =>
+      calls.call(hostId, listCall, {}),
+    );
     // Members come first, so that a worker cannot take the id of their recordings.
     const items = responses
       .toSorted((a, b) => Number(view.isWorker(a.hostId)) - Number(view.isWorker(b.hostId)))
-      .flatMap(({ hostId, response }) => response.filter((recording) => recording.hostId === hostId && view.hasRun(hostId, recording)))
+      .flatMap(({ hostId, response }) =>
+        response.filter((recording) => recording.hostId === hostId && view.hasRun(hostId, recording)),
+      )
       .filter(({ group, app }) => this.#deps.access.may(actor, 'recording.read', { type: 'app', group, app }));
     return { items, missing };
   }

@@ -1,4 +1,3 @@
-import { logsPart } from './parts/logs.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { HostRecord } from '../../../protocol/schemas/host.ts';
 import type { AnyCommand } from '../../catalog/core/command.ts';
@@ -7,6 +6,7 @@ import { appsPart } from './parts/apps.ts';
 import { buildsPart } from './parts/builds.ts';
 import { hostPart } from './parts/host.ts';
 import { imagesPart } from './parts/images.ts';
+import { logsPart } from './parts/logs.ts';
 import { networkPart } from './parts/network.ts';
 import { volumesPart } from './parts/volumes.ts';
 import type { WorkerScope } from './scope.ts';

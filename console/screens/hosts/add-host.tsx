@@ -1,12 +1,15 @@
 import { useRef, useState } from 'preact/hooks';
+import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/private-cluster.ts';
 import type { JoinCommand } from '../../../protocol/schemas/join-token.ts';
 import { call } from '../../api/client.ts';
 import { isCount } from '../../format/name.ts';
 import { nowMs } from '../../store/clock.ts';
 import { useClusters, useHosts } from '../../store/lists.ts';
+import { canReadMesh } from '../../store/permissions.ts';
 import { useList } from '../../store/resource.ts';
 import { addHostText } from '../../text/add-host-text.ts';
 import { detailText, t } from '../../text/text.ts';
+import { CheckField } from '../../ui/check-field.tsx';
 import { ActionDialog, closeDialog, openDialog } from '../../ui/dialog.tsx';
 import { Notices } from '../../ui/notices.tsx';
 import { Status } from '../../ui/status.tsx';
@@ -19,16 +22,24 @@ const USES_MAX = 1_000;
 /** Creates a join command, and then shows it with the hosts that have used it. */
 export function AddHost() {
   const [zone, setZone] = useState('');
-  const [cluster, setCluster] = useState('default');
+  const [chosen, setCluster] = useState<string>();
+  const isMeshAdmin = canReadMesh();
+  const [isWorker, setWorker] = useState(!isMeshAdmin);
+  const [name, setName] = useState('');
   const [lines, setLines] = useState('');
   const [uses, setUses] = useState('1');
-  const clusters = new Set(['default', ...(useClusters().value ?? []).map(({ name }) => name)]);
+  const offered = (useClusters().value ?? []).filter(
+    ({ selector }) => isMeshAdmin || selector.some(({ label }) => label === PRIVATE_CLUSTER_LABEL),
+  );
+  const clusters = new Set([...(isMeshAdmin ? ['default'] : []), ...offered.map((each) => each.name)]);
+  const [cluster] = chosen === undefined ? clusters : [chosen];
   const parsed = labelChanges({}, lines);
   const onSubmit = async (): Promise<void> => {
     if (!parsed.ok) return;
     const labels = Object.fromEntries(Object.entries(parsed.labels).map(([key, value]) => [key, value ?? '']));
+    const role = isWorker ? ({ worker: true, name: name.trim() || undefined } as const) : {};
     const created = await call('createJoinCommand', {
-      body: { expiresInMs: HOUR_MS, maxUses: Number(uses), zone: zone.trim() || undefined, cluster, labels },
+      body: { expiresInMs: HOUR_MS, maxUses: Number(uses), zone: zone.trim() || undefined, cluster, labels, ...role },
     });
     openDialog(() => <CommandView created={created} />);
   };
@@ -36,14 +47,20 @@ export function AddHost() {
     <ActionDialog
       title={t('host.add')}
       action={addHostText('create')}
-      canSubmit={parsed.ok && isCount(uses, USES_MAX)}
+      canSubmit={cluster !== undefined && parsed.ok && isCount(uses, USES_MAX)}
       onSubmit={onSubmit}
     >
       <p>{addHostText('intro')}</p>
+      {isMeshAdmin ? (
+        <CheckField label={addHostText('worker')} isChecked={isWorker} onCheck={setWorker} />
+      ) : (
+        <p>{addHostText('ownHosts')}</p>
+      )}
+      {isWorker && <TextField label={addHostText('name')} value={name} onText={setName} />}
       <TextField label={t('column.zone')} value={zone} onText={setZone} />
       <ChoiceField
         label={t('cluster.one')}
-        value={cluster}
+        value={cluster ?? ''}
         choices={[...clusters].map((value) => ({ value, label: value }))}
         onChoice={setCluster}
       />

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import { call } from '../../api/client.ts';
 import { linkTo } from '../../store/link.ts';
+import { canManage } from '../../store/permissions.ts';
 import { goTo } from '../../store/router.ts';
 import { t } from '../../text/text.ts';
 import { CheckField } from '../../ui/check-field.tsx';
@@ -18,6 +19,7 @@ const MINUTE_MS = 60_000;
 /** The buttons that take a host out of service: cordon, drain and remove. */
 export function HostActions({ host }: { readonly host: Host }) {
   const { id, name, cordoned, drainedBy, drainedAt } = host;
+  if (!canManage(host)) return null;
   if (drainedBy !== undefined) {
     return (
       <IfAllowed permission="drain.cancel">

@@ -113,10 +113,11 @@ function HostList({ search }: { readonly search: string }) {
 const columns = (recentUsage: ReadonlyMap<string, RecentUsage>, hasClasses: boolean): readonly Column<Host>[] => [
   {
     label: t('host.one'),
-    cell: ({ id, name, isSelf, isBehindNat }) => (
+    cell: ({ id, name, isSelf, isBehindNat, worker }) => (
       <span class="row">
         <a href={linkTo(['hosts', id])}>{name}</a>
         {isSelf && <Badge tone="idle">{t('host.self')}</Badge>}
+        {worker && <Badge tone="idle">{[t('host.worker'), worker.team].filter(Boolean).join(' · ')}</Badge>}
         {isBehindNat && <Badge tone="idle">{t('host.behindNat')}</Badge>}
       </span>
     ),

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import { call } from '../../api/client.ts';
+import { canManage } from '../../store/permissions.ts';
 import { t } from '../../text/text.ts';
 import { ActionDialog, openDialog } from '../../ui/dialog.tsx';
 import { Field } from '../../ui/field.tsx';
@@ -14,11 +15,13 @@ export function LabelsPanel({ host }: { readonly host: Host }) {
     <Panel
       title={t('host.labels')}
       actions={
-        <IfAllowed permission="host.set">
-          <button type="button" class="quiet" onClick={() => openDialog(() => <EditLabels host={host} />)}>
-            {t('action.edit')}
-          </button>
-        </IfAllowed>
+        canManage(host) && (
+          <IfAllowed permission="host.set">
+            <button type="button" class="quiet" onClick={() => openDialog(() => <EditLabels host={host} />)}>
+              {t('action.edit')}
+            </button>
+          </IfAllowed>
+        )
       }
     >
       <ul class="labels">

@@ -27,7 +27,7 @@ function member(
       record: (key) => (hasTombstones ? { key, deleted: true } : undefined),
     } as SecretValuesDeps['catalog'],
     cipher: new SecretCipher(new Uint8Array(32)),
-    view: { stewardOf: () => 'steward' as HostId },
+    view: { isWorker: () => false, assignmentsOn: () => [], stewardOf: () => 'steward' as HostId },
     clock: systemClock,
   });
   for (const value of received)

@@ -1,6 +1,6 @@
-import { appsRunBy } from '../../../hosts/core/worker-rules.ts';
 import type { Event } from '../../../../protocol/schemas/event.ts';
 import { eventRecords } from '../../../events/records.ts';
+import { appsRunBy } from '../../../hosts/core/worker-rules.ts';
 import {
   activeFeatureRecords,
   assignmentRecords,
