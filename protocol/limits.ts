@@ -43,6 +43,11 @@ export const limits = {
   callBodyBytes: 4 * MiB,
   /** Concurrent calls served for one peer. Each team has a share. */
   callsPerPeer: 256,
+  /** What one member accepts from one worker: connections, concurrent calls and streams, and the body of a call. */
+  workerConnections: 2,
+  workerCalls: 64,
+  workerStreams: 64,
+  workerCallBytes: 1 * MiB,
   /** One join request or response. */
   joinBodyBytes: 256 * KiB,
   /** Concurrent connections from non-members, which are accepted only while a join token is valid. */

@@ -44,6 +44,7 @@ export interface CommandServiceDeps {
 export class CommandService {
   readonly #deps: CommandServiceDeps;
   readonly #slots: RetrySlots;
+  #send: CommandService['run'] | undefined;
 
   constructor(deps: CommandServiceDeps) {
     this.#deps = deps;
@@ -58,8 +59,14 @@ export class CommandService {
     });
   }
 
+  /** Replaces the path to the stewards. A worker sends its commands to an uplink. */
+  sendThrough(send: CommandService['run']): void {
+    this.#send = send;
+  }
+
   /** Runs a command on its steward. @throws ShoalError the steward's refusal, or not-replicated if the outcome is unknown after 12 s */
   async run(command: AnyCommand, context: CommandContext): Promise<CommandResult> {
+    if (this.#send !== undefined) return this.#send(command, context);
     const outcome = await this.#runWithRetries(this.#requestOf(command, context), context.signal);
     const { operationId, revision, body, isNew = false, replayed } = outcome.result;
     return {

@@ -34,6 +34,7 @@ interface Membership {
 
 export interface CatalogModuleDeps extends MeshServices, Pick<CommandRunnerDeps, 'name' | 'authorize' | 'recordEvent'> {
   readonly transport: Transport;
+  readonly isWorkerHost?: boolean | undefined;
   readonly clock: Clock;
   readonly log: Log;
   /** Encrypts secrets in the catalog. Undefined on a host that did not receive one. */
@@ -55,11 +56,18 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
   const isReady = () => mesh.isCaughtUp() && !isEvicted();
   const hostName = (hostId: HostId) => membership().nameOf(hostId);
   const isFar = (hostId: HostId) => membership().zoneOf(hostId) !== membership().zoneOf(transport.hostId);
-  const calls = new Calls({ ...deps, hostName, isFar, isWorker: (hostId) => membership().isWorker(hostId) });
+  const calls = new Calls({
+    ...deps,
+    transport: deps.relay,
+    hostName,
+    isFar,
+    isWorker: (hostId) => membership().isWorker(hostId),
+  });
   const replicator = new Replicator({
     calls,
     catalog,
-    others: () => membership().replicationTargets(transport.hostId),
+    // A worker's uplink stores the copies.
+    others: () => (deps.isWorkerHost ? [] : membership().replicationTargets(transport.hostId)),
     log,
   });
   const steward = new Steward({ ...deps, catalog, replicator, isReady });

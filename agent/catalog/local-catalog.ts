@@ -21,6 +21,7 @@ export interface LocalCatalogDeps {
   readonly recordKinds: readonly AnyRecordKind[];
   readonly clock: Pick<Clock, 'nowMs'>;
   readonly log: Log;
+  readonly isWorkerHost?: boolean | undefined;
 }
 
 /** From this fullness on, deleted values are not kept, so that deleting frees capacity. */
@@ -148,6 +149,8 @@ export class LocalCatalog implements Catalog {
   }
 
   async commit(records: readonly CatalogRecord[]): Promise<void> {
+    // The uplink writes its own versions of these records, which may not be part of the worker's view.
+    if (this.#deps.isWorkerHost) return this.#deps.mesh.commit(records);
     await this.#deps.mesh.commit([...records, ...records.flatMap((record) => this.#deletedValues.get(record) ?? [])]);
     const refused = records.find(({ key, hlc, deleted }) => {
       const held = this.record(key);

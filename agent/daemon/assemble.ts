@@ -1,9 +1,11 @@
 import type { VolumePlacement } from '../apps/core/deploy/version-volumes.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
+import type { CatalogServices } from '../catalog/index.ts';
 import type { CertificatesServices } from '../certificates/index.ts';
 import { BriefPauses } from '../docker/brief-pauses.ts';
 import type { EventsServices } from '../events/index.ts';
 import { checkResumed } from '../hosts/core/outside-pause.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
 import type { RecoveryService } from '../hosts/recovery-service.ts';
 import type { RegistryBackend } from '../images/registry-backend.ts';
 import type { ControllerRuntime } from '../lib/controllers/controller-runtime.ts';
@@ -13,6 +15,7 @@ import { imagesInView } from '../workers/core/images-in-view.ts';
 import { scopeOf } from '../workers/core/scope.ts';
 import { guardOutside } from './guard-outside.ts';
 import { type Adapters, commandTable, modules, type Platform, recordKinds, type Upcalls } from './modules.ts';
+import { asWorker } from './worker-modules.ts';
 
 /** The modules of one agent, connected to each other. */
 export interface Services {
@@ -21,6 +24,9 @@ export interface Services {
   readonly registry: RegistryBackend;
   readonly ssh: SshBackend;
   readonly catalog: Catalog;
+  readonly calls: CatalogServices['calls'];
+  readonly commands: CatalogServices['commands'];
+  readonly view: MeshView;
   readonly controllers: ControllerRuntime;
   readonly events: EventsServices['events'];
   readonly recovery: RecoveryService;
@@ -72,22 +78,28 @@ export function assemble(adapters: Adapters): Services {
   };
   const volumePlacement = (): VolumePlacement => services.volumeLocations;
   const briefPauses = new BriefPauses(adapters.engine, adapters.clock);
-  const { services, api, instances } = modules.create({
-    ...guardOutside(adapters, (): void => checkResumed(catalogViewOf(services.catalog))),
-    engine: briefPauses.engine,
-    briefPauses,
-    hostId: adapters.identity.hostId,
-    recordKinds,
-    commandTable,
-    volumePlacement,
-    upcalls,
-  });
+  const { services, api, instances } = modules.create(
+    {
+      ...guardOutside(adapters, (): void => checkResumed(catalogViewOf(services.catalog))),
+      engine: briefPauses.engine,
+      briefPauses,
+      hostId: adapters.identity.hostId,
+      recordKinds,
+      commandTable,
+      volumePlacement,
+      upcalls,
+    },
+    adapters.isWorkerHost ? asWorker : undefined,
+  );
 
   return {
     platform: api,
     registry: services.images.registry,
     ssh: services.ssh,
     catalog: services.catalog,
+    calls: services.calls,
+    commands: services.commands,
+    view: services.view,
     controllers: services.controllers,
     events: services.events,
     recovery: services.recovery,

@@ -1,5 +1,12 @@
 import type { ModuleInstance } from '../lib/module.ts';
 
+/** Creates one module from its dependencies. It may replace them, or parts of the result. */
+export type Adapt = <Deps extends object, Instance extends ModuleInstance>(
+  folder: string,
+  deps: Deps,
+  create: (deps: Deps) => Instance,
+) => Instance;
+
 /**
  * Lists modules in order. Each receives the services of all earlier ones, so the compiler rejects a module that is added
  * before something it needs. Names of services and API members must be unique across modules.
@@ -8,7 +15,10 @@ export class ModuleList<Base, Services extends object, Api extends object, Decla
   readonly folders: readonly string[];
   readonly declarations: readonly Declaration[];
   /** Creates the modules of one agent. */
-  readonly create: (base: Base) => { services: Services; api: Api; instances: readonly ModuleInstance[] };
+  readonly create: (
+    base: Base,
+    adapt?: Adapt,
+  ) => { services: Services; api: Api; instances: readonly ModuleInstance[] };
 
   private constructor(
     folders: readonly string[],
@@ -39,15 +49,20 @@ export class ModuleList<Base, Services extends object, Api extends object, Decla
       api: Api,
     ) => ModuleInstance & { readonly services?: S; readonly api?: A },
   ): ModuleList<Base, Services & S, Api & A, Declaration | D> {
-    return new ModuleList([...this.folders, folder], [...this.declarations, declaration], (base: Base) => {
-      const { services, api, instances } = this.create(base);
-      const added = create(services, instances, api);
-      return {
-        services: merge(services, added.services),
-        api: merge(api, added.api),
-        instances: [...instances, added],
-      };
-    });
+    return new ModuleList(
+      [...this.folders, folder],
+      [...this.declarations, declaration],
+      (base: Base, adapt?: Adapt) => {
+        const { services, api, instances } = this.create(base, adapt);
+        const createWith = (deps: Services) => create(deps, instances, api);
+        const added = adapt === undefined ? createWith(services) : adapt(folder, services, createWith);
+        return {
+          services: merge(services, added.services),
+          api: merge(api, added.api),
+          instances: [...instances, added],
+        };
+      },
+    );
   }
 }
 

@@ -69,6 +69,7 @@ import { createTerminalModule, terminalModule } from '../terminal/index.ts';
 import { createUsersModule, usersModule } from '../users/index.ts';
 import { createVolumesModule, type VolumesAdapters, volumesModule } from '../volumes/index.ts';
 import { createWhatIfModule, type WhatIfAdapters, whatIfModule } from '../whatif/index.ts';
+import { createWorkersModule } from '../workers/index.ts';
 import { ModuleList } from './module-list.ts';
 
 /** Everything that an agent needs from outside: real adapters in production, fakes in the simulator. */
@@ -188,7 +189,7 @@ export const modules = ModuleList.of<Base>()
   .add('backups/drills', drillsModule, (deps, _earlier, platform) =>
     createDrillsModule({ ...deps, platform, isDeployedByBuild }),
   )
-  .library('workers')
+  .add('workers', {}, createWorkersModule)
   .add('whatif', whatIfModule, createWhatIfModule)
   .add('reboots', rebootsModule, createRebootsModule)
   .add('notifications', notificationsModule, (deps, _earlier, platform) =>

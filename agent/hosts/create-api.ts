@@ -5,7 +5,7 @@ import type { Member } from '../../protocol/schemas/host.ts';
 import type { MemberRecord } from '../../protocol/schemas/member.ts';
 import { revisioned } from '../catalog/api.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
-import type { MeshService } from '../mesh/mesh-service.ts';
+import type { MeshServices } from '../mesh/index.ts';
 import type { HostsApi } from './api.ts';
 import { outsidePauseOf } from './core/outside-pause.ts';
 import { tokenView } from './core/tokens.ts';
@@ -23,7 +23,7 @@ export interface HostsApiDeps {
   readonly meshId: MeshId;
   readonly agentVersion: string;
   readonly catalog: Catalog;
-  readonly mesh: MeshService;
+  readonly mesh: MeshServices['mesh'];
   readonly view: MeshView;
 }
 

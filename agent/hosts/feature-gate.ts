@@ -16,6 +16,7 @@ interface FeatureGateDeps extends Pick<CatalogServices, 'catalog' | 'runner'>, P
   readonly name: string;
   readonly view: MeshView;
   readonly recordKinds: readonly AnyRecordKind[];
+  readonly isWorkerHost?: boolean | undefined;
 }
 
 /**
@@ -28,6 +29,8 @@ export class FeatureGate {
   constructor(deps: FeatureGateDeps) {
     this.#deps = deps;
     const { catalog, runner, events, name, hostId } = deps;
+    // The uplink checks a worker's writes and commands.
+    if (deps.isWorkerHost) return;
     const kinds = mostSpecificFirst(deps.recordKinds);
     const usedBy = ({ key, value }: Write) => featuresUsed(kinds.find((kind) => kind.owns(key))?.schema, value);
     // A command is checked before it is forwarded, because an older steward could not decode it.

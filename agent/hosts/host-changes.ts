@@ -96,7 +96,8 @@ export class HostChanges {
   /** Gives the mesh the current member list and disconnects evicted hosts. */
   applyMembers(): void {
     const { mesh, view, transport, catalog, watchers } = this.#deps;
-    mesh.step({ type: 'members', members: view.memberIds().map((hostId) => ({ hostId })) });
+    const workers = view.hostIds().filter((hostId) => view.isWorker(hostId));
+    mesh.step({ type: 'members', members: view.memberIds().map((hostId) => ({ hostId })), workers });
     const prefix = evictionRecords.prefix();
     const evicted = catalog.list(prefix).map(({ key }) => key.slice(prefix.length) as HostId);
     for (const hostId of [...view.hostIds(), ...evicted])

@@ -8,9 +8,11 @@ import type { CommandTable } from '../catalog/core/command.ts';
 import type { AnyRecordKind } from '../catalog/core/record-kind.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { EventsServices } from '../events/index.ts';
+import { idleControllers } from '../lib/controllers/controller.ts';
 import { gauge } from '../lib/module.ts';
 import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
 import type { Store } from '../mesh/store.ts';
+import { WorkerMesh } from '../mesh/worker/worker-mesh.ts';
 import { hostCommands } from './commands.ts';
 import { controllerMetrics, serveControllerChecks } from './controller-health.ts';
 import { createHostsApi, type HostsApiDeps } from './create-api.ts';
@@ -94,9 +96,10 @@ export function createHostsModule(base: HostsModuleDeps) {
   const tokens = new TokenIssuer({ ...deps, addresses: () => transport.addresses() });
   const controllers = createControllers({ ...deps, hostChanges });
   const api = createHostsApi(deps, serveControllerChecks(controllers, deps.calls, view));
-  const checkClock = defineClockCheck(controllers, deps);
-  recordMeshTimeline({ ...deps, hostChanges });
-  const natDetector = new NatDetector({ ...deps, hostChanges, controllers });
+  const memberControllers = base.isWorkerHost ? idleControllers : controllers;
+  const checkClock = defineClockCheck(memberControllers, deps);
+  if (!base.isWorkerHost) recordMeshTimeline({ ...deps, hostChanges });
+  const natDetector = new NatDetector({ ...deps, hostChanges, controllers: memberControllers });
 
   runner.handle('token.create', (command, context) => tokens.create(command, context));
   runner.handle('host.remove', (command, context) => {
@@ -139,8 +142,12 @@ export function createHostsModule(base: HostsModuleDeps) {
       ...controllerMetrics(controllers),
       gauge('shoal_members', 'Members by status, as seen by this member', membersByStatus, ['status']),
     ],
-    start: () => checkClock().then(() => features.publish()),
+    start: () => (base.isWorkerHost ? undefined : checkClock().then(() => features.publish())),
     async init() {
+      if (mesh instanceof WorkerMesh) {
+        hostChanges.applyMembers();
+        return transport.start(mesh.admission);
+      }
       features.checkAgent(base.name, FEATURES);
       hostChanges.applyMembers();
       await transport.start({
@@ -150,6 +157,10 @@ export function createHostsModule(base: HostsModuleDeps) {
           view.dialAddressesOf(peer, [...new Set([...disk.addresses.of(peer), ...view.addressesOf(peer)])]),
         isBehindNat: (peer) => view.isBehindNat(peer),
         evictionNotice,
+        workers: {
+          stateOf: (peer) => (view.isWorker(peer) ? (view.isEvicted(peer) ? 'evicted' : 'admitted') : undefined),
+          onRefused: (peer, method) => base.relay.refused.emit(peer, method),
+        },
       });
     },
   };

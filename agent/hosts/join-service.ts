@@ -4,6 +4,7 @@ import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { AdmitCommand } from '../../protocol/schemas/admission.ts';
+import type { MemberRecord } from '../../protocol/schemas/member.ts';
 import { PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from '../../protocol/version.ts';
 import { credentialRecords } from '../access/records.ts';
 import type { Catalog } from '../catalog/catalog.ts';
@@ -27,8 +28,9 @@ import {
   reachabilityRecords,
   tokenRecords,
 } from './records.ts';
+import { type UplinkCandidatesDeps, uplinkCandidates } from './uplink-candidates.ts';
 
-export interface JoinServiceDeps {
+export interface JoinServiceDeps extends UplinkCandidatesDeps {
   readonly features: FeatureGate;
   readonly meshId: MeshId;
   readonly transport: Transport;
@@ -82,9 +84,11 @@ export class JoinService {
       addresses: [...request.addresses],
     };
     const attempt = { tokenId: request.tokenId, hostId: from, name: request.name, source };
+    let member: MemberRecord;
     try {
       // There is no idempotency key, so that a repeated join is validated again.
-      await commands.run(command, { actor: { id: request.tokenId, role: 'admin' }, signal });
+      const { body } = await commands.run(command, { actor: { id: request.tokenId, role: 'admin' }, signal });
+      member = body as MemberRecord;
     } catch (error) {
       this.attempts.emit({ ...attempt, code: error instanceof ShoalError ? error.code : 'internal' });
       throw error;
@@ -95,11 +99,24 @@ export class JoinService {
       ...commandTable.eventOf(command, () => this.#deps.view.host(from)?.name ?? request.name),
       actor: request.tokenId,
     });
+    if (member.worker !== undefined)
+      return joinReplyCodec.encode({ meshId, records: this.#workerRecords(from), meshKey: new Uint8Array() });
     return joinReplyCodec.encode({
       meshId,
       records: this.#initialRecords(from),
       meshKey: this.#deps.meshKey ?? new Uint8Array(),
     });
+  }
+
+  /** Returns a worker's own member record, and those of the members that it may dial, with their current addresses. */
+  #workerRecords(worker: HostId): CatalogRecord[] {
+    const { catalog } = this.#deps;
+    const members = uplinkCandidates(this.#deps, worker).flatMap(({ hostId, addresses }) => {
+      const record = catalog.record(memberRecords.key(hostId));
+      return record ? { ...record, value: JSON.stringify({ ...JSON.parse(record.value), addresses }) } : [];
+    });
+    const own = [memberRecords.key(worker), networkSettingsRecord.key()].flatMap((key) => catalog.record(key) ?? []);
+    return [...own, ...members];
   }
 
   /**

@@ -50,6 +50,7 @@ export interface HostView {
 export interface MeshViewDeps extends AddressViewDeps {
   readonly liveness: LivenessView;
   readonly clock: Clock;
+  readonly isWorkerHost?: boolean | undefined;
 }
 
 /**
@@ -63,6 +64,7 @@ export class MeshView extends AddressView {
   readonly #liveness: LivenessView;
   readonly #clock: Clock;
   readonly #startedAtMs: number;
+  readonly #ownWorkerId: HostId | undefined;
   readonly #records = new Map<HostId, HostRecord>();
   /** Each host's containers, indexed by `group/app` so that an app's controller does not scan all containers. */
   readonly #byApp = new Map<HostId, ReadonlyMap<string, readonly ContainerState[]>>();
@@ -84,6 +86,7 @@ export class MeshView extends AddressView {
     this.#catalog = deps.catalog;
     this.#liveness = deps.liveness;
     this.#clock = deps.clock;
+    this.#ownWorkerId = deps.isWorkerHost ? deps.hostId : undefined;
     this.#startedAtMs = deps.clock.monotonicMs();
     this.#statuses = new EffectiveStatuses(deps);
     deps.catalog.onChange((changed) => this.#onCatalogChanged(changed));
@@ -193,11 +196,6 @@ export class MeshView extends AddressView {
     return this.#members;
   }
 
-  /** Returns the live members that have a session with a worker. */
-  uplinksOf(_hostId: HostId): readonly HostId[] {
-    return [];
-  }
-
   /** Checks whether a host may know and report anything about an app: it is a full member, or a worker that has run the app. */
   hasRun(hostId: HostId, app: AppFilter): boolean {
     return !this.isWorker(hostId) || appsRunBy(this.#catalog, hostId, app).length > 0;
@@ -214,8 +212,14 @@ export class MeshView extends AddressView {
     return this.#alive;
   }
 
-  /** Returns the steward of a key, chosen among {@link aliveIds}. */
+  /** Returns the live members that have a session with a worker, best first. A worker knows only its own. */
+  uplinksOf(hostId: HostId): readonly HostId[] {
+    return this.#liveness.uplinksOf?.(hostId) ?? [];
+  }
+
+  /** Returns the steward of a key, chosen among {@link aliveIds}. On a worker, it is the first uplink. */
   stewardOf(key: string): HostId | undefined {
+    if (this.#ownWorkerId !== undefined) return this.uplinksOf(this.#ownWorkerId)[0];
     const cached = this.#stewards.get(key);
     if (cached !== undefined) return cached;
     if (this.#stewards.size >= STEWARD_CACHE_MAX) this.#stewards.clear();
@@ -277,7 +281,10 @@ export class MeshView extends AddressView {
     return {
       isolated: this.#liveness.isIsolated(),
       // Hosts that have shut down only break a tie, because they may boot on the other side of a partition.
-      majority: surplus > 0 || (surplus === 0 && !members.some(isDead)),
+      majority:
+        this.#ownWorkerId === undefined
+          ? surplus > 0 || (surplus === 0 && !members.some(isDead))
+          : !this.#liveness.isIsolated(),
       unseenMs: members.some(isUnseen) ? this.#clock.monotonicMs() - this.#startedAtMs : undefined,
       mustLeave: this.#mustLeave(),
       takesContainers: (hostId) => {

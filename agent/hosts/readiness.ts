@@ -1,13 +1,13 @@
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import type { MeshService } from '../mesh/mesh-service.ts';
+import type { MeshServices } from '../mesh/index.ts';
 import type { ReadinessStatus } from './api.ts';
 import type { MeshView } from './mesh-view.ts';
 
 export interface ReadinessDeps {
   readonly hostId: HostId;
   readonly view: MeshView;
-  readonly mesh: MeshService;
+  readonly mesh: MeshServices['mesh'];
 }
 
 /** Decides whether this member can serve requests. `/readyz` reports the result to load balancers. */

@@ -1,8 +1,13 @@
 import { Emitter } from '../lib/emitter.ts';
 import { counter } from '../lib/module.ts';
 import { type MeshListener, MeshService } from './mesh-service.ts';
+import { Relay } from './worker/relay.ts';
+import { WorkerMesh, type WorkerMeshDeps } from './worker/worker-mesh.ts';
 
-export type MeshModuleDeps = ConstructorParameters<typeof MeshService>[0];
+export type MeshModuleDeps = WorkerMeshDeps & {
+  /** Whether this host joined as a worker. */
+  readonly isWorkerHost?: boolean | undefined;
+};
 
 type EmitterOf<K extends keyof MeshListener> = Emitter<Parameters<MeshListener[K]>>;
 
@@ -20,7 +25,7 @@ export class MeshEvents {
 /** Creates this member's side of the mesh. The `hosts` module starts the transport, because it knows who may connect. */
 export function createMeshModule(deps: MeshModuleDeps) {
   const { transport } = deps;
-  const mesh = new MeshService(deps);
+  const mesh = deps.isWorkerHost ? new WorkerMesh(deps) : new MeshService(deps);
   const events = new MeshEvents();
   const errors = { count: 0, last: '' };
   /** Records are replicated, so one on which a subscriber fails would otherwise end every agent. Returns whether none failed. */
@@ -38,7 +43,7 @@ export function createMeshModule(deps: MeshModuleDeps) {
       }
     };
   return {
-    services: { mesh, meshEvents: events },
+    services: { mesh, meshEvents: events, relay: new Relay(transport, deps.clock) },
     metrics: [
       counter('shoal_mesh_handler_errors_total', 'Changes in the mesh on which a module failed', () => errors.count),
       counter('shoal_transport_sent_bytes_total', 'Bytes sent to other agents', () => transport.stats().sentBytes),

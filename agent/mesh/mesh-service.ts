@@ -1,6 +1,7 @@
 import type { HostId } from '../../protocol/ids.ts';
 import type { HostRecord, Liveness } from '../../protocol/schemas/host.ts';
 import type { Clock } from '../lib/clock.ts';
+import { canonicalJson } from '../lib/core/canonical-json.ts';
 import { assertNever } from '../lib/core/context.ts';
 import type { Log } from '../lib/log.ts';
 import { CatalogClock } from './catalog-clock.ts';
@@ -19,8 +20,9 @@ import { createMesh, type MeshState } from './core/state.ts';
 import { isSwarmMessage, type SwarmMessage } from './core/swarm-messages.ts';
 import { summaryOf } from './core/sync/respond.ts';
 import { TICK_MS } from './core/tick-clock.ts';
+import { WorkerLiveness } from './core/worker-liveness.ts';
 import type { Identity } from './identity.ts';
-import type { LoadedMesh } from './mesh-disk.ts';
+import { decodeHostRecord, type LoadedMesh } from './mesh-disk.ts';
 import type { Transport } from './transport.ts';
 
 /** Receives the mesh core's notifications, in order. */
@@ -44,6 +46,8 @@ export interface MeshListener {
 export interface LivenessView {
   status(hostId: HostId): { readonly status: Liveness; readonly sinceMs: number; readonly incarnation: number };
   isIsolated(): boolean;
+  /** Returns the live members that have a session with a worker, best first. */
+  uplinksOf?(hostId: HostId): readonly HostId[];
 }
 
 export interface MeshServiceDeps {
@@ -84,6 +88,9 @@ export class MeshService implements LivenessView {
   readonly #deps: MeshServiceDeps;
   readonly #log: Log;
   readonly #since = new Map<HostId, number>();
+  readonly #workers: WorkerLiveness;
+  /** The workers that have a session with this member. */
+  #sessions: HostId[] = [];
   readonly #heard = new Set<HostId>();
   /** When each peer's link last came up, on the monotonic clock. */
   readonly #linkedAtMs = new Map<HostId, number>();
@@ -118,6 +125,7 @@ export class MeshService implements LivenessView {
       catalog: disk.catalog,
       hosts: disk.hosts,
     });
+    this.#workers = new WorkerLiveness(this.state);
     deps.transport.onMessage((from, message) => void this.#receive(from, message));
     deps.transport.onLink((peer, state) => this.#onLink(peer, state));
   }
@@ -163,10 +171,41 @@ export class MeshService implements LivenessView {
     const { membership } = this.state;
     const sinceMs = this.#since.get(hostId) ?? this.#deps.disk.startedAtMs;
     if (hostId === membership.self) return { status: 'alive' as const, sinceMs, incarnation: membership.incarnation };
+    if (this.state.workers.has(hostId)) return { ...this.#workers.statusOf(hostId), sinceMs };
     const member = membership.members.get(hostId);
     // A member that has not been seen since this agent started counts as dead.
     if (member === undefined || member.incarnation === 0) return { status: 'dead' as const, sinceMs, incarnation: 0 };
     return { status: member.status, sinceMs, incarnation: member.incarnation };
+  }
+
+  uplinksOf(hostId: HostId): readonly HostId[] {
+    return this.#workers.uplinksOf(hostId);
+  }
+
+  /** Tells all members which workers have a session with this one. */
+  setWorkerSessions(workers: readonly HostId[]): void {
+    this.#sessions = workers.toSorted();
+    this.#workers.setListed(this.state.self, this.#sessions);
+    this.#updateWorkers();
+    this.#republish();
+  }
+
+  /** Verifies and broadcasts a worker's record. Returns false if it is invalid or not signed by that worker. */
+  async publishWorker(record: SignedHostRecord): Promise<boolean> {
+    const decoded = decodeHostRecord(record.payload);
+    if (!decoded.ok || decoded.value.hostId !== record.hostId || !this.state.workers.has(record.hostId)) return false;
+    if (!(await this.#deps.identity.verify(record.hostId, signedBytes(record), record.signature))) return false;
+    const held = this.state.hosts.get(record.hostId)?.signed;
+    if (!this.#isStopped && (held === undefined || compareVersions(record, held) > 0))
+      this.step({ type: 'publish-worker', record, patch: createPatch(record, held) });
+    return true;
+  }
+
+  #updateWorkers(): void {
+    for (const { hostId, status, previous } of this.#workers.update()) {
+      if (status !== previous) this.#since.set(hostId, this.#deps.clock.nowMs());
+      this.#listener?.onLiveness(hostId, status, previous);
+    }
   }
 
   /** Also true shortly after startup if most members are silent, because a partition is likelier than their failure. */
@@ -182,7 +221,7 @@ export class MeshService implements LivenessView {
   hasEveryRecord(): boolean {
     const { membership, hosts } = this.state;
     // A starting host knows its own containers only after it has inspected its engine.
-    if (hosts.get(membership.self) === undefined) return false;
+    if (hosts.get(membership.self) === undefined || this.#workers.isAwaited()) return false;
     return [...membership.members.values()].every(
       ({ hostId, status, incarnation }) => incarnation === 0 || status !== 'alive' || hosts.get(hostId) !== undefined,
     );
@@ -214,7 +253,10 @@ export class MeshService implements LivenessView {
     this.#cancelRepublish?.();
     this.#cancelRepublish = undefined;
     const { incarnation, sequence } = this.#version;
-    const payload = new TextEncoder().encode(json);
+    const workers = this.#sessions;
+    const payload = new TextEncoder().encode(
+      workers.length === 0 ? json : canonicalJson({ ...JSON.parse(json), workers }),
+    );
     const signature = await this.#deps.identity.sign(signedBytes({ incarnation, sequence, payload }));
     if (this.#isStopped) return;
     const signed = { hostId: record.hostId, incarnation, sequence, payload, signature };
@@ -226,7 +268,9 @@ export class MeshService implements LivenessView {
   step(event: MeshEvent): void {
     const { clock } = this.#deps;
     const effects = meshStep(this.state, event, { nowMs: this.catalogClock.nowMs(), rng: () => clock.random() });
+    if (event.type === 'members') this.#workers.invalidate();
     for (const effect of effects) this.#apply(effect);
+    this.#updateWorkers();
   }
 
   /** Sets the handler for image transfer messages, which the mesh only carries. Without a handler they are dropped. */
@@ -353,7 +397,11 @@ export class MeshService implements LivenessView {
         const { hostId, incarnation } = effect.record;
         const record = this.state.hosts.get(hostId)?.value;
         if (record === undefined) break;
-        disk.addresses.learn(hostId, record.addresses);
+        if (this.state.workers.has(hostId)) this.#workers.recordChanged(hostId);
+        else {
+          disk.addresses.learn(hostId, record.addresses);
+          this.#workers.setListed(hostId, record.workers ?? []);
+        }
         this.#listener?.onHostRecord(record, incarnation);
         break;
       }
@@ -376,6 +424,7 @@ export class MeshService implements LivenessView {
           this.#onMistaken(effect);
           break;
         }
+        this.#workers.invalidate();
         const isFirst = !this.#heard.has(hostId);
         this.#heard.add(hostId);
         if (isFirst || status !== previous) this.#since.set(hostId, clock.nowMs());
@@ -392,7 +441,7 @@ export class MeshService implements LivenessView {
 }
 
 /** Returns the bytes that a host signs. They cover both the version and the payload, so neither can be replaced. */
-function signedBytes(record: Pick<SignedHostRecord, 'incarnation' | 'sequence' | 'payload'>): Uint8Array {
+export function signedBytes(record: Pick<SignedHostRecord, 'incarnation' | 'sequence' | 'payload'>): Uint8Array {
   const head = new TextEncoder().encode(`shoal-host-record\n${record.incarnation}\n${record.sequence}\n`);
   const bytes = new Uint8Array(head.length + record.payload.length);
   bytes.set(head);

@@ -17,6 +17,7 @@ import type {
   Transport,
   TransportStats,
 } from './transport.ts';
+import { WorkerGate } from './worker/worker-gate.ts';
 
 /**
  * An in-process network of fake transports, for tests and simulations. Messages are delivered in a microtask, so those
@@ -141,6 +142,7 @@ class FakeTransport implements Transport {
   readonly #stats = { sentBytes: 0, receivedBytes: 0, droppedMessages: 0, rejectedFrames: 0, rejectedPeers: 0 };
   #joinHandler: CallHandler | undefined;
   #admission: Admission | undefined;
+  #workers = new WorkerGate(undefined);
   #keptForNat: readonly HostId[] = [];
   /** The remote address of the connection to each peer. */
   readonly #sources = new Map<HostId, string | undefined>();
@@ -170,6 +172,7 @@ class FakeTransport implements Transport {
 
   async start(admission: Admission): Promise<void> {
     this.#admission = admission;
+    this.#workers = new WorkerGate(admission.workers);
     this.#network.register(this);
     for (const peer of this.#kept) this.refresh(peer);
   }
@@ -315,17 +318,24 @@ class FakeTransport implements Transport {
   /** @internal Serves a call from a member. */
   async serve(from: HostId, method: string, body: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
     await Promise.resolve();
-    const handler = this.#handlers.get(method);
+    const isWorker = this.#workers.covers(from);
+    const handler = isWorker ? this.#workers.find(from, method, this.#handlers) : this.#handlers.get(method);
     if (handler === undefined) throw new ShoalError('invalid-request', msg('mesh.unknown-method'));
+    if (isWorker && body.length > limits.workerCallBytes) throw unreachable();
+    using _workerSlot = { [Symbol.dispose]: this.#takeForWorker(from, 'call') };
     using _slot = this.#slots.take(from, method, callingTeam());
-    return await callAsHost(() => runHandler(handler, from, body, signal, limits.callBodyBytes));
+    return await callAsHost(() =>
+      runHandler(handler, from, body, signal, isWorker ? limits.workerCallBytes : limits.callBodyBytes),
+    );
   }
 
   /** @internal Serves a stream from a member. */
   async serveStream(from: HostId, method: string, header: Uint8Array, stream: Duplex): Promise<void> {
     await Promise.resolve();
-    const handler = this.#streamHandlers.get(method);
+    const handlers = this.#streamHandlers;
+    const handler = this.#workers.covers(from) ? this.#workers.find(from, method, handlers) : handlers.get(method);
     if (handler === undefined) throw new ShoalError('invalid-request', msg('mesh.unknown-stream'));
+    stream.once('close', this.#takeForWorker(from, 'stream'));
     const gone = new AbortController();
     stream.once('close', () => gone.abort(new ShoalError('cancelled', msg('mesh.caller-disconnected'))));
     try {
@@ -351,6 +361,12 @@ class FakeTransport implements Transport {
     );
   }
 
+  #takeForWorker(from: HostId, kind: 'call' | 'stream'): () => void {
+    const release = this.#workers.covers(from) ? this.#workers.take(from, kind) : () => {};
+    if (release === undefined) throw unreachable();
+    return release;
+  }
+
   /** Connects to the peer if possible. Returns whether it is connected. */
   #connect(peer: HostId): boolean {
     if (this.#connected.has(peer)) return true;
@@ -374,7 +390,7 @@ class FakeTransport implements Transport {
   }
 
   #admits(other: FakeTransport): boolean {
-    if (this.#admission?.isMember(other.hostId) === true) return true;
+    if (this.#admission?.isMember(other.hostId) === true || this.#workers.covers(other.hostId)) return true;
     this.#stats.rejectedPeers++;
     const evictionNotice = this.#admission?.evictionNotice?.(other.hostId);
     if (evictionNotice !== undefined)
@@ -388,7 +404,7 @@ class FakeTransport implements Transport {
     this.#ended.set(peer, new AbortController());
     queueMicrotask(() => {
       if (this.#connected.get(peer) !== other) return;
-      for (const handler of this.#linkHandlers) handler(peer, 'up');
+      if (!this.#workers.covers(peer)) for (const handler of this.#linkHandlers) handler(peer, 'up');
       const outbox = this.#outboxes.get(peer);
       if (outbox !== undefined) this.#schedule(peer, outbox);
     });
@@ -399,7 +415,7 @@ class FakeTransport implements Transport {
     if (other === undefined) return;
     this.#connected.delete(peer);
     this.#ended.get(peer)?.abort();
-    for (const handler of this.#linkHandlers) handler(peer, 'down');
+    if (!this.#workers.covers(peer)) for (const handler of this.#linkHandlers) handler(peer, 'down');
     other.#disconnect(this.hostId);
   }
 
@@ -427,6 +443,10 @@ class FakeTransport implements Transport {
   }
 
   #deliver(from: HostId, message: GossipMessage): void {
+    if (this.#workers.covers(from)) {
+      this.#workers.refuse(from, 'gossip');
+      this.#disconnect(from);
+    }
     if (!this.#admission?.isMember(from)) return;
     for (const handler of this.#messageHandlers) handler(from, message);
   }

@@ -13,7 +13,19 @@ export interface Admission {
   isBehindNat?(hostId: HostId): boolean;
   /** Returns the message to send to an evicted host before disconnecting it, or undefined for any other host. */
   evictionNotice?(hostId: HostId): GossipMessage | undefined;
+  readonly workers?: WorkerAdmission;
 }
+
+/** A worker may connect inbound, and use only the uplink methods. A member calls it over that connection, and never dials it. */
+export interface WorkerAdmission {
+  /** Returns undefined for a host that is no worker. All calls of an evicted worker fail with `evicted`. */
+  stateOf(hostId: HostId): 'admitted' | 'evicted' | undefined;
+  /** Reports an attempt to use gossip or another method. */
+  onRefused(hostId: HostId, method: string): void;
+}
+
+/** Checks whether a method belongs to the protocol between a worker and its uplinks. */
+export const isUplinkMethod = (method: string): boolean => method.startsWith('uplink.');
 
 /** A member and its multiaddrs, without the peer id. */
 export interface PeerAddresses {

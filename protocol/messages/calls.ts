@@ -94,4 +94,10 @@ export const calls = {
   'calls.volumes.has-images': 'checking the images for the move',
   'calls.volumes.receive': 'preparing the volume',
   'calls.volumes.switch': 'handing over the volume',
+  'calls.uplink.command': "applying a worker's change",
+  'calls.uplink.heartbeat': "answering a worker's heartbeat",
+  'calls.uplink.hello': "starting a worker's session",
+  'calls.uplink.record': "publishing a worker's host record",
+  'calls.uplink.view': 'storing its view of the mesh',
+  'calls.uplink.write': "storing a worker's records",
 } as const;

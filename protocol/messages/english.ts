@@ -85,6 +85,7 @@ import { templates } from './templates.ts';
 import { terminal } from './terminal.ts';
 import { triggers } from './triggers.ts';
 import { trust } from './trust.ts';
+import { uplink } from './uplink.ts';
 import { users } from './users.ts';
 import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
@@ -179,6 +180,7 @@ export const english = {
   ...terminal,
   ...triggers,
   ...trust,
+  ...uplink,
   ...users,
   ...volumeFiles,
   ...volumes,

@@ -250,6 +250,8 @@ export const HostRecord = Type.Object(
     paths: Type.Optional(PathReport),
     volumePlugins: Type.Optional(PluginReport),
     alerts: Type.Optional(AlertReport),
+    /** The workers whose uplink this member is. */
+    workers: Type.Optional(Type.Array(HostIdSchema, { maxItems: limits.members })),
   },
   { $id: 'HostRecord' },
 );

@@ -32,7 +32,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   dns: 'core/name-claims core/zones',
   forks: 'core/copy-volumes core/cron-settings core/forks core/leftovers core/links core/secret-filter',
   hosts: `send-to-all-hosts check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
-    token-issuer core/admission core/clusters core/constraints core/hosts core/members core/placed-container
+    uplink-candidates token-issuer core/admission core/clusters core/constraints core/hosts core/members core/placed-container
     core/outside-pause core/path-between core/usable-feature core/worker-rules routes/token-command`,
   http: 'auth command event-stream list-changes pages permission resolve-time route-context schemas typed upload',
   images:
@@ -46,7 +46,8 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/records/capacity core/records/catalog core/records/check-record core/records/clock-skew
     core/records/codec core/records/draft
     core/records/footprint core/records/hlc core/records/key-index core/records/keys core/records/record
-    core/records/record-table core/records/retention core/rendezvous core/swarm-messages core/sync/respond`,
+    core/records/record-table core/records/retention core/rendezvous core/swarm-messages core/sync/respond
+    core/merged-view worker/relay worker/worker-mesh`,
   network: `dataplane host-resolvers network-extension core/address-plan core/build-rules core/check-attachments
     core/desired-state core/network-checks core/network-state core/networks core/prefer-zone core/ruleset
     core/database-links core/floating core/literals core/public-dns`,

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { FakeBackupServer, FakeRestic } from '../../agent/backups/offsite/restic-fake.ts';
 import { FakeBlobStore } from '../../agent/blobs/blob-store/blob-store-fake.ts';
 import { FakeBlobs } from '../../agent/blobs/blobs-fake.ts';
@@ -13,7 +14,7 @@ import { fakeDiskScanner } from '../../agent/disks/disk-scanner-fake.ts';
 import { FakeDnsClient } from '../../agent/dns/dns-client-fake.ts';
 import { FakeDnsProvider } from '../../agent/dns/providers/dns-provider-fake.ts';
 import { FakeEngine } from '../../agent/docker/engine-fake.ts';
-import { memberRecords, networkSettingsRecord } from '../../agent/hosts/records.ts';
+import { hostIntentRecords, memberRecords, networkSettingsRecord } from '../../agent/hosts/records.ts';
 import { FakeUpstream } from '../../agent/images/upstream/upstream-fake.ts';
 import { FakeClock } from '../../agent/lib/clock-fake.ts';
 import { type Log, silentLog } from '../../agent/lib/log.ts';
@@ -101,6 +102,10 @@ export interface MemoryMeshOptions {
   readonly networkRange?: string;
   /** Where each host is, for a network with NAT. */
   readonly sites?: readonly FakeSite[];
+  /** The hosts that are workers, by number. */
+  readonly workers?: readonly number[];
+  /** The team that owns a worker, by its number. The test labels the host for the team's cluster. */
+  readonly workerTeams?: Readonly<Record<number, string>>;
   /** Two sets of hosts, by number, that cannot reach each other from the start. */
   readonly startsPartitioned?: readonly [readonly number[], readonly number[]];
 }
@@ -153,6 +158,7 @@ export class MemoryMesh {
         | 'networkRange'
         | 'startsPartitioned'
         | 'sites'
+        | 'workerTeams'
         | 'log'
         | 'build'
       >
@@ -169,6 +175,7 @@ export class MemoryMesh {
       seed: 1,
       latencyMs: 0,
       zones: [],
+      workers: [],
       zoneLatencyMs: 0,
       registry: [],
       localImages: [],
@@ -241,7 +248,10 @@ export class MemoryMesh {
     const admission = mesh.#admission((await prepare?.(mesh)) ?? []);
     if (options.startsPartitioned !== undefined) mesh.partition(...options.startsPartitioned);
     if (prepare !== undefined) mesh.#prepared = admission;
-    else for (const { disk } of mesh.hosts) await storeRecords(disk, admission);
+    for (const host of mesh.hosts) {
+      if (mesh.isWorker(host.number)) await storeRecords(host.disk, mesh.#joinRecords(host, admission));
+      else if (prepare === undefined) await storeRecords(host.disk, admission);
+    }
     // One after another, hundreds of hosts would take so long that the first replace the containers of the last.
     if (prepare !== undefined)
       await mesh.settle(
@@ -259,6 +269,10 @@ export class MemoryMesh {
     return host;
   }
 
+  isWorker(number: number): boolean {
+    return this.#options.workers.includes(number);
+  }
+
   /** The hosts whose agent is running. */
   get running(): readonly MemoryHost[] {
     return this.hosts.filter(({ agent }) => agent !== undefined);
@@ -268,7 +282,7 @@ export class MemoryMesh {
   stewardOf(key: string, among: readonly MemoryHost[] = this.running): number {
     const steward = stewardOf(
       key,
-      among.map(({ id }) => id),
+      among.flatMap(({ id, number }) => (this.isWorker(number) ? [] : id)),
     );
     return among.find(({ id }) => id === steward)?.number ?? 0;
   }
@@ -323,7 +337,8 @@ export class MemoryMesh {
       ...(await loadMesh(store, clock, silentLog, retentionRules)),
       hosts: new HostRecordStore(this.#decode),
     };
-    merge(disk.catalog, this.#prepared ?? [], clock.nowMs(), 'disk');
+    const isWorkerHost = this.isWorker(number);
+    if (!isWorkerHost) merge(disk.catalog, this.#prepared ?? [], clock.nowMs(), 'disk');
     const latencyTo = (to: HostId) => (zones[this.hosts.findIndex(({ id }) => id === to)] === zone ? 0 : zoneLatencyMs);
     const zoned =
       zoneLatencyMs === 0
@@ -364,7 +379,8 @@ export class MemoryMesh {
       pusher: process.wrap(this.upstream.pusherOf(blobs)),
       buckets: process.wrap(this.upstream.s3.clientOf(blobs)),
       registryHost: '127.0.0.1:5000',
-      meshKey: MESH_KEY,
+      isWorkerHost,
+      meshKey: isWorkerHost ? createHash('sha256').update(host.id).digest() : MESH_KEY,
       openFolder: (name) => host.folder(name),
       signer: fakeSigner,
       acme: process.wrap(this.acme),
@@ -399,7 +415,10 @@ export class MemoryMesh {
       if (!this.checksInvariants) continue;
       const found = [
         ...this.hosts.flatMap(violations),
-        ...this.#integrity.violations(this.hosts, this.clock.monotonicMs()),
+        ...this.#integrity.violations(
+          this.hosts.filter(({ number }) => !this.isWorker(number)),
+          this.clock.monotonicMs(),
+        ),
       ];
       if (found.length > 0) throw new Error(`seed ${this.#options.seed}, ${this.#at()}: ${found.join('; ')}`);
     }
@@ -467,6 +486,16 @@ export class MemoryMesh {
     return `${(this.clock.monotonicMs() / 1_000).toFixed(2)} s after the start`;
   }
 
+  /** Returns what a worker gets when it joins. */
+  #joinRecords(worker: MemoryHost, admission: readonly CatalogRecord[]): CatalogRecord[] {
+    const members = this.hosts.filter(({ number }) => !this.isWorker(number)).slice(0, 8);
+    const keys: string[] = [
+      networkSettingsRecord.key(),
+      ...[worker, ...members].map(({ id }) => memberRecords.key(id)),
+    ];
+    return admission.filter(({ key }) => keys.includes(key));
+  }
+
   #admission(others: readonly CatalogWrite[]): readonly CatalogRecord[] {
     const joinedAt = new Date(this.clock.nowMs()).toISOString();
     const author: HostId = this.host(1).id;
@@ -474,9 +503,16 @@ export class MemoryMesh {
       const site = this.network.nat.sites.get(id);
       const addresses = [site === undefined ? `/memory/${name}` : `/ip4/${site.address}/tcp/7421`];
       if (this.#options.hasPublicAddresses) addresses.push(`/ip4/203.0.113.${number}/tcp/7421`);
-      const value = JSON.stringify({ hostId: id, name, addresses, joinedAt, joinedWith: 'init' });
+      const worker = this.isWorker(number) ? { team: this.#options.workerTeams?.[number] } : undefined;
+      const value = JSON.stringify({ hostId: id, name, addresses, joinedAt, joinedWith: 'init', worker });
       return { key: memberRecords.key(id), value };
     });
+    // A worker's zone comes from its join token.
+    for (const { id: hostId, number } of this.hosts) {
+      const zone = this.#options.zones[number - 1];
+      const value = JSON.stringify({ hostId, labels: { zone }, cordoned: false });
+      if (zone && this.isWorker(number)) writes.push({ key: hostIntentRecords.key(hostId), value });
+    }
     const { networkRange: range } = this.#options;
     if (range !== undefined) writes.push({ key: networkSettingsRecord.key(), value: JSON.stringify({ range }) });
     const drafted = draft(newCatalog(), [...writes, ...others], author, this.clock.nowMs());

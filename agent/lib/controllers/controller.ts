@@ -83,3 +83,6 @@ export const watch =
   ): Watch =>
   (onChange) =>
     source.on((...args) => onChange(() => keysOf(...args)));
+
+/** Accepts controllers that never run. */
+export const idleControllers: Controllers = { define: () => ({ wake() {}, wakeAll() {} }) };

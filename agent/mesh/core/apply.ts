@@ -21,7 +21,7 @@ export function applyHostRecord(state: MeshState, record: SignedHostRecord, ctx:
     const isAhead = held === undefined || compareVersions(record, held) > 0;
     return { isCurrent: !isAhead, effects: isAhead ? [{ type: 'own-record-ahead', incarnation, sequence }] : [] };
   }
-  if (!state.membership.members.has(hostId)) return { isCurrent: false, effects: [] };
+  if (!state.membership.members.has(hostId) && !state.workers.has(hostId)) return { isCurrent: false, effects: [] };
   const outcome = state.hosts.put(record, ctx.nowMs);
   const what = `host ${hostId} ${incarnation}/${sequence}`;
   if (outcome.ok) {

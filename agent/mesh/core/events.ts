@@ -26,7 +26,13 @@ export type MeshEvent =
   | { readonly type: 'message'; readonly from: HostId; readonly message: GossipMessage }
   | { readonly type: 'link'; readonly peer: HostId; readonly state: 'up' | 'down' }
   /** All members that are admitted and not evicted. Sent whenever that set changes. */
-  | { readonly type: 'members'; readonly members: readonly { readonly hostId: HostId }[] }
+  | {
+      readonly type: 'members';
+      readonly members: readonly { readonly hostId: HostId }[];
+      readonly workers?: readonly HostId[];
+    }
+  /** A worker's record, which its uplink has verified. */
+  | { readonly type: 'publish-worker'; readonly record: SignedHostRecord; readonly patch?: Uint8Array | undefined }
   /** A new version of this host's own record. */
   | { readonly type: 'publish-host'; readonly record: SignedHostRecord; readonly patch?: Uint8Array | undefined }
   /** Records that this member wrote, or stores on behalf of another member. */

@@ -40,6 +40,11 @@ export function meshStep(state: MeshState, event: MeshEvent, ctx: Context): Mesh
     case 'publish-host':
       state.hosts.put(event.record, ctx.nowMs);
       return publish(state, { kind: 'host', record: event.record, patch: event.patch }, ctx);
+    case 'publish-worker': {
+      const { isCurrent, effects } = applyHostRecord(state, event.record, ctx);
+      const delta = { kind: 'host', record: event.record, patch: event.patch } as const;
+      return isCurrent && effects.length > 0 ? [...publish(state, delta, ctx), ...effects] : effects;
+    }
     case 'publish-catalog':
       return onPublishCatalog(state, event.records, ctx);
     case 'leave':
@@ -82,13 +87,14 @@ function onMessage(
 function onMembers(state: MeshState, event: Extract<MeshEvent, { type: 'members' }>, ctx: Context): MeshEffect[] {
   const effects = membership(state, event, ctx);
   state.running = undefined;
+  state.workers = new Set(event.workers);
   for (const { signed } of [...state.hosts.all()])
     if (!isKnownHost(state, signed.hostId)) state.hosts.remove(signed.hostId);
   return effects;
 }
 
 const isKnownHost = (state: MeshState, hostId: HostId): boolean =>
-  hostId === state.self || state.membership.members.has(hostId);
+  hostId === state.self || state.membership.members.has(hostId) || state.workers.has(hostId);
 
 function onPublishCatalog(state: MeshState, records: readonly CatalogRecord[], ctx: Context): MeshEffect[] {
   const { effects } = applyRecords(state, records, ctx);

@@ -13,6 +13,8 @@ import { createTickClock, type TickClock } from './tick-clock.ts';
 export interface MeshState {
   readonly self: HostId;
   readonly membership: MembershipState;
+  /** The admitted workers. Their records are gossiped, but they take no part in membership. */
+  workers: ReadonlySet<HostId>;
   readonly catalog: CatalogState;
   readonly hosts: HostRecordStore;
   readonly gossip: GossipState;
@@ -34,6 +36,7 @@ export function createMesh({ self, startIncarnation, catalog, hosts }: MeshOptio
   return {
     self,
     membership,
+    workers: new Set(),
     catalog,
     hosts,
     gossip: createGossip(),

@@ -9,7 +9,7 @@ import type { Admission } from '../transport.ts';
 export const hostIdOf = (peer: PeerId): HostId => peer.toString() as HostId;
 
 /**
- * Decides which connections to accept, by authenticated identity. Members are always accepted. Non-members may connect
+ * Decides which connections to accept, by authenticated identity. Members and workers are always accepted. Others may connect
  * only inbound and only while joining is open, and their number and connection time are limited. The transport checks
  * each of their streams separately. Evicted hosts are accepted under the same limits, so that they can receive the
  * eviction notice.
@@ -34,6 +34,11 @@ export class Gate {
     return this.#admission?.isMember(hostId) ?? false;
   }
 
+  /** Checks whether a host is a worker that has not been evicted. */
+  isWorker(hostId: HostId): boolean {
+    return this.#admission?.workers?.stateOf(hostId) === 'admitted';
+  }
+
   isJoinOpen(): boolean {
     return this.#admission?.isJoinOpen() ?? false;
   }
@@ -51,7 +56,7 @@ export class Gate {
   };
 
   #admits(hostId: HostId, connection: MultiaddrConnection): boolean {
-    if (this.isMember(hostId)) return true;
+    if (this.isMember(hostId) || this.isWorker(hostId)) return true;
     const isEvicted = this.evictionNotice(hostId) !== undefined;
     const guests = isEvicted ? this.#evicted : this.#nonMembers;
     if ((isEvicted || this.isJoinOpen()) && guests.size < limits.nonMemberConnections) {

@@ -22,6 +22,7 @@ import type {
   Transport,
   TransportStats,
 } from '../transport.ts';
+import { WorkerGate } from '../worker/worker-gate.ts';
 import { reachableAddresses, withPort } from './addresses.ts';
 import { CallServer, type CallStreams, makeCall } from './calls.ts';
 import { Connections, endConnection } from './connections.ts';
@@ -48,6 +49,8 @@ const FLUSH_MS = 500;
  * without a limit, its p99 latency rises from 5 ms to 130 ms.
  */
 const STREAMS_BYTES_PER_S = 16 * 1024 * 1024;
+/** The same for the streams to one worker, whose connection carries no gossip. */
+const WORKER_STREAMS_BYTES_PER_S = 64 * 1024 * 1024;
 
 export interface Libp2pTransportOptions {
   /** The host's key, in the format of `HostIdentity.privateKey`. */
@@ -66,6 +69,8 @@ export interface Libp2pTransportOptions {
 export function createLibp2pTransport(options: Libp2pTransportOptions): Transport {
   return new Libp2pTransport(options);
 }
+
+type StreamListener = (stream: Stream, connection: Connection) => void | Promise<void>;
 
 /** The state that exists only between `start` and `stop`. */
 interface Running {
@@ -88,6 +93,7 @@ class Libp2pTransport implements Transport {
   readonly #server: CallServer;
   readonly #streamServer: StreamServer;
   readonly #rateLimit: TokenBucket;
+  readonly #workerRateLimits = new WeakMap<Connection, TokenBucket>();
   readonly #handlers = new Map<string, CallHandler>();
   readonly #streamHandlers = new Map<string, StreamHandler>();
   readonly #messageHandlers: ((from: HostId, message: GossipMessage) => void)[] = [];
@@ -192,7 +198,7 @@ class Libp2pTransport implements Transport {
   async openStream(to: HostId, method: string, header: Uint8Array, options: CallOptions): Promise<Duplex> {
     const { random, nowMs } = this.#options.clock;
     const open = async (signal: AbortSignal) =>
-      new StreamDuplex(await this.#open(to, 'stream', signal), this.#rateLimit).on('error', () => {});
+      new StreamDuplex(await this.#open(to, 'stream', signal), this.#rateLimitOf(to)).on('error', () => {});
     return callAsHost(() => openStream(open, { method, header, id: ulid(nowMs(), random) }, options));
   }
 
@@ -262,6 +268,12 @@ class Libp2pTransport implements Transport {
 
   #opened({ connections, reconnector, gossip }: Running, connection: Connection): void {
     const peer = hostIdOf(connection.remotePeer);
+    if (this.#gate.isWorker(peer)) {
+      connections.opened(connection);
+      this.#workerRateLimits.set(connection, new TokenBucket(this.#options.clock, WORKER_STREAMS_BYTES_PER_S));
+      for (const old of connections.all(peer).slice(0, -limits.workerConnections)) endConnection(old, 'replaced');
+      return;
+    }
     // A non-member's connection serves only its join, even if the join succeeds: the host does not serve gossip yet.
     if (!this.#gate.isMember(peer)) return;
     connections.opened(connection);
@@ -269,32 +281,74 @@ class Libp2pTransport implements Transport {
     if (reconnector.isKept(peer)) gossip.open(peer);
   }
 
-  async #serve({ node, gossip }: Running): Promise<void> {
+  #rateLimitOf(peer: HostId): TokenBucket {
+    const connection = this.#running?.connections.best(peer);
+    return (connection && this.#workerRateLimits.get(connection)) ?? this.#rateLimit;
+  }
+
+  async #serve({ node, gossip, admission }: Running): Promise<void> {
     const { meshId } = this.#options;
+    const workers = new WorkerGate(admission.workers);
+    /** Serves a worker's stream within its limit, and passes on that of any other host. */
+    const orWorker =
+      (
+        kind: 'call' | 'stream',
+        other: StreamListener,
+        serve: (stream: Stream, peer: HostId) => Promise<void>,
+      ): StreamListener =>
+      (stream, connection) => {
+        const peer = hostIdOf(connection.remotePeer);
+        if (!workers.covers(peer)) return other(stream, connection);
+        const release = workers.take(peer, kind);
+        if (release === undefined) return stream.abort(new Error('the worker has too many streams'));
+        if (stream.status === 'open' || stream.status === 'closing')
+          stream.addEventListener('close', release, { once: true });
+        else release();
+        return serve(stream, peer);
+      };
     const calls = { maxInboundStreams: 2 * limits.callsPerPeer, maxOutboundStreams: 2 * limits.callsPerPeer };
     const isMember = (peer: HostId) => this.#gate.isMember(peer);
     const mayJoin = (peer: HostId) => isMember(peer) || this.#gate.isJoinOpen();
     const accept = this.#guarded(isMember, (stream, connection) => gossip.accept(stream, connection));
     await node.handle(
       protocolStrings(meshId, 'gossip'),
-      (stream, connection) => this.#rejectIfEvicted(connection) ?? accept(stream, connection),
+      (stream, connection) => {
+        const peer = hostIdOf(connection.remotePeer);
+        if (!workers.covers(peer)) return this.#rejectIfEvicted(connection) ?? accept(stream, connection);
+        workers.refuse(peer, 'gossip');
+        return endConnection(connection, 'not admitted');
+      },
       gossip.streamLimits,
     );
     await node.handle(
       protocolStrings(meshId, 'call'),
-      this.#guarded(isMember, (stream, _, peer) =>
-        this.#server.serve(stream, peer, limits.callBodyBytes, (method) =>
-          isMember(peer) ? this.#handlers.get(method) : undefined,
+      orWorker(
+        'call',
+        this.#guarded(isMember, (stream, _, peer) =>
+          this.#server.serve(stream, peer, limits.callBodyBytes, (method) =>
+            isMember(peer) ? this.#handlers.get(method) : undefined,
+          ),
         ),
+        (stream, peer) =>
+          this.#server.serve(stream, peer, limits.workerCallBytes, (method) =>
+            workers.find(peer, method, this.#handlers),
+          ),
       ),
       calls,
     );
     await node.handle(
       protocolStrings(meshId, 'stream'),
-      this.#guarded(isMember, (stream, _, peer) =>
-        this.#streamServer.serve(new StreamDuplex(stream, this.#rateLimit), peer, (method) =>
-          this.#streamHandlers.get(method),
+      orWorker(
+        'stream',
+        this.#guarded(isMember, (stream, _, peer) =>
+          this.#streamServer.serve(new StreamDuplex(stream, this.#rateLimit), peer, (method) =>
+            this.#streamHandlers.get(method),
+          ),
         ),
+        (stream, peer) =>
+          this.#streamServer.serve(new StreamDuplex(stream, this.#rateLimitOf(peer)), peer, (method) =>
+            workers.find(peer, method, this.#streamHandlers),
+          ),
       ),
       { maxInboundStreams: 2 * limits.streamsPerPeer, maxOutboundStreams: 2 * limits.streamsPerPeer },
     );
@@ -319,8 +373,8 @@ class Libp2pTransport implements Transport {
   #guarded(
     isAllowed: (peer: HostId) => boolean,
     serve: (stream: Stream, connection: Connection, peer: HostId) => void | Promise<void>,
-  ) {
-    return (stream: Stream, connection: Connection): void | Promise<void> => {
+  ): StreamListener {
+    return (stream, connection) => {
       const peer = hostIdOf(connection.remotePeer);
       if (isAllowed(peer)) return serve(stream, connection, peer);
       this.#counters.rejectedPeers++;

@@ -95,4 +95,10 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.volumes.has-images': '检查迁移所需的镜像',
   'calls.volumes.receive': '准备卷',
   'calls.volumes.switch': '移交卷',
+  'calls.uplink.command': '应用工作主机的更改',
+  'calls.uplink.heartbeat': '响应工作主机的心跳',
+  'calls.uplink.hello': '建立工作主机的会话',
+  'calls.uplink.record': '发布工作主机的主机记录',
+  'calls.uplink.view': '保存其网格视图',
+  'calls.uplink.write': '保存工作主机的记录',
 };
