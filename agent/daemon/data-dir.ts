@@ -30,6 +30,8 @@ export interface MeshFile {
   readonly name: string;
   /** Set after a rejoin: the id of the earlier mesh, which stays in the labels of this host's containers. */
   readonly labelMeshId?: MeshId;
+  /** Present if the host joined as a worker. */
+  readonly isWorker?: boolean;
   /** True while the database may belong to either mesh. */
   readonly isRejoining?: boolean;
 }
@@ -54,12 +56,13 @@ export async function readMeshFile(dataDir: string): Promise<MeshFile> {
 
 function parseMeshFile(text: string): MeshFile | undefined {
   try {
-    const { meshId, name, labelMeshId, isRejoining }: Record<string, unknown> = JSON.parse(text);
+    const { meshId, name, labelMeshId, isRejoining, isWorker }: Record<string, unknown> = JSON.parse(text);
     if (typeof meshId !== 'string' || typeof name !== 'string') return undefined;
     return {
       meshId: meshId as MeshId,
       name,
       ...(typeof labelMeshId === 'string' && { labelMeshId: labelMeshId as MeshId }),
+      ...(isWorker === true && { isWorker }),
       ...(isRejoining === true && { isRejoining }),
     };
   } catch {

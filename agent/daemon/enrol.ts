@@ -27,7 +27,7 @@ import { findOverlappingRoute } from '../network/core/address-range.ts';
 import { readHostRoutes } from '../network/host-routes.ts';
 import { releaseKeyRecord } from '../releases/records.ts';
 import { type AgentConfig, multiaddrOf } from './config.ts';
-import { dataFiles, writeAdminToken, writeMeshFile, writeMeshKey } from './data-dir.ts';
+import { dataFiles, type MeshFile, writeAdminToken, writeMeshFile, writeMeshKey } from './data-dir.ts';
 import { writeKnownPeers } from './known-peers.ts';
 
 const JOIN_TIMEOUT_MS = 15_000;
@@ -77,11 +77,15 @@ const pinWrites = (publicKey: string) => [
  * @throws ShoalError token-invalid, evicted, already-exists if the name is taken, conflict if a route of this host overlaps the
  * container network, host-unreachable if no member responds
  */
-export async function joinMesh(config: AgentConfig, tokenText: string): Promise<MeshId> {
-  const reply = await requestAdmission(config, tokenText);
-  if (reply.meshKey.length === MESH_KEY_BYTES) await writeMeshKey(config.dataDir, reply.meshKey);
-  await enrol(config, reply.meshId, reply.records);
-  return reply.meshId;
+export async function joinMesh(config: AgentConfig, tokenText: string): Promise<MeshFile> {
+  const { meshId, meshKey, records } = await requestAdmission(config, tokenText);
+  const { hostId } = await loadIdentity(dataFiles.identity(config.dataDir));
+  const own = membersIn(records).find((member) => member.hostId === hostId);
+  if (meshKey.length === MESH_KEY_BYTES) await writeMeshKey(config.dataDir, meshKey);
+  // The token decides a worker's name.
+  const role = own?.worker && { name: own.name, isWorker: true };
+  await enrol(config, meshId, records, role);
+  return { meshId, name: config.name, ...role };
 }
 
 /** Presents the token to a member, and returns its response. Throws like `joinMesh`. */
@@ -130,7 +134,12 @@ export async function checkHostRoutes(
     throw new ShoalError('conflict', msg(code, { range, route: route.destination, device: route.device }));
 }
 
-export async function enrol(config: AgentConfig, meshId: MeshId, records: readonly CatalogRecord[]): Promise<void> {
+export async function enrol(
+  config: AgentConfig,
+  meshId: MeshId,
+  records: readonly CatalogRecord[],
+  role?: Partial<MeshFile>,
+): Promise<void> {
   const store = await LevelStore.open(dataFiles.store(config.dataDir));
   try {
     await storeRecords(store, records);
@@ -138,14 +147,14 @@ export async function enrol(config: AgentConfig, meshId: MeshId, records: readon
     await store.close();
   }
   await writeKnownPeers(config.dataDir, peersIn(records));
-  await writeMeshFile(config.dataDir, { meshId, name: config.name });
+  await writeMeshFile(config.dataDir, { meshId, name: config.name, ...role });
 }
 
+const membersIn = (records: readonly CatalogRecord[]): MemberRecord[] =>
+  records.filter(({ key, deleted }) => memberRecords.owns(key) && !deleted).map(({ value }) => JSON.parse(value));
+
 export const peersIn = (records: readonly CatalogRecord[]) =>
-  records
-    .filter(({ key, deleted }) => memberRecords.owns(key) && !deleted)
-    .map(({ value }): MemberRecord => JSON.parse(value))
-    .map(({ hostId, addresses }) => ({ hostId: hostId as HostId, addresses }));
+  membersIn(records).map(({ hostId, addresses }) => ({ hostId: hostId as HostId, addresses }));
 
 export const firstMember = (config: AgentConfig, hostId: HostId): MemberRecord => ({
   hostId,

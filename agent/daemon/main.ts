@@ -16,11 +16,11 @@ export async function initAgent(config: AgentConfig): Promise<{ meshId: string; 
 }
 
 /**
- * Joins this host to an existing mesh and returns the mesh's id.
+ * Joins this host to an existing mesh and returns the mesh's id, and the host's name and role.
  *
  * @param readToken returns the join token; it is called only if the data directory is still unused
  */
-export async function joinAgent(config: AgentConfig, readToken: () => Promise<string>): Promise<string> {
+export async function joinAgent(config: AgentConfig, readToken: () => Promise<string>) {
   await refuseIfInitialised(config.dataDir);
   const token = await readToken();
   const { joinMesh } = await import('./enrol.ts');

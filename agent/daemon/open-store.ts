@@ -8,6 +8,8 @@ import { pageCall } from '../hosts/recovery-service.ts';
 import type { Log } from '../lib/log.ts';
 import { systemClock } from '../lib/system-clock.ts';
 import { endpointInAddress } from '../mesh/core/host-in-address.ts';
+import { newCatalog } from '../mesh/core/records/catalog.ts';
+import { draft } from '../mesh/core/records/draft.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import { LevelStore } from '../mesh/level/level-store.ts';
 import { detectLostWrites, lostWritesMarker } from '../mesh/level/lost-writes.ts';
@@ -28,6 +30,8 @@ interface StoreOwner {
   readonly identity: HostIdentity;
   readonly meshId: MeshId;
   readonly log: Log;
+  /** Set on a worker: its name. */
+  readonly workerName?: string | undefined;
 }
 
 interface OpenStore {
@@ -51,7 +55,8 @@ export async function openStore(owner: StoreOwner): Promise<OpenStore> {
     const isKeyKnown = peers.length < known.length;
     if (!isKeyKnown) throw dataLost(owner.config, error);
     owner.log.warn({ error }, 'the database is damaged or missing');
-    await restore(owner, peers.slice(0, PEERS_TRIED));
+    if (owner.workerName === undefined) await restore(owner, peers.slice(0, PEERS_TRIED));
+    else await resetWorker(owner, owner.workerName, known);
     return load(owner);
   }
 }
@@ -71,6 +76,25 @@ async function load({ config, identity, log }: StoreOwner): Promise<OpenStore> {
     await store.close();
     throw error;
   }
+}
+
+/** Starts a worker's database again from the members that it knows. Its view then comes from an uplink. */
+async function resetWorker(
+  { config, identity }: StoreOwner,
+  name: string,
+  known: readonly PeerAddresses[],
+): Promise<void> {
+  const path = dataFiles.store(config.dataDir);
+  const writes = known.map(({ hostId, addresses }) => {
+    const role = hostId === identity.hostId ? { name, worker: {} } : { name: 'member' };
+    const member = { hostId, addresses, joinedAt: new Date(0).toISOString(), joinedWith: 'init', ...role };
+    return { key: memberRecords.key(hostId), value: JSON.stringify(member) };
+  });
+  // These have the lowest timestamps, so the real records replace them.
+  const drafted = draft(newCatalog(), writes, identity.hostId, 0);
+  await rm(path, { recursive: true, force: true });
+  const store = await LevelStore.open(path);
+  await storeRecords(store, drafted.ok ? drafted.records : []).finally(() => store.close());
 }
 
 /** Sets the damaged database aside only when its replacement is complete, so an interrupted attempt can be repeated. */

@@ -85,6 +85,7 @@ export async function writeKeys(dataDir: string, backup: Awaited<ReturnType<type
 export async function rejoinMesh(config: AgentConfig, tokenText: string, newName: string | undefined) {
   const { dataDir } = config;
   const before = await readMeshFile(dataDir);
+  if (before.isWorker) throw new ShoalError('conflict', msg('uplink.no-rejoin'));
   const token = parseJoinToken(tokenText);
   if (token.meshId === before.meshId && before.isRejoining !== true) return before;
   const name = newName ?? before.name;

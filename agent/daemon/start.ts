@@ -1,3 +1,4 @@
+import { hkdfSync } from 'node:crypto';
 import { readFile, statfs } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { createSecureContext } from 'node:tls';
@@ -9,6 +10,7 @@ import { ContainerRestic } from '../backups/offsite/restic/container-restic.ts';
 import { DockerImageBuilder } from '../builds/builder/docker-image-builder.ts';
 import { GitProgram } from '../builds/source/git-program.ts';
 import { resolveThroughFirewall } from '../builds/source/resolve-through-firewall.ts';
+import { MESH_KEY_BYTES } from '../catalog/secret-cipher.ts';
 import { httpAcme } from '../certificates/http-acme.ts';
 import { x509Signer } from '../certificates/x509-signer.ts';
 import { readServiceLog } from '../diagnostics/service-logs.ts';
@@ -18,7 +20,6 @@ import { udpDnsClient } from '../dns/udp-dns-client.ts';
 import { DockerEngine } from '../docker/dockerode/docker-engine.ts';
 import { listenHttps } from '../http/https-listener.ts';
 import { listenSocket } from '../http/socket-listener.ts';
-import type { Api } from '../http/typed.ts';
 import { S3Buckets } from '../images/bucket/s3-buckets.ts';
 import type { ListenAt } from '../images/thread/image-thread-contract.ts';
 import { type ImageThread, startImageThread } from '../images/thread/start-image-thread.ts';
@@ -67,6 +68,7 @@ import { openStore } from './open-store.ts';
 import { refuseDuplicate } from './refuse-duplicate.ts';
 import { ensureRootToken } from './root-token.ts';
 import { startWatchdog } from './watchdog.ts';
+import { createWorkerHealth } from './worker-health.ts';
 
 /** The time that the agent's own components get to stop, as in shoal.service. */
 const STOP_MS = 30_000;
@@ -88,12 +90,12 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
   const started = new AsyncDisposableStack();
   try {
     refuseSharedPort(config);
-    const { meshId, name, labelMeshId, isRejoining } = await readMeshFile(config.dataDir);
+    const { meshId, name, labelMeshId, isRejoining, isWorker } = await readMeshFile(config.dataDir);
     if (isRejoining) throw new ShoalError('conflict', msg('backups.rejoin-interrupted'));
     const identity = await loadIdentity(dataFiles.identity(config.dataDir));
-    const { store, disk } = await openStore({ config, identity, meshId, log });
+    const { store, disk } = await openStore({ config, identity, meshId, log, workerName: isWorker ? name : undefined });
     started.defer(() => store.close());
-    await refuseDuplicate(config, identity, meshId);
+    if (!isWorker) await refuseDuplicate(config, identity, meshId);
     const clock = systemClock;
     const transport = createLibp2pTransport({
       privateKey: identity.privateKey,
@@ -104,7 +106,10 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       log,
       clock,
     });
-    const thread = started.adopt(await startImages(config, identity, log), (images) => images.stop());
+    const thread = started.adopt(
+      await startImages(isWorker ? withOwnRegistryOnly(config) : config, identity, log),
+      (images) => images.stop(),
+    );
     const engine = new DockerEngine(config.dockerSocket);
     const dataplane = new SocketDataplane(config.network.directory);
     const helpers = new HelperContainers(engine, dataFiles.helpers(config.dataDir));
@@ -148,7 +153,8 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       pusher: thread.outbound,
       buckets: new S3Buckets(thread.outbound),
       registryHost: thread.registryAddress && hostOf(thread.registryAddress),
-      meshKey: await readMeshKey(config.dataDir),
+      isWorkerHost: isWorker,
+      meshKey: isWorker ? workerKeyOf(identity) : await readMeshKey(config.dataDir),
       openFolder: (folder) => new DiskFolder(join(config.dataDir, folder)),
       dataplane,
       portDialer: netPortDialer(engine, dataplane),
@@ -180,20 +186,25 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     await services.start();
     started.defer(() => services.stop());
     started.defer(maintainPeers(config, services.recovery, log));
-    await ensureRootToken(config.dataDir, { hostId: identity.hostId, name }, services).catch((error) =>
-      log.warn({ error }, 'cannot create admin.token. Restart the agent to try again'),
-    );
-    const tls = services.hostCertificates(() => serverNames(name, transport.addresses(), services.publicAddresses()));
-    thread.serveTls(await registryTls(config, tls));
+    if (!isWorker)
+      await ensureRootToken(config.dataDir, { hostId: identity.hostId, name }, services).catch((error) =>
+        log.warn({ error }, 'cannot create admin.token. Restart the agent to try again'),
+      );
+    const tls = isWorker
+      ? undefined
+      : services.hostCertificates(() => serverNames(name, transport.addresses(), services.publicAddresses()));
+    if (tls !== undefined) thread.serveTls(await registryTls(config, tls));
     thread.serveBackend(services.registry);
     started.defer(() => thread.stopServing());
-    const api = await createApi({ platform: services.platform, log, console: await readConsoleFiles() });
+    const api = isWorker
+      ? createWorkerHealth(() => services.platform.readiness())
+      : await createApi({ platform: services.platform, log, console: await readConsoleFiles() });
     started.defer(() => api.close());
     started.use(await listenSocket(api.server, dataFiles.apiSocket(config.dataDir), log).catch(socketFailed));
     await listen(api, config.api);
-    if (config.https !== undefined)
+    if (config.https !== undefined && tls !== undefined)
       started.use(await listenHttps(api.server, config.https, tls, log).catch(httpsFailed));
-    if (config.ssh !== undefined) started.use(await listenSsh(config.ssh, services.ssh));
+    if (config.ssh !== undefined && !isWorker) started.use(await listenSsh(config.ssh, services.ssh));
     started.defer(await startWatchdog());
     const systemd = started.adopt(notifySystemd(process.env, log), ({ stop }) => stop());
     log.info({ hostId: identity.hostId, meshId, api: config.api, addresses: transport.addresses() }, 'agent started');
@@ -217,6 +228,16 @@ function refuseSharedPort({ api, images }: AgentConfig): void {
   const address = addresses.find((each, index) => addresses.indexOf(each) !== index);
   if (address !== undefined) throw new ShoalError('conflict', msg('daemon.address-shared', { address }));
 }
+
+/** Returns the key to which uplinks encrypt a worker's secrets. */
+const workerKeyOf = ({ privateKey }: HostIdentity): Uint8Array =>
+  new Uint8Array(hkdfSync('sha256', privateKey, '', 'shoal worker key', MESH_KEY_BYTES));
+
+/** A worker serves images only to its own Docker engine. */
+const withOwnRegistryOnly = (config: AgentConfig): AgentConfig => ({
+  ...config,
+  images: { ...config.images, mirror: undefined, secure: undefined },
+});
 
 /** Starts the worker thread that stores and transfers image data. */
 async function startImages(config: AgentConfig, identity: HostIdentity, log: Log): Promise<ImageThread> {
@@ -269,7 +290,10 @@ const hostOf = ({ address, port }: ListenAt): string => `${address.includes(':')
 const meshListenAddresses = ({ address, port }: ListenAt): string[] =>
   (address === '::' ? ['::', '0.0.0.0'] : [address]).map((each) => multiaddrOf(each, port));
 
-async function listen(api: Api, { address, port }: AgentConfig['api']): Promise<void> {
+async function listen(
+  api: { listen(options: { host: string; port: number; reusePort: boolean }): Promise<unknown> },
+  { address, port }: AgentConfig['api'],
+): Promise<void> {
   try {
     // bin/shoal-ports holds the same address.
     const options = { host: address, port, reusePort: port !== 0 };

@@ -12,6 +12,7 @@ import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
 import { readRecordPage } from '../mesh/mesh-disk.ts';
 import type { Store } from '../mesh/store.ts';
 import type { PeerAddresses } from '../mesh/transport.ts';
+import { WorkerMesh } from '../mesh/worker/worker-mesh.ts';
 import { directAddresses } from './core/host-addresses.ts';
 import type { MeshView } from './mesh-view.ts';
 
@@ -47,7 +48,12 @@ export class RecoveryService {
 
   /** Returns the last known addresses of all members, including this one. */
   members(): PeerAddresses[] {
-    const { view, transport } = this.#deps;
+    const { view, mesh, transport } = this.#deps;
+    if (mesh instanceof WorkerMesh)
+      return [transport.hostId, ...mesh.peers()].map((hostId) => ({
+        hostId,
+        addresses: mesh.admission.addressesOf(hostId).slice(0, limits.addresses),
+      }));
     return view.memberIds().map((hostId) => {
       const own = this.#lastAddressesOf(hostId);
       const direct = directAddresses(view.reachabilityOf(hostId), own, transport.hostId);
@@ -58,6 +64,10 @@ export class RecoveryService {
   /** Contacts a member at a new address. Returns true if that is unnecessary, because the member is already alive. */
   reconnect(hostId: HostId, address: string): boolean {
     const { view, mesh, disk, transport } = this.#deps;
+    if (mesh instanceof WorkerMesh) {
+      if (mesh.admission.isMember(hostId)) disk.addresses.learn(hostId, [address]);
+      return mesh.admission.isMember(hostId);
+    }
     if (!view.isMember(hostId)) return false;
     if (mesh.status(hostId).status === 'alive') return true;
     disk.addresses.learn(hostId, [address]);

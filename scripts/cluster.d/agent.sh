@@ -54,6 +54,7 @@ agent_shoal() { # HOST ARGUMENTS...
 }
 
 agent_is_member() { [[ -f $DATA/$1/member ]]; }
+agent_is_worker() { [[ -f $DATA/$1/worker ]]; }
 
 # Makes HOST a member with "agent init" or "agent join". Data from an interrupted attempt is deleted first.
 agent_enrol() { # HOST init|join [OPTION...]
@@ -117,16 +118,16 @@ agent_failed() { # HOST HOW
 }
 
 # Prints a join token that can be used USES times. The first ready member creates it.
-agent_token() { # USES
+agent_token() { # USES [OPTION...]
   local host
   host=$(agent_first_ready) || die 'cannot create a join token, because no member is ready' "$(self status)"
-  agent_shoal "$host" token create --uses "$1" --expires 1h --json | jq --raw-output --exit-status .token
+  agent_shoal "$host" token create --uses "$1" --expires 1h "${@:2}" --json | jq --raw-output --exit-status .token
 }
 
 agent_first_ready() {
   local host
   for host in $(host_names); do
-    if agent_is_member "$host" && ! host_is_frozen "$host" &&
+    if agent_is_member "$host" && ! agent_is_worker "$host" && ! host_is_frozen "$host" &&
       agent_responds "$host" "$(agent_readiness "$host")"; then
       echo "$host"
       return

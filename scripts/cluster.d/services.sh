@@ -6,7 +6,10 @@ readonly SERVICES='wireguard network ingress'
 
 is_service() { [[ " $SERVICES " == *" $1 "* ]]; } # UNIT
 
-host_services() { if host_has_network "$1"; then echo "$SERVICES"; fi; } # HOST
+host_services() { # HOST
+  if ! host_has_network "$1"; then return; fi
+  if agent_is_worker "$1"; then echo "${SERVICES% ingress}"; else echo "$SERVICES"; fi
+}
 
 # Does not wait, so that the agent can start at the same time.
 services_start() { # HOST

@@ -2,7 +2,7 @@
 # The up and down commands. Each step of up checks the current state first, so up can be interrupted and run again.
 
 command_up() { # N [OPTION...]
-  local count='' agent=yes memory=2g cpu=4 mtu='' ipv6='' traits=() nats=() nat host hosts
+  local count='' agent=yes memory=2g cpu=4 mtu='' ipv6='' traits=() nats=() workers=() nat host hosts
   while (($# > 0)); do
     case $1 in
       --no-agent) agent= ;;
@@ -11,6 +11,7 @@ command_up() { # N [OPTION...]
       --memory) memory=${2-} && shift ;;
       --cpu) cpu=${2-} && shift ;;
       --nat) nats+=("${2-}") && shift ;;
+      --worker) workers+=("${2-}") && shift ;;
       --ipv6) ipv6=yes ;;
       --mtu) mtu=${2-} && mtu_check "$mtu" && shift ;;
       [1-9] | [1-9][0-9] | 1[0-9][0-9] | 2[0-4][0-9]) count=$1 ;;
@@ -38,6 +39,11 @@ command_up() { # N [OPTION...]
   for nat in "${nats[@]}"; do
     host_check "${nat%%=*}"
     if ! host_is_on "${nat%%=*}"; then nat_write "${nat%%=*}" "${nat#*=}"; fi
+  done
+  for host in "${workers[@]}"; do
+    host_check "$host"
+    [[ $host != h1 ]] || usage_error 'h1 creates the mesh, so it cannot be a worker'
+    agent_is_member "$host" || : >"$DATA/$host/worker"
   done
   if [[ $ipv6 ]]; then : >"$DATA/ipv6"; fi
   cluster_write_hosts
@@ -70,13 +76,13 @@ up_host() { # HOST
   fi
 }
 
-# The first host creates the mesh. The others join in parallel, sharing one token.
+# The first host creates the mesh. The others join in parallel, sharing one token. Workers follow, because all members must support them.
 up_agents() { # HOST...
-  local host members=() new=()
+  local host members=() new=() workers=()
   for host in "$@"; do
     if host_is_frozen "$host"; then continue; fi
     services_start "$host"
-    if agent_is_member "$host"; then members+=("$host"); else new+=("$host"); fi
+    if agent_is_member "$host"; then members+=("$host"); elif agent_is_worker "$host"; then workers+=("$host"); else new+=("$host"); fi
   done
   if [[ ${new[0]-} == h1 ]]; then
     agent_enrol h1 init ${SHOAL_NETWORK_RANGE:+--network-range "$SHOAL_NETWORK_RANGE"}
@@ -90,11 +96,17 @@ up_agents() { # HOST...
     parallel up_join "${new[@]}"
     rm "$STATE/join.token"
   fi
-  parallel services_wait "${members[@]}" "${new[@]}"
+  if ((${#workers[@]} > 0)); then parallel up_join "${workers[@]}"; fi
+  parallel services_wait "${members[@]}" "${new[@]}" "${workers[@]}"
 }
 
 up_join() { # HOST
-  agent_enrol "$1" join --token-file "$STATE/join.token"
+  local token=$STATE/join.token
+  if agent_is_worker "$1"; then
+    token=$STATE/$1/join.token
+    (umask 077 && wait_until 10 agent_token 1 --name "$1" >"$token")
+  fi
+  agent_enrol "$1" join --token-file "$token"
   agent_start "$1"
   agent_wait_ready "$1"
 }

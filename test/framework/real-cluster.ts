@@ -42,6 +42,8 @@ export interface ClusterOptions {
   readonly cpu?: string;
   /** The hosts that boot behind a router, with the modes of `scripts/cluster nat`. */
   readonly nat?: Readonly<Record<string, string>>;
+  /** The hosts that join as workers. They serve no API. */
+  readonly workers?: readonly string[];
 }
 
 /** A cluster of real hosts from `scripts/cluster`, each with its own Docker engine and agent. Requires root. */
@@ -66,6 +68,7 @@ export class RealCluster {
       ...(memory === undefined ? [] : ['--memory', memory]),
       ...(cpu === undefined ? [] : ['--cpu', cpu]),
       ...Object.entries(options.nat ?? {}).flatMap(([host, mode]) => ['--nat', `${host}=${mode}`]),
+      ...(options.workers ?? []).flatMap((host) => ['--worker', host]),
     ];
     try {
       for (let made = 0; made < hosts; ) {

@@ -1,4 +1,4 @@
-import { accessSync, constants, existsSync } from 'node:fs';
+import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hostSettings, localApiUrl } from './host-settings.ts';
 
@@ -20,7 +20,7 @@ export function localAgent(
   installed = '/opt/shoal/current',
 ): LocalAgent {
   const settings = hostSettings(env);
-  const dataDir = env.SHOAL_DATA_DIR || '/var/lib/shoal';
+  const dataDir = dataDirOf(env);
   const tokenFile = join(dataDir, 'admin.token');
   const url = localApiUrl(settings);
   const own = URL.parse(url);
@@ -37,6 +37,14 @@ export function localAgent(
     socketPathOf: (to) => (isOwner && isOwn(to) && !hasOnlyPort() ? join(dataDir, 'api.sock') : undefined),
   };
 }
+
+/** Checks whether this machine is a worker, as far as this user can tell. */
+export function isLocalWorker(env: Readonly<Record<string, string | undefined>>): boolean {
+  const path = join(dataDirOf(env), 'mesh.json');
+  return isReadable(path) && readFileSync(path, 'utf8').includes('"isWorker":true');
+}
+
+const dataDirOf = (env: Readonly<Record<string, string | undefined>>): string => env.SHOAL_DATA_DIR || '/var/lib/shoal';
 
 function isReadable(path: string): boolean {
   try {

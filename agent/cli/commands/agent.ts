@@ -116,8 +116,8 @@ export async function runAgentCommand(args: readonly string[], io: Io): Promise<
       io.out.write(`created mesh ${meshId}; the admin token is in ${adminTokenFile}\n`);
       if (config.releaseKey !== undefined) io.out.write(`pinned the release key ${config.releaseKey}\n`);
     } else if (subcommand === 'join') {
-      const meshId = await daemon.joinAgent(config, () => readJoinToken(io, values['token-file']));
-      io.out.write(`joined mesh ${meshId} as ${config.name}\n`);
+      const { meshId, name, isWorker } = await daemon.joinAgent(config, () => readJoinToken(io, values['token-file']));
+      io.out.write(`joined mesh ${meshId} as ${isWorker ? 'the worker ' : ''}${name}\n`);
     } else if (subcommand === 'rejoin') {
       const token = await readJoinToken(io, values['token-file']);
       const { meshId, name } = await daemon.rejoinAgent(config, token, values.name && config.name);

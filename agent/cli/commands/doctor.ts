@@ -16,6 +16,7 @@ import { certificateWarningsOf } from '../certificate-warnings.ts';
 import { CliError, nextStep } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { hostSettings } from '../client/host-settings.ts';
+import { isLocalWorker, localAgent } from '../client/local-agent.ts';
 import type { CommandModule, Handle } from '../command-module.ts';
 import { listWithPorts } from '../deploy-routes.ts';
 import { dnsChecks } from '../dns-checks.ts';
@@ -48,6 +49,11 @@ const NFTABLES_BACKEND: Check = {
   next: 'remove firewall-backend from /etc/docker/daemon.json and restart Docker',
 };
 
+const ON_WORKER: Check = {
+  ok: true,
+  what: 'this host is a worker: run shoal doctor on a full member to check the mesh',
+};
+
 export const doctorCommands: CommandModule = { add: addDoctor };
 
 function addDoctor(program: Command, handle: Handle): void {
@@ -70,13 +76,17 @@ async function runDoctor(
   flags: { readonly configureEngine?: boolean; readonly bundle?: string | true },
 ): Promise<void> {
   const api = await session.api();
-  const checks: Check[] = [
-    ...localChecks(api),
-    ...portChecks(),
-    ...(await engineChecks(session, flags.configureEngine === true)),
-    ...(await memberChecks(api)),
-    ...(await meshChecks(api)),
-  ];
+  const { env } = session.io;
+  const isOnWorker = isLocalWorker(env) && api.transport.target.urls.every((url) => localAgent(env).isOwn(url));
+  const checks: Check[] = isOnWorker
+    ? [ON_WORKER, ...portChecks(), ...(await memberChecks(api))]
+    : [
+        ...localChecks(api),
+        ...portChecks(),
+        ...(await engineChecks(session, flags.configureEngine === true)),
+        ...(await memberChecks(api)),
+        ...(await meshChecks(api)),
+      ];
   if (flags.bundle !== undefined)
     return (await import('../support-bundle.ts')).saveSupportBundle(session, flags.bundle, checks);
   if (session.options.json === true) session.json(checks);
