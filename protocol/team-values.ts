@@ -18,7 +18,14 @@ export const firstPrivileges = [
 ] as const;
 
 /** What a mesh admin can grant to a team in a cluster, besides single paths and devices. */
-export const privileges = [...firstPrivileges, 'gpus', 'kernel-tuning', 'driver-options', 'own-hosts'] as const;
+export const privileges = [
+  ...firstPrivileges,
+  'gpus',
+  'kernel-tuning',
+  'driver-options',
+  'own-hosts',
+  'critical',
+] as const;
 
 /** The kinds of privileges that name a file on the hosts, as in `path:/srv/models`. */
 export const namedPrivilegeKinds = ['path', 'device'] as const;

@@ -25,6 +25,7 @@ import {
   stoppedBy,
   stopsForFiles,
 } from './controller/plan-step.ts';
+import { displacingReplicas } from './core/deploy/displacing.ts';
 import type { Pins, PlaceAction, Plan, RemoveAction } from './core/deploy/plan.ts';
 import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
 import { type Roster, withSkipped } from './core/global/roster.ts';
@@ -203,8 +204,12 @@ export class DeploymentPlanner {
     const { app, deployment } = state;
     const { version, selector } = readInputs(state, action.version, after);
     const allOrNothing = isAllOrNothing(state, action);
+    // The placement of a global app also covers hosts that run an older version.
+    const replaced = action.hosts === undefined ? [] : state.containers.map(({ replica }) => replica);
+    const replicas = action.replicas.filter((replica) => !replaced.includes(replica));
+    const displacing = displacingReplicas(after, app, { ...action, replicas });
     const outcome = await this.#deps.auctioneer.dryRun(
-      { ...action, app, deployment, version, selector, allOrNothing },
+      { ...action, app, deployment, version, selector, allOrNothing, displacing },
       signal,
       removed,
     );

@@ -1,5 +1,6 @@
 import type { Readable } from 'node:stream';
 import type { ShoalError } from '../../protocol/errors.ts';
+import type { Priority } from '../../protocol/priority.ts';
 import type { ContainerOptions } from '../../protocol/schemas/container-options.ts';
 import type { PluginState } from '../../protocol/schemas/volume-plugin.ts';
 import type { ListedImage } from './core/engine-usage.ts';
@@ -176,7 +177,9 @@ export interface CreateContainer {
   /** Variables of the image to remove, unless `env` has them. */
   readonly unsetEnv?: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
-  /** 0 for no limit. When the host runs out of memory, the kernel kills containers without a limit first. */
+  /** When the host runs out of memory, the kernel kills the lowest priority first. Default: `normal`. */
+  readonly priority?: Priority;
+  /** 0 for no limit. Within one priority, the kernel kills containers without a limit first. */
   readonly memoryLimitBytes: number;
   /** Docker's soft limit: under memory pressure, the kernel first reclaims memory from containers that use more than this. */
   readonly memoryReservationBytes?: number;

@@ -11,7 +11,7 @@ import type { AuctionCalls } from '../placement/auction-calls.ts';
 import { Auctioneer, type AuctioneerDeps, type PlacementRequest } from '../placement/auctioneer.ts';
 import type { AuctionOutcome } from '../placement/core/auction-types.ts';
 import type { HostCalls } from '../runtime/host-calls.ts';
-import { nextAttemptAtMs, withAttempt } from './core/run-progress.ts';
+import { nextAttemptAtMs, retriesOf, withAttempt } from './core/run-progress.ts';
 import type { RunWriter } from './run-writer.ts';
 
 export interface PlaceAttemptDeps extends StepContext, Omit<AuctioneerDeps, 'volumePlacement'>, WithVolumePlacement {
@@ -47,7 +47,9 @@ export async function placeAttempt(
     }
     state.sent += 1;
     // The host must never restart the container, which it also does after failed health checks.
-    const spec = { ...original.spec, restart: 'never', health: { none: true } } as const;
+    // It may displace the container only if the run has retries left.
+    const retries = Math.max(0, retriesOf(original.spec) - run.attempts.length);
+    const spec = { ...original.spec, restart: 'never', health: { none: true }, retries } as const;
     const result = await hosts.award(hostId, { ...original, spec });
     if (result.ok) return result;
     // A repeated award is also refused if the first one was accepted and its container has ended, so that proves nothing.

@@ -2,6 +2,7 @@ import { type Message, msg, toDetail } from '../../protocol/messages/message.ts'
 import type { App } from '../../protocol/schemas/app.ts';
 import { RUN_DETAIL_MAX, type Run } from '../../protocol/schemas/run.ts';
 import type { OperationWriter } from '../apps/controller/operation-writer.ts';
+import { displacingReplicas } from '../apps/core/deploy/displacing.ts';
 import type { WithVolumePlacement } from '../apps/core/deploy/version-volumes.ts';
 import { refusalMessage } from '../apps/core/messages.ts';
 import { endRun, runsOf } from '../apps/core/runs.ts';
@@ -9,6 +10,7 @@ import { readVersion } from '../apps/core/versions.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import { clusterRecords } from '../hosts/records.ts';
 import { nowSinceMs } from '../lib/elapsed.ts';
+import { wasDisplaced } from './core/attempts.ts';
 import { nextAttemptAtMs } from './core/run-progress.ts';
 import { type PlaceAttemptDeps, placeAttempt } from './place-attempt.ts';
 import type { RunOwnership } from './run-ownership.ts';
@@ -16,6 +18,8 @@ import type { RunOwnership } from './run-ownership.ts';
 /** How long a run waits for a host, if it is unattended or the hosts are only busy. A user's run otherwise fails at once. */
 const PLACEMENT_MS = 5 * 60_000;
 const AUCTION_EVERY_MS = 2_000;
+/** A run that was displaced waits for room without a limit. After `PLACEMENT_MS`, it asks this often. */
+const LATE_AUCTION_EVERY_MS = 30_000;
 const HOSTS_NAMED_MAX = 8;
 
 export interface RunStarterDeps extends PlaceAttemptDeps, WithVolumePlacement {
@@ -87,14 +91,16 @@ export class RunStarter {
       return;
     }
     const request = { app, deployment, version, selector, replicas: [0], ...location, allOrNothing: true };
-    const outcome = await placeAttempt(this.#deps, run, request);
+    const displacing = displacingReplicas(catalogViewOf(catalog), app, request);
+    const outcome = await placeAttempt(this.#deps, run, { ...request, displacing });
     const operation = operations.running(operationId);
     if (operation !== undefined) await operations.addDecisions(operation, outcome.decisions);
     if (outcome.kind === 'placed') return;
-    waiting.nextAuctionMs = clock.monotonicMs() + AUCTION_EVERY_MS;
+    waiting.nextAuctionMs = clock.monotonicMs() + (isLate ? LATE_AUCTION_EVERY_MS : AUCTION_EVERY_MS);
     if (outcome.kind === 'cancelled') return;
     const isAttended = run.attempts.length === 0 && run.scheduledAt === undefined;
     const lines = [msg('jobs.unplaceable'), ...outcome.refusals.slice(0, HOSTS_NAMED_MAX).map(refusalMessage)];
-    await unplaced(msg('common.lines', { lines }), isLate || (isAttended && !outcome.isTransient));
+    const isFinal = isAttended ? isLate || !outcome.isTransient : isLate && !run.attempts.slice(-1).some(wasDisplaced);
+    await unplaced(msg('common.lines', { lines }), isFinal);
   }
 }

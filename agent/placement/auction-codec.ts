@@ -3,6 +3,7 @@ import { shoal } from '../../protocol/generated/wire.js';
 import type { ReservationId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { parseMessage } from '../../protocol/messages/message.ts';
+import { priorities } from '../../protocol/priority.ts';
 import {
   AppName,
   Bytes,
@@ -70,6 +71,7 @@ const Offer = Type.Object({
   containers: count,
   recentFailures: count,
   limitedBy: Type.Optional(WireRefusal),
+  displaced: Type.Optional(Type.Array(Type.Object({ normal: count, batch: count }), { maxItems: limits.replicas })),
 });
 
 const Assignment = Type.Object({
@@ -117,6 +119,9 @@ const readAsk = sameShape(
     leaving: Type.Optional(Type.Array(ContainerIdSchema, { maxItems: limits.leavingContainers })),
     stopped: Type.Optional(Type.Array(ContainerIdSchema, { maxItems: limits.containersPerHost })),
     given: Type.Optional(Type.Array(ContainerIdSchema, { maxItems: limits.replicas })),
+    preemption: Type.Optional(
+      Type.Object({ priority: Type.Optional(Type.Enum(priorities)), team: Type.Optional(Name) }),
+    ),
   }),
 );
 
@@ -164,8 +169,9 @@ function parseRefusal({ codedDetail: json, ...refusal }: Type.Static<typeof Wire
   return codedDetail === undefined ? refusal : { ...refusal, codedDetail };
 }
 
-const offerBody = ({ spreadValues, limitedBy, ...offer }: OfferOf) => ({
+const offerBody = ({ spreadValues, limitedBy, displaced = [], ...offer }: OfferOf) => ({
   ...offer,
+  displaced: [...displaced],
   spreadValues: [...(spreadValues ?? [])],
   ...(limitedBy === undefined ? {} : { limitedBy: refusalBody(limitedBy) }),
 });
@@ -176,7 +182,8 @@ export const bidCodec: BodyCodec<Bid> = {
   decode(body) {
     const bid = parse(wire.Bid, body);
     if (bid.answer === 'offer') {
-      const { spreadValues = [], limitedBy, ...fields } = required(readOffer(bid.offer));
+      const { spreadValues = [], limitedBy, displaced = [], ...rest } = required(readOffer(bid.offer));
+      const fields = displaced.length === 0 ? rest : { ...rest, displaced };
       const offer = limitedBy === undefined ? fields : { ...fields, limitedBy: parseRefusal(limitedBy) };
       return { ok: true, offer: spreadValues.length === 0 ? offer : { ...offer, spreadValues } };
     }

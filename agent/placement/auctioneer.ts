@@ -1,5 +1,6 @@
 import { type ContainerId, type HostId, newId, type OperationId, type ReservationId } from '../../protocol/ids.ts';
 import type { Message } from '../../protocol/messages/message.ts';
+import type { Rank } from '../../protocol/priority.ts';
 import type { App, Deployment } from '../../protocol/schemas/app.ts';
 import type { Cluster } from '../../protocol/schemas/cluster.ts';
 import type { Host } from '../../protocol/schemas/host.ts';
@@ -17,9 +18,11 @@ import type { AuctionEffect, AuctionOutcome, AuctionSetup, AwardReply, Placement
 import { chooseCandidates, refusal } from './core/filter.ts';
 import { mergeOutcomes } from './core/merge-outcomes.ts';
 import { nearZones } from './core/near-zones.ts';
+import { lacksRoom, outrankedAmong, withPreemption } from './core/preemption.ts';
 import { requirementOf } from './core/requirement.ts';
 import { healthyDeadlineOf, resolvedSpec } from './core/resolved-spec.ts';
 import type { Ask, Award, Bid, Requirement } from './core/types.ts';
+import { isLackOfRoom } from './core/victims.ts';
 
 const TICK_MS = 50;
 /** How many auctions of one request with `hosts` run at a time. */
@@ -48,6 +51,8 @@ export interface PlacementRequest {
   readonly leaving?: readonly ContainerId[];
   /** If true, nothing is awarded unless every replica fits. */
   readonly allOrNothing: boolean;
+  /** Those of `replicas` that may displace replicas of a lower priority if they fit nowhere. */
+  readonly displacing?: readonly number[];
   readonly containerIdOf?: AuctionSetup['containerIdOf'];
 }
 
@@ -58,7 +63,7 @@ export type ReserveOutcome =
 
 export interface AuctioneerDeps {
   readonly hostId: HostId;
-  readonly view: Pick<MeshView, 'hosts' | 'zoneOf' | 'containersOf'>;
+  readonly view: Pick<MeshView, 'hosts' | 'zoneOf' | 'containersOf' | 'isWorker'>;
   readonly hosts: AuctionCalls;
   readonly teamOf?: (group: string) => string | undefined;
   readonly volumePlacement?: () => {
@@ -143,7 +148,7 @@ export class Auctioneer {
       ...requirementOf(request.app, request.deployment, request.version, request.selector, plugins),
       ...(request.volumeHost && { hasVolumesHere: true }),
     };
-    if (request.hosts === undefined) return this.#run(this.#open(request, requirement), bidders, signal);
+    if (request.hosts === undefined) return this.#runOrPreempt(request, requirement, bidders, signal);
     const limiter = new Limiter(PINNED_AT_ONCE);
     const hostNames = new Map(this.#deps.view.hosts().map(({ hostId, name }) => [hostId, name]));
     const outcomes = request.hosts.map(async (hostId, index) => {
@@ -151,12 +156,40 @@ export class Auctioneer {
       const [{ app, deployment, version }, name = hostId] = [request, hostNames.get(hostId)];
       const held = this.#deps.volumePlacement?.().whyHeldBack(app, deployment.cluster, version, name);
       if (held !== undefined) return refused(one, refusal({ id: hostId, name }, 'volume', held));
-      return limiter.run(() => this.#run(this.#open(one, requirement), bidders, signal));
+      return limiter.run(() => this.#runOrPreempt(one, requirement, bidders, signal));
     });
     return mergeOutcomes(await Promise.all(outcomes));
   }
 
-  #open(request: Omit<PlacementRequest, 'app' | 'deployment' | 'version'>, requirement: Requirement): Auction {
+  /** Holds a second auction if the first finds no room, and some host runs a replica of a lower rank. */
+  async #runOrPreempt(
+    request: PlacementRequest,
+    requirement: Requirement,
+    bidders: Bidders,
+    signal?: AbortSignal,
+  ): Promise<AuctionOutcome> {
+    const { view, teamOf = () => undefined } = this.#deps;
+    const first = await this.#run(this.#open(request, requirement), bidders, signal);
+    const replicas = first.missing.filter((replica) => request.displacing?.includes(replica));
+    if (replicas.length === 0 || !lacksRoom(first, (hostId) => view.isWorker(hostId))) return first;
+    const rank = { priority: requirement.priority, team: teamOf(requirement.group) };
+    const withVictims = new Set(
+      view
+        .hosts()
+        .filter(({ hostId }) => first.refusals.some((each) => each.hostId === hostId && isLackOfRoom(each)))
+        .filter(({ record }) => outrankedAmong(record?.containers ?? [], rank, teamOf).length > 0)
+        .map(({ hostId }) => hostId),
+    );
+    if (withVictims.size === 0) return first;
+    const second = this.#open({ ...request, replicas }, requirement, { rank, withVictims });
+    return withPreemption(first, await this.#run(second, bidders, signal), replicas);
+  }
+
+  #open(
+    request: Omit<PlacementRequest, 'app' | 'deployment' | 'version'>,
+    requirement: Requirement,
+    preemption?: { readonly rank: Rank; readonly withVictims: ReadonlySet<HostId> },
+  ): Auction {
     const { view, hostId, clock } = this.#deps;
     const { selector } = request;
     const allowed = view.hosts().filter((host) => request.hosts?.includes(host.hostId) ?? true);
@@ -167,6 +200,7 @@ export class Auctioneer {
       avoid: request.avoid ?? [],
       failedOn: request.failedOn,
       nearMatches: near?.matches,
+      withVictims: preemption?.withVictims,
     };
     const { candidates, refusals } = chooseCandidates(hosts, requirement, { selector, ...limits }, () =>
       clock.random(),
@@ -198,6 +232,7 @@ export class Auctioneer {
       zone: view.zoneOf(hostId),
       leaving: request.leaving,
       allOrNothing: request.allOrNothing,
+      preemption: preemption?.rank,
       containerIdOf: request.containerIdOf,
     });
   }

@@ -25,6 +25,7 @@ import {
 import type { PortKey, PortRange } from '../placement/core/ports.ts';
 import { countFailures, type RecentFailures, recordFailure } from '../placement/core/recent-failures.ts';
 import type { Ask, Award, Bid, Requirement } from '../placement/core/types.ts';
+import type { Displaceable } from '../placement/core/victims.ts';
 import type { ContainerIdentity } from './core/container.ts';
 import type { Machine } from './machine.ts';
 import type { CapacityOptions, HostIdentity } from './options.ts';
@@ -58,6 +59,7 @@ export interface BidderDeps {
   readonly hasImage: (image: Pick<Requirement, 'image' | 'resolvedImage'>) => Promise<boolean>;
   readonly diskFreeBytes: () => Promise<number | undefined>;
   readonly hasFilledDisk: (requirement: Requirement) => boolean;
+  readonly displaceable: () => readonly Displaceable[];
   readonly changed: () => void;
 }
 
@@ -135,7 +137,7 @@ export class Bidder {
     return { nowMs: clock.nowMs(), rng: () => clock.random() };
   }
 
-  async #factsFor({ requirement }: Ask): Promise<HostFacts> {
+  async #factsFor({ requirement, preemption }: Ask): Promise<HostFacts> {
     const { machine, hasImage, clock, identity, portRange } = this.#deps;
     const { appUid, ports } = requirement;
     const [isPresent, diskFreeBytes, listening] = await Promise.all([
@@ -161,6 +163,7 @@ export class Bidder {
       routePorts: new Set(ports.length === 0 ? [] : this.#deps.routePorts()),
       // The host of a private cluster serves only one team.
       shares: PRIVATE_CLUSTER_LABEL in labels ? undefined : this.#shares.factsFor(appUid, clock.monotonicMs()),
+      displaceable: preemption && this.#deps.displaceable(),
       hasImage: isPresent,
       diskFreeBytes,
       hasFilledDisk: this.#deps.hasFilledDisk(requirement),

@@ -24,6 +24,8 @@ export interface ContainerVolumes {
   ): Promise<void>;
   /** Records what a removed replica left in its volumes, before its replacement is placed. */
   afterRemove(identity: ContainerIdentity): Promise<void>;
+  /** Checks whether a replica mounts a local volume, or writes to a path of this host. */
+  hasLocalData(identity: ContainerIdentity): boolean;
   /** Returns the state of the allowed volume plugins on this host, for its record. */
   pluginReport(): PluginReport;
 }

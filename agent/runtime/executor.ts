@@ -62,6 +62,8 @@ export interface ExecutorDeps {
   readonly network: () => ContainerNetwork | undefined;
   readonly meshId: MeshId;
   readonly isShuttingDown: () => boolean;
+  /** Stops the containers that a new one displaces, and waits for them. */
+  readonly makeRoom: (identity: ContainerIdentity) => Promise<void>;
   /** Returns the host's CPU count. */
   readonly processors: () => number;
   readonly machine: Pick<Machine, 'runnable' | 'inspectGrantedFile'>;
@@ -144,6 +146,8 @@ export class Executor {
     const { engine, extraCreator, meshId } = this.#deps;
     const { signal } = this.#stopped;
     const request = await this.#requestOf(identity);
+    // Only now, so that a replica with a missing image, secret or volume displaces nothing.
+    await this.#deps.makeRoom(identity);
     const network = this.#deps.network();
     const setup = (await network?.attach(identity, signal)) ?? {};
     const labels = encodeLabels(identity, meshId, network?.addressesOf(identity.containerId));
@@ -338,6 +342,7 @@ function createRequest(
     labels: {},
     ...(spec.networkMode === undefined ? {} : { network: spec.networkMode }),
     memoryLimitBytes: spec.memoryBytes ?? 0,
+    ...(spec.priority && { priority: spec.priority }),
     ...(spec.memoryReservationBytes === undefined ? {} : { memoryReservationBytes: spec.memoryReservationBytes }),
     cpuMilli: spec.cpuMilli ?? 0,
     ports: identity.ports,

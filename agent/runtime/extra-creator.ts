@@ -126,6 +126,7 @@ const pauseRequest = (main: CreateContainer, scratchCount: number): Omit<CreateC
   ...(main.resolver === undefined ? {} : { resolver: main.resolver }),
   ports: main.ports,
   memoryLimitBytes: PAUSE_MEMORY_BYTES,
+  ...(main.priority === 'critical' && { priority: main.priority }),
   cpuMilli: 0,
   volumes: Array.from({ length: scratchCount }, (_, at) => ({ name: '', target: scratchPath(at), readOnly: false })),
   files: [],

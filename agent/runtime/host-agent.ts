@@ -36,6 +36,7 @@ import { LastContainers } from './last-containers.ts';
 import type { MachineFacts } from './machine.ts';
 import { type HostAgentOptions, hostLabels } from './options.ts';
 import { PortWaiter } from './port-waiter.ts';
+import { Preemptor } from './preemptor.ts';
 import { buildRecord, RecordFeed, type RecordListener } from './record-feed.ts';
 import { RoleWatcher } from './role-watcher.ts';
 import { Supervisor } from './supervisor.ts';
@@ -48,6 +49,7 @@ import { Supervisor } from './supervisor.ts';
 export class HostAgent implements HostService {
   readonly #options: HostAgentOptions;
   readonly #bidder: Bidder;
+  readonly #preemptor: Preemptor;
   readonly #disk: EngineDisk;
   readonly #diskGuard: DiskGuard | undefined;
   readonly #files: ContainerFiles;
@@ -115,6 +117,7 @@ export class HostAgent implements HostService {
       teams: () => options.teams?.(),
       diskFreeBytes: () => this.#disk.freeBytes(),
       hasFilledDisk: (requirement) => this.#diskGuard?.barred.has(requirement) ?? false,
+      displaceable: () => this.#preemptor.displaceable(),
       hasImage: async (image) => {
         const name = images.engineName(image);
         const lookup = images.has(name);
@@ -122,6 +125,12 @@ export class HostAgent implements HostService {
         return this.#images.includes(name) || (await lookup) === true;
       },
       changed,
+    });
+    this.#preemptor = new Preemptor({
+      ...options,
+      ledger: this.#bidder.ledger,
+      supervisor: () => this.#supervisor,
+      timelineEvent: (container, kind, message) => this.#emitTimelineEvent(container, kind, message),
     });
     this.#files = new ContainerFiles({
       clock,
@@ -162,6 +171,7 @@ export class HostAgent implements HostService {
       network: () => options.containerNetwork?.(),
       meshId: identity.meshId,
       isShuttingDown: () => this.#isShuttingDown,
+      makeRoom: (container) => this.#preemptor.makeRoom(container),
       processors: () => this.#facts?.cores ?? 1,
       machine,
       log,
@@ -208,6 +218,7 @@ export class HostAgent implements HostService {
         this.#roles.follow(container);
         this.#checkOutput.follow(container);
         this.#extras.follow(container);
+        this.#preemptor.wake();
       },
       free: (container) => this.#free(container),
       timelineEvent: (container, kind, message) => this.#emitTimelineEvent(container, kind, message),

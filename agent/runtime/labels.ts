@@ -125,6 +125,9 @@ export function extraOf({ labels }: Pick<EngineContainer, 'labels'>, meshId: Mes
 const keptReplica = (spec: ResolvedSpec): ResolvedSpec => ({
   ...keptSpec(spec),
   ...(spec.confinedTo && { confinedTo: spec.confinedTo }),
+  // These decide whether the replica may be displaced.
+  ...(spec.priority && { priority: spec.priority }),
+  ...(spec.retries && { retries: spec.retries }),
   ...mapExtras(spec, (extra) => ({ ...keptSpec(extra), name: extra.name })),
 });
 

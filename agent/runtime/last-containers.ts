@@ -16,8 +16,8 @@ const states = Compile(Type.Array(ContainerState));
 const urgentFacts = (containers: readonly ContainerState[]): string =>
   containers
     .flatMap(({ id, ready, phase, attempts, reason, roles }) =>
-      ready || roles || phase === 'completed' || attempts || wasShutDown({ reason })
-        ? `${id} ${ready} ${phase} ${attempts} ${roles?.map(({ sinceMs, confirmedMs }) => [sinceMs, confirmedMs])}`
+      ready || roles || phase === 'completed' || attempts || wasShutDown({ reason }) || reason?.code === 'displaced'
+        ? `${id} ${ready} ${phase} ${attempts} ${reason?.code === 'displaced'} ${roles?.map(({ sinceMs, confirmedMs }) => [sinceMs, confirmedMs])}`
         : [],
     )
     .join();

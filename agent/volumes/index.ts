@@ -7,6 +7,7 @@ import {
 } from '../../protocol/schemas/operation.ts';
 import type { StandbyStatus, VolumeCopy } from '../../protocol/schemas/volume.ts';
 import type { VolumePlacement } from '../apps/core/deploy/version-volumes.ts';
+import { versionRecords } from '../apps/records.ts';
 import { submitWithGroup } from '../apps/submit-with-group.ts';
 import { operationRecords } from '../catalog/records.ts';
 import type { ContainerVolumes } from '../runtime/container-volumes.ts';
@@ -21,7 +22,7 @@ import { planDrain } from './core/drains.ts';
 import { whyHeldBack } from './core/left-behind.ts';
 import { listVolumes, type PluginProblems } from './core/list-volumes.ts';
 import { problemOfCopy, versionVolumes } from './core/locations.ts';
-import { pluginsOf } from './core/mounts.ts';
+import { hasLocalData, pluginsOf } from './core/mounts.ts';
 import { allowedPlugins } from './core/plugins.ts';
 import { checkSharing, writerCommands } from './core/sharing.ts';
 import { createTask } from './create-task.ts';
@@ -80,6 +81,9 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     mounts: (...args) => mounter.mounts(...args),
     guardStart: (...args) => guard.start(...args),
     afterRemove: ({ group, containerId }) => reconciler.afterRemove(group, containerId),
+    // The spec of an adopted container has no host paths.
+    hasLocalData: ({ group, app: name, version, spec }) =>
+      hasLocalData(records, { group, name }, records.get(versionRecords.key(group, name, version))?.spec ?? spec),
     pluginReport: () => plugins.report(),
   };
   const pluginProblemOf: PluginProblems = (driver, group, apps) => plugins.problemOf(driver, group, apps);

@@ -4,6 +4,7 @@ import { isJob } from '../../protocol/run-state.ts';
 import type { App, Deployment } from '../../protocol/schemas/app.ts';
 import { isRemote } from '../../protocol/volume-mounts.ts';
 import { ownerOf } from '../access/core/access.ts';
+import { previewParentOf } from '../apps/core/groups.ts';
 import { readVersion } from '../apps/core/versions.ts';
 import { appRecords } from '../apps/records.ts';
 import { readCluster } from '../hosts/core/clusters.ts';
@@ -64,6 +65,7 @@ function workloadOf(deps: WhatIfDeps, app: App, deployment: Deployment, { mustLe
       team: ownerOf(records, 'group', group),
       deployment,
       isIdle,
+      isPreview: previewParentOf(records, group) !== undefined,
       selector,
       requirement: requirementOf(app, deployment, version, selector, placement.pluginsOf(app, version)),
       replicas,

@@ -48,6 +48,7 @@ export const enTeams = {
   'privilege.kernel-tuning': 'Higher limits and all sysctls',
   'privilege.own-hosts': 'Add its own hosts as workers, and use host options there',
   'privilege.driver-options': 'Options of volume plugins (can give control of the whole mesh)',
+  'privilege.critical': 'Critical priority (can stop the replicas of other teams)',
   'privilege.gpus': 'GPUs',
   'privilege.host-access': 'Host access (gives control of the whole mesh)',
   'privilege.low-ports': 'Ports below 1024',

@@ -1,6 +1,7 @@
 import { limits } from '../limits.ts';
 import { isLogFilePath } from '../log-sources.ts';
 import { msg } from '../messages/message.ts';
+import { priorities } from '../priority.ts';
 import type { StackDocument, StackNotice, StackService } from '../schemas/stack-document.ts';
 import { groupApps, isDisabled, mapDependencies, mapRestartRules, mapRetries } from './mapping/apps.ts';
 import { checkDifferences } from './mapping/check-differences.ts';
@@ -126,6 +127,7 @@ function mapApp(context: Context, app: App, layout: Layout) {
   const certificateLabel = certificateLabelOf(app.main, routes);
   const isPathWriter = [main, ...sidecars].some((container) => container.isPathWriter);
   const isServer = app.main.get('ports').items().length > 0 || routes.length > 0 || (check.isSet && !health?.none);
+  const priority = app.main.get('x-shoal', 'priority').choice(...priorities);
   const service: StackService = {
     name: appNameOf(main.key),
     spec: {
@@ -138,6 +140,7 @@ function mapApp(context: Context, app: App, layout: Layout) {
       ...(network.networkMode === 'host' && !isJob(app) && { maxPerHost: 1 }),
       ...mapPlacement(app),
       ...compact({
+        priority: priority === 'normal' ? undefined : priority,
         ports: ports.onHost,
         imageHealth,
         health,

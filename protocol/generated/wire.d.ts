@@ -431,6 +431,132 @@ export namespace shoal {
         }
 
         /**
+         * Properties of a Rank.
+         * @deprecated Use shoal.auction.Rank.$Properties instead.
+         */
+        interface IRank extends shoal.auction.Rank.$Properties {
+        }
+
+        /** Represents a Rank. */
+        class Rank {
+
+            /**
+             * Constructs a new Rank.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: shoal.auction.Rank.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Rank priority. */
+            priority?: (string|null);
+
+            /** Rank team. */
+            team?: (string|null);
+
+            /**
+             * Encodes the specified Rank message. Does not implicitly {@link shoal.auction.Rank.verify|verify} messages.
+             * @param message Rank message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: shoal.auction.Rank.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Rank message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {shoal.auction.Rank & shoal.auction.Rank.$Shape} Rank
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): shoal.auction.Rank & shoal.auction.Rank.$Shape;
+        }
+
+        namespace Rank {
+
+            /** Properties of a Rank. */
+            interface $Properties {
+
+                /** Rank priority */
+                priority?: (string|null);
+
+                /** Rank team */
+                team?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Rank. */
+            type $Shape = shoal.auction.Rank.$Properties;
+        }
+
+        /**
+         * Properties of a Displaced.
+         * @deprecated Use shoal.auction.Displaced.$Properties instead.
+         */
+        interface IDisplaced extends shoal.auction.Displaced.$Properties {
+        }
+
+        /** Represents a Displaced. */
+        class Displaced {
+
+            /**
+             * Constructs a new Displaced.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: shoal.auction.Displaced.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Displaced normal. */
+            normal: number;
+
+            /** Displaced batch. */
+            batch: number;
+
+            /**
+             * Encodes the specified Displaced message. Does not implicitly {@link shoal.auction.Displaced.verify|verify} messages.
+             * @param message Displaced message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: shoal.auction.Displaced.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Displaced message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {shoal.auction.Displaced & shoal.auction.Displaced.$Shape} Displaced
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): shoal.auction.Displaced & shoal.auction.Displaced.$Shape;
+        }
+
+        namespace Displaced {
+
+            /** Properties of a Displaced. */
+            interface $Properties {
+
+                /** Displaced normal */
+                normal?: (number|null);
+
+                /** Displaced batch */
+                batch?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Displaced. */
+            type $Shape = shoal.auction.Displaced.$Properties;
+        }
+
+        /**
          * Properties of an Ask.
          * @deprecated Use shoal.auction.Ask.$Properties instead.
          */
@@ -466,6 +592,9 @@ export namespace shoal {
 
             /** Ask stopped. */
             stopped: string[];
+
+            /** Ask preemption. */
+            preemption?: (shoal.auction.Rank.$Properties|null);
 
             /**
              * Encodes the specified Ask message. Does not implicitly {@link shoal.auction.Ask.verify|verify} messages.
@@ -508,6 +637,9 @@ export namespace shoal {
 
                 /** Ask stopped */
                 stopped?: (string[]|null);
+
+                /** Ask preemption */
+                preemption?: (shoal.auction.Rank.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -677,6 +809,9 @@ export namespace shoal {
             /** Offer spreadValues. */
             spreadValues: string[];
 
+            /** Offer displaced. */
+            displaced: shoal.auction.Displaced.$Properties[];
+
             /**
              * Encodes the specified Offer message. Does not implicitly {@link shoal.auction.Offer.verify|verify} messages.
              * @param message Offer message or plain object to encode
@@ -748,6 +883,9 @@ export namespace shoal {
 
                 /** Offer spreadValues */
                 spreadValues?: (string[]|null);
+
+                /** Offer displaced */
+                displaced?: (shoal.auction.Displaced.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -779,6 +779,204 @@ export const shoal = $root.shoal = (() => {
             return Spread;
         })();
 
+        auction.Rank = (function() {
+
+            const Rank = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Rank.prototype.priority = null;
+            Rank.prototype.team = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Rank.prototype, "_priority", {
+                get: $util.oneOfGetter($oneOfFields = ["priority"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Rank.prototype, "_team", {
+                get: $util.oneOfGetter($oneOfFields = ["team"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            Rank.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.priority != null && $Object.hasOwnProperty.call(message, "priority"))
+                    writer.uint32(10).string(message.priority);
+                if (message.team != null && $Object.hasOwnProperty.call(message, "team"))
+                    writer.uint32(18).string(message.team);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Rank.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.shoal.auction.Rank();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.priority = reader.stringVerify();
+                            message._priority = "priority";
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.team = reader.stringVerify();
+                            message._team = "team";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Rank;
+        })();
+
+        auction.Displaced = (function() {
+
+            const Displaced = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Displaced.prototype.normal = 0;
+            Displaced.prototype.batch = 0;
+
+            Displaced.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.normal != null && $Object.hasOwnProperty.call(message, "normal") && message.normal !== 0)
+                    writer.uint32(8).uint32(message.normal);
+                if (message.batch != null && $Object.hasOwnProperty.call(message, "batch") && message.batch !== 0)
+                    writer.uint32(16).uint32(message.batch);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Displaced.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.shoal.auction.Displaced();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.normal = value;
+                            else
+                                delete message.normal;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.batch = value;
+                            else
+                                delete message.batch;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Displaced;
+        })();
+
         auction.Ask = (function() {
 
             const Ask = function (properties) {
@@ -797,6 +995,7 @@ export const shoal = $root.shoal = (() => {
             Ask.prototype.leaving = $util.emptyArray;
             Ask.prototype.given = $util.emptyArray;
             Ask.prototype.stopped = $util.emptyArray;
+            Ask.prototype.preemption = null;
 
             Ask.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -820,6 +1019,8 @@ export const shoal = $root.shoal = (() => {
                 if (message.stopped != null && message.stopped.length)
                     for (let i = 0; i < message.stopped.length; ++i)
                         writer.uint32(50).string(message.stopped[i]);
+                if (message.preemption != null && $Object.hasOwnProperty.call(message, "preemption"))
+                    $root.shoal.auction.Rank.encode(message.preemption, writer.uint32(58).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -899,6 +1100,12 @@ export const shoal = $root.shoal = (() => {
                             if (!(message.stopped && message.stopped.length))
                                 message.stopped = [];
                             message.stopped.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            message.preemption = $root.shoal.auction.Rank.decode(reader, reader.size(), $undefined, _depth + 1, message.preemption);
                             continue;
                         }
                     }
@@ -1108,6 +1315,7 @@ export const shoal = $root.shoal = (() => {
 
             const Offer = function (properties) {
                 this.spreadValues = [];
+                this.displaced = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1130,6 +1338,7 @@ export const shoal = $root.shoal = (() => {
             Offer.prototype.companions = null;
             Offer.prototype.rivals = null;
             Offer.prototype.spreadValues = $util.emptyArray;
+            Offer.prototype.displaced = $util.emptyArray;
 
             let $oneOfFields;
 
@@ -1185,6 +1394,9 @@ export const shoal = $root.shoal = (() => {
                 if (message.spreadValues != null && message.spreadValues.length)
                     for (let i = 0; i < message.spreadValues.length; ++i)
                         writer.uint32(130).string(message.spreadValues[i]);
+                if (message.displaced != null && message.displaced.length)
+                    for (let i = 0; i < message.displaced.length; ++i)
+                        $root.shoal.auction.Displaced.encode(message.displaced[i], writer.uint32(138).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1352,6 +1564,14 @@ export const shoal = $root.shoal = (() => {
                             if (!(message.spreadValues && message.spreadValues.length))
                                 message.spreadValues = [];
                             message.spreadValues.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 17: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.displaced && message.displaced.length))
+                                message.displaced = [];
+                            message.displaced.push($root.shoal.auction.Displaced.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     }

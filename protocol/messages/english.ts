@@ -57,6 +57,7 @@ import { placement } from './placement.ts';
 import { policies } from './policies.ts';
 import { policySettings } from './policy-settings.ts';
 import { previews } from './previews.ts';
+import { priorities } from './priorities.ts';
 import { proxy } from './proxy.ts';
 import { pushes } from './pushes.ts';
 import { quotas } from './quotas.ts';
@@ -152,6 +153,7 @@ export const english = {
   ...policies,
   ...policySettings,
   ...previews,
+  ...priorities,
   ...proxy,
   ...pushes,
   ...quotas,

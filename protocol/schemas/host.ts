@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
+import { priorities } from '../priority.ts';
 import { AlertReport } from './alert.ts';
 import {
   AppName,
@@ -111,6 +112,8 @@ export const ContainerState = Type.Object(
     cpuMilli: CpuMilli,
     /** Present if it differs from the reservation. Zero means no limit. */
     cpuLimitMilli: Type.Optional(Type.Integer({ minimum: 0 })),
+    /** Default: `normal`. */
+    priority: Type.Optional(Type.Enum(priorities)),
     ports: Type.Array(PublishedPort, { maxItems: limits.ports }),
     ...containerNetworkFields,
     phase: ContainerPhase,

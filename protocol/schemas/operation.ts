@@ -140,7 +140,8 @@ export const Decision = Type.Object(
       Type.Array(detailOf(REFUSAL_DETAIL_MAX), {
         ...requiresFeature(ZONE_AFFINITY),
         maxItems: limits.affinities,
-        description: 'For each `near` rule, the zones that it prefers, or why it was ignored.',
+        description:
+          'What a preemption displaces, and for each `near` rule, the zones that it prefers or why it was ignored.',
       }),
     ),
   },

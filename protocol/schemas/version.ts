@@ -4,6 +4,7 @@ import {
   CPU_RESERVATIONS,
   HARDENING,
   OFFSITE_BACKUPS,
+  PRIORITIES,
   REPLICA_ROLES,
   requiresFeature,
   WORKER_HOSTS,
@@ -11,6 +12,7 @@ import {
 } from '../features.ts';
 import { limits } from '../limits.ts';
 import { APP_NAME } from '../names.ts';
+import { priorities } from '../priority.ts';
 import {
   AppName,
   Bytes,
@@ -381,6 +383,13 @@ const MainSpec = Type.Object(
       }),
     ),
     maxPerHost: Type.Optional(Type.Integer({ minimum: 1, maximum: limits.replicas })),
+    priority: Type.Optional(
+      Type.Enum(priorities, {
+        ...requiresFeature(PRIORITIES),
+        description:
+          'A replica that fits on no host displaces replicas of a lower priority. For a team, `critical` needs a grant. Default: `normal`.',
+      }),
+    ),
     stopFirst: Type.Optional(
       Type.Boolean({
         ...requiresFeature(COMPOSE_PARITY),

@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { isQuick, table, writeResults } from './lib/results.ts';
+import { chosenParts, isQuick, table, writeResults } from './lib/results.ts';
 import { measureGossip } from './lib/scale/gossip.ts';
 import { measureLargeCatalog } from './lib/scale/large-catalog.ts';
+import { measurePreemption } from './lib/scale/preemption.ts';
 import { measureReplicaChange } from './lib/scale/replica-change.ts';
 
 // Measures a mesh after long use: a real agent with a large catalog, and simulated gossip with real host records.
@@ -12,17 +13,30 @@ const targets = {
   gossip: { visibleP99Ms: 1_000, kBPerSecond: 100 },
 };
 
-const catalog = await measureLargeCatalog();
-table('idle agent', { target: targets.catalog, measured: catalog });
-const replicaChange = await measureReplicaChange();
-table('one replica changes', { target: targets.replicaChange, measured: replicaChange });
-const gossip = measureGossip();
-table('gossip', {
-  target: targets.gossip,
-  measured: { visibleP99Ms: gossip.visibleMs.p99, kBPerSecond: gossip.kBPerSecond.total.worst },
-});
-writeResults('scale', { targets, catalog, replicaChange, gossip });
+const parts = chosenParts(['catalog', 'preemption', 'simulation']);
 
-// This part needs a larger heap, and writes its own results.
-const simulation = [join(import.meta.dirname, 'scale-sim.ts'), ...(isQuick ? ['60', '400'] : [])];
-execFileSync(process.execPath, ['--max-old-space-size=15000', ...simulation], { stdio: 'inherit' });
+if (parts.includes('catalog')) {
+  const catalog = await measureLargeCatalog();
+  table('idle agent', { target: targets.catalog, measured: catalog });
+  const replicaChange = await measureReplicaChange();
+  table('one replica changes', { target: targets.replicaChange, measured: replicaChange });
+  const gossip = measureGossip();
+  table('gossip', {
+    target: targets.gossip,
+    measured: { visibleP99Ms: gossip.visibleMs.p99, kBPerSecond: gossip.kBPerSecond.total.worst },
+  });
+  writeResults('scale', { targets, catalog, replicaChange, gossip });
+}
+
+if (parts.includes('preemption')) {
+  const preemption = await measurePreemption();
+  const target = { beyondStopMs: 3_000 };
+  table('preemption', { target, measured: { beyondStopMs: preemption.beyondStopMs.max } });
+  writeResults('scale-preemption', { target, preemption });
+}
+
+if (parts.includes('simulation')) {
+  // This part needs a larger heap, and writes its own results.
+  const simulation = [join(import.meta.dirname, 'scale-sim.ts'), ...(isQuick ? ['60', '400'] : [])];
+  execFileSync(process.execPath, ['--max-old-space-size=15000', ...simulation], { stdio: 'inherit' });
+}

@@ -55,7 +55,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   placement: `auction-calls auction-codec auctioneer core/affinity core/ask core/auction-types core/capacity
     core/entry-bytes core/filter core/free-capacity core/ledger core/planned-auction core/platforms
     core/ports core/rebalance core/recent-failures core/requirement core/resolved-spec core/share-limits
-    core/types`,
+    core/preemption core/types core/victims`,
   runtime: `core/disk-pressure container-network container-secrets container-volumes host-calls image-fetcher labels machine options
     pause-image prober require-container core/changed-files core/container core/describe-listening
     container-logs core/granted-files

@@ -3,6 +3,7 @@ import { formatMessage, type Message, msg } from '../../../protocol/messages/mes
 import { problemOf } from '../../../protocol/problem.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Version } from '../../../protocol/schemas/version.ts';
+import { type Catalog, catalogViewOf } from '../../catalog/catalog.ts';
 import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import type { Clock } from '../../lib/clock.ts';
@@ -10,6 +11,7 @@ import { compareText } from '../../lib/core/order.ts';
 import type { Log } from '../../lib/log.ts';
 import type { Auctioneer, PlacementRequest } from '../../placement/auctioneer.ts';
 import type { AuctionOutcome, Placement } from '../../placement/core/auction-types.ts';
+import { displacingReplicas } from '../core/deploy/displacing.ts';
 import type { PlaceAction, Plan } from '../core/deploy/plan.ts';
 import { refusalMessage } from '../core/messages.ts';
 import { mayStopFirst } from '../core/rollout/rollout.ts';
@@ -29,7 +31,8 @@ import type { Stuck } from './stuck-reporter.ts';
 const EVENT_LENGTH_MAX = 2_048;
 
 export interface ReplicaPlacerDeps extends StepContext {
-  readonly view: Pick<MeshView, 'conditions' | 'liveHostIds'>;
+  readonly catalog: Catalog;
+  readonly view: Pick<MeshView, 'conditions' | 'liveHostIds' | 'host'>;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
   readonly operations: OperationWriter;
   readonly rollout: RolloutDriver;
@@ -162,7 +165,10 @@ export class ReplicaPlacer {
       await this.#giveUp(state, message);
       return true;
     }
-    const request = { ...action, app, deployment, version, selector, allOrNothing: isAllOrNothing(state, action) };
+    const draining = state.containers.filter(({ hostId }) => this.#deps.view.host(hostId)?.drainedBy !== undefined);
+    const displacing = displacingReplicas(catalogViewOf(this.#deps.catalog), app, action, draining);
+    const allOrNothing = isAllOrNothing(state, action);
+    const request = { ...action, app, deployment, version, selector, allOrNothing, displacing };
     const failedOn = action.hosts === undefined ? this.failedHosts.of(version.number) : new Map();
     let outcome = await this.#auction(state, { ...request, failedOn });
     if (outcome.kind === 'unplaceable' && hasOnlyFailedHostsLeft(outcome)) {

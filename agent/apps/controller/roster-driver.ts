@@ -3,12 +3,14 @@ import { problemOf } from '../../../protocol/problem.ts';
 import type { Deployment } from '../../../protocol/schemas/app.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import type { AppOperationRecord, Refusal } from '../../../protocol/schemas/operation.ts';
+import { type Catalog, catalogViewOf } from '../../catalog/catalog.ts';
 import type { PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { canonicalJson } from '../../lib/core/canonical-json.ts';
 import type { Auctioneer } from '../../placement/auctioneer.ts';
 import { refusal } from '../../placement/core/filter.ts';
+import { displacingReplicas } from '../core/deploy/displacing.ts';
 import { isClosed, type Roster, SKIPPED_DETAILS_MAX, skippedHost, withSkipped } from '../core/global/roster.ts';
 import { refusalMessage } from '../core/messages.ts';
 import { isAwaitingVersion } from '../core/rollout/rollout.ts';
@@ -23,6 +25,7 @@ import type { RolloutDriver } from './rollout-driver.ts';
 const RETRY_MS = 10_000;
 
 export interface RosterDriverDeps extends StepContext {
+  readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'conditions' | 'nameOf'>;
   readonly auctioneer: Pick<Auctioneer, 'dryRun'>;
   readonly operations: OperationWriter;
@@ -139,7 +142,9 @@ export class RosterDriver {
     if (this.#deps.operations.replicaCap(app, deployment, deployment.replicas + 1) !== undefined) return false;
     const request = { app, deployment, version, selector, hosts, replicas: [...hosts.keys()], allOrNothing: false };
     const removed = allContainers.map(({ hostId, id }) => ({ hostId, containerId: id }));
-    const { placed } = await auctioneer.dryRun(request, signal(), removed);
+    const replicas = hosts.flatMap((hostId, replica) => (removed.some((c) => c.hostId === hostId) ? [] : replica));
+    const displacing = displacingReplicas(catalogViewOf(this.#deps.catalog), app, { replicas });
+    const { placed } = await auctioneer.dryRun({ ...request, displacing }, signal(), removed);
     const left = skipped.filter(({ hostId }) => !placed.some((each) => each.hostId === hostId));
     return placed.length > 0 && this.#replace(state, withSkipped(deployment, left));
   }

@@ -4,6 +4,7 @@ import { fromDetail, type Message, msg, toDetail } from '../../../protocol/messa
 import { isJob } from '../../../protocol/run-state.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import { type RecoveryReport, recoveryLimits, type UnfinishedItem } from '../../../protocol/schemas/recovery.ts';
+import { displacingReplicas } from '../../apps/core/deploy/displacing.ts';
 import { refusalMessage } from '../../apps/core/messages.ts';
 import { readVersion } from '../../apps/core/versions.ts';
 import { appRecords } from '../../apps/records.ts';
@@ -133,7 +134,8 @@ async function checkDeployment(
   if (place.volumeRefusal !== undefined) return blocked(fromDetail(place.volumeRefusal));
   const selector = readCluster(records, cluster)?.selector ?? [];
   const request = { app, deployment, version, selector, replicas: replicas.slice(0, 1), ...place, allOrNothing: true };
-  const { missing, refusals, isTransient } = await auctioneer.dryRun(request, signal);
+  const displacing = displacingReplicas(records, app, request);
+  const { missing, refusals, isTransient } = await auctioneer.dryRun({ ...request, displacing }, signal);
   if (missing.length === 0 || isTransient) return isJob(app) ? undefined : WORKING;
   const lines = [msg('recovery.no-host'), ...refusals.slice(0, HOSTS_NAMED_MAX).map(refusalMessage)];
   return blocked(msg('common.lines', { lines }));

@@ -7,10 +7,11 @@ import { type CommandModule, type Handle, positionals } from '../command-module.
 import { parseApp } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { decisionLines, hostNames } from '../view/decision.ts';
-import { formatAge, printable } from '../view/format.ts';
+import { formatAge, printable, printableLine } from '../view/format.ts';
 import { operationFrame, operationTitle } from '../view/operation-frame.ts';
 import { operationError, watchOperation } from '../watch.ts';
 
+const PREEMPTIONS_SHOWN = 10;
 const STATES: readonly Operation['state'][] = ['running', 'succeeded', 'failed', 'cancelled'];
 
 interface ListFlags {
@@ -51,7 +52,9 @@ function addOperation(program: Command, handle: Handle): void {
       .argument('<operation>'),
     cancelOperation,
   );
-  const why = program.command('why').description('Explain where replicas were placed, and why hosts refused them');
+  const why = program
+    .command('why')
+    .description('Explain where replicas were placed, why hosts refused them, and what was displaced');
   handle(why.argument('<operation>', "An operation ID, or GROUP/APP for the app's latest operation"), explain);
 }
 
@@ -100,9 +103,13 @@ async function cancelOperation(session: Session, _flags: object, args: readonly 
 async function explain(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const [text] = positionals(args);
   const api = await session.api();
-  const operation = text.includes('/')
-    ? await latestOf(api, text)
-    : await api.call('getOperation', { params: { operation: text } });
+  const isApp = text.includes('/');
+  const operation = isApp ? await latestOf(api, text) : await api.call('getOperation', { params: { operation: text } });
+  if (operation === undefined) {
+    const lines = session.options.json === true ? [] : await preemptionLines(api, parseApp(text));
+    if (lines.length > 0) return session.lines(lines);
+    throw new CliError(exitCodes.notFound, `no recent operations found for ${text}`, { next: 'shoal app ls' });
+  }
   if (!isAppOperation(operation)) {
     throw new CliError(exitCodes.usage, `${operationTitle(operation)} has no placement decisions`, {
       next: `shoal op show ${operation.id}`,
@@ -114,15 +121,23 @@ async function explain(session: Session, _flags: object, args: readonly string[]
   const names = hostNames(operation);
   for (const decision of operation.decisions) session.lines(['', ...decisionLines(decision, names, session.paint)]);
   if (operation.problem !== undefined) session.lines(['', printable(operation.problem.detail)]);
+  const { group, app, id } = operation;
+  const preemptions = await preemptionLines(api, { group, app, ...(!isApp && { operation: id }) });
+  if (preemptions.length > 0) session.lines(['', ...preemptions]);
+}
+
+/** Lists an app's latest preemptions, on either side. Most belong to no operation, so they are read from the events. */
+async function preemptionLines(api: Api, of: { group: string; app: string; operation?: string }): Promise<string[]> {
+  const query = { ...of, kind: 'container.displac*', limit: PREEMPTIONS_SHOWN };
+  const { items } = await api.call('listEvents', { query });
+  return items.length === 0
+    ? []
+    : ['Preemptions', ...items.map(({ at, message }) => `  ${at}  ${printableLine(message)}`)];
 }
 
 /** Returns an app's newest operation that held an auction, or else its newest operation. */
-async function latestOf(api: Api, text: string): Promise<AppOperation> {
+async function latestOf(api: Api, text: string): Promise<AppOperation | undefined> {
   const operations = (await api.list('listOperations', { query: parseApp(text) })).filter(isAppOperation);
   const newestFirst = operations.sort((a, b) => b.id.localeCompare(a.id));
-  const operation = newestFirst.find(({ decisions }) => decisions.length > 0) ?? newestFirst[0];
-  if (operation !== undefined) return operation;
-  throw new CliError(exitCodes.notFound, `no recent operations found for ${text}`, {
-    next: 'shoal app ls',
-  });
+  return newestFirst.find(({ decisions }) => decisions.length > 0) ?? newestFirst[0];
 }

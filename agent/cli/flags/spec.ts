@@ -1,6 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import { limits } from '../../../protocol/limits.ts';
+import { priorities } from '../../../protocol/priority.ts';
 import type { Version, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { forFlag, usageError } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
@@ -152,6 +153,12 @@ export function withSpecFlags(
         'Maximum number of replicas per host',
         wholeNumber('number of replicas', 1, limits.replicas),
       ),
+    )
+    .addOption(
+      new Option(
+        '--priority <priority>',
+        'A replica that fits nowhere displaces those of a lower priority; critical needs a grant (default: normal)',
+      ).choices(priorities),
     )
     .option('--allow-workers', "Also run on workers. Root on such a host can read the app's secrets and data")
     .option('--no-allow-workers', 'Run only on full members, and on the workers of its cluster')

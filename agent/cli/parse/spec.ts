@@ -1,4 +1,5 @@
 import { formatMessage } from '../../../protocol/messages/message.ts';
+import type { Priority } from '../../../protocol/priority.ts';
 import { readRoleFlag } from '../../../protocol/role-settings.ts';
 import type { RoleSpec, VersionSpec } from '../../../protocol/schemas/version.ts';
 import { forFlag, usageError } from '../cli-error.ts';
@@ -40,6 +41,7 @@ export interface SpecFlags {
   readonly affinity?: readonly string[];
   readonly spread?: readonly string[];
   readonly maxPerHost?: number;
+  readonly priority?: Priority;
   readonly allowWorkers?: boolean;
   readonly healthCmd?: string;
   readonly healthHttp?: string;
@@ -116,6 +118,7 @@ const SPEC_FLAGS = [
   'affinity',
   'spread',
   'maxPerHost',
+  'priority',
   'allowWorkers',
   'healthCmd',
   'healthHttp',
@@ -285,6 +288,8 @@ export function specFromFlags(
   if (isSet(flags.affinity)) spec.affinity = (flags.affinity ?? []).map(forFlag('--affinity', parseAffinity));
   if (isSet(flags.spread)) spec.spread = (flags.spread ?? []).map(forFlag('--spread', parseSpread));
   if (flags.maxPerHost !== undefined) spec.maxPerHost = flags.maxPerHost;
+  if (flags.priority === 'normal') delete spec.priority;
+  else if (flags.priority !== undefined) spec.priority = flags.priority;
   if (flags.restart !== undefined) spec.restart = flags.restart;
   if (flags.init === false) spec.init = false;
   if (flags.stopSignal !== undefined) spec.stopSignal = flags.stopSignal;

@@ -10,9 +10,14 @@ const RESOLV_CONF = '/etc/resolv.conf';
 const NO_SUBMOUNTS = { NonRecursive: true, Propagation: 'rprivate' } as const;
 /**
  * The kernel kills the process with the highest score, which is its share of the host's memory in thousandths plus this
- * adjustment (proc_pid_oom_score_adj(5)). Only the maximum puts a container ahead of all others, whatever their size.
+ * adjustment (proc_pid_oom_score_adj(5)). The maximum is 1,000. With a negative value, a container fails to start on a host
+ * without CAP_SYS_RESOURCE, such as an LXC guest.
  */
-const OOM_SCORE_UNLIMITED = 1_000;
+const OOM_SCORES = {
+  batch: { unlimited: 1_000, limited: 900 },
+  normal: { unlimited: 700, limited: 300 },
+  critical: { unlimited: 100, limited: 0 },
+} as const;
 
 /** Builds the request for `POST /containers/create`. Docker's restart policy is off because the agent restarts containers. */
 export function createOptions(container: CreateContainer): Docker.ContainerCreateOptions {
@@ -58,7 +63,7 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
       Memory: memoryLimitBytes,
       MemorySwap: memorySwapOf(memoryLimitBytes, options.memorySwap),
       MemoryReservation: container.memoryReservationBytes ?? 0,
-      OomScoreAdj: memoryLimitBytes === 0 ? OOM_SCORE_UNLIMITED : 0,
+      OomScoreAdj: OOM_SCORES[container.priority ?? 'normal'][memoryLimitBytes === 0 ? 'unlimited' : 'limited'],
       NanoCpus: cpuMilli * NANOS_PER_MS,
       PortBindings: portBindings(ports),
       Mounts: [

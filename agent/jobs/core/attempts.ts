@@ -22,6 +22,9 @@ export interface AttemptRules {
 export const hasEnded = ({ phase }: Pick<ContainerState, 'phase'>): boolean =>
   phase === 'completed' || phase === 'failed';
 
+/** Checks whether an attempt was stopped for a replica with a higher priority. */
+export const wasDisplaced = ({ codedDetail }: Attempt): boolean => codedDetail?.code === 'priorities.attempt-displaced';
+
 /** Updates an attempt from its container. An outcome is final, except that `unknown` is corrected if the container reappears. */
 export function observeAttempt(attempt: Attempt, observed: Observed, rules: AttemptRules): Attempt {
   if (attempt.outcome !== undefined && attempt.outcome !== 'unknown') return attempt;
@@ -48,6 +51,8 @@ function fromContainer(before: Attempt, container: ContainerState, rules: Attemp
     return before.outcome === 'unknown' ? before : ended(attempt, 'unknown', why, now);
   }
   const exited = { ...attempt, ...(exitCode === undefined ? {} : { exitCode }) };
+  if (reason?.code === 'displaced')
+    return ended(exited, 'failed', msg('priorities.attempt-displaced', { reason: why }), now);
   // A process that exits with 0 when it is told to stop has not finished its work.
   if (container.wanted === 'stopped') {
     return !rules.isCancelled && rules.isOverdue

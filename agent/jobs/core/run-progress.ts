@@ -14,7 +14,7 @@ const RETRY_MAX_MS = 60_000;
 
 export type RunSettings = Pick<VersionSpec, 'restart' | 'retries' | 'timeoutMs'>;
 
-const retriesOf = ({ retries, restart }: RunSettings): number =>
+export const retriesOf = ({ retries, restart }: RunSettings): number =>
   retries ?? (restart === 'on-failure' ? ON_FAILURE_RETRIES : 0);
 
 /** Updates a run from what is known about its containers. Returns an equal run if nothing has changed. */

@@ -13,6 +13,7 @@ import { choosePorts, fitsSpecs, missingAddress, type PortKey, type PortRange, p
 import { type ShareFacts, shareLimits } from './share-limits.ts';
 import { type Limit, slotLimits } from './slot-limits.ts';
 import type { Ask, Bid, Requirement } from './types.ts';
+import { candidatesOf, chooseVictims, type Displaceable, limitsWithout } from './victims.ts';
 
 /** A host with less free disk space than this takes only replicas whose image it already has. */
 const PULL_FREE_BYTES_MIN = 256 * 1024 ** 2;
@@ -47,6 +48,8 @@ export interface HostFacts {
   readonly recentFailures: number;
   /** Absent if the host's pools are not divided between teams. */
   readonly shares?: ShareFacts | undefined;
+  /** Needed only in a preemption. */
+  readonly displaceable?: readonly Displaceable[] | undefined;
 }
 
 /**
@@ -63,8 +66,9 @@ export function ask(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context
   if (hostWide !== undefined) return refuse(facts, hostWide, ledger, auctionId);
 
   const wanted = Math.max(replicas, held?.slots.length ?? 0, 1);
+  const candidates = request.preemption && candidatesOf(ledger, request, facts.displaceable ?? []);
   const counted = [
-    ...slotLimits(ledger, requirement),
+    ...(candidates ? limitsWithout(ledger, requirement, candidates) : slotLimits(ledger, requirement)),
     ...affinityLimits(requirement, (app) => countIn(ledger, app)),
     ...(facts.shares ? shareLimits(ledger, request, facts.shares, facts.portRange) : []),
   ];
@@ -78,6 +82,7 @@ export function ask(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context
   if (granted === 0) return refuse(facts, binding, ledger, auctionId);
 
   const before = totals(ledger);
+  const preempted = candidates && chooseVictims(ledger, requirement, candidates, granted);
   const reservationId = held?.id ?? newId<ReservationId>('reservation', ctx.nowMs, ctx.rng);
   const { appUid, memoryReservationBytes, cpuMilli, entryBytes } = requirement;
   ledger.reservations.set(reservationId, {
@@ -89,6 +94,7 @@ export function ask(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context
     cpuMilli,
     entryBytes,
     slots,
+    ...(preempted && { victims: preempted.victims }),
     expiresAtMs: ctx.nowMs + RESERVATION_MS,
   });
   return {
@@ -101,13 +107,14 @@ export function ask(ledger: Ledger, request: Ask, facts: HostFacts, ctx: Context
       expiresInMs: RESERVATION_MS,
       slots: granted,
       appReplicas: stayingReplicas(ledger, request),
-      memoryFreeBytes: ledger.capacity.allocatableBytes - before.promisedBytes - before.heldBytes,
+      memoryFreeBytes: Math.max(0, ledger.capacity.allocatableBytes - before.promisedBytes - before.heldBytes),
       memoryAllocatableBytes: ledger.capacity.allocatableBytes,
       imagePresent: facts.hasImage,
       ...preferredAffinityCounts(ledger, requirement),
       ...spreadValuesOf(requirement, facts),
       containers: ledger.claims.size + facts.unmanagedContainers,
       recentFailures: facts.recentFailures,
+      ...(preempted && { displaced: preempted.displaced }),
       ...(granted < wanted ? { limitedBy: refusalOf(facts, binding, ledger, auctionId) } : {}),
     },
   };

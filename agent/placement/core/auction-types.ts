@@ -27,6 +27,7 @@ export interface AuctionSetup {
   readonly leaving?: readonly ContainerId[] | undefined;
   /** If true, nothing is awarded unless every replica fits, as in a first deploy. If false, whatever fits is placed, as in healing. */
   readonly allOrNothing: boolean;
+  readonly preemption?: Ask['preemption'] | undefined;
   /** Derives the container's id from its reservation, in an auction of one replica. By default, ids are random. */
   readonly containerIdOf?: ((reservationId: ReservationId) => ContainerId) | undefined;
 }

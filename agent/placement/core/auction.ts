@@ -1,10 +1,12 @@
 import { type ContainerId, type HostId, newId, type ReservationId } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
-import type { Decision, Refusal } from '../../../protocol/schemas/operation.ts';
+import { type Decision, REFUSAL_DETAIL_MAX, type Refusal } from '../../../protocol/schemas/operation.ts';
 import type { Context } from '../../lib/core/context.ts';
 import type { AuctionEffect, AuctionOutcome, AuctionSetup, AwardReply, HeldOffer, Placement } from './auction-types.ts';
 import { fill } from './fill.ts';
 import { CANDIDATES_MAX, type Candidate } from './filter.ts';
+import { preemptionNotes } from './preemption.ts';
 import { type AskTarget, describeRound, planAsks } from './rounds.ts';
 import type { Assignment, Bid, Offer } from './types.ts';
 
@@ -176,20 +178,20 @@ export class Auction {
   #openRound(ctx: Context): AuctionEffect[] {
     const width = CANDIDATES_MAX * 2 ** this.#round;
     this.#round++;
-    const { auctionId, requirement, candidates, leaving } = this.#setup;
+    const { auctionId, requirement, candidates, leaving, preemption } = this.#setup;
     const targets = candidates.slice(0, width).flatMap((candidate) => this.#target(candidate));
     const asked = planAsks({
       targets,
       lacking: this.#missing.length - this.#slots(),
       round: this.#round,
       zones: this.#zones(),
-      hasOwnSpread: (requirement.spread ?? requirement.near) !== undefined,
+      hasOwnSpread: (requirement.spread ?? requirement.near ?? preemption) !== undefined,
     });
     if (asked.size === 0) return this.#giveUp(ctx);
     const waiting = new Set(asked.keys());
     this.#phase = { kind: 'asking', asked, waiting, startedAtMs: ctx.nowMs, mostAtMs: undefined };
     return [...asked].map(([hostId, replicas]) => {
-      const ask = { auctionId, requirement, replicas, ...(leaving === undefined ? {} : { leaving }) };
+      const ask = { auctionId, requirement, replicas, ...(leaving && { leaving }), ...(preemption && { preemption }) };
       return { type: 'ask', hostId, ask };
     });
   }
@@ -337,7 +339,9 @@ export class Auction {
     const refusals = [...this.#refusals.values()];
     const { auctioneer, near } = this.#setup;
     const decision = describeRound({ nowMs: ctx.nowMs, auctioneer, wanted, offers, refusals, lost, placed });
-    this.#decisions.push(near === undefined ? decision : { ...decision, notes: [...near.notes] });
+    const displacing = preemptionNotes(offers, placed).map((note) => toDetail(note, REFUSAL_DETAIL_MAX));
+    const notes = [...displacing, ...(near?.notes ?? [])].slice(0, limits.affinities);
+    this.#decisions.push(notes.length === 0 ? decision : { ...decision, notes });
   }
 
   /** Keeps an offer. Its expiry is counted from the ask, because the host may have made the reservation that early. */
@@ -346,7 +350,7 @@ export class Auction {
     const { limitedBy } = offer;
     this.#states.set(hostId, limitedBy === undefined ? 'more' : limitedBy.transient ? 'contended' : 'limited');
     if (limitedBy === undefined) this.#refusals.delete(hostId);
-    else this.#refusals.set(hostId, limitedBy);
+    else this.#refusals.set(hostId, { ...limitedBy, hostId });
   }
 
   #refuse(hostId: HostId, refusal: Refusal): void {

@@ -2,6 +2,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { formatMessage, type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Spread } from '../../../protocol/schemas/version.ts';
 import { compareText } from '../../lib/core/order.ts';
+import { describeDisplaced, displacementCost } from './preemption.ts';
 import { FAILURES_TO_COME_LAST } from './recent-failures.ts';
 import type { Offer } from './types.ts';
 
@@ -52,7 +53,7 @@ const HEADROOM_STEP = 0.05;
 /**
  * Assigns each replica in turn to the best offer. The criteria, most important first:
  *
- * 1. The host does not fail this app repeatedly.
+ * 1. The host does not fail this app repeatedly. Then, in a preemption, it displaces little.
  * 2. Its zone meets many `near` rules. Then its zone (or other spread label value) has few replicas of the app for its weight.
  * 3. It has few replicas of the app.
  * 4. It has few containers that match a preferred anti-affinity, then many that match a preferred affinity.
@@ -61,7 +62,7 @@ const HEADROOM_STEP = 0.05;
  * 7. It already has the image.
  * 8. It has few containers. Remaining ties are broken at random, then by host id.
  *
- * The greedy choice is optimal, because slots are interchangeable and each pick raises only its own counts.
+ * Outside a preemption, the greedy choice is optimal, because slots are interchangeable and each pick raises only its own counts.
  */
 export function fill(input: FillInput): Filling {
   const { offers, replicas, zoneReplicas, spread, rng } = input;
@@ -71,9 +72,9 @@ export function fill(input: FillInput): Filling {
   const places = (spread ?? [{ label: 'zone', known: zoneReplicas }]).map((target, index) =>
     placesOf(contenders, target, spread === undefined ? undefined : index),
   );
-  const order = criteria(places, input);
-
   const hosts: HostId[] = [];
+  const order = criteria(places, input, () => replicas - hosts.length);
+
   const lost = new Map<HostId, Message>();
   while (hosts.length < replicas) {
     const open = contenders.filter(({ offer, assigned }) => assigned < offer.slots);
@@ -111,7 +112,11 @@ function placesOf(
   return { label, of, counts, weightOf };
 }
 
-function criteria(places: readonly Places[], { memoryReservationBytes, nearMatches }: FillInput): Criterion[] {
+function criteria(
+  places: readonly Places[],
+  { memoryReservationBytes, nearMatches }: FillInput,
+  unassigned: () => number,
+): Criterion[] {
   const near = ({ offer }: Contender) => nearMatches?.get(offer.zone) ?? 0;
   const headroom = ({ offer, assigned }: Contender) =>
     (offer.memoryFreeBytes - memoryReservationBytes * (assigned + 1)) / Math.max(1, offer.memoryAllocatableBytes);
@@ -123,6 +128,10 @@ function criteria(places: readonly Places[], { memoryReservationBytes, nearMatch
   const containers = ({ offer, assigned }: Contender) => offer.containers + assigned;
   return [
     { value: (s) => Number(failures(s) >= FAILURES_TO_COME_LAST), describe: describeFailures },
+    {
+      value: (s) => displacementCost(s.offer, s.assigned, unassigned()),
+      describe: (s) => msg('priorities.score', { displaced: describeDisplaced(s.offer, s.assigned + 1) }),
+    },
     {
       value: (s) => -near(s),
       describe: (s) => msg('placement.score-near', { place: labelValue('zone', s.offer.zone), count: near(s) }),

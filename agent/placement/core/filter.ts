@@ -59,6 +59,8 @@ export interface HostLimits {
   readonly failedOn?: ReadonlyMap<HostId, Message> | undefined;
   /** How many of the app's `near` rules each zone meets. Hosts in the best zones are asked first. */
   readonly nearMatches?: ReadonlyMap<string, number> | undefined;
+  /** Present in a preemption: the hosts that run replicas of a lower rank. They are asked however full they are. */
+  readonly withVictims?: ReadonlySet<HostId> | undefined;
 }
 
 /**
@@ -80,7 +82,9 @@ export function chooseCandidates(
     if (refusal !== undefined) refusals.push(refusal);
     if (never === undefined) (refusal === undefined ? eligible : full).push(host);
   }
-  const lastResort = full.sort((a, b) => headroom(b) - headroom(a)).slice(0, CANDIDATES_MAX);
+  const lastResort = full
+    .sort((a, b) => headroom(b) - headroom(a))
+    .filter(({ id }, index) => limited.withVictims?.has(id) ?? index < CANDIDATES_MAX);
   const matches = ({ zone }: HostView) => limited.nearMatches?.get(zone) ?? 0;
   const ordered = interleaveZones(eligible, rng).sort((a, b) => matches(b) - matches(a));
   return { candidates: [...ordered, ...lastResort].map(toCandidate), refusals };

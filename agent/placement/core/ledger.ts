@@ -31,7 +31,15 @@ export interface Reservation {
   readonly entryBytes?: number | undefined;
   /** The host ports of each replica. */
   readonly slots: readonly (readonly PublishedPort[])[];
+  /** The containers to displace if 1, 2 and more slots are awarded. No other auction may count on them. */
+  readonly victims?: readonly (readonly ContainerId[])[] | undefined;
   readonly expiresAtMs: number;
+}
+
+/** Claims that take over the room of displaced containers. The successors are created only after all victims have stopped. */
+interface Handover {
+  readonly victims: readonly ContainerId[];
+  readonly successors: readonly ContainerId[];
 }
 
 /**
@@ -49,6 +57,8 @@ export interface Ledger {
   overuse: ReadonlyMap<ContainerId, number>;
   /** Oldest first; at most one per auction. */
   readonly reservations: Map<ReservationId, Reservation>;
+  /** Both sides of each have claims. They never run together, so only the larger side is counted. */
+  handovers: readonly Handover[];
 }
 
 export interface Totals {
@@ -70,17 +80,42 @@ export const createLedger = (capacity: LedgerCapacity): Ledger => ({
   claims: new Map(),
   overuse: new Map(),
   reservations: new Map(),
+  handovers: [],
 });
 
-export function totals(ledger: Ledger): Totals {
-  const sum = { promisedBytes: 0, promisedCpuMilli: 0, heldBytes: 0, heldCpuMilli: 0 };
-  for (const claim of ledger.claims.values()) {
-    sum.promisedBytes += Math.max(claim.memoryReservationBytes, ledger.overuse.get(claim.containerId) ?? 0);
-    sum.promisedCpuMilli += claim.cpuMilli;
+/** An amount of memory and CPU. */
+export interface Size {
+  readonly bytes: number;
+  readonly cpuMilli: number;
+}
+
+/** Adds up what claims count for. An id without a claim counts for nothing. */
+export function sizeOf({ claims, overuse }: Ledger, ids: Iterable<ContainerId>): Size {
+  const sum = { bytes: 0, cpuMilli: 0 };
+  for (const id of ids) {
+    const claim = claims.get(id);
+    if (claim === undefined) continue;
+    sum.bytes += Math.max(claim.memoryReservationBytes, overuse.get(id) ?? 0);
+    sum.cpuMilli += claim.cpuMilli;
   }
-  for (const { memoryReservationBytes, cpuMilli, slots } of ledger.reservations.values()) {
-    sum.heldBytes += memoryReservationBytes * slots.length;
-    sum.heldCpuMilli += cpuMilli * slots.length;
+  return sum;
+}
+
+export function totals(ledger: Ledger): Totals {
+  const claimed = sizeOf(ledger, ledger.claims.keys());
+  const sum = { promisedBytes: claimed.bytes, promisedCpuMilli: claimed.cpuMilli, heldBytes: 0, heldCpuMilli: 0 };
+  for (const { victims, successors } of ledger.handovers) {
+    const [before, after] = [sizeOf(ledger, victims), sizeOf(ledger, successors)];
+    sum.promisedBytes -= Math.min(before.bytes, after.bytes);
+    sum.promisedCpuMilli -= Math.min(before.cpuMilli, after.cpuMilli);
+  }
+  for (const { memoryReservationBytes, cpuMilli, slots, victims } of ledger.reservations.values()) {
+    // A preemption holds what its victims do not cover, however many of its slots are awarded.
+    const awards = victims?.map((ids, at) => ({ count: at + 1, freed: sizeOf(ledger, ids) })) ?? [
+      { count: slots.length, freed: { bytes: 0, cpuMilli: 0 } },
+    ];
+    sum.heldBytes += Math.max(0, ...awards.map(({ count, freed }) => count * memoryReservationBytes - freed.bytes));
+    sum.heldCpuMilli += Math.max(0, ...awards.map(({ count, freed }) => count * cpuMilli - freed.cpuMilli));
   }
   return sum;
 }
@@ -126,6 +161,8 @@ export function award(
     };
   });
   for (const claim of claims) ledger.claims.set(claim.containerId, claim);
+  const victims = reservation.victims?.[ids.size - 1]?.filter((id) => ledger.claims.has(id)) ?? [];
+  if (victims.length > 0) ledger.handovers = [...ledger.handovers, { victims, successors: [...ids] }];
   return { ok: true, claims };
 }
 
@@ -160,6 +197,16 @@ const hasExpired = ({ expiresAtMs }: Reservation, nowMs: number): boolean =>
 /** Removes the claim of a container that no longer exists in Docker. */
 export function free(ledger: Ledger, containerId: ContainerId): void {
   ledger.claims.delete(containerId);
+  const hasClaim = (id: ContainerId) => ledger.claims.has(id);
+  ledger.handovers = ledger.handovers.filter(
+    ({ victims, successors }) => victims.some(hasClaim) && successors.some(hasClaim),
+  );
+}
+
+/** Returns the containers that must still stop before a claim's container may be created. */
+export function victimsOf({ handovers, claims }: Ledger, containerId: ContainerId): ContainerId[] {
+  const victims = handovers.find(({ successors }) => successors.includes(containerId))?.victims ?? [];
+  return victims.filter((id) => claims.has(id));
 }
 
 /** Adds claims for containers that Docker already runs, even beyond the capacity. Conflicting reservations are dropped. */

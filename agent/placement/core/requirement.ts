@@ -34,6 +34,7 @@ export function requirementOf(
     ...(spec.maxPerHost === undefined ? {} : { maxPerHost: spec.maxPerHost }),
     ...(spec.allowWorkers && { allowWorkers: true }),
     ...(affinity && { affinity }),
+    ...(spec.priority && { priority: spec.priority }),
     ...(near && { near: near.map((rule) => rule.app) }),
     ...(spec.spread === undefined ? {} : { spread: spec.spread }),
     ...((spec.networkMode === 'host' || spec.networkMode === 'none') && { canRunCutOff: true }),

@@ -24,7 +24,7 @@ export interface Asking {
   readonly round: number;
   /** The number of replicas in each zone. */
   readonly zones: ReadonlyMap<string, number>;
-  /** True if the app has its own `spread` rule or a `near` rule. Then any one host may have to take most of the replicas. */
+  /** True if the app has its own `spread` rule or a `near` rule, or in a preemption. Then any one host may have to take most of the replicas. */
   readonly hasOwnSpread: boolean;
 }
 
@@ -79,7 +79,7 @@ export function describeRound({ nowMs, auctioneer, wanted, offers, refusals, los
     at: new Date(nowMs).toISOString(),
     auctioneer,
     wanted,
-    offers: byName.map(({ reservationId: _, expiresInMs: __, limitedBy: ___, ...offer }) => {
+    offers: byName.map(({ reservationId: _, expiresInMs: __, limitedBy: ___, displaced: ____, ...offer }) => {
       return { ...offer, awarded: placed.filter(({ hostId }) => hostId === offer.hostId).length };
     }),
     refusals: [...outscored, ...refusals].slice(0, DECISION_REFUSALS_MAX),

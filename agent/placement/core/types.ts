@@ -1,4 +1,5 @@
 import type { ContainerId, HostId, OperationId, ReservationId } from '../../../protocol/ids.ts';
+import type { Priority, Rank } from '../../../protocol/priority.ts';
 import type { Constraint } from '../../../protocol/schemas/common.ts';
 import type { PublishedPort } from '../../../protocol/schemas/host.ts';
 import type { Refusal } from '../../../protocol/schemas/operation.ts';
@@ -41,6 +42,8 @@ export interface Requirement {
   readonly near?: readonly string[];
   /** The labels to spread replicas over, with weights. If absent, replicas are spread over zones. */
   readonly spread?: readonly Spread[];
+  /** Hosts get it only in the ask of a preemption. */
+  readonly priority?: Priority;
 }
 
 /** The auctioneer's request for a bid: how many replicas can the host take, up to `replicas`? */
@@ -54,6 +57,14 @@ export interface Ask {
   readonly given?: readonly ContainerId[];
   /** Dry runs only: the containers that would have been removed, so that their memory, CPU and ports are free. */
   readonly stopped?: readonly ContainerId[];
+  /** Present in a preemption: the host may offer the room of the replicas that this one outranks. */
+  readonly preemption?: Rank;
+}
+
+/** The number of replicas of each priority that a host would stop. */
+export interface Displaced {
+  readonly normal: number;
+  readonly batch: number;
 }
 
 /** A host's offer. Its reservation holds the memory, CPU and ports for `slots` replicas until it expires. */
@@ -77,6 +88,8 @@ export interface Offer {
   readonly recentFailures: number;
   /** The rule that limits the offer. Present if `slots` is less than the auctioneer asked for. */
   readonly limitedBy?: Refusal;
+  /** What the host would stop for 1, 2 and more replicas. Which containers those are is known only to the host. */
+  readonly displaced?: readonly Displaced[];
 }
 
 export type Bid = { readonly ok: true; readonly offer: Offer } | { readonly ok: false; readonly refusal: Refusal };

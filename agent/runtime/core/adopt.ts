@@ -1,3 +1,4 @@
+import { fromDetail } from '../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import type { Context } from '../../lib/core/context.ts';
 import { onCreated } from './call-results.ts';
@@ -31,11 +32,14 @@ const ASSUME_READY_MS = 60_000;
 export function adopt(
   identity: ContainerIdentity,
   found: ObservedState,
-  wanted: DesiredState,
+  stored: DesiredState,
   ctx: Context,
   last: Partial<ContainerState> = {},
 ): { readonly container: ManagedContainer; readonly effects: readonly Effect[] } {
-  const c = newContainer(identity, wanted);
+  // A displaced job has got, or is about to get, the stop signal. Even an exit with 0 is then no success.
+  const displacement = runsOnce({ identity }) && last.reason?.code === 'displaced' && fromDetail(last.reason);
+  const wanted = displacement ? 'stopped' : stored;
+  const c: ManagedContainer = { ...newContainer(identity, wanted), ...(displacement && { displacement }) };
   const wasReady = last.ready === true;
   c.attempts = last.attempts ?? 0;
   c.restarts = c.attempts;

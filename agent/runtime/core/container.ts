@@ -121,6 +121,8 @@ export interface ManagedContainer {
   wanted: DesiredState;
   /** Set while the machine shuts down. `wanted` is then `stopped`, and this is what users want. */
   wantedAfterBoot?: DesiredState;
+  /** Set once it must stop for a replica with a higher priority: the explanation for users. */
+  displacement?: Message;
   lastCall: Call;
   restarts: number;
   /** The restarts that count toward `restartRules.maxAttempts`. */

@@ -12,6 +12,7 @@ export function identityOfExtra(replica: ContainerIdentity, { name, ...spec }: S
     spec: {
       ...spec,
       health: { none: true },
+      ...(replica.spec.priority && { priority: replica.spec.priority }),
       ...(replica.spec.confinedTo && { confinedTo: replica.spec.confinedTo }),
       ...(resolvedImage === undefined ? {} : { resolvedImage }),
     },

@@ -72,6 +72,8 @@ export type ContainerEvent =
   | { readonly type: 'fail'; readonly reason: Reason }
   /** The replica fills the disk, so it must go even if it is not running. */
   | { readonly type: 'discard'; readonly reason: Reason }
+  /** A replica with a higher priority needs its room. */
+  | { readonly type: 'displace'; readonly why: Message }
   /** The machine is shutting down. */
   | { readonly type: 'shut-down' }
   // User requests
@@ -95,6 +97,8 @@ export type TimelineKind =
   | 'container.restarting'
   | 'container.stopped'
   | 'container.stopped-externally'
+  | 'container.displaced'
+  | 'container.displacing'
   | 'container.failed'
   | 'container.removed'
   | 'container.removed-externally';

@@ -8,6 +8,7 @@ const reasons: ReadonlyMap<string, Message> = new Map([
   ['failed', msg('runtime.removal-failed')],
   ['old-version', msg('runtime.removal-old-version')],
   ['moved', msg('runtime.removal-moved')],
+  ['displaced', msg('priorities.removal')],
   ['stop-first', msg('runtime.removal-stop-first')],
   ['job finished', msg('runtime.removal-job-finished')],
   ['run expired', msg('runtime.removal-run-expired')],

@@ -57,6 +57,7 @@ const described = (identity: ContainerIdentity) => ({
   ...(identity.spec.networkMode === undefined ? {} : { networkMode: identity.spec.networkMode }),
   ...(identity.spec.networks === undefined ? {} : { networks: identity.spec.networks }),
   ...(identity.spec.hostname === undefined ? {} : { hostname: identity.spec.hostname }),
+  ...(identity.spec.priority === undefined ? {} : { priority: identity.spec.priority }),
   memoryBytes: 0,
   cpuMilli: 0,
   ports: [],
@@ -90,7 +91,9 @@ function visiblePhase(lifecycle: Lifecycle): ContainerState['phase'] {
   }
 }
 
-type Status = Pick<Reason, 'detail'> & { readonly code: Reason['code'] | 'health-pending' | 'host-shut-down' };
+type Status = Pick<Reason, 'detail'> & {
+  readonly code: Reason['code'] | 'health-pending' | 'host-shut-down' | 'displaced';
+};
 
 const isLeftUnhealthy = (c: ManagedContainer): boolean => c.hasBeenReady && !restartsWhenUnhealthy(c);
 
@@ -106,6 +109,7 @@ function healthReason(c: ManagedContainer, running: Running): Status | undefined
 
 function statusReason(c: ManagedContainer): Status | undefined {
   const { lifecycle, lastExit, restartReason, attempts } = c;
+  if (c.displacement !== undefined) return { code: 'displaced', detail: c.displacement };
   if (lifecycle.phase === 'failed' || lifecycle.phase === 'discarding') return lifecycle.reason;
   if (lifecycle.phase === 'running' && lifecycle.isPaused !== true) return healthReason(c, lifecycle);
   if (restartReason?.code === 'host-shut-down') return restartReason;

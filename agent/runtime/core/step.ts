@@ -2,6 +2,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { assertNever, type Context } from '../../lib/core/context.ts';
 import { onCallResult, onStarted } from './call-results.ts';
 import { type ManagedContainer, NO_CALL } from './container.ts';
+import { onDisplace } from './displacement.ts';
 import { onExit, onOom } from './exits.ts';
 import { onChecked, onHealth, onStartupEnd, toChecking } from './health.ts';
 import type { ContainerEvent, Effect } from './messages.ts';
@@ -71,6 +72,8 @@ export function step(c: ManagedContainer, event: ContainerEvent, ctx: Context): 
       return 'engineId' in c.lifecycle && c.lifecycle.phase !== 'removing' && c.lifecycle.phase !== 'discarding'
         ? toDiscarding(c, c.lifecycle.engineId, event.reason)
         : [];
+    case 'displace':
+      return onDisplace(c, event.why, ctx);
     case 'shut-down':
       return onShutDown(c);
     case 'power':

@@ -9,7 +9,7 @@ import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { ingressSettingsRecord } from '../../ingress/records.ts';
 import { hashHex } from '../../lib/core/hash.ts';
 import { notice } from './draft.ts';
-import { ownObjectsOf } from './preview-document.ts';
+import { ownObjectsOf, withoutCritical } from './preview-document.ts';
 import { previewNetworkOf } from './preview-names.ts';
 import { previewRoutes } from './preview-routes.ts';
 
@@ -103,8 +103,8 @@ export function adaptToFork(
 ): { document: StackDocument; notices: StackNotice[] } {
   const { fork, preview } = readGroup(view, group) ?? {};
   if (fork === undefined) return { document, notices: [] };
-  const confined = document.services.map((service) => confine(service, group, fork.source));
   const notices = document.services.flatMap(reportLeftOut);
+  const confined = document.services.map((service) => confine(withoutCritical(service, notices), group, fork.source));
   // A preview that started as a fork gets its names, networks and volumes as any other preview does.
   if (preview !== undefined) return { document: { ...document, services: confined }, notices };
   const domain = view.get(ingressSettingsRecord.key())?.domain;

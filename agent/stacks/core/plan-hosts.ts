@@ -5,10 +5,13 @@ import { isJob } from '../../../protocol/run-state.ts';
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
 import { formatBytesRoundedDown } from '../../../protocol/units.ts';
 import { isRemote } from '../../../protocol/volume-mounts.ts';
+import { ownerOf } from '../../access/core/access.ts';
 import type { ReplicaVolumes, VolumePlacement } from '../../apps/core/deploy/version-volumes.ts';
+import { previewParentOf } from '../../apps/core/groups.ts';
 import { readCluster } from '../../hosts/core/clusters.ts';
 import { type HostLimits, refuseHost } from '../../placement/core/filter.ts';
 import { portKey } from '../../placement/core/ports.ts';
+import { outrankedAmong } from '../../placement/core/preemption.ts';
 import { requirementOf } from '../../placement/core/requirement.ts';
 import type { Requirement } from '../../placement/core/types.ts';
 import { readVolume } from '../../volumes/core/copies.ts';
@@ -33,7 +36,7 @@ interface Replica extends ReplicaVolumes {
   readonly selector: HostLimits['selector'];
 }
 
-/** What is left on a host. */
+/** What is left on a host. Memory and CPU are negative once a replica has displaced others. */
 interface Free {
   readonly host: Host;
   readonly freeBytes: number;
@@ -85,8 +88,33 @@ function unitsOf(draft: Draft, services: readonly DraftedService[], { volumesOf 
   return [...linked.map(({ replicas }) => replicas), ...single];
 }
 
+/** Estimates the memory and CPU that a replica could take from others on a host. The auction finds out which of them can be stopped. */
+type DisplaceableOn = (host: Host, requirement: Requirement) => { readonly bytes: number; readonly cpuMilli: number };
+
+function displaceableIn(
+  { view }: Draft,
+  byHost: ReadonlyMap<HostId, readonly Container[]>,
+  isLeaving: (container: Container) => boolean,
+): DisplaceableOn {
+  const teamOf = (group: string) => ownerOf(view, 'group', group);
+  return (host, { group, priority }) => {
+    const others = previewParentOf(view, group) === undefined ? (byHost.get(host.id) ?? []) : [];
+    const victims = outrankedAmong(others, { priority, team: teamOf(group) }, teamOf).filter(
+      (each) => !isLeaving(each),
+    );
+    return {
+      bytes: victims.reduce((sum, each) => sum + each.memoryBytes, 0),
+      cpuMilli: victims.reduce((sum, each) => sum + each.cpuMilli, 0),
+    };
+  };
+}
+
 /** Returns what is left on a host after it has taken some replicas, or why it cannot. A job needs its share only for a while. */
-function take(free: Free, unit: readonly Replica[]): Free | { readonly reason: Message } {
+function take(
+  free: Free,
+  unit: readonly Replica[],
+  displaceableOn?: DisplaceableOn,
+): Free | { readonly reason: Message } {
   let left = free;
   for (const { of, requirement, selector, volumeHost, volumeRefusal } of unit) {
     const refusal =
@@ -101,7 +129,8 @@ function take(free: Free, unit: readonly Replica[]): Free | { readonly reason: M
     );
     const port = ports.find((each) => left.usedPorts.includes(each));
     if (port !== undefined) return { reason: msg('stacks.no-port', { port }) };
-    if (memoryReservationBytes > left.freeBytes)
+    const displaceable = displaceableOn?.(free.host, requirement) ?? { bytes: 0, cpuMilli: 0 };
+    if (memoryReservationBytes > left.freeBytes + displaceable.bytes)
       return {
         reason: msg('stacks.no-memory', {
           app,
@@ -109,7 +138,7 @@ function take(free: Free, unit: readonly Replica[]): Free | { readonly reason: M
           left: formatBytesRoundedDown(Math.max(0, left.freeBytes)),
         }),
       };
-    if (cpuMilli > Math.max(0, left.cpuMilli))
+    if (cpuMilli > Math.max(0, left.cpuMilli + displaceable.cpuMilli))
       return { reason: msg('stacks.no-cpu', { app, needed: cpuMilli / 1_000, left: left.cpuMilli / 1_000 }) };
     if (left.apps.filter((other) => other === app).length >= maxPerHost)
       return { reason: msg('stacks.max-per-host', { app, max: maxPerHost }) };
@@ -169,18 +198,27 @@ export function planHosts(
     app.group === services[0]?.app.group ? app.name : `${app.group}/${app.name}`;
   const chosen = new Map<string, Host>();
   const reported = new Set<DraftedService>();
+  const displacing = new Set<DraftedService>();
   for (const unit of unitsOf(draft, services, fleet).sort(
     (a, b) => isRestricted(b) - isRestricted(a) || sizeOf(b) - sizeOf(a),
   )) {
     const changed = unit.find(({ of }) => of.change !== 'unchanged')?.of;
     if (changed !== undefined && reported.has(changed)) continue;
-    const results = [...free.values()].map((each) => ({ name: each.host.name, ...take(each, unit) }));
+    const tryAll = (displaceable?: DisplaceableOn) =>
+      [...free.values()].map((each) => ({ name: each.host.name, ...take(each, unit, displaceable) }));
+    const withoutPreemption = tryAll();
+    const displaces = withoutPreemption.every((result) => 'reason' in result);
+    const results = displaces ? tryAll(displaceableIn(draft, byHost, isLeaving)) : withoutPreemption;
     const fits = results
       .flatMap((result) => ('reason' in result ? [] : result))
       .sort((a, b) => b.freeBytes - a.freeBytes);
     for (const fit of changed?.app.mode === 'global' ? fits : fits.slice(0, 1)) {
       free.set(fit.host.id, fit);
       for (const { of, number } of unit) chosen.set(nameOf(of), fit.host).set(`${nameOf(of)}@${number}`, fit.host);
+    }
+    if (displaces && fits.length > 0 && changed !== undefined && !displacing.has(changed)) {
+      displacing.add(changed);
+      draft.report('warning', msg('priorities.plan-displaces', { name: changed.app.name }), changed.service.at);
     }
     if (fits.length > 0 || changed === undefined) continue;
     reported.add(changed);

@@ -31,6 +31,14 @@ export function ownObjectsOf(
   };
 }
 
+/** Lowers the priority of a critical service in a preview or a fork, which must not displace production. */
+export function withoutCritical(service: StackService, notices: StackNotice[]): StackService {
+  const { priority, ...spec } = service.spec;
+  if (priority !== 'critical') return service;
+  notices.push(notice('note', msg('priorities.not-critical', { name: service.name }), service.at));
+  return { ...service, spec };
+}
+
 /**
  * Adapts a document that was written for production to a preview. Any other group's document is returned as it is.
  * This only makes ordinary files work: the guard of the `teams` module is what keeps a preview from production.
@@ -55,8 +63,9 @@ export function adaptToPreview(
   const added = ofParent.filter(({ app, id }) => !declared.includes(`${app}/${id}`));
   const { routesOf, notices } = previewRoutes(document.services, added, { group, domain });
   if (ofParent.length === 0) notices.push(notice('warning', msg('previews.parent-has-no-route', { parent })));
+  const lowered = document.services.map((service) => withoutCritical(service, notices));
   // A preview deploys unattended, so a canary would never be promoted.
-  const services = document.services.map(({ canary: _, traffic: __, ports = [], ...service }): StackService => {
+  const services = lowered.map(({ canary: _, traffic: __, ports = [], ...service }): StackService => {
     const { ports: onHost = [], ...spec } = service.spec;
     if (ports.length + onHost.length > 0)
       notices.push(notice('note', msg('previews.ports-left-out', { name: service.name }), ports[0]?.at ?? service.at));

@@ -36,7 +36,7 @@ export function pointersAround(view: CatalogView, spec: VersionSpec, group: stri
   );
   return [
     ...needsOfSpec(view, spec, group).flatMap(({ privilege, pointer }) =>
-      privilege === 'gpus' || privilege === 'low-ports' || harmless.includes(pointer) ? [] : pointer,
+      ['gpus', 'low-ports', 'critical'].includes(privilege) || harmless.includes(pointer) ? [] : pointer,
     ),
     ...(spec.networks ?? []).flatMap(({ name }, at) =>
       name === 'default' || isPreviewNetwork(group, name) ? [] : `/spec/networks/${at}/name`,

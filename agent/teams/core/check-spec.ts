@@ -80,6 +80,7 @@ export function needsOfSpec(view: CatalogView, spec: VersionSpec, group: string)
     ...narrow,
     ...needing('low-ports', lowPorts),
     ...needing('macvlan', macvlans),
+    ...needing('critical', spec.priority === 'critical' ? ['/spec/priority'] : []),
     ...needing(
       'nfs',
       mounting((volume) => volume?.nfs),

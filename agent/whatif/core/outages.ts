@@ -1,5 +1,6 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
+import { outranks } from '../../../protocol/priority.ts';
 import { writeDuration } from '../../../protocol/units.ts';
 import { canReplace, DEFAULT_HOST_LOSS } from '../../hosts/core/placed-container.ts';
 import { isMinority } from '../../mesh/core/membership/isolation.ts';
@@ -114,7 +115,32 @@ function replace(
   return { workload, outage: { until: 'replaced', estimatedMs, reason, remedy: remedies.addReplica(workload) } };
 }
 
-function unfitOutage({ workload, to }: Move, scenario: Scenario): Outage {
+/** Returns a host that would take a replica without the replicas that it outranks. Jobs and replicas with volumes are left alone. */
+function hostWithVictims({ workload, to }: Move, { survivors, state }: Scenario): string | undefined {
+  const rankOf = ({ requirement, team }: Workload) => ({ priority: requirement.priority, team });
+  const outranked = state.workloads.filter(
+    (other) =>
+      outranks(rankOf(workload), rankOf(other)) &&
+      !other.isIdle &&
+      other.replicas.every(({ volumes }) => volumes.length === 0),
+  );
+  // A failover checks that its host has room before it starts.
+  if (outranked.length === 0 || workload.isPreview || to !== undefined) return undefined;
+  const apps = new Set(outranked.map(({ key }) => key));
+  return survivors.find((host) => {
+    const claims = new Map([...host.ledger.claims].filter(([, { app }]) => !apps.has(app)));
+    const emptied = { ...host, ledger: { ...host.ledger, claims } };
+    return claims.size < host.ledger.claims.size && bidOf(workload, workload.requirement, emptied).slots > 0;
+  })?.name;
+}
+
+function unfitOutage(move: Move, scenario: Scenario): Outage {
+  const { workload, to } = move;
+  const host = hostWithVictims(move, scenario);
+  if (host !== undefined) {
+    const reason = msg('priorities.whatif-displaces', { host });
+    return { until: 'uncertain', reason, remedy: remedies.makeRoom(workload, scenario) };
+  }
   const refusals: Message[] = [];
   for (const host of scenario.survivors.filter(({ id }) => (to ?? id) === id).slice(0, SHOWN_REFUSALS)) {
     const { refusal: text = msg('whatif.too-few-slots') } = bidOf(workload, workload.requirement, host);

@@ -46,6 +46,8 @@ export interface Workload {
   readonly team: string | undefined;
   readonly deployment: Deployment;
   readonly isIdle: boolean;
+  /** A preview displaces nothing. */
+  readonly isPreview?: boolean;
   readonly selector: readonly Constraint[];
   readonly requirement: Requirement;
   readonly replicas: readonly Replica[];

@@ -80,6 +80,7 @@ export interface Form extends ScheduleDraft, OptionDraft {
   readonly affinity: string;
   readonly spread: string;
   readonly maxPerHost: string;
+  readonly priority: '' | 'critical' | 'batch';
   readonly health: 'image' | 'none' | 'http' | 'tcp' | 'command';
   readonly healthPort: string;
   readonly healthPath: string;
@@ -156,6 +157,7 @@ export function formOf(request: Request): Form {
     affinity: (spec?.affinity ?? []).map(writeAffinity).join('\n'),
     spread: (spec?.spread ?? []).map(writeSpread).join('\n'),
     maxPerHost: text(spec?.maxPerHost),
+    priority: spec?.priority === 'normal' ? '' : (spec?.priority ?? ''),
     health: kind,
     healthPort: text(health?.http?.port ?? health?.tcp?.port),
     healthPath: health?.http?.path ?? '',
@@ -265,6 +267,7 @@ const writtenKeys = [
   ...(['image', 'memoryBytes', 'cpuMilli', 'ports', 'env', 'command', 'volumes', 'restart', 'description'] as const),
   ...(['files', 'constraints', 'affinity', 'spread', 'maxPerHost', 'health', 'networkMode', 'networks'] as const),
   ...(['endpointMode', 'zoneRouting'] as const),
+  'priority' as const,
   'secrets' as const,
   ...(['retries', 'timeoutMs'] as const),
   ...(['memoryReservationBytes', 'cpuReservationMilli'] as const),
@@ -320,6 +323,7 @@ function specOf(form: Form, before: VersionSpec, read: Read): VersionSpec {
     ...defined('affinity', read('affinity', eachLine(parseAffinity), before.affinity)),
     ...defined('spread', read('spread', eachLine(parseSpread), before.spread)),
     ...defined('maxPerHost', read('maxPerHost', parseInteger)),
+    ...defined('priority', form.priority || undefined),
   };
   const others = Object.entries(before).filter(([key]) => !writtenKeys.some((one) => one === key));
   return { ...written, ...Object.fromEntries(others) };

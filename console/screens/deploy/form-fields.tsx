@@ -49,6 +49,7 @@ const pointers: Partial<Record<FieldName, string>> = {
   affinity: '/spec/affinity',
   spread: '/spec/spread',
   maxPerHost: '/spec/maxPerHost',
+  priority: '/spec/priority',
   healthPort: '/spec/health',
   healthPath: '/spec/health/http/path',
   healthCommand: '/spec/health/command',

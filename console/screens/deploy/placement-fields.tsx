@@ -4,20 +4,25 @@ import { Collapsible } from '../../ui/collapsible.tsx';
 import type { Form } from './draft.ts';
 import { type FieldsProps, fieldsOf } from './form-fields.tsx';
 
-/** Edits the placement rules: constraints, affinity, spread and the limit per host. */
+/** Edits the placement rules: constraints, affinity, spread, the limit per host and the priority. */
 export function PlacementFields(props: FieldsProps) {
-  const { input, area, hasError } = fieldsOf(props);
+  const { input, area, choice, hasError } = fieldsOf(props);
   return (
     <Collapsible
       title={t('deploy.placement')}
       summary={describe(props.form)}
-      hasError={hasError('constraints', 'affinity', 'spread', 'maxPerHost')}
+      hasError={hasError('constraints', 'affinity', 'spread', 'maxPerHost', 'priority')}
     >
       <div class="form-grid">
         {area('constraints', 'deploy.constraints', 'deploy.constraintsHint', 3)}
         {area('affinity', 'deploy.affinity', 'deploy.affinityHint', 2)}
         {area('spread', 'deploy.spread', 'deploy.spreadHint', 2)}
         {input('maxPerHost', 'deploy.maxPerHost', 'deploy.maxPerHostHint')}
+        {choice('priority', 'deploy.priority', 'deploy.priorityHint', [
+          { value: 'critical', label: t('deploy.priority.critical') },
+          { value: '', label: t('deploy.priority.normal') },
+          { value: 'batch', label: t('deploy.priority.batch') },
+        ])}
         <CheckField
           label={t('deploy.allowWorkers')}
           isChecked={props.form.allowWorkers === 'on'}
@@ -28,11 +33,12 @@ export function PlacementFields(props: FieldsProps) {
   );
 }
 
-function describe({ constraints, affinity, spread, maxPerHost }: Form): string {
+function describe({ constraints, affinity, spread, maxPerHost, priority }: Form): string {
   const parts = [
     ...`${constraints}\n${affinity}`.split('\n'),
     spread.trim() === '' ? '' : t('deploy.spreadOver', { labels: spread.trim().replaceAll('\n', ', ') }),
     maxPerHost.trim() === '' ? '' : t('deploy.atMostPerHost', { count: maxPerHost.trim() }),
+    priority && t(`deploy.priority.${priority}`),
   ].filter((part) => part.trim() !== '');
   return parts.join(' · ') || t('deploy.placement.default');
 }

@@ -48,6 +48,7 @@ export const zhTeams: Readonly<Record<keyof typeof enTeams, string>> = {
   'privilege.kernel-tuning': '更高的限制和全部 sysctl',
   'privilege.own-hosts': '添加自有主机作为工作主机，并在其上使用主机选项',
   'privilege.driver-options': '卷插件选项（可能获得整个网格的控制权）',
+  'privilege.critical': '关键优先级（可停止其他团队的副本）',
   'privilege.gpus': 'GPU 设备',
   'privilege.host-access': '主机访问（可控制整个网格）',
   'privilege.low-ports': '1024 以下的端口',

@@ -34,6 +34,7 @@ const containerSources: Sources = {
   labels: 'labels deploy.labels',
   constraints: 'deploy.placement.constraints platform',
   affinity: 'x-shoal.affinity',
+  priority: 'x-shoal.priority',
   zoneRouting: 'x-shoal.zoneRouting',
   spread: 'deploy.placement.preferences',
   maxPerHost: 'deploy.placement.max_replicas_per_node',

@@ -40,6 +40,7 @@ const refused: [string, Files, RegExp][] = [
   ['a Dockerfile of the host', api({ build: { context: 'api', dockerfile: '/etc/passwd' } }), /build.dockerfile/],
   ['a build setting that the mesh lacks', api({ build: { context: 'api', network: 'host' } }), /build.network/],
   ['privileged', api({ privileged: true }), /host-access/],
+  ['a critical priority', api({ 'x-shoal': { priority: 'critical' } }), /needs the grant critical/],
   ['a path of the host', api({ volumes: ['/etc:/host'] }), /grant/],
   ['a domain of others', api({ 'x-shoal': { routes: ['bank.test:80'] } }), /bank.test/],
   [

@@ -58,6 +58,7 @@ import { placement } from './placement.ts';
 import { policies } from './policies.ts';
 import { policySettings } from './policy-settings.ts';
 import { previews } from './previews.ts';
+import { priorities } from './priorities.ts';
 import { proxy } from './proxy.ts';
 import { pushes } from './pushes.ts';
 import { quotas } from './quotas.ts';
@@ -153,6 +154,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...policies,
   ...policySettings,
   ...previews,
+  ...priorities,
   ...proxy,
   ...pushes,
   ...quotas,

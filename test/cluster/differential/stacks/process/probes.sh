@@ -27,7 +27,7 @@ plain() {
   see 'image variable without value' echo "${VERSION-unset}"
   can 'has SHOAL variables' sh -c 'env | grep ^SHOAL_'
   see capabilities status CapBnd
-  can 'is killed first without memory' grep -x 1000 /proc/$$/oom_score_adj
+  can 'is killed first without memory' grep -x 700 /proc/$$/oom_score_adj
   can 'has /.dockerenv' test -e /.dockerenv
   see 'root directory' sh -c 'ls -A / | grep -v lib64'
   see 'first unprivileged port' cat /proc/sys/net/ipv4/ip_unprivileged_port_start
@@ -44,7 +44,7 @@ limited() {
   see device stat -c '%F %t:%T' /dev/extra
   see 'memory limit' memory_limit
   see 'pids limit' pids_limit
-  can 'is killed first without memory' grep -x 1000 /proc/$$/oom_score_adj
+  can 'is killed first without memory' grep -x 700 /proc/$$/oom_score_adj
   retry grep . /journal/check-user
   see 'user of health check' head -n 1 /journal/check-user
 }

@@ -1,0 +1,16 @@
+export const priorities = {
+  'priorities.note': '没有主机有空间，因此进行抢占。要停止的副本：{hosts*；}',
+  'priorities.note-host': '{host} 上 {normal} 个 normal 副本和 {batch} 个 batch 副本',
+  'priorities.score': '停止 {displaced}',
+  'priorities.not-enough': '即使停止所有可抢占的副本也不够：{limit}',
+  'priorities.displaced': '{name} 已在 {host} 上停止，以便为{by}腾出空间。有主机空出空间后它会恢复',
+  'priorities.replica-of': '{app} 的一个 {priority} 副本',
+  'priorities.critical-of-other-team': '其他团队的一个 critical 副本',
+  'priorities.displacing': '{name} 在任何主机上都放不下，因此抢占 {host} 上的 {victims}',
+  'priorities.of-other-teams': '其他团队的 {count} 个副本',
+  'priorities.removal': '被优先级更高的副本抢占',
+  'priorities.attempt-displaced': '被抢占：{reason}',
+  'priorities.plan-displaces': '只有抢占优先级更低的副本，{name} 才放得下。',
+  'priorities.not-critical': '{name} 在此处的优先级为 normal，因为预览和分叉不能使用 critical。',
+  'priorities.whatif-displaces': '只有抢占优先级更低的副本（例如 {host} 上的副本）才放得下',
+} as const;
