@@ -5,10 +5,10 @@ import type { DnsHost } from './core/wanted-addresses.ts';
 
 /** Returns every member as this one sees it, sorted by name. */
 export function dnsHosts(
-  view: Pick<MeshView, 'hosts' | 'publicAddressesOf' | 'isBehindNat'>,
+  view: Pick<MeshView, 'members' | 'publicAddressesOf' | 'isBehindNat'>,
   settings: IngressSettings,
 ): DnsHost[] {
-  return view.hosts().map(({ hostId, name, status, labels, drainedBy, drainedAt, record }) => ({
+  return view.members().map(({ hostId, name, status, labels, drainedBy, drainedAt, record }) => ({
     hostId,
     name,
     zone: labels.zone ?? record?.zone ?? '',

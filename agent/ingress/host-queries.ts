@@ -48,13 +48,13 @@ const portsCall = defineCall('ingress.ports', {
 
 export interface HostQueriesDeps {
   readonly calls: Calls;
-  readonly view: Pick<MeshView, 'hosts' | 'containers'>;
+  readonly view: Pick<MeshView, 'members' | 'containers' | 'isWorker'>;
   readonly machine: Pick<Machine, 'takenPorts'>;
   readonly monitor: Pick<TrafficMonitor, 'read'>;
   readonly status: () => ProxyStatus | { readonly state: 'off' };
 }
 
-/** Asks all hosts for what they do not gossip: the state of their proxy, its traffic, and the ports that are in use. */
+/** Asks all members for what they do not gossip: the state of their proxy, its traffic, and the ports that are in use. */
 export function createHostQueries({ calls, view, machine, monitor, status }: HostQueriesDeps) {
   calls.serve(portsCall, async () => [...(await machine.takenPorts())]);
   calls.serve(statusCall, () => {
@@ -66,7 +66,7 @@ export function createHostQueries({ calls, view, machine, monitor, status }: Hos
     return { rates: ratesOf(window), breakers: window.at(-1)?.stats.breakers.slice(0, BREAKERS_MAX) ?? [] };
   });
   const askAll = <R>(call: CallDefinition<object, R>) =>
-    queryAllHosts(view, async (hostId, hostName) => ({ hostName, value: await calls.call(hostId, call, {}) }));
+    queryAllHosts({ hosts: () => view.members() }, async (hostId, hostName) => ({ hostName, value: await calls.call(hostId, call, {}) }));
 
   return {
     statuses: () => askAll(statusCall),
@@ -86,7 +86,8 @@ export function createHostQueries({ calls, view, machine, monitor, status }: Hos
         ...(await askAll(portsCall)).responses.flatMap(({ response: { hostName, value } }) =>
           value.map((port) => [port, hostName] as const),
         ),
-        ...view.containers().flatMap(({ ports, hostName }) => ports.map((port) => [portKey(port), hostName] as const)),
+        // A worker serves no routes, so its ports must not block any.
+        ...view.containers().flatMap(({ ports, hostId, hostName }) => view.isWorker(hostId) ? [] : ports.map((port) => [portKey(port), hostName] as const)),
       ];
       return Object.fromEntries(used.filter(([port]) => wanted.has(port)));
     },

@@ -101,7 +101,7 @@ export function createIngressReader({
     const bypasses = [...Map.groupBy(routes, ({ group }) => group).values()].flatMap((each) =>
       findBypasses(each, catalog),
     );
-    const hosts = view.hosts().flatMap(({ hostId, status, labels }) => {
+    const hosts = view.members().flatMap(({ hostId, status, labels }) => {
       const address = status === 'alive' ? addressOf(hostId) : undefined;
       return address === undefined ? [] : { address, isSelected: isIngressHost(settings, labels) };
     });
@@ -209,7 +209,7 @@ export function createIngressReader({
         (await queries.statuses()).responses.map(({ hostId, response }) => [hostId, response.value]),
       );
       const { settings } = table();
-      const hosts = view.hosts().map(({ hostId, name: hostName, labels, record }) => {
+      const hosts = view.members().map(({ hostId, name: hostName, labels, record }) => {
         const warnings = record?.proxy?.skipped?.filter(({ kind }) => kind === 'certificate').map(copyDetail) ?? [];
         const address = addressOf(hostId);
         const status = statuses.get(hostId) ?? { state: 'unreachable' as const };

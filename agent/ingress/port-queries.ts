@@ -18,6 +18,7 @@ const listeningCall = defineCall('ingress.listening', {
   request: Type.Array(ContainerIdSchema, perHost),
   response: Type.Array(Type.Union([ListeningPorts, Type.Null()]), perHost),
   timeoutMs: QUERY_MS,
+  toWorkers: true,
 });
 
 export interface PortQueriesDeps {

@@ -32,6 +32,7 @@ import { networkRoutes, serviceRoutes } from './routes.ts';
 import { ServiceAddresses } from './service-addresses.ts';
 import { SubnetAllocator } from './subnet-allocator.ts';
 import { Withdrawals } from './withdrawals.ts';
+import { WorkerSubnets } from './worker-subnets.ts';
 
 export const networkModule = {
   records: [networkRecords, subnetRecords, serviceAddressRecords, lanLeaseRecords, allowListRecords, exceptionRecords],
@@ -67,7 +68,7 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
   const controller: NetworkController = new NetworkController({
     ...deps,
     tunnelPort: tunnelPort ?? 0,
-    subnets,
+    subnets: new WorkerSubnets({ ...deps, subnets }),
     hosts,
     nat,
     desired,
@@ -83,7 +84,7 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
     desired,
     lan,
     ports,
-    withdrawals: new Withdrawals({ ...deps, controller }),
+    withdrawals: new Withdrawals({ ...deps, controller, subnets }),
     bypassDockerResolver: (engineId, address, signal) =>
       void bypassDockerResolver({ ...deps, controller }, { engineId, address }, signal),
   });

@@ -28,7 +28,7 @@ export interface LanLeasesDeps {
   readonly catalog: Catalog;
   readonly steward: Pick<Steward, 'change'>;
   readonly calls: Calls;
-  readonly view: Pick<MeshView, 'stewardOf' | 'memberIds' | 'aliveIds' | 'isEvicted'>;
+  readonly view: Pick<MeshView, 'stewardOf' | 'memberIds' | 'aliveIds' | 'isEvicted' | 'isWorker'>;
   readonly isReady: () => boolean;
   readonly clock: Clock;
 }
@@ -48,7 +48,8 @@ export class LanLeases {
    * @throws ShoalError create-failed
    */
   async acquire(network: string, containerId: ContainerId, signal: AbortSignal): Promise<string> {
-    const { clock } = this.#deps;
+    const { clock, view, calls } = this.#deps;
+    if (view.isWorker(calls.hostId)) throw new ShoalError('create-failed', msg('network.lan-on-worker', { network }));
     const deadlineMs = clock.monotonicMs() + LEASE_MS;
     for (;;) {
       try {

@@ -3,6 +3,7 @@ import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { type PathReport, shortIdOf, TunnelEndpoint } from '../../protocol/schemas/nat-paths.ts';
 import type { SubnetRecord } from '../../protocol/schemas/network.ts';
+import type { Catalog } from '../catalog/catalog.ts';
 import { pathBetween } from '../hosts/core/path-between.ts';
 import type { HostChanges } from '../hosts/host-changes.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
@@ -13,12 +14,13 @@ import type { Calls } from '../mesh/calls.ts';
 import { hostInAddress } from '../mesh/core/host-in-address.ts';
 import { rank } from '../mesh/core/rendezvous.ts';
 import { defineCall, NoFields, QUERY_MS } from '../mesh/define-call.ts';
-import { type DirectPath, NO_DIRECT_PATH, stepDirectPath, type TunnelEnd } from './core/direct-path.ts';
+import { type DirectPath, NO_DIRECT_PATH, stepDirectPath, type TunnelEnd, trustedEnd } from './core/direct-path.ts';
 import type { NatPath, NatSettings } from './core/network-state.ts';
 import { type RelayHealth, type Relays, relayCandidates, stepRelays } from './core/relays.ts';
 import type { Dataplane } from './dataplane.ts';
 import type { NetworkHosts } from './network-hosts.ts';
 import { PeerProber } from './peer-prober.ts';
+import { rangeOf } from './subnet-allocator.ts';
 
 const PROBE_EVERY_MS = 2_000;
 /** After a failed probe, the next one follows at once, until the path counts as down. */
@@ -44,6 +46,7 @@ export interface NatPathsDeps {
   readonly dataplane: Pick<Dataplane, 'probe' | 'tunnelPeers'>;
   readonly hosts: Pick<NetworkHosts, 'all' | 'changed'>;
   readonly view: MeshView;
+  readonly catalog: Pick<Catalog, 'get'>;
   readonly canRelay: (hostId: HostId) => boolean;
   readonly hostChanges: HostChanges;
   readonly calls: Calls;
@@ -52,7 +55,10 @@ export interface NatPathsDeps {
   readonly hostRecordChanged: () => void;
 }
 
-/** Finds a path from a host behind NAT to each other such host. A reachable member only tells them the endpoint that it sees. */
+/**
+ * Finds a path from a host behind NAT to each other such host. A reachable member only tells them the endpoint that it sees.
+ * Every worker counts as behind NAT, so no member sends to an address that a worker has chosen.
+ */
 export class NatPaths {
   readonly changed = new Emitter();
   readonly #deps: NatPathsDeps;
@@ -102,15 +108,15 @@ export class NatPaths {
       const key = hosts.all().get(from)?.allocation.publicKey;
       const endpoint = (await dataplane.tunnelPeers(signal)).find(({ publicKey }) => publicKey === key)?.endpoint;
       return endpoint === undefined ? {} : { endpoint };
-    });
-    const ifUsed = (hostId?: HostId) => (this.#settings || (hostId && view.isBehindNat(hostId)) ? ['decide'] : []);
+    }, { allowWorker: () => true });
+    const ifUsed = (hostId?: HostId) => (this.#settings || (hostId && this.#isBehindNat(hostId)) ? ['decide'] : []);
     this.#controller = controllers.define({
       name: 'nat-paths',
       keys: () => ['decide', 'probe', 'observe'],
       watches: [
         watch(hostChanges.status, ifUsed),
         watch(hosts.changed, () =>
-          this.#settings || view.memberIds().some((id) => view.isBehindNat(id)) ? ['decide'] : [],
+          this.#settings || view.hostIds().some((id) => this.#isBehindNat(id)) ? ['decide'] : [],
         ),
         watch(hostChanges.record, ({ paths }) => (paths && this.#settings?.report ? ['decide'] : [])),
       ],
@@ -124,7 +130,7 @@ export class NatPaths {
   }
 
   async #decide(signal: AbortSignal): Promise<Result> {
-    const { hostId: self, agentPorts, dataplane, hosts, view, clock, hostRecordChanged } = this.#deps;
+    const { hostId: self, agentPorts, dataplane, hosts, clock, hostRecordChanged } = this.#deps;
     const isTrying = () => this.#direct.values().some(({ phase }) => phase === 'trying');
     if (isTrying()) {
       // The host record reports a network service that is down.
@@ -137,9 +143,9 @@ export class NatPaths {
     const own = hosts.all().get(self)?.allocation;
     const peers = [...hosts.all().values()]
       .map(({ allocation }) => allocation)
-      .filter(({ hostId }) => hostId !== self && view.isBehindNat(hostId));
+      .filter(({ hostId }) => hostId !== self && this.#isBehindNat(hostId));
     const hostIds = peers.map(({ hostId }) => hostId).sort();
-    if (own === undefined || !view.isBehindNat(self)) {
+    if (own === undefined || !this.#isBehindNat(self)) {
       this.#direct.clear();
       this.#settings = hostIds.length > 0 ? { hostIds, agentPorts } : undefined;
     } else {
@@ -158,7 +164,10 @@ export class NatPaths {
   }
 
   #stepDirect(own: SubnetRecord, peer: SubnetRecord): DirectPath {
-    const { view, clock } = this.#deps;
+    const { view, catalog, clock } = this.#deps;
+    const isWorker = view.isWorker(peer.hostId);
+    // A member and a worker that are both behind NAT stay on their relay.
+    if (isWorker !== view.isWorker(own.hostId)) return NO_DIRECT_PATH;
     const before = this.#direct.get(peer.hostId) ?? NO_DIRECT_PATH;
     const report = view.recordOf(peer.hostId)?.paths;
     const endOf = ({ hostId, port }: SubnetRecord, publicEndpoint: string | undefined): TunnelEnd => ({
@@ -166,10 +175,11 @@ export class NatPaths {
       privateAddress: hostInAddress(view.addressesOf(hostId)[0] ?? ''),
       port,
     });
+    const reported = endOf(peer, report?.endpoint);
     const path = stepDirectPath(before, {
       nowMs: clock.nowMs(),
       self: endOf(own, this.#endpoint),
-      peer: endOf(peer, report?.endpoint),
+      peer: isWorker ? trustedEnd(reported, rangeOf(catalog)) : reported,
       isSilent: this.#isSilent(peer.hostId),
       handshakeAtMs: this.#handshakesMs.get(peer.publicKey) ?? 0,
       isConfirmed: report?.direct.includes(shortIdOf(own.hostId)) ?? false,
@@ -211,7 +221,8 @@ export class NatPaths {
       [...hosts.all()].flatMap(([hostId, { condition }]) => {
         const host = view.host(hostId);
         const isGone = condition === 'lost' || host?.record?.isShuttingDown;
-        if (hostId === self || isGone || view.isBehindNat(hostId) || !canRelay(hostId)) return [];
+        // All members can relay once the mesh has workers, which do not know their features.
+        if (hostId === self || isGone || this.#isBehindNat(hostId) || !(view.isWorker(self) || canRelay(hostId))) return [];
         return { hostId, isInOwnZone: host?.labels.zone === view.host(self)?.labels.zone };
       }),
     );
@@ -231,7 +242,9 @@ export class NatPaths {
       const count = this.#prober.isUnreachable(hostId) ? (this.#failures.get(hostId) ?? 0) + 1 : 0;
       if (count > 0) this.#failures.set(hostId, count);
       else this.#failures.delete(hostId);
-      if (count === RELAY_BLAMED_AFTER_PROBES && this.#relays.working.length > 1) blamed.add(paths[hostId]?.relay);
+      // A worker could take away one relay after another by dropping probes.
+      const canBlame = this.#relays.working.length > 1 && !view.isWorker(hostId);
+      if (count === RELAY_BLAMED_AFTER_PROBES && canBlame) blamed.add(paths[hostId]?.relay);
     }
     const healthOf = (hostId: HostId): RelayHealth => {
       const count = this.#failures.get(hostId) ?? 0;
@@ -260,8 +273,12 @@ export class NatPaths {
     return { requeueAfterMs: OBSERVE_EVERY_MS };
   }
 
+  #isBehindNat(hostId: HostId): boolean {
+    return this.#deps.view.isWorker(hostId) || this.#deps.view.isBehindNat(hostId);
+  }
+
   #isSilent(hostId: HostId): boolean {
     const { view } = this.#deps;
-    return !view.aliveIds().includes(hostId) || view.recordOf(hostId)?.paths === undefined;
+    return !view.liveHostIds().includes(hostId) || view.recordOf(hostId)?.paths === undefined;
   }
 }

@@ -34,7 +34,8 @@ import type { NatPaths } from './nat-paths.ts';
 import type { NetworkExtension, NetworkHandle } from './network-extension.ts';
 import type { NetworkHosts } from './network-hosts.ts';
 import { networkRecords } from './records.ts';
-import { rangeOf, type SubnetAllocator } from './subnet-allocator.ts';
+import { rangeOf } from './subnet-allocator.ts';
+import type { WorkerSubnets } from './worker-subnets.ts';
 
 /** How often the network service is asked for its status when nothing changes. */
 const STATUS_EVERY_MS = 5_000;
@@ -46,9 +47,9 @@ export interface NetworkControllerDeps {
   readonly dataplane: Dataplane;
   /** The UDP port of this host's tunnel. */
   readonly tunnelPort: number;
-  readonly subnets: SubnetAllocator;
+  readonly subnets: Pick<WorkerSubnets, 'ensure'>;
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'recordOf' | 'aliveIds'>;
+  readonly view: Pick<MeshView, 'recordOf' | 'liveHostIds' | 'isWorker'>;
   readonly hostChanges: HostChanges;
   readonly hosts: NetworkHosts;
   readonly nat: Pick<NatPaths, 'changed' | 'settings' | 'resume'>;
@@ -167,15 +168,20 @@ export class NetworkController implements NetworkHandle {
   sendersTo(container: NetworkContainer): readonly HostId[] {
     const { view, hostId: self } = this.#deps;
     const key = keyOf(container);
-    return view
-      .aliveIds()
-      .filter(
-        (hostId) =>
-          hostId === self ||
-          container.isHostMode ||
-          this.#extensions.some((extension) => extension.canSend(hostId, key)) ||
-          (view.recordOf(hostId)?.containers.some((sender) => canSendTo(sender, container.networks)) ?? true),
+    return view.liveHostIds().filter((hostId) => {
+      const senders = view.recordOf(hostId)?.containers;
+      if (hostId === self) return true;
+      // A worker serves no routes, and its containers in host mode reach only the default network of their group.
+      if (view.isWorker(hostId))
+        return senders?.some(({ networkMode, ...sender }) => networkMode !== 'none' && canSendTo(sender, container.networks));
+      return (
+        container.isHostMode ||
+        // A worker does not know which hosts route to it.
+        view.isWorker(self) ||
+        this.#extensions.some((extension) => extension.canSend(hostId, key)) ||
+        (senders?.some((sender) => canSendTo(sender, container.networks)) ?? true)
       );
+    });
   }
 
   services(): ReadonlyMap<string, NetworkService> {
@@ -302,7 +308,9 @@ export class NetworkController implements NetworkHandle {
       desired.setHosts(hosts.all());
       const others = [...hosts.all().values()].filter(({ allocation }) => allocation.hostId !== hostId);
       const peers = others.map(peerOf).sort((a, b) => compareText(a.hostId, b.hostId));
-      this.#tunnel = { peers, mtu: Math.min(...others.map(({ allocation }) => allocation.mtu)) };
+      // A worker must not lower the MTU of other hosts. It clamps the segments of its own TCP connections.
+      const mtus = others.flatMap(({ allocation, isWorker }) => (isWorker ? [] : allocation.mtu));
+      this.#tunnel = { peers, mtu: Math.min(...mtus) };
     }
     const rules = this.#extensions.map((extension) =>
       extension.rules(this.#previous?.openPorts ?? [], this.#previous?.floating),

@@ -19,7 +19,7 @@ export interface NetworkDiagnosticsDeps {
   readonly hostId: HostId;
   readonly dataplane: Pick<Dataplane, 'status' | 'probe'>;
   readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing'>;
-  readonly view: Pick<MeshView, 'memberIds' | 'nameOf' | 'recordOf' | 'pathsOf'>;
+  readonly view: Pick<MeshView, 'hostIds' | 'nameOf' | 'recordOf' | 'pathsOf'>;
   /** False if the container network is turned off on this host. */
   readonly isOn: boolean;
 }
@@ -76,7 +76,7 @@ export class NetworkDiagnostics {
     const { hostId, view } = this.#deps;
     const checks: NetworkCheck[] = [];
     const waiting = view
-      .memberIds()
+      .hostIds()
       .filter((id) => id !== hostId)
       .values();
     const work = async (): Promise<void> => {

@@ -23,7 +23,7 @@ export interface NetworkHealthDeps {
   readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing'>;
   readonly hosts: Pick<NetworkHosts, 'invalidate'>;
   readonly subnets: Pick<SubnetAllocator, 'winners'>;
-  readonly view: Pick<MeshView, 'aliveIds' | 'recordOf' | 'nameOf'>;
+  readonly view: Pick<MeshView, 'liveHostIds' | 'isWorker' | 'recordOf' | 'nameOf'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly hostRecordChanged: () => void;
   readonly controllers: Controllers;
@@ -71,7 +71,7 @@ export class NetworkHealth {
 
   async #round(signal: AbortSignal): Promise<void> {
     const { hostId, tunnelPort, controller, subnets, view } = this.#deps;
-    const alive = new Set(view.aliveIds());
+    const alive = new Set(view.liveHostIds());
     const all = [...subnets.winners().values()];
     const self = all.find((allocation) => allocation.hostId === hostId);
     const peers = all.filter((allocation) => allocation !== self && alive.has(allocation.hostId));
@@ -81,7 +81,9 @@ export class NetworkHealth {
     // A problem that lasts for one round only is a restart of a service.
     const fault = controller.isFailing ? controller.problem : this.#hadProblem ? problem : undefined;
     this.#hadProblem = problem !== undefined;
-    const probed = peers.map((peer) => ({
+    // A worker that drops probes must not make another host report itself as cut off.
+    const members = peers.filter((peer) => !view.isWorker(peer.hostId));
+    const probed = members.map((peer) => ({
       name: view.nameOf(peer.hostId),
       failures: this.#failures.get(peer.hostId) ?? 0,
       isYounger: self !== undefined && peer.claimedAt + peer.hostId > self.claimedAt + hostId,

@@ -15,7 +15,7 @@ const STARTING_CHECK_MS = 500;
 export interface NetworkHostsDeps {
   readonly dataplane: Dataplane;
   readonly subnets: SubnetAllocator;
-  readonly view: Pick<MeshView, 'host' | 'zoneOf' | 'directAddressOf'>;
+  readonly view: Pick<MeshView, 'host' | 'zoneOf' | 'directAddressOf' | 'isWorker'>;
   readonly hostChanges: HostChanges;
   readonly controllers: Controllers;
   readonly isTunnelDown: (hostId: HostId) => boolean;
@@ -78,12 +78,14 @@ export class NetworkHosts {
     // A host that has not reported since this agent started keeps its traffic for as long as it responds.
     const isDegraded = record !== undefined && (isSilent || isTunnelDown(hostId) || record.engine.state !== 'ready');
     const condition = isSilent && this.#prober.isUnreachable(hostId) ? 'lost' : isDegraded ? 'standby' : 'up';
-    const address = view.directAddressOf(hostId);
+    const isWorker = view.isWorker(hostId);
+    // A worker chooses the addresses in its record, so no packet is sent to them.
+    const address = isWorker ? undefined : view.directAddressOf(hostId);
     const zone = record && view.zoneOf(hostId);
     const old = this.#hosts.get(hostId);
     const isSame =
       old?.allocation === allocation && old.address === address && old.condition === condition && old.zone === zone;
-    return isSame ? old : { allocation, address, condition, zone };
+    return isSame ? old : { allocation, address, condition, zone, isWorker };
   }
 
   #isSilent(hostId: HostId): boolean {

@@ -9,13 +9,12 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import { evictionRecords, memberRecords, networkSettingsRecord } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Emitter } from '../lib/emitter.ts';
-import { chooseSubnet, winningAllocations } from './core/address-plan.ts';
+import { chooseSubnet, winningAllocations, withoutCopiedKeys } from './core/address-plan.ts';
 import { subnetRecords } from './records.ts';
 
 export interface SubnetAllocatorDeps {
-  readonly hostId: HostId;
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'isMember' | 'nameOf'>;
+  readonly view: Pick<MeshView, 'isHost' | 'isWorker' | 'nameOf'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
   /** Whether this member's catalog is recent enough to choose a subnet. */
@@ -26,7 +25,12 @@ export interface SubnetAllocatorDeps {
 export const rangeOf = (catalog: Pick<Catalog, 'get'>): string =>
   catalog.get(networkSettingsRecord.key())?.value.range ?? DEFAULT_NETWORK_RANGE;
 
-/** Reads the subnets of all hosts, and maintains the allocation of this one. */
+export type TunnelSettings = Pick<SubnetRecord, 'publicKey' | 'port' | 'mtu'>;
+
+export const hasTunnel = (allocation: SubnetRecord, { publicKey, port, mtu }: TunnelSettings): boolean =>
+  allocation.publicKey === publicKey && allocation.port === port && allocation.mtu === mtu;
+
+/** Reads the subnets of all hosts, and maintains the allocations of this member and of the workers that ask it. */
 export class SubnetAllocator {
   readonly changed = new Emitter();
   readonly #deps: SubnetAllocatorDeps;
@@ -41,37 +45,46 @@ export class SubnetAllocator {
     });
   }
 
+  /** Returns the allocations of all hosts, including those that have lost a conflict. */
+  all(): SubnetRecord[] {
+    const { catalog, view } = this.#deps;
+    return catalog.list(subnetRecords.prefix()).flatMap(({ value }) => (view.isHost(value.hostId) ? value : []));
+  }
+
   /** Returns the allocation that holds each subnet. The subnet of an evicted host is free again. */
   winners(): ReadonlyMap<string, SubnetRecord> {
-    const { catalog, view } = this.#deps;
     this.#winners ??= winningAllocations(
-      catalog.list(subnetRecords.prefix()).flatMap(({ value }) => (view.isMember(value.hostId) ? value : [])),
+      withoutCopiedKeys(this.all(), (hostId) => this.#deps.view.isWorker(hostId)),
       ({ subnet }) => subnet,
       ({ hostId }) => hostId,
     );
     return this.#winners;
   }
 
+  /** Returns a host's allocation, unless another host holds that subnet. */
+  heldBy(hostId: HostId): SubnetRecord | undefined {
+    const own = this.#deps.catalog.get(subnetRecords.key(hostId))?.value;
+    return own !== undefined && this.winners().get(own.subnet)?.hostId === hostId ? own : undefined;
+  }
+
   /** Returns a host's own address in its subnet, or undefined if it holds none. */
   gatewayOf(hostId: HostId): string | undefined {
-    const subnet = this.#deps.catalog.get(subnetRecords.key(hostId))?.value.subnet;
-    return subnet !== undefined && this.winners().get(subnet)?.hostId === hostId ? gatewayOf(subnet) : undefined;
+    const own = this.heldBy(hostId);
+    return own && gatewayOf(own.subnet);
   }
 
   /**
-   * Makes sure that this host holds a subnet, and that its allocation has the current tunnel settings.
+   * Makes sure that a host holds a subnet, and that its allocation has the current tunnel settings.
    *
    * @throws ShoalError not-ready, or quota-exceeded if no subnet is free
    */
-  async ensure(tunnel: Pick<SubnetRecord, 'publicKey' | 'port' | 'mtu'>): Promise<SubnetRecord> {
-    const { hostId, catalog, view, events, clock, isReady } = this.#deps;
+  async ensure(hostId: HostId, tunnel: TunnelSettings): Promise<SubnetRecord> {
+    const { catalog, view, events, clock, isReady } = this.#deps;
     const winners = this.winners();
     const own = catalog.get(subnetRecords.key(hostId))?.value;
     const winner = own && winners.get(own.subnet);
-    if (own !== undefined && winner?.hostId === hostId) {
-      const isCurrent = own.publicKey === tunnel.publicKey && own.port === tunnel.port && own.mtu === tunnel.mtu;
-      return isCurrent ? own : this.#write({ ...own, ...tunnel });
-    }
+    if (own !== undefined && winner?.hostId === hostId)
+      return hasTunnel(own, tunnel) ? own : this.#write({ ...own, ...tunnel });
     if (!isReady()) throw new ShoalError('not-ready', msg('network.no-subnet-yet'));
     const range = rangeOf(catalog);
     // After a restore, hosts that are not members yet have allocations too. Their subnets are used last.
@@ -92,7 +105,7 @@ export class SubnetAllocator {
     return this.#write({ hostId, subnet, claimedAt: new Date(clock.nowMs()).toISOString(), ...tunnel });
   }
 
-  /** Only this host writes its allocation, so the write needs no steward. */
+  /** An allocation is written only for its own host, so the write needs no steward. */
   async #write(allocation: SubnetRecord): Promise<SubnetRecord> {
     const { catalog } = this.#deps;
     await catalog.commit(catalog.draft([{ key: subnetRecords.key(allocation.hostId), value: allocation }]));

@@ -1,19 +1,24 @@
 import Type from 'typebox';
 import type { HostId } from '../../protocol/ids.ts';
+import { contains } from '../../protocol/ipv4.ts';
 import { limits } from '../../protocol/limits.ts';
 import { ContainerIdSchema } from '../../protocol/schemas/common.ts';
 import { Ipv4 } from '../../protocol/schemas/network.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Calls } from '../mesh/calls.ts';
 import { defineCall } from '../mesh/define-call.ts';
 import type { NetworkContainer } from './core/network-state.ts';
 import type { NetworkController } from './network-controller.ts';
+import type { SubnetAllocator } from './subnet-allocator.ts';
 
 /** How long a host waits for the gossip that says the containers are stopping. */
 const APPLY_MS = 2_000;
 /** Stops within this time share one call to each host. */
 const BATCH_MS = 10;
 const POLL_MS = 200;
+/** A worker may lie about its requests in flight, so it delays a stop for no longer than this. */
+const WORKER_DRAIN_MAX_MS = 30_000;
 
 const Request = Type.Object({
   containerIds: Type.Array(ContainerIdSchema, { maxItems: limits.containersPerHost }),
@@ -27,6 +32,7 @@ const withdrawCall = defineCall('network.withdraw', {
   request: Request,
   response: Response,
   timeoutMs: APPLY_MS + 1_000,
+  toWorkers: true,
 });
 
 export interface Withdrawal {
@@ -35,7 +41,15 @@ export interface Withdrawal {
   readonly drainMs: number;
 }
 
+interface Batch {
+  readonly items: Withdrawal[];
+  /** One for each host that can send traffic to some of the items. */
+  readonly waits: Promise<readonly { readonly items: readonly Withdrawal[]; readonly done: Promise<void> }[]>;
+}
+
 export interface WithdrawalsDeps {
+  readonly view: Pick<MeshView, 'isWorker'>;
+  readonly subnets: Pick<SubnetAllocator, 'heldBy'>;
   readonly calls: Calls;
   readonly controller: Pick<NetworkController, 'applied' | 'waitFor' | 'countInFlight' | 'sendersTo'>;
   readonly clock: Clock;
@@ -48,39 +62,48 @@ export interface WithdrawalsDeps {
 export class Withdrawals {
   readonly #deps: WithdrawalsDeps;
   /** The batches that are still collecting, by `drainMs`. */
-  readonly #open = new Map<number, { readonly items: Withdrawal[]; readonly done: Promise<void> }>();
+  readonly #open = new Map<number, Batch>();
 
   constructor(deps: WithdrawalsDeps) {
     this.#deps = deps;
-    deps.calls.serve(withdrawCall, (request) => this.#confirm(request));
+    deps.calls.serve(withdrawCall, (request, { from }) => this.#confirm(from, request), {
+      allowWorker: ({ addresses }, from) => {
+        const subnet = deps.subnets.heldBy(from)?.subnet;
+        return addresses.every((address) => subnet !== undefined && contains(subnet, address));
+      },
+    });
   }
 
-  withdraw(item: Withdrawal): Promise<void> {
+  async withdraw(item: Withdrawal): Promise<void> {
     const batch = this.#open.get(item.drainMs) ?? this.#openBatch(item.drainMs);
     batch.items.push(item);
-    return batch.done;
+    // Only its own senders delay it, not those of the others in the batch.
+    await Promise.all((await batch.waits).flatMap(({ items, done }) => (items.includes(item) ? done : [])));
   }
 
-  #openBatch(drainMs: number) {
-    const { controller, clock } = this.#deps;
+  #openBatch(drainMs: number): Batch {
     const items: Withdrawal[] = [];
-    const done = this.#sleep(BATCH_MS).then(async () => {
+    const waits = this.#sleep(BATCH_MS).then(() => {
       this.#open.delete(drainMs);
-      const request = {
-        containerIds: items.map((item) => item.container.id),
-        addresses: drainMs === 0 ? [] : items.map((item) => item.container.address),
-      };
-      const deadlineMs = clock.monotonicMs() + drainMs;
-      const senders = new Set(items.flatMap((item) => controller.sendersTo(item.container)));
-      await Promise.all(
-        [...senders].map(async (hostId) => {
-          while ((await this.#countOn(hostId, request)) > 0 && clock.monotonicMs() < deadlineMs)
-            await this.#sleep(POLL_MS);
-        }),
-      );
+      const bySender = new Map<HostId, Withdrawal[]>();
+      for (const item of items)
+        for (const hostId of this.#deps.controller.sendersTo(item.container))
+          bySender.set(hostId, [...(bySender.get(hostId) ?? []), item]);
+      return [...bySender].map(([hostId, own]) => ({ items: own, done: this.#waitFor(hostId, own, drainMs) }));
     });
-    this.#open.set(drainMs, { items, done });
-    return { items, done };
+    this.#open.set(drainMs, { items, waits });
+    return { items, waits };
+  }
+
+  async #waitFor(hostId: HostId, items: readonly Withdrawal[], drainMs: number): Promise<void> {
+    const { calls, view, clock } = this.#deps;
+    const request = {
+      containerIds: items.map((item) => item.container.id),
+      addresses: drainMs === 0 ? [] : items.map((item) => item.container.address),
+    };
+    const isTrusted = hostId === calls.hostId || !view.isWorker(hostId);
+    const deadlineMs = clock.monotonicMs() + (isTrusted ? drainMs : Math.min(drainMs, WORKER_DRAIN_MAX_MS));
+    while ((await this.#countOn(hostId, request)) > 0 && clock.monotonicMs() < deadlineMs) await this.#sleep(POLL_MS);
   }
 
   /** A host that does not respond is not waited for. */
@@ -88,11 +111,11 @@ export class Withdrawals {
     return (await this.#deps.calls.tryCall(hostId, withdrawCall, request))?.inFlight ?? 0;
   }
 
-  async #confirm({ containerIds, addresses }: Request): Promise<Response> {
+  async #confirm(from: HostId, { containerIds, addresses }: Request): Promise<Response> {
     const { controller } = this.#deps;
     if (controller.applied === undefined) return { inFlight: 0 };
     const stopping = new Set(containerIds);
-    const isRouted = ({ id, phase }: NetworkContainer) => phase === undefined && stopping.has(id);
+    const isRouted = ({ id, hostId, phase }: NetworkContainer) => hostId === from && phase === undefined && stopping.has(id);
     const applied = await controller.waitFor(
       ({ services }) => !services.values().some(({ containers }) => containers.some(isRouted)),
       APPLY_MS,

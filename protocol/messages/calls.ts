@@ -57,6 +57,7 @@ export const calls = {
   'calls.logs.read': 'opening the log',
   'calls.network.endpoint': 'looking up the public endpoint of a tunnel',
   'calls.network.lease': 'leasing a LAN address',
+  'calls.network.subnet': 'allocating a subnet',
   'calls.network.withdraw': 'removing replicas from routing',
   'calls.port.connect': 'connecting to the port',
   'calls.quota.admit': 'checking the quota',

@@ -1,6 +1,8 @@
 /** English templates for the messages of `agent/network`. */
 export const network = {
   'network.starting': 'The container network is starting.',
+  'network.lan-on-worker':
+    'A worker host cannot join the macvlan network "{network}". Deploy the app to a cluster of full members.',
   'network.lan-exhausted':
     'Network "{network}" has no free address in {range}. Remove containers from it, or recreate it with a larger range.',
   'network.lan-slice-exhausted':
@@ -37,6 +39,7 @@ export const network = {
   'network.field-subnet-taken': 'overlaps the subnet of the network "{name}"',
   'network.field-unknown': 'network "{name}" does not exist. Create it first: shoal network create {name}',
   'network.field-second-macvlan': '"{first}" and "{name}" are both macvlan networks, and a container can join only one',
+  'network.field-macvlan-workers': 'worker hosts cannot join the macvlan network "{name}". Do not allow workers for this app',
   'network.event-created': 'network {name} was created',
   'network.event-deleted': 'network {name} was deleted',
   'network.reaches-no-host':

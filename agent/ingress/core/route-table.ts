@@ -1,3 +1,4 @@
+import { WORKER_LABEL } from '../../../protocol/worker-labels.ts';
 import { fitsConstraint } from '../../../protocol/fits-constraint.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { toDnsLabel } from '../../../protocol/names.ts';
@@ -66,9 +67,10 @@ export const proxyProtocolPortsOf = ({ proxyProtocolPorts = {} }: IngressSetting
 
 /** Checks whether a host with these labels serves the HTTP routes. One that joined behind NAT does only if a selector matches it. */
 export const isIngressHost = ({ selector }: IngressSettings, labels: Readonly<Record<string, string>>): boolean =>
-  selector.length === 0
+  labels[WORKER_LABEL] === undefined &&
+  (selector.length === 0
     ? labels[BEHIND_NAT_LABEL] !== 'true' || labels[WAS_REACHABLE_LABEL] === 'true'
-    : selector.every((constraint) => fitsConstraint(labels, constraint));
+    : selector.every((constraint) => fitsConstraint(labels, constraint)));
 
 const subdomainBinding = (subdomain: string, domain = 'DOMAIN'): string => `${subdomain}.${domain}`;
 

@@ -85,7 +85,7 @@ export function createFloatingModule(deps: FloatingDeps) {
     };
   });
   const askHosts = async () => {
-    const ask = queryAllHosts(view, async (id, name) => ({ ...(await calls.call(id, statusCall, {})), id, name }));
+    const ask = queryAllHosts({ hosts: () => view.members() }, async (id, name) => ({ ...(await calls.call(id, statusCall, {})), id, name }));
     const { responses, missing } = await ask;
     return {
       reports: responses.map(({ response }) => response),
@@ -109,7 +109,7 @@ export function createFloatingModule(deps: FloatingDeps) {
       isSelected: selector.every((each) => fitsConstraint(view.host(report.id)?.labels ?? {}, each)),
     }));
     // A host that does not respond still has the addresses that it advertises.
-    const advertised = view.hosts().map(({ hostId, name }) => {
+    const advertised = view.members().map(({ hostId, name }) => {
       const routers = view.addressesOf(hostId).flatMap((multiaddr) => multiaddr.split('/')[2] ?? []);
       return { name, addresses: [], routers, isSelected: false };
     });

@@ -1,3 +1,4 @@
+import type { SubnetRecord } from '../../../protocol/schemas/network.ts';
 import { addressToNumber, formatCidr, numberToAddress, parseCidr } from '../../../protocol/ipv4.ts';
 import { hashHex } from '../../lib/core/hash.ts';
 import { compareText } from '../../lib/core/order.ts';
@@ -97,4 +98,15 @@ export function winningAllocations<C extends { readonly claimedAt: string }>(
     if (isOlder) winners.set(allocated(allocation), allocation);
   }
   return winners;
+}
+
+/**
+ * Leaves out the workers that have the WireGuard key of a member or of an older worker, because WireGuard keeps one peer per key.
+ * A member refuses such a key, unless it has not received the other allocation yet.
+ */
+export function withoutCopiedKeys(all: readonly SubnetRecord[], isWorker: (hostId: string) => boolean): SubnetRecord[] {
+  const { members = [], workers = [] } = Object.groupBy(all, ({ hostId }) => (isWorker(hostId) ? 'workers' : 'members'));
+  const taken = new Set(members.map(({ publicKey }) => publicKey));
+  const oldest = winningAllocations(workers, ({ publicKey }) => publicKey, ({ hostId }) => hostId);
+  return [...members, ...oldest.values().filter(({ publicKey }) => !taken.has(publicKey))];
 }

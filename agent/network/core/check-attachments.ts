@@ -13,14 +13,14 @@ import { errorIf, labelled } from './networks.ts';
  */
 export function checkAttachments(command: SpecCommand, view: CatalogView): void {
   const spec = specOfCommand(command, view);
-  const fieldErrors = validateAttachments(spec?.networks ?? [], view);
+  const fieldErrors = validateAttachments(spec?.networks ?? [], spec?.allowWorkers === true, view);
   if (fieldErrors.length > 0)
     throw new ShoalError('invalid-request', msg('apps.invalid-spec', { errors: labelled(fieldErrors) }), {
       fieldErrors,
     });
 }
 
-function validateAttachments(attachments: readonly NetworkAttachment[], view: CatalogView): FieldError[] {
+function validateAttachments(attachments: readonly NetworkAttachment[], allowWorkers: boolean, view: CatalogView): FieldError[] {
   const names = attachments.map(({ name }) => name);
   const recordOf = (name: string) => view.get(networkRecords.key(name));
   const first = names.find((name) => recordOf(name)?.macvlan !== undefined);
@@ -31,6 +31,7 @@ function validateAttachments(attachments: readonly NetworkAttachment[], view: Ca
     const network = recordOf(name);
     if (network === undefined) return { pointer, detail: msg('network.field-unknown', { name }) };
     if (network.macvlan === undefined || first === undefined) return [];
+    if (allowWorkers) return { pointer, detail: msg('network.field-macvlan-workers', { name }) };
     return errorIf(name !== first, pointer, msg('network.field-second-macvlan', { name, first }));
   });
 }

@@ -55,6 +55,7 @@ export interface NetworkHost {
   readonly condition: 'up' | 'standby' | 'lost';
   /** Undefined until the host has reported its labels. */
   readonly zone?: string | undefined;
+  readonly isWorker?: boolean;
 }
 
 /** Returns the name of a network that is unique in the mesh. */
@@ -62,7 +63,7 @@ export const qualifiedName = (group: string, name: string): string =>
   name === DEFAULT_NETWORK ? `${group}/${name}` : name;
 
 /** Returns the networks that a spec joins, by the names used in the spec. */
-const attachmentsOf = ({
+export const attachmentsOf = ({
   networks,
   networkMode,
 }: Pick<StoredSpec, 'networks' | 'networkMode'>): readonly NetworkAttachment[] =>
@@ -106,10 +107,11 @@ export function deployedRoles(catalog: CatalogView, app: App): readonly RoleSpec
   return all.filter((role, index) => all.findIndex(({ name }) => name === role.name) === index);
 }
 
-export function peerOf({ allocation: { hostId, publicKey, subnet, port }, address, condition }: NetworkHost): Peer {
+export function peerOf({ allocation, address, condition, isWorker }: NetworkHost): Peer {
+  const { hostId, publicKey, subnet, port } = allocation;
   const endpoint =
     address === undefined ? {} : { endpoint: `${address.includes(':') ? `[${address}]` : address}:${port}` };
-  return { hostId, publicKey, ...endpoint, subnet, isLost: condition === 'lost' };
+  return { hostId, publicKey, ...endpoint, subnet, isLost: condition === 'lost', ...(isWorker && { isWorker }) };
 }
 
 /** Converts a container of a host record, if it has an address. To save memory, it shares an equal list of networks with `sibling`. */

@@ -1,4 +1,6 @@
+import { contains } from '../../../protocol/ipv4.ts';
 import { backoffMs } from '../../lib/core/backoff.ts';
+import { isAddress } from './literals.ts';
 import { parseEndpoint } from './tunnel-changes.ts';
 
 /** Both ends start their attempts at multiples of this on the wall clock. */
@@ -54,6 +56,20 @@ export interface DirectPathFacts {
   /** It does not respond through the tunnel. */
   readonly isFailing: boolean;
   readonly hasRelay: boolean;
+}
+
+/** "This network", loopback, link-local (with the metadata service), and multicast and reserved addresses (RFC 6890). */
+const LOCAL_RANGES = ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/3'];
+
+/** Keeps the addresses at which another machine can be. A worker chooses its own, and they must not lead into the sender or the mesh. */
+export function trustedEnd({ publicEndpoint, privateAddress, port }: TunnelEnd, range: string): TunnelEnd {
+  const isRemote = (ip = '') =>
+    isAddress(ip) ? ![...LOCAL_RANGES, range].some((each) => contains(each, ip)) : /^[23][\da-f]{3}:[\da-f:]+$/.test(ip);
+  return {
+    publicEndpoint: isRemote(parseEndpoint(publicEndpoint)?.host) ? publicEndpoint : undefined,
+    privateAddress: isRemote(privateAddress) ? privateAddress : undefined,
+    port,
+  };
 }
 
 const withPort = (host: string | undefined, port: number): string | undefined =>

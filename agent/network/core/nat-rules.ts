@@ -13,6 +13,11 @@ interface NatRules {
   readonly forward: readonly string[];
 }
 
+/** All subnets have the same size, so the mask of one turns any address into the first address of its subnet. */
+export const maskOf = (subnet: string): string => numberToAddress(2 ** 32 - parseCidr(cidr(subnet)).size);
+
+export const firstAddressOf = (subnet: string): string => numberToAddress(parseCidr(cidr(subnet)).first);
+
 /** Renders the rules that let agents connect through the tunnel and, on a reachable member, those that relay between hosts behind NAT. */
 export function natRules({ nat, peers, subnet }: NetworkState): NatRules {
   const none = { objects: [], guardIn: [], input: [], output: [], forward: [] };
@@ -22,14 +27,13 @@ export function natRules({ nat, peers, subnet }: NetworkState): NatRules {
   const input = ports === '' ? [] : [`${fromAgent} tcp dport { ${ports} } goto allow`];
   const relayed = peers.filter(({ hostId }) => nat.hostIds.includes(hostId));
   if (nat.report !== undefined || relayed.length < 2) return { ...none, input };
-  // All subnets have the same size.
-  const mask = numberToAddress(2 ** 32 - parseCidr(cidr(subnet)).size);
+  const mask = maskOf(subnet);
   const isRelayed = `iifname "${TUNNEL}" ip saddr & ${mask} @relayed ip daddr & ${mask} @relayed`;
-  const firstAddresses = relayed.map((peer) => numberToAddress(parseCidr(cidr(peer.subnet)).first));
+  const firstAddresses = relayed.map((peer) => firstAddressOf(peer.subnet));
   return {
     objects: set('relayed', 'ipv4_addr', firstAddresses),
     // The two ends filter. A relay may see only part of a connection, and must neither translate it nor spend its conntrack table on it.
-    guardIn: [`${isRelayed} notrack`],
+    guardIn: [`${isRelayed} notrack accept`],
     input,
     // The kernel sends one for a packet that leaves on the interface on which it came.
     output: [`oifname "${TUNNEL}" icmp type redirect drop`],

@@ -26,10 +26,10 @@ export interface NetworkState {
   readonly subnet: string;
   /** The UDP port on which WireGuard listens. */
   readonly port: number;
-  /** The MTU of the tunnel: the smallest of all hosts. */
+  /** The MTU of the tunnel: the smallest of this host and all members. */
   readonly mtu: number;
   readonly peers: readonly Peer[];
-  /** Absent while no host is behind NAT. */
+  /** Absent while no host is a worker or behind NAT. */
   readonly nat?: NatSettings;
   /** All containers in the mesh that have an address. Those in `subnet` are local, and are listed before they start. */
   readonly containers: readonly NetworkContainer[];
@@ -90,10 +90,12 @@ export interface Peer {
   readonly subnet: string;
   /** The host is dead and does not respond through the tunnel. Connections to its subnet are reset when this becomes true. */
   readonly isLost: boolean;
+  /** It is not trusted to filter what it sends, and is never given an endpoint: it opens the tunnel itself. */
+  readonly isWorker?: boolean;
 }
 
 export interface NatSettings {
-  /** The peers that are behind NAT. */
+  /** The peers that are behind NAT. Workers always count as such. */
   readonly hostIds: readonly HostId[];
   /** The TCP ports of this host's agent, which other agents reach through the tunnel. */
   readonly agentPorts: readonly number[];

@@ -14,6 +14,7 @@ import {
   TUNNEL,
 } from './network-state.ts';
 import { chain, element, type NftObject, set } from './nft-table.ts';
+import { workerFilter } from './worker-filter.ts';
 
 export const TABLE = 'shoal';
 /** The packet mark of what the table has allowed. iptables drops container traffic without it, so a missing table blocks everything. */
@@ -216,15 +217,17 @@ function filters(state: NetworkState): NftObject[] {
   const gateway = gatewayOf(subnet);
   const floating = floatingRules(state);
   const hasHostMode = state.containers.some((container) => container.isHostMode && container.address === gateway);
-  const nat = natRules(state);
+  const [nat, workers] = [natRules(state), workerFilter(state)];
   return [
     ...nat.objects,
+    ...workers.objects,
     chain('guard_in', [
       'type filter hook prerouting priority -310;',
       `iifname "${BRIDGE}" ip saddr != ${subnet} meta mark & ${ALLOWED_MARK} == 0 drop`,
       `iifname != ${OURS_OR_LOOPBACK} ip daddr ${range} drop`,
       `iifname != ${OURS_OR_LOOPBACK} ip saddr ${range} drop`,
       ...nat.guardIn,
+      workers.guardIn,
     ]),
     // Policy routing, as a VPN client sets it up, can bypass the routes that keep this traffic in the tunnel.
     chain('guard_out', [
@@ -235,6 +238,7 @@ function filters(state: NetworkState): NftObject[] {
     // `allow` also opens the host's own firewall. `accept` leaves the decision to it.
     chain('input', [
       'type filter hook input priority -10;',
+      workers.input,
       checkEgress(serviceRange),
       ...floating.input,
       'ct state established,related accept',
@@ -258,7 +262,7 @@ function filters(state: NetworkState): NftObject[] {
       `ip daddr @dnsrr ct mark set ct mark | ${BALANCED_MARK}`,
       'ip saddr vmap @containers',
     ]),
-    // The sender's host has decided. This host vetoes only senders that it knows, so a new container works before its record arrives.
+    // The sender's host, a member, has decided. This host vetoes only senders that it knows, so a new container works before its record arrives.
     chain('from_tunnel', ['ip saddr != @known goto allow', 'ip daddr vmap @containers']),
     chain('forward', [
       'type filter hook forward priority -10;',
@@ -267,6 +271,7 @@ function filters(state: NetworkState): NftObject[] {
       ...nat.forward,
       checkEgress(range),
       'tcp flags syn tcp option maxseg size set rt mtu',
+      workers.forward,
       'ct state vmap { established : goto allow, related : goto allow, invalid : drop }',
       `${IS_ROUTED} accept`,
       `iifname "${BRIDGE}" jump from_container`,

@@ -58,6 +58,7 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.logs.read': '打开日志',
   'calls.network.endpoint': '查询隧道的公网端点',
   'calls.network.lease': '租用局域网地址',
+  'calls.network.subnet': '分配子网',
   'calls.network.withdraw': '从路由中移除副本',
   'calls.port.connect': '连接端口',
   'calls.quota.admit': '检查配额',

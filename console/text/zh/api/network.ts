@@ -2,6 +2,7 @@ import type { network as english } from '../../../../protocol/messages/network.t
 
 export const network: Record<keyof typeof english, string> = {
   'network.starting': '容器网络正在启动。',
+  'network.lan-on-worker': '工作主机无法加入 macvlan 网络“{network}”。请将应用部署到由完整成员组成的集群。',
   'network.lan-exhausted': '网络“{network}”在 {range} 中没有空闲地址。请移除其中的容器，或使用更大的范围重新创建它。',
   'network.lan-slice-exhausted':
     '其他主机不可达期间，本主机只能使用 {range} 的一部分，网络“{network}”在这部分中没有空闲地址。请恢复这些主机，或将它们从网格中移除。',
@@ -36,6 +37,7 @@ export const network: Record<keyof typeof english, string> = {
   'network.field-subnet-taken': '与网络“{name}”的子网重叠',
   'network.field-unknown': '网络“{name}”不存在。请先创建：shoal network create {name}',
   'network.field-second-macvlan': '“{first}”和“{name}”都是 macvlan 网络，一个容器只能加入其中一个',
+  'network.field-macvlan-workers': '工作主机无法加入 macvlan 网络“{name}”。请不要允许此应用使用工作主机',
   'network.event-created': '已创建网络 {name}',
   'network.event-deleted': '已删除网络 {name}',
   'network.reaches-no-host':
