@@ -5,6 +5,32 @@ export const PLACEHOLDERS = [
 ];
 export type TemplateValues = Readonly<Record<(typeof PLACEHOLDERS)[number], string>>;
 
+/** The host that runs a replica. */
+export interface TemplateHost {
+  readonly hostId: string;
+  readonly hostName: string;
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+/** Returns the values of the placeholders for one replica. */
+export function templateValuesOf(
+  { group, app, appUid, replica, containerId }: Readonly<Record<'group' | 'app' | 'appUid' | 'containerId', string>> & { readonly replica: number },
+  { hostId, hostName, labels: { arch = '', os = '' } }: TemplateHost,
+): TemplateValues {
+  const taskId = containerId.replace('ct_', '').toLowerCase();
+  return {
+    'Service.ID': appUid,
+    'Service.Name': `${group}_${app}`,
+    'Task.ID': taskId,
+    'Task.Name': `${group}_${app}.${replica + 1}.${taskId}`,
+    'Task.Slot': String(replica + 1),
+    'Node.ID': hostId,
+    'Node.Hostname': hostName,
+    'Node.Platform.Architecture': arch.replace('amd64', 'x86_64').replace('arm64', 'aarch64'),
+    'Node.Platform.OS': os,
+  };
+}
+
 /** The source of a regular expression that matches one placeholder, such as `{{.Task.Slot}}`, and captures its name. */
 export const PLACEHOLDER = `\\{\\{ *\\.(${PLACEHOLDERS.join('|').replaceAll('.', '\\.')}) *\\}\\}`;
 const LABEL = '\\{\\{ *index +\\.Service\\.Labels +"([^"]{1,255})" *\\}\\}';

@@ -6,7 +6,7 @@ import { Timestamp } from '../../protocol/schemas/common.ts';
 import { HostIntent } from '../../protocol/schemas/host.ts';
 import { TokenRecord } from '../../protocol/schemas/join-token.ts';
 import { RebalanceRecord } from '../../protocol/schemas/move.ts';
-import { NetworkSettings } from '../../protocol/schemas/network.ts';
+import { NetworkSettings, SubnetRecord } from '../../protocol/schemas/network.ts';
 import { Reachability } from '../../protocol/schemas/reachability.ts';
 import { PastAssignment, WorkerAssignment } from '../../protocol/schemas/worker.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
@@ -99,6 +99,16 @@ export const outsidePauseRecord = defineRecordKind({
   name: 'settings/outside-pause',
   schema: OutsidePause,
   topics: ['members'],
+});
+
+/** The subnet allocated to each host. The `network` module writes it. */
+export const subnetRecords = defineRecordKind({
+  name: 'subnets',
+  schema: SubnetRecord,
+  path: (hostId: HostId) => hostId,
+  idOf: (allocation) => [allocation.hostId] as const,
+  retention: { isEssential: true },
+  topics: ['hosts'],
 });
 
 /** The replicas that stewards have awarded to workers. */

@@ -10,10 +10,10 @@ import {
   type WorkerFacts,
 } from './core/trusted-record.ts';
 import type { MeshView } from './mesh-view.ts';
-import { assignmentRecords, hostIntentRecords, memberRecords } from './records.ts';
+import { assignmentRecords, hostIntentRecords, memberRecords, subnetRecords } from './records.ts';
 
 /** The kinds that `trustedRecord` depends on. Their keys continue with a host's id. */
-const FACT_KINDS = [assignmentRecords, hostIntentRecords, memberRecords];
+const FACT_KINDS = [assignmentRecords, hostIntentRecords, memberRecords, subnetRecords];
 
 /** Keeps the records of workers as they were signed, and passes on only what the catalog confirms. */
 export class WorkerRecords {
@@ -71,6 +71,7 @@ export class WorkerRecords {
       name: this.#catalog.get(memberRecords.key(hostId))?.value.name ?? '',
       labels: this.#view.intentOf(hostId)?.labels ?? {},
       assignments: this.#view.assignmentsOn(hostId),
+      subnet: this.#catalog.get(subnetRecords.key(hostId))?.value.subnet,
     };
   }
 }

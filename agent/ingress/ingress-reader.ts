@@ -41,7 +41,7 @@ export interface IngressReaderDeps {
   readonly commandTable: CommandTable;
   readonly table: () => RouteTable;
   readonly view: Pick<MeshView, 'visitorAddressOf' | 'nameOf'> & {
-    hosts(): readonly Pick<ReturnType<MeshView['hosts']>[number], 'hostId' | 'name' | 'status' | 'labels' | 'record'>[];
+    members(): readonly Pick<ReturnType<MeshView['hosts']>[number], 'hostId' | 'name' | 'status' | 'labels' | 'record'>[];
   };
   readonly network: Pick<NetworkHandle, 'services'>;
   readonly locality?: () => Locality | undefined;
@@ -105,7 +105,7 @@ export function createIngressReader({
       const address = status === 'alive' ? addressOf(hostId) : undefined;
       return address === undefined ? [] : { address, isSelected: isIngressHost(settings, labels) };
     });
-    const findings = routeFindings(reportsOf(view.hosts()));
+    const findings = routeFindings(reportsOf(view.members()));
     const certificateWarningOf = certificates.warnings();
     return (record) => {
       const { appUid: _, ...fields } = record;
@@ -143,7 +143,7 @@ export function createIngressReader({
 
   return {
     routes({ group, app, isFailing = false }) {
-      const { problemOf } = routeFindings(reportsOf(view.hosts()));
+      const { problemOf } = routeFindings(reportsOf(view.members()));
       const found = table()
         .all.filter((route) => (group ?? route.group) === route.group && (app ?? route.app) === route.app)
         .filter((route) => !isFailing || problemOf(route) !== undefined || followsUndeclaredRole(route));

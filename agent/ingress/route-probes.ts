@@ -26,7 +26,7 @@ const call = defineCall('ingress.probe', {
 });
 
 export interface RouteProbesDeps extends Pick<PortQueriesDeps, 'calls' | 'network'> {
-  readonly view: Pick<MeshView, 'hosts' | 'visitorAddressOf' | 'isBehindNat' | 'nameOf'>;
+  readonly view: Pick<MeshView, 'members' | 'visitorAddressOf' | 'isBehindNat' | 'nameOf'>;
   readonly prober: Pick<Prober, 'accepts'>;
   readonly ports: Pick<PortQueries, 'ofServices'>;
   readonly table: () => RouteTable;

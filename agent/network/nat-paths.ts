@@ -221,8 +221,7 @@ export class NatPaths {
       [...hosts.all()].flatMap(([hostId, { condition }]) => {
         const host = view.host(hostId);
         const isGone = condition === 'lost' || host?.record?.isShuttingDown;
-        // All members can relay once the mesh has workers, which do not know their features.
-        if (hostId === self || isGone || this.#isBehindNat(hostId) || !(view.isWorker(self) || canRelay(hostId))) return [];
+        if (hostId === self || isGone || this.#isBehindNat(hostId) || !canRelay(hostId)) return [];
         return { hostId, isInOwnZone: host?.labels.zone === view.host(self)?.labels.zone };
       }),
     );

@@ -1,7 +1,7 @@
-import type { ContainerId, HostId } from '../../protocol/ids.ts';
+import type { ContainerId } from '../../protocol/ids.ts';
 import { DatabaseLinkRecord } from '../../protocol/schemas/database-link.ts';
 import { NetworkExceptionsRecord } from '../../protocol/schemas/egress.ts';
-import { LanLeaseRecord, NetworkRecord, ServiceAddressRecord, SubnetRecord } from '../../protocol/schemas/network.ts';
+import { LanLeaseRecord, NetworkRecord, ServiceAddressRecord } from '../../protocol/schemas/network.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 /** Named networks. The default network of a group has no record. */
@@ -11,16 +11,6 @@ export const networkRecords = defineRecordKind({
   path: (name: string) => name,
   idOf: (network) => [network.name] as const,
   topics: ['apps'],
-});
-
-/** The subnet allocated to each host. */
-export const subnetRecords = defineRecordKind({
-  name: 'subnets',
-  schema: SubnetRecord,
-  path: (hostId: HostId) => hostId,
-  idOf: (allocation) => [allocation.hostId] as const,
-  retention: { isEssential: true },
-  topics: ['hosts'],
 });
 
 /** The virtual IP address allocated to each app, and to each of its roles. */

@@ -10,7 +10,7 @@ import { evictionRecords, memberRecords, networkSettingsRecord } from '../hosts/
 import type { Clock } from '../lib/clock.ts';
 import { Emitter } from '../lib/emitter.ts';
 import { chooseSubnet, winningAllocations, withoutCopiedKeys } from './core/address-plan.ts';
-import { subnetRecords } from './records.ts';
+import { subnetRecords } from '../hosts/records.ts';
 
 export interface SubnetAllocatorDeps {
   readonly catalog: Catalog;

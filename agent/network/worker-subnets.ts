@@ -7,7 +7,7 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Calls } from '../mesh/calls.ts';
 import { defineCall, NoFields, QUERY_MS } from '../mesh/define-call.ts';
-import { subnetRecords } from './records.ts';
+import { subnetRecords } from '../hosts/records.ts';
 import { hasTunnel, type SubnetAllocator, type TunnelSettings } from './subnet-allocator.ts';
 
 /** Each change makes every member configure its tunnel again, so a worker gets at most one in this time. */

@@ -1,3 +1,4 @@
+import { assignedNetworkOf } from '../hosts/core/trusted-network.ts';
 import { featuresUsed } from '../../protocol/features-used.ts';
 import type { ContainerId, HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
@@ -132,6 +133,7 @@ export class GuardedHostCalls extends HostCalls {
       ...(spec.resolvedImage && { resolvedImage: spec.resolvedImage }),
       ...(spec.allowWorkers && { allowWorkers: true }),
       ...replicaReservationOf(spec),
+      network: assignedNetworkOf(spec),
       awardedAt: new Date(this.#deps.clock.nowMs()).toISOString(),
     };
   }

@@ -6,7 +6,7 @@ import { HostIdSchema, Name, VolumeName } from '../../protocol/schemas/common.ts
 import { CopyId } from '../../protocol/schemas/volume.ts';
 import { isReachable } from '../hosts/core/placed-container.ts';
 import { defineCall } from '../mesh/define-call.ts';
-import { subnetRecords } from '../network/records.ts';
+import { subnetRecords } from '../hosts/records.ts';
 import { isCurrent } from '../volumes/core/copies.ts';
 import { copyRecords } from '../volumes/records.ts';
 import type { StandbysContext } from './context.ts';

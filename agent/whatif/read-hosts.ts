@@ -10,7 +10,7 @@ import { isIngressHost } from '../ingress/core/route-table.ts';
 import { ingressSettingsRecord } from '../ingress/records.ts';
 import { hostInAddress } from '../mesh/core/host-in-address.ts';
 import { capacityOf } from '../network/core/address-plan.ts';
-import { subnetRecords } from '../network/records.ts';
+import { subnetRecords } from '../hosts/records.ts';
 import { entryBytesOf } from '../placement/core/entry-bytes.ts';
 import { createLedger, totals } from '../placement/core/ledger.ts';
 import { defaultPortRange, type PortKey } from '../placement/core/ports.ts';

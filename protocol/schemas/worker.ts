@@ -2,6 +2,9 @@ import Type from 'typebox';
 import { requiresFeature, WORKER_HOSTS } from '../features.ts';
 import { AppName, Bytes, ContainerIdSchema, HostIdSchema, Name, Timestamp } from './common.ts';
 import { ResolvedImageName } from './image.ts';
+import { containerNetworkFields, networkSpecFields } from './network.ts';
+import { RoleName } from './role.ts';
+import { limits } from '../limits.ts';
 
 /** Marks a host as a worker. It is set from the join token, and never changes. */
 export const WorkerRole = Type.Object(
@@ -33,6 +36,14 @@ export const WorkerAssignment = Type.Object({
   allowWorkers: Type.Optional(Type.Boolean()),
   memoryReservationBytes: Bytes,
   cpuMilli: Type.Integer({ minimum: 0 }),
+  /** What its spec says about networks, names and roles. Without it, the container is on no network. */
+  network: Type.Optional(
+    Type.Object({
+      ...networkSpecFields,
+      hostname: containerNetworkFields.hostname,
+      roles: Type.Optional(Type.Array(RoleName, { maxItems: limits.roles })),
+    }),
+  ),
   awardedAt: Timestamp,
   /** Present once the worker was told to remove the container: when the assignment ends, even if the worker keeps reporting it. */
   endsAt: Type.Optional(Timestamp),

@@ -6,7 +6,8 @@ import { manifestRecords, namespaceRecords, repositoryRecords, tagRecords } from
 import { meshKeyRecords } from '../../keys/records.ts';
 import { EVICTION_PREFIX, MEMBER_PREFIX } from '../../mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../mesh/core/records/record.ts';
-import { lanLeaseRecords, subnetRecords } from '../../network/records.ts';
+import { lanLeaseRecords } from '../../network/records.ts';
+import { subnetRecords } from '../../hosts/records.ts';
 import { scheduleRecords, snapshotRecords, stackSnapshotRecords } from '../../snapshots/records.ts';
 import { copyRecords, volumeRecords } from '../../volumes/records.ts';
 import { valuesOf } from './restored-records.ts';

@@ -1,6 +1,7 @@
 import type { Capacity, ContainerState, HostRecord } from '../../../protocol/schemas/host.ts';
 import type { WorkerAssignment } from '../../../protocol/schemas/worker.ts';
 import { WORKER_MEMORY_LABEL } from '../../../protocol/worker-labels.ts';
+import { withTrustedNetwork } from './trusted-network.ts';
 
 /** What the catalog says about a worker. */
 export interface WorkerFacts {
@@ -8,6 +9,8 @@ export interface WorkerFacts {
   /** The labels from the join token and from admins. */
   readonly labels: Readonly<Record<string, string>>;
   readonly assignments: readonly WorkerAssignment[];
+  /** Without it, its containers have no address. */
+  readonly subnet?: string | undefined;
 }
 
 /** The labels that only the machine can know. A false one harms only the worker's own replicas. */
@@ -36,7 +39,7 @@ export function falseClaimsIn(record: HostRecord, { name, labels }: WorkerFacts)
 }
 
 /** Returns the part of a worker's record that members believe. A field that is not named here is dropped. */
-export function trustedRecord(record: HostRecord, { name, labels, assignments }: WorkerFacts): HostRecord {
+export function trustedRecord(record: HostRecord, { name, labels, assignments, subnet }: WorkerFacts): HostRecord {
   const zone = labels.zone ?? '';
   const detected = Object.entries(record.labels).filter(([label]) => MACHINE_LABELS.includes(label));
   const { tasks, inventory, isShuttingDown, network, paths, volumePlugins } = record;
@@ -50,7 +53,7 @@ export function trustedRecord(record: HostRecord, { name, labels, assignments }:
     protocolVersion: record.protocolVersion,
     engine: record.engine,
     capacity: trustedCapacity(record.capacity, memoryLimitOf(labels)),
-    containers: trustedContainers(record.containers, assignments),
+    containers: trustedContainers(record.containers, assignments, { hostId: record.hostId, hostName: name, labels: record.labels, subnet }),
     unmanaged: record.unmanaged,
     images: record.images,
     ...(tasks && { tasks }),
@@ -65,13 +68,14 @@ export function trustedRecord(record: HostRecord, { name, labels, assignments }:
 function trustedContainers(
   reported: readonly ContainerState[],
   assignments: readonly WorkerAssignment[],
+  host: Parameters<typeof withTrustedNetwork>[2],
 ): ContainerState[] {
   const left = new Map(assignments.map((assignment) => [assignment.containerId, assignment]));
   return reported.flatMap((container) => {
     const assignment = left.get(container.id);
     if (assignment === undefined) return [];
     left.delete(container.id);
-    const { resolvedImage: _image, ...state } = container;
+    const { resolvedImage: _image, ...state } = withTrustedNetwork(container, assignment, host);
     const hasEnded = container.phase === 'completed' || container.phase === 'failed';
     return { ...state, ...assignedFields(assignment), ...(hasEnded && { memoryBytes: 0, cpuMilli: 0 }) };
   });

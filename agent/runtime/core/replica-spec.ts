@@ -1,18 +1,11 @@
 import { mapExtras } from '../../../protocol/extra-containers.ts';
 import type { ResolvedSpec } from '../../../protocol/schemas/version.ts';
-import { expandTemplates, type TemplateValues } from '../../../protocol/swarm-templates.ts';
+import { expandTemplates, type TemplateHost, templateValuesOf } from '../../../protocol/swarm-templates.ts';
 import type { ContainerIdentity } from './container.ts';
 import { defaultHostname, fitHostname } from './hostname.ts';
 
-/** The host that runs a replica. */
-export interface ReplicaHost {
-  readonly hostId: string;
-  readonly hostName: string;
-  readonly labels: Readonly<Record<string, string>>;
-}
-
 /** Returns the spec of one replica: with its host name, the variables that identify it, and its templates expanded. */
-export function replicaSpec(identity: ContainerIdentity, host: ReplicaHost): ResolvedSpec {
+export function replicaSpec(identity: ContainerIdentity, host: TemplateHost): ResolvedSpec {
   const { spec, group, app, replica } = identity;
   const values = templateValuesOf(identity, host);
   const labels = new Map(Object.entries({ 'com.docker.stack.namespace': group, ...spec.labels }));
@@ -38,22 +31,4 @@ export function replicaSpec(identity: ContainerIdentity, host: ReplicaHost): Res
     return { ...expanded, hostname: fitHostname(expandTemplates(spec.hostname, values)) };
   // As in Docker, a container in host mode has the name of its host.
   return spec.networkMode === 'host' ? expanded : { ...expanded, hostname: defaultHostname(identity) };
-}
-
-function templateValuesOf(
-  { group, app, appUid, replica, containerId }: ContainerIdentity,
-  { hostId, hostName, labels: { arch = '', os = '' } }: ReplicaHost,
-): TemplateValues {
-  const taskId = containerId.replace('ct_', '').toLowerCase();
-  return {
-    'Service.ID': appUid,
-    'Service.Name': `${group}_${app}`,
-    'Task.ID': taskId,
-    'Task.Name': `${group}_${app}.${replica + 1}.${taskId}`,
-    'Task.Slot': String(replica + 1),
-    'Node.ID': hostId,
-    'Node.Hostname': hostName,
-    'Node.Platform.Architecture': arch.replace('amd64', 'x86_64').replace('arm64', 'aarch64'),
-    'Node.Platform.OS': os,
-  };
 }

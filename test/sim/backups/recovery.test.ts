@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { readOffsiteBackup } from '../../../agent/backups/recovery/read-offsite-backup.ts';
 import type { Actor } from '../../../agent/catalog/core/permission.ts';
-import { subnetRecords } from '../../../agent/network/records.ts';
+import { subnetRecords } from '../../../agent/hosts/records.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import type { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, MiB, onEngines, onMesh } from '../framework/agent-scenario.ts';

@@ -4,7 +4,8 @@ import { appRecords, groupRecords, versionRecords } from '../../../../agent/apps
 import type { CreateContainer } from '../../../../agent/docker/engine.ts';
 import type { CatalogWrite } from '../../../../agent/mesh/core/records/draft.ts';
 import { chooseSubnet } from '../../../../agent/network/core/address-plan.ts';
-import { serviceAddressRecords, subnetRecords } from '../../../../agent/network/records.ts';
+import { serviceAddressRecords } from '../../../../agent/network/records.ts';
+import { subnetRecords } from '../../../../agent/hosts/records.ts';
 import { engineName } from '../../../../agent/runtime/core/engine-name.ts';
 import { labelKeys } from '../../../../agent/runtime/labels.ts';
 import { type ContainerId, newId } from '../../../../protocol/ids.ts';
