@@ -14,7 +14,13 @@ export interface TemplateHost {
 
 /** Returns the values of the placeholders for one replica. */
 export function templateValuesOf(
-  { group, app, appUid, replica, containerId }: Readonly<Record<'group' | 'app' | 'appUid' | 'containerId', string>> & { readonly replica: number },
+  {
+    group,
+    app,
+    appUid,
+    replica,
+    containerId,
+  }: Readonly<Record<'group' | 'app' | 'appUid' | 'containerId', string>> & { readonly replica: number },
   { hostId, hostName, labels: { arch = '', os = '' } }: TemplateHost,
 ): TemplateValues {
   const taskId = containerId.replace('ct_', '').toLowerCase();

@@ -66,7 +66,10 @@ export function createHostQueries({ calls, view, machine, monitor, status }: Hos
     return { rates: ratesOf(window), breakers: window.at(-1)?.stats.breakers.slice(0, BREAKERS_MAX) ?? [] };
   });
   const askAll = <R>(call: CallDefinition<object, R>) =>
-    queryAllHosts({ hosts: () => view.members() }, async (hostId, hostName) => ({ hostName, value: await calls.call(hostId, call, {}) }));
+    queryAllHosts({ hosts: () => view.members() }, async (hostId, hostName) => ({
+      hostName,
+      value: await calls.call(hostId, call, {}),
+    }));
 
   return {
     statuses: () => askAll(statusCall),
@@ -87,7 +90,11 @@ export function createHostQueries({ calls, view, machine, monitor, status }: Hos
           value.map((port) => [port, hostName] as const),
         ),
         // A worker serves no routes, so its ports must not block any.
-        ...view.containers().flatMap(({ ports, hostId, hostName }) => view.isWorker(hostId) ? [] : ports.map((port) => [portKey(port), hostName] as const)),
+        ...view
+          .containers()
+          .flatMap(({ ports, hostId, hostName }) =>
+            view.isWorker(hostId) ? [] : ports.map((port) => [portKey(port), hostName] as const),
+          ),
       ];
       return Object.fromEntries(used.filter(([port]) => wanted.has(port)));
     },

@@ -41,7 +41,10 @@ export interface IngressReaderDeps {
   readonly commandTable: CommandTable;
   readonly table: () => RouteTable;
   readonly view: Pick<MeshView, 'visitorAddressOf' | 'nameOf'> & {
-    members(): readonly Pick<ReturnType<MeshView['hosts']>[number], 'hostId' | 'name' | 'status' | 'labels' | 'record'>[];
+    members(): readonly Pick<
+      ReturnType<MeshView['hosts']>[number],
+      'hostId' | 'name' | 'status' | 'labels' | 'record'
+    >[];
   };
   readonly network: Pick<NetworkHandle, 'services'>;
   readonly locality?: () => Locality | undefined;

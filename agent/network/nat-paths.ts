@@ -104,11 +104,15 @@ export class NatPaths {
 
   start(): void {
     const { calls, controllers, dataplane, hosts, hostChanges, view } = this.#deps;
-    calls.serve(endpointCall, async (_request, { from, signal }) => {
-      const key = hosts.all().get(from)?.allocation.publicKey;
-      const endpoint = (await dataplane.tunnelPeers(signal)).find(({ publicKey }) => publicKey === key)?.endpoint;
-      return endpoint === undefined ? {} : { endpoint };
-    }, { allowWorker: () => true });
+    calls.serve(
+      endpointCall,
+      async (_request, { from, signal }) => {
+        const key = hosts.all().get(from)?.allocation.publicKey;
+        const endpoint = (await dataplane.tunnelPeers(signal)).find(({ publicKey }) => publicKey === key)?.endpoint;
+        return endpoint === undefined ? {} : { endpoint };
+      },
+      { allowWorker: () => true },
+    );
     const ifUsed = (hostId?: HostId) => (this.#settings || (hostId && this.#isBehindNat(hostId)) ? ['decide'] : []);
     this.#controller = controllers.define({
       name: 'nat-paths',

@@ -173,7 +173,9 @@ export class NetworkController implements NetworkHandle {
       if (hostId === self) return true;
       // A worker serves no routes, and its containers in host mode reach only the default network of their group.
       if (view.isWorker(hostId))
-        return senders?.some(({ networkMode, ...sender }) => networkMode !== 'none' && canSendTo(sender, container.networks));
+        return senders?.some(
+          ({ networkMode, ...sender }) => networkMode !== 'none' && canSendTo(sender, container.networks),
+        );
       return (
         container.isHostMode ||
         // A worker does not know which hosts route to it.

@@ -6,11 +6,10 @@ import { DEFAULT_NETWORK_RANGE, type SubnetRecord } from '../../protocol/schemas
 import type { Catalog } from '../catalog/catalog.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
-import { evictionRecords, memberRecords, networkSettingsRecord } from '../hosts/records.ts';
+import { evictionRecords, memberRecords, networkSettingsRecord, subnetRecords } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Emitter } from '../lib/emitter.ts';
 import { chooseSubnet, winningAllocations, withoutCopiedKeys } from './core/address-plan.ts';
-import { subnetRecords } from '../hosts/records.ts';
 
 export interface SubnetAllocatorDeps {
   readonly catalog: Catalog;

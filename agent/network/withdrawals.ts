@@ -115,7 +115,8 @@ export class Withdrawals {
     const { controller } = this.#deps;
     if (controller.applied === undefined) return { inFlight: 0 };
     const stopping = new Set(containerIds);
-    const isRouted = ({ id, hostId, phase }: NetworkContainer) => hostId === from && phase === undefined && stopping.has(id);
+    const isRouted = ({ id, hostId, phase }: NetworkContainer) =>
+      hostId === from && phase === undefined && stopping.has(id);
     const applied = await controller.waitFor(
       ({ services }) => !services.values().some(({ containers }) => containers.some(isRouted)),
       APPLY_MS,

@@ -4,10 +4,10 @@ import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { SubnetRecord } from '../../protocol/schemas/network.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
+import { subnetRecords } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Calls } from '../mesh/calls.ts';
 import { defineCall, NoFields, QUERY_MS } from '../mesh/define-call.ts';
-import { subnetRecords } from '../hosts/records.ts';
 import { hasTunnel, type SubnetAllocator, type TunnelSettings } from './subnet-allocator.ts';
 
 /** Each change makes every member configure its tunnel again, so a worker gets at most one in this time. */

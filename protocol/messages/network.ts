@@ -39,7 +39,8 @@ export const network = {
   'network.field-subnet-taken': 'overlaps the subnet of the network "{name}"',
   'network.field-unknown': 'network "{name}" does not exist. Create it first: shoal network create {name}',
   'network.field-second-macvlan': '"{first}" and "{name}" are both macvlan networks, and a container can join only one',
-  'network.field-macvlan-workers': 'worker hosts cannot join the macvlan network "{name}". Do not allow workers for this app',
+  'network.field-macvlan-workers':
+    'worker hosts cannot join the macvlan network "{name}". Do not allow workers for this app',
   'network.event-created': 'network {name} was created',
   'network.event-deleted': 'network {name} was deleted',
   'network.reaches-no-host':

@@ -57,7 +57,12 @@ const serviceState = fc
 const peer = { hostId: 'host2' as HostId, publicKey: `${'B'.repeat(42)}E=`, subnet: '10.208.2.0/24' };
 const settings = fc.record(
   {
-    peers: fc.constantFrom([], [{ ...peer, isLost: false }], [{ ...peer, isLost: true }], [{ ...peer, isLost: false, isWorker: true }]),
+    peers: fc.constantFrom(
+      [],
+      [{ ...peer, isLost: false }],
+      [{ ...peer, isLost: true }],
+      [{ ...peer, isLost: false, isWorker: true }],
+    ),
     portForwards: few(fc.record({ protocol: fc.constantFrom('tcp', 'udp'), port, service, targetPort: port }, plain)),
     proxyRedirects: few(fc.record({ service, port, proxyPort: port }, plain)),
     openPorts: fc.constantFrom(null, [80], [80, 81]),

@@ -53,7 +53,7 @@ export function syntheticIngress(mesh: SyntheticMesh): IngressReader {
     catalog: mesh.world,
     table,
     view: {
-      hosts: () =>
+      members: () =>
         mesh.allHosts.map(({ id, name, status, labels }) => ({ hostId: id, name, status, labels, record: undefined })),
       visitorAddressOf: (hostId) => hostOf(hostId)?.addresses[0]?.split('/')[2],
       nameOf: (hostId) => hostOf(hostId)?.name ?? hostId,

@@ -1,13 +1,12 @@
 import { ulid } from '../../../protocol/ids.ts';
 import { ownerRecords, teamRecords } from '../../access/records.ts';
 import { groupRecords, restoreRecord } from '../../apps/records.ts';
-import { evictionRecords } from '../../hosts/records.ts';
+import { evictionRecords, subnetRecords } from '../../hosts/records.ts';
 import { manifestRecords, namespaceRecords, repositoryRecords, tagRecords } from '../../images/records.ts';
 import { meshKeyRecords } from '../../keys/records.ts';
 import { EVICTION_PREFIX, MEMBER_PREFIX } from '../../mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../mesh/core/records/record.ts';
 import { lanLeaseRecords } from '../../network/records.ts';
-import { subnetRecords } from '../../hosts/records.ts';
 import { scheduleRecords, snapshotRecords, stackSnapshotRecords } from '../../snapshots/records.ts';
 import { copyRecords, volumeRecords } from '../../volumes/records.ts';
 import { valuesOf } from './restored-records.ts';

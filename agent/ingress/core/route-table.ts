@@ -1,4 +1,3 @@
-import { WORKER_LABEL } from '../../../protocol/worker-labels.ts';
 import { fitsConstraint } from '../../../protocol/fits-constraint.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { toDnsLabel } from '../../../protocol/names.ts';
@@ -6,6 +5,7 @@ import { formatRoute } from '../../../protocol/route-syntax.ts';
 import { BEHIND_NAT_LABEL, WAS_REACHABLE_LABEL } from '../../../protocol/schemas/reachability.ts';
 import { type IngressSettings, type RouteRecord, routeLimits } from '../../../protocol/schemas/route.ts';
 import type { RoutePolicy } from '../../../protocol/schemas/route-policy.ts';
+import { WORKER_LABEL } from '../../../protocol/worker-labels.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import { forkOf } from '../../apps/core/groups.ts';
 import { appRecords } from '../../apps/records.ts';

@@ -85,7 +85,11 @@ export function createFloatingModule(deps: FloatingDeps) {
     };
   });
   const askHosts = async () => {
-    const ask = queryAllHosts({ hosts: () => view.members() }, async (id, name) => ({ ...(await calls.call(id, statusCall, {})), id, name }));
+    const ask = queryAllHosts({ hosts: () => view.members() }, async (id, name) => ({
+      ...(await calls.call(id, statusCall, {})),
+      id,
+      name,
+    }));
     const { responses, missing } = await ask;
     return {
       reports: responses.map(({ response }) => response),

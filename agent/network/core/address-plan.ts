@@ -1,5 +1,5 @@
-import type { SubnetRecord } from '../../../protocol/schemas/network.ts';
 import { addressToNumber, formatCidr, numberToAddress, parseCidr } from '../../../protocol/ipv4.ts';
+import type { SubnetRecord } from '../../../protocol/schemas/network.ts';
 import { hashHex } from '../../lib/core/hash.ts';
 import { compareText } from '../../lib/core/order.ts';
 
@@ -105,8 +105,14 @@ export function winningAllocations<C extends { readonly claimedAt: string }>(
  * A member refuses such a key, unless it has not received the other allocation yet.
  */
 export function withoutCopiedKeys(all: readonly SubnetRecord[], isWorker: (hostId: string) => boolean): SubnetRecord[] {
-  const { members = [], workers = [] } = Object.groupBy(all, ({ hostId }) => (isWorker(hostId) ? 'workers' : 'members'));
+  const { members = [], workers = [] } = Object.groupBy(all, ({ hostId }) =>
+    isWorker(hostId) ? 'workers' : 'members',
+  );
   const taken = new Set(members.map(({ publicKey }) => publicKey));
-  const oldest = winningAllocations(workers, ({ publicKey }) => publicKey, ({ hostId }) => hostId);
+  const oldest = winningAllocations(
+    workers,
+    ({ publicKey }) => publicKey,
+    ({ hostId }) => hostId,
+  );
   return [...members, ...oldest.values().filter(({ publicKey }) => !taken.has(publicKey))];
 }

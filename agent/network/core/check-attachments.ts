@@ -20,7 +20,11 @@ export function checkAttachments(command: SpecCommand, view: CatalogView): void 
     });
 }
 
-function validateAttachments(attachments: readonly NetworkAttachment[], allowWorkers: boolean, view: CatalogView): FieldError[] {
+function validateAttachments(
+  attachments: readonly NetworkAttachment[],
+  allowWorkers: boolean,
+  view: CatalogView,
+): FieldError[] {
   const names = attachments.map(({ name }) => name);
   const recordOf = (name: string) => view.get(networkRecords.key(name));
   const first = names.find((name) => recordOf(name)?.macvlan !== undefined);

@@ -64,7 +64,9 @@ const LOCAL_RANGES = ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/3
 /** Keeps the addresses at which another machine can be. A worker chooses its own, and they must not lead into the sender or the mesh. */
 export function trustedEnd({ publicEndpoint, privateAddress, port }: TunnelEnd, range: string): TunnelEnd {
   const isRemote = (ip = '') =>
-    isAddress(ip) ? ![...LOCAL_RANGES, range].some((each) => contains(each, ip)) : /^[23][\da-f]{3}:[\da-f:]+$/.test(ip);
+    isAddress(ip)
+      ? ![...LOCAL_RANGES, range].some((each) => contains(each, ip))
+      : /^[23][\da-f]{3}:[\da-f:]+$/.test(ip);
   return {
     publicEndpoint: isRemote(parseEndpoint(publicEndpoint)?.host) ? publicEndpoint : undefined,
     privateAddress: isRemote(privateAddress) ? privateAddress : undefined,

@@ -47,12 +47,16 @@ function find({ catalog, hosts, hostId: self, assignments }: WorkerScope): Neigh
     ),
   );
   const isShared = (group: string, { name }: NetworkAttachment) => networks.has(qualifiedName(group, name));
-  const sharedBy = (group: string, attached: Attached) => attachmentsOf(attached).filter((each) => isShared(group, each));
+  const sharedBy = (group: string, attached: Attached) =>
+    attachmentsOf(attached).filter((each) => isShared(group, each));
 
   const ownKeys = new Set(own.map(keyOf));
   const links = (own.length === 0 ? [] : catalog.list(linkRecords.prefix()))
     .map(({ value }) => value)
-    .filter((link) => ownKeys.has(databaseKeyOf(link)) || own.some(({ group, app }) => group === link.group && covers(link, app)))
+    .filter(
+      (link) =>
+        ownKeys.has(databaseKeyOf(link)) || own.some(({ group, app }) => group === link.group && covers(link, app)),
+    )
     .filter((link) => brokenRuleOf(catalog, link) === undefined);
   const linked = new Set(
     links.flatMap((link) =>

@@ -70,19 +70,21 @@ beforeAll(async () => {
     wg set shoalwg peer '${member.publicKey}' allowed-ips 0.0.0.0/0
     ip route add ${OUTSIDE} dev shoalwg; ip route add 198.51.100.1 dev shoalwg`);
   await member.namespace.sh('ip address add 198.51.100.1/32 dev eth0');
-  for (const { address } of [a1, a2]) await eventually(() => get(ASSIGNED, address)).toContain(ASSIGNED);
 }, 60_000);
 
 afterAll(() => bed.destroy());
 
 describe('root on a worker', () => {
   it('reaches nothing but the networks of its replicas, from any source address, while no network service runs', async () => {
+    for (const { address } of [a1, a2]) await eventually(() => get(ASSIGNED, address)).toContain(ASSIGNED);
     await Promise.all([member, honest].map((host) => host.service.kill()));
     const targets = [member.namespace, honest.namespace, b1.namespace, b2.namespace, bed.outside];
     await Promise.all(targets.map((namespace) => namespace.sh(countingRules('input'))));
     const others = [hostile.gateway, UNASSIGNED, '10.208.1.9', '10.208.2.9'];
     const closed: [string, number?][] = [
-      ...[b1.address, b2.address, member.gateway, honest.gateway, SERVICE, OUTSIDE, '198.51.100.1'].map((to): [string] => [to]),
+      ...[b1.address, b2.address, member.gateway, honest.gateway, SERVICE, OUTSIDE, '198.51.100.1'].map(
+        (to): [string] => [to],
+      ),
       [member.gateway, 53],
       ['198.51.100.1', 8080],
     ];
@@ -99,7 +101,9 @@ describe('root on a worker', () => {
   });
 
   it('loses its open connections with its replica', async () => {
-    await a1.namespace.sh(`nft add table ip data '{ chain in { type filter hook input priority 0; tcp dport 7 counter; }; }'`);
+    await a1.namespace.sh(
+      `nft add table ip data '{ chain in { type filter hook input priority 0; tcp dport 7 counter; }; }'`,
+    );
     const client = hostile.namespace.start(['socat', '-', `TCP:${a1.address}:7,bind=${ASSIGNED}`]);
     client.write('before\n');
     await eventually(client.output).toContain('before');

@@ -33,7 +33,7 @@ async function diagnose(peers: readonly Peer[], probePeer: () => Promise<ProbeRe
       problem: msg('network.starting'),
       isFailing: false,
     },
-    view: { memberIds: () => members, nameOf: (hostId) => hostId, recordOf: () => undefined, pathsOf: () => [] },
+    view: { hostIds: () => members, nameOf: (hostId) => hostId, recordOf: () => undefined, pathsOf: () => [] },
   });
   return { diagnostics, dataplane };
 }

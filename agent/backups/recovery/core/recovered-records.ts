@@ -13,6 +13,7 @@ import {
   memberRecords,
   outsidePauseRecord,
   restartRecords,
+  subnetRecords,
 } from '../../../hosts/records.ts';
 import { ingressSettingsRecord } from '../../../ingress/records.ts';
 import { newCatalog } from '../../../mesh/core/records/catalog.ts';
@@ -20,7 +21,6 @@ import { draft } from '../../../mesh/core/records/draft.ts';
 import { parseHistoryKey } from '../../../mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../../mesh/core/records/record.ts';
 import { lanLeaseRecords } from '../../../network/records.ts';
-import { subnetRecords } from '../../../hosts/records.ts';
 import { snapshotRecords, stackSnapshotRecords } from '../../../snapshots/records.ts';
 import { stackRecords } from '../../../stacks/records.ts';
 import { copyKey } from '../../../volumes/core/copies.ts';

@@ -11,6 +11,7 @@ import { allowListRecords, ownerRecords } from '../../../access/records.ts';
 import { runningOperation } from '../../../apps/core/operations.ts';
 import { readVersion, versionIdOf } from '../../../apps/core/versions.ts';
 import { appRecords, versionRecords } from '../../../apps/records.ts';
+import { operationRecords } from '../../../catalog/records.ts';
 import { workerRoleOf } from '../../../hosts/core/worker-rules.ts';
 import {
   hostIntentRecords,
@@ -23,7 +24,6 @@ import {
 import { routesOfApp } from '../../../ingress/core/awaited-ports.ts';
 import { routeRecords } from '../../../ingress/records.ts';
 import { exceptionRecords, linkRecords, networkRecords, serviceAddressRecords } from '../../../network/records.ts';
-import { operationRecords } from '../../../catalog/records.ts';
 import { neighboursOf } from '../neighbours.ts';
 import type { WorkerScope } from '../scope.ts';
 import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
@@ -63,7 +63,9 @@ export const networkPart: ViewPart = {
 const peersOf = (scope: WorkerScope): HostId[] =>
   scope.hosts
     .hostIds()
-    .filter((hostId) => workerRoleOf(scope.catalog, hostId) === undefined || neighboursOf(scope).containers.has(hostId));
+    .filter(
+      (hostId) => workerRoleOf(scope.catalog, hostId) === undefined || neighboursOf(scope).containers.has(hostId),
+    );
 
 function peerRecords({ catalog }: WorkerScope, hostId: HostId): ViewRecord[] {
   const member = catalog.get(memberRecords.key(hostId));
@@ -177,7 +179,9 @@ function redactedHost(scope: WorkerScope, record: HostRecord): HostRecord {
     ...{ hostId, name, addresses, protocolVersion, zone: zone ?? '', labels: zone === undefined ? {} : { zone } },
     ...{ agentVersion: HIDDEN, capacity: NO_CAPACITY, unmanaged: [], images: [] },
     engine: { state: engine.state, version: HIDDEN },
-    containers: containers.flatMap((each) => (each.networkMode === 'host' && !isWorker ? [] : redactedContainer(scope, each))),
+    containers: containers.flatMap((each) =>
+      each.networkMode === 'host' && !isWorker ? [] : redactedContainer(scope, each),
+    ),
     ...(isShuttingDown && { isShuttingDown }),
     ...(network && { network: report }),
     ...(paths && { paths: { ...paths, direct: paths.direct.filter((id) => id === shortIdOf(scope.hostId)) } }),
