@@ -141,7 +141,8 @@ export class NetworkController implements NetworkHandle {
   }
 
   extend(extension: NetworkExtension): void {
-    this.#extensions.push(extension);
+    // A worker serves no routes and holds no floating address.
+    if (!this.#deps.view.isWorker(this.#deps.hostId)) this.#extensions.push(extension);
   }
 
   servePublicDns(source: (served: PublicDns | undefined) => PublicDns | undefined): void {

@@ -1,4 +1,3 @@
-import { assignedNetworkOf } from '../hosts/core/trusted-network.ts';
 import { featuresUsed } from '../../protocol/features-used.ts';
 import type { ContainerId, HostId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
@@ -9,6 +8,7 @@ import type { WorkerAssignment } from '../../protocol/schemas/worker.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import { storeCall } from '../catalog/replicator.ts';
+import { assignedNetworkOf } from '../hosts/core/trusted-network.ts';
 import { mayRunOn } from '../hosts/core/worker-rules.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import { assignmentRecords } from '../hosts/records.ts';

@@ -53,7 +53,12 @@ export function trustedRecord(record: HostRecord, { name, labels, assignments, s
     protocolVersion: record.protocolVersion,
     engine: record.engine,
     capacity: trustedCapacity(record.capacity, memoryLimitOf(labels)),
-    containers: trustedContainers(record.containers, assignments, { hostId: record.hostId, hostName: name, labels: record.labels, subnet }),
+    containers: trustedContainers(record.containers, assignments, {
+      hostId: record.hostId,
+      hostName: name,
+      labels: record.labels,
+      subnet,
+    }),
     unmanaged: record.unmanaged,
     images: record.images,
     ...(tasks && { tasks }),
