@@ -8,7 +8,7 @@ import {
   routeLimits,
 } from '../../protocol/schemas/route.ts';
 import type { MeshView } from '../hosts/mesh-view.ts';
-import { queryAllHosts } from '../hosts/query-all-hosts.ts';
+import { membersOf, queryAllHosts } from '../hosts/query-all-hosts.ts';
 import type { Calls } from '../mesh/calls.ts';
 import { type CallDefinition, defineCall, NoFields, QUERY_MS } from '../mesh/define-call.ts';
 import { portKey } from '../placement/core/ports.ts';
@@ -48,7 +48,7 @@ const portsCall = defineCall('ingress.ports', {
 
 export interface HostQueriesDeps {
   readonly calls: Calls;
-  readonly view: Pick<MeshView, 'members' | 'containers' | 'isWorker'>;
+  readonly view: Pick<MeshView, 'hosts' | 'containers' | 'isWorker'>;
   readonly machine: Pick<Machine, 'takenPorts'>;
   readonly monitor: Pick<TrafficMonitor, 'read'>;
   readonly status: () => ProxyStatus | { readonly state: 'off' };
@@ -66,7 +66,7 @@ export function createHostQueries({ calls, view, machine, monitor, status }: Hos
     return { rates: ratesOf(window), breakers: window.at(-1)?.stats.breakers.slice(0, BREAKERS_MAX) ?? [] };
   });
   const askAll = <R>(call: CallDefinition<object, R>) =>
-    queryAllHosts({ hosts: () => view.members() }, async (hostId, hostName) => ({
+    queryAllHosts(membersOf(view), async (hostId, hostName) => ({
       hostName,
       value: await calls.call(hostId, call, {}),
     }));

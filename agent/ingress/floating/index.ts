@@ -6,7 +6,7 @@ import type { FloatingAddress, FloatingAddresses } from '../../../protocol/schem
 import { detailOf } from '../../../protocol/schemas/message.ts';
 import { appRecords } from '../../apps/records.ts';
 import { catalogViewOf } from '../../catalog/catalog.ts';
-import { queryAllHosts } from '../../hosts/query-all-hosts.ts';
+import { membersOf, queryAllHosts } from '../../hosts/query-all-hosts.ts';
 import { outsidePauseRecord } from '../../hosts/records.ts';
 import { deadlineAfter } from '../../lib/deadline-after.ts';
 import { Emitter } from '../../lib/emitter.ts';
@@ -85,7 +85,7 @@ export function createFloatingModule(deps: FloatingDeps) {
     };
   });
   const askHosts = async () => {
-    const ask = queryAllHosts({ hosts: () => view.members() }, async (id, name) => ({
+    const ask = queryAllHosts(membersOf(view), async (id, name) => ({
       ...(await calls.call(id, statusCall, {})),
       id,
       name,

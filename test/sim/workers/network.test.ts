@@ -17,7 +17,8 @@ const on = (host: number, spec: Partial<VersionSpec> = {}): Partial<VersionSpec>
   ...spec,
 });
 const stateOn = (host: number) => mesh.host(host).dataplane.state ?? expect.unreachable();
-const peerOn = (host: number, other: number) => stateOn(host).peers.find(({ hostId }) => hostId === mesh.host(other).id);
+const peerOn = (host: number, other: number) =>
+  stateOn(host).peers.find(({ hostId }) => hostId === mesh.host(other).id);
 const endpointsOn = (host: number, app: string) =>
   stateOn(host).services.find((service) => service.app === app)?.endpoints ?? [];
 const callFrom = (host: number, method: 'network.subnet' | 'network.withdraw' | 'network.lease', request: object) => {
@@ -30,7 +31,7 @@ beforeAll(async () => {
   const sites = [1, 2, 3, 4].map((host) => siteOf(host, routers[host - 1]));
   mesh = await MemoryMesh.start({ hosts: 4, workers: [2, 3, 4], sites, latencyMs: 1 });
   wire = new FakeRouters(mesh, routers);
-  await mesh.run(1, { kind: 'network.create', name: 'private' });
+  await mesh.run(1, { kind: 'network.create', network: 'private' });
   const networks = [{ name: 'default', aliases: ['store'] }, { name: 'private' }];
   await deployed(mesh, 1, deployOf('db', 1, on(1, { networks, env: { PASSWORD: 'marker-of-db' } })));
   await deployed(mesh, 1, deployOf('vault', 1, on(4, { networks: [{ name: 'private' }] })));
@@ -84,7 +85,7 @@ describe('a worker', () => {
 
   it('cannot join a macvlan network', async () => {
     const macvlan = { parent: 'eth0', subnet: '192.168.7.0/24', range: '192.168.7.128/25' };
-    await mesh.run(1, { kind: 'network.create', name: 'lan', macvlan });
+    await mesh.run(1, { kind: 'network.create', network: 'lan', macvlan });
     const deploy = mesh.run(1, deployOf('camera', 1, on(2, { networks: [{ name: 'lan' }] })));
     await expect(deploy).rejects.toThrow('worker hosts cannot join the macvlan network "lan"');
   });
@@ -94,7 +95,9 @@ describe('a hostile worker', () => {
   it("cannot choose its subnet, take another host's key or lower the MTU", async () => {
     const [own, other] = [peerOn(1, 4), peerOn(2, 1)];
     const { publicKey, subnet } = other ?? expect.unreachable();
-    await expect(callFrom(4, 'network.subnet', { publicKey, port: 1, mtu: 576 })).rejects.toMatchObject({ code: 'forbidden' });
+    await expect(callFrom(4, 'network.subnet', { publicKey, port: 1, mtu: 576 })).rejects.toMatchObject({
+      code: 'forbidden',
+    });
     const tunnel = { publicKey: own?.publicKey ?? '', port: 1, mtu: 576 };
     const { id: hostId, services } = mesh.host(4);
     const value = { ...tunnel, hostId, subnet, claimedAt: new Date(0).toISOString() };
@@ -109,9 +112,13 @@ describe('a hostile worker', () => {
   it("cannot count the connections of others' replicas or lease a LAN address", async () => {
     const { containerId, address } = endpointsOn(1, 'db')[0] ?? expect.unreachable();
     const forbidden = { code: 'forbidden' };
-    await expect(callFrom(4, 'network.withdraw', { containerIds: [containerId], addresses: [address] })).rejects.toMatchObject(forbidden);
+    await expect(
+      callFrom(4, 'network.withdraw', { containerIds: [containerId], addresses: [address] }),
+    ).rejects.toMatchObject(forbidden);
     await expect(callFrom(4, 'network.lease', { network: 'lan', containerId })).rejects.toMatchObject(forbidden);
-    expect(await callFrom(4, 'network.withdraw', { containerIds: [containerId], addresses: [] })).toEqual({ inFlight: 0 });
+    expect(await callFrom(4, 'network.withdraw', { containerIds: [containerId], addresses: [] })).toEqual({
+      inFlight: 0,
+    });
   });
 
   it("delays the stop of a member's replica by at most 30 seconds", async () => {

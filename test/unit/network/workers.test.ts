@@ -35,7 +35,7 @@ describe("the network fields of a worker's container", () => {
     expect(trusted({ address: '10.208.2.2' }, { networkMode: 'none' })).toEqual({ networkMode: 'none' }));
 });
 
-it.each([
+it.each<readonly [string, boolean]>([
   ['198.51.100.1', true],
   ['192.168.1.2', true],
   ['2001:db8::1', true],
