@@ -1,0 +1,185 @@
+import { createHash } from 'node:crypto';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { Actor } from '../../../agent/catalog/core/permission.ts';
+import { hostIntentRecords } from '../../../agent/hosts/records.ts';
+import { FakeIdentity } from '../../../agent/mesh/identity-fake.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/private-cluster.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import type { VersionSpec } from '../../../protocol/schemas/version.ts';
+import { parseJoinToken } from '../../../protocol/token.ts';
+import { MemoryMesh } from '../../framework/memory-mesh.ts';
+import { deployed, deployOf, drain, onEngines } from '../framework/agent-scenario.ts';
+
+/** h4 is a worker of the mesh admins, and h5 belongs to the team red. h3 is a member in red's cluster. */
+const [SHARED, OWN] = [4, 5];
+const { signal } = new AbortController();
+const adminOf = (team: string): { actor: Actor } => ({
+  actor: { id: team, role: 'member', teams: [{ team, role: 'admin' }] },
+});
+const [red, blue] = [adminOf('red'), adminOf('blue')];
+const onShared: Partial<VersionSpec> = {
+  allowWorkers: true,
+  constraints: [{ label: 'host', op: '==', values: ['h4'] }],
+};
+const ownToken = {
+  kind: 'token.create',
+  worker: true,
+  team: 'red',
+  cluster: 'lab',
+  expiresInMs: 60_000,
+  maxUses: 1,
+} as const;
+let mesh: MemoryMesh;
+
+const hostsOf = (app: string) => [...new Set(onEngines(mesh, app).map((line) => /@(\w+)/.exec(line)?.[1]))].sort();
+const refused = (result: Promise<unknown>, code: string) => expect(result).rejects.toMatchObject({ code });
+const grant = (...laterPrivileges: string[]) =>
+  mesh.run(1, { kind: 'grant.set', team: 'red', cluster: 'lab', privileges: [], laterPrivileges } as Command);
+const containerOf = (app: string) => mesh.host(1).platform.containers({ app })[0] ?? expect.fail(`${app} runs`);
+
+beforeAll(async () => {
+  mesh = await MemoryMesh.start({ hosts: 5, workers: [SHARED, OWN], workerTeams: { [OWN]: 'red' }, latencyMs: 1 });
+  for (const team of ['red', 'blue']) await mesh.run(1, { kind: 'team.put', team });
+  await mesh.run(1, { kind: 'group.put', group: 'team' }, red);
+  await mesh.run(1, { kind: 'cluster.put', cluster: 'lab', selector: [] }, red);
+  await mesh.run(1, { kind: 'cluster.add-host', cluster: 'lab', hostId: mesh.host(3).id });
+  const { catalog } = mesh.host(1).services;
+  const key = hostIntentRecords.key(mesh.host(OWN).id);
+  const intent = { hostId: mesh.host(OWN).id, labels: { [PRIVATE_CLUSTER_LABEL]: 'lab' }, cordoned: false };
+  await mesh.settle(catalog.commit(catalog.draft([{ key, value: intent }])));
+  await mesh.advance(2_000);
+});
+afterAll(() => mesh.stop());
+
+it('places apps, global apps and jobs on a worker only if they ask for it', async () => {
+  await deployed(mesh, 1, deployOf('plain', 4));
+  await deployed(mesh, 1, deployOf('open', 3, { allowWorkers: true }));
+  await deployed(mesh, 1, { ...deployOf('private', 2), cluster: 'lab' });
+  await mesh.run(1, { kind: 'app.put', group: 'team', app: 'agent', mode: 'global' });
+  await deployed(mesh, 1, {
+    kind: 'app.deploy',
+    group: 'team',
+    app: 'agent',
+    cluster: 'default',
+    spec: { image: 'test:1' },
+  });
+  expect(['plain', 'open', 'private', 'agent'].map(hostsOf)).toEqual([
+    ['h1', 'h2'],
+    ['h1', 'h2', 'h4'],
+    ['h3', 'h5'],
+    ['h1', 'h2'],
+  ]);
+  await deployed(mesh, 1, deployOf('job', 1, { ...onShared, restart: 'never' }));
+  mesh.host(SHARED).engine.exit(containerOf('job').engineId ?? '', 0);
+  await mesh.until('the run to succeed', () => mesh.host(2).platform.runs({ app: 'job' })[0]?.state === 'succeeded');
+});
+
+it('takes the replicas and secrets of an app that stops asking for workers off them', async () => {
+  await deployed(mesh, 1, deployOf('open', 3));
+  expect(hostsOf('open')).toEqual(['h1', 'h2']);
+  const { platform } = mesh.host(SHARED);
+  await mesh.until('the app to leave the view', () => platform.app('team', 'open') === undefined, 90_000);
+});
+
+it('gives a replica the value of a secret that was changed just before', async () => {
+  for (const value of ['first', 'second']) {
+    const encrypted = mesh.host(2).platform.secrets.encrypt('team', 'db', Buffer.from(value));
+    await mesh.run(2, { kind: 'secret.set', group: 'team', secret: 'db', encrypted });
+    await deployed(mesh, 2, deployOf('edge', 1, { ...onShared, env: { value }, secrets: [{ name: 'db', env: 'DB' }] }));
+    expect(JSON.stringify(mesh.host(SHARED).engine.startedWith(containerOf('edge').engineId ?? ''))).toMatch(
+      new RegExp(`DB\\W+${value}`),
+    );
+  }
+});
+
+it('reads and forwards the logs of a worker, which does not learn the collector', async () => {
+  const url = 'https://collector.example.com/secret-path';
+  await mesh.run(1, { kind: 'log-forward.put', forward: 'all', url, scope: {} });
+  await mesh.advance(1_000);
+  mesh.host(SHARED).engine.write(containerOf('edge').engineId ?? '', ['hello']);
+  await mesh.until('the line to arrive', () => mesh.collectors.lines.has(url));
+  expect(mesh.collectors.lines.get(url)).toMatchObject([{ host: 'h4', app: 'edge', text: 'hello' }]);
+  expect(await mesh.host(SHARED).disk.text()).not.toContain('secret-path');
+  const logs = mesh.host(3).platform.searchLogs({ group: 'team', app: 'edge' }, { follow: false }, signal);
+  expect((await mesh.settle(Array.fromAsync(logs))).flat()).toMatchObject([{ hostName: 'h4', text: 'hello' }]);
+  expect((await mesh.settle(mesh.host(3).platform.usage())).missing).toEqual([]);
+});
+
+it('keeps the replicas of a cut-off worker under their host loss policy, even if no member has its record', async () => {
+  await mesh.run(1, { kind: 'app.put', group: 'team', app: 'kept', onHostLoss: { replace: 'never', afterMs: 0 } });
+  await deployed(mesh, 1, deployOf('kept', 3, { allowWorkers: true }));
+  const before = onEngines(mesh, 'kept');
+  mesh.partition([1, 2, 3, OWN], [SHARED]);
+  for (const number of [1, 2, 3]) mesh.kill(number);
+  for (const number of [1, 2, 3]) await mesh.restart(number);
+  await mesh.advance(45_000);
+  expect(onEngines(mesh, 'kept')).toEqual(before);
+  mesh.heal();
+  await mesh.advance(15_000);
+  expect(onEngines(mesh, 'kept')).toEqual(before);
+});
+
+it('lets a team add hosts and use host options on them only with the grant, and only there', async () => {
+  const privileged = { ...deployOf('root', 2, { privileged: true }), cluster: 'lab' };
+  await refused(mesh.run(1, ownToken, red), 'forbidden');
+  await refused(mesh.run(1, privileged, red), 'forbidden');
+  await grant('own-hosts');
+  await refused(mesh.run(1, ownToken, blue), 'not-found');
+  await refused(
+    mesh.run(1, { kind: 'token.create', cluster: 'lab', expiresInMs: 60_000, maxUses: 1 }, red),
+    'forbidden',
+  );
+  const { worker: _worker, ...asMember } = ownToken;
+  await refused(mesh.run(1, asMember, red), 'invalid-request');
+  await refused(mesh.run(1, { ...privileged, cluster: 'default' }, red), 'forbidden');
+  const { operationId = '' } = await mesh.run(1, privileged, red);
+  expect((await mesh.finished(1, operationId)).state).toBe('succeeded');
+  expect(hostsOf('root')).toEqual(['h5']);
+
+  const { token } = (await mesh.run(1, { ...ownToken, name: 'gpu1' }, red)).body as { token: string };
+  const { tokenId, secret } = parseJoinToken(token);
+  const hostId: HostId = new FakeIdentity('new').hostId;
+  const secretHash = createHash('sha256').update(secret).digest('hex');
+  const join = {
+    kind: 'member.admit',
+    tokenId,
+    secretHash,
+    hostId,
+    name: 'h1-lookalike',
+    addresses: [] as string[],
+  } as const;
+  const admit = () =>
+    mesh.settle(mesh.host(1).services.commands.run(join, { actor: { id: tokenId, role: 'admin' }, signal }));
+  await grant();
+  await refused(admit(), 'forbidden');
+  await grant('own-hosts');
+  await admit();
+  expect(mesh.host(1).platform.host('gpu1')).toMatchObject({
+    worker: { team: 'red' },
+    labels: { [PRIVATE_CLUSTER_LABEL]: 'lab' },
+  });
+});
+
+it("lets a team's admins manage only the team's own hosts, which stay in its cluster", async () => {
+  const cordon = (number: number): Command => ({ kind: 'host.set', hostId: mesh.host(number).id, cordoned: true });
+  for (const number of [3, SHARED]) await refused(mesh.run(1, cordon(number), red), 'forbidden');
+  await refused(mesh.run(1, cordon(OWN), blue), 'forbidden');
+  await deployed(mesh, 1, { kind: 'app.delete', group: 'team', app: 'root' });
+  await mesh.run(1, cordon(OWN), red);
+  await refused(
+    mesh.run(1, { kind: 'owner.set', type: 'cluster', name: 'lab', team: 'blue', from: 'red' }),
+    'conflict',
+  );
+  expect((await mesh.finished(1, await drain(mesh, 1, OWN))).state).toBe('succeeded');
+  expect(hostsOf('private')).toEqual(['h3']);
+  await refused(
+    mesh.run(1, { kind: 'cluster.remove-host', cluster: 'lab', hostId: mesh.host(OWN).id }, red),
+    'conflict',
+  );
+  await mesh.run(1, { kind: 'host.remove', hostId: mesh.host(OWN).id }, red);
+  await mesh.until(
+    'its assignments to end',
+    () => mesh.host(2).services.view.assignmentsOn(mesh.host(OWN).id).length === 0,
+  );
+});
