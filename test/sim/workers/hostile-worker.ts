@@ -73,7 +73,7 @@ export class HostileWorker {
           return bid?.ok ? bidCodec.encode({ ok: true, offer: this.forgeOffer(bid.offer) }) : response;
         }),
     };
-    Object.assign(transport, changed);
-    return assemble(adapters);
+    const get = (_: Transport, name: string) => Reflect.get(name in changed ? changed : transport, name);
+    return assemble({ ...adapters, transport: new Proxy(transport, { get }) });
   };
 }

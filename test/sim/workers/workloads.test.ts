@@ -56,11 +56,11 @@ it('places apps, global apps and jobs on a worker only if they ask for it', asyn
   await deployed(mesh, 1, deployOf('plain', 4));
   await deployed(mesh, 1, deployOf('open', 3, { allowWorkers: true }));
   await deployed(mesh, 1, { ...deployOf('private', 2), cluster: 'lab' });
-  await mesh.run(1, { kind: 'app.put', group: 'team', app: 'agent', mode: 'global' });
   await deployed(mesh, 1, {
     kind: 'app.deploy',
     group: 'team',
     app: 'agent',
+    mode: 'global',
     cluster: 'default',
     spec: { image: 'test:1' },
   });
