@@ -35,7 +35,7 @@ export default defineConfig({
       level('unit', { ...TIMEOUTS, ...SHARED_WORKERS }),
       level('property', { ...TIMEOUTS, ...SHARED_WORKERS }),
       // One test may run many seeds.
-      level('sim', { testTimeout: 1_200_000, ...NATIVE_IMPORTS, ...SHARED_WORKERS }),
+      level('sim', { testTimeout: 1_200_000, hookTimeout: 1_200_000, ...NATIVE_IMPORTS, ...SHARED_WORKERS }),
       // These tests spend most of their time waiting for other programs, peers and timeouts.
       level('conformance', { ...TIMEOUTS, ...SHARED_WORKERS, maxWorkers: 4, sequence: { groupOrder: 1 } }),
       level('system', { ...TIMEOUTS, ...SHARED_WORKERS, maxWorkers: 4, sequence: { groupOrder: 1 } }),

@@ -79,7 +79,9 @@ it('takes the replicas and secrets of an app that stops asking for workers off t
   await deployed(mesh, 1, deployOf('open', 3));
   expect(hostsOf('open')).toEqual(['h1', 'h2']);
   const { platform } = mesh.host(SHARED);
-  await mesh.until('the app to leave the view', () => platform.app('team', 'open') === undefined, 90_000);
+  const isKnown = () => platform.versions('team', 'open').some(({ spec }) => spec.image === 'test:1');
+  expect(isKnown()).toBe(true);
+  await mesh.until('the spec to leave the view', () => !isKnown(), 90_000);
 });
 
 it('gives a replica the value of a secret that was changed just before', async () => {
@@ -147,7 +149,7 @@ it('lets a team add hosts and use host options on them only with the grant, and 
     secretHash,
     hostId,
     name: 'h1-lookalike',
-    addresses: [] as string[],
+    addresses: ['/memory/new'] as string[],
   } as const;
   const admit = () =>
     mesh.settle(mesh.host(1).services.commands.run(join, { actor: { id: tokenId, role: 'admin' }, signal }));
