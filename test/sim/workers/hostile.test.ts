@@ -52,8 +52,8 @@ it('is refused every call that is not meant for workers, also under the name of 
   const body = JSON.stringify({ group: 'vault-group', known: [{ name: 'key', id: '' }] });
   const results = new Map<string, string>();
   for (const method of methods) results.set(method, await worker.relay(2, method, body));
-  // These tell a worker only about itself.
-  expect([...results].flatMap(([method, result]) => (result === 'ok' ? method : []))).toEqual([]);
+  // This one tells a worker only its own address.
+  expect([...results].flatMap(([method, result]) => (result === 'ok' ? method : []))).toEqual(['network.endpoint']);
   for (const method of [
     'keys.get',
     'secrets.newer',

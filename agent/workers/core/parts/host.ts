@@ -1,9 +1,14 @@
+import { isInCluster } from '../../../../protocol/private-cluster.ts';
 import type { Event } from '../../../../protocol/schemas/event.ts';
+import { WORKER_LABEL } from '../../../../protocol/worker-labels.ts';
+import type { CatalogView } from '../../../catalog/core/verdict.ts';
 import { eventRecords } from '../../../events/records.ts';
+import { intentOf } from '../../../hosts/core/hosts.ts';
 import { appsRunBy } from '../../../hosts/core/worker-rules.ts';
 import {
   activeFeatureRecords,
   assignmentRecords,
+  clusterRecords,
   evictionRecords,
   hostIntentRecords,
   memberRecords,
@@ -11,7 +16,7 @@ import {
   supportedFeatureRecords,
 } from '../../../hosts/records.ts';
 import type { WorkerScope } from '../scope.ts';
-import { recordsAt, type ViewPart } from '../view-part.ts';
+import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
 
 /** The events that a host records about itself and its containers. Others, such as `host.dead`, are for members to judge. */
 const OWN_EVENT_KINDS =
@@ -19,7 +24,12 @@ const OWN_EVENT_KINDS =
 
 /** Gives a worker its own settings, and lets it report its features and events. */
 export const hostPart: ViewPart = {
-  records: ({ catalog, hostId }) => [
+  records: ({ catalog, hosts, hostId }) => [
+    ...overcommitOf(catalog, {
+      ...hosts.recordOf(hostId)?.labels,
+      ...intentOf(catalog, hostId).labels,
+      [WORKER_LABEL]: 'true',
+    }),
     ...recordsAt(
       catalog,
       [memberRecords, evictionRecords, hostIntentRecords, supportedFeatureRecords].map((kind) => kind.key(hostId)),
@@ -34,6 +44,14 @@ export const hostPart: ViewPart = {
     return eventRecords.owns(key) && scope.catalog.get(key) === undefined && isOwnEvent(scope, value as Event);
   },
 };
+
+/** Returns the clusters that set a CPU overcommit ratio for a host with these labels. */
+const overcommitOf = (catalog: CatalogView, labels: Readonly<Record<string, string>>): ViewRecord[] =>
+  catalog
+    .list(clusterRecords.prefix())
+    .flatMap(({ key, value: { description: _, ...value } }) =>
+      value.cpuOvercommit && isInCluster(labels, value) ? { key, value } : [],
+    );
 
 function isOwnEvent({ catalog, hostId }: WorkerScope, event: Event): boolean {
   const { source, host = hostId, group, app, kind, actor } = event;
