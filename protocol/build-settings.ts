@@ -14,6 +14,7 @@ export function settingsOf(spec?: BuildDefinitionSpec) {
     ...recipeSettings(recipe),
     repository: spec?.repository ?? '',
     cluster: spec?.cluster ?? '',
+    allowWorkers: spec?.allowWorkers === true,
     memory: written(limits?.memoryBytes, writeBytes),
     cpu: written(limits?.cpuMilli, writeCores),
     disk: written(limits?.diskBytes, writeBytes),
@@ -126,6 +127,7 @@ export function specOf(settings: BuildSettings, before?: BuildDefinitionSpec): B
     recipe: recipeOf(settings),
     repository,
     ...filled({ cluster, rebuildOnBaseChange, pollIntervalMs: read('poll') }),
+    ...(settings.allowWorkers && { allowWorkers: true }),
     ...(Object.keys(limits).length > 0 && { limits }),
     ...(deploy.some(Boolean) && { deploy: deployOf(settings, before?.deploy) }),
   };

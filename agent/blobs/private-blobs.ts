@@ -97,7 +97,17 @@ export class PrivateBlobs {
     const { blobs } = this.#deps;
     const isHere = (await blobs.list()).some(({ digest, isComplete }) => digest === blob.digest && isComplete);
     if (!isHere || (await blobs.verify(blob.digest, signal)) !== 'intact') await this.#download(blob, signal);
-    return this.#read(blob, signal);
+    return this.read(blob, signal);
+  }
+
+  /** Reads a blob that this host has. @throws ShoalError not-found */
+  async *read(blob: SizedBlob, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+    for (let piece = 0; piece < pieceCountOf(blob.sizeBytes); piece++) {
+      signal.throwIfAborted();
+      const bytes = await this.#deps.blobs.readPiece(blob.digest, piece);
+      if (bytes === undefined) throw notFound(blob);
+      yield bytes;
+    }
   }
 
   /** Frees this host's copies of deleted blobs, without waiting for garbage collection. */
@@ -127,15 +137,6 @@ export class PrivateBlobs {
       await swarm.download(blob, AbortSignal.any([signal, stalled.signal])).done;
     } finally {
       stop();
-    }
-  }
-
-  async *#read(blob: SizedBlob, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    for (let piece = 0; piece < pieceCountOf(blob.sizeBytes); piece++) {
-      signal.throwIfAborted();
-      const bytes = await this.#deps.blobs.readPiece(blob.digest, piece);
-      if (bytes === undefined) throw notFound(blob);
-      yield bytes;
     }
   }
 }

@@ -6,7 +6,7 @@ import { RecordIndex } from '../catalog/record-index.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import type { Result } from '../lib/controllers/controller.ts';
 import { type AttemptStatus, followCall } from './build-runner.ts';
-import { type Attempt, afterInterruption, currentAttempt, isActive, withResult, withState } from './core/progress.ts';
+import { type Attempt, afterInterruption, currentAttempt, isActive, runnerOf, withResult, withState } from './core/progress.ts';
 import { buildWrite, dueBuilds } from './core/queue.ts';
 import { matchesRef } from './core/refs.ts';
 import type { BuildsDeps } from './deps.ts';
@@ -93,7 +93,8 @@ export class BuildController {
     return { requeueAfterMs: PLACEMENT_RETRY_MS };
   }
 
-  async #follow(build: Build, { hostId }: Attempt, progress: Progress, signal: AbortSignal): Promise<Result> {
+  async #follow(build: Build, attempt: Attempt, progress: Progress, signal: AbortSignal): Promise<Result> {
+    const hostId = runnerOf(attempt);
     const { catalog, calls, view, clock } = this.#deps;
     const { reservationId, waitingSinceMs = clock.monotonicMs() } = progress;
     const record = catalog.record(buildRecords.key(build));

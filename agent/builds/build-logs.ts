@@ -10,7 +10,7 @@ import { pause } from '../lib/pause.ts';
 import { rank } from '../mesh/core/rendezvous.ts';
 import { defineCall } from '../mesh/define-call.ts';
 import { BoundedLog, LOG_LENGTH_MAX } from './core/bounded-log.ts';
-import { type Attempt, isActive } from './core/progress.ts';
+import { type Attempt, isActive, runnerOf } from './core/progress.ts';
 import type { BuildsDeps } from './deps.ts';
 import { buildRecords } from './records.ts';
 
@@ -125,7 +125,8 @@ export class BuildLogs {
     throw new ShoalError('not-found', msg('builds.log-unavailable', { host: attempt.hostName }));
   }
 
-  #holders({ claimId, hostId }: Attempt, copies: number): HostId[] {
+  #holders(attempt: Attempt, copies: number): HostId[] {
+    const [{ claimId }, hostId] = [attempt, runnerOf(attempt)];
     const alive = this.#deps.view.aliveIds();
     const others = alive.filter((id) => id !== hostId);
     return [...alive.filter((id) => id === hostId), ...rank(claimId, others, copies)];

@@ -8,10 +8,13 @@ import { pause } from '../lib/pause.ts';
 import { defineCall, type RequestOf } from '../mesh/define-call.ts';
 import { reservationId } from '../placement/auction-codec.ts';
 import type { BuildLogs } from './build-logs.ts';
-import { type Attempt, currentAttempt, DETAIL_LENGTH_MAX } from './core/progress.ts';
+import { type Attempt, currentAttempt, DETAIL_LENGTH_MAX, runnerOf } from './core/progress.ts';
 import type { BuildsDeps } from './deps.ts';
 import { executeBuild } from './execute-build.ts';
 import { buildRecords } from './records.ts';
+import { runStream } from './workers/worker-calls.ts';
+import { WorkerBuild } from './workers/worker-build.ts';
+import type { ReservationId } from '../../protocol/ids.ts';
 
 const WAIT_MS = 5_000;
 
@@ -36,7 +39,7 @@ interface LocalAttempt {
   readonly outcome: Promise<AttemptStatus>;
 }
 
-/** Runs the builds that this host has won. It keeps each outcome until the steward has recorded it. */
+/** Runs the builds that this host has won, or coordinates for a worker. It keeps each outcome until the steward has recorded it. */
 export class BuildRunner {
   readonly #deps: BuildsDeps;
   readonly #logs: BuildLogs;
@@ -69,13 +72,14 @@ export class BuildRunner {
     await steward.merge([record]);
     const build = buildRecords.owns(record.key) ? records.get(record.key) : undefined;
     const attempt = currentAttempt(build);
-    if (build === undefined || attempt?.hostId !== hostId || this.#isStopped) return { state: 'lost' };
+    if (!build || !attempt || runnerOf(attempt) !== hostId || this.#isStopped) return { state: 'lost' };
     let local = this.#attempts.get(attempt.claimId);
     if (local === undefined) {
-      const free = reservationId && claimReservation(reservationId, attempt.claimId);
+      if (reservationId === undefined) return { state: 'lost' };
+      const free = attempt.coordinatorId ? () => {} : claimReservation(reservationId, attempt.claimId);
       if (free === undefined) return { state: 'lost' };
       const abort = new AbortController();
-      local = { build, abort, outcome: this.#run(build, attempt, abort).finally(free) };
+      local = { build, abort, outcome: this.#run(build, attempt, reservationId, abort).finally(free) };
       this.#attempts.set(attempt.claimId, local);
     }
     const waiting = new AbortController();
@@ -84,7 +88,7 @@ export class BuildRunner {
     return Promise.race([local.outcome, running]).finally(() => waiting.abort());
   }
 
-  async #run(build: Build, attempt: Attempt, abort: AbortController): Promise<AttemptStatus> {
+  async #run(build: Build, attempt: Attempt, reservationId: ReservationId, abort: AbortController): Promise<AttemptStatus> {
     const { signal } = abort;
     const { timeoutMs } = build.limits;
     await using log = this.#logs.open(attempt);
@@ -94,19 +98,39 @@ export class BuildRunner {
     log.append(
       `Building on ${attempt.hostName}${build.attempts.length > 1 ? ` (attempt ${build.attempts.length})` : ''}\n`,
     );
+    using cleanup = new DisposableStack();
     try {
-      return { state: 'succeeded', result: await executeBuild(this.#deps, build, log.append, signal) };
+      const worker = attempt.coordinatorId && (await this.#claimWorker(build, attempt, reservationId, cleanup, signal));
+      return { state: 'succeeded', result: await executeBuild(this.#deps, build, log.append, signal, worker) };
     } catch (caught) {
       const error: unknown = signal.aborted ? signal.reason : caught;
       if (!(error instanceof ShoalError))
         this.#deps.log.error({ error, build: build.id }, 'a build failed unexpectedly');
       const reason = toDetail(messageOfError(error), DETAIL_LENGTH_MAX);
       log.append(`${reason.detail}\n`);
-      const isHostFailure = error instanceof ShoalError && ['cancelled', 'engine-unavailable'].includes(error.code);
+      const code = error instanceof ShoalError ? error.code : 'internal';
+      const isWorkerLost = attempt.coordinatorId !== undefined && code === 'host-unreachable';
+      const isHostFailure = isWorkerLost || code === 'cancelled' || code === 'engine-unavailable';
       return isHostFailure ? { state: 'lost' } : { state: 'failed', ...reason };
     } finally {
       cancelTimeout();
     }
+  }
+
+  /** Claims a worker's reservation now, because it would expire while the source is fetched. */
+  async #claimWorker(
+    { limits }: Build,
+    { hostId, claimId }: Attempt,
+    reservationId: ReservationId,
+    cleanup: DisposableStack,
+    signal: AbortSignal,
+  ): Promise<WorkerBuild> {
+    const opening = this.#deps.calls.open(hostId, runStream, { claimId, reservationId }, signal);
+    const stream = await opening.catch((cause: unknown) => {
+      throw new ShoalError('host-unreachable', messageOfError(cause), { cause });
+    });
+    cleanup.adopt(stream.on('error', () => {}), () => void stream.destroy());
+    return new WorkerBuild(this.#deps, hostId, stream, limits.timeoutMs);
   }
 }
 

@@ -1,5 +1,6 @@
 import type { AccessServices } from '../access/index.ts';
 import type { AppsModuleDeps } from '../apps/index.ts';
+import type { Blobs } from '../blobs/blobs.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { ImagesModuleDeps } from '../images/index.ts';
@@ -25,6 +26,7 @@ export type BuildsModuleDeps = BuildsAdapters &
   BuildImageDeps &
   Pick<ImagesModuleDeps, 'acquireNamespace'> &
   UploadedContextsDeps & {
+    readonly blobs: Blobs;
     /** Checks for the grant `unconfined-builds`, which belongs to the later `teams` module. */
     readonly mayBuildUnconfined: (view: CatalogView, team: string, cluster: string) => boolean;
   };

@@ -9,6 +9,8 @@ import { allowListOf } from '../access/core/allow-lists.ts';
 import { TEAMLESS_PUSH } from '../access/core/push-actors.ts';
 import { previewParentOf } from '../apps/core/groups.ts';
 import { isFeatureUsable } from '../hosts/core/usable-feature.ts';
+import { anonymous } from '../images/core/image-access.ts';
+import type { WorkerBuild } from './workers/worker-build.ts';
 import { pause } from '../lib/pause.ts';
 import { baseResolver, buildImage, type ImageJob } from './builder/build-image.ts';
 import { COMMIT_VARIABLE } from './core/confine-dockerfile.ts';
@@ -50,7 +52,12 @@ function isUnconfined(
 /** The parts of a job that do not depend on its source. */
 type Job = Omit<ImageJob, 'recipe' | 'context' | 'tag' | 'annotations'> & {
   readonly secretIds: readonly (string | undefined)[];
+  /** Present if a worker runs the Docker build. */
+  readonly worker: WorkerBuild | undefined;
 };
+
+/** This host knows nothing about the images that only a worker's engine has. */
+const engineOf = ({ engine }: BuildsDeps, { worker }: Job) => (worker ? { findImage: async () => undefined } : engine);
 
 /** Fetches the source of a build, builds it and pushes the image. @throws ShoalError that says why the build failed */
 export async function executeBuild(
@@ -58,6 +65,7 @@ export async function executeBuild(
   build: Build,
   onLog: (text: string) => void,
   signal: AbortSignal,
+  worker?: WorkerBuild,
 ): Promise<BuildResult> {
   const { records } = deps;
   const { group, source, recipe, repository, limits, noCache } = build;
@@ -75,6 +83,8 @@ export async function executeBuild(
     secrets: new Map([...secrets].map(([name, { value }]) => [name, value])),
     secretIds: (recipe.secrets ?? []).map((name) => secrets.get(name)?.id),
     resolveBase: baseResolver(deps.images, { actor, group, signal }),
+    resolveFrontend: baseResolver(deps.images, { actor: anonymous, signal }),
+    worker,
     cacheScope: `${team ?? ''}/${group}`,
     allowList: () => allowListOf(records, 'team', team),
     cacheDigest: cacheSourceOf(records, build)?.result?.digest,
@@ -97,12 +107,14 @@ async function buildUpload(
   const isHashed = tag === COMPOSE_BUILD_TAG && isFeatureUsable(deps.records, STACK_SOURCES);
   // The builder reports an archive that cannot be read.
   const indexed = isHashed ? await indexUpload(open(), recipe).catch(() => undefined) : undefined;
-  const hashes = indexed ? await hashSource(deps.engine, { ...job, ...indexed }, job.signal) : [];
+  const hashes = indexed ? await hashSource(engineOf(deps, job), { ...job, ...indexed }, job.signal) : [];
   const last = build.trigger === 'rerun' ? undefined : cacheSourceOf(deps.records, build);
   const isSame =
     last?.source.type === 'upload' && last.cluster === build.cluster && hashes.includes(last.result?.inputHash ?? '');
   const kept = await keepImage(deps, build, isSame ? last : undefined, { ...job, tag });
-  return kept ?? push(deps, hashes, { ...job, recipe, tag, context: open(), annotations: {} });
+  if (kept !== undefined) return kept;
+  const complete = (await job.worker?.withInlineDockerfile(recipe, open)) ?? recipe;
+  return push(deps, hashes, { ...job, recipe: complete, tag, context: open(), annotations: {} });
 }
 
 /** @param isAlone whether the build may have no stack that runs the Procfile's other processes */
@@ -123,7 +135,7 @@ async function buildCommit(deps: BuildsDeps, build: GitBuild, job: Job): Promise
   const { entries, recipe, detection } = await selectSource(checkout.tree, build.recipe, limits.diskBytes);
   if (detection) onLog(describe(detection, build.definition !== undefined));
   const canStoreHash = isFeatureUsable(deps.records, STACK_SOURCES);
-  const hashes = canStoreHash ? await hashSource(deps.engine, { ...job, entries, recipe, commit }, signal) : [];
+  const hashes = canStoreHash ? await hashSource(engineOf(deps, job), { ...job, entries, recipe, commit }, signal) : [];
   const tag = build.tag ?? imageTag({ ref: source.ref, commit, nearestTag }, build.revision ?? build.number);
   const same = reusableBuilds(deps.records, build).find(({ result }) => hashes.includes(result?.inputHash ?? ''));
   const kept = await keepImage(deps, build, same, { ...job, tag });
@@ -157,12 +169,12 @@ async function keepImage(
   return { ...result, tag: job.tag, reusedFrom };
 }
 
-async function push(deps: BuildsDeps, hashes: readonly string[], job: ImageJob): Promise<BuildResult> {
+async function push(deps: BuildsDeps, hashes: readonly string[], job: ImageJob & Job): Promise<BuildResult> {
   let [inputHash] = hashes;
   const onBaseTrigger = () => {
     inputHash = hashes.at(-1);
   };
-  const image = await buildImage(deps, { ...job, onBaseTrigger });
+  const image = await (job.worker?.buildImage({ ...job, onBaseTrigger }) ?? buildImage(deps, { ...job, onBaseTrigger }));
   job.onLog(`Pushed ${job.repository}:${job.tag} (${image.digest})\n`);
   return { tag: job.tag, ...image, ...(inputHash && { inputHash }) };
 }

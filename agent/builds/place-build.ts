@@ -6,17 +6,20 @@ import { teamCountOf } from '../access/core/tenants.ts';
 import { timestamp } from '../catalog/core/verdict.ts';
 import { readCluster } from '../hosts/core/clusters.ts';
 import { match } from '../hosts/core/constraints.ts';
+import { mayRunOn } from '../hosts/core/worker-rules.ts';
 import { Auctioneer } from '../placement/auctioneer.ts';
 import { BUILDS_APP_UID } from '../placement/core/share-limits.ts';
 import type { Requirement } from '../placement/core/types.ts';
 import { fitLimits } from './core/fit-limits.ts';
 import { mustYield } from './core/must-yield.ts';
-import type { Attempt } from './core/progress.ts';
+import { type Attempt, currentAttempt } from './core/progress.ts';
 import { buildWrite, cacheSourceOf } from './core/queue.ts';
 import type { BuildsDeps } from './deps.ts';
 import { buildRecords } from './records.ts';
 
 const BUILDS_PER_HOST_MAX = 4;
+/** For one team on one member. A worker may accept any number, and each takes a checkout on the member. */
+const COORDINATED_MAX = 8;
 const REASONS_MAX = 3;
 const allowsBuilds: Constraint = { label: 'builds', op: '!=', values: ['off'] };
 
@@ -41,7 +44,9 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
   const all = isDivided ? records.list(buildRecords.prefix()).map(({ value }) => value) : [];
   if (mustYield(build, all, clock.nowMs())) return { ok: false, reasons: [msg('builds.other-first')] };
   const constraints = [...selector, allowsBuilds];
-  const eligible = view.hosts().filter(({ labels }) => match(labels, constraints).ok);
+  const eligible = view.hosts().filter((host) => match(host.labels, constraints).ok && mayRunOn(records, host.hostId, build));
+  if (eligible.some(({ worker }) => worker) && coordinatedCount(deps, build) >= COORDINATED_MAX)
+    return { ok: false, reasons: [msg('builds.worker-builds-full', { count: COORDINATED_MAX })] };
   const limits = fitLimits(
     build,
     eligible.map(({ record }) => record?.capacity.memoryBytes ?? 0),
@@ -58,6 +63,7 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
     cpuMilli: limits.cpuMilli,
     ports: [],
     constraints,
+    ...(build.allowWorkers && { allowWorkers: true }),
   };
   const auctioneer = new Auctioneer({ ...deps, hosts: deps.hostCalls });
   const cacheHost = cacheSourceOf(records, build)?.attempts.at(-1)?.hostId;
@@ -75,6 +81,12 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
     };
   }
   const { hostId, containerId: claimId, reservationId } = outcome;
-  const startedAt = timestamp({ nowMs: clock.nowMs() });
-  return { ok: true, reservationId, limits, attempt: { claimId, hostId, hostName: view.nameOf(hostId), startedAt } };
+  const attempt = { claimId, hostId, hostName: view.nameOf(hostId), startedAt: timestamp({ nowMs: clock.nowMs() }) };
+  const coordinator = view.isWorker(hostId) && { coordinatorId: deps.hostId };
+  return { ok: true, reservationId, limits, attempt: { ...attempt, ...coordinator } };
 }
+
+const coordinatedCount = ({ records, hostId }: BuildsDeps, { team }: Build): number =>
+  records
+    .list(buildRecords.prefix())
+    .filter(({ value }) => value.team === team && currentAttempt(value)?.coordinatorId === hostId).length;

@@ -7,6 +7,7 @@ import type { RegistryLogin } from '../docker/engine.ts';
 import { STAGING_TAG_PREFIX } from '../runtime/core/engine-garbage.ts';
 import { annotateManifest } from './core/annotate-manifest.ts';
 import type { MeshRegistry } from './mesh-registry.ts';
+import type { Permit, PutManifest } from './registry-backend.ts';
 import type { RegistryGate } from './registry-gate.ts';
 
 export interface EnginePush {
@@ -42,20 +43,25 @@ export class EnginePushes {
    *
    * @throws ShoalError forbidden (before `send` is called), not-ready, or an error of `RegistryBackend.putManifest`
    */
-  async push(push: EnginePush, send: (target: PushTarget) => Promise<void>): Promise<Digest> {
+  async push(push: EnginePush, send: (target: PushTarget) => Promise<unknown>): Promise<Digest> {
     const { actor, repository, tag, annotations } = push;
+    const held = await this.hold(actor, repository, send);
+    const manifest = { repository, tag, digest: undefined, ...annotateManifest(held, annotations) };
+    const caller = await this.#gate.withToken(actor, (token) => this.#authorize(token, repository));
+    return (await this.#registry.putManifest(manifest, caller)).digest;
+  }
+
+  /** Returns the manifest that `send` pushes, without storing it. @throws ShoalError like `push` */
+  async hold(actor: Actor, repository: string, send: (target: PushTarget) => Promise<unknown>): Promise<PutManifest> {
     const host = this.#host;
     if (host === undefined) throw new ShoalError('not-ready', msg('images.registry-disabled'));
     return this.#gate.withToken(actor, async (token) => {
-      const authorize = () =>
-        this.#registry.authorize({ token, address: '127.0.0.1', isMirrored: false }, 'image.push', repository);
-      await authorize();
+      await this.#authorize(token, repository);
       const login = { host, username: 'engine', password: token };
       const target = { name: `${host}/${repository}`, tag: STAGING_TAG_PREFIX + randomUUID(), login };
       const held = await this.#registry.holdManifest(target.tag, () => send(target));
       if (held === undefined) throw new ShoalError('engine-unavailable', msg('images.nothing-pushed'));
-      const manifest = { repository, tag, digest: undefined, ...annotateManifest(held, annotations) };
-      return (await this.#registry.putManifest(manifest, await authorize())).digest;
+      return held;
     });
   }
 
@@ -66,16 +72,16 @@ export class EnginePushes {
     signal: AbortSignal,
   ): Promise<boolean> {
     return this.#gate.withToken(actor, async (token) => {
-      const caller = await this.#registry.authorize(
-        { token, address: '127.0.0.1', isMirrored: false },
-        'image.push',
-        repository,
-      );
+      const caller = await this.#authorize(token, repository);
       const found = await this.#registry.resolve(repository, digest, signal);
       if (found === undefined) return false;
       const bytes = await this.#registry.manifest(repository, digest, signal);
       await this.#registry.putManifest({ repository, tag, digest, mediaType: found.mediaType, bytes }, caller);
       return true;
     });
+  }
+
+  #authorize(token: string, repository: string): Promise<Permit> {
+    return this.#registry.authorize({ token, address: '127.0.0.1', isMirrored: false }, 'image.push', repository);
   }
 }

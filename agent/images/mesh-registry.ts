@@ -178,7 +178,7 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   /** Returns the manifest that is pushed under a unique tag while `push` runs. It is validated, but not stored. */
-  async holdManifest(tag: string, push: () => Promise<void>): Promise<PutManifest | undefined> {
+  async holdManifest(tag: string, push: () => Promise<unknown>): Promise<PutManifest | undefined> {
     this.#held.set(tag, undefined);
     try {
       await push();

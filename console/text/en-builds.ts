@@ -108,6 +108,7 @@ export const enBuilds = {
   poll: 'Polling interval',
   pollHint: 'Such as 1m. Use it if the git server cannot send webhooks to the mesh.',
   rebuildOnBaseChange: 'Rebuild when a base image changes',
+  allowWorkers: 'May run on workers',
   cluster: 'Cluster',
   memory: 'Memory',
   cpu: 'CPU cores',

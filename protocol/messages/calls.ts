@@ -9,6 +9,8 @@ export const calls = {
   'calls.backups.probe': 'testing the backup target',
   'calls.builds.follow': 'reporting the progress of the build',
   'calls.builds.read-log': 'reading the build log',
+  'calls.builds.worker-layer': 'sending a layer of the built image',
+  'calls.builds.worker-run': 'starting the build',
   'calls.builds.store-log': 'storing the build log',
   'calls.catalog.store': 'storing a copy of the change',
   'calls.clock.compare': 'reading its clock',

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { requiresFeature, STACK_SOURCES } from '../features.ts';
+import { requiresFeature, STACK_SOURCES, WORKER_HOSTS } from '../features.ts';
 import { AppName, memoryLimit, Name, Timestamp } from './common.ts';
 import { RepositoryName } from './image.ts';
 import { command, requestBody } from './request.ts';
@@ -144,6 +144,12 @@ export const buildSettingFields = {
   repository: Type.String({ ...RepositoryName, description: "The repository of the mesh's registry to push to." }),
   limits: Type.Optional(Type.Partial(BuildLimits, strict)),
   cluster: Type.Optional(Type.String({ ...Name, description: 'The cluster to build in. Default: `default`.' })),
+  allowWorkers: Type.Optional(
+    Type.Literal(true, {
+      ...requiresFeature(WORKER_HOSTS),
+      description: "It may also run on a worker. Root on such a host can read the context and the secrets, and change the image.",
+    }),
+  ),
 };
 
 export const BuildDefinitionSpec = requestBody('BuildDefinitionSpec', {

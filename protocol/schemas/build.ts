@@ -1,5 +1,6 @@
 import Type from 'typebox';
-import { requiresFeature, STACK_SOURCES } from '../features.ts';
+import { requiresFeature, STACK_SOURCES, WORKER_HOSTS } from '../features.ts';
+import type { HostId } from '../ids.ts';
 import { BuildLimits, BuildRecipe, buildSettingFields, gitRefName, gitRemoteFields } from './build-definition.ts';
 import { AppName, Bytes, ContainerIdSchema, HostIdSchema, id, Name, OperationIdSchema, Timestamp } from './common.ts';
 import { DigestSchema, RepositoryName, ResolvedImageName, TagName } from './image.ts';
@@ -123,11 +124,13 @@ export const Build = Type.Object(
       Type.Boolean({ description: 'No memory limit was requested, so it is lowered on small hosts.' }),
     ),
     cluster: Name,
+    allowWorkers: buildSettingFields.allowWorkers,
     state: BuildState,
     /** Why the build waits, or why it did not succeed. */
     ...detailFields,
     attempts: Type.Array(
-      Type.Object({ claimId: ContainerIdSchema, hostId: HostIdSchema, hostName: Type.String(), startedAt: Timestamp }),
+      Type.Object({ claimId: ContainerIdSchema, hostId: HostIdSchema, hostName: Type.String(), startedAt: Timestamp,
+ coordinatorId: Type.Optional(Type.Unsafe<HostId>({ ...HostIdSchema, description: 'For a worker, the member that sends it the source and stores its log and image.', ...requiresFeature(WORKER_HOSTS) })) }),
       { maxItems: 8, description: 'Oldest first. A build starts again if its host fails.' },
     ),
     result: Type.Optional(BuildResult),

@@ -12,7 +12,7 @@ export const divided = `
   backups/volume-backups:LOOKUPS_MAX databases/container-tasks:TASKS_MAX databases/uploads:UPLOADS_MAX
   files/container-streams:STREAMS_MAX files/mesh-files:SESSIONS_MAX images/listener:CONNECTIONS_MAX images/registry:REQUESTS_MAX
   blobs/swarm:DOWNLOADS_MAX blobs/tracker-service:FETCHES_MAX blobs/tracker-service:SMALL_FETCHES_MAX images/upload-sessions:SESSIONS_MAX
-  blobs/worker-reads:READS_MAX blobs/worker-reads:READS_PER_WORKER_MAX
+  builds/place-build:COORDINATED_MAX blobs/worker-reads:READS_MAX blobs/worker-reads:READS_PER_WORKER_MAX
   blobs/uploads:UPLOADS_MAX network/dns-server:dnsLimits network/loopback-relays:RELAYS_MAX placement/ledger:RESERVATIONS_MAX
   runtime/executor:CREATES_AND_STARTS_MAX runtime/executor:STOPS_AND_REMOVALS_MAX runtime/health-checker:CHECKS_MAX
   snapshots/index:IMPORTS_MAX ssh/listen-ssh:CONNECTIONS_MAX ssh/port-forwards:CONNECTIONS_MAX ssh/port-forwards:RELAYS_MAX

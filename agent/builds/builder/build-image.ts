@@ -3,7 +3,7 @@ import { resolvedImage } from '../../../protocol/image-reference.ts';
 import type { BuildResult } from '../../../protocol/schemas/build.ts';
 import type { ImageUser, ResolvedImage } from '../../apps/api.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
-import { anonymous } from '../../images/core/image-access.ts';
+import type { PushTarget } from '../../images/engine-pushes.ts';
 import type { Images } from '../../images/images.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { EngineCleaner } from '../../runtime/engine-cleaner.ts';
@@ -33,6 +33,8 @@ export interface ImageJob extends BuildInput {
   /** Pushes the result. */
   readonly actor: Actor;
   readonly resolveBase: ResolveBase;
+  /** See `BuildRequest.pinFrontend`. */
+  readonly resolveFrontend: ResolveBase;
   readonly repository: string;
   readonly tag: string;
   /** They are set on the manifest, and as labels. */
@@ -50,7 +52,19 @@ export async function buildImage(
   deps: BuildImageDeps,
   job: ImageJob,
 ): Promise<Pick<BuildResult, 'digest' | 'baseImages'>> {
-  const { imageBuilder, images, engineCleaner, clock } = deps;
+  let baseImages: BuildResult['baseImages'] = [];
+  const digest = await deps.images.pushes.push(job, async (target) => {
+    baseImages = await runBuilder(deps, target, job);
+  });
+  return { digest, baseImages };
+}
+
+/** Builds an image on this host and pushes it to the target. Returns the base images that it used. */
+export async function runBuilder(
+  { imageBuilder, images, engineCleaner, clock }: BuildImageDeps,
+  target: PushTarget,
+  job: Omit<ImageJob, 'actor' | 'tag'>,
+): Promise<BuildResult['baseImages']> {
   const { signal, cacheDigest } = job;
   using hold = engineCleaner.holdForBuild();
   const fetcher = new ImageFetcher(engineCleaner, clock, images);
@@ -63,22 +77,19 @@ export async function buildImage(
     await fetcher.ensure(wanted, () => {}, signal);
     return wanted;
   };
-  const digest = await images.pushes.push(job, async (target) => {
-    hold.add(`${target.name}:${target.tag}`);
-    await imageBuilder.build({
-      ...job,
-      target,
-      labels: job.annotations,
-      cacheFrom: cacheDigest && resolvedImage(target.name, cacheDigest),
-      pinImage: async (image) => {
-        const wanted = await fetch(image, job.resolveBase);
-        if (wanted.resolvedImage !== undefined) baseImages.push({ image, resolvedImage: wanted.resolvedImage });
-        return fetcher.engineName(wanted);
-      },
-      pinFrontend: async (image) =>
-        fetcher.engineName(await fetch(image, baseResolver(images, { actor: anonymous, signal }))),
-    });
-    signal.throwIfAborted();
+  hold.add(`${target.name}:${target.tag}`);
+  await imageBuilder.build({
+    ...job,
+    target,
+    labels: job.annotations,
+    cacheFrom: cacheDigest && resolvedImage(target.name, cacheDigest),
+    pinImage: async (image) => {
+      const wanted = await fetch(image, job.resolveBase);
+      if (wanted.resolvedImage !== undefined) baseImages.push({ image, resolvedImage: wanted.resolvedImage });
+      return fetcher.engineName(wanted);
+    },
+    pinFrontend: async (image) => fetcher.engineName(await fetch(image, job.resolveFrontend)),
   });
-  return { digest, baseImages };
+  signal.throwIfAborted();
+  return baseImages;
 }

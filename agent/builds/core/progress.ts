@@ -1,4 +1,5 @@
 import { deploysOf } from '../../../protocol/build-summary.ts';
+import type { HostId } from '../../../protocol/ids.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Build, BuildDeploy, BuildResult, BuildState } from '../../../protocol/schemas/build.ts';
 import { timestamp } from '../../catalog/core/verdict.ts';
@@ -13,6 +14,9 @@ export const isActive = ({ state }: Build): boolean => state === 'queued' || sta
 /** Returns the attempt that should be running now. */
 export const currentAttempt = (build: Build | undefined): Attempt | undefined =>
   build?.state === 'running' ? build.attempts.at(-1) : undefined;
+
+/** Returns the member that runs an attempt and keeps its log. For a worker's attempt, it is the coordinator. */
+export const runnerOf = ({ hostId, coordinatorId }: Attempt): HostId => coordinatorId ?? hostId;
 
 /** Changes the state of a build, and replaces the reason for its previous state. */
 export function withState(build: Build, state: BuildState, nowMs: number, reason?: Message): Build {

@@ -36,11 +36,18 @@ export const definitionNotFound = ({ group, definition }: { readonly group: stri
 export const buildsOf = (view: CatalogView, queue: QueueId): Build[] =>
   view.list(queuePrefix(queue)).map(({ value }) => value);
 
+/** Checks whether a build may use the image of an earlier one. After a worker was used, both must ask for the same hosts. */
+export const mayReuse = (view: CatalogView, build: Build, earlier: Build): boolean =>
+  (earlier.allowWorkers === build.allowWorkers && earlier.cluster === build.cluster) ||
+  !buildsOf(view, build).some(({ attempts }) => attempts.some(({ coordinatorId }) => coordinatorId));
+
 /** Returns the earlier build whose cache a build should use. */
-export const cacheSourceOf = (view: CatalogView, build: Build): Build | undefined =>
-  buildsOf(view, build).findLast(
+export function cacheSourceOf(view: CatalogView, build: Build): Build | undefined {
+  const earlier = buildsOf(view, build).findLast(
     ({ result, repository, team }) => result && repository === build.repository && team === build.team,
   );
+  return earlier && mayReuse(view, build, earlier) ? earlier : undefined;
+}
 
 export const buildWrite = (build: Build): Write => ({ key: buildRecords.key(build), value: build });
 
@@ -117,6 +124,7 @@ function enqueue(origin: Origin, settings: BuildSettings, view: CatalogView, con
     limits: { ...defaultLimits, ...settings.limits },
     ...(settings.limits?.memoryBytes === undefined && { hasDefaultMemory: true }),
     cluster: settings.cluster ?? 'default',
+    ...(settings.allowWorkers && { allowWorkers: true }),
     state: 'queued',
     attempts: [],
     createdAt: timestamp({ nowMs }),

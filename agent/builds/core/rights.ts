@@ -12,7 +12,7 @@ import { liveSecret } from '../../secrets/core/usage.ts';
 /** Every kept build has a copy of its recipe in the catalog. */
 const RECIPE_LENGTH_MAX = 24 * 1_024;
 
-export type BuildSettings = Pick<BuildDefinitionSpec, 'recipe' | 'repository' | 'limits' | 'cluster'>;
+export type BuildSettings = Pick<BuildDefinitionSpec, 'recipe' | 'repository' | 'limits' | 'cluster' | 'allowWorkers'>;
 
 /** A definition or a build, with the team that owned its group when it was saved. */
 interface Owned {

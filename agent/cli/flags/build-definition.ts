@@ -36,6 +36,8 @@ export const withRecipeFlags = (command: Command): Command =>
     )
     .option('--target <stage>', 'Stage of the Dockerfile to build')
     .option('--cluster <name>', 'Cluster to build in')
+    .option('--allow-workers', 'Also build on workers; root there can read the source and secrets and change the image')
+    .option('--no-allow-workers', "Build only on full members and the cluster's own workers")
     .option('--memory <size>', 'Memory limit (default: 1g, less on small hosts)')
     .option('--cpu <cores>', 'CPU limit (default: 1)')
     .option('--disk <size>', 'Disk limit (default: 10g)')

@@ -3,9 +3,7 @@ import type { HostRecord } from '../../../protocol/schemas/host.ts';
 import type { AnyCommand } from '../../catalog/core/command.ts';
 import type { Write } from '../../catalog/core/verdict.ts';
 import { appsPart } from './parts/apps.ts';
-import { buildsPart } from './parts/builds.ts';
 import { hostPart } from './parts/host.ts';
-import { imagesPart } from './parts/images.ts';
 import { logsPart } from './parts/logs.ts';
 import { networkPart } from './parts/network.ts';
 import { volumesPart } from './parts/volumes.ts';
@@ -13,7 +11,7 @@ import type { WorkerScope } from './scope.ts';
 import type { ViewPart, ViewRecord } from './view-part.ts';
 
 /** If two parts give the same record, the earlier one wins. */
-const parts: readonly ViewPart[] = [hostPart, appsPart, logsPart, volumesPart, imagesPart, buildsPart, networkPart];
+const parts: readonly ViewPart[] = [hostPart, appsPart, logsPart, volumesPart, networkPart];
 
 /** All that a worker learns about the mesh. */
 export interface WorkerView {

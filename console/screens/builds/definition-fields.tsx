@@ -179,6 +179,7 @@ export function OptionalFields({ form }: Props) {
             <TextField key={name} {...bind(form, name)} placeholder={SETTING_EXAMPLES[name]} />
           ))}
           <TextField {...bind(form, 'cluster')} placeholder="default" suggestions={clusters.map(({ name }) => name)} />
+          <CheckField label={buildText('allowWorkers')} isChecked={draft.allowWorkers} onCheck={(allowWorkers) => onChange({ allowWorkers })} />
         </div>
       </Collapsible>
     </>

@@ -128,6 +128,7 @@ function Settings({ definition: { spec, revision, updatedAt, updatedBy } }: { re
     recipe,
     submodules,
     rebuildOnBaseChange,
+    allowWorkers,
     ...texts
   } = settingsOf(spec);
   const given = (Object.keys(texts) as (keyof typeof texts)[]).filter((name) => texts[name].length > 0);
@@ -148,6 +149,7 @@ function Settings({ definition: { spec, revision, updatedAt, updatedBy } }: { re
         />
         {submodules && <Status tone="ok">{buildText('submodules')}</Status>}
         {rebuildOnBaseChange && <Status tone="ok">{buildText('rebuildOnBaseChange')}</Status>}
+        {allowWorkers && <Status tone="ok">{buildText('allowWorkers')}</Status>}
       </div>
     </Panel>
   );

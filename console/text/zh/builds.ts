@@ -109,6 +109,7 @@ export const zhBuilds: typeof enBuilds = {
   poll: '轮询间隔',
   pollHint: '例如 1m。适用于 Git 服务器无法向网格发送 Webhook 的情况。',
   rebuildOnBaseChange: '基础镜像更新时重新构建',
+  allowWorkers: '可在工作主机上运行',
   cluster: '集群',
   memory: '内存',
   cpu: 'CPU 核数',

@@ -3,7 +3,7 @@ import type { Build } from '../../../../protocol/schemas/build.ts';
 import type { BuildDefinition } from '../../../../protocol/schemas/build-definition.ts';
 import type { CatalogView } from '../../../catalog/core/verdict.ts';
 import { isActive } from '../../core/progress.ts';
-import { buildsOf } from '../../core/queue.ts';
+import { buildsOf, mayReuse } from '../../core/queue.ts';
 import { matchesRef } from '../../core/refs.ts';
 import { queueKey } from '../../records.ts';
 import type { GitRef } from '../../source/git.ts';
@@ -75,6 +75,7 @@ export function reusableBuilds(view: CatalogView, build: GitBuild): GitBuild[] {
   const usable = historyOf(view, definition)
     .filter((each, index, all) => each.result && !headAfterRerun(all.slice(0, index), each))
     .filter((each) => isSameRef(each, build) || matchesRef(definition.spec.git, each.source.ref))
+    .filter((each) => mayReuse(view, build, each))
     .filter((each) => (['repository', 'cluster', 'team'] as const).every((field) => each[field] === build[field]));
   return usable.toReversed().filter(({ source }, index) => index === 0 || source.commit === build.source.commit);
 }

@@ -10,6 +10,8 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.backups.probe': '测试备份目标',
   'calls.builds.follow': '报告构建进度',
   'calls.builds.read-log': '读取构建日志',
+  'calls.builds.worker-layer': '发送所构建镜像的层',
+  'calls.builds.worker-run': '启动构建',
   'calls.builds.store-log': '保存构建日志',
   'calls.catalog.store': '保存变更副本',
   'calls.clock.compare': '读取时钟',

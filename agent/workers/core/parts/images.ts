@@ -1,3 +1,0 @@
-import type { ViewPart } from '../view-part.ts';
-
-export const imagesPart: ViewPart = {};
