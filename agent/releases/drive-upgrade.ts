@@ -1,7 +1,7 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { fromDetail } from '../../protocol/messages/message.ts';
 import type { MeshUpgradeRecord } from '../../protocol/schemas/operation.ts';
-import { releaseLimits } from '../../protocol/schemas/release.ts';
+import { releaseLimits, type UpgradeStep } from '../../protocol/schemas/release.ts';
 import { timestamp, type Write } from '../catalog/core/verdict.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import { operationRecords } from '../catalog/records.ts';
@@ -10,9 +10,10 @@ import type { MeshView } from '../hosts/mesh-view.ts';
 import { restartRecords } from '../hosts/records.ts';
 import type { Clock } from '../lib/clock.ts';
 import { elapsedMs } from '../lib/elapsed.ts';
-import { advanceUpgrade, currentHost, type HostProgress } from './core/advance-upgrade.ts';
+import { advanceUpgrade, currentHost, type HostProgress, isFinished } from './core/advance-upgrade.ts';
 import type { HostUpgrader } from './host-upgrader.ts';
-import { latestUpgradeRecord } from './records.ts';
+import { latestUpgradeRecord, workerReleaseRecord } from './records.ts';
+import type { WorkerUpgrades } from './worker-upgrades.ts';
 
 export interface DriveDeps extends CatalogServices, EventsServices {
   readonly view: MeshView;
@@ -23,6 +24,7 @@ export interface DriveDeps extends CatalogServices, EventsServices {
 export async function driveUpgrade(
   deps: DriveDeps,
   upgrader: HostUpgrader,
+  workers: WorkerUpgrades,
   stored: MeshUpgradeRecord,
   signal: AbortSignal,
 ): Promise<void> {
@@ -33,6 +35,13 @@ export async function driveUpgrade(
   const isSuperseded = (catalog.get(latestUpgradeRecord.key())?.value.operationId ?? '') > stored.id;
   const upgrade = isSuperseded ? { ...stored, cancelRequested: true } : stored;
   const host = currentHost(upgrade);
+  const { id: operationId, release, unverified, steps, cancelRequested } = upgrade;
+  const workerKey = workerReleaseRecord.key();
+  const isWorker = ({ hostId }: UpgradeStep) => view.isWorker(hostId);
+  const isWorkersTurn = !cancelRequested && steps.some(isWorker) && steps.every((each) => isWorker(each) || isFinished(each));
+  if (isWorkersTurn && catalog.get(workerKey)?.value.operationId !== operationId)
+    await steward.change(key, () => [{ key: workerKey, value: { operationId, release, ...(unverified && { unverified }) } }]);
+  if (host && isWorker(host)) return workers.watch(upgrade, signal);
   const progress =
     host && (view.isMember(host.hostId) ? await upgrader.step(host.hostId, upgrade).catch(unreachable) : removed);
   // The side that lost contact with most hosts must not pause the work of the other side.

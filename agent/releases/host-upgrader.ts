@@ -1,17 +1,17 @@
 import Type from 'typebox';
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../protocol/ids.ts';
-import { msg } from '../../protocol/messages/message.ts';
+import { fromDetail, msg, toDetail } from '../../protocol/messages/message.ts';
 import { OperationIdSchema } from '../../protocol/schemas/common.ts';
 import { CodedMessage } from '../../protocol/schemas/message.ts';
 import type { MeshUpgradeRecord } from '../../protocol/schemas/operation.ts';
-import { ReleaseManifest } from '../../protocol/schemas/release.ts';
+import { ReleaseArchive, ReleaseId, ReleaseManifest } from '../../protocol/schemas/release.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import { queryAllHosts } from '../hosts/query-all-hosts.ts';
 import { Readiness, type ReadinessDeps } from '../hosts/readiness.ts';
 import { KeyedQueue } from '../lib/keyed-queue.ts';
 import type { Calls } from '../mesh/calls.ts';
-import { defineCall, NoFields } from '../mesh/define-call.ts';
+import { defineCall, NoFields, type RequestOf } from '../mesh/define-call.ts';
 import { currentHost } from './core/advance-upgrade.ts';
 import { runningUpgrade } from './core/decisions.ts';
 import { isTrusted } from './core/trust.ts';
@@ -30,6 +30,26 @@ const Progress = Type.Union([
 type Progress = Type.Static<typeof Progress>;
 const statusCall = defineCall('releases.status', { request: NoFields, response: Status, timeoutMs: 5_000 });
 const stepCall = defineCall('releases.step', { request: Step, response: Progress, timeoutMs: 5_000 });
+/** A worker has no record of the upgrade, so the call says what to install. */
+const workerStepCall = defineCall('releases.worker-step', {
+  request: Type.Object({
+    operationId: OperationIdSchema,
+    release: ReleaseId,
+    archives: Type.Array(Type.Pick(ReleaseArchive, ['platform', 'sha256', 'sizeBytes']), { maxItems: 64 }),
+    maySwitch: Type.Boolean(),
+  }),
+  response: Progress,
+  timeoutMs: 5_000,
+  toWorkers: true,
+});
+type WorkerStep = RequestOf<typeof workerStepCall>;
+
+/** The release that this host should switch to. */
+interface Wanted {
+  readonly release: string;
+  readonly maySwitch: boolean;
+  readonly archive: () => Pick<ReleaseArchive, 'sha256' | 'sizeBytes'>;
+}
 
 const failed = (error: unknown): Progress => ({
   state: 'failed',
@@ -55,20 +75,31 @@ export class HostUpgrader {
     this.#store = store;
     this.#signal = signal;
     const { calls, installation } = deps;
-    calls.serve(statusCall, () => (installation.release ? { installed: installation.release } : {}));
+    calls.serve(statusCall, () => (installation.release ? { installed: installation.release } : {}), { allowWorker: () => true });
     calls.serve(stepCall, ({ id, attempt }) => this.#queue.run('step', () => this.#step(id, attempt).catch(failed)));
+    calls.serve(workerStepCall, (step) => this.#queue.run('step', () => this.#workerStep(step).catch(failed)));
   }
 
-  /** Returns the installed release of every host that responds. */
+  /** Returns the installed release of every member that responds. A worker asks only its uplink. */
   async installedReleases(): Promise<ReadonlyMap<HostId, ReleaseManifest | undefined>> {
-    const { view, calls } = this.#deps;
-    const { responses } = await queryAllHosts(view, (hostId) => calls.call(hostId, statusCall, {}));
+    const { view, calls, hostId: self } = this.#deps;
+    const isAsked = (hostId: HostId) =>
+      view.isWorker(self) ? hostId === self || hostId === view.stewardOf('releases') : !view.isWorker(hostId);
+    const hosts = () => view.hosts().filter(({ hostId }) => isAsked(hostId));
+    const { responses } = await queryAllHosts({ hosts }, (hostId) => calls.call(hostId, statusCall, {}));
     return new Map(responses.map(({ hostId, response }) => [hostId, response.installed]));
   }
 
   /** Makes a host continue its part, and returns its progress. It is safe to repeat. */
   async step(hostId: HostId, { id, attempt }: Type.Static<typeof Step>): Promise<Progress> {
     return this.#deps.calls.call(hostId, stepCall, { id, attempt });
+  }
+
+  /** Does the same for a worker. */
+  async stepWorker(hostId: HostId, step: WorkerStep): Promise<Progress> {
+    const progress = await this.#deps.calls.call(hostId, workerStepCall, step);
+    if (progress.state !== 'failed') return progress;
+    return { state: 'failed', reason: fromDetail(toDetail(progress.reason, REASON_MAX)) };
   }
 
   /** After a switch, reports to the upgrade service that this agent is healthy. Returns false if it must be called again. */
@@ -83,29 +114,53 @@ export class HostUpgrader {
   }
 
   /** Acts only on this host's own copy of the operation, so a steward with an outdated copy starts nothing. */
-  async #step(id: OperationId, number: number): Promise<Progress> {
-    const { installation, catalog, hostId, view } = this.#deps;
+  #step(id: OperationId, number: number): Promise<Progress> {
+    return this.#advance(`${id}.${number}`, () => {
+      const upgrade = runningUpgrade(catalogViewOf(this.#deps.catalog), id);
+      const current = upgrade && currentHost(upgrade);
+      if (upgrade?.attempt !== number || current?.hostId !== this.#deps.hostId) return undefined;
+      return { release: upgrade.release, maySwitch: current.step === 'restarting', archive: () => this.#archiveFor(upgrade) };
+    });
+  }
+
+  async #workerStep({ operationId, release, archives, maySwitch }: WorkerStep): Promise<Progress> {
+    const { installation, view, hostId } = this.#deps;
+    const [host, platform] = [view.nameOf(hostId), installation.release?.platform];
+    const archive = () => {
+      if (platform === undefined) throw new ShoalError('conflict', msg('releases.not-installed', { hosts: host }));
+      const found = archives.find((each) => each.platform === platform);
+      if (found === undefined) throw new ShoalError('conflict', msg('releases.no-platform', { platform, host }));
+      return found;
+    };
+    const wanted = view.isWorker(hostId) ? { release, maySwitch, archive } : undefined;
+    const progress = await this.#advance(`${operationId}.0`, () => wanted);
+    // No user resumes a worker's upgrade, so the next call tries the download again.
+    if (this.#download?.progress === progress && progress.state === 'failed') this.#download = undefined;
+    return progress;
+  }
+
+  async #advance(attempt: string, findWanted: () => Wanted | undefined): Promise<Progress> {
+    const { installation, hostId, view } = this.#deps;
     if ((await installation.pending()) !== undefined) return { state: 'busy' };
-    const attempt = `${id}.${number}`;
     const detail = (await installation.failureOf(attempt))?.slice(0, REASON_MAX);
     if (detail !== undefined) return { state: 'failed', reason: msg('releases.rolled-back', { detail }) };
-    const upgrade = runningUpgrade(catalogViewOf(catalog), id);
-    const current = upgrade && currentHost(upgrade);
-    if (upgrade?.attempt !== number || current?.hostId !== hostId) return { state: 'busy' };
-    const { release } = upgrade;
+    const wanted = findWanted();
+    if (wanted === undefined) return { state: 'busy' };
+    const { release } = wanted;
     if (installation.release?.id === release) return { state: 'done' };
     if (this.#download?.attempt !== attempt) {
-      if (this.#download?.progress.state !== 'busy') this.#startDownload(attempt, this.#checksumFor(upgrade));
+      if (this.#download?.progress.state !== 'busy') this.#startDownload(attempt, wanted.archive());
       return { state: 'busy' };
     }
     const { progress, sha256 } = this.#download;
-    if (progress.state !== 'staged' || current.step !== 'restarting') return progress;
-    await installation.requestSwitch({ attempt, release, sha256, hasPeers: view.aliveIds().length > 1 });
+    if (progress.state !== 'staged' || !wanted.maySwitch) return progress;
+    const hasPeers = view.isWorker(hostId) || view.aliveIds().length > 1;
+    await installation.requestSwitch({ attempt, release, sha256, hasPeers });
     return { state: 'busy' };
   }
 
   /** Chooses this host's archive. The key may have changed since the plan, or another archive may name the same release. */
-  #checksumFor({ release, unverified = [] }: MeshUpgradeRecord): string {
+  #archiveFor({ release, unverified = [] }: MeshUpgradeRecord): ReleaseArchive {
     const platform = this.#deps.installation.release?.platform ?? '';
     const archives = this.#store.uploaded().filter((each) => each.id === release && each.platform === platform);
     if (archives.length === 0) throw new ShoalError('not-found', msg('releases.not-found', { release }));
@@ -113,17 +168,17 @@ export class HostUpgrader {
       (each) => isTrusted(each, this.#store.pinnedKey()) || unverified.includes(each.sha256),
     );
     if (archive === undefined) throw new ShoalError('conflict', msg('releases.unverified', { release, platform }));
-    return archive.sha256;
+    return archive;
   }
 
-  #startDownload(attempt: string, sha256: string): void {
+  #startDownload(attempt: string, { sha256, sizeBytes }: ReturnType<Wanted['archive']>): void {
     const { installation } = this.#deps;
     const report = (progress: Progress): void => {
       this.#download = { attempt, sha256, progress };
     };
     report({ state: 'busy' });
     this.#store
-      .open(sha256, this.#signal)
+      .open(sha256, this.#signal, sizeBytes)
       .then((content) => installation.stage(content))
       .then(
         () => report({ state: 'staged' }),

@@ -4,7 +4,6 @@ import type { OperationRecord } from '../../protocol/schemas/operation.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import { operationRecords } from '../catalog/records.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
-import type { HostsServices } from '../hosts/index.ts';
 import { activeFeatureRecords } from '../hosts/records.ts';
 import type { OperationsServices } from '../operations/index.ts';
 import type { ReleasesApi } from './api.ts';
@@ -14,18 +13,19 @@ import { runningUpgrade } from './core/decisions.ts';
 import { planUpgrade } from './core/plan-upgrade.ts';
 import { type DriveDeps, driveUpgrade } from './drive-upgrade.ts';
 import { HostUpgrader, type HostUpgraderDeps } from './host-upgrader.ts';
-import { archiveRecords, latestUpgradeRecord, releaseKeyRecord } from './records.ts';
+import { archiveRecords, latestUpgradeRecord, releaseKeyRecord, workerReleaseRecord } from './records.ts';
 import { ReleaseStore, type ReleaseStoreDeps } from './release-store.ts';
 import { releaseRoutes } from './routes.ts';
+import { WorkerUpgrades, type WorkerUpgradesDeps } from './worker-upgrades.ts';
 
 export const releasesModule = {
-  records: [archiveRecords, latestUpgradeRecord, releaseKeyRecord],
+  records: [archiveRecords, latestUpgradeRecord, releaseKeyRecord, workerReleaseRecord],
   commands: releaseCommands,
   routes: [releaseRoutes],
 };
 
 export type ReleasesAdapters = Pick<ReleaseStoreDeps, 'installation'>;
-type Deps = ReleaseStoreDeps & HostUpgraderDeps & DriveDeps & OperationsServices & Pick<HostsServices, 'controllers'>;
+type Deps = ReleaseStoreDeps & HostUpgraderDeps & DriveDeps & OperationsServices & WorkerUpgradesDeps;
 
 /** Creates the services that store releases of Shoal and upgrade the mesh. */
 export function createReleasesModule(deps: Deps) {
@@ -44,6 +44,7 @@ export function createReleasesModule(deps: Deps) {
       // This host is last, so that a bad release does not take away the API that the operator is using.
       const hosts = deps.view
         .hosts()
+        .filter(({ worker }) => worker === undefined)
         .map(({ hostId, name }) => ({
           hostId,
           hostName: name,
@@ -56,17 +57,23 @@ export function createReleasesModule(deps: Deps) {
         activeFeatures: deps.catalog.list(activeFeatureRecords.prefix()).map(({ value }) => value.feature),
       });
       if ('ok' in plan) throw new ShoalError(plan.code, plan.codedDetail);
-      return plan;
+      const { view } = deps;
+      const workers = view.hosts().filter(({ worker }) => worker !== undefined).map(({ hostId, name }) => ({
+        hostId,
+        hostName: name,
+        step: view.liveHostIds().includes(hostId) ? ('waiting' as const) : ('skipped' as const),
+      }));
+      return { ...plan, steps: [...plan.steps, ...workers] };
     },
   };
-  defineControllers(deps, upgrader);
+  defineControllers(deps, upgrader, new WorkerUpgrades(deps, releases, upgrader));
   return { services: { releases }, api, stop: () => stopping.abort() };
 }
 
 const POLL_MS = 500;
 const isUpgrade = (operation: OperationRecord) => operation.kind === 'mesh-upgrade';
 
-function defineControllers(deps: Deps, upgrader: HostUpgrader): void {
+function defineControllers(deps: Deps, upgrader: HostUpgrader, workers: WorkerUpgrades): void {
   const { controllers, runningOperations, catalog } = deps;
   let isConfirmed = false;
   controllers.define({
@@ -88,7 +95,7 @@ function defineControllers(deps: Deps, upgrader: HostUpgrader): void {
     debounceMs: POLL_MS,
     async reconcile(id, signal) {
       const upgrade = runningUpgrade(catalogViewOf(catalog), id as OperationId);
-      if (upgrade !== undefined) await driveUpgrade(deps, upgrader, upgrade, signal);
+      if (upgrade !== undefined) await driveUpgrade(deps, upgrader, workers, upgrade, signal);
       return upgrade && currentHost(upgrade) && { requeueAfterMs: POLL_MS };
     },
   });

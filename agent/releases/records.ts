@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { OperationIdSchema } from '../../protocol/schemas/common.ts';
-import { PublicKey, ReleaseArchive } from '../../protocol/schemas/release.ts';
+import { PublicKey, ReleaseArchive, ReleaseId, unverified } from '../../protocol/schemas/release.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 /** The uploaded archives. Their content is in private blobs. */
@@ -23,4 +23,10 @@ export const releaseKeyRecord = defineRecordKind({
   name: 'settings/release-key',
   schema: Type.Object({ publicKey: PublicKey }),
   topics: ['members'],
+});
+
+/** The release that workers follow: that of the last upgrade which has reached all members. It outlasts the operation. */
+export const workerReleaseRecord = defineRecordKind({
+  name: 'upgrades/workers',
+  schema: Type.Object({ operationId: OperationIdSchema, release: ReleaseId, unverified }),
 });

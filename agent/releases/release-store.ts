@@ -21,7 +21,7 @@ export interface ReleaseStoreDeps extends Pick<CatalogServices, 'catalog' | 'run
   readonly clock: Clock;
 }
 
-const digestOf = (sha256: string) => `sha256:${sha256}` as Digest;
+export const digestOf = (sha256: string) => `sha256:${sha256}` as Digest;
 
 /** Stores release archives as replicated blobs, and reads them back. */
 export class ReleaseStore {
@@ -74,12 +74,11 @@ export class ReleaseStore {
   }
 
   /** Returns an archive's content, which is fetched from other hosts if necessary. @throws ShoalError not-found */
-  async open(sha256: string, signal = new AbortController().signal): Promise<Chunks> {
-    const { installation, catalog, privateBlobs } = this.#deps;
+  async open(sha256: string, signal = new AbortController().signal, sizeBytes = this.#deps.catalog.get(archiveRecords.key(sha256))?.value.sizeBytes): Promise<Chunks> {
+    const { installation, privateBlobs } = this.#deps;
     if ((await installation.archive())?.sha256 === sha256) return installation.openArchive();
-    const archive = catalog.get(archiveRecords.key(sha256))?.value;
-    if (archive === undefined) throw new ShoalError('not-found', msg('releases.not-found', { release: sha256 }));
-    return privateBlobs.open({ digest: digestOf(sha256), sizeBytes: archive.sizeBytes }, signal);
+    if (sizeBytes === undefined) throw new ShoalError('not-found', msg('releases.not-found', { release: sha256 }));
+    return privateBlobs.open({ digest: digestOf(sha256), sizeBytes }, signal);
   }
 
   /** Verifies, replicates and records an archive. The caller has checked the permission. */

@@ -72,6 +72,7 @@ export const calls = {
   'calls.recovery.duplicate': 'recording a cloned host',
   'calls.reboots.machine': 'preparing its reboot',
   'calls.releases.status': 'reporting its release',
+  'calls.releases.worker-step': 'upgrading',
   'calls.releases.step': 'upgrading',
   'calls.secrets.is-current': 'checking the versions of secrets',
   'calls.secrets.newer': 'looking up secrets',

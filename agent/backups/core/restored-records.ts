@@ -20,7 +20,7 @@ import { newCatalog } from '../../mesh/core/records/catalog.ts';
 import { draft } from '../../mesh/core/records/draft.ts';
 import { parseHistoryKey } from '../../mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../mesh/core/records/record.ts';
-import { archiveRecords, latestUpgradeRecord } from '../../releases/records.ts';
+import { archiveRecords, latestUpgradeRecord, workerReleaseRecord } from '../../releases/records.ts';
 import { stackRecords } from '../../stacks/records.ts';
 import { invitationRecords } from '../../users/records.ts';
 
@@ -35,6 +35,7 @@ const droppedKinds = [
   orderRecords,
   archiveRecords,
   latestUpgradeRecord,
+  workerReleaseRecord,
   rebalanceRecord,
   stuckRecords,
   restoreRecord,

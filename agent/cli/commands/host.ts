@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { hostProblems } from '../../../protocol/host-problems.ts';
+import { hostProblems, isBehind } from '../../../protocol/host-problems.ts';
 import type { Host } from '../../../protocol/schemas/host.ts';
 import { usageError, withNext } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
@@ -83,7 +83,7 @@ async function listHosts(session: Session): Promise<void> {
         cell: (host) => formatCpu(host.capacity.cpuMilli / (host.capacity.cpuOvercommit ?? 1)),
         isNumber: true,
       },
-      { title: 'AGENT', cell: (host) => host.agentVersion },
+      { title: 'AGENT', cell: (host) => host.agentVersion + (isBehind(host, hosts) ? ' (behind)' : '') },
       ...(hosts.some(({ isBehindNat }) => isBehindNat) ? [{ title: 'NETWORK', cell: networkOf }] : []),
     ],
     [...hosts].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),

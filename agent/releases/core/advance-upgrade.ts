@@ -1,3 +1,4 @@
+import type { HostId } from '../../../protocol/ids.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { MeshUpgradeRecord } from '../../../protocol/schemas/operation.ts';
@@ -7,6 +8,8 @@ import { endOperation } from '../../operations/core/lifecycle.ts';
 
 const OFFLINE_MS = 60_000;
 const DOWNLOAD_MS = 30 * 60_000;
+/** How long an upgrade waits for all its workers together. */
+const WORKERS_MS = 5 * 60_000;
 
 /** What the steward knows about the current host. `removed` means that it is no longer a member. */
 export type HostProgress =
@@ -51,6 +54,27 @@ export function advanceUpgrade(
   if (progress.state === 'staged') return moveTo('restarting');
   if (current.step === 'waiting') return moveTo('downloading');
   return elapsedMs < DOWNLOAD_MS ? upgrade : fail(msg('releases.timed-out'));
+}
+
+/** Like `advanceUpgrade`, for all workers at once. One that fails or is late is skipped, and never pauses the upgrade. */
+export function advanceWorkers(
+  upgrade: MeshUpgradeRecord,
+  progress: ReadonlyMap<HostId, HostProgress>,
+  elapsedMs: number,
+): { next: MeshUpgradeRecord; skipped: { host: UpgradeStep; reason: Message }[] } {
+  const late = elapsedMs >= WORKERS_MS && msg('releases.worker-late', { minutes: WORKERS_MS / 60_000 });
+  const skipped: { host: UpgradeStep; reason: Message }[] = [];
+  const steps = upgrade.steps.map((host): UpgradeStep => {
+    const found = progress.get(host.hostId);
+    if (found === undefined) return host;
+    if (found.state === 'done') return { ...host, step: 'done' };
+    const reason = found.state === 'failed' ? found.reason : late;
+    if (reason) skipped.push({ host, reason });
+    if (reason || found.state === 'removed') return { ...host, step: 'skipped' };
+    return host.step === 'waiting' && found.state !== 'unreachable' ? { ...host, step: 'downloading' } : host;
+  });
+  const isSame = steps.every((host, index) => host === upgrade.steps[index]);
+  return { next: isSame ? upgrade : { ...upgrade, steps }, skipped };
 }
 
 function endIfOver(upgrade: MeshUpgradeRecord, nowMs: number): MeshUpgradeRecord {

@@ -7,7 +7,7 @@ import type {
   UpgradeStep,
 } from '../../../protocol/schemas/release.ts';
 import { type Refused, refuse } from '../../catalog/core/verdict.ts';
-import { isOlderVersion } from './is-older-version.ts';
+import { isOlderVersion } from '../../../protocol/is-older-version.ts';
 import { isTrusted } from './trust.ts';
 
 interface Candidate extends Omit<UpgradeStep, 'step'> {

@@ -73,6 +73,7 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.recovery.duplicate': '记录克隆的主机',
   'calls.reboots.machine': '准备重启',
   'calls.releases.status': '报告版本',
+  'calls.releases.worker-step': '升级',
   'calls.releases.step': '升级',
   'calls.secrets.is-current': '检查密钥的版本',
   'calls.secrets.newer': '查询机密',

@@ -18,6 +18,8 @@ export const releases: Record<keyof typeof english, string> = {
   'releases.rolled-back': '{detail}。该主机运行的是旧发行版。请查看其上的 /var/lib/shoal/upgrade/log。',
   'releases.timed-out': '未能按时完成。请检查其 shoal 和 shoal-upgrade 服务。',
   'releases.unreachable': '主机无响应。请启动它，或将其移出网格。',
+  'releases.worker-behind': '工作主机 {host} 仍在运行旧版本：{reason}',
+  'releases.worker-late': '它未在 {minutes} 分钟内完成。它会自行继续；请用 shoal host ls 查看。',
   'releases.cancelled': '已升级的主机保留新发行版。',
   'releases.unverified':
     '{release} 的 {platform} 归档未经固定的密钥签名。请连同 SHA256SUMS.minisig 一起上传，或使用 shoal mesh upgrade --allow-unverified 确认。',

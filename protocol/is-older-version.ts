@@ -1,5 +1,3 @@
-import { compareText } from '../../lib/core/order.ts';
-
 function parse(version: string) {
   const [core = '', ...rest] = version.replace(/\+.*/, '').split('-');
   return { core: core.split('.'), prerelease: rest.length === 0 ? undefined : rest.join('-').split('.') };
@@ -9,7 +7,7 @@ function compareParts([a, ...restOfA]: readonly string[], [b, ...restOfB]: reado
   if (a === undefined || b === undefined) return Number(a !== undefined) - Number(b !== undefined);
   const [isNumberA, isNumberB] = [/^\d+$/.test(a), /^\d+$/.test(b)];
   const order =
-    isNumberA && isNumberB ? Number(a) - Number(b) : Number(isNumberB) - Number(isNumberA) || compareText(a, b);
+    isNumberA && isNumberB ? Number(a) - Number(b) : Number(isNumberB) - Number(isNumberA) || Number(a > b) - Number(a < b);
   return order || compareParts(restOfA, restOfB);
 }
 
