@@ -1,6 +1,7 @@
 import type { AccessServices } from '../access/index.ts';
 import type { AppsModuleDeps } from '../apps/index.ts';
 import type { Blobs } from '../blobs/blobs.ts';
+import type { BlobsServices } from '../blobs/index.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import type { Engine } from '../docker/engine.ts';
 import type { ImagesModuleDeps } from '../images/index.ts';
@@ -22,6 +23,7 @@ export interface BuildsAdapters {
 export type BuildsModuleDeps = BuildsAdapters &
   AppsModuleDeps &
   AccessServices &
+  BlobsServices &
   SecretsServices &
   BuildImageDeps &
   Pick<ImagesModuleDeps, 'acquireNamespace'> &

@@ -16,6 +16,7 @@ import { buildRoutes } from './routes/builds.ts';
 import { definitionRoutes } from './routes/definitions.ts';
 import { uploadRoutes } from './routes/uploads.ts';
 import { UploadedContexts } from './source/uploaded-contexts.ts';
+import { serveWorkerBuilds } from './workers/serve-worker-builds.ts';
 
 export const buildsModule = {
   records: [definitionRecords, buildRecords],
@@ -50,6 +51,7 @@ export function createBuildsModule(base: BuildsModuleDeps) {
   });
   catalog.onChange(() => runner.reconcile());
   registerCommandHandlers(deps);
+  serveWorkerBuilds(deps);
   const within = (group: string | undefined) => (group === undefined ? [] : [group]);
   const api: BuildsApi = {
     buildContexts: deps.uploads,

@@ -2,6 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import type { Command } from 'commander';
 import { apiPath } from '../../../protocol/api-client.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
+import { isBehind } from '../../../protocol/host-problems.ts';
 import { isAwaitedRoute } from '../../../protocol/route-ports.ts';
 import type { Certificate } from '../../../protocol/schemas/certificate.ts';
 import type { DanglingReference } from '../../../protocol/schemas/dangling-reference.ts';
@@ -202,6 +203,12 @@ function storageChecks({ hostName, pinnedBytes, quotaBytes, diskFreeBytes }: Hos
   ];
 }
 
+const behindCheck = ({ name, agentVersion }: Host): Check => ({
+  ok: true,
+  isWarning: true,
+  what: `worker ${name} is behind: it runs ${agentVersion}, and gets no replica that needs a newer release. If it is online, run shoal mesh upgrade again`,
+});
+
 function natChecks({ name, isBehindNat, labels }: Host): Check[] {
   if (!isBehindNat) return [];
   if (labels[WAS_REACHABLE_LABEL] !== 'true')
@@ -335,6 +342,7 @@ async function meshChecks(api: Api): Promise<Check[]> {
         next: `shoal host show ${host.name}`,
       })),
       ...hosts.flatMap(natChecks),
+      ...hosts.filter((host) => isBehind(host, hosts)).map(behindCheck),
       ...(await ifPermitted(api.call('checkControllers'), { failures: [] })).failures.map(({ hostName, detail }) => ({
         ok: false,
         what: detail,

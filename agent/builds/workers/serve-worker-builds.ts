@@ -1,40 +1,31 @@
 import { type Duplex, PassThrough } from 'node:stream';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { BlobsServices } from '../../blobs/index.ts';
 import { ByteReader } from '../../lib/byte-reader.ts';
 import { ignore, receiveBytes, sendBytes } from '../../mesh/byte-streams.ts';
 import type { RequestOf } from '../../mesh/define-call.ts';
-import type { MeshServices } from '../../mesh/index.ts';
-import type { RuntimeServices } from '../../runtime/index.ts';
-import { type BuildImageDeps, runBuilder } from '../builder/build-image.ts';
+import { runBuilder } from '../builder/build-image.ts';
+import type { BuildsDeps } from '../deps.ts';
 import { encodeMessage, layerStream, type Report, readJob, runStream, type WorkerJob } from './worker-calls.ts';
 
 const CHUNK_BYTES = 64 * 1_024;
 /** While this much of the log waits for the network, further lines are dropped. */
 const UNSENT_LOG_BYTES = 4 * 2 ** 20;
 
-type Deps = BuildImageDeps & BlobsServices & Pick<MeshServices, 'calls'> & Pick<RuntimeServices, 'claimReservation'>;
-
-const stopped = () => new ShoalError('cancelled', msg('builds.stopped'));
-
 /** On a worker, runs the Docker builds that members send. `WorkerBuild` is the other end. */
-export function createWorkerBuildsModule(deps: Deps) {
+export function serveWorkerBuilds(deps: BuildsDeps): void {
   const { calls, privateBlobs } = deps;
-  const stopping = new AbortController();
   calls.serveStream(runStream, (claim, { signal }) => (stream) => {
-    const reports = run(deps, claim, stream.on('error', ignore), AbortSignal.any([signal, stopping.signal]));
-    void sendBytes(stream, reports);
+    void sendBytes(stream.on('error', ignore), run(deps, claim, stream, signal));
   });
   calls.serveStream(layerStream, (blob, { signal }) => (stream) => {
     void sendBytes(stream.on('error', ignore), privateBlobs.read(blob, signal));
   });
-  return { stop: () => stopping.abort(stopped()) };
 }
 
-async function* run(deps: Deps, claim: RequestOf<typeof runStream>, stream: Duplex, signal: AbortSignal) {
+async function* run(deps: BuildsDeps, claim: RequestOf<typeof runStream>, stream: Duplex, signal: AbortSignal) {
   const free = deps.claimReservation(claim.reservationId, claim.claimId);
-  if (free === undefined) throw stopped();
+  if (free === undefined) throw new ShoalError('cancelled', msg('builds.stopped'));
   const log = new PassThrough();
   const onLog = (text: string) => {
     if (log.writable && log.writableLength < UNSENT_LOG_BYTES) log.write(encodeMessage({ log: text }));
@@ -48,7 +39,7 @@ async function* run(deps: Deps, claim: RequestOf<typeof runStream>, stream: Dupl
   yield encodeMessage(await result);
 }
 
-async function build(deps: Deps, input: ByteReader, onLog: (text: string) => void, signal: AbortSignal) {
+async function build(deps: BuildsDeps, input: ByteReader, onLog: (text: string) => void, signal: AbortSignal) {
   const { bases, frontend, secrets, allowList, ...job } = await readJob(input);
   using tickets = new DisposableStack();
   const among = (allowed: WorkerJob['bases']) => async (image: string) => {
