@@ -7,7 +7,9 @@ function compareParts([a, ...restOfA]: readonly string[], [b, ...restOfB]: reado
   if (a === undefined || b === undefined) return Number(a !== undefined) - Number(b !== undefined);
   const [isNumberA, isNumberB] = [/^\d+$/.test(a), /^\d+$/.test(b)];
   const order =
-    isNumberA && isNumberB ? Number(a) - Number(b) : Number(isNumberB) - Number(isNumberA) || Number(a > b) - Number(a < b);
+    isNumberA && isNumberB
+      ? Number(a) - Number(b)
+      : Number(isNumberB) - Number(isNumberA) || Number(a > b) - Number(a < b);
   return order || compareParts(restOfA, restOfB);
 }
 

@@ -6,7 +6,15 @@ import { RecordIndex } from '../catalog/record-index.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import type { Result } from '../lib/controllers/controller.ts';
 import { type AttemptStatus, followCall } from './build-runner.ts';
-import { type Attempt, afterInterruption, currentAttempt, isActive, runnerOf, withResult, withState } from './core/progress.ts';
+import {
+  type Attempt,
+  afterInterruption,
+  currentAttempt,
+  isActive,
+  runnerOf,
+  withResult,
+  withState,
+} from './core/progress.ts';
 import { buildWrite, dueBuilds } from './core/queue.ts';
 import { matchesRef } from './core/refs.ts';
 import type { BuildsDeps } from './deps.ts';

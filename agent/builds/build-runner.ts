@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
+import type { ReservationId } from '../../protocol/ids.ts';
 import { msg, toDetail } from '../../protocol/messages/message.ts';
 import { type Build, BuildResult } from '../../protocol/schemas/build.ts';
 import { codedDetail } from '../../protocol/schemas/message.ts';
@@ -12,9 +13,8 @@ import { type Attempt, currentAttempt, DETAIL_LENGTH_MAX, runnerOf } from './cor
 import type { BuildsDeps } from './deps.ts';
 import { executeBuild } from './execute-build.ts';
 import { buildRecords } from './records.ts';
-import { runStream } from './workers/worker-calls.ts';
 import { WorkerBuild } from './workers/worker-build.ts';
-import type { ReservationId } from '../../protocol/ids.ts';
+import { runStream } from './workers/worker-calls.ts';
 
 const WAIT_MS = 5_000;
 
@@ -88,7 +88,12 @@ export class BuildRunner {
     return Promise.race([local.outcome, running]).finally(() => waiting.abort());
   }
 
-  async #run(build: Build, attempt: Attempt, reservationId: ReservationId, abort: AbortController): Promise<AttemptStatus> {
+  async #run(
+    build: Build,
+    attempt: Attempt,
+    reservationId: ReservationId,
+    abort: AbortController,
+  ): Promise<AttemptStatus> {
     const { signal } = abort;
     const { timeoutMs } = build.limits;
     await using log = this.#logs.open(attempt);
@@ -129,7 +134,10 @@ export class BuildRunner {
     const stream = await opening.catch((cause: unknown) => {
       throw new ShoalError('host-unreachable', messageOfError(cause), { cause });
     });
-    cleanup.adopt(stream.on('error', () => {}), () => void stream.destroy());
+    cleanup.adopt(
+      stream.on('error', () => {}),
+      () => void stream.destroy(),
+    );
     return new WorkerBuild(this.#deps, hostId, stream, limits.timeoutMs);
   }
 }

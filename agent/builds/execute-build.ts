@@ -10,7 +10,6 @@ import { TEAMLESS_PUSH } from '../access/core/push-actors.ts';
 import { previewParentOf } from '../apps/core/groups.ts';
 import { isFeatureUsable } from '../hosts/core/usable-feature.ts';
 import { anonymous } from '../images/core/image-access.ts';
-import type { WorkerBuild } from './workers/worker-build.ts';
 import { pause } from '../lib/pause.ts';
 import { baseResolver, buildImage, type ImageJob } from './builder/build-image.ts';
 import { COMMIT_VARIABLE } from './core/confine-dockerfile.ts';
@@ -24,6 +23,7 @@ import { detectUpload } from './source/detect-upload.ts';
 import { indexUpload } from './source/index-upload.ts';
 import { selectSource } from './source/select-source.ts';
 import { type GitBuild, reusableBuilds } from './triggers/core/build-history.ts';
+import type { WorkerBuild } from './workers/worker-build.ts';
 
 const CHECKS_MAX = 10;
 const CHECK_EVERY_MS = 500;
@@ -174,7 +174,8 @@ async function push(deps: BuildsDeps, hashes: readonly string[], job: ImageJob &
   const onBaseTrigger = () => {
     inputHash = hashes.at(-1);
   };
-  const image = await (job.worker?.buildImage({ ...job, onBaseTrigger }) ?? buildImage(deps, { ...job, onBaseTrigger }));
+  const image = await (job.worker?.buildImage({ ...job, onBaseTrigger }) ??
+    buildImage(deps, { ...job, onBaseTrigger }));
   job.onLog(`Pushed ${job.repository}:${job.tag} (${image.digest})\n`);
   return { tag: job.tag, ...image, ...(inputHash && { inputHash }) };
 }

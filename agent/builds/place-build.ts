@@ -44,7 +44,9 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
   const all = isDivided ? records.list(buildRecords.prefix()).map(({ value }) => value) : [];
   if (mustYield(build, all, clock.nowMs())) return { ok: false, reasons: [msg('builds.other-first')] };
   const constraints = [...selector, allowsBuilds];
-  const eligible = view.hosts().filter((host) => match(host.labels, constraints).ok && mayRunOn(records, host.hostId, build));
+  const eligible = view
+    .hosts()
+    .filter((host) => match(host.labels, constraints).ok && mayRunOn(records, host.hostId, build));
   if (eligible.some(({ worker }) => worker) && coordinatedCount(deps, build) >= COORDINATED_MAX)
     return { ok: false, reasons: [msg('builds.worker-builds-full', { count: COORDINATED_MAX })] };
   const limits = fitLimits(

@@ -48,7 +48,8 @@ export async function receiveImage(deps: Deps, image: ReceivedImage): Promise<Di
   for (const source of image.sources) {
     const find = (digest: Digest) => catalog.manifest(source.repository, digest);
     const root = find(source.digest);
-    for (const { digest } of root ? reachedFrom(root, find).flatMap(blobsOf) : []) sourceOf.set(digest, source.repository);
+    for (const { digest } of root ? reachedFrom(root, find).flatMap(blobsOf) : [])
+      sourceOf.set(digest, source.repository);
   }
   const missing = new Map<Digest, SizedBlob>();
   for (const blob of [config, ...layers]) {
@@ -76,7 +77,8 @@ async function store(blobs: Blobs, { digest, sizeBytes }: SizedBlob, content: As
       if (receivedBytes > sizeBytes) break;
       await blobs.append(id, chunk);
     }
-    if (receivedBytes !== sizeBytes) throw new ShoalError('invalid-request', msg('images.received-wrong-size', { digest }));
+    if (receivedBytes !== sizeBytes)
+      throw new ShoalError('invalid-request', msg('images.received-wrong-size', { digest }));
     await blobs.finishUpload(id, digest);
   } finally {
     await blobs.cancelUpload(id);

@@ -38,9 +38,12 @@ export async function driveUpgrade(
   const { id: operationId, release, unverified, steps, cancelRequested } = upgrade;
   const workerKey = workerReleaseRecord.key();
   const isWorker = ({ hostId }: UpgradeStep) => view.isWorker(hostId);
-  const isWorkersTurn = !cancelRequested && steps.some(isWorker) && steps.every((each) => isWorker(each) || isFinished(each));
+  const isWorkersTurn =
+    !cancelRequested && steps.some(isWorker) && steps.every((each) => isWorker(each) || isFinished(each));
   if (isWorkersTurn && catalog.get(workerKey)?.value.operationId !== operationId)
-    await steward.change(key, () => [{ key: workerKey, value: { operationId, release, ...(unverified && { unverified }) } }]);
+    await steward.change(key, () => [
+      { key: workerKey, value: { operationId, release, ...(unverified && { unverified }) } },
+    ]);
   if (host && isWorker(host)) return workers.watch(upgrade, signal);
   const progress =
     host && (view.isMember(host.hostId) ? await upgrader.step(host.hostId, upgrade).catch(unreachable) : removed);

@@ -75,7 +75,9 @@ export class HostUpgrader {
     this.#store = store;
     this.#signal = signal;
     const { calls, installation } = deps;
-    calls.serve(statusCall, () => (installation.release ? { installed: installation.release } : {}), { allowWorker: () => true });
+    calls.serve(statusCall, () => (installation.release ? { installed: installation.release } : {}), {
+      allowWorker: () => true,
+    });
     calls.serve(stepCall, ({ id, attempt }) => this.#queue.run('step', () => this.#step(id, attempt).catch(failed)));
     calls.serve(workerStepCall, (step) => this.#queue.run('step', () => this.#workerStep(step).catch(failed)));
   }
@@ -119,7 +121,11 @@ export class HostUpgrader {
       const upgrade = runningUpgrade(catalogViewOf(this.#deps.catalog), id);
       const current = upgrade && currentHost(upgrade);
       if (upgrade?.attempt !== number || current?.hostId !== this.#deps.hostId) return undefined;
-      return { release: upgrade.release, maySwitch: current.step === 'restarting', archive: () => this.#archiveFor(upgrade) };
+      return {
+        release: upgrade.release,
+        maySwitch: current.step === 'restarting',
+        archive: () => this.#archiveFor(upgrade),
+      };
     });
   }
 

@@ -58,11 +58,14 @@ export function createReleasesModule(deps: Deps) {
       });
       if ('ok' in plan) throw new ShoalError(plan.code, plan.codedDetail);
       const { view } = deps;
-      const workers = view.hosts().filter(({ worker }) => worker !== undefined).map(({ hostId, name }) => ({
-        hostId,
-        hostName: name,
-        step: view.liveHostIds().includes(hostId) ? ('waiting' as const) : ('skipped' as const),
-      }));
+      const workers = view
+        .hosts()
+        .filter(({ worker }) => worker !== undefined)
+        .map(({ hostId, name }) => ({
+          hostId,
+          hostName: name,
+          step: view.liveHostIds().includes(hostId) ? ('waiting' as const) : ('skipped' as const),
+        }));
       return { ...plan, steps: [...plan.steps, ...workers] };
     },
   };

@@ -74,7 +74,11 @@ export class ReleaseStore {
   }
 
   /** Returns an archive's content, which is fetched from other hosts if necessary. @throws ShoalError not-found */
-  async open(sha256: string, signal = new AbortController().signal, sizeBytes = this.#deps.catalog.get(archiveRecords.key(sha256))?.value.sizeBytes): Promise<Chunks> {
+  async open(
+    sha256: string,
+    signal = new AbortController().signal,
+    sizeBytes = this.#deps.catalog.get(archiveRecords.key(sha256))?.value.sizeBytes,
+  ): Promise<Chunks> {
     const { installation, privateBlobs } = this.#deps;
     if ((await installation.archive())?.sha256 === sha256) return installation.openArchive();
     if (sizeBytes === undefined) throw new ShoalError('not-found', msg('releases.not-found', { release: sha256 }));

@@ -124,7 +124,8 @@ export class WorkerUpgrades {
     const operationId = this.#target()?.operationId;
     if (operationId === undefined || !view.liveHostIds().includes(hostId)) return;
     const known = this.#followed.get(hostId);
-    const followed: Followed = known?.operationId === operationId ? known : { operationId, sinceMs: clock.monotonicMs() };
+    const followed: Followed =
+      known?.operationId === operationId ? known : { operationId, sinceMs: clock.monotonicMs() };
     this.#followed.set(hostId, followed);
     const running = runningUpgrade(catalogViewOf(catalog));
     if (running?.paused !== undefined) return { requeueAfterMs: SLOW_POLL_MS };
@@ -135,7 +136,9 @@ export class WorkerUpgrades {
       followed.hasAnnouncedRestart = true;
     }
     if (progress.state !== 'done' && progress.state !== 'failed')
-      return { requeueAfterMs: clock.monotonicMs() - followed.sinceMs < releaseLimits.restartMs ? POLL_MS : SLOW_POLL_MS };
+      return {
+        requeueAfterMs: clock.monotonicMs() - followed.sinceMs < releaseLimits.restartMs ? POLL_MS : SLOW_POLL_MS,
+      };
     if (catalog.get(restartRecords.key(hostId)) !== undefined) await this.#announceRestart(hostId, false);
     if (progress.state === 'done' || followed.hasReportedFailure) return;
     followed.hasReportedFailure = true;

@@ -19,7 +19,8 @@ export const builds = {
   'builds.queue-full': '{max} builds are already queued or running. Wait for them, or cancel some.',
   'builds.superseded': 'Replaced by build #{number}.',
   'builds.cancelled': 'Cancelled by {actor}.',
-  'builds.worker-base-missing': 'The member that sent this build could not resolve {image}. Check that the mesh can pull it, then build again.',
+  'builds.worker-base-missing':
+    'The member that sent this build could not resolve {image}. Check that the mesh can pull it, then build again.',
   'builds.worker-log-too-long': 'The worker sent more than 256 MiB of output. Make the steps print less.',
   'builds.worker-builds-full': "this member already serves {count} of the team's builds on workers",
   'builds.stopped': 'The build was stopped.',

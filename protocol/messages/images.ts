@@ -38,9 +38,12 @@ export const images = {
   'images.no-uplink': 'This worker has no connection to a member. Check its network.',
   'images.host-is-worker':
     '{name} is a worker, which gets only the images of its replicas and cleans up by itself. Name only full members.',
-  'images.not-a-plain-image': 'The worker sent an index, an attachment or foreign layers instead of one image. Check that host.',
-  'images.received-too-large': 'The new layers of the image exceed the disk limit of the build ({max}). Raise the limit.',
-  'images.received-wrong-size': 'The worker sent the layer {digest} with a different size than its manifest says. Check that host.',
+  'images.not-a-plain-image':
+    'The worker sent an index, an attachment or foreign layers instead of one image. Check that host.',
+  'images.received-too-large':
+    'The new layers of the image exceed the disk limit of the build ({max}). Raise the limit.',
+  'images.received-wrong-size':
+    'The worker sent the layer {digest} with a different size than its manifest says. Check that host.',
   'images.blob-not-found': 'No host has the blob {digest}.',
 
   // Pushing and deleting

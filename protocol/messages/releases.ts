@@ -21,7 +21,8 @@ export const releases = {
   'releases.timed-out': 'it did not finish in time. Check its services shoal.service and shoal-upgrade.service.',
   'releases.unreachable': 'it does not respond. Start it, or remove it from the mesh.',
   'releases.worker-behind': 'The worker {host} still runs its old release: {reason}',
-  'releases.worker-late': 'it did not finish within {minutes} minutes. It continues by itself; check it with shoal host ls.',
+  'releases.worker-late':
+    'it did not finish within {minutes} minutes. It continues by itself; check it with shoal host ls.',
   'releases.cancelled': 'Hosts that were already upgraded keep the new release.',
   'releases.unverified':
     'The archive of {release} for {platform} is not signed with the pinned key. Upload the release with its SHA256SUMS.minisig, or confirm with shoal mesh upgrade --allow-unverified.',

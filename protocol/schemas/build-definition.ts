@@ -147,7 +147,8 @@ export const buildSettingFields = {
   allowWorkers: Type.Optional(
     Type.Literal(true, {
       ...requiresFeature(WORKER_HOSTS),
-      description: "It may also run on a worker. Root on such a host can read the context and the secrets, and change the image.",
+      description:
+        'It may also run on a worker. Root on such a host can read the context and the secrets, and change the image.',
     }),
   ),
 };

@@ -129,8 +129,19 @@ export const Build = Type.Object(
     /** Why the build waits, or why it did not succeed. */
     ...detailFields,
     attempts: Type.Array(
-      Type.Object({ claimId: ContainerIdSchema, hostId: HostIdSchema, hostName: Type.String(), startedAt: Timestamp,
- coordinatorId: Type.Optional(Type.Unsafe<HostId>({ ...HostIdSchema, description: 'For a worker, the member that sends it the source and stores its log and image.', ...requiresFeature(WORKER_HOSTS) })) }),
+      Type.Object({
+        claimId: ContainerIdSchema,
+        hostId: HostIdSchema,
+        hostName: Type.String(),
+        startedAt: Timestamp,
+        coordinatorId: Type.Optional(
+          Type.Unsafe<HostId>({
+            ...HostIdSchema,
+            description: 'For a worker, the member that sends it the source and stores its log and image.',
+            ...requiresFeature(WORKER_HOSTS),
+          }),
+        ),
+      }),
       { maxItems: 8, description: 'Oldest first. A build starts again if its host fails.' },
     ),
     result: Type.Optional(BuildResult),

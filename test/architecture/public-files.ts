@@ -35,8 +35,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     uplink-candidates token-issuer core/admission core/clusters core/constraints core/hosts core/members core/placed-container
     core/outside-pause core/path-between core/usable-feature core/worker-rules routes/token-command`,
   http: 'auth command event-stream list-changes pages permission resolve-time route-context schemas typed upload',
-  images:
-    `engine-pushes images receive-image registry-backend core/image-access core/images core/quotas
+  images: `engine-pushes images receive-image registry-backend core/image-access core/images core/quotas
     core/repository-contents core/sizes`,
   ingress: `proxy core/awaited-ports core/bypasses core/proxy-state core/route-decisions core/route-table
     core/route-validation core/inherited-policies core/traffic nginx-responses floating/core/pool`,

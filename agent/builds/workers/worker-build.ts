@@ -82,7 +82,9 @@ export class WorkerBuild {
       ...(commit && { commit }),
       ...(allowList && { allowList: [...allowList] }),
       noCache: job.noCache === true,
-      secrets: Object.fromEntries([...job.secrets].map(([name, value]) => [name, Buffer.from(value).toString('base64')])),
+      secrets: Object.fromEntries(
+        [...job.secrets].map(([name, value]) => [name, Buffer.from(value).toString('base64')]),
+      ),
     };
   }
 

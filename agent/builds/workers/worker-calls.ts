@@ -67,7 +67,8 @@ function messageReader<Schema extends Type.TSchema>(schema: Schema, what: string
     const prefix = await reader.read(4);
     if (prefix.length < 4) throw new ShoalError('host-unreachable', msg('mesh.broken-off'));
     const length = prefix.readUInt32BE();
-    if (length > MESSAGE_BYTES_MAX) throw new ShoalError('too-large', msg('catalog.payload-invalid', { payload: what }));
+    if (length > MESSAGE_BYTES_MAX)
+      throw new ShoalError('too-large', msg('catalog.payload-invalid', { payload: what }));
     return codec.decode(await reader.read(length)) as Type.Static<Schema>;
   };
 }

@@ -1,3 +1,4 @@
+import { isOlderVersion } from '../../../protocol/is-older-version.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type {
@@ -7,7 +8,6 @@ import type {
   UpgradeStep,
 } from '../../../protocol/schemas/release.ts';
 import { type Refused, refuse } from '../../catalog/core/verdict.ts';
-import { isOlderVersion } from '../../../protocol/is-older-version.ts';
 import { isTrusted } from './trust.ts';
 
 interface Candidate extends Omit<UpgradeStep, 'step'> {

@@ -179,7 +179,11 @@ export function OptionalFields({ form }: Props) {
             <TextField key={name} {...bind(form, name)} placeholder={SETTING_EXAMPLES[name]} />
           ))}
           <TextField {...bind(form, 'cluster')} placeholder="default" suggestions={clusters.map(({ name }) => name)} />
-          <CheckField label={buildText('allowWorkers')} isChecked={draft.allowWorkers} onCheck={(allowWorkers) => onChange({ allowWorkers })} />
+          <CheckField
+            label={buildText('allowWorkers')}
+            isChecked={draft.allowWorkers}
+            onCheck={(allowWorkers) => onChange({ allowWorkers })}
+          />
         </div>
       </Collapsible>
     </>

@@ -50,8 +50,19 @@ async function start(change: Partial<BuildDefinitionSpec>): Promise<() => Build 
   const repository = mesh.git.repository(url);
   const commit = repository.commit({ version: String(repository.commits.size) });
   const ref = 'refs/heads/main';
-  const { body } = await mesh.run(1, { kind: 'build.start', group: 'team', definition: 'web', trigger: 'manual', ref, commit });
-  return () => mesh.host(1).platform.builds.list().find(({ id }) => id === (body as Build).id);
+  const { body } = await mesh.run(1, {
+    kind: 'build.start',
+    group: 'team',
+    definition: 'web',
+    trigger: 'manual',
+    ref,
+    commit,
+  });
+  return () =>
+    mesh
+      .host(1)
+      .platform.builds.list()
+      .find(({ id }) => id === (body as Build).id);
 }
 
 async function finished(build: () => Build | undefined): Promise<Build> {
@@ -60,14 +71,18 @@ async function finished(build: () => Build | undefined): Promise<Build> {
 }
 
 /** Makes the worker report another manifest than its builder's. */
-function reportInstead({ manifest: bytes }: TestImage): void {
+function reportInstead({ manifest: bytes, mediaType }: TestImage): void {
   const { registry } = mesh.host(W).services;
   const put = registry.putManifest.bind(registry);
-  vi.spyOn(registry, 'putManifest').mockImplementation((manifest, caller) => put({ ...manifest, bytes }, caller));
+  vi.spyOn(registry, 'putManifest').mockImplementation((manifest, caller) => put({ ...manifest, bytes, mediaType }, caller));
 }
 
 const imageOf = (config: Uint8Array, layers: readonly Uint8Array[], rest = {}) =>
-  namedBy(MANIFEST_TYPE, { config: descriptorOf(config), layers: layers.map((each) => descriptorOf(each)), ...rest }, base);
+  namedBy(
+    MANIFEST_TYPE,
+    { config: descriptorOf(config), layers: layers.map((each) => descriptorOf(each)), ...rest },
+    base,
+  );
 
 it('never runs a build that has not asked for workers', async () => {
   const build = await start({});
@@ -111,7 +126,7 @@ it("may name the base image's layers, but not another image's", async () => {
     reportInstead(image);
     results.push(await finished(await start(onWorker)));
   }
-  expect(results.map(({ state }) => state)).toEqual(['succeeded', 'failed', 'failed']);
+  expect(results.map(({ state, detail }) => detail ?? state)).toEqual(['succeeded', expect.stringContaining('No host has the blob'), expect.stringContaining('an attachment')]);
   const { registry } = mesh.host(1).services;
   expect(await mesh.settle(registry.blobSize('team/web', sha256(foreign.layers[0] ?? config)))).toBeUndefined();
 });

@@ -48,7 +48,7 @@ beforeAll(async () => {
     ...deployOf('web', 1, {
       image: 'team/app:v1',
       allowWorkers: true,
-      constraints: [{ label: 'host', op: '=', values: [`h${W}`] }],
+      constraints: [{ label: 'host', op: '==', values: [`h${W}`] }],
       sidecars: [{ name: 'side', image: `${UPSTREAM}:v1` }],
     }),
     resolvedImage: `team/app@${app.digest}`,
@@ -73,12 +73,16 @@ it('resumes a layer from another uplink, and never counts as its holder', async 
   const uplink = mesh.hosts.find(({ id }) => id === worker.services.view.stewardOf('any'))?.number ?? 0;
   const pulled = pulling(worker, 'team/app', app.digest);
   const readPiece = mesh.host(uplink).layers.readPiece.bind(mesh.host(uplink).layers);
-  mesh.host(uplink).layers.readPiece = (digest, piece) => (piece < 8 ? readPiece(digest, piece) : new Promise(() => {}));
+  mesh.host(uplink).layers.readPiece = (digest, piece) =>
+    piece < 8 ? readPiece(digest, piece) : new Promise(() => {});
   await mesh.until('half of the layer', () => worker.layers.stat(layer)?.heldBytes === 2 * MiB);
   const asked: number[] = [];
   const next = mesh.host(3 - uplink).layers;
   const readNext = next.readPiece.bind(next);
-  next.readPiece = (digest, piece) => (digest === layer && asked.push(piece), readNext(digest, piece));
+  next.readPiece = (digest, piece) => {
+if (digest === layer) asked.push(piece);
+return readNext(digest, piece);
+};
   mesh.kill(uplink);
   await mesh.settle(pulled);
   expect(asked).toEqual([8, 9, 10, 11, 12, 13, 14, 15]);

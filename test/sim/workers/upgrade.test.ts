@@ -34,7 +34,7 @@ async function switchHost(mesh: MemoryMesh, number: number, { downMs = 0, failur
 it('upgrades workers after the members, and ends although one fails, one hangs and one is offline', () =>
   onMesh({ hosts: 5, workers: [2, 3, 4, 5], latencyMs: 1 }, async (mesh) => {
     for (const { installation } of mesh.hosts) installation.release = OLD;
-    const constraints = [{ label: 'host', op: '=' as const, values: ['h1', 'h2'] }];
+    const constraints = [{ label: 'host', op: 'in' as const, values: ['h1', 'h2'] }];
     await deployed(mesh, 1, deployOf('web', 2, { allowWorkers: true, constraints }));
     const replicas = onEngines(mesh, 'web');
     expect(replicas.join()).toContain('@h2');
