@@ -74,7 +74,9 @@ async function finished(build: () => Build | undefined): Promise<Build> {
 function reportInstead({ manifest: bytes, mediaType }: TestImage): void {
   const { registry } = mesh.host(W).services;
   const put = registry.putManifest.bind(registry);
-  vi.spyOn(registry, 'putManifest').mockImplementation((manifest, caller) => put({ ...manifest, bytes, mediaType }, caller));
+  vi.spyOn(registry, 'putManifest').mockImplementation((manifest, caller) =>
+    put({ ...manifest, bytes, mediaType }, caller),
+  );
 }
 
 const imageOf = (config: Uint8Array, layers: readonly Uint8Array[], rest = {}) =>
@@ -126,7 +128,11 @@ it("may name the base image's layers, but not another image's", async () => {
     reportInstead(image);
     results.push(await finished(await start(onWorker)));
   }
-  expect(results.map(({ state, detail }) => detail ?? state)).toEqual(['succeeded', expect.stringContaining('No host has the blob'), expect.stringContaining('an attachment')]);
+  expect(results.map(({ state, detail }) => detail ?? state)).toEqual([
+    'succeeded',
+    expect.stringContaining('No host has the blob'),
+    expect.stringContaining('an attachment'),
+  ]);
   const { registry } = mesh.host(1).services;
   expect(await mesh.settle(registry.blobSize('team/web', sha256(foreign.layers[0] ?? config)))).toBeUndefined();
 });

@@ -48,6 +48,7 @@ beforeAll(async () => {
     ...deployOf('web', 1, {
       image: 'team/app:v1',
       allowWorkers: true,
+      networkMode: 'none',
       constraints: [{ label: 'host', op: '==', values: [`h${W}`] }],
       sidecars: [{ name: 'side', image: `${UPSTREAM}:v1` }],
     }),
@@ -80,9 +81,9 @@ it('resumes a layer from another uplink, and never counts as its holder', async 
   const next = mesh.host(3 - uplink).layers;
   const readNext = next.readPiece.bind(next);
   next.readPiece = (digest, piece) => {
-if (digest === layer) asked.push(piece);
-return readNext(digest, piece);
-};
+    if (digest === layer) asked.push(piece);
+    return readNext(digest, piece);
+  };
   mesh.kill(uplink);
   await mesh.settle(pulled);
   expect(asked).toEqual([8, 9, 10, 11, 12, 13, 14, 15]);
