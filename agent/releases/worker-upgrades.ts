@@ -140,7 +140,7 @@ export class WorkerUpgrades {
         requeueAfterMs: clock.monotonicMs() - followed.sinceMs < releaseLimits.restartMs ? POLL_MS : SLOW_POLL_MS,
       };
     if (catalog.get(restartRecords.key(hostId)) !== undefined) await this.#announceRestart(hostId, false);
-    if (progress.state === 'done' || followed.hasReportedFailure) return;
+    if (progress.state !== 'failed' || followed.hasReportedFailure) return;
     followed.hasReportedFailure = true;
     if (running === undefined) events.record(behind({ hostId, hostName: view.nameOf(hostId) }, progress.reason));
   }
