@@ -1,6 +1,6 @@
 import { TICKETS_MAX } from './blob-calls.ts';
 
-/** On a worker, keeps the tickets for images that are not in its view, such as the base images of a running build. */
+/** On a worker, keeps the tickets for images that none of its replicas uses, such as the base images of a running build. */
 export class HeldTickets {
   readonly #held = new Set<{ readonly repository: string; readonly ticket: string }>();
 

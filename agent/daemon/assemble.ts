@@ -11,7 +11,6 @@ import type { RegistryBackend } from '../images/registry-backend.ts';
 import type { ControllerRuntime } from '../lib/controllers/controller-runtime.ts';
 import type { SshBackend } from '../ssh/server/ssh-backend.ts';
 import type { PointInTime } from '../volumes/point-in-time.ts';
-import { imagesInView } from '../workers/core/images-in-view.ts';
 import { scopeOf } from '../workers/core/scope.ts';
 import { guardOutside } from './guard-outside.ts';
 import { type Adapters, commandTable, modules, type Platform, recordKinds, type Upcalls } from './modules.ts';
@@ -61,8 +60,8 @@ export function assemble(adapters: Adapters): Services {
     blobBucket: () => services.images.bucket,
     originOf: (repository) => services.images.upstreamConfigs.of(repository),
     images: () => services.images,
-    imagesOfWorker: (hostId) =>
-      imagesInView(scopeOf({ catalog: catalogViewOf(services.catalog), hosts: services.view }, hostId)),
+    versionsOnWorker: (hostId) =>
+      scopeOf({ catalog: catalogViewOf(services.catalog), hosts: services.view }, hostId).versions,
     containerNetwork: () => services.containerNetwork,
     containerSecrets: () => services.linkedSecrets,
     containerLogs: () => services.containerLogs,

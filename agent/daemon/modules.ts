@@ -101,7 +101,7 @@ export type Adapters = MeshModuleDeps &
 export type Upcalls = Pick<CatalogModuleDeps, 'authorize' | 'membership' | 'watchHostLoss' | 'recordEvent'> &
   HostsUpcalls &
   BlobsUpcalls &
-  Pick<ImagesModuleDeps, 'acquireNamespace' | 'imagesOfWorker'> &
+  Pick<ImagesModuleDeps, 'acquireNamespace' | 'versionsOnWorker'> &
   AppsUpcalls &
   Pick<CertificatesModuleDeps, 'challengeZones'> &
   RuntimeUpcalls;

@@ -52,7 +52,7 @@ import { WorkerPulls, type WorkerPullsDeps } from './worker-pulls.ts';
 export interface ImagesDeps
   extends BlobsServices,
     Pick<RuntimeServices, 'engineCleaner' | 'diskShortage' | 'recordCleanup'>,
-    Pick<WorkerPullsDeps, 'imagesOfWorker'>,
+    Pick<WorkerPullsDeps, 'versionsOnWorker'>,
     Pick<ImageTasksDeps, 'controllers' | 'runningOperations'> {
   readonly identity: Identity;
   readonly blobs: Blobs;

@@ -83,7 +83,7 @@ export type ImagesModuleDeps = ImagesAdapters &
   OperationsServices &
   AuditServices &
   BlobsServices &
-  Pick<ImagesDeps, 'imagesOfWorker'> &
+  Pick<ImagesDeps, 'versionsOnWorker'> &
   RuntimeServices & { readonly commandTable: CommandTable; readonly acquireNamespace: RegistryAccounts['acquire'] };
 
 /** Creates the registry's backend, the cache of upstream registries, and garbage collection. */

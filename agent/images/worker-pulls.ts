@@ -1,15 +1,16 @@
 import Type from 'typebox';
 import { type Digest, isDigest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
+import { imagesOf } from '../../protocol/extra-containers.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { parseResolvedImage, upstreamOf } from '../../protocol/image-reference.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import { DigestSchema, ManifestRecord, RepositoryName } from '../../protocol/schemas/image.ts';
+import type { Version } from '../../protocol/schemas/version.ts';
 import { Tickets } from '../blobs/blob-calls.ts';
 import type { BlobPeers } from '../blobs/blob-peers.ts';
 import type { HeldTickets } from '../blobs/held-tickets.ts';
 import type { WorkerReads } from '../blobs/worker-reads.ts';
-import type { Catalog } from '../catalog/catalog.ts';
 import type { SecretCipher } from '../catalog/secret-cipher.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Calls } from '../mesh/calls.ts';
@@ -29,7 +30,6 @@ export const manifestCall = defineCall('images.worker-manifest', {
 
 export interface WorkerPullsDeps {
   readonly calls: Calls;
-  readonly catalog: Pick<Catalog, 'onChange'>;
   readonly cipher: SecretCipher;
   readonly clock: Clock;
   readonly images: Pick<ImageCatalog, 'manifest' | 'isPrivate'>;
@@ -37,22 +37,19 @@ export interface WorkerPullsDeps {
   readonly workerReads: WorkerReads;
   readonly heldTickets: HeldTickets;
   readonly registry: () => Pick<MeshRegistry, 'manifest'>;
-  /** Returns the resolved images of the versions in a worker's view. */
-  readonly imagesOfWorker: (worker: HostId) => readonly string[];
+  /** Returns the versions of the replicas that are assigned to a worker. */
+  readonly versionsOnWorker: (worker: HostId) => readonly Version[];
 }
 
 const purposeOf = (worker: HostId) => `image-ticket/${worker}`;
 
-/** Both ends of a worker's pull. A worker gets an image only by its digest, and only if it is in its view or it has a ticket. */
+/** Both ends of a worker's pull. A worker gets an image only by its digest, and only for a replica or with a ticket. */
 export class WorkerPulls {
   readonly #deps: WorkerPullsDeps;
-  /** A view is costly to derive, and a pull asks for it with every layer. */
-  readonly #inView = new Map<HostId, readonly string[]>();
 
   constructor(deps: WorkerPullsDeps) {
     this.#deps = deps;
     const { calls, images, workerReads } = deps;
-    deps.catalog.onChange(() => this.#inView.clear());
     calls.serve(
       manifestCall,
       async ({ repository, digest }, { from, signal }) => {
@@ -98,9 +95,11 @@ export class WorkerPulls {
   }
 
   #roots(worker: HostId, repository: string, tickets: readonly string[]): Digest[] {
-    const inView = this.#inView.get(worker) ?? this.#deps.imagesOfWorker(worker);
-    this.#inView.set(worker, inView);
-    const names = [...inView, ...tickets.flatMap((each) => this.#redeem(worker, each))];
+    const assigned = this.#deps
+      .versionsOnWorker(worker)
+      .flatMap(imagesOf)
+      .flatMap(({ resolvedImage }) => resolvedImage ?? []);
+    const names = [...assigned, ...tickets.flatMap((each) => this.#redeem(worker, each))];
     return [...new Set(names)].flatMap((name) => {
       const image = parseResolvedImage(name);
       return image?.repository === repository ? image.digest : [];

@@ -102,6 +102,6 @@ export const daemonOnlyFiles: Readonly<Record<string, string>> = {
   ssh: 'ports/net-port-dialer server/listen-ssh server/ssh-backend',
   teams: 'core/grants core/isolation-guard core/stack-needs',
   volumes: 'rsync/helper-containers rsync/rsync-volume-files',
-  workers: 'core/images-in-view core/scope',
+  workers: 'core/scope',
   whatif: 'resolve-name',
 };
