@@ -8,7 +8,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     send-json`,
   apps: `capacity commands local-decisions submit-with-group controller/define-per-app controller/observe-roster
     controller/operation-writer controller/ready-times core/apps core/autoscale-policy core/capabilities
-    core/command-spec core/delete-versions core/deploy/lifecycle core/deploy/version-volumes core/deployments
+    core/command-spec core/delete-versions core/deploy/lifecycle core/deploy/displacing core/deploy/version-volumes core/deployments
     core/drains core/extra-containers core/file-chunks core/file-copies core/file-paths core/files core/groups core/messages core/modes core/operations
     core/restore-pause core/rollout/rollout core/rollouts core/runs core/team-quota core/versions
     cron/tick-votes routes/resolve-image`,

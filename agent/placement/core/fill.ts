@@ -2,7 +2,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { formatMessage, type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Spread } from '../../../protocol/schemas/version.ts';
 import { compareText } from '../../lib/core/order.ts';
-import { describeDisplaced, displacementCost } from './preemption.ts';
+import { describeDisplaced, displacementCost } from './displacement-cost.ts';
 import { FAILURES_TO_COME_LAST } from './recent-failures.ts';
 import type { Offer } from './types.ts';
 

@@ -1,14 +1,13 @@
 import type { HostId } from '../../../protocol/ids.ts';
-import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { outranks, type Rank } from '../../../protocol/priority.ts';
 import type { ContainerState } from '../../../protocol/schemas/host.ts';
 import type { AuctionOutcome, Placement } from './auction-types.ts';
-import type { Displaced, Offer } from './types.ts';
+import { describeDisplaced, displacedBy } from './displacement-cost.ts';
+import type { Offer } from './types.ts';
 import { isLackOfRoom } from './victims.ts';
 
 const HOSTS_NAMED_MAX = 16;
-const NONE: Displaced = { normal: 0, batch: 0 };
 
 /**
  * Checks whether an auction has found no room, so that a preemption may follow. Room that another auction holds may yet be
@@ -28,26 +27,6 @@ export const outrankedAmong = <Container extends ContainerState>(
   containers.filter(
     ({ memoryBytes, priority, group }) => memoryBytes > 0 && outranks(rank, { priority, team: teamOf(group) }),
   );
-
-const displacedBy = ({ displaced }: Offer, count: number): Displaced => displaced?.[count - 1] ?? NONE;
-
-/**
- * Returns what each further replica on a host displaces, at the number of replicas for which that is least: one large victim may make
- * room for several. One `normal` victim costs more than any number of `batch` ones.
- */
-export function displacementCost(offer: Offer, assigned: number, unassigned: number): number {
-  if (offer.displaced === undefined) return 0;
-  const costOf = ({ normal, batch }: Displaced) => normal * limits.containersPerHost * limits.replicas + batch;
-  const before = costOf(displacedBy(offer, assigned));
-  let least = Number.POSITIVE_INFINITY;
-  for (let more = 1; more <= Math.min(unassigned, offer.slots - assigned); more++)
-    least = Math.min(least, Math.max(0, costOf(displacedBy(offer, assigned + more)) - before) / more);
-  return least;
-}
-
-/** Describes what a host would stop for a number of replicas. It names no app, because that may be another team's. */
-export const describeDisplaced = (offer: Offer, count: number): Message =>
-  msg('priorities.note-host', { host: offer.hostName, ...displacedBy(offer, count) });
 
 /** Returns the note that explains what the awards of a round displace, if anything. */
 export function preemptionNotes(offers: readonly Offer[], placed: readonly Placement[]): Message[] {
