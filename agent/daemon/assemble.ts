@@ -69,6 +69,7 @@ export function assemble(adapters: Adapters): Services {
     challengeZones: () => services.challengeZones,
     routePorts: () => services.routePorts(),
     awaitedPorts: (container) => services.awaitedPorts(container),
+    isWaking: (container) => services.isWaking(container),
     proxyReport: () => services.proxyReport(),
     alertReport: () => services.alertReport(),
     dnsLeaveDelayMs: (hostId) => services.dnsLeaveDelayMs(hostId),

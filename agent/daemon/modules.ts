@@ -55,6 +55,7 @@ import { createRebootsModule, type RebootsAdapters, rebootsModule } from '../reb
 import { createReleasesModule, type ReleasesAdapters, releasesModule } from '../releases/index.ts';
 import { createRuntimeModule, type RuntimeAdapters, type RuntimeUpcalls, runtimeModule } from '../runtime/index.ts';
 import { createSecretsModule, type SecretsAdapters, secretsModule } from '../secrets/index.ts';
+import { createSleepModule, sleepModule } from '../sleep/index.ts';
 import { createSnapshotsModule, snapshotsModule } from '../snapshots/index.ts';
 import { createSshModule, type SshAdapters, sshModule } from '../ssh/index.ts';
 import { createStacksModule, stacksModule } from '../stacks/index.ts';
@@ -160,6 +161,7 @@ export const modules = ModuleList.of<Base>()
   .add('stacks/snapshots', stackSnapshotsModule, (deps, _earlier, platform) =>
     createStackSnapshotsModule({ ...deps, platform }),
   )
+  .add('sleep', sleepModule, createSleepModule)
   .add('links', linksModule, (deps, _earlier, platform) => createLinksModule({ ...deps, platform, isDeployedByBuild }))
   .add('builds', buildsModule, (deps) =>
     createBuildsModule({ ...deps, acquireNamespace: deps.upcalls.acquireNamespace, mayBuildUnconfined }),

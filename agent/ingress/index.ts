@@ -16,10 +16,10 @@ import type { ContainerIdentity } from '../runtime/core/container.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../runtime/index.ts';
 import type { IngressApi } from './api.ts';
 import { ingressCommands } from './commands.ts';
-import { awaitedPortsOf } from './core/awaited-ports.ts';
+import { awaitedPortsOf, isWaking } from './core/awaited-ports.ts';
 import { servedNames } from './core/desired-proxy.ts';
 import { reportsOf, rolloutWarnings } from './core/proxy-reports.ts';
-import type { ProxyState, ProxyStats } from './core/proxy-state.ts';
+import type { ProxyState, ProxyStats, Sleeper } from './core/proxy-state.ts';
 import { occupiedPortsOf } from './core/route-table.ts';
 import { createHostQueries } from './host-queries.ts';
 import { createIngressReader } from './ingress-reader.ts';
@@ -67,7 +67,8 @@ export function createIngressModule(base: IngressModuleDeps) {
     const ids = new Set(routes.flatMap(({ id, accessLog }) => (accessLog === undefined ? [] : id)));
     loggedRoutes.emit(table().served.filter(({ id }) => ids.has(id)));
   };
-  const deps = { ...base, table, tableChanged, onDesired };
+  let sleepers = (): ReadonlyMap<string, Sleeper> => new Map();
+  const deps = { ...base, table, tableChanged, onDesired, sleepers: () => sleepers() };
   const controller: ProxyController = new ProxyController({ ...deps, onApplied: () => monitor.routesChanged() });
   const ports = createPortQueries(deps);
   const health = new ProxyHealth({ ...deps, catalog: catalogViewOf(catalog), ports, status: () => controller.status });
@@ -129,6 +130,7 @@ export function createIngressModule(base: IngressModuleDeps) {
       /** Returns the host ports that routes occupy. No container may publish them. */
       routePorts: (): readonly PortKey[] => occupiedPortsOf(table()),
       awaitedPorts: (container: ContainerIdentity) => awaitedPortsOf(catalogViewOf(catalog), container),
+      isWaking: (container: ContainerIdentity) => isWaking(catalogViewOf(catalog), container),
       proxyReport: () => health.report,
       /** Announces the routes whose requests this host's proxy logs, before the proxy gets them. */
       loggedRoutes,
@@ -137,6 +139,11 @@ export function createIngressModule(base: IngressModuleDeps) {
       servedRoutes: () => table().served,
       routeTable: table,
       routeTableChanged: tableChanged,
+      /** Tells the proxy which apps sleep. `read` returns them by `group/app`. */
+      followSleepers(read: typeof sleepers, changed: Emitter<[readonly string[]]>): void {
+        sleepers = read;
+        changed.on(() => network.wake());
+      },
       hashPasswords,
       usedPorts: queries.usedPorts,
       localErrorRates: () => monitor.errorRates(),

@@ -21,7 +21,7 @@ import {
   parseHostSockets,
   parseListeners,
 } from './core/listeners.ts';
-import type { AccessLogChunk, PathBatch, ProxyState, ProxyStats } from './core/proxy-state.ts';
+import type { AccessLogChunk, PathBatch, ProxyState, ProxyStats, UnitActivity } from './core/proxy-state.ts';
 import { parseAccessLog, responses } from './nginx-responses.ts';
 import type { Applied, HttpProxy } from './proxy.ts';
 
@@ -105,6 +105,14 @@ export class NginxProxy implements HttpProxy {
 
   takePaths(signal: AbortSignal): Promise<readonly PathBatch[]> {
     return this.#attempt(signal, (deadline) => this.#call('/paths', responses.paths, deadline, '', 'POST'));
+  }
+
+  activityOf(unit: string, signal: AbortSignal): Promise<UnitActivity> {
+    return this.#attempt(signal, (deadline) => this.#call('/activity', responses.activity, deadline, unit, 'POST'));
+  }
+
+  takeWanted(signal: AbortSignal): Promise<readonly string[]> {
+    return this.#attempt(signal, (deadline) => this.#call('/wanted', responses.wanted, deadline, '', 'POST'));
   }
 
   async countRequests(addresses: readonly string[], signal: AbortSignal): Promise<number> {

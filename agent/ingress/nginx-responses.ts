@@ -16,6 +16,7 @@ const RouteStats = Type.Object({
 export const PathCountsSchema = Type.Unsafe<PathCounts>(
   Type.Tuple([Type.String({ pattern: '^[ -~]{1,128}$' }), Type.Integer({ minimum: 1 }), Count, Count, Count]),
 );
+export const UnitActivitySchema = Type.Object({ idleMs: Type.Optional(Count), isHeld: Type.Optional(Type.Boolean()) });
 /** The responses of nginx/control.lua. */
 export const responses = {
   /** `stream` is absent while nginx still runs the code of 0.2.0. */
@@ -48,6 +49,8 @@ export const responses = {
     }),
   ),
   paths: Compile(Type.Array(Type.Object({ routeId: Type.String(), atMs: Count, paths: Type.Array(PathCountsSchema) }))),
+  activity: Compile(UnitActivitySchema),
+  wanted: Compile(Type.Array(Type.String())),
   inFlight: Compile(Type.Record(Type.String(), Count)),
 };
 

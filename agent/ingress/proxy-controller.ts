@@ -14,13 +14,14 @@ import type { Locality } from '../network/core/prefer-zone.ts';
 import type { NetworkExtension, NetworkHandle } from '../network/network-extension.ts';
 import {
   changedRoutes,
+  changedSleepers,
   type DesiredProxyInput,
   desiredProxy,
   kernelRules,
   routesByService,
 } from './core/desired-proxy.ts';
 import { isWebPort, publicPortsOf } from './core/listeners.ts';
-import type { ProxyState } from './core/proxy-state.ts';
+import type { ProxyState, Sleeper } from './core/proxy-state.ts';
 import { isIngressHost, type RouteTable } from './core/route-table.ts';
 import type { HttpProxy } from './proxy.ts';
 import { SIGN_IN_KEY_PURPOSE } from './team-sign-in.ts';
@@ -35,6 +36,7 @@ export interface ProxyControllerDeps {
   readonly proxy: HttpProxy;
   /** Returns the same object until the catalog changes. */
   readonly table: () => RouteTable;
+  readonly sleepers: () => ReadonlyMap<string, Sleeper>;
   readonly certificates: Pick<CertificateSource, 'served' | 'consoleName'>;
   readonly cipher: Pick<SecretCipher, 'derive'>;
   readonly view: Pick<MeshView, 'host' | 'apiAddressOf'>;
@@ -190,6 +192,7 @@ export class ProxyController implements NetworkExtension {
       table,
       locality: this.#locality,
       services,
+      sleepers: this.#deps.sleepers(),
       gateway,
       isSelected,
       tls: certificates.served(),
@@ -202,8 +205,11 @@ export class ProxyController implements NetworkExtension {
   /** What does not change keeps its identity, by which the proxy's adapter finds the difference. */
   #compute(known: Desired | undefined, input: DesiredProxyInput, changed: readonly string[]): ProxyState {
     const fields = Object.keys(input) as (keyof DesiredProxyInput)[];
-    const isSame = known !== undefined && fields.every((field) => input[field] === known.input[field]);
-    const affected = changed.flatMap((service) => this.#indexed().routes.get(service));
+    const isSame =
+      known !== undefined && fields.every((field) => field === 'sleepers' || input[field] === known.input[field]);
+    const affected = [...changed, ...(isSame ? changedSleepers(known.input, input, changed) : [])].flatMap((service) =>
+      this.#indexed().routes.get(service),
+    );
     const computed = isSame && changedRoutes(affected, known.state, input);
     if (computed) {
       let { routes } = known.state;

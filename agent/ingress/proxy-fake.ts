@@ -11,6 +11,7 @@ import {
   type ProxyState,
   type ProxyStats,
   type SkippedItem,
+  type UnitActivity,
 } from './core/proxy-state.ts';
 import type { HttpProxy } from './proxy.ts';
 
@@ -30,6 +31,10 @@ export class FakeProxy implements HttpProxy {
   skipped: readonly SkippedItem[] = [];
   /** The queued counts by path. */
   readonly paths: PathBatch[] = [];
+  /** The time since the last request of a unit. By default, there has been none. */
+  idleMsOf: (unit: string) => number = () => Number.MAX_SAFE_INTEGER;
+  readonly #wanted = new Set<string>();
+  #onWanted = () => {};
   readonly #accessLog: AccessLogChunk['batches'][number][] = [];
   readonly #counters = new Map<string, ProxyStats['routes'][number]>();
   readonly #transitions: ProxyStats['transitions'][number][] = [];
@@ -80,6 +85,33 @@ export class FakeProxy implements HttpProxy {
   async countRequests(addresses: readonly string[]): Promise<number> {
     this.#checkUp();
     return addresses.reduce((sum, address) => sum + (this.inFlight.get(address) ?? 0), 0);
+  }
+
+  async activityOf(unit: string): Promise<UnitActivity> {
+    this.#checkUp();
+    const own = this.state?.routes.filter(({ sleep }) => sleep?.unit === unit) ?? [];
+    return own.length === 0 ? {} : { idleMs: this.idleMsOf(unit), isHeld: own.every(({ sleep }) => sleep?.isHeld) };
+  }
+
+  async takeWanted(signal: AbortSignal): Promise<readonly string[]> {
+    this.#checkUp();
+    if (this.#wanted.size === 0) {
+      const { promise, resolve } = Promise.withResolvers<void>();
+      const end = () => resolve();
+      this.#onWanted = end;
+      signal.addEventListener('abort', end);
+      await promise.finally(() => signal.removeEventListener('abort', end));
+    }
+    if (signal.aborted) return [];
+    const units = [...this.#wanted];
+    this.#wanted.clear();
+    return units;
+  }
+
+  /** Acts as if it held a request for a unit. */
+  want(unit: string): void {
+    this.#wanted.add(unit);
+    this.#onWanted();
   }
 
   /** Counts requests as if they had been served. */

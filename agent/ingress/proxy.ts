@@ -1,5 +1,5 @@
 import type { Message } from '../../protocol/messages/message.ts';
-import type { AccessLogChunk, PathBatch, ProxyState, ProxyStats } from './core/proxy-state.ts';
+import type { AccessLogChunk, PathBatch, ProxyState, ProxyStats, UnitActivity } from './core/proxy-state.ts';
 
 /** What a proxy cannot serve of a state. It serves everything else, and a repeated call tries these again. */
 export interface Applied {
@@ -22,6 +22,9 @@ export interface HttpProxy {
   takeAccessLog(signal: AbortSignal): Promise<AccessLogChunk>;
   /** Removes and returns the counts by path of the routes that have an access log. They arrive within 5 s. */
   takePaths(signal: AbortSignal): Promise<readonly PathBatch[]>;
+  activityOf(unit: string, signal: AbortSignal): Promise<UnitActivity>;
+  /** Waits until requests are held, and returns their units, each at most once a second. It may return none after a few seconds. */
+  takeWanted(signal: AbortSignal): Promise<readonly string[]>;
   /** Counts the requests in flight to these addresses, without WebSockets. */
   countRequests(addresses: readonly string[], signal: AbortSignal): Promise<number>;
 }

@@ -176,7 +176,7 @@ function* unhealthyHosts(view: MeshView): Generator<FoundIncident> {
 
 function downApp({ catalog, view, clock, runningOperations }: IncidentSources, key: string): FoundIncident[] {
   const app = appRecords.owns(key) ? catalog.get(key)?.value : undefined;
-  if (app === undefined) return [];
+  if (app === undefined || app.sleep !== undefined) return [];
   const { group, name } = app;
   const shouldRun = app.deployments.some(
     (each) => each.replicas > endedOf(each).finished.length && (each.reached ?? []).length > 0,

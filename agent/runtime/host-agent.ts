@@ -206,6 +206,7 @@ export class HostAgent implements HostService {
       changed,
       prober: options.prober,
       awaitedPorts: (container) => options.awaitedPorts?.(container),
+      isWaking: options.isWaking,
       fail: (containerId, reason) => this.#supervisor.apply(containerId, { type: 'fail', reason }),
     });
     this.#supervisor = new Supervisor({

@@ -72,6 +72,7 @@ export type RuntimeUpcalls = Required<
     | 'containerVolumes'
     | 'routePorts'
     | 'awaitedPorts'
+    | 'isWaking'
     | 'proxyReport'
     | 'networkReport'
     | 'pathReport'

@@ -102,6 +102,7 @@ export interface HostAgentOptions {
   readonly teamOf?: (group: string) => string | undefined;
   readonly siblingsOf?: RoleWatcherDeps['siblingsOf'];
   readonly awaitedPorts?: PortWaiterDeps['awaitedPorts'];
+  readonly isWaking?: PortWaiterDeps['isWaking'];
   /** Returns what is wrong with this host's proxy, for the host record. */
   readonly proxyReport?: () => ProxyReport | undefined;
   readonly alertReport?: () => AlertReport | undefined;

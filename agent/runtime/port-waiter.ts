@@ -27,6 +27,8 @@ export interface PortWaiterDeps {
   readonly clock: Clock;
   /** Returns the ports that a deploy waits for, or undefined if the container's version is not the deployed one. */
   readonly awaitedPorts: (container: ContainerIdentity) => readonly number[] | undefined;
+  /** Checks whether requests are waiting for a container. Without a health check, it is then ready as soon as its ports are open. */
+  readonly isWaking?: ((container: ContainerIdentity) => boolean) | undefined;
   readonly fail: (containerId: ContainerId, reason: Reason) => void;
   readonly changed: () => void;
 }
@@ -39,6 +41,7 @@ interface Wait {
   isPolling: boolean;
   detail?: Message;
   isOverdue?: boolean;
+  isReadyEarly?: boolean;
 }
 
 const runOf = ({ lifecycle }: ManagedContainer): Running | undefined =>
@@ -80,6 +83,7 @@ export class PortWaiter {
     }
     // The time during which a user holds the container does not count toward its deadline.
     if (wanted === 'stopped' || (lifecycle.phase === 'running' && lifecycle.isPaused === true)) this.#waits.delete(id);
+    if (runOf(container) === undefined && this.#waits.get(id)?.isReadyEarly) this.#waits.delete(id);
     if (this.#passed.has(id) || runOf(container) === undefined) return;
     const wait = this.#waits.get(id) ?? {
       sinceMs: this.#deps.clock.monotonicMs(),
@@ -95,6 +99,7 @@ export class PortWaiter {
   /** Changes the report of a container that is ready apart from its ports. */
   report(state: ContainerState): ContainerState {
     const wait = this.#waits.get(state.id);
+    if (wait?.isReadyEarly && state.extras === undefined) return { ...state, ready: true };
     if (wait === undefined || !state.ready) return state;
     const reason = wait.detail && { code: 'port-closed', ...toDetail(wait.detail, 512) };
     return {
@@ -141,7 +146,8 @@ export class PortWaiter {
       const port = this.#closedPort(container, wait);
       if (port === undefined) {
         this.#passIfReady(container);
-        if (run.isReady) changed();
+        wait.isReadyEarly = run.health === 'none' && this.#deps.isWaking?.(container.identity) === true;
+        if (run.isReady || wait.isReadyEarly) changed();
         break;
       }
       if (inspected?.container === undefined || inspected.runMs !== run.issuedAtMs)

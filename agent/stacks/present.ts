@@ -9,6 +9,7 @@ import {
   type StackOperationRecord,
 } from '../../protocol/schemas/operation.ts';
 import type { Stack, StackRecord } from '../../protocol/schemas/stack.ts';
+import { sleepStatusOf } from '../../protocol/sleep.ts';
 import { readApp } from '../apps/core/apps.ts';
 import { modeOf } from '../apps/core/modes.ts';
 import { readVersion } from '../apps/core/versions.ts';
@@ -71,6 +72,7 @@ export function presentStack(deps: StacksDeps, stack: StackRecord): Stack {
       .runs({ group, app })
       .toSorted((a, b) => Date.parse(b.createdAt) - Date.parse(a.createdAt))[0]?.state;
     const finished = countFinished(readApp(records, group, app) ?? { deployments: [] });
+    const sleep = sleepStatusOf(readApp(records, group, app) ?? {});
     const dependsOn = dependencies.get(app);
     return service === undefined
       ? []
@@ -78,6 +80,7 @@ export function presentStack(deps: StacksDeps, stack: StackRecord): Stack {
           ...service,
           ready,
           ...(finished > 0 && { finished }),
+          ...(sleep && { sleep }),
           ...(runState && { runState }),
           ...(hasReleaseJob(records, group, app) && { releaseJob: releaseJobOf(app) }),
           ...(dependsOn && { dependsOn }),
@@ -88,7 +91,8 @@ export function presentStack(deps: StacksDeps, stack: StackRecord): Stack {
     platform.ingress.routes({ group, isFailing: true }).some(({ app }) => stack.inventory.services.includes(app)) ||
     services.length < stack.inventory.services.length ||
     services.some(
-      ({ ready, finished = 0, replicas, runState }) => ready + finished < replicas || runState === 'failed',
+      ({ ready, finished = 0, replicas, runState, sleep }) =>
+        (!sleep && ready + finished < replicas) || runState === 'failed',
     );
   const idle = stack.isIncomplete ? 'failed' : isDegraded ? 'degraded' : 'running';
   const status = running === undefined ? idle : running.kind === 'stack-remove' ? 'removing' : 'deploying';

@@ -1,5 +1,6 @@
 import { ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import { isAsleep } from '../../protocol/sleep.ts';
 import { isSettled } from '../hosts/core/placed-container.ts';
 import { isContainerOf, usesOfAll } from '../volumes/core/mounts.ts';
 import type { VolumeTask } from '../volumes/volume-task.ts';
@@ -36,7 +37,10 @@ export const failoverTask =
         const containers = localContainers().filter((container) => isContainerOf(use, container));
         if (containers.some(({ phase }) => phase === 'failed')) throw notHealthy();
         return (
-          use.replicas === 0 || use.app.state !== 'active' || containers.filter(isSettled).length >= use.numbers.length
+          use.replicas === 0 ||
+          isAsleep(use.app) ||
+          use.app.state !== 'active' ||
+          containers.filter(isSettled).length >= use.numbers.length
         );
       });
     const notHealthy = () => new ShoalError('container-unhealthy', msg('standbys.not-healthy', { host }));

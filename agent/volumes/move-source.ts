@@ -3,6 +3,7 @@ import type { HostId, OperationId } from '../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../protocol/messages/message.ts';
 import type { VolumeOperationRecord } from '../../protocol/schemas/operation.ts';
 import type { VolumeCopy } from '../../protocol/schemas/volume.ts';
+import { isAsleep } from '../../protocol/sleep.ts';
 import { firstStarts } from '../apps/core/deploy/lifecycle.ts';
 import { readVersion } from '../apps/core/versions.ts';
 import { isSettled } from '../hosts/core/placed-container.ts';
@@ -213,7 +214,7 @@ export class MoveSource {
   /** Lists the uses by apps that keep replicas running. */
   #servicesOf({ group, volumes }: Move) {
     return usesOfAll(this.#context.records, group, volumes).filter(
-      ({ app, replicas }) => replicas > 0 && app.state === 'active',
+      ({ app, replicas }) => replicas > 0 && !isAsleep(app) && app.state === 'active',
     );
   }
 

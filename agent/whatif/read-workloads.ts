@@ -2,6 +2,7 @@ import { endedOf } from '../../protocol/ended-replicas.ts';
 import { imagesOf } from '../../protocol/extra-containers.ts';
 import { isJob } from '../../protocol/run-state.ts';
 import type { App, Deployment } from '../../protocol/schemas/app.ts';
+import { isAsleep } from '../../protocol/sleep.ts';
 import { isRemote } from '../../protocol/volume-mounts.ts';
 import { ownerOf } from '../access/core/access.ts';
 import { previewParentOf } from '../apps/core/groups.ts';
@@ -33,7 +34,7 @@ function workloadOf(deps: WhatIfDeps, app: App, deployment: Deployment, { mustLe
     isRemote(readVolume(records, group, name)) ? 'remote' : 'local',
   );
   const isGlobal = app.mode === 'global';
-  const isIdle = isJob(app) || deployment.replicas === 0;
+  const isIdle = isJob(app) || isAsleep(app) || deployment.replicas === 0;
   const replicaOf = (number: number, state: Pick<Replica, 'hostId' | 'isReady' | 'isPending'>): Replica => ({
     ...state,
     volumeHost: located.of(number).volumeHost,

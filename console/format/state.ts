@@ -7,6 +7,7 @@ import type { App } from '../../protocol/schemas/app.ts';
 import type { Container, Host } from '../../protocol/schemas/host.ts';
 import type { Operation } from '../../protocol/schemas/operation.ts';
 import type { Route } from '../../protocol/schemas/route.ts';
+import { isAsleep } from '../../protocol/sleep.ts';
 import type { MessageKey } from '../text/messages.ts';
 import type { Tone } from './tone.ts';
 
@@ -102,6 +103,8 @@ export function appState(
     return containers.some(({ phase }) => phase === 'running')
       ? shown('busy', 'app.jobRunning')
       : shown('idle', 'app.job');
+  if (app.sleep && ready === 0 && wanted > 0)
+    return isAsleep(app) ? shown('idle', 'app.sleeping') : shown('busy', 'app.waking');
   if (ready > 0 && routeProblems(app, routes).length > 0) return shown('bad', 'app.degraded');
   const phases = app.deployments.flatMap(({ rollout }) => (rollout === undefined ? [] : phaseOf(rollout)));
   if (phases.includes('paused')) return shown('warn', 'app.rolloutPaused');

@@ -24,6 +24,7 @@ export const autoscaling = {
     'The request rate is incomplete. Check that the app has an HTTP route and a ready replica, and that every host and its proxy is up. No replicas are removed meanwhile.',
   'autoscaling.paused-at-zero': 'The app is scaled to 0. Scale it up to resume autoscaling.',
   'autoscaling.paused-by-partition': "The app's steward cannot reach most hosts.",
+  'autoscaling.paused-by-sleep': 'The app is sleeping. Autoscaling resumes when it is awake.',
   'autoscaling.paused-by-rollout':
     'A rollout is in progress. Replicas are added only while it waits for a user, and none are removed.',
   'autoscaling.paused-by-operation': 'An operation is in progress. Autoscaling resumes when it ends.',

@@ -84,6 +84,8 @@ export const calls = {
   'calls.shell.list': 'listing its shells',
   'calls.shell.open': 'opening the shell',
   'calls.shell.ticket': 'granting access to the shell',
+  'calls.sleep.activity': 'reporting the requests to an app',
+  'calls.sleep.wake': 'waking an app',
   'calls.usage.app-history': 'reading the usage history of the app',
   'calls.notifications.count-mail': "counting the team's e-mails",
   'calls.usage.history': 'reading the usage history',

@@ -73,6 +73,7 @@ import { secrets } from './secrets.ts';
 import { selection } from './selection.ts';
 import { shares } from './shares.ts';
 import { silences } from './silences.ts';
+import { sleep } from './sleep.ts';
 import { snapshots } from './snapshots.ts';
 import { sources } from './sources.ts';
 import { ssh } from './ssh.ts';
@@ -169,6 +170,7 @@ export const english = {
   ...selection,
   ...shares,
   ...silences,
+  ...sleep,
   ...snapshots,
   ...sources,
   ...ssh,

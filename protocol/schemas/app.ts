@@ -21,6 +21,7 @@ import { SkippedHost } from './operation.ts';
 import { command, orNull, requestBody } from './request.ts';
 import { Canary, CanaryTraffic, Probation, Rollout, RolloutPolicy } from './rollout.ts';
 import { AwaitedPorts } from './route-health.ts';
+import { sleepAfterMsChange, sleepState, storedSleepAfterMs } from './sleep.ts';
 import { extraImages, extraPlatforms, VersionSpec } from './version.ts';
 
 const replicas = Type.Integer({ minimum: 0, maximum: limits.replicas });
@@ -144,6 +145,8 @@ export const App = Type.Object(
     cron: Type.Optional(CronPolicy),
     alerts: Type.Optional(AlertThresholds),
     metrics: storedMetricsEndpoint,
+    sleepAfterMs: storedSleepAfterMs,
+    sleep: sleepState,
     revokedGrants,
     createdAt: Timestamp,
     updatedAt: Timestamp,
@@ -162,6 +165,7 @@ export const AppChange = requestBody(
     keepVersions: Type.Optional(KeepVersions),
     alerts: Type.Optional(AlertThresholds),
     metrics: metricsEndpointChange,
+    sleepAfterMs: sleepAfterMsChange,
     ...CronChange.properties,
   },
   'Omitted fields keep their value. `rollout` and `alerts` are each replaced as a whole.',
@@ -189,6 +193,7 @@ export const DeployRequest = requestBody(
     autoscale: Type.Optional(orNull(AutoscalePolicy)),
     alerts: Type.Optional(AlertThresholds),
     metrics: metricsEndpointChange,
+    sleepAfterMs: sleepAfterMsChange,
     version: Type.Optional(version),
     spec: Type.Optional(VersionSpec),
     image: Type.Optional(VersionSpec.properties.image),

@@ -127,6 +127,7 @@ export const StackService = Type.Object(
       'traffic',
       'autoscale',
       'alerts',
+      'sleepAfterMs',
       'schedule',
       'timeZone',
     ]).properties,

@@ -122,6 +122,7 @@ export const Stack = Type.Object(
         image: Type.String(),
         replicas: Type.Integer(),
         ready: Type.Integer(),
+        sleep: Type.Optional(Type.Union([Type.Literal('sleeping'), Type.Literal('waking')])),
         /** The replicas that exited with 0 and stay finished. */
         finished: Type.Optional(Type.Integer()),
         /** Jobs only: the state of the latest run. */

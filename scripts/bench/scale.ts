@@ -5,6 +5,7 @@ import { measureGossip } from './lib/scale/gossip.ts';
 import { measureLargeCatalog } from './lib/scale/large-catalog.ts';
 import { measurePreemption } from './lib/scale/preemption.ts';
 import { measureReplicaChange } from './lib/scale/replica-change.ts';
+import { measureWake } from './lib/scale/wake.ts';
 
 // Measures a mesh after long use: a real agent with a large catalog, and simulated gossip with real host records.
 const targets = {
@@ -13,7 +14,7 @@ const targets = {
   gossip: { visibleP99Ms: 1_000, kBPerSecond: 100 },
 };
 
-const parts = chosenParts(['catalog', 'preemption', 'simulation']);
+const parts = chosenParts(['catalog', 'preemption', 'wake', 'simulation']);
 
 if (parts.includes('catalog')) {
   const catalog = await measureLargeCatalog();
@@ -33,6 +34,13 @@ if (parts.includes('preemption')) {
   const target = { beyondStopMs: 3_000 };
   table('preemption', { target, measured: { beyondStopMs: preemption.beyondStopMs.max } });
   writeResults('scale-preemption', { target, preemption });
+}
+
+if (parts.includes('wake')) {
+  const wake = await measureWake();
+  const target = { addedMs: 1_000 };
+  table('waking an app', { target, measured: { addedMs: wake.addedMs.max, responseMs: wake.responseMs.max } });
+  writeResults('scale-wake', { target, wake });
 }
 
 if (parts.includes('simulation')) {

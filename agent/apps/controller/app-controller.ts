@@ -1,4 +1,5 @@
 import { isJob } from '../../../protocol/run-state.ts';
+import { isAsleep } from '../../../protocol/sleep.ts';
 import { type Catalog, catalogViewOf } from '../../catalog/catalog.ts';
 import { isGone, type PlacedContainer } from '../../hosts/core/placed-container.ts';
 import type { MeshView } from '../../hosts/mesh-view.ts';
@@ -97,11 +98,12 @@ export class AppController {
     if (app.mode === 'cron') this.#deps.requeueAfter(await this.#deps.cron.step(app, this.#deps.signal()));
     // The `jobs` module starts and removes the containers of runs.
     if (isJob(app)) return [];
-    const deployed = new Set(app.deployments.map((d) => d.cluster));
+    const deployments = isAsleep(app) ? [] : app.deployments;
+    const deployed = new Set(deployments.map((d) => d.cluster));
     await this.#removals.execute(planRemoval(own.filter((c) => !deployed.has(c.cluster))).actions);
     for (const cluster of this.#drivers.keys()) if (!deployed.has(cluster)) this.#drivers.delete(cluster);
     const stuck: Stuck[] = [];
-    for (const deployment of app.deployments) {
+    for (const deployment of deployments) {
       const inCluster = own.filter((c) => c.cluster === deployment.cluster);
       stuck.push(...(await this.#driverOf(deployment.cluster).step(app, deployment, inCluster)));
     }

@@ -192,6 +192,7 @@ export class DeploymentDriver {
     const { view, clock, readyTimes } = this.#deps;
     const { app, deployment, operation, policy } = state;
     const { rollout } = deployment;
+    const askedAt = operation?.createdAt ?? app.sleep?.since;
     return planStep(state, {
       volumesOf: (number) => this.#volumesOf(state, number),
       isProven: (c) => {
@@ -200,7 +201,7 @@ export class DeploymentDriver {
         return readyTimes.hasBeenReady(c.id, hasRestarted ? readyAfterRestartMs(policy) : policy.minHealthyMs);
       },
       origin: rollout === undefined ? undefined : this.#version(app, rollout.from.version)?.number,
-      operationAgeMs: operation === undefined ? undefined : elapsedMs(clock, operation.createdAt),
+      operationAgeMs: askedAt === undefined ? undefined : elapsedMs(clock, askedAt),
       nowMs,
       pending: this.#placer.pending,
       areMovesStuck: this.#placer.areMovesStuck,

@@ -23,6 +23,7 @@ import { noSuchGroup, readGroup } from './groups.ts';
 import { newOperation, runningOperation, supersede } from './operations.ts';
 import { withoutHealthyDeadlines } from './rollout/healthy-deadlines.ts';
 import { runsOf } from './runs.ts';
+import { refuseSleep, withSleepAfter } from './sleep-setting.ts';
 
 export const readApp = (view: CatalogView, group: string, app: string): App | undefined =>
   view.get(appRecords.key(group, app));
@@ -97,14 +98,14 @@ export function putApp(command: CommandOf<'app.put'>, view: CatalogView, context
   const before = readApp(view, command.group, command.app);
   const found = before === undefined ? createApp(view, command, context) : activeApp(view, command.group, command.app);
   if (!found.ok) return found;
-  const refused = refusePolicy(command.rollout ?? {});
+  const refused = refusePolicy(command.rollout ?? {}) ?? refuseSleep(found.app, command.sleepAfterMs);
   if (refused !== undefined) return refused;
   const isNewDeadline =
     command.rollout !== undefined && command.rollout.healthyDeadlineMs !== found.app.rollout?.healthyDeadlineMs;
   const scheduled = withCronChange(found.app, command, context);
   if (!scheduled.ok) return scheduled;
   const app: App = {
-    ...withMetrics(withAlerts(scheduled.app, command.alerts), command.metrics),
+    ...withSleepAfter(withMetrics(withAlerts(scheduled.app, command.alerts), command.metrics), command.sleepAfterMs),
     ...(command.description === undefined ? {} : { description: command.description }),
     ...(command.keepVersions === undefined ? {} : { keepVersions: command.keepVersions }),
     ...(command.onHostLoss === undefined ? {} : { onHostLoss: command.onHostLoss }),

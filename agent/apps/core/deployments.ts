@@ -36,6 +36,7 @@ import { refuseCount, rolloutPolicyOf, withImpliedMode, withMode } from './modes
 import { newOperation, runningOperation, supersede } from './operations.ts';
 import { withHealthyDeadline } from './rollout/healthy-deadlines.ts';
 import { abandonedFor, isRolling, rescale, type Start, startRollout } from './rollout/rollout.ts';
+import { refuseSleep, withSleepAfter } from './sleep-setting.ts';
 import { type ChosenVersion, latestVersion, nextVersion, readVersion } from './versions.ts';
 
 /**
@@ -64,13 +65,14 @@ export function deploy(command: CommandOf<'app.deploy'>, view: CatalogView, cont
     ...picked,
     app: command.mode === undefined ? withImpliedMode(picked.app, picked.version) : picked.app,
   };
-  const forbidden = refuseJobSettings(chosen.app, chosen.version);
+  const forbidden = refuseJobSettings(chosen.app, chosen.version) ?? refuseSleep(chosen.app, command.sleepAfterMs);
   if (forbidden !== undefined) return forbidden;
   const current = found.app.deployments.find(({ cluster }) => cluster === command.cluster);
   const { autoscale = current?.autoscale ?? null } = command;
   const invalid = autoscale && refuseAutoscale(autoscale, chosen, '/autoscale', context.nowMs);
   if (invalid) return invalid;
-  const withSettings = (app: App) => withMetrics(withAlerts(app, command.alerts), command.metrics);
+  const withSettings = (app: App) =>
+    withSleepAfter(withMetrics(withAlerts(app, command.alerts), command.metrics), command.sleepAfterMs);
   if (isJob(chosen.app)) return alsoChangeApp(deployJob(command, chosen, view, context), chosen.app, withSettings);
   // The controller corrects the count of a global app, because only it knows the hosts.
   const requested = command.replicas ?? current?.replicas ?? 1;
@@ -256,7 +258,9 @@ export function applyChange(change: DesiredChange, view: CatalogView, context: D
   };
   const others = app.deployments.filter(({ cluster }) => cluster !== target.cluster);
   const deployments = [...others, wanted].sort((a, b) => compareText(a.cluster, b.cluster));
-  const changed: App = { ...app, deployments, updatedAt: timestamp(context) };
+  // The operation must see its containers run.
+  const woken = app.sleep && { sleep: { phase: 'waking', since: timestamp(context) } as const };
+  const changed: App = { ...app, ...woken, deployments, updatedAt: timestamp(context) };
   const writes = [
     { key: primaryKey, value: changed },
     ...(change.versionWrites ?? []),

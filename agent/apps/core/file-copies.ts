@@ -3,6 +3,7 @@ import { isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { StoredFile } from '../../../protocol/schemas/file.ts';
 import type { Container, ContainerState } from '../../../protocol/schemas/host.ts';
+import { isAsleep } from '../../../protocol/sleep.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { hashHex } from '../../lib/core/hash.ts';
 import { writableFilesOf } from '../../runtime/core/changed-files.ts';
@@ -47,7 +48,8 @@ export function awaitsCopies(
   const deployment = app?.deployments.find(({ cluster }) => cluster === move.cluster);
   if (app === undefined || deployment === undefined || app.mode === 'global' || isJob(app) || deployment.ended?.length)
     return false;
-  if (writableFilesOf(readVersion(view, app, deployment.version)?.spec ?? {}).length === 0) return false;
+  if (isAsleep(app) || writableFilesOf(readVersion(view, app, deployment.version)?.spec ?? {}).length === 0)
+    return false;
   const created = containers.filter((c) => c.appUid === app.uid && c.cluster === move.cluster && c.engineId);
   return created.length < deployment.replicas && created.every(({ replica }) => replica !== move.replica);
 }

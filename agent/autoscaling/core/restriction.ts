@@ -11,12 +11,13 @@ export interface Restriction {
 
 /** Returns what keeps the autoscaler from acting freely on a deployment, if anything does. */
 export function restrictionOf(
-  app: Pick<App, 'onHostLoss'>,
+  app: Pick<App, 'onHostLoss' | 'sleep'>,
   { replicas, rollout }: Pick<Deployment, 'replicas' | 'rollout'>,
   hasRunningOperation: boolean,
   conditions: MeshConditions,
 ): Restriction | undefined {
   if (replicas === 0) return { canScaleUp: false, reason: msg('autoscaling.paused-at-zero') };
+  if (app.sleep !== undefined) return { canScaleUp: false, reason: msg('autoscaling.paused-by-sleep') };
   const isPartitioned = conditions.isolated || !conditions.majority;
   const partition = msg('autoscaling.paused-by-partition');
   // Without a majority, replicas are added only on a side that would also replace lost containers.

@@ -4,6 +4,7 @@ import { fromDetail, type Message, msg, toDetail } from '../../../protocol/messa
 import { isJob } from '../../../protocol/run-state.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import { type RecoveryReport, recoveryLimits, type UnfinishedItem } from '../../../protocol/schemas/recovery.ts';
+import { isAsleep } from '../../../protocol/sleep.ts';
 import { displacingReplicas } from '../../apps/core/deploy/displacing.ts';
 import { refusalMessage } from '../../apps/core/messages.ts';
 import { readVersion } from '../../apps/core/versions.ts';
@@ -105,7 +106,7 @@ async function checkDeployment(
   const { records, view, auctioneer, volumeLocations } = deps;
   const { cluster } = deployment;
   const version = readVersion(records, app, deployment.version);
-  if (version === undefined || app.mode === 'job') return undefined;
+  if (version === undefined || app.mode === 'job' || isAsleep(app)) return undefined;
   const containers = view.containersOf(app.group, app.name).filter((each) => each.cluster === cluster);
   const { finished, failed } = endedOf(deployment);
   const wanted = isJob(app) ? 1 : deployment.replicas - finished.length - failed.length;

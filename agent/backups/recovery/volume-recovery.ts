@@ -3,6 +3,7 @@ import { fromDetail, type Message, msg } from '../../../protocol/messages/messag
 import type { BackupSource } from '../../../protocol/schemas/backup-source.ts';
 import { isVolumeOperation } from '../../../protocol/schemas/operation.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/volume.ts';
+import { isAsleep } from '../../../protocol/sleep.ts';
 import { RecordIndex } from '../../catalog/record-index.ts';
 import { watchRecords } from '../../catalog/watch-records.ts';
 import { type Result, watch } from '../../lib/controllers/controller.ts';
@@ -107,7 +108,7 @@ export class VolumeRecovery {
     if (copy === undefined || unit.some((each) => isCurrent(records, each))) return { kind: 'done' };
     const { group, volume } = copy;
     const uses = usesOfAll(records, group, linkedVolumes(records, group, volume)).filter(
-      ({ app, replicas }) => (app.mode ?? 'replicated') === 'replicated' && replicas > 0,
+      ({ app, replicas }) => (app.mode ?? 'replicated') === 'replicated' && replicas > 0 && !isAsleep(app),
     );
     const hasStarted = uses.some((use) => view.containersOf(group, use.app.name).some((c) => isContainerOf(use, c)));
     if (uses.length === 0 || hasStarted) return { kind: 'done' };

@@ -7,6 +7,8 @@ import { formatMetricsEndpoint, parseMetricsEndpoint } from '../../../protocol/m
 import { isJob } from '../../../protocol/run-state.ts';
 import type { App, HostLossPolicy } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
+import { isAsleep, sleepStatusOf } from '../../../protocol/sleep.ts';
+import { writeDuration } from '../../../protocol/units.ts';
 import { usageError } from '../cli-error.ts';
 import type { Api } from '../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
@@ -22,6 +24,7 @@ import {
   withRolloutFlags,
 } from '../flags/rollout.ts';
 import type { SelectorFlags } from '../flags/selector.ts';
+import { sleepAfterOption } from '../flags/sleep.ts';
 import { applyAlertFlag, formatThresholds } from '../parse/alerts.ts';
 import { shortImage } from '../parse/image.ts';
 import { parseApp, parseDuration, parseReplicas, wholeNumber } from '../parse/values.ts';
@@ -46,6 +49,7 @@ interface SettingFlags extends RolloutFlags {
   readonly keepVersions?: number;
   readonly alert?: readonly string[];
   readonly metrics?: App['metrics'] | 'none';
+  readonly sleepAfter?: number;
 }
 
 export const appCommands: CommandModule = {
@@ -79,6 +83,7 @@ function addApp(program: Command, handle: Handle): void {
           parseMetrics,
         ),
       )
+      .addOption(sleepAfterOption())
       .addOption(
         option(
           '--keep-versions <number>',
@@ -145,7 +150,7 @@ const deploymentsText = (app: App, containers: readonly Container[]): string =>
       const { finished, failed } = endedOf(deployment);
       return [
         `${app.mode === 'global' ? 'one per host: ' : ''}${replicas} of v${version} in ${cluster}${rolling}`,
-        ...(ready + finished.length < replicas ? [`${ready} ready`] : []),
+        ...(ready + finished.length < replicas ? [sleepStatusOf(app) ?? `${ready} ready`] : []),
         ...(finished.length > 0 ? [`${finished.length} finished`] : []),
         ...(failed.length > 0 ? [`${failed.length} out of restarts`] : []),
         ...(skipped === undefined ? [] : [`${count(skipped.length, 'host')} skipped`]),
@@ -223,7 +228,8 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
   if (session.options.json === true)
     return session.json({ ...app, urls, ...(problems.length > 0 && { problems }), service, containers, volumes });
   const loss = app.onHostLoss;
-  const isDegraded = app.deployments.some(({ cluster, replicas }) => readyCount(app, cluster, containers) < replicas);
+  const isDegraded =
+    !isAsleep(app) && app.deployments.some(({ cluster, replicas }) => readyCount(app, cluster, containers) < replicas);
   const [warning] = isDegraded
     ? await api.list('listEvents', { query: { ...name, kind: 'app.unplaced', limit: 1 } })
     : [];
@@ -246,6 +252,7 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
     ...(service === undefined ? [] : serviceFields(service)),
     ['latest version', app.latestVersion || undefined],
     ['metrics', app.metrics && formatMetricsEndpoint(app.metrics)],
+    ['sleeps after', app.sleepAfterMs && writeDuration(app.sleepAfterMs)],
     ['versions kept', app.keepVersions],
     ['on host loss', loss && onHostLoss(loss)],
     ['alert thresholds', app.alerts && formatThresholds(app.alerts)],
@@ -254,7 +261,12 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
   ] as const;
   session.lines([...fieldLines(fields, session.paint), '']);
   if (isJob(app)) runTable(session, await api.list('listRuns', { query: name }));
-  else containerTable(session, containers, 'no containers');
+  else
+    containerTable(
+      session,
+      containers,
+      isAsleep(app) ? 'no containers; the next request wakes the app' : 'no containers',
+    );
 }
 
 const onHostLoss = ({ replace, afterMs }: HostLossPolicy): string =>
@@ -279,6 +291,7 @@ async function setApp(session: Session, flags: SettingFlags, args: readonly stri
     history: flags.history,
     keepVersions: flags.keepVersions,
     alerts: flags.alert?.reduce(applyAlertFlag, before?.alerts ?? {}),
+    sleepAfterMs: flags.sleepAfter,
     metrics: flags.metrics === 'none' ? before?.metrics && null : flags.metrics,
     ...((onHostLoss ?? after) === undefined
       ? {}

@@ -12,6 +12,7 @@ import { type DetachFlag, withDetachFlag } from '../flags/detach.ts';
 import { option } from '../flags/option.ts';
 import { policyOf, type RolloutFlags, withRolloutFlags } from '../flags/rollout.ts';
 import { followDeploy, planRoutes, type RouteFlag, requestedRoutes, withRouteFlag } from '../flags/routes.ts';
+import { sleepAfterOption } from '../flags/sleep.ts';
 import { readVersionSource, type VersionSource, withSpecFlags } from '../flags/spec.ts';
 import type { CronSettings } from '../parse/cron.ts';
 import { type AppName, parseApp, parseMode, parseName, parseReplicas, parseVersion } from '../parse/values.ts';
@@ -27,6 +28,7 @@ interface DeployFlags extends VersionSource, CronSettings, RolloutFlags, RouteFl
   readonly cluster?: string;
   readonly version?: number;
   readonly skipRelease?: boolean;
+  readonly sleepAfter?: number;
   readonly dryRun?: boolean;
   /** `--no-supersede` sets this to false. */
   readonly supersede: boolean;
@@ -82,6 +84,7 @@ function addDeploy(program: Command, handle: Handle): void {
         parseReplicas,
       ),
     )
+    .addOption(sleepAfterOption())
     .option('--cluster <name>', "Cluster to deploy to (default: 'default', all hosts)")
     .addOption(option('--version <number>', 'Deploy an existing version unchanged', parseVersion))
     .option('--no-supersede', 'Fail instead of replacing a running operation of this app')
@@ -120,6 +123,7 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
     mode: flags.mode ?? source.mode,
     replicas: flags.replicas ?? source.replicas,
     autoscale: source.autoscale,
+    sleepAfterMs: flags.sleepAfter,
     ...cronSettingsOf(flags, source),
     spec: source.spec,
     version: flags.version,

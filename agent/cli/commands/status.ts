@@ -5,6 +5,7 @@ import { shownRolesOf } from '../../../protocol/held-roles.ts';
 import { hostProblems } from '../../../protocol/host-problems.ts';
 import type { Container, Host } from '../../../protocol/schemas/host.ts';
 import type { Service } from '../../../protocol/schemas/network.ts';
+import { isAsleep } from '../../../protocol/sleep.ts';
 import { backupProblems } from '../backup-checks.ts';
 import { nextStep } from '../cli-error.ts';
 import type { CommandModule, Handle } from '../command-module.ts';
@@ -60,7 +61,8 @@ async function showStatus(session: Session): Promise<void> {
   const roleConflicts = containers.flatMap(roleConflictsOf);
   const running = operations.filter((operation) => operation.state === 'running');
   const self = hosts.find((host) => host.isSelf);
-  const deployments = apps.flatMap((app) => app.deployments);
+  const sleeping = apps.filter(isAsleep).length;
+  const deployments = apps.filter((app) => !isAsleep(app)).flatMap((app) => app.deployments);
   const wanted = deployments.reduce((sum, { replicas }) => sum + replicas, 0) - countFinished({ deployments });
   if (session.options.json === true) {
     return session.json({
@@ -69,6 +71,7 @@ async function showStatus(session: Session): Promise<void> {
       ...(mesh.pausedAt && { pausedAt: mesh.pausedAt }),
       hosts: tally(hosts, (host) => host.status),
       apps: apps.length,
+      ...(sleeping > 0 && { sleeping }),
       ...(failing.length > 0 && { degraded: failing }),
       ...(unhealthy.length > 0 && { unhealthy }),
       ...(roleConflicts.length > 0 && { roleConflicts }),
@@ -104,7 +107,7 @@ async function showStatus(session: Session): Promise<void> {
       )}${unhealthy.length > 0 ? `, ${unhealthy.length} unhealthy` : ''}`,
     ],
     ['memory', `${memory} reserved`],
-    ['apps', degraded > 0 ? `${apps.length} (${degraded} degraded)` : apps.length],
+    ['apps', `${apps.length}${others({ ...(degraded > 0 && { degraded }), ...(sleeping > 0 && { sleeping }) }, '')}`],
     [
       'containers',
       `${countReadyReplicas(containers)} ready, ${wanted} desired${others(tally(containers, phaseOf), 'running')}`,

@@ -56,7 +56,8 @@ export const stackPlanLines = ({ services }: StackPlan, paint: Paint): string[] 
     paint,
   );
 
-function readiness({ runState, ready, finished = 0, replicas }: Stack['services'][number]): string {
+function readiness({ runState, ready, finished = 0, replicas, sleep }: Stack['services'][number]): string {
+  if (sleep !== undefined && ready === 0) return sleep;
   if (finished === 0) return runState ?? `${ready}/${replicas}`;
   return finished === replicas ? 'finished' : `${ready}/${replicas - finished}, ${finished} finished`;
 }

@@ -19,24 +19,43 @@ export function portsToAwait(routes: readonly RouteRecord[], namedIds: readonly 
   return [...new Set(awaited.map(({ targetPort }) => targetPort))].sort((a, b) => a - b);
 }
 
+/** A default route without a name counts too if there is no other, because requests are waiting for its port. */
+function portsToWake(routes: readonly RouteRecord[]): number[] {
+  const ports = portsToAwait(routes);
+  return ports.length > 0
+    ? ports
+    : portsToAwait(
+        routes,
+        routes.map(({ id }) => id),
+      );
+}
+
 /** Returns the field that makes a deploy wait for these ports. It is left out if it changes nothing, or an older member could not read it. */
 export function awaitedPortsField(view: CatalogView, current: readonly RouteRecord[], awaitedPorts: number[]) {
   const isDefault = portsToAwait(current).join() === awaitedPorts.join();
   return isDefault || !isFeatureUsable(view, ROUTE_POLICIES) ? {} : { awaitedPorts };
 }
 
+/** Checks whether requests are waiting for a container whose version has run before. */
+export function isWaking(view: CatalogView, { group, app }: Pick<ContainerState, 'group' | 'app'>): boolean {
+  const record = readApp(view, group, app);
+  return record?.sleep !== undefined && record.deployments.every((each) => !runningOperation(view, each));
+}
+
 /**
  * Returns the ports that must accept connections before a container is ready, or undefined if its version is not the deployed one.
- * Only a deploy waits. A replacement, a restart or a rollback must not fail because one route of a working app is wrong.
+ * Only a deploy and a waking app wait. A replacement, a restart or a rollback must not fail because one route of a working app is wrong.
  */
 export function awaitedPortsOf(
   view: CatalogView,
   { group, app, cluster, version }: Pick<ContainerState, 'group' | 'app' | 'cluster' | 'version'>,
 ): readonly number[] | undefined {
-  const deployment = readApp(view, group, app)?.deployments.find((each) => each.cluster === cluster);
+  const record = readApp(view, group, app);
+  const deployment = record?.deployments.find((each) => each.cluster === cluster);
   if (deployment?.version !== version) return undefined;
   const operation = runningOperation(view, deployment);
   const isDeploy = operation?.kind === 'deploy' || operation?.kind === 'upgrade';
+  if (!isDeploy && record?.sleep !== undefined) return portsToWake(routesOfApp(view, group, app));
   if (!isDeploy || operation.version !== version || operation.runId !== undefined) return [];
   if (operation.awaitedPorts !== undefined) return operation.awaitedPorts;
   // While older members exist, a deploy cannot say that it changes the port of a route, so the routes may be out of date.

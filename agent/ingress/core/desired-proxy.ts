@@ -6,13 +6,15 @@ import { compareText } from '../../lib/core/order.ts';
 import { inRole, type NetworkService, type NetworkState } from '../../network/core/network-state.ts';
 import { type Locality, preferZone } from '../../network/core/prefer-zone.ts';
 import { engineName } from '../../runtime/core/engine-name.ts';
-import type { ProxyBackend, ProxyPassthrough, ProxyPolicy, ProxyRoute, ProxyState } from './proxy-state.ts';
+import type { ProxyBackend, ProxyPassthrough, ProxyPolicy, ProxyRoute, ProxyState, Sleeper } from './proxy-state.ts';
 import { nameOf, type RouteTable, serviceOf } from './route-table.ts';
 
 export interface DesiredProxyInput {
   readonly table: RouteTable;
   /** By `group/app`. */
   readonly services: ReadonlyMap<string, NetworkService>;
+  /** By `group/app`. */
+  readonly sleepers?: ReadonlyMap<string, Sleeper>;
   readonly tls: Pick<ProxyState, 'certificates' | 'acmeThumbprint'> & { readonly isChallengePortNeeded?: boolean };
   /** This host's address on the container network. */
   readonly gateway: string;
@@ -140,6 +142,22 @@ const breakerOf = (options: RouteOptions): ProxyRoute['breaker'] => ({
   ...(options.breakerErrorPercent ? { errorPercent: options.breakerErrorPercent } : {}),
 });
 
+function sleepOf({ unit, team, isClosed, waking }: Sleeper, services: DesiredProxyInput['services']) {
+  return { unit, team, isHeld: isClosed || waking.some((name) => !services.get(name)?.endpoints.length) };
+}
+
+/** Returns the services whose routes may hold requests differently than before, if the services in `changed` have changed. */
+export function changedSleepers(
+  { sleepers: before = new Map<string, Sleeper>() }: DesiredProxyInput,
+  { sleepers: after = new Map<string, Sleeper>() }: DesiredProxyInput,
+  changed: readonly string[],
+): string[] {
+  const isAffected = (name: string) =>
+    after.get(name)?.waking.some((each) => changed.includes(each)) ||
+    (before !== after && JSON.stringify(before.get(name)) !== JSON.stringify(after.get(name)));
+  return [...new Set([...before.keys(), ...after.keys()])].filter(isAffected);
+}
+
 function proxyRouteOf(route: RouteRecord, input: DesiredProxyInput): ProxyRoute {
   const { table, services, gateway } = input;
   const { id, group, app, assignedPort } = route;
@@ -148,6 +166,7 @@ function proxyRouteOf(route: RouteRecord, input: DesiredProxyInput): ProxyRoute 
   const backend = (name: string, port: number, role?: string) =>
     backendOf(route, inRole(services.get(serviceOf({ group, app: name })), role), port, input.locality);
   const { fallback, policies, accessLog = 'on' } = options;
+  const sleeper = input.sleepers?.get(serviceOf(route));
   return {
     id,
     ...(host === undefined ? {} : { host }),
@@ -164,6 +183,7 @@ function proxyRouteOf(route: RouteRecord, input: DesiredProxyInput): ProxyRoute 
     ...(assignedPort === undefined
       ? {}
       : { listen: { ...(route.internal === true ? { address: gateway } : {}), port: assignedPort } }),
+    ...(sleeper && { sleep: sleepOf(sleeper, services) }),
     backend: backend(app, route.targetPort, route.role),
     ...(fallback && {
       fallback:

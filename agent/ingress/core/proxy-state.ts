@@ -53,6 +53,26 @@ export interface SkippedItem {
   readonly reason: string;
 }
 
+/** An app that sleeps while it gets no requests. */
+export interface Sleeper {
+  /** Names the apps that sleep and wake together. */
+  readonly unit: string;
+  /** Empty for an app of the mesh admins. */
+  readonly team: string;
+  /** Whether one of them is asleep, or about to be. */
+  readonly isClosed: boolean;
+  /** Those that are starting, as `group/app`. Requests wait until each has an endpoint. */
+  readonly waking: readonly string[];
+}
+
+/** What one proxy knows about the requests of a unit. It is empty if the proxy has no route for it. */
+export interface UnitActivity {
+  /** The time since the last request ended. It is 0 while one is open or held. */
+  readonly idleMs?: number;
+  /** Whether all its routes hold new requests. */
+  readonly isHeld?: boolean;
+}
+
 export interface ProxyRoute {
   readonly id: string;
   /** The name that it serves on ports 80 and 443, in lowercase. `*.example.com` matches one label, and an exact name wins over it. */
@@ -77,6 +97,8 @@ export interface ProxyRoute {
   readonly owner?: string;
   /** A plain HTTP port of its own. An internal route has the gateway as `address`; the others listen on all addresses. */
   readonly listen?: { readonly address?: string; readonly port: number };
+  /** Makes the proxy count requests for `unit`. While `isHeld`, they wait, within the share of `team`. */
+  readonly sleep?: Pick<Sleeper, 'unit' | 'team'> & { readonly isHeld: boolean };
   readonly backend: ProxyBackend;
   /** Serves the request when `backend` has no endpoints or all their breakers are open. Without it, open breakers are ignored then. */
   readonly fallback?: { readonly backend: ProxyBackend } | { readonly response: FixedResponse };

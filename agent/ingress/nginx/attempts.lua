@@ -11,6 +11,8 @@ local MAX_ATTEMPTS = 3
 local NGX_BUSY = -3 -- "no live upstreams": the client gets 502
 --- How long a route without a timeout waits for its last endpoint to accept a connection, as Linux does by default.
 local LONG_CONNECT_S = 127
+--- An app that has just woken may be too busy to accept the requests that were held for it.
+local WOKEN_CONNECT_S = 20
 
 local attempts = {}
 
@@ -83,6 +85,7 @@ function attempts.connect()
   local is_last = ctx.attempts >= math.min(MAX_ATTEMPTS, #ctx.backend.endpoints)
   if not is_last then upstream.set_more_tries(1) end
   local connect_s = is_last and route.has_no_timeout and not route.fallback and LONG_CONNECT_S or route.connectTimeoutMs / 1000
+  if ctx.held_ms and is_last then connect_s = math.max(connect_s, WOKEN_CONNECT_S) end
   upstream.set_timeouts(connect_s, route.timeout_s, route.timeout_s)
   assert(upstream.set_current_peer(ctx.endpoint.address, ctx.endpoint.port))
 end

@@ -7,6 +7,7 @@ local counters = require("counters")
 local in_flight = require("in-flight")
 local path_counters = require("path-counters")
 local reserved_paths = require("reserved-paths")
+local sleep = require("sleep")
 local state = require("state")
 local worker = require("worker")
 
@@ -74,6 +75,12 @@ handlers["POST /access-log"] = function()
 end
 
 handlers["POST /paths"] = path_counters.take
+
+handlers["POST /activity"] = sleep.activity
+
+handlers["POST /wanted"] = function()
+  return encode_list(sleep.take_wanted())
+end
 
 --- The health URL, for bin/shoal-floating. It also fails while another program has port 80 or 443.
 handlers["GET /.well-known/shoal/health"] = function()

@@ -14,6 +14,7 @@ local policies = require("policies")
 local reply = require("reply")
 local reserved_paths = require("reserved-paths")
 local router = require("router")
+local sleep = require("sleep")
 local state = require("state")
 local subrequest = require("subrequest")
 
@@ -75,6 +76,8 @@ local function forward(ctx, route)
     return reply.send(fallback.response.status, fallback.response.body, fallback.response.contentType)
   end
   if fallback and attempts.begin(ctx, fallback.backend) then return end
+  if ctx.held_ms then return sleep.refuse(ctx, "this app was sleeping, and has not started in time.") end
+  if route.sleep then return sleep.refuse(ctx, "this app has no healthy replica.") end
   return reply.unavailable(ctx, "no-replica", "this app has no healthy replica.")
 end
 
@@ -117,6 +120,7 @@ function request.route()
   local length = route.maxBodyBytes > 0 and tonumber(rawget(headers, "content-length") or 0)
   if length and length > route.maxBodyBytes then return ngx.exit(413) end
   if target then strip_prefix(route, target, path) end
+  if route.sleep then route = sleep.admit(ctx, route) end
   return forward(ctx, route)
 end
 
@@ -144,13 +148,14 @@ function request.respond()
     return ngx.exit(ngx.HTTP_BAD_GATEWAY)
   end
   count(ctx, status)
+  if ctx.turns then sleep.end_turn(ctx) end
   if #ctx.policies > 0 then enforce.response(ctx) end
   if not ctx.endpoint then return end
   -- nginx itself responds with 4xx when the client's body is malformed or too large. That says nothing about the endpoint.
   if status >= 400 and status < 500 and not attempts.has_response() then return end
   -- The time that a client takes for an upload says nothing about it either.
   local is_timed = ctx.route.breaker.slowMs and TIMED_METHODS[ngx.req.get_method()]
-  attempts.report(ctx, status, ctx.failure, is_timed and ctx.latency_ms or 0)
+  attempts.report(ctx, status, ctx.failure, is_timed and ctx.latency_ms - (ctx.held_ms or 0) or 0)
   if status < 500 then balancer.stick(ctx.route, ctx.endpoint, ctx.scheme) end
   if status == 101 then attempts.finish(ctx) end -- a WebSocket must not delay the stop of its container
 end
@@ -159,6 +164,7 @@ function request.finish()
   local ctx = ngx.ctx
   subrequest.finish(ctx)
   if not ctx.route then return end
+  if ctx.sleep_key then sleep.finish(ctx) end
   local status = ngx.status
   if not ctx.latency_ms then count(ctx, status) end
   attempts.finish(ctx)

@@ -2,6 +2,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { formatMessage, fromDetail, type Message, msg } from '../../../protocol/messages/message.ts';
 import type { HostAlert } from '../../../protocol/schemas/alert.ts';
 import type { OperationRecord } from '../../../protocol/schemas/operation.ts';
+import { isAsleep } from '../../../protocol/sleep.ts';
 import { appRecords } from '../../apps/records.ts';
 import type { Catalog } from '../../catalog/catalog.ts';
 import { operationRecords } from '../../catalog/records.ts';
@@ -57,7 +58,7 @@ function incidentOf({ catalog, view }: Sources, alert: HostAlert, hostId: HostId
   );
   const containers = view.containersOf(group, name);
   const isStopped = containers.length > 0 && containers.every(({ wanted }) => wanted === 'stopped');
-  if (!isDeployed || isStopped) return undefined;
+  if (!isDeployed || isStopped || isAsleep(app)) return undefined;
   // An error rate is published by the steward, and is not about that host.
   return { ...incident, group, app: name, ...(kind !== 'route.errors' && { hostId }) };
 }

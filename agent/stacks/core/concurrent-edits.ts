@@ -36,12 +36,13 @@ export function editableStateOf(
 export function targetsOf(command: Command): string[] {
   switch (command.kind) {
     case 'app.deploy': {
-      const { app, cluster, startsRun, spec, replicas, autoscale, schedule, timeZone, alerts, metrics } = command;
+      const { app, cluster, startsRun, spec, replicas, autoscale, schedule, timeZone, alerts, metrics, sleepAfterMs } =
+        command;
       if (startsRun && spec === undefined) return [];
       return [
         `apps/${app}/clusters/${cluster}/version/`,
         ...givenOf({ replicas, autoscale }, `apps/${app}/clusters/${cluster}`),
-        ...givenOf({ schedule, timeZone, alerts, metrics }, `apps/${app}`),
+        ...givenOf({ schedule, timeZone, alerts, metrics, sleepAfterMs }, `apps/${app}`),
       ];
     }
     case 'app.put': {

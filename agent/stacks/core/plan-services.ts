@@ -75,6 +75,7 @@ function commandOf(group: string, service: PinnedService, old: App | undefined):
     ...(rollout && { rollout }),
     ...(alerts && { alerts }),
     ...metricsChange(service.metrics, old?.metrics),
+    ...sleepChange(service.sleepAfterMs, old?.sleepAfterMs),
     ...(schedule && { schedule, timeZone }),
   };
 }
@@ -94,12 +95,15 @@ export function settingsOf(app: App, { cluster, replicas, autoscale }: Deploymen
     // A job that counts as changed would be stopped.
     ...(mode !== 'job' && app.alerts && { alerts: app.alerts }),
     ...(mode !== 'job' && app.metrics && { metrics: app.metrics }),
+    ...sleepChange(app.sleepAfterMs),
   };
 }
 
 /** Removes a metrics endpoint only if there is one, because the field needs a feature. */
 const metricsChange = (wanted: App['metrics'], current: App['metrics']) =>
   (wanted ?? current) && { metrics: wanted ?? null };
+
+const sleepChange = (wantedMs = 0, currentMs = 0) => wantedMs + currentMs > 0 && { sleepAfterMs: wantedMs };
 
 /** Deploys a service in the draft. Returns undefined if that is refused. */
 export function draftService(draft: Draft, group: string, service: PinnedService): DraftedService | undefined {
@@ -202,6 +206,7 @@ export function undoOf(before: CatalogView, service: DraftedService, readFile: F
           ...(alerts && { alerts: {} }),
           ...settingsOf(old, deployment),
           ...metricsChange(old.metrics, service.app.metrics),
+          ...sleepChange(old.sleepAfterMs, service.app.sleepAfterMs),
           version: deployment.version,
           ...stopFirst,
         })

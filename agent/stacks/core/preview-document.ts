@@ -1,7 +1,10 @@
+import { SCALE_TO_ZERO } from '../../../protocol/features.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { StackDocument, StackNotice, StackService } from '../../../protocol/schemas/stack-document.ts';
+import { SLEEP_AFTER_MS } from '../../../protocol/sleep.ts';
 import { readGroup } from '../../apps/core/groups.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
+import { isFeatureUsable } from '../../hosts/core/usable-feature.ts';
 import { ingressSettingsRecord, routeRecords } from '../../ingress/records.ts';
 import { liveSecret } from '../../secrets/core/usage.ts';
 import { notice } from './draft.ts';
@@ -71,7 +74,10 @@ export function adaptToPreview(
       notices.push(notice('note', msg('previews.ports-left-out', { name: service.name }), ports[0]?.at ?? service.at));
     const networks = spec.networks?.map((each) => ({ ...each, name: previewNetworkOf(group, each.name) }));
     const env = { ...previewVariablesOf(group, number, domain), ...spec.env };
-    return { ...service, spec: { ...spec, env, ...(networks && { networks }) }, routes: routesOf(service.name) };
+    const routes = routesOf(service.name);
+    const isSite = routes.length > 0 && (service.mode ?? 'replicated') === 'replicated' && !service.schedule;
+    const sleep = isSite && isFeatureUsable(view, SCALE_TO_ZERO) && { sleepAfterMs: SLEEP_AFTER_MS.ofPreviews };
+    return { ...sleep, ...service, spec: { ...spec, env, ...(networks && { networks }) }, routes };
   });
   for (const { name, valueBase64, at } of document.secrets ?? [])
     if (valueBase64 === undefined && !liveSecret(view, group, name) && liveSecret(view, parent, name))

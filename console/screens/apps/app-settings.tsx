@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { limits } from '../../../protocol/limits.ts';
 import { formatMetricsEndpoint, parseMetricsEndpoint } from '../../../protocol/metrics-endpoint.ts';
 import type { App, HostLossPolicy } from '../../../protocol/schemas/app.ts';
+import { parseSleepAfter } from '../../../protocol/sleep.ts';
 import { parseDurationOrSeconds, writeDuration } from '../../../protocol/units.ts';
 import { edit } from '../../api/edit.ts';
 import { refresh } from '../../store/resource.ts';
@@ -29,6 +30,8 @@ export function AppSettings({ app }: { readonly app: App }) {
   const [endpoint, setEndpoint] = useState(app.metrics ? formatMetricsEndpoint(app.metrics) : '');
   const metrics = parseMetricsEndpoint(endpoint) ?? (app.metrics && null);
   const isEndpointValid = Boolean(metrics) || endpoint.trim() === '';
+  const [idle, setIdle] = useState(app.sleepAfterMs ? writeDuration(app.sleepAfterMs) : '');
+  const idleMs = parseSleepAfter(idle.trim() || 'off');
   const afterMs = parseDurationOrSeconds(after);
   const { request, unparsed } = requestOf(form, {});
   const onSubmit = async (): Promise<void> => {
@@ -38,6 +41,7 @@ export function AppSettings({ app }: { readonly app: App }) {
       onHostLoss: loss === '' || afterMs === undefined ? undefined : { replace: loss, afterMs },
       keepVersions: kept,
       metrics,
+      sleepAfterMs: idleMs || (app.sleepAfterMs && 0),
       rollout: request.rollout ?? {},
       alerts: thresholds,
     };
@@ -51,6 +55,7 @@ export function AppSettings({ app }: { readonly app: App }) {
         rollout,
         alerts: app.alerts,
         metrics: app.metrics,
+        sleepAfterMs: app.sleepAfterMs,
       },
       typed,
     );
@@ -63,6 +68,7 @@ export function AppSettings({ app }: { readonly app: App }) {
       canSubmit={
         isKeptValid &&
         isEndpointValid &&
+        idleMs !== undefined &&
         thresholds !== undefined &&
         unparsed.size === 0 &&
         (loss === '' || afterMs !== undefined)
@@ -102,6 +108,15 @@ export function AppSettings({ app }: { readonly app: App }) {
         value={endpoint}
         onText={setEndpoint}
       />
+      {app.mode === undefined && (
+        <TextField
+          label={t('app.sleepAfter')}
+          hint={t('app.sleepAfterHint')}
+          error={idleMs === undefined ? t('form.invalid') : undefined}
+          value={idle}
+          onText={setIdle}
+        />
+      )}
       <PolicyFields
         form={form}
         errors={new Map()}

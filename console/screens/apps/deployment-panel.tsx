@@ -25,11 +25,12 @@ interface DeploymentPanelProps {
   readonly name: { readonly group: string; readonly app: string };
   readonly deployment: Deployment;
   readonly isGlobal: boolean;
+  readonly isAsleep: boolean;
   readonly containers: readonly Container[];
 }
 
 /** Shows an app's deployment in one cluster: its containers and the current operation. */
-export function DeploymentPanel({ name, deployment, isGlobal, containers }: DeploymentPanelProps) {
+export function DeploymentPanel({ name, deployment, isGlobal, isAsleep, containers }: DeploymentPanelProps) {
   const { cluster, version, replicas, operationId, reached = [], autoscale } = deployment;
   const { value: operation } = useOperation(operationId);
   const appOperation = operation !== undefined && isAppOperation(operation) ? operation : undefined;
@@ -100,7 +101,11 @@ export function DeploymentPanel({ name, deployment, isGlobal, containers }: Depl
           </>
         }
       >
-        {containers.length === 0 ? <Empty title={t('app.noContainers')} /> : <ContainerTable containers={inOrder} />}
+        {containers.length === 0 ? (
+          <Empty title={t(isAsleep ? 'app.wakesOnRequest' : 'app.noContainers')} />
+        ) : (
+          <ContainerTable containers={inOrder} />
+        )}
       </Panel>
       {autoscale !== undefined && <AutoscalePanel params={{ ...name, cluster }} policy={autoscale} />}
       <SkippedHosts skipped={deployment.skipped} />

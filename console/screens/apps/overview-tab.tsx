@@ -1,6 +1,7 @@
 import { isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/app.ts';
 import type { Container } from '../../../protocol/schemas/host.ts';
+import { isAsleep } from '../../../protocol/sleep.ts';
 import { operationState } from '../../format/state.ts';
 import { linkTo } from '../../store/link.ts';
 import { appText } from '../../text/app-text.ts';
@@ -47,6 +48,7 @@ function Deployments({ app, containers }: { readonly app: App; readonly containe
       {app.deployments.map((deployment) => (
         <DeploymentPanel
           isGlobal={app.mode === 'global'}
+          isAsleep={isAsleep(app)}
           key={deployment.cluster}
           name={{ group: app.group, app: app.name }}
           deployment={deployment}

@@ -63,6 +63,7 @@ function Readiness({ service }: { readonly service: Service }) {
   if (isRunState(runState)) return <Status tone={runTones[runState]}>{t(`run.state.${runState}`)}</Status>;
   if (isJob(service)) return <Status tone="idle">{t('run.none')}</Status>;
   if (replicas === 0) return <Status tone="idle">{t(finished > 0 ? 'app.finished' : 'app.idle')}</Status>;
+  if (service.sleep && ready === 0) return <Status tone="idle">{t(`app.${service.sleep}`)}</Status>;
   const tone = ready >= replicas ? 'ok' : ready === 0 ? 'bad' : 'warn';
   return <Status tone={tone}>{stackText('ready', { ready, replicas })}</Status>;
 }

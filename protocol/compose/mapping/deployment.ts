@@ -8,6 +8,7 @@ import type { AlertThresholds } from '../../schemas/alert.ts';
 import type { Constraint } from '../../schemas/common.ts';
 import type { Canary, CanaryTraffic, RolloutPolicy } from '../../schemas/rollout.ts';
 import type { Affinity, HealthSpec } from '../../schemas/version.ts';
+import { parseSleepAfter } from '../../sleep.ts';
 import { compact } from './compact.ts';
 import { type App, containersOf, isJob } from './context.ts';
 import type { Field } from './field.ts';
@@ -126,6 +127,9 @@ function mapAlerts(field: Field): AlertThresholds | undefined {
   return settings.length === 0 ? undefined : Object.assign({}, ...settings);
 }
 
+const mapSleepAfter = (field: Field): number | undefined =>
+  field.value === false ? 0 : field.parse('10s, 15m, 168h or off', parseSleepAfter);
+
 const SNAPSHOTS_KEPT_DEFAULT = 3;
 
 /** Reads `true`, `false` or `{ keep: N }`. */
@@ -168,6 +172,7 @@ export function mapDeployment(app: App, health: HealthSpec | undefined, isExclus
     autoscale: mapAutoscale(extension.get('autoscale')),
     alerts: mapAlerts(extension.get('alerts')),
     metrics: extension.get('metrics').parse('9090/metrics', parseMetricsEndpoint),
+    sleepAfterMs: mapSleepAfter(extension.get('sleepAfter')),
     release: mapRelease(extension),
     schedule: extension.get('schedule').text(),
     timeZone: extension.get('timeZone').text(),

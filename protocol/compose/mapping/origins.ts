@@ -47,6 +47,7 @@ const serviceSources: Sources = {
   replicas: 'deploy.replicas scale',
   rollout: 'deploy.update_config',
   ports: 'ports',
+  sleepAfterMs: 'x-shoal.sleepAfter',
   ...Object.fromEntries(
     ['routes', 'cluster', 'canary', 'traffic', 'autoscale', 'alerts', 'schedule', 'timeZone', 'release'].map((key) => [
       key,

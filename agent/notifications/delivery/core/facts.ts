@@ -1,6 +1,7 @@
 import { endedOf } from '../../../../protocol/ended-replicas.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { App } from '../../../../protocol/schemas/app.ts';
+import { isAsleep } from '../../../../protocol/sleep.ts';
 import type { CatalogView } from '../../../catalog/core/verdict.ts';
 import { isGone, isReachable, isSettled, type PlacedContainer } from '../../../hosts/core/placed-container.ts';
 import { linkRecords } from '../../../network/records.ts';
@@ -37,7 +38,7 @@ export function factsOfApp(
   containers: readonly PlacedContainer[],
   nameOf: (hostId: PlacedContainer['hostId']) => string,
 ): AppFacts | undefined {
-  if (app.state === 'deleting' || app.mode === 'global' || isJob(app)) return undefined;
+  if (app.state === 'deleting' || isAsleep(app) || app.mode === 'global' || isJob(app)) return undefined;
   const replicas = containers.filter((each) => each.appUid === app.uid && isReachable(each) && !isGone(each));
   return {
     desired: app.deployments.reduce((sum, each) => sum + Math.max(0, each.replicas - endedOf(each).finished.length), 0),

@@ -80,8 +80,10 @@ export function mergeService(
     next,
     overrides.filter(({ path }) => declared.mode === next.mode || isSpecKey(path[0])),
   );
-  const { autoscale: _, alerts: _alerts, metrics: _metrics, ...rest } = service;
-  const settings = filterFields(merged, (key) => /^(cluster|replicas|autoscale|metrics|schedule|timeZone)$/.test(key));
+  const { autoscale: _, alerts: _alerts, metrics: _metrics, sleepAfterMs: _sleep, ...rest } = service;
+  const settings = filterFields(merged, (key) =>
+    /^(cluster|replicas|autoscale|metrics|sleepAfterMs|schedule|timeZone)$/.test(key),
+  );
   const rollout = { ...service.rollout, ...settingsUnder('rollout.', merged) };
   const alerts = settingsUnder('alerts.', merged);
   const result = {

@@ -21,6 +21,7 @@ export const autoscaling: Record<keyof typeof english, string> = {
     '请求速率不完整。请检查应用是否有 HTTP 路由和就绪的副本，以及每台主机及其代理是否正常。在此期间不会移除副本。',
   'autoscaling.paused-at-zero': '应用已缩容到 0。扩容后将恢复自动扩缩容。',
   'autoscaling.paused-by-partition': '应用的负责成员无法联系多数主机。',
+  'autoscaling.paused-by-sleep': '应用正在休眠。唤醒后将恢复自动伸缩。',
   'autoscaling.paused-by-rollout': '正在发布。仅在发布等待用户操作时增加副本，不会移除副本。',
   'autoscaling.paused-by-operation': '有操作正在进行。结束后将恢复自动扩缩容。',
   'autoscaling.reason-cpu': '每副本 CPU {value}，目标 {target}',

@@ -85,6 +85,8 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.shell.list': '列出终端',
   'calls.shell.open': '打开终端',
   'calls.shell.ticket': '授予终端访问权限',
+  'calls.sleep.activity': '报告应用的请求',
+  'calls.sleep.wake': '唤醒应用',
   'calls.usage.app-history': '读取应用的用量历史',
   'calls.notifications.count-mail': '统计团队的邮件数量',
   'calls.usage.history': '读取用量历史',

@@ -74,6 +74,7 @@ import { secrets } from './secrets.ts';
 import { selection } from './selection.ts';
 import { shares } from './shares.ts';
 import { silences } from './silences.ts';
+import { sleep } from './sleep.ts';
 import { snapshots } from './snapshots.ts';
 import { sources } from './sources.ts';
 import { ssh } from './ssh.ts';
@@ -170,6 +171,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...selection,
   ...shares,
   ...silences,
+  ...sleep,
   ...snapshots,
   ...sources,
   ...ssh,
