@@ -10,6 +10,7 @@ import type { Steward } from '../catalog/steward.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
 import { isReachable } from '../hosts/core/placed-container.ts';
 import type { HostsServices } from '../hosts/index.ts';
+import { portsToWake, routesOfApp } from '../ingress/core/awaited-ports.ts';
 import type { IngressServices } from '../ingress/index.ts';
 import type { Clock } from '../lib/clock.ts';
 import { type Controller, type Result, watch } from '../lib/controllers/controller.ts';
@@ -116,10 +117,11 @@ export class SleepController {
   async #enter({ key, value, revision }: Stored<App>, phase: NonNullable<Step['to']>): Promise<boolean> {
     const { catalog, steward, clock } = this.#deps;
     const { sleep: _old, ...app } = value;
+    const ports = portsToWake(routesOfApp(catalogViewOf(catalog), app.group, app.name));
     let isCurrent = false;
     await steward.change(key, () => {
       isCurrent = catalog.get(key)?.revision === revision;
-      const sleep = phase !== 'awake' && { sleep: { phase, since: timestamp({ nowMs: clock.nowMs() }) } };
+      const sleep = phase !== 'awake' && { sleep: { phase, since: timestamp({ nowMs: clock.nowMs() }), ports } };
       return isCurrent ? [{ key, value: { ...app, ...sleep } }] : [];
     });
     return isCurrent;

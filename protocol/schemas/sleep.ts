@@ -17,7 +17,12 @@ export const sleepAfterMsChange = Type.Optional(
 
 export const sleepState = Type.Optional(
   Type.Object(
-    { phase: Type.Union([Type.Literal('closing'), Type.Literal('asleep'), Type.Literal('waking')]), since: Timestamp },
+    {
+      phase: Type.Union([Type.Literal('closing'), Type.Literal('asleep'), Type.Literal('waking')]),
+      since: Timestamp,
+      /** The ports that a waking container must open. They are copied from the routes, which a worker does not have. */
+      ports: Type.Optional(Type.Array(Type.Integer({ minimum: 1, maximum: 65_535 }), { maxItems: 1_024 })),
+    },
     {
       description:
         'Absent while the app is awake. `closing`: the proxies hold new requests, and the containers still run. ' +

@@ -258,8 +258,11 @@ export function applyChange(change: DesiredChange, view: CatalogView, context: D
   };
   const others = app.deployments.filter(({ cluster }) => cluster !== target.cluster);
   const deployments = [...others, wanted].sort((a, b) => compareText(a.cluster, b.cluster));
-  // The operation must see its containers run.
-  const woken = app.sleep && { sleep: { phase: 'waking', since: timestamp(context) } as const };
+  // The operation must see its containers run. A deploy waits for its own ports, which may be others.
+  const ports = kind === 'deploy' ? undefined : app.sleep?.ports;
+  const woken = app.sleep && {
+    sleep: { phase: 'waking', since: timestamp(context), ...(ports && { ports }) } as const,
+  };
   const changed: App = { ...app, ...woken, deployments, updatedAt: timestamp(context) };
   const writes = [
     { key: primaryKey, value: changed },

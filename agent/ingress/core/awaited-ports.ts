@@ -19,8 +19,8 @@ export function portsToAwait(routes: readonly RouteRecord[], namedIds: readonly 
   return [...new Set(awaited.map(({ targetPort }) => targetPort))].sort((a, b) => a - b);
 }
 
-/** A default route without a name counts too if there is no other, because requests are waiting for its port. */
-function portsToWake(routes: readonly RouteRecord[]): number[] {
+/** Returns the ports that a waking app waits for. A default route without a name counts too, if there is no other. */
+export function portsToWake(routes: readonly RouteRecord[]): number[] {
   const ports = portsToAwait(routes);
   return ports.length > 0
     ? ports
@@ -39,7 +39,7 @@ export function awaitedPortsField(view: CatalogView, current: readonly RouteReco
 /** Checks whether requests are waiting for a container whose version has run before. */
 export function isWaking(view: CatalogView, { group, app }: Pick<ContainerState, 'group' | 'app'>): boolean {
   const record = readApp(view, group, app);
-  return record?.sleep !== undefined && record.deployments.every((each) => !runningOperation(view, each));
+  return record?.sleep?.ports !== undefined && record.deployments.every((each) => !runningOperation(view, each));
 }
 
 /**
@@ -55,7 +55,7 @@ export function awaitedPortsOf(
   if (deployment?.version !== version) return undefined;
   const operation = runningOperation(view, deployment);
   const isDeploy = operation?.kind === 'deploy' || operation?.kind === 'upgrade';
-  if (!isDeploy && record?.sleep !== undefined) return portsToWake(routesOfApp(view, group, app));
+  if (!isDeploy && record?.sleep?.ports !== undefined) return record.sleep.ports;
   if (!isDeploy || operation.version !== version || operation.runId !== undefined) return [];
   if (operation.awaitedPorts !== undefined) return operation.awaitedPorts;
   // While older members exist, a deploy cannot say that it changes the port of a route, so the routes may be out of date.

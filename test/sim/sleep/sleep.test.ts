@@ -149,6 +149,14 @@ describe('an app that sleeps', () => {
       );
     }));
 
+  it('sleeps and wakes on a worker, which has no proxy', () =>
+    onMesh({ ...three, workers: [3] }, async (mesh) => {
+      await start(mesh, 1, { allowWorkers: true, constraints: [{ label: 'host', op: '==', values: ['h3'] }] });
+      await asleep(mesh);
+      expect(await request(mesh, 1)).toBeLessThan(1_000);
+      expect(onEngines(mesh, 'web')).toEqual(['0@h3 v1']);
+    }));
+
   it('must be replicated', () =>
     onMesh({ hosts: 1 }, async (mesh) => {
       const { replicas: _, ...command } = deployOf('web', 1);
