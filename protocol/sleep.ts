@@ -1,14 +1,17 @@
-import type { App } from './schemas/app.ts';
 import { parseDuration } from './units.ts';
 
 /** The range of the time without requests after which an app sleeps, and its default in a preview. */
 export const SLEEP_AFTER_MS = { min: 10_000, max: 7 * 86_400_000, ofPreviews: 30 * 60_000 } as const;
 
+interface WithSleep {
+  readonly sleep?: { readonly phase: 'closing' | 'asleep' | 'waking' };
+}
+
 /** Checks whether an app wants no containers, although its deployments have replicas. */
-export const isAsleep = ({ sleep }: Pick<App, 'sleep'>): boolean => sleep?.phase === 'asleep';
+export const isAsleep = ({ sleep }: WithSleep): boolean => sleep?.phase === 'asleep';
 
 /** Returns what users see of an app that may lack ready replicas because it sleeps. */
-export const sleepStatusOf = ({ sleep }: Pick<App, 'sleep'>): 'sleeping' | 'waking' | undefined =>
+export const sleepStatusOf = ({ sleep }: WithSleep): 'sleeping' | 'waking' | undefined =>
   sleep && (sleep.phase === 'waking' ? 'waking' : 'sleeping');
 
 /** Parses a duration, or `off` as 0. Returns undefined if the text is neither, or is out of range. */
