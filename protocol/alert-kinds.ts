@@ -13,6 +13,7 @@ const kindsBySubject = {
   host: ['clock', 'lost', 'memory', 'shut-down', 'unhealthy'],
   job: ['failed'],
   maintenance: ['failed', 'stuck'],
+  pool: ['failing'],
   route: ['errors'],
   snapshot: ['failed', 'overdue'],
   standby: ['degraded', 'stale'],

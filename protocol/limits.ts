@@ -97,6 +97,8 @@ export const limits = {
   appsPerGroup: 1_000,
   clusters: 256,
   joinTokens: 1_000,
+  machinePools: 32,
+  machinesPerPool: 300,
   credentials: 1_000,
   users: 10_000,
   passwordLengthMin: 10,

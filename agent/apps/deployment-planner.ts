@@ -1,5 +1,5 @@
 import { ShoalError } from '../../protocol/errors.ts';
-import { msg } from '../../protocol/messages/message.ts';
+import { msg, toDetail } from '../../protocol/messages/message.ts';
 import { isJob } from '../../protocol/run-state.ts';
 import type { App, Deployment } from '../../protocol/schemas/app.ts';
 import type { CommandOf } from '../../protocol/schemas/commands.ts';
@@ -39,7 +39,7 @@ import { appRecords, versionRecords } from './records.ts';
 
 export interface DeploymentPlannerDeps extends LocalDecisionDeps, WithVolumePlacement {
   readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'host'> & RosterView;
-  readonly auctioneer: Pick<Auctioneer, 'dryRun'>;
+  readonly auctioneer: Pick<Auctioneer, 'dryRun' | 'requestMachines'>;
 }
 
 /** The state of the deployment as the command would leave it. */
@@ -106,10 +106,16 @@ export class DeploymentPlanner {
     const auctions = await Promise.all(places.map((action) => dryRun(action)));
     const afterStops = await Promise.all(plan.afterStops.map((action) => dryRun(action, stoppedBy(state, plan))));
     const blocked = afterStops.filter(({ wanted, placed }) => placed.length < wanted.length);
-    const rollout = rolloutOf(state, plan, auctions);
+    const rollout = rolloutOf(
+      state,
+      plan,
+      auctions.filter(({ awaitsMachines }) => !awaitsMachines),
+    );
     const isPlaced = auctions.every(
-      ({ wanted, placed, refusals }, index) =>
-        placed.length === wanted.length || (places[index]?.isReplacement === true && canStopOldFirst(state, refusals)),
+      ({ wanted, placed, refusals, awaitsMachines }, index) =>
+        awaitsMachines ||
+        placed.length === wanted.length ||
+        (places[index]?.isReplacement === true && canStopOldFirst(state, refusals)),
     );
     const removals = plan.actions.filter((action) => action.type === 'remove');
     return {
@@ -208,13 +214,16 @@ export class DeploymentPlanner {
     const replaced = action.hosts === undefined ? [] : state.containers.map(({ replica }) => replica);
     const replicas = action.replicas.filter((replica) => !replaced.includes(replica));
     const displacing = displacingReplicas(after, app, { ...action, replicas });
-    const outcome = await this.#deps.auctioneer.dryRun(
-      { ...action, app, deployment, version, selector, allOrNothing, displacing },
-      signal,
-      removed,
-    );
+    const request = { ...action, app, deployment, version, selector, allOrNothing, displacing };
+    const outcome = await this.#deps.auctioneer.dryRun(request, signal, removed);
     if (outcome.kind === 'cancelled') throw new ShoalError('timeout', msg('apps.dry-run-timed-out'));
-    return plannedAuction(action.version, action.replicas, outcome);
+    const planned = plannedAuction(action.version, action.replicas, outcome);
+    const reply = removed
+      ? undefined
+      : await this.#deps.auctioneer.requestMachines(request, outcome, { isDryRun: true });
+    if (reply === undefined) return planned;
+    const notes = [...(planned.notes ?? []), toDetail(reply.reason, 1_024)];
+    return { ...planned, notes, ...(reply.isWaiting && { awaitsMachines: true }) };
   }
 
   /** Returns the running operation that the command would join or supersede, if there is one. */

@@ -8,7 +8,7 @@ import type { EventsServices } from '../events/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import type { MeshModuleDeps, MeshServices } from '../mesh/index.ts';
 import type { OperationsServices } from '../operations/index.ts';
-import { Auctioneer } from '../placement/auctioneer.ts';
+import { Auctioneer, type AuctioneerDeps } from '../placement/auctioneer.ts';
 import { resolvedSpec } from '../placement/core/resolved-spec.ts';
 import type { Requirement } from '../placement/core/types.ts';
 import type { RuntimeServices } from '../runtime/index.ts';
@@ -90,8 +90,8 @@ export type AppsModuleDeps = MeshModuleDeps &
     readonly commandTable: CommandTable;
   };
 
-/** A function of the `dns` module, which is created later. */
-export type AppsUpcalls = Pick<ObserveMovesDeps, 'dnsLeaveDelayMs'>;
+/** Functions of the `dns` and `machine-pools` modules, which are created later. */
+export type AppsUpcalls = Pick<ObserveMovesDeps, 'dnsLeaveDelayMs'> & Required<Pick<AuctioneerDeps, 'requestMachines'>>;
 
 /** Creates the controllers that keep apps running as deployed, for the apps and drains that this member is the steward of. */
 export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopiesDeps) {

@@ -36,6 +36,13 @@ const lastLineOf = (secretHash: string): string => `# ${hash('sha256', `join scr
 const fingerprintOf = (script: Hash, lastLine: string): string =>
   script.copy().update(lastLine).digest('hex').slice(0, FINGERPRINT_LENGTH);
 
+function commandOf(facts: JoinScriptFacts, token: string): string {
+  const secret = Buffer.from(parseJoinToken(token).secret);
+  const script = createHash('sha256').update(joinScript(facts));
+  const fingerprint = fingerprintOf(script, lastLineOf(hash('sha256', secret)));
+  return joinCommand(facts.url, fingerprint, secret.toString('base64url'));
+}
+
 const unknownToken = () => new ShoalError('token-invalid', msg('hosts.token-unknown'));
 
 /** Creates join commands and serves their downloads. It keeps no state, so a command still works after the agent restarts. */
@@ -49,14 +56,17 @@ export class Bootstrap {
   async createCommand(createToken: () => Promise<CreatedToken>, signal: AbortSignal): Promise<JoinCommand> {
     const facts = await this.#facts(signal);
     const { token, ...record } = await createToken();
-    const secret = Buffer.from(parseJoinToken(token).secret);
-    const script = createHash('sha256').update(joinScript(facts));
-    const fingerprint = fingerprintOf(script, lastLineOf(hash('sha256', secret)));
-    return {
-      ...record,
-      command: joinCommand(facts.url, fingerprint, secret.toString('base64url')),
-      platforms: facts.archives.map(({ platform }) => platform),
-    };
+    return { ...record, command: commandOf(facts, token), platforms: facts.archives.map(({ platform }) => platform) };
+  }
+
+  /** Creates a token, and its commands for this member and up to two others. */
+  async createCommands(createToken: () => Promise<CreatedToken>, signal: AbortSignal) {
+    const { view } = this.#deps;
+    const facts = await this.#facts(signal);
+    const others = view.aliveIds().flatMap((id) => (view.isBehindNat(id) ? [] : (this.#urlOf(id) ?? [])));
+    const { token, id: tokenId } = await createToken();
+    const urls = [...new Set([facts.url, ...others])].slice(0, 3);
+    return { tokenId, commands: urls.map((url) => commandOf({ ...facts, url }, token)) };
   }
 
   /** An expired or revoked token still has its script, because only the verified script can show the member's reason. */
@@ -97,16 +107,21 @@ export class Bootstrap {
     return token;
   }
 
+  #urlOf(hostId: HostId): string | undefined {
+    const address = this.#deps.view.apiAddressOf(hostId);
+    return address === undefined || /^(127\.0\.0\.1|\[::1\]|localhost):/.test(address)
+      ? undefined
+      : `https://${address}`;
+  }
+
   async #facts(signal: AbortSignal): Promise<JoinScriptFacts> {
     const { view, hostId, meshId, meshCa, releases } = this.#deps;
     // Every member serves the same script, so a host behind NAT can name one that the new machine reaches.
     const reachable = view.isBehindNat(hostId) ? view.aliveIds().filter((id) => !view.isBehindNat(id)) : [];
-    const address = [...reachable, hostId]
-      .map((id) => view.apiAddressOf(id))
-      .find((each) => each !== undefined && !/^(127\.0\.0\.1|\[::1\]|localhost):/.test(each));
-    if (address === undefined) throw new ShoalError('conflict', msg('bootstrap.https-off'));
+    const [url] = [...reachable, hostId].flatMap((id) => this.#urlOf(id) ?? []);
+    if (url === undefined) throw new ShoalError('conflict', msg('bootstrap.https-off'));
     const archives = await releases.archives();
     if (archives.length === 0) throw new ShoalError('conflict', msg('bootstrap.no-release'));
-    return { url: `https://${address}`, meshId, archives, caPem: (await meshCa.authority(signal)).certPem };
+    return { url, meshId, archives, caPem: (await meshCa.authority(signal)).certPem };
   }
 }

@@ -5,6 +5,10 @@ import { joinCommandRoutes, joinDownloadRoutes } from './routes.ts';
 export const bootstrapModule = { routes: [joinCommandRoutes, joinDownloadRoutes] };
 
 /** Creates the service that installs Shoal on new hosts. */
-export const createBootstrapModule = (deps: BootstrapDeps): { api: BootstrapApi } => ({
-  api: { bootstrap: new Bootstrap(deps) },
-});
+export function createBootstrapModule(deps: BootstrapDeps) {
+  const bootstrap = new Bootstrap(deps);
+  const api: BootstrapApi = { bootstrap };
+  return { services: { joinCommands: bootstrap.createCommands.bind(bootstrap) }, api };
+}
+
+export type BootstrapServices = ReturnType<typeof createBootstrapModule>['services'];

@@ -72,6 +72,7 @@ export function assemble(adapters: Adapters): Services {
     isWaking: (container) => services.isWaking(container),
     proxyReport: () => services.proxyReport(),
     alertReport: () => services.alertReport(),
+    requestMachines: (need) => services.requestMachines(need),
     dnsLeaveDelayMs: (hostId) => services.dnsLeaveDelayMs(hostId),
     networkReport: () => services.networkReport(),
     pathReport: () => services.pathReport(),

@@ -27,6 +27,7 @@ export function guardOutside(adapters: Adapters, check: () => void): Adapters {
     buckets: guarded(buckets, ['put', 'delete'], check),
     dnsProvider: guarded(dnsProvider, ['apply'], check),
     forges: guarded(forges, ['setStatus', 'addWebhook'], check),
+    poolDriver: guarded(adapters.poolDriver, ['create', 'delete'], check),
     pusher: guarded(pusher, ['checkTarget', 'pushBlob', 'pushManifest'], check),
     restic: guarded(restic, ['init', 'backUp', 'forget', 'prune', 'check', 'unlock'], check),
     collectors: {

@@ -43,6 +43,7 @@ import { createJobsModule, jobsModule } from '../jobs/index.ts';
 import { createKeysModule, keysModule } from '../keys/index.ts';
 import { createLinksModule, linksModule } from '../links/index.ts';
 import { createLogsModule, type LogsAdapters, logsModule } from '../logs/index.ts';
+import { createMachinePoolsModule, type MachinePoolsAdapters, machinePoolsModule } from '../machine-pools/index.ts';
 import { createMeshModule, type MeshModuleDeps } from '../mesh/index.ts';
 import { createMetricsModule, type MetricsAdapters, metricsModule } from '../metrics/index.ts';
 import { createNetworkModule, type NetworkAdapters, networkModule } from '../network/index.ts';
@@ -93,6 +94,7 @@ export type Adapters = MeshModuleDeps &
   SshAdapters &
   OffsiteAdapters &
   DiagnosticsAdapters &
+  MachinePoolsAdapters &
   WhatIfAdapters &
   RebootsAdapters &
   NotificationsAdapters &
@@ -182,6 +184,7 @@ export const modules = ModuleList.of<Base>()
   )
   .add('diagnostics', diagnosticsModule, (deps, _earlier, platform) => createDiagnosticsModule({ ...deps, platform }))
   .add('bootstrap', bootstrapModule, createBootstrapModule)
+  .add('machine-pools', machinePoolsModule, createMachinePoolsModule)
   .add('backups/offsite', offsiteModule, createOffsiteModule)
   .add('backups', backupsModule, createBackupsModule)
   .add('backups/recovery', recoveryModule, (deps, _earlier, platform) => createRecoveryModule({ ...deps, platform }))

@@ -34,6 +34,7 @@ import { NetCollectors } from '../logs/forwarding/net-collectors.ts';
 import { pooledZstd } from '../logs/history/compression.ts';
 import { ContainerRelays } from '../logs/sources/container-relays.ts';
 import { ProcRoot } from '../logs/sources/proc-root.ts';
+import { ExecutableDriver } from '../machine-pools/executable-driver.ts';
 import * as gossipCodec from '../mesh/codec/gossip.ts';
 import { type HostIdentity, loadIdentity } from '../mesh/libp2p/identity.ts';
 import { createLibp2pTransport } from '../mesh/libp2p/transport.ts';
@@ -181,6 +182,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       dnsProvider: realProviders(config.images.proxies),
       readServiceLog,
       resolveName,
+      poolDriver: new ExecutableDriver({ directory: '/etc/shoal/pool-drivers', env: process.env }),
       dnsClient: udpDnsClient(),
     });
     await services.start();

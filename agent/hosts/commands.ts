@@ -98,8 +98,10 @@ export const hostCommands = [
   }),
 ];
 
-function hostChangeEvent({ labels, cordoned }: CommandOf<'host.set'>, host: string): CommandEvent {
+function hostChangeEvent({ labels, cordoned, pricePerHour }: CommandOf<'host.set'>, host: string): CommandEvent {
   if (cordoned === true) return { kind: 'host.cordoned', message: msg('hosts.event-cordoned', { host }) };
   if (cordoned === false) return { kind: 'host.uncordoned', message: msg('hosts.event-uncordoned', { host }) };
+  if (!labels && pricePerHour !== undefined)
+    return { kind: 'host.price-set', message: msg('machine-pools.price-set', { host }) };
   return { kind: 'host.labelled', message: msg('hosts.event-labelled', { host, labels: Object.keys(labels ?? {}) }) };
 }

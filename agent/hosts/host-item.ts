@@ -28,6 +28,7 @@ export function hostItem(host: HostView, self: HostId): Host {
     cordoned: host.cordoned,
     ...(host.drainedBy === undefined ? {} : { drainedBy: host.drainedBy }),
     ...(host.drainedAt === undefined ? {} : { drainedAt: host.drainedAt }),
+    ...(host.pricePerHour !== undefined && { pricePerHour: host.pricePerHour }),
     zone: host.labels.zone ?? record?.zone ?? '',
     labels: { ...host.labels },
     addresses: record?.addresses ?? [],

@@ -43,6 +43,7 @@ export interface HostView {
   /** The operation that is draining the host. */
   readonly drainedBy: OperationId | undefined;
   readonly drainedAt: string | undefined;
+  readonly pricePerHour?: number | undefined;
   /** Undefined until the first host record arrives. */
   readonly record: HostRecord | undefined;
 }
@@ -329,6 +330,7 @@ export class MeshView extends AddressView {
       cordoned: intent?.cordoned ?? false,
       drainedBy: intent?.drain?.operationId,
       drainedAt: intent?.drainedAt,
+      pricePerHour: intent?.pricePerHour,
       record,
     };
     this.#views.set(hostId, view);

@@ -17,7 +17,7 @@ export const jobsModule = { commands: jobCommands, routes: [runRoutes] };
 
 /** Creates the controllers that execute the runs of the jobs that this member is the steward of. */
 export function createJobsModule(
-  deps: AppsModuleDeps & Pick<AppsServices, 'tickVotes' | 'isAppPaused'> & { readonly logs: LogsApi },
+  deps: AppsModuleDeps & Pick<AppsServices, 'tickVotes' | 'isAppPaused' | 'auctioneer'> & { readonly logs: LogsApi },
 ) {
   const { catalog, hostChanges } = deps;
   const ownership = new RunOwnership(deps);

@@ -10,6 +10,7 @@ import { readVersion } from '../apps/core/versions.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import { clusterRecords } from '../hosts/records.ts';
 import { nowSinceMs } from '../lib/elapsed.ts';
+import type { Auctioneer } from '../placement/auctioneer.ts';
 import { wasDisplaced } from './core/attempts.ts';
 import { nextAttemptAtMs } from './core/run-progress.ts';
 import { type PlaceAttemptDeps, placeAttempt } from './place-attempt.ts';
@@ -17,6 +18,8 @@ import type { RunOwnership } from './run-ownership.ts';
 
 /** How long a run waits for a host, if it is unattended or the hosts are only busy. A user's run otherwise fails at once. */
 const PLACEMENT_MS = 5 * 60_000;
+/** How long a run waits for a machine that a pool is creating. */
+const MACHINE_MS = 3_600_000;
 const AUCTION_EVERY_MS = 2_000;
 /** A run that was displaced waits for room without a limit. After `PLACEMENT_MS`, it asks this often. */
 const LATE_AUCTION_EVERY_MS = 30_000;
@@ -24,8 +27,9 @@ const HOSTS_NAMED_MAX = 8;
 
 export interface RunStarterDeps extends PlaceAttemptDeps, WithVolumePlacement {
   readonly catalog: Catalog;
+  readonly auctioneer: Pick<Auctioneer, 'requestMachines'>;
   readonly ownership: Pick<RunOwnership, 'canStart' | 'canTakeOver'>;
-  readonly operations: Pick<OperationWriter, 'running' | 'addDecisions'>;
+  readonly operations: Pick<OperationWriter, 'running' | 'addDecisions' | 'setAwaitedMachines'>;
 }
 
 /** The times of a run that waits for its next attempt, on the monotonic clock. */
@@ -98,9 +102,16 @@ export class RunStarter {
     if (outcome.kind === 'placed') return;
     waiting.nextAuctionMs = clock.monotonicMs() + (isLate ? LATE_AUCTION_EVERY_MS : AUCTION_EVERY_MS);
     if (outcome.kind === 'cancelled') return;
+    const waitedMs = clock.monotonicMs() - waiting.sinceMs;
+    const reply = await this.#deps.auctioneer.requestMachines(request, outcome, { waitedMs });
+    if (reply?.isWaiting) {
+      if (operation !== undefined) await operations.setAwaitedMachines(operation, reply.reason);
+      await unplaced(reply.reason, waitedMs >= MACHINE_MS && !run.attempts.slice(-1).some(wasDisplaced));
+      return;
+    }
     const isAttended = run.attempts.length === 0 && run.scheduledAt === undefined;
     const lines = [msg('jobs.unplaceable'), ...outcome.refusals.slice(0, HOSTS_NAMED_MAX).map(refusalMessage)];
     const isFinal = isAttended ? isLate || !outcome.isTransient : isLate && !run.attempts.slice(-1).some(wasDisplaced);
-    await unplaced(msg('common.lines', { lines }), isFinal);
+    await unplaced(msg('common.lines', { lines: reply ? [...lines, reply.reason] : lines }), isFinal);
   }
 }

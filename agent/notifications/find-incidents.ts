@@ -17,6 +17,7 @@ import type { IngressApi } from '../ingress/api.ts';
 import { floatingFailureRecords } from '../ingress/floating/records.ts';
 import type { Clock } from '../lib/clock.ts';
 import { elapsedMs } from '../lib/elapsed.ts';
+import { poolStateRecords } from '../machine-pools/records.ts';
 import type { OperationsServices } from '../operations/index.ts';
 import { overdueVolumes } from '../snapshots/core/schedules.ts';
 import { isPreviewName } from '../stacks/core/preview-names.ts';
@@ -38,6 +39,7 @@ export const LASTING_SUBJECTS = [
   'certificates',
   'dns',
   'floating',
+  'pools',
   'snapshots',
   'standbys',
   'backups',
@@ -76,6 +78,13 @@ export function findIncidents(sources: IncidentSources, subject: string): FoundI
       kind: `floating.${state}`,
       ...textOf(fromDetail(problem)),
     }));
+  if (subject === 'pools')
+    return catalog.list(poolStateRecords.prefix()).flatMap(({ key, value: { problems } }) => {
+      const [pool, reason] = [key.slice(poolStateRecords.prefix().length), problems[0] && fromDetail(problems[0])];
+      return reason
+        ? { id: `pool/${pool}`, kind: 'pool.failing', ...textOf(msg('machine-pools.problem', { pool, reason })) }
+        : [];
+    });
   if (subject === 'standbys') return failingStandbys(sources);
   if (subject === 'failures') return eventKinds.flatMap((kind) => [...failuresIn(kind, sources)]);
   if (subject === 'backups')

@@ -14,6 +14,7 @@ import { floatingFailureRecords } from '../ingress/floating/records.ts';
 import { routeRecords } from '../ingress/records.ts';
 import { watch } from '../lib/controllers/controller.ts';
 import { fairShare } from '../lib/core/fair-share.ts';
+import { poolStateRecords } from '../machine-pools/records.ts';
 import { runningMaintenance } from './alerts/find-raised.ts';
 import { type Incident, warnAtMs } from './core/incidents.ts';
 import {
@@ -75,6 +76,7 @@ export function trackIncidents(deps: TrackerDeps): () => Incident[] {
       watchRecords(catalog, [drillScheduleRecords, drillRecords], () => ifUsed('drills')),
       watchRecords(catalog, [dnsZoneRecords, dnsCheckRecords], () => ifUsed('dns')),
       watchRecords(catalog, [floatingFailureRecords], () => ifUsed('floating')),
+      watchRecords(catalog, [poolStateRecords], () => ifUsed('pools')),
       watch(hostChanges.record, (_record, apps) => ifUsed(...subjectsOf(apps))),
       watch(hostChanges.status, (hostId) => ifUsed('dns', ...subjectsOf(view.appsOn(hostId)))),
     ],

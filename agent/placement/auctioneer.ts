@@ -14,13 +14,23 @@ import { Limiter } from '../lib/limiter.ts';
 import type { Log } from '../lib/log.ts';
 import type { AuctionCalls } from './auction-calls.ts';
 import { Auction } from './core/auction.ts';
-import type { AuctionEffect, AuctionOutcome, AuctionSetup, AwardReply, Placement } from './core/auction-types.ts';
+import type {
+  AuctionEffect,
+  AuctionOutcome,
+  AuctionSetup,
+  AwardReply,
+  MachineNeed,
+  MachineReply,
+  Placement,
+} from './core/auction-types.ts';
 import { chooseCandidates, refusal } from './core/filter.ts';
+import { RESERVATION_MS } from './core/ledger.ts';
 import { mergeOutcomes } from './core/merge-outcomes.ts';
 import { nearZones } from './core/near-zones.ts';
 import { lacksRoom, outrankedAmong, withPreemption } from './core/preemption.ts';
 import { requirementOf } from './core/requirement.ts';
 import { healthyDeadlineOf, resolvedSpec } from './core/resolved-spec.ts';
+import { shortfallOf } from './core/shortfall.ts';
 import type { Ask, Award, Bid, Requirement } from './core/types.ts';
 import { isLackOfRoom } from './core/victims.ts';
 
@@ -65,6 +75,7 @@ export interface AuctioneerDeps {
   readonly hostId: HostId;
   readonly view: Pick<MeshView, 'hosts' | 'zoneOf' | 'containersOf' | 'isWorker'>;
   readonly hosts: AuctionCalls;
+  readonly requestMachines?: (need: MachineNeed) => Promise<MachineReply | undefined>;
   readonly teamOf?: (group: string) => string | undefined;
   readonly volumePlacement?: () => {
     pluginsOf(app: App, version: Version): readonly string[];
@@ -122,6 +133,28 @@ export class Auctioneer {
       release: async () => {},
     };
     return this.#runAll(request, bidders, signal);
+  }
+
+  /** Asks the machine pools to make room for an auction's missing replicas. Returns undefined if no pool applies to them. */
+  async requestMachines(
+    request: PlacementRequest,
+    outcome: AuctionOutcome,
+    { waitedMs = 0, isDryRun = false },
+  ): Promise<MachineReply | undefined> {
+    const { app, deployment, version, selector, allOrNothing: isAllOrNothing } = request;
+    const isPinned = (request.hosts ?? request.volumeHost ?? request.volumeRefusal) !== undefined;
+    if (isPinned || outcome.kind !== 'unplaceable') return undefined;
+    // Other auctions may release what they hold. The wait is limited, because a worker can always claim to be busy.
+    if (outcome.isTransient && waitedMs < RESERVATION_MS) return undefined;
+    const plugins = this.#deps.volumePlacement?.().pluginsOf(app, version);
+    const requirement = requirementOf(app, deployment, version, selector, plugins);
+    return this.#deps.requestMachines?.({
+      requirement,
+      selector,
+      count: shortfallOf(outcome),
+      isAllOrNothing,
+      isDryRun,
+    });
   }
 
   /** Auctions the capacity for work that is not a container. The winning host must claim the reservation before it expires. */

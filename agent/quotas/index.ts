@@ -10,7 +10,7 @@ import { groupsDemand } from './core/demand.ts';
 import { teamIn } from './core/report.ts';
 import { resourceUsage } from './core/resource-usage.ts';
 import { quotaDeletions } from './core/settings.ts';
-import { allShards, dayOf, readUsage, STORAGE_AND_BUILDS_SHARD, shardOf } from './core/usage-days.ts';
+import { allShards, dayOf, pricedShardOf, readUsage, STORAGE_AND_BUILDS_SHARD, shardOf } from './core/usage-days.ts';
 import { createImageStorage, type ImageStorage } from './image-storage.ts';
 import { QuotaGuard, type QuotaGuardDeps } from './quota-guard.ts';
 import { pricesRecord, usageRecords } from './records.ts';
@@ -72,13 +72,16 @@ function createApi(
     prices: () => view.get(pricesRecord.key()) ?? {},
     today: () => dayOf(clock.nowMs()),
     usageOn: (day, teams) =>
-      [...new Set(teams?.map(shardOf) ?? allShards), STORAGE_AND_BUILDS_SHARD]
+      [...new Set(teams?.map(shardOf) ?? allShards)]
+        .flatMap((shard) => [shard, pricedShardOf(shard)])
+        .concat(STORAGE_AND_BUILDS_SHARD)
         .flatMap((shard) =>
           [...readUsage(view, day, shard).rows].map(([name, amounts]) => ({
             day,
             name,
             amounts,
             ...(shard === STORAGE_AND_BUILDS_SHARD && { isStorageOrBuild: true }),
+            ...(shard > STORAGE_AND_BUILDS_SHARD && { isPriced: true }),
           })),
         )
         .filter(({ name }) => teams?.includes(teamIn(name)) ?? true),

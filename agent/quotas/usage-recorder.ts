@@ -9,6 +9,7 @@ import type { HostsServices } from '../hosts/index.ts';
 import type { Clock } from '../lib/clock.ts';
 import { type Controller, type Result, watch } from '../lib/controllers/controller.ts';
 import { namesByTeam } from './core/admission.ts';
+import { hostCosts } from './core/host-costs.ts';
 import { storageAndBuildSpans } from './core/resource-usage.ts';
 import { expiredUsage, type Span, usageWrites } from './core/usage-days.ts';
 import type { ImageStorage } from './image-storage.ts';
@@ -95,17 +96,27 @@ export class UsageRecorder {
     const [before, spans] = [this.#spans.get(hostId), new Map<string, Span>()];
     for (const [key, span] of before ?? [])
       if (span.toMs >= nowMs - BACKFILL_MS) spans.set(key, { ...span, toMs: Math.min(span.toMs, nowMs) });
-    for (const container of host?.record && !isDown(host.status) ? host.record.containers : []) {
-      const { id, group, app, phase, startedAt = '' } = container;
+    const record = host && !isDown(host.status) ? host.record : undefined;
+    const running = record?.containers.filter(({ phase }) => phase === 'running' || phase === 'paused') ?? [];
+    const costOf = record && host?.pricePerHour !== undefined && hostCosts(host.pricePerHour, record.capacity, running);
+    for (const container of running) {
+      const { id, group, app, startedAt = '' } = container;
       const team = ownerOf(catalogViewOf(catalog), 'group', group);
-      if (team === undefined || (phase !== 'running' && phase !== 'paused')) continue;
+      if (team === undefined) continue;
       const rates: Span['rates'] = [
         (container.memoryLimitBytes ?? container.memoryBytes) / MiB,
         container.cpuLimitMilli || container.cpuMilli,
-        0,
+        costOf ? costOf(container) : 0,
       ];
       const fromMs = Date.parse(startedAt) || nowMs;
-      spans.set(`${id} ${startedAt}`, { team, app: `${group}/${app}`, rates, fromMs, toMs: Infinity });
+      spans.set(`${id} ${startedAt}`, {
+        team,
+        app: `${group}/${app}`,
+        rates,
+        isPriced: Boolean(costOf),
+        fromMs,
+        toMs: Infinity,
+      });
     }
     if (spans.size === 0) this.#spans.delete(hostId);
     else this.#spans.set(hostId, spans);

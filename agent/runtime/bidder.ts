@@ -38,10 +38,6 @@ const UNAWARDED_MAX = 4_096;
 /** The most CPU that a host record can state. */
 const RECORD_CPU_MILLI = 4_096_000;
 
-/** Returns the memory to keep for the system, Docker and the agent: 5 % of the total, between 256 MiB and 1 GiB. */
-export const defaultReserveBytes = (memoryCapacityBytes: number): number =>
-  Math.round(Math.min(1024 ** 3, Math.max(256 * 1024 ** 2, memoryCapacityBytes / 20)));
-
 export interface BidderDeps {
   readonly clock: Clock;
   readonly machine: Machine;

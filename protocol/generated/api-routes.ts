@@ -123,6 +123,8 @@ interface Schemas {
   LogForwardChange: Static<typeof import('../schemas/log-forward.ts').LogForwardChange>;
   LogLine: Static<typeof import('../schemas/logs.ts').LogLine>;
   LogMissing: Static<typeof import('../schemas/logs.ts').LogMissing>;
+  MachinePool: Static<typeof import('../schemas/machine-pool.ts').MachinePool>;
+  MachinePoolRequest: Static<typeof import('../schemas/machine-pool.ts').MachinePoolRequest>;
   Me: Static<typeof import('../schemas/credential.ts').Me>;
   Member: Static<typeof import('../schemas/host.ts').Member>;
   Membership: Static<typeof import('../schemas/team.ts').Membership>;
@@ -544,6 +546,10 @@ export interface RouteTypes {
   };
   deleteLogForward: {
     request: { params: { forward: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteMachinePool: {
+    request: { params: { pool: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteNetwork: {
@@ -1226,6 +1232,10 @@ export interface RouteTypes {
     response: { items: Array<Schemas['LogForward']>; nextCursor?: string };
     item: Schemas['LogForward'];
   };
+  listMachinePools: {
+    request: { params?: never; query?: never; body?: never };
+    response: { items: Array<Schemas['MachinePool']> };
+  };
   listMembers: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Member']>; nextCursor?: string };
@@ -1490,6 +1500,10 @@ export interface RouteTypes {
   putLogForward: {
     request: { params: { forward: string | number }; query?: never; body?: Schemas['LogForwardChange'] };
     response: Schemas['LogForward'];
+  };
+  putMachinePool: {
+    request: { params: { pool: string | number }; query?: never; body: Schemas['MachinePoolRequest'] };
+    response: Schemas['MachinePool'];
   };
   putNamespace: {
     request: { params: { namespace: string | number }; query?: never; body?: Schemas['NamespaceChange'] };
@@ -2004,6 +2018,7 @@ export const routes = {
   deleteHeartbeat: { method: 'DELETE', path: '/v1/notification-settings/heartbeat' },
   deleteImage: { method: 'DELETE', path: '/v1/repositories/{repository}/images/{reference}' },
   deleteLogForward: { method: 'DELETE', path: '/v1/log-forwards/{forward}' },
+  deleteMachinePool: { method: 'DELETE', path: '/v1/machine-pools/{pool}' },
   deleteNetwork: { method: 'DELETE', path: '/v1/networks/{network}' },
   deleteNotificationChannel: { method: 'DELETE', path: '/v1/notification-channels/{channel}' },
   deleteOidc: { method: 'DELETE', path: '/v1/oidc' },
@@ -2170,6 +2185,7 @@ export const routes = {
   listImages: { method: 'GET', path: '/v1/repositories/{repository}/images' },
   listInvitations: { method: 'GET', path: '/v1/invitations' },
   listLogForwards: { method: 'GET', path: '/v1/log-forwards' },
+  listMachinePools: { method: 'GET', path: '/v1/machine-pools' },
   listMembers: { method: 'GET', path: '/v1/members' },
   listNamespaces: { method: 'GET', path: '/v1/namespaces' },
   listNetworks: { method: 'GET', path: '/v1/networks' },
@@ -2228,6 +2244,7 @@ export const routes = {
   putDrillSchedule: { method: 'PUT', path: '/v1/stacks/{group}/drills/schedule', hasBody: true },
   putGroup: { method: 'PUT', path: '/v1/groups/{group}', hasBody: true },
   putLogForward: { method: 'PUT', path: '/v1/log-forwards/{forward}', hasBody: true },
+  putMachinePool: { method: 'PUT', path: '/v1/machine-pools/{pool}', hasBody: true },
   putNamespace: { method: 'PUT', path: '/v1/namespaces/{namespace}', hasBody: true },
   putNotificationChannel: { method: 'PUT', path: '/v1/notification-channels/{channel}', hasBody: true },
   putPrices: { method: 'PUT', path: '/v1/prices', hasBody: true },

@@ -45,6 +45,7 @@ import { links } from './links.ts';
 import { loader } from './loader.ts';
 import { logSources } from './log-sources.ts';
 import { logs } from './logs.ts';
+import { machinePools } from './machine-pools.ts';
 import { mapping } from './mapping.ts';
 import { mesh } from './mesh.ts';
 import { metrics } from './metrics.ts';
@@ -142,6 +143,7 @@ export const english = {
   ...loader,
   ...logSources,
   ...logs,
+  ...machinePools,
   ...mapping,
   ...mesh,
   ...metrics,

@@ -23,6 +23,7 @@ import { hostCommands } from './host.ts';
 import { imageCommands } from './image-requests.ts';
 import { joinTokenCommands } from './join-token.ts';
 import { logForwardCommands } from './log-forward.ts';
+import { machinePoolCommands } from './machine-pool.ts';
 import { memberCommands } from './member.ts';
 import { meshKeyCommands } from './mesh-key.ts';
 import { moveCommands } from './move.ts';
@@ -79,6 +80,7 @@ export const Command = Type.Union([
   ...imageCommands,
   ...joinTokenCommands,
   ...logForwardCommands,
+  ...machinePoolCommands,
   ...memberCommands,
   ...meshKeyCommands,
   ...moveCommands,

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { MACHINE_POOLS, requiresFeature } from '../features.ts';
 import { limits } from '../limits.ts';
 import { priorities } from '../priority.ts';
 import { AlertReport } from './alert.ts';
@@ -269,6 +270,13 @@ export const Liveness = Type.Union([
 ]);
 export type Liveness = Type.Static<typeof Liveness>;
 
+const PricePerHour = Type.Number({
+  ...requiresFeature(MACHINE_POOLS),
+  minimum: 0,
+  maximum: 1e6,
+  description: 'What the host costs. The usage report divides it between its replicas.',
+});
+
 /** A host as returned by the API. It combines the host's record, the operators' settings and its status as seen by this member. */
 export const Host = Type.Object(
   {
@@ -290,6 +298,7 @@ export const Host = Type.Object(
     drainedBy: Type.Optional(OperationIdSchema),
     /** When the drain ended. The host may now leave the mesh. */
     drainedAt: Type.Optional(Timestamp),
+    pricePerHour: Type.Optional(PricePerHour),
     zone: Type.String(),
     /** Detected labels, startup labels and labels set by operators, merged. */
     labels: Labels,
@@ -381,6 +390,7 @@ export const HostIntent = Type.Object(
     /** When the drain ended. The host gets no more containers and may leave. Containers that were unreachable are stopped when it returns. */
     drainedAt: Type.Optional(Timestamp),
     reboot: Type.Optional(RebootHold),
+    pricePerHour: Type.Optional(PricePerHour),
   },
   { $id: 'HostIntent' },
 );
@@ -388,7 +398,11 @@ export type HostIntent = Type.Static<typeof HostIntent>;
 
 export const HostChange = requestBody(
   'HostChange',
-  { labels: Type.Optional(LabelChanges), cordoned: Type.Optional(Type.Boolean()) },
+  {
+    labels: Type.Optional(LabelChanges),
+    cordoned: Type.Optional(Type.Boolean()),
+    pricePerHour: Type.Optional(Type.Union([PricePerHour, Type.Null()], requiresFeature(MACHINE_POOLS))),
+  },
   'Labels are merged with the existing ones. Set a label to null to remove it.',
 );
 

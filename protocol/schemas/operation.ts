@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import {
   DATABASES,
+  MACHINE_POOLS,
   OFFSITE_BACKUPS,
   POINT_IN_TIME,
   REGISTRY_STORAGE,
@@ -203,6 +204,8 @@ export const AppOperationRecord = Type.Object({
   /** The number of containers that it removes, relative to the desired state when it was accepted. Absent means 0. */
   toRemove: Type.Optional(Type.Integer({ minimum: 0 })),
   awaitedPorts: Type.Optional(AwaitedPorts),
+  /** Present if replicas have had to wait for a machine pool. */
+  awaitedMachines: Type.Optional(Type.Object(detailOf(1_024).properties, requiresFeature(MACHINE_POOLS))),
   /** The latest auction rounds, newest last. */
   decisions: Type.Array(Decision, { maxItems: 16 }),
   /** The containers that failed, newest last. */

@@ -1,8 +1,8 @@
 import Type from 'typebox';
 import { limits } from '../limits.ts';
 import { ContainerIdSchema, HostIdSchema, Name, OperationIdSchema } from './common.ts';
-import { CodedMessage } from './message.ts';
-import { Decision, OfferView, Refusal } from './operation.ts';
+import { CodedMessage, detailOf } from './message.ts';
+import { OfferView, Refusal } from './operation.ts';
 import { Rollout } from './rollout.ts';
 
 const replica = Type.Integer({ minimum: 0 });
@@ -18,7 +18,12 @@ export const PlannedAuction = Type.Object(
       description: 'The host that each replica would get. Empty if all replicas must fit and some do not.',
     }),
     offers: Type.Array(OfferView, { maxItems: limits.members }),
-    notes: Decision.properties.notes,
+    notes: Type.Optional(
+      Type.Array(detailOf(1_024), { description: 'The effects of `near` rules and of machine pools.' }),
+    ),
+    awaitsMachines: Type.Optional(
+      Type.Boolean({ description: 'Present if a machine pool would make room for the rest.' }),
+    ),
     refusals: Type.Array(Refusal, {
       maxItems: 2 * limits.members,
       description:

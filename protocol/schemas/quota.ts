@@ -122,7 +122,11 @@ export const UsageRow = Type.Object(
     storageGibDays: Amount,
     /** These are only in a team's row without an app, and have no price. */
     ...optional({ volumeGibDays: Amount, snapshotGibDays: Amount, buildHours: Amount }),
-    cost: Type.Optional(Type.Number({ description: 'At the current prices. Absent if no price is set.' })),
+    cost: Type.Optional(
+      Type.Number({
+        description: 'At the current prices, and at the price that a host had then. Absent if no price is set.',
+      }),
+    ),
   },
   { $id: 'UsageRow' },
 );

@@ -30,6 +30,7 @@ export interface Base {
 const AGENT_FILES = [
   'bin',
   'agent/ingress/nginx',
+  'agent/machine-pools/drivers',
   'agent/volumes/rsync/helper.sh',
   'install.sh',
   'scripts/install.d',

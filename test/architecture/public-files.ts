@@ -33,7 +33,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   forks: 'core/copy-volumes core/cron-settings core/forks core/leftovers core/links core/secret-filter',
   hosts: `send-to-all-hosts check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
     uplink-candidates token-issuer core/admission core/clusters core/constraints core/hosts core/members core/placed-container
-    core/outside-pause core/path-between core/usable-feature core/worker-rules routes/token-command`,
+    core/outside-pause core/path-between core/usable-feature core/join-labels core/worker-rules routes/token-command`,
   http: 'auth command event-stream list-changes pages permission resolve-time route-context schemas typed upload',
   images: `engine-pushes images receive-image registry-backend core/image-access core/images core/quotas
     core/repository-contents core/sizes`,
@@ -55,7 +55,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   placement: `auction-calls auction-codec auctioneer core/affinity core/ask core/auction-types core/capacity
     core/entry-bytes core/filter core/free-capacity core/ledger core/planned-auction core/platforms
     core/ports core/rebalance core/recent-failures core/requirement core/resolved-spec core/share-limits
-    core/preemption core/types core/victims`,
+    core/preemption core/shortfall core/types core/victims`,
   runtime: `core/disk-pressure container-network container-secrets container-volumes host-calls image-fetcher labels machine options
     pause-image prober require-container core/changed-files core/container core/describe-listening
     container-logs core/granted-files
@@ -89,6 +89,7 @@ export const daemonOnlyFiles: Readonly<Record<string, string>> = {
   images: 'bucket/s3-buckets thread/image-thread-contract thread/start-image-thread',
   ingress: 'nginx-proxy',
   logs: 'history/compression forwarding/net-collectors sources/container-relays sources/proc-root',
+  'machine-pools': 'executable-driver',
   mesh: 'codec/gossip level/ libp2p/',
   metrics: 'http-scraper proc/usage-meter',
   network: 'host-routes socket-dataplane core/address-range service/control-protocol',

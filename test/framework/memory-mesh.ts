@@ -20,6 +20,7 @@ import { FakeClock } from '../../agent/lib/clock-fake.ts';
 import { type Log, silentLog } from '../../agent/lib/log.ts';
 import { FakeCollectors } from '../../agent/logs/forwarding/collector-fake.ts';
 import { fakeLogStorage } from '../../agent/logs/history/log-storage-fake.ts';
+import { FakePoolDriver } from '../../agent/machine-pools/pool-driver-fake.ts';
 import { messageBytes } from '../../agent/mesh/codec/gossip.ts';
 import { newCatalog } from '../../agent/mesh/core/records/catalog.ts';
 import { type CatalogWrite, draft } from '../../agent/mesh/core/records/draft.ts';
@@ -139,6 +140,7 @@ export class MemoryMesh {
   /** The git repositories. */
   readonly git = new FakeGit();
   readonly dnsProvider = new FakeDnsProvider();
+  readonly poolDriver = new FakePoolDriver();
   readonly forges = new FakeForges();
   readonly backupServer: FakeBackupServer;
   /** Stands for the steps of every build. Replace it to log, wait or fail. */
@@ -386,6 +388,7 @@ export class MemoryMesh {
       acme: process.wrap(this.acme),
       git: process.wrap(this.git),
       dnsProvider: process.wrap(this.dnsProvider),
+      poolDriver: process.wrap(this.poolDriver),
       forges: process.wrap(this.forges),
       imageBuilder,
       portDialer: fakePortDialer,

@@ -315,6 +315,15 @@ export class FakePlatform implements Platform {
     deleteRecords: async () => {},
   };
   dnsZones = { list: (): unknown[] => [] } as Platform['dnsZones'];
+  machinePools: Platform['machinePools'] = {
+    list: () => [],
+    putCommand: (name, { credentials: _, ...pool }) => ({
+      kind: 'machine-pool.put',
+      name,
+      ...pool,
+      encryptedCredentials: '',
+    }),
+  };
   floatingAddresses: Platform['floatingAddresses'] = async () => ({ items: [] });
   forwards = {} as Platform['forwards'];
   groupDefaults = () => readGroupDefaults(this.world);

@@ -23,7 +23,7 @@ export interface AppControllerDeps extends StepContext, StuckReporterDeps, WithV
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'containersOf' | 'conditions' | 'liveHostIds' | 'memberIds' | 'nameOf' | 'host'> &
     RosterView;
-  readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
+  readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly operations: OperationWriter;
   readonly cron: Pick<CronScheduler, 'step'>;

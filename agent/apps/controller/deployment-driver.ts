@@ -47,7 +47,7 @@ const RESTARTED_MS = 30_000;
 export interface DeploymentDriverDeps extends StepContext, WithVolumePlacement {
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'conditions' | 'liveHostIds' | 'memberIds' | 'nameOf' | 'host'> & RosterView;
-  readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
+  readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;
   readonly hosts: Pick<HostCalls, 'power'>;
   readonly removals: Removals;
   readonly operations: OperationWriter;
@@ -172,6 +172,7 @@ export class DeploymentDriver {
     await removals.execute(removes.filter(({ why }) => canStopFirst || why !== 'stop-first'));
     for (const container of plan.heldByVolumes) this.#placer.stuck.push(this.#heldByVolumes(state, container));
     if (await this.#placer.placeAll(state, plan)) return;
+    if (this.#placer.machineWait.isWaiting) this.#rollout.restartDeadlines();
     if (activeRollout !== undefined) await this.#rollout.step(activeRollout, plan, containers);
     else if (operation === undefined) return plan;
     else if (plan.isSettled) await operations.succeed(app, operation);
@@ -248,7 +249,7 @@ export class DeploymentDriver {
     const { healthyDeadlineMs = 0 } = healthyDeadlineOf(app, deployment, deployment.version);
     const limitMs = Math.max(OPERATION_MS, 2 * healthyDeadlineMs);
     // A timeout would remove a first start. Its stack stops waiting instead, and the next deploy joins this operation.
-    const isStarting = firstStarts(state).length > 0;
+    const isStarting = firstStarts(state).length > 0 || this.#placer.machineWait.isWaiting;
     if (this.#watched.id !== operation.id || isStarting)
       this.#watched = { id: isStarting ? '' : operation.id, sinceMs: clock.monotonicMs(), limitMs };
     if (activeRollout === undefined && this.#leftMs() < 0) {

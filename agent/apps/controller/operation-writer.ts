@@ -260,6 +260,13 @@ export class OperationWriter {
     });
   }
 
+  /** Records which pools an operation is waiting for. */
+  async setAwaitedMachines(operation: AppOperationRecord, reason: Message): Promise<void> {
+    const awaitedMachines = toDetail(reason, 1_024);
+    if (operation.awaitedMachines?.detail !== awaitedMachines.detail)
+      await this.#update(operation, (current) => ({ ...current, awaitedMachines }));
+  }
+
   /** Records how many hosts an operation on a global app covers, and which ones it skips. */
   async setHosts(
     operation: AppOperationRecord,

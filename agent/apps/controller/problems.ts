@@ -1,10 +1,10 @@
-import type { HostId } from '../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { App, Deployment } from '../../../protocol/schemas/app.ts';
 import type { Problem } from '../../../protocol/schemas/common.ts';
 import type { AppOperationRecord } from '../../../protocol/schemas/operation.ts';
 import type { AuctionOutcome } from '../../placement/core/auction-types.ts';
+import { shortfallOf, unusedSlotsByHost } from '../../placement/core/shortfall.ts';
 import { refusalMessage } from '../core/messages.ts';
 
 const MAX_HOSTS_NAMED = 20;
@@ -12,7 +12,6 @@ const MAX_HOSTS_NAMED = 20;
 /** Builds the problem of an operation whose replicas do not fit: how many cannot be placed, and why each host refused. */
 export function unplaceableProblem(outcome: AuctionOutcome, operation: AppOperationRecord): Problem {
   const unusedSlots = unusedSlotsByHost(outcome);
-  const lacking = Math.max(1, outcome.missing.length - sum(unusedSlots.values()));
   const refusals = outcome.refusals.toSorted((a, b) => a.hostName.localeCompare(b.hostName, 'en', { numeric: true }));
   const named = refusals.slice(0, MAX_HOSTS_NAMED).map((refusal) => {
     const count = unusedSlots.get(refusal.hostId) ?? 0;
@@ -22,27 +21,24 @@ export function unplaceableProblem(outcome: AuctionOutcome, operation: AppOperat
   });
   const more = refusals.length - named.length;
   const lines = [
-    msg('apps.unplaceable', { count: lacking, total: operation.replicas ?? outcome.missing.length }),
+    msg('apps.unplaceable', { count: shortfallOf(outcome), total: operation.replicas ?? outcome.missing.length }),
     ...named,
     ...(more > 0 ? [msg('apps.more-hosts', { count: more })] : []),
     ...(refusals.length === 0 ? [msg('apps.no-live-hosts')] : []),
+    ...(outcome.poolRefusal ? [outcome.poolRefusal] : []),
   ];
   return problemOf('unplaceable', msg('common.lines', { lines }), operation.id);
 }
 
-/** Returns the slots that each host offered in the last round but was not awarded, because not all replicas fit. */
-function unusedSlotsByHost({ decisions }: AuctionOutcome): ReadonlyMap<HostId, number> {
-  const offers = decisions.at(-1)?.offers ?? [];
-  return new Map(offers.map(({ hostId, slots, awarded }) => [hostId, slots - awarded]));
-}
-
-const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, each) => total + each, 0);
-
 /** Returns the event message for desired replicas that cannot be placed. */
-export const whyUnplaced = (app: App, deployment: Deployment, { missing, refusals }: AuctionOutcome): Message =>
+export const whyUnplaced = (
+  app: App,
+  deployment: Deployment,
+  { missing, refusals, poolRefusal }: AuctionOutcome,
+): Message =>
   msg('apps.event-unplaced', {
     count: missing.length,
     total: deployment.replicas,
     app: `${app.group}/${app.name}`,
-    reasons: refusals.map(refusalMessage),
+    reasons: [...(poolRefusal ? [poolRefusal] : []), ...refusals.map(refusalMessage)],
   });

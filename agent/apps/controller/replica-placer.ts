@@ -14,10 +14,11 @@ import type { AuctionOutcome, Placement } from '../../placement/core/auction-typ
 import { displacingReplicas } from '../core/deploy/displacing.ts';
 import type { PlaceAction, Plan } from '../core/deploy/plan.ts';
 import { refusalMessage } from '../core/messages.ts';
-import { mayStopFirst } from '../core/rollout/rollout.ts';
+import { mayStopFirst, whyStopFirst } from '../core/rollout/rollout.ts';
 import type { StepContext } from './define-per-app.ts';
 import { type DeploymentState, isUnattended } from './deployment-state.ts';
 import { FailedHosts } from './failed-hosts.ts';
+import { MachineWait } from './machine-wait.ts';
 import type { OperationWriter } from './operation-writer.ts';
 import { PendingAwards } from './pending-awards.ts';
 import { PlacementBackoff } from './placement-backoff.ts';
@@ -33,7 +34,7 @@ const EVENT_LENGTH_MAX = 2_048;
 export interface ReplicaPlacerDeps extends StepContext {
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'conditions' | 'liveHostIds' | 'host'>;
-  readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun'>;
+  readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;
   readonly operations: OperationWriter;
   readonly rollout: RolloutDriver;
   readonly roster: Pick<RosterDriver, 'skip'>;
@@ -47,6 +48,7 @@ export class ReplicaPlacer {
   readonly #deps: ReplicaPlacerDeps;
   readonly #pendingAwards: PendingAwards;
   readonly failedHosts: FailedHosts;
+  readonly machineWait: MachineWait;
   /** The backoff for missing replicas. */
   readonly #missingBackoff: PlacementBackoff;
   /** The backoff for replacements, whose old containers keep running meanwhile. */
@@ -64,6 +66,7 @@ export class ReplicaPlacer {
     this.#deps = deps;
     this.#pendingAwards = new PendingAwards(deps.clock);
     this.failedHosts = new FailedHosts(deps.clock);
+    this.machineWait = new MachineWait(deps);
     this.#missingBackoff = new PlacementBackoff(deps.clock);
     this.#replacementBackoff = new PlacementBackoff(deps.clock);
   }
@@ -132,15 +135,17 @@ export class ReplicaPlacer {
     this.#retryIfVolumesChanged(plan);
     // Read the backoffs once, so that an action that never finds a host cannot delay the other actions of this plan.
     const waits = { missing: this.#missingBackoff.waitMs(), replacement: this.#replacementBackoff.waitMs() };
+    const machinesMs = this.machineWait.delayMs(state);
     for (const action of plan.actions.filter((one) => one.type === 'place')) {
       const backoffMs = action.isReplacement ? waits.replacement : waits.missing;
       const waitMs = isUnattended(state, action.version)
         ? backoffMs
         : this.#missingBackoff.contentionDelayMs(state.deployment);
-      if (waitMs > 0) this.#deps.requeueAfter(waitMs);
+      if (waitMs > 0 || machinesMs > 0) this.#deps.requeueAfter(Math.max(waitMs, machinesMs));
       else if (await this.#place(state, action, plan)) return true;
     }
     if (plan.isSettled) this.#missingBackoff.reset();
+    if (plan.isSettled) this.machineWait.reset();
     if (plan.starts + plan.afterStops.length === 0) this.#replacementBackoff.reset();
     return false;
   }
@@ -176,7 +181,14 @@ export class ReplicaPlacer {
       outcome = { ...again, placed: [...outcome.placed, ...again.placed] };
     }
     if (outcome.kind === 'cancelled') return true;
-    return outcome.missing.length > 0 && this.#unplaced(state, action, plan, outcome);
+    if (outcome.missing.length === 0) return false;
+    const reply = mayResolveItself(state, action, plan, outcome)
+      ? undefined
+      : await this.machineWait.request(state, request, outcome);
+    return (
+      !reply?.isWaiting &&
+      this.#unplaced(state, action, plan, { ...outcome, ...(reply && { poolRefusal: reply.reason }) })
+    );
   }
 
   async #auction(state: DeploymentState, request: PlacementRequest): Promise<AuctionOutcome> {
@@ -309,3 +321,14 @@ const hasOnlyFailedHostsLeft = ({ isTransient, refusals }: AuctionOutcome): bool
 /** Checks that nothing was awarded, and that capacity may become free when other auctions release their reservations. */
 const isContended = (outcome: AuctionOutcome): boolean =>
   outcome.isTransient && outcome.placed.length + outcome.unknown.length === 0;
+
+/** Checks whether replicas may get a host without a new machine, once old containers have stopped. */
+const mayResolveItself = (
+  { containers }: DeploymentState,
+  action: PlaceAction,
+  plan: Plan,
+  { refusals }: AuctionOutcome,
+): boolean =>
+  action.isReplacement &&
+  (plan.replacing > plan.starts ||
+    whyStopFirst(refusals, new Set(containers.map(({ hostId }) => hostId))) !== undefined);

@@ -91,6 +91,11 @@ export class RolloutDriver {
       await operations.changeRollout(app, deployment, { ...deployment, rollout: next.rollout });
   }
 
+  restartDeadlines(): void {
+    this.#batch = { key: '', sinceMs: 0 };
+    this.#lastProgress = { key: '', sinceMs: 0 };
+  }
+
   /** Pauses or reverts a failed rollout, according to `onFailure`. */
   async giveUp({ app, deployment, operation }: ActiveRollout, problem: Problem): Promise<void> {
     const { operations, clock, hasVersion } = this.#deps;

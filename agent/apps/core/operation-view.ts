@@ -38,7 +38,7 @@ export function composeOperation(
     ...record,
     ...(steward === undefined ? {} : { steward }),
     ...(rolling === undefined ? {} : { rollout: viewOf(rolling) }),
-    steps,
+    steps: steps.map((step) => (step.step === 'auction' ? { ...step, ...record.awaitedMachines } : step)),
     done,
     total,
   };

@@ -15,13 +15,17 @@ import { containerTable } from './container.ts';
 import { addDrain } from './drain.ts';
 import { addHostAdd } from './host-add.ts';
 import { addHostDf } from './host-df.ts';
+import { addHostPool } from './host-pool.ts';
 import { addReboot } from './host-reboot.ts';
 import { addWhatIf } from './host-whatif.ts';
 import { addUsage } from './usage.ts';
 
 export const hostCommands: CommandModule = {
   add: addHost,
-  listings: [{ command: 'host ls', collections: ['hosts'], completes: ['host'] }],
+  listings: [
+    { command: 'host ls', collections: ['hosts'], completes: ['host'] },
+    { command: 'host pool ls', collections: ['machine-pools'], completes: ['pool'] },
+  ],
 };
 
 function addHost(program: Command, handle: Handle): void {
@@ -38,6 +42,7 @@ function addHost(program: Command, handle: Handle): void {
     host.command('uncordon').description('Resume placing new containers on a host').argument('<host>'),
     cordon(false),
   );
+  addHostPool(host, handle);
   addWhatIf(host, handle);
   addDrain(program, host, handle);
   addReboot(host, handle);
@@ -109,6 +114,7 @@ async function showHost(session: Session, _flags: object, args: readonly string[
     ['state since', host.since],
     ...hostProblems(host).map((problem) => ['problem', problem] as const),
     ['zone', host.zone],
+    ['price per hour', host.pricePerHour?.toString()],
     [
       'labels',
       Object.entries(host.labels)

@@ -5,7 +5,7 @@ import { writeCores } from '../../../protocol/units.ts';
 import { usageError } from '../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../command-module.ts';
 import { option } from '../flags/option.ts';
-import { type Limit, parseCpu, parseMemoryOrNone, parseQuota, wholeNumber } from '../parse/values.ts';
+import { type Limit, parseCpu, parseMemoryOrNone, parsePrice, parseQuota, wholeNumber } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { formatBytes } from '../view/format.ts';
 import type { Column } from '../view/table.ts';
@@ -16,12 +16,6 @@ const orNone =
   (parse: (text: string) => number) =>
   (text: string): Limit =>
     text === 'none' ? text : parse(text);
-
-const parsePrice = orNone((text) => {
-  if (!/^\d+(\.\d+)?$/.test(text))
-    throw usageError(`invalid price '${text}': expected a number such as 0.02, or 'none'`);
-  return Number(text);
-});
 
 function addQuota(program: Command, handle: Handle): void {
   const quota = program.command('quota').description('Manage the quotas of teams, and report their usage');

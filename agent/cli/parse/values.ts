@@ -34,6 +34,13 @@ export const limitOrNull = <T extends Limit | undefined>(limit: T) =>
 
 export const parseMemoryOrNone = (text: string): Limit => (text === 'none' ? text : parseMemory(text));
 
+export function parsePrice(text: string): Limit {
+  if (text === 'none') return text;
+  if (!/^\d+(\.\d+)?$/.test(text))
+    throw usageError(`invalid price '${text}': expected a number such as 0.02, or 'none'`);
+  return Number(text);
+}
+
 export const parseQuota = (text: string): Limit => (text === 'none' ? text : parseBytes(text));
 
 /** Parses `50m`, `50m/s` or `none`. Returns bytes per second. */

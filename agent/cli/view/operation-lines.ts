@@ -95,10 +95,10 @@ function linesOf(operation: Operation): { readonly of: string; readonly state: s
   return [...notes, ...steps];
 }
 
-/** Returns a key that changes with the step, with each quarter of an image pull, and with the ports that it waits for. */
+/** Returns a key that changes with the step, with each quarter of an image pull, and with the ports or machines that it waits for. */
 function stateKey(step: OperationStep): string {
   const part = step.step === 'pulling' && step.pull !== undefined ? quarter(step.pull) : 0;
-  const ports = step.codedDetail?.code === 'health.waiting-for-port' ? step.detail : '';
+  const ports = step.step === 'auction' || step.codedDetail?.code === 'health.waiting-for-port' ? step.detail : '';
   return `${step.step} ${step.hostName} ${part} ${ports}`;
 }
 

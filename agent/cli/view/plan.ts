@@ -22,8 +22,9 @@ export function planLines(app: string, plan: DeploymentPlan, paint: Paint): stri
 }
 
 /** Returns the one-line result of a dry run. */
-export const planSummary = ({ fits, rollout }: DeploymentPlan): string => {
+export const planSummary = ({ fits, rollout, auctions }: DeploymentPlan): string => {
   const what = rollout === undefined ? 'deployment' : 'rollout';
+  if (fits && auctions.some(({ awaitsMachines }) => awaitsMachines)) return `the ${what} would wait for new machines`;
   return `the ${what} ${fits ? 'fits' : 'does not fit'} on the current hosts`;
 };
 

@@ -15,7 +15,7 @@ export const DETECTED_LABELS: ReadonlySet<string> = new Set(
   'host arch os distro kernel cores memory virtual engine behind-nat was-reachable worker-host'.split(' '),
 );
 
-/** Updates the labels that operators have set for a host (`null` removes one), and cordons or uncordons it. */
+/** Updates the labels that operators have set for a host (`null` removes one), cordons or uncordons it, and sets its price. */
 export function setHost(command: CommandOf<'host.set'>, view: CatalogView): Verdict {
   const found = activeMember(view, command.hostId);
   if (!found.ok) return found;
@@ -44,11 +44,13 @@ export function setHost(command: CommandOf<'host.set'>, view: CatalogView): Verd
     return refuse('invalid-request', message, [{ pointer: '/labels', detail: msg('hosts.field-too-many-labels') }]);
   }
   const cordoned = command.cordoned ?? before.cordoned;
-  const { drainedAt, ...kept } = before;
+  const { drainedAt, pricePerHour: priceBefore = null, ...kept } = before;
+  const { pricePerHour = priceBefore } = command;
   const intent: HostIntent = {
     ...kept,
     labels,
     cordoned,
+    ...(pricePerHour !== null && { pricePerHour }),
     ...(cordoned && drainedAt !== undefined ? { drainedAt } : {}),
     ...(before.reboot && { reboot: { ...before.reboot, wasCordoned: command.cordoned ?? before.reboot.wasCordoned } }),
   };

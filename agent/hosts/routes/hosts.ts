@@ -61,7 +61,7 @@ export const hostRoutes: Routes<HostsPlatform> = (app, context) => {
       config: requires('host.set', 'host'),
       schema: {
         operationId: 'changeHost',
-        description: "Sets a host's labels, and cordons or uncordons it.",
+        description: "Sets a host's labels and price, and cordons or uncordons it.",
         tags,
         params,
         body: ref(HostChange),

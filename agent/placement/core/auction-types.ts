@@ -1,4 +1,6 @@
 import type { ContainerId, HostId, ReservationId } from '../../../protocol/ids.ts';
+import type { Message } from '../../../protocol/messages/message.ts';
+import type { Constraint } from '../../../protocol/schemas/common.ts';
 import type { Decision, Refusal } from '../../../protocol/schemas/operation.ts';
 import type { SpreadTarget } from './fill.ts';
 import type { Candidate } from './filter.ts';
@@ -73,6 +75,23 @@ export interface AuctionOutcome {
   readonly isTransient: boolean;
   /** One decision per round, oldest first. */
   readonly decisions: readonly Decision[];
+  /** Why no machine pool can make room for the missing replicas. */
+  readonly poolRefusal?: Message;
+}
+
+/** Replicas that fit on no host, and that a machine pool could make room for. */
+export interface MachineNeed {
+  readonly requirement: Requirement;
+  readonly selector: readonly Constraint[];
+  readonly count: number;
+  readonly isAllOrNothing: boolean;
+  readonly isDryRun: boolean;
+}
+
+/** What the replicas should wait for, or why they should not. */
+export interface MachineReply {
+  readonly isWaiting: boolean;
+  readonly reason: Message;
 }
 
 /** An offer that the auction holds, and the time until which it can be awarded, by this member's clock. */

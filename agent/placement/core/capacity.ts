@@ -25,3 +25,7 @@ export function memoryCapacity(facts: MemoryFacts): MemoryCapacity {
   }
   return { unmanagedBytes, allocatableBytes: Math.max(0, facts.totalBytes - facts.reserveBytes - unmanagedBytes) };
 }
+
+/** Returns the memory to keep for the system, Docker and the agent: 5 % of the total, between 256 MiB and 1 GiB. */
+export const defaultReserveBytes = (memoryCapacityBytes: number): number =>
+  Math.round(Math.min(1024 ** 3, Math.max(256 * 1024 ** 2, memoryCapacityBytes / 20)));

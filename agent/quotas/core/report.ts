@@ -10,6 +10,8 @@ export interface DailyUsage {
   readonly amounts: Amounts;
   /** The amounts are those of `STORAGE_AND_BUILDS_SHARD`. */
   readonly isStorageOrBuild?: boolean;
+  /** The amounts are those of `pricedShardOf`. */
+  readonly isPriced?: boolean;
 }
 
 export const teamIn = (name: string): string => name.split('/')[0] ?? '';
@@ -29,12 +31,15 @@ const storageAndBuildColumns = (amounts: Amounts | undefined) =>
 export function reportRows(usage: readonly DailyUsage[], by: UsageDetail, prices: Prices): UsageRow[] {
   const sums = new Map<string, Amounts>();
   const storageAndBuilds = new Map<string, Amounts>();
-  for (const { day, name, amounts, isStorageOrBuild } of usage) {
+  const onPricedHosts = new Map<string, Amounts>();
+  for (const { day, name, amounts, isStorageOrBuild, isPriced } of usage) {
     const key = `${by === 'day' ? day : ''}/${by === 'team' ? teamIn(name) : name}`;
-    mergeRow(sums, key, isStorageOrBuild ? [0, 0, 0] : amounts, (a, b) => a + b);
+    mergeRow(sums, key, isStorageOrBuild || isPriced ? [0, 0, 0] : amounts, (a, b) => a + b);
+    if (isPriced) mergeRow(onPricedHosts, key, amounts, (a, b) => a + b);
     if (isStorageOrBuild) mergeRow(storageAndBuilds, key, amounts, (a, b) => a + b);
   }
-  const hasPrice = (prices.memoryGibHour ?? prices.cpuHour ?? prices.storageGibDay) !== undefined;
+  const hasPrice =
+    (prices.memoryGibHour ?? prices.cpuHour ?? prices.storageGibDay) !== undefined || onPricedHosts.size > 0;
   const { memoryGibHour = 0, cpuHour = 0, storageGibDay = 0 } = prices;
   return [...sums]
     .sort(([a], [b]) => compareText(a, b))
@@ -43,12 +48,15 @@ export function reportRows(usage: readonly DailyUsage[], by: UsageDetail, prices
       const memoryGibHours = rounded(memory / 1_024 / 3_600);
       const cpuHours = rounded(cpu / 1_000 / 3_600);
       const storageGibDays = gibDays(storage);
-      const cost = rounded(memoryGibHours * memoryGibHour + cpuHours * cpuHour + storageGibDays * storageGibDay);
+      const [pricedMemory, pricedCpu, hostCost] = onPricedHosts.get(key) ?? [0, 0, 0];
+      const cost = rounded(
+        memoryGibHours * memoryGibHour + cpuHours * cpuHour + storageGibDays * storageGibDay + hostCost / 1e6,
+      );
       const names = { ...(day && { day }), team, ...(group && app && { group, app }) };
       return {
         ...names,
-        memoryGibHours,
-        cpuHours,
+        memoryGibHours: rounded((memory + pricedMemory) / 1_024 / 3_600),
+        cpuHours: rounded((cpu + pricedCpu) / 1_000 / 3_600),
         storageGibDays,
         ...storageAndBuildColumns(storageAndBuilds.get(key)),
         ...(hasPrice && { cost }),

@@ -9,6 +9,8 @@ const KEPT_DAYS = 400;
 export const allShards = [0, 1, 2, 3, 4, 5, 6, 7];
 /** Has one row per team, whose amounts are MiB-seconds of volumes, MiB-seconds of snapshots, and seconds of builds. */
 export const STORAGE_AND_BUILDS_SHARD = 8;
+/** Replicas on hosts with a price are in further shards, whose third amount is their cost in millionths. */
+export const pricedShardOf = (shard: number): number => STORAGE_AND_BUILDS_SHARD + 1 + shard;
 /** Once a record has this size, further apps are added to their team's row. */
 const APP_ROWS_BYTES_MAX = 32 * 1024;
 /** The estimated size of a row without its name. */
@@ -24,6 +26,8 @@ export interface Span {
   readonly app?: string;
   /** The rates are those of `STORAGE_AND_BUILDS_SHARD`. */
   readonly isStorageOrBuild?: boolean;
+  /** The rates are those of `pricedShardOf`. */
+  readonly isPriced?: boolean;
   /** In MiB, millicores and MiB. */
   readonly rates: Amounts;
   readonly fromMs: number;
@@ -57,14 +61,16 @@ export function readUsage(view: CatalogView, day: string, shard: number) {
 /** Returns the writes that add spans to today and yesterday. Time that a day already includes is left out, so a retry adds nothing. */
 export function usageWrites(view: CatalogView, spans: readonly Span[], nowMs: number): Write[] {
   const todayMs = nowMs - (nowMs % DAY_MS);
-  const byShard = Map.groupBy(spans, ({ team, isStorageOrBuild }) =>
-    isStorageOrBuild ? STORAGE_AND_BUILDS_SHARD : shardOf(team),
+  const byShard = Map.groupBy(spans, ({ team, isStorageOrBuild, isPriced }) =>
+    isStorageOrBuild ? STORAGE_AND_BUILDS_SHARD : isPriced ? pricedShardOf(shardOf(team)) : shardOf(team),
   );
   return [todayMs - DAY_MS, todayMs].flatMap((startMs) => {
     const untilMs = Math.floor(Math.min(nowMs, startMs + DAY_MS));
     if (!spans.some(({ fromMs }) => fromMs < untilMs)) return [];
     const day = dayOf(startMs);
-    const stored = [...allShards, STORAGE_AND_BUILDS_SHARD].map((shard) => readUsage(view, day, shard));
+    const stored = [...allShards, STORAGE_AND_BUILDS_SHARD, ...allShards.map(pricedShardOf)].map((shard) =>
+      readUsage(view, day, shard),
+    );
     // Taken over all shards, because a transfer moves an app to another one.
     const sinceMs = Math.max(startMs, ...stored.map((each) => each.untilMs));
     return stored.flatMap(({ shard, rows }) => {

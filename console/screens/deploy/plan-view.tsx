@@ -45,6 +45,7 @@ function verdictOf(
   { fits, auctions, removals, rollout, isGlobal, replicas }: DeploymentPlan,
   hasRoutes: boolean,
 ): string {
+  if (fits && auctions.some(({ awaitsMachines }) => awaitsMachines)) return t('plan.awaitsMachines');
   if (rollout !== undefined) return t(fits ? 'plan.canRoll' : 'plan.cannotRoll');
   if (isGlobal === true) {
     const refused = auctions.reduce((sum, { wanted, placed }) => sum + wanted.length - placed.length, 0);

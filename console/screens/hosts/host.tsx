@@ -9,7 +9,9 @@ import { useItem } from '../../store/resource.ts';
 import { t } from '../../text/text.ts';
 import { Age } from '../../ui/age.tsx';
 import { Collapsible } from '../../ui/collapsible.tsx';
+import { openDialog } from '../../ui/dialog.tsx';
 import { EventList } from '../../ui/event-list.tsx';
+import { IfAllowed } from '../../ui/if-allowed.tsx';
 import { lazy } from '../../ui/lazy.tsx';
 import { Progress } from '../../ui/meter.tsx';
 import { Notices } from '../../ui/notices.tsx';
@@ -27,6 +29,7 @@ import { InventoryPanel } from './inventory-panel.tsx';
 import { LabelsPanel } from './labels-panel.tsx';
 
 const LazyDisksPanel = lazy(async () => (await import('./disks-panel.tsx')).DisksPanel);
+const LazyPriceDialog = lazy(async () => (await import('./pool-dialog.tsx')).PriceDialog);
 const LazyPathsPanel = lazy(async () => (await import('./paths-panel.tsx')).PathsPanel);
 
 /** Shows one host: its capacity, details, labels, containers, metrics and events. */
@@ -173,6 +176,17 @@ function HostDetails({ host, usage }: { readonly host: Host; readonly usage?: Ho
           ...(host.api === undefined ? [] : [[t('host.api'), <code key="api">{host.api}</code>] as const]),
           [t('host.engine'), `Docker ${host.engine.version}`],
           [t('host.agent'), host.agentVersion],
+          [
+            t('host.price'),
+            <span key="price" class="row">
+              {host.pricePerHour ?? '–'}
+              <IfAllowed permission="host.set">
+                <button type="button" class="quiet" onClick={() => openDialog(() => <LazyPriceDialog host={host} />)}>
+                  {t('host.setPrice')}
+                </button>
+              </IfAllowed>
+            </span>,
+          ],
           ...(usage === undefined
             ? []
             : ([

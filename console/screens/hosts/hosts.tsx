@@ -22,11 +22,12 @@ import { type Column, Table } from '../../ui/table.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
 import { CpuUsed, MemoryUsed } from '../metrics/usage-cells.tsx';
 
-const tabs = ['hosts', 'clusters', 'capacity', 'rebalance', 'reboots', 'releases'] as const;
+const tabs = ['hosts', 'clusters', 'capacity', 'pools', 'rebalance', 'reboots', 'releases'] as const;
 const AddHost = lazy(() => import('./add-host.tsx').then((part) => part.AddHost));
 const ClustersTab = lazy(() => import('./clusters-tab.tsx').then((part) => part.ClustersTab));
 const CapacityTab = lazy(() => import('./capacity-tab.tsx').then((part) => part.CapacityTab));
 const RebootsTab = lazy(() => import('./reboots-tab.tsx').then((part) => part.RebootsTab));
+const PoolsTab = lazy(() => import('./pools-tab.tsx').then((part) => part.PoolsTab));
 const ReleasesTab = lazy(() => import('./releases-tab.tsx').then((part) => part.ReleasesTab));
 const RebalanceTab = lazy(() => import('./rebalance-tab.tsx').then((part) => part.RebalanceTab));
 
@@ -56,7 +57,7 @@ export function HostsScreen() {
         label={t('nav.hosts')}
         current={tab}
         tabs={tabs
-          .filter((id) => (id !== 'rebalance' && id !== 'reboots' && id !== 'releases') || canReadMesh())
+          .filter((id) => !['pools', 'rebalance', 'reboots', 'releases'].includes(id) || canReadMesh())
           .map((id) => ({
             id,
             label: t(`hosts.tab.${id}`),
@@ -66,6 +67,7 @@ export function HostsScreen() {
       {tab === 'hosts' && <HostList search={search.toLowerCase()} />}
       {tab === 'clusters' && <ClustersTab />}
       {tab === 'capacity' && <CapacityTab />}
+      {tab === 'pools' && <PoolsTab />}
       {tab === 'rebalance' && <RebalanceTab />}
       {tab === 'reboots' && <RebootsTab />}
       {tab === 'releases' && <ReleasesTab />}

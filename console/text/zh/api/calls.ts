@@ -50,6 +50,8 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.ingress.probe': '检查路由端口',
   'calls.ingress.status': '报告反向代理状态',
   'calls.ingress.traffic': '报告流量',
+  'calls.machine-pools.check': '向机器池的云服务商查询机器',
+  'calls.machine-pools.request': '寻找可以添加机器的机器池',
   'calls.ingress.floating': '报告浮动地址',
   'calls.keys.check': '检查网格密钥',
   'calls.keys.get': '发送网格密钥',

@@ -46,6 +46,7 @@ import { links } from './links.ts';
 import { loader } from './loader.ts';
 import { logSources } from './log-sources.ts';
 import { logs } from './logs.ts';
+import { machinePools } from './machine-pools.ts';
 import { mapping } from './mapping.ts';
 import { mesh } from './mesh.ts';
 import { metrics } from './metrics.ts';
@@ -143,6 +144,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...loader,
   ...logSources,
   ...logs,
+  ...machinePools,
   ...mapping,
   ...mesh,
   ...metrics,

@@ -1,0 +1,211 @@
+import { hash } from 'node:crypto';
+import { afterAll, expect, it } from 'vitest';
+import { memberRecords, tokenRecords } from '../../../agent/hosts/records.ts';
+import type { FakeMachine } from '../../../agent/machine-pools/pool-driver-fake.ts';
+import { STEWARD_KEY } from '../../../agent/machine-pools/records.ts';
+import type { MachinePoolRequest } from '../../../protocol/schemas/machine-pool.ts';
+import { MemoryMesh } from '../../framework/memory-mesh.ts';
+
+const MiB = 1024 ** 2;
+const MINUTE_MS = 60_000;
+const meshes: MemoryMesh[] = [];
+afterAll(() => meshes.forEach((mesh) => void mesh.stop()));
+
+/** Starts three members, and workers that are off and unknown to the mesh until the provider boots them. */
+async function startCloud(machineCount: number) {
+  const spare = Array.from({ length: machineCount }, (_, index) => 4 + index);
+  const mesh = await MemoryMesh.start({ hosts: 3 + machineCount, workers: [...spare], apiAddress: '10.0.0.1:7443' });
+  meshes.push(mesh);
+  mesh.checksInvariants = false;
+  const cloud = mesh.poolDriver;
+  const steward = mesh.stewardOf(STEWARD_KEY);
+  const self = steward === 1 ? 2 : 1;
+  const { platform, services } = mesh.host(self);
+  for (const number of spare) mesh.kill(number);
+  const unjoined = spare.map((number) => ({ key: memberRecords.key(mesh.host(number).id), value: undefined }));
+  await mesh.settle(services.catalog.commit(services.catalog.draft(unjoined)));
+  for (const { installation } of mesh.hosts) {
+    installation.release = { version: 'test', id: 'test', platform: 'linux-x64', features: [] };
+    Object.assign(installation, { archive: async () => ({ sha256: '0'.repeat(64), sizeBytes: 1 }) });
+  }
+  const numbers = new Map<string, number>();
+  const pool = () => platform.machinePools.list()[0];
+  const admit = ({ userData, name }: FakeMachine, number: number) => {
+    const secretHash = hash('sha256', Buffer.from(/echo ([\w-]+)\|/.exec(userData)?.[1] ?? '', 'base64url'));
+    const tokenId = services.catalog.list(tokenRecords.prefix()).find(({ value }) => value.secretHash === secretHash)
+      ?.value.id;
+    const join = {
+      tokenId: tokenId ?? '',
+      secretHash,
+      hostId: mesh.host(number).id,
+      name,
+      addresses: [`/memory/h${number}`],
+    };
+    const context = { actor: { id: 'join', role: 'admin' }, signal: new AbortController().signal } as const;
+    return mesh.settle(services.commands.run({ kind: 'member.admit', ...join }, context));
+  };
+  return {
+    mesh,
+    cloud,
+    steward,
+    self,
+    platform,
+    pool,
+    admit,
+    numbers,
+    phases: () =>
+      pool()
+        ?.machines.map(({ phase }) => phase)
+        .sort()
+        .join(' '),
+    problems: () =>
+      pool()
+        ?.problems.map(({ detail }) => detail)
+        .join('\n') ?? '',
+    put(change: Partial<MachinePoolRequest>) {
+      const base = { driver: 'aws', settings: {}, memoryCapacityBytes: 1280 * MiB, cpuMilli: 8_000, idleMs: 30_000 };
+      return mesh.run(self, platform.machinePools.putCommand('cloud', { ...base, min: 0, max: 2, ...change }));
+    },
+    /** Lets the next new machines join. */
+    async boot(count: number) {
+      const isNew = ({ id }: FakeMachine) => !numbers.has(id);
+      await mesh.until('new machines', () => cloud.machines.filter(isNew).length >= count);
+      await mesh.advance(500);
+      for (const machine of cloud.machines.filter(isNew)) {
+        const number = spare.shift() ?? expect.unreachable();
+        numbers.set(machine.id, number);
+        await admit(machine, number);
+        await mesh.restart(number);
+      }
+    },
+    async deploy(app: string, replicas: number, spec: object = {}, mode?: 'job') {
+      const full = { image: 'test:1', memoryBytes: 600 * MiB, allowWorkers: true as const, ...spec };
+      const command = { kind: 'app.deploy', group: 'shop', app, cluster: 'default', spec: full } as const;
+      return (await mesh.run(self, { ...command, ...(mode ? { mode } : { replicas }) })).operationId ?? '';
+    },
+  };
+}
+
+it('grows for a deploy that would fit, creates nothing for one that would not, and shrinks again', async () => {
+  const { mesh, cloud, self, platform, put, boot, deploy, phases } = await startCloud(2);
+  await put({ pricePerHour: 0.5, credentials: { AWS_SECRET_ACCESS_KEY: 'hunter2' } });
+  expect(JSON.stringify(mesh.host(self).services.catalog.record('machinepools/cloud'))).not.toContain('hunter2');
+  const failure = async (id: string) => (await mesh.finished(self, id, 3_000)).problem?.detail;
+  expect(await failure(await deploy('huge', 1, { memoryBytes: 2048 * MiB }))).toContain('a new machine of pool cloud');
+  expect(await failure(await deploy('many', 6))).toContain('its maximum of 2 machines');
+  expect(await failure(await deploy('own', 4, { allowWorkers: undefined }))).not.toContain('pool');
+  expect(cloud.createdCount).toBe(0);
+
+  const id = await deploy('web', 5);
+  await mesh.advance(10_000);
+  expect(JSON.stringify(platform.operation(id))).toContain('waiting for a machine of pool cloud');
+  await boot(2);
+  expect((await mesh.finished(self, id)).problem?.detail).toBeUndefined();
+  await mesh.advance(50_000);
+  expect([phases(), cloud.createdCount]).toEqual(['joined joined', 2]);
+  expect(platform.hosts().flatMap(({ pricePerHour }) => pricePerHour ?? [])).toEqual([0.5, 0.5]);
+
+  await mesh.run(self, { kind: 'app.scale', group: 'shop', app: 'web', cluster: 'default', replicas: 3 });
+  await mesh.until('no machines', () => cloud.machines.length === 0, 3 * MINUTE_MS);
+  expect(platform.hosts()).toHaveLength(3);
+  expect(platform.containers().filter(({ ready }) => ready)).toHaveLength(3);
+});
+
+it('leaves no orphan and no duplicate when the steward dies after creating a machine', async () => {
+  const { mesh, cloud, steward, put, boot, phases, pool } = await startCloud(1);
+  cloud.onCreate = () => mesh.kill(steward);
+  await put({ min: 1, max: 1 });
+  await mesh.until('a successor to find it', () => pool()?.machines[0]?.providerId === 'i-1');
+  await boot(1);
+  await mesh.until('the join', () => phases() === 'joined');
+  expect(cloud.createdCount).toBe(1);
+});
+
+it('fails a waiting deploy when the provider refuses, and deletes a machine that never joins', async () => {
+  const { mesh, cloud, self, platform, put, deploy, problems, admit } = await startCloud(1);
+  await put({});
+  cloud.refused.add('create');
+  expect((await mesh.finished(self, await deploy('web', 4))).problem?.detail).toContain('cannot add machines now');
+  expect(problems()).toContain('quota exceeded');
+  expect(platform.alerts().map(({ kind }) => kind)).toContain('pool.failing');
+
+  cloud.refused.clear();
+  await put({ joinTimeoutMs: MINUTE_MS });
+  const id = await deploy('web', 4);
+  await mesh.until('a machine', () => cloud.machines.length === 1);
+  const [late] = cloud.machines;
+  expect((await mesh.finished(self, id, 2 * MINUTE_MS)).state).toBe('failed');
+  expect([problems(), cloud.machines, cloud.createdCount]).toEqual([expect.stringContaining('did not join'), [], 1]);
+  await expect(admit(late ?? expect.unreachable(), 4)).rejects.toThrow('revoked');
+});
+
+it('keeps machines with a volume or a job, unreachable and unknown ones, and all while the list fails', {
+  tags: 'long',
+}, async () => {
+  const { mesh, cloud, self, platform, put, boot, deploy, phases, problems, pool, numbers } = await startCloud(4);
+  await put({ min: 3, max: 3 });
+  await mesh.until('three machines', () => cloud.machines.length === 3);
+  await boot(3);
+  await mesh.until('the joins', () => phases() === 'joined joined joined');
+  const [withVolume, withJob, lost] = cloud.machines;
+  const on = (machine?: FakeMachine) => ({ constraints: [{ label: 'host', op: '==', values: [machine?.name] }] });
+  await mesh.run(self, { kind: 'group.put', group: 'shop' });
+  await mesh.run(self, { kind: 'volume.create', group: 'shop', volume: 'data' });
+  await mesh.finished(self, await deploy('db', 1, { ...on(withVolume), volumes: [{ name: 'data', target: '/data' }] }));
+  await mesh.run(self, { kind: 'app.scale', group: 'shop', app: 'db', cluster: 'default', replicas: 0 });
+  await deploy('report', 1, on(withJob), 'job');
+  mesh.kill(numbers.get(lost?.id ?? '') ?? 0);
+  cloud.machines.push({ ...(lost ?? expect.unreachable()), id: 'copy' });
+  await mesh.advance(30_000);
+  await put({ min: 0, max: 0 });
+  await mesh.advance(7 * MINUTE_MS);
+  expect(phases()).toBe('joined joined joined');
+  expect(
+    pool()
+      ?.machines.flatMap(({ keptFor }) => keptFor?.detail ?? [])
+      .sort(),
+  ).toEqual(['a copy of the volume shop/data', 'a run of the job shop/report']);
+  expect(problems()).toMatch(/unreachable.*no record of them: copy/s);
+
+  cloud.refused.add('list');
+  await mesh.advance(MINUTE_MS);
+  cloud.machines = cloud.machines.filter((each) => each !== lost);
+  await mesh.advance(MINUTE_MS);
+  expect([problems(), platform.hosts().length]).toEqual([expect.stringContaining('failed to list'), 6]);
+  cloud.refused.clear();
+  await mesh.until('the deleted machine to be forgotten', () => phases() === 'joined joined');
+  expect([cloud.machines.length, cloud.createdCount]).toEqual([3, 3]);
+});
+
+it('does nothing without a majority', { tags: 'long' }, async () => {
+  const { mesh, cloud, self, put, problems } = await startCloud(0);
+  await put({});
+  for (const number of [1, 2, 3]) if (number !== self) mesh.kill(number);
+  await mesh.advance(MINUTE_MS);
+  await put({ min: 1 });
+  await mesh.advance(MINUTE_MS);
+  expect([cloud.createdCount, problems()]).toEqual([0, expect.stringContaining('most members are unreachable')]);
+});
+
+it('lets a rollout and a job wait beyond their deadlines, and stops growing if a machine takes nothing', {
+  tags: 'long',
+}, async () => {
+  const { mesh, cloud, self, put, boot, deploy } = await startCloud(3);
+  await put({ max: 5, idleMs: 3_600_000, joinTimeoutMs: 1_800_000, memoryCapacityBytes: 4096 * MiB });
+  await mesh.finished(self, await deploy('web', 3));
+  const rollout = await deploy('web', 3, { image: 'test:2' });
+  await mesh.advance(11 * MINUTE_MS);
+  await boot(1);
+  expect((await mesh.finished(self, rollout)).problem?.detail).toBeUndefined();
+  await mesh.finished(self, await deploy('filler', 1));
+  await mesh.advance(30_000);
+  const job = await deploy('report', 1, {}, 'job');
+  await boot(1);
+  expect((await mesh.finished(self, job)).problem?.detail).toBeUndefined();
+  await mesh.advance(30_000);
+  // The machines are smaller than the pool says.
+  const large = await deploy('large', 1, { memoryBytes: 2048 * MiB });
+  await boot(1);
+  expect((await mesh.finished(self, large, 2 * MINUTE_MS)).problem?.detail).toContain('took no replica');
+  expect(cloud.createdCount).toBe(3);
+});
