@@ -246,6 +246,16 @@ print_summary() {
     say "this host now runs version ${TARGET##*/}"
     return
   fi
+  if is_worker; then
+    cat <<DONE
+
+This host is the worker '$(admitted_name)' in the mesh. It serves no API or console, so manage it from a full member.
+  firewall     it needs no inbound port, and connects to $(peer_ports) on the members
+  check        shoal doctor
+  uninstall    sh $PREFIX/current/install.sh uninstall
+DONE
+    return
+  fi
   cat <<DONE
 
 This host is '$(setting SHOAL_NAME '')' in the mesh, at $ADVERTISE.

@@ -22,9 +22,9 @@ export interface JoinToken {
   readonly networkRange: string;
 }
 
-/** Encodes a token as the string that users copy: `shoal1.` followed by base64url. */
-export function encodeJoinToken(token: JoinToken): string {
-  const bytes = shoal.join.JoinToken.encode({ ...token, addresses: [...token.addresses] }).finish();
+/** Encodes a token as the string that users copy: `shoal1.` followed by base64url. `role` is a hint for install.sh. */
+export function encodeJoinToken(token: JoinToken, role?: 'worker'): string {
+  const bytes = shoal.join.JoinToken.encode({ ...token, addresses: [...token.addresses], ...(role && { role }) }).finish();
   return PREFIX + Buffer.from(bytes).toString('base64url');
 }
 

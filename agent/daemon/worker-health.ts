@@ -12,7 +12,7 @@ const CONNECTIONS_MAX = 64;
 export function createWorkerHealth(readiness: () => ReadinessStatus) {
   const errorAt = (path: string | undefined): ShoalError | undefined => {
     if (path === '/livez') return undefined;
-    if (path !== '/readyz') return new ShoalError('conflict', msg('uplink.no-api'));
+    if (path !== '/readyz') return new ShoalError('worker-host', msg('uplink.no-api'));
     const status = readiness();
     return status.ready ? undefined : new ShoalError('not-ready', status.reason);
   };

@@ -57,7 +57,7 @@ export class TokenIssuer {
       addresses: this.#addresses(),
       expiresAtMs: Date.parse(record.expiresAt),
       networkRange: catalog.get(networkSettingsRecord.key())?.value.range ?? DEFAULT_NETWORK_RANGE,
-    });
+    }, record.worker ? 'worker' : undefined);
   }
 
   /**

@@ -16,5 +16,7 @@ export interface Store {
    * @throws ShoalError not-stored if the disk is full or broken, not-ready after `close`
    */
   write(ops: readonly StoreOp[]): Promise<void>;
+  /** Rewrites the files that hold keys with this prefix, so that deleted and replaced values are gone from them. */
+  compact?(prefix: string): Promise<void>;
   close(): Promise<void>;
 }

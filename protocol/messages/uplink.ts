@@ -8,5 +8,5 @@ export const uplink = {
   'uplink.no-rejoin':
     'A worker cannot rejoin a restored mesh. Copy its volumes, delete its data directory and join again.',
   'uplink.no-api':
-    'This host is a worker, which serves no API. Run the command on a full member, or connect to one with `shoal login`.',
+    'It serves no API. Run the command on a full member, or connect to one with `shoal login URL`.',
 } as const;

@@ -5,6 +5,16 @@
 # A host that lost its data may join again with --join, but never creates a new mesh automatically.
 is_member() { [ -e "$ETC/member" ] && { [ "$JOIN" = no ] || [ -e "$STATE/mesh.json" ]; }; }
 
+# Before the join, a worker is known by the end of its token. Only the member that admits it decides the role.
+is_worker() {
+  if [ -e "$STATE/mesh.json" ]; then
+    grep -qs '"isWorker":true' "$STATE/mesh.json"
+  else
+    [ -n "${TOKEN_FILE:-}" ] &&
+      { tr -d ' \r\n' <"$TOKEN_FILE" && echo ==; } | cut -c 8- | tr '_-' '/+' | base64 -d 2>/dev/null | tail -c 6 | grep -qax worker
+  fi
+}
+
 enrol() {
   ! is_member || {
     [ "$JOIN" = no ] || note 'this host is already a member of a mesh, so the token was not used'
@@ -34,6 +44,8 @@ enrol() {
   # Exit code 4 means any conflict, including a name in use. If mesh.json exists, an earlier run joined and was then interrupted.
   [ "$status" = 0 ] || { [ "$status" = 4 ] && [ -e "$STATE/mesh.json" ]; } ||
     die "cannot $what" 'fix the error above, then run the same command again'
+  # The token decides a worker's name.
+  ! is_worker || sed -i "s/^SHOAL_NAME=.*/SHOAL_NAME=$(admitted_name)/" "$ETC/env"
   date -u +%Y-%m-%dT%H:%M:%SZ >"$ETC/member"
   RESTART=yes
 }

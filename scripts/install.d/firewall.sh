@@ -19,6 +19,11 @@ installed_firewall() {
 }
 
 public_ports() {
+  # A worker dials its members. Its tunnel port lets other workers reach it without a relay.
+  if is_worker; then
+    ! has_network || say "$(tunnel_port)/udp"
+    return
+  fi
   for default in MESH=7421 PIECES=7422 VOLUMES=7424 HTTPS=7443 REGISTRY_TLS=5443 SSH=7423; do
     listen=$(setting "SHOAL_${default%=*}_LISTEN" ":${default#*=}")
     case $listen in off | 127.* | localhost:* | '[::1]:'*) ;; *) say "${listen##*:}/tcp" ;; esac
@@ -117,7 +122,7 @@ RULES
 
 # This is only a warning, because the ingress leaves these ports alone until a route needs them, and may run on other hosts.
 check_web_ports() {
-  has_network && [ "$ACTION" = install ] || return 0
+  has_ingress && [ "$ACTION" = install ] || return 0
   advice=
   for port in 80 443; do
     ! grep -qs "^listen 0.0.0.0:$port " /run/shoal-ingress/listeners.conf /run/shoal-ingress/stream.conf ||

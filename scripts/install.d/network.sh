@@ -8,23 +8,26 @@ readonly INGRESS_USER=shoal-ingress
 readonly STARTED="$PREFIX/started"
 
 has_network() { [ "$(setting SHOAL_NETWORK on)" != off ]; }
+has_ingress() { has_network && ! is_worker; }
 
 # Runs before the host joins or switches versions, because not every build has the ingress image.
-check_ingress() { [ "$DRY_RUN" = yes ] || ! has_network || "$TARGET/bin/shoal-ingress" check; }
+check_ingress() { [ "$DRY_RUN" = yes ] || ! has_ingress || "$TARGET/bin/shoal-ingress" check; }
 
 install_network() {
   if ! has_network; then
     remove_network_services
     return
   fi
-  if ! id "$INGRESS_USER" >/dev/null 2>&1 && change "create the user $INGRESS_USER for nginx's workers"; then
+  if has_ingress && ! id "$INGRESS_USER" >/dev/null 2>&1 && change "create the user $INGRESS_USER for nginx's workers"; then
     # In its own session, an interrupt cannot leave the user without its group.
     setsid --wait useradd --system --user-group --home-dir /nonexistent --shell /usr/sbin/nologin "$INGRESS_USER"
   fi
   for each in $NETWORK_SERVICES; do
+    [ "$each" != shoal-ingress ] || has_ingress || continue
     service_install "$each"
     skips_start || start_network_service "$each"
   done
+  has_ingress || return 0
   ! has_systemd || path_service_install shoal-floating
   # A host that runs its distribution's nginx does not need the image. Joining hosts get it from release.tar.gz.
   case $DRY_RUN:$(readlink /run/shoal-ingress/modules) in no:/usr/*) ! has_stream_module || rm -rf "$TARGET/ingress" ;; esac

@@ -22,7 +22,7 @@ install_packages() {
 # Few meshes need these, and RHEL has restic only in EPEL, so a failure stops neither an installation nor an upgrade.
 add_optional_programs() {
   add_optional 'Off-site backups' restic restic
-  ! has_network || add_optional 'DNS updates by RFC 2136' nsupdate bind9-dnsutils bind-utils
+  ! has_ingress || add_optional 'DNS updates by RFC 2136' nsupdate bind9-dnsutils bind-utils
 }
 
 add_optional() { # FEATURE PROGRAM APT-PACKAGE [DNF-PACKAGE]
@@ -37,7 +37,7 @@ add_optional() { # FEATURE PROGRAM APT-PACKAGE [DNF-PACKAGE]
 
 # A host from 0.2.0 lacks nginx's stream module. Only TLS routes need it, so a mirror that cannot be reached does not stop an upgrade.
 add_stream_module() {
-  if [ "$MANAGER" != apt ] || ! has_network || [ ! -e "$NGINX_MODULES/ngx_http_lua_module.so" ] || has_stream_module; then return 0; fi
+  if [ "$MANAGER" != apt ] || ! has_ingress || [ ! -e "$NGINX_MODULES/ngx_http_lua_module.so" ] || has_stream_module; then return 0; fi
   missing=' libnginx-mod-stream'
   change "install$missing with apt" || return 0
   { timeout 60 apt-get update -q >/dev/null 2>&1 && IS_APT_UPDATED=yes && (install_with_apt); } </dev/null ||
@@ -117,7 +117,7 @@ apt_offers() { LC_ALL=C apt-cache policy "$1" 2>/dev/null | grep -q 'Candidate: 
 
 # Without nginx's Lua module, the ingress runs from the image in the release.
 find_missing_nginx() {
-  [ "$MANAGER" = apt ] || return 0
+  [ "$MANAGER" = apt ] && ! is_worker || return 0
   if [ ! -e "$NGINX_MODULES/ngx_http_lua_module.so" ]; then
     # A member already has an ingress that works.
     [ ! -e "$STARTED/shoal-ingress" ] || return 0

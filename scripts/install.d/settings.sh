@@ -102,10 +102,12 @@ client_ports() {
 
 host_name() { setting SHOAL_NAME "$(uname -n)" | sed 's/\..*//' | tr 'A-Z_' 'a-z-'; }
 
+admitted_name() { sed -n 's/.*"name":"\([^"]*\)".*/\1/p' "$STATE/mesh.json" 2>/dev/null || :; }
+
 # A member cannot be renamed: it keeps the name it joined with.
 check_name() {
   [ "$REJOIN" = no ] || return 0
-  admitted=$(sed -n 's/.*"name":"\([^"]*\)".*/\1/p' "$STATE/mesh.json" 2>/dev/null || :)
+  admitted=$(admitted_name)
   [ -z "${SHOAL_NAME:-}" ] || [ -z "$admitted" ] || [ "$(host_name)" = "$admitted" ] ||
     die "this host joined its mesh as '$admitted' and cannot be renamed" 'omit the name, or run install.sh uninstall --purge and join again'
 }

@@ -96,6 +96,17 @@ export class LevelStore implements Store {
     return written;
   }
 
+  /** LevelDB never rewrites its lowest level by itself. The second round writes a file that overlaps it, and merges the two. */
+  async compact(prefix: string): Promise<void> {
+    const [level, end] = [this.#level, `${prefix}\uffff`];
+    if (!('compactRange' in level) || typeof level.compactRange !== 'function') return;
+    const compactRange = level.compactRange.bind(level);
+    for (let round = 0; round < 2; round++) {
+      await this.write([prefix, end].map((key) => ({ type: 'del', key })));
+      await withShoalError(() => compactRange(prefix, end));
+    }
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#last;

@@ -26,6 +26,8 @@ export type StatusEntry = { readonly status: Liveness; readonly incarnation: num
 const STORE_PREFIX = 'view/';
 /** If no uplink responds for this long after startup, the worker acts on the view from its disk. */
 const ALONE_MS = 5_000;
+/** The delay before erased records are removed from the database's files. */
+const COMPACT_MS = 10_000;
 /** How long a shutdown waits for the last host record to be sent. */
 const LEAVE_MS = 500;
 
@@ -60,6 +62,7 @@ export class WorkerMesh implements LivenessView {
   /** When the view counts as current, on the monotonic clock. */
   #caughtUpAtMs = Number.POSITIVE_INFINITY;
   #updated = Promise.resolve();
+  #cancelCompaction: (() => void) | undefined;
   #isLeaving = false;
 
   constructor(deps: WorkerMeshDeps) {
@@ -83,6 +86,7 @@ export class WorkerMesh implements LivenessView {
     const joined = [...this.state.catalog.records.allLive()].flatMap((record) => this.#entriesOf(record));
     if (held.size > 0) this.#caughtUpAtMs = clock.monotonicMs() + ALONE_MS;
     else for (const entry of joined) held.set(entry.key, entry);
+    this.#compactSoon();
     this.#announce([...joined.map(({ key }) => key), ...held.keys()]);
   }
 
@@ -92,6 +96,7 @@ export class WorkerMesh implements LivenessView {
 
   async stop(): Promise<void> {
     this.#listener = undefined;
+    this.#cancelCompaction?.();
     if (this.#isLeaving) await new Promise<void>((resolve) => this.#deps.clock.after(LEAVE_MS, resolve));
     await Promise.all([this.#writer.flushed(), this.#deps.disk.flushed()]);
   }
@@ -220,12 +225,22 @@ export class WorkerMesh implements LivenessView {
         ]);
       }
       if (keys.length > 0) await this.#writer.flushed().catch(() => undefined);
+      if (keys.some((key) => key.startsWith('catalog/') && !this.#view.held.has(key))) this.#compactSoon();
       onStored?.();
       this.#announce(keys);
       if (wasIsolated !== this.isIsolated()) this.#listener?.onIsolated(!wasIsolated);
     });
     this.#updated = done.catch((error) => this.#deps.log.error({ error }, 'cannot update the view'));
     return done;
+  }
+
+  /** A deleted value stays in the database's files until they are rewritten. */
+  #compactSoon(): void {
+    const { clock, store, log } = this.#deps;
+    this.#cancelCompaction ??= clock.after(COMPACT_MS, () => {
+      this.#cancelCompaction = undefined;
+      store.compact?.(STORE_PREFIX).catch((error) => log.warn({ error }, 'cannot erase old records from the disk'));
+    });
   }
 
   /** Announces catalog records first, because they say which hosts exist. */

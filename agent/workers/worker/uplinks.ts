@@ -208,7 +208,12 @@ export class Uplinks {
       Buffer.from(record.payload).toString(),
       Buffer.from(record.signature).toString('base64'),
     ];
-    await this.#deps.calls.call(peer, recordCall, { incarnation, sequence, payload, signature }, { signal });
-    session.sentRecord = record;
+    try {
+      await this.#deps.calls.call(peer, recordCall, { incarnation, sequence, payload, signature }, { signal });
+      session.sentRecord = record;
+    } catch (error) {
+      // The next session sends the record.
+      if (this.#sessions.get(peer) === session) throw error;
+    }
   }
 }

@@ -1486,6 +1486,7 @@ export const problemTitles: Readonly<Record<ErrorCode, string>> = {
   cancelled: '已取消',
   superseded: '已被后来的请求取代',
   'backup-partial': '部分数据未能备份',
+  'worker-host': '此主机是工作主机',
   'drain-incomplete': '未能迁移全部内容',
   'reservation-expired': '预留已失效',
   'token-invalid': '加入令牌无效',

@@ -24,6 +24,9 @@ export class Mesh {
   readonly members = new Set<HostId>();
   /** The eviction notice for each evicted host. */
   readonly evictionNotices = new Map<HostId, GossipMessage>();
+  readonly workers = new Map<HostId, 'admitted' | 'evicted'>();
+  /** The methods that were refused for workers. */
+  readonly refused: string[] = [];
   isJoinOpen = false;
   readonly #world: World;
   readonly #addresses = new Map<HostId, readonly string[]>();
@@ -44,6 +47,12 @@ export class Mesh {
   async nonMember(): Promise<TestAgent> {
     const hostId = await this.#world.newHost();
     return this.#start(hostId, { ...this.#admission(), isMember: () => true });
+  }
+
+  async worker(): Promise<TestAgent> {
+    const agent = await this.nonMember();
+    this.workers.set(agent.hostId, 'admitted');
+    return agent;
   }
 
   /** Adds a member that is unreachable. */
@@ -89,6 +98,7 @@ export class Mesh {
       isJoinOpen: () => this.isJoinOpen,
       addressesOf: (hostId) => this.#addresses.get(hostId) ?? [],
       evictionNotice: (hostId) => this.evictionNotices.get(hostId),
+      workers: { stateOf: (hostId) => this.workers.get(hostId), onRefused: (_, method) => void this.refused.push(method) },
     };
   }
 
