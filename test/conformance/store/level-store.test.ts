@@ -30,6 +30,18 @@ describe('LevelStore on disk', () => {
   });
   afterEach(() => remove(directory));
 
+  it('removes a deleted value from its files when it is compacted', async () => {
+    const store = await LevelStore.open(directory);
+    const marker = 'q7Zk1xW9bT4mHc2V';
+    await store.write([{ type: 'put', key: 'view/secret', value: Buffer.from(marker) }]);
+    await store.write([{ type: 'del', key: 'view/secret' }]);
+    await store.compact('view/');
+    await store.close();
+    const names = (await readdir(directory)).filter((name) => /\.(log|ldb)$/.test(name));
+    const files = await Promise.all(names.map((name) => readFile(join(directory, name))));
+    expect(Buffer.concat(files).includes(marker)).toBe(false);
+  });
+
   it('keeps all entries after it is closed and reopened', async () => {
     const before = await LevelStore.open(directory);
     await before.write([{ type: 'put', key: 'a', value: Uint8Array.of(7) }]);
