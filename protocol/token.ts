@@ -24,7 +24,11 @@ export interface JoinToken {
 
 /** Encodes a token as the string that users copy: `shoal1.` followed by base64url. `role` is a hint for install.sh. */
 export function encodeJoinToken(token: JoinToken, role?: 'worker'): string {
-  const bytes = shoal.join.JoinToken.encode({ ...token, addresses: [...token.addresses], ...(role && { role }) }).finish();
+  const bytes = shoal.join.JoinToken.encode({
+    ...token,
+    addresses: [...token.addresses],
+    ...(role && { role }),
+  }).finish();
   return PREFIX + Buffer.from(bytes).toString('base64url');
 }
 

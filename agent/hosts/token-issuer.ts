@@ -50,14 +50,17 @@ export class TokenIssuer {
   /** Returns the complete token for a record and its secret, with the current addresses of members. */
   encode(record: Token, secret: Uint8Array): string {
     const { catalog, meshId } = this.#deps;
-    return encodeJoinToken({
-      meshId,
-      tokenId: record.id,
-      secret,
-      addresses: this.#addresses(),
-      expiresAtMs: Date.parse(record.expiresAt),
-      networkRange: catalog.get(networkSettingsRecord.key())?.value.range ?? DEFAULT_NETWORK_RANGE,
-    }, record.worker ? 'worker' : undefined);
+    return encodeJoinToken(
+      {
+        meshId,
+        tokenId: record.id,
+        secret,
+        addresses: this.#addresses(),
+        expiresAtMs: Date.parse(record.expiresAt),
+        networkRange: catalog.get(networkSettingsRecord.key())?.value.range ?? DEFAULT_NETWORK_RANGE,
+      },
+      record.worker ? 'worker' : undefined,
+    );
   }
 
   /**

@@ -3925,6 +3925,9 @@ export namespace shoal {
             /** JoinToken networkRange. */
             networkRange: string;
 
+            /** JoinToken role. */
+            role: string;
+
             /**
              * Encodes the specified JoinToken message. Does not implicitly {@link shoal.join.JoinToken.verify|verify} messages.
              * @param message JoinToken message or plain object to encode
@@ -3966,6 +3969,9 @@ export namespace shoal {
 
                 /** JoinToken networkRange */
                 networkRange?: (string|null);
+
+                /** JoinToken role */
+                role?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -6187,6 +6187,7 @@ export const shoal = $root.shoal = (() => {
             JoinToken.prototype.addresses = $util.emptyArray;
             JoinToken.prototype.expiresAtMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
             JoinToken.prototype.networkRange = "";
+            JoinToken.prototype.role = "";
 
             JoinToken.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -6208,6 +6209,8 @@ export const shoal = $root.shoal = (() => {
                     writer.uint32(40).uint64(message.expiresAtMs);
                 if (message.networkRange != null && $Object.hasOwnProperty.call(message, "networkRange") && message.networkRange !== "")
                     writer.uint32(50).string(message.networkRange);
+                if (message.role != null && $Object.hasOwnProperty.call(message, "role") && message.role !== "")
+                    writer.uint32(122).string(message.role);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6292,6 +6295,15 @@ export const shoal = $root.shoal = (() => {
                                 message.networkRange = value;
                             else
                                 delete message.networkRange;
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.role = value;
+                            else
+                                delete message.role;
                             continue;
                         }
                     }

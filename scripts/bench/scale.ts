@@ -6,6 +6,7 @@ import { measureLargeCatalog } from './lib/scale/large-catalog.ts';
 import { measurePreemption } from './lib/scale/preemption.ts';
 import { measureReplicaChange } from './lib/scale/replica-change.ts';
 import { measureWake } from './lib/scale/wake.ts';
+import { measureWorkerIdle } from './lib/scale/worker-idle.ts';
 
 // Measures a mesh after long use: a real agent with a large catalog, and simulated gossip with real host records.
 const targets = {
@@ -14,7 +15,7 @@ const targets = {
   gossip: { visibleP99Ms: 1_000, kBPerSecond: 100 },
 };
 
-const parts = chosenParts(['catalog', 'preemption', 'wake', 'simulation']);
+const parts = chosenParts(['catalog', 'preemption', 'wake', 'worker-idle', 'simulation']);
 
 if (parts.includes('catalog')) {
   const catalog = await measureLargeCatalog();
@@ -41,6 +42,12 @@ if (parts.includes('wake')) {
   const target = { addedMs: 1_000 };
   table('waking an app', { target, measured: { addedMs: wake.addedMs.max, responseMs: wake.responseMs.max } });
   writeResults('scale-wake', { target, wake });
+}
+
+if (parts.includes('worker-idle')) {
+  const workerIdle = await measureWorkerIdle();
+  table('idle worker', { 'small catalog': workerIdle.small, 'large catalog': workerIdle.large });
+  writeResults('scale-worker-idle', workerIdle);
 }
 
 if (parts.includes('simulation')) {

@@ -11,7 +11,7 @@ is_worker() {
     grep -qs '"isWorker":true' "$STATE/mesh.json"
   else
     [ -n "${TOKEN_FILE:-}" ] &&
-      { tr -d ' \r\n' <"$TOKEN_FILE" && echo ==; } | cut -c 8- | tr '_-' '/+' | base64 -d 2>/dev/null | tail -c 6 | grep -qax worker
+      { tr -d ' \r\n' <"$TOKEN_FILE" && echo '=='; } | cut -c 8- | tr '_-' '/+' | base64 -d 2>/dev/null | tail -c 6 | grep -qax worker
   fi
 }
 

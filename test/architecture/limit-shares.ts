@@ -78,6 +78,7 @@ export const notShared = {
     upstreams volumesPerGroup team.membersPerTeam team.teamsPerUser team.claims team.namesPerTeam
     channel.channelsPerTeam channel.teamMailsPerHour`,
   'only mesh admins and hosts use it': `recovery.detailLength recovery.meshIds recovery.notes
+    workerConnections workerCalls workerStreams workerCallBytes
     nonMemberConnections members addresses quarantine joinTokens machinePools machinesPerPool credentials team.teams
     certificate.uploads logForward.forwards meshKey.keys meshKey.excluded notification.channels release.archives
     dns.zones dnsSync.problems dnsSync.challenges dnsSync.detailLength

@@ -82,7 +82,13 @@ export class Relay {
 
   handle(method: string, handler: CallHandler): void {
     this.#handlers.set(method, handler);
-    this.#transport.handle(method, handler);
+    if (!isUplinkMethod(method)) this.#transport.handle(method, handler);
+    else
+      this.#transport.handle(method, async (from, body, signal) => {
+        // Small requests do not wait, so that heartbeats never queue behind data.
+        if (body.length > 2 * REQUEST_COST_BYTES) await this.routes.admit?.(from, body.length, signal);
+        return handler(from, body, signal);
+      });
   }
 
   handleStream(method: string, handler: StreamHandler): void {

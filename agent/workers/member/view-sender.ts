@@ -16,7 +16,7 @@ import { notConnected } from '../../mesh/worker/relay.ts';
 import type { HostEntry, StatusEntry } from '../../mesh/worker/worker-mesh.ts';
 import { type ScopeSource, scopeOf } from '../core/scope.ts';
 import { workerView } from '../core/view.ts';
-import { recordsAt, type ViewRecord } from '../core/view-part.ts';
+import type { ViewRecord } from '../core/view-part.ts';
 import { viewCall } from '../uplink-calls.ts';
 
 export type ViewSenderDeps = UplinkCandidatesDeps &
@@ -123,8 +123,7 @@ export class ViewSender {
     const { records, hosts } = workerView(scopeOf(this.#recording(read), this.#worker));
     const sources: Source[] = [];
     const noStamp = formatHlc({ ms: 0, counter: 0, author: calls.hostId });
-    const own = recordsAt(catalogViewOf(this.#deps.catalog), [memberRecords.key(calls.hostId)]);
-    for (const record of [...records.values(), ...own.filter(({ key }) => !records.has(key))]) {
+    for (const record of records.values()) {
       const key = entryKey('catalog', record.key);
       sources.push({ ...record, key, stamp: this.#stampOf(key) || noStamp });
       if (!memberRecords.owns(record.key)) continue;

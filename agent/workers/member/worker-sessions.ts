@@ -6,7 +6,7 @@ import type { CatalogServices } from '../../catalog/index.ts';
 import type { HostsServices } from '../../hosts/index.ts';
 import { supportedFeatureRecords } from '../../hosts/records.ts';
 import type { Clock } from '../../lib/clock.ts';
-import { type Controller, watch } from '../../lib/controllers/controller.ts';
+import type { Controller } from '../../lib/controllers/controller.ts';
 import { TokenBucket } from '../../lib/token-bucket.ts';
 import type { RequestOf } from '../../mesh/define-call.ts';
 import type { MeshServices } from '../../mesh/index.ts';
@@ -37,7 +37,8 @@ const rates = {
 } as const;
 /** A worker needs two uplinks. During a failover, two former ones may still list it. */
 const UPLINKS_MAX = 4;
-const VIEW_DEBOUNCE_MS = 100;
+/** Views wait longer on a member with many workers, so that it computes at most 100 a second. A call to a worker does not wait. */
+const VIEW_DEBOUNCE_MS = { least: 100, perWorker: 10 };
 
 /** Lets every worker make a call. The handler checks its session. */
 export const forWorkers = { allowWorker: () => true };
@@ -57,21 +58,13 @@ export class WorkerSessions {
     this.#deps = deps;
     this.#mesh = mesh;
     const { calls, catalog, cipher, relay, view, hostChanges, controllers } = deps;
-    const invalidate = (changed?: readonly string[]) =>
-      [...this.#sessions].flatMap(([worker, { views }]) => (views.invalidate(changed) ? worker : []));
+    catalog.onChange((keys) => this.#sessions.size > 0 && this.#invalidate(withPrefixes(keys)));
+    hostChanges.record.on(({ hostId }) => this.#invalidate([hostId]));
+    for (const source of [hostChanges.status, hostChanges.liveness, hostChanges.members, cipher.keyAdded])
+      source.on(() => this.#invalidate());
     this.#views = controllers.define({
       name: 'worker-views',
-      watches: [
-        (onChange) =>
-          catalog.onChange((keys) => this.#sessions.size > 0 && onChange(() => invalidate(withPrefixes(keys)))),
-        watch(hostChanges.record, ({ hostId }) => invalidate([hostId])),
-        watch(hostChanges.status, () => invalidate()),
-        watch(hostChanges.liveness, () => invalidate()),
-        watch(hostChanges.members, () => invalidate()),
-        watch(cipher.keyAdded, () => invalidate()),
-      ],
       keys: () => this.#sessions.keys(),
-      debounceMs: VIEW_DEBOUNCE_MS,
       // A worker that does not respond must not delay the views of others.
       concurrency: Number.POSITIVE_INFINITY,
       reconcile: (worker) => this.#sessions.get(worker as HostId)?.views.flush(),
@@ -134,6 +127,11 @@ export class WorkerSessions {
       });
     }
     return new ShoalError('forbidden', msg('uplink.refused', { what }));
+  }
+
+  #invalidate(changed?: readonly string[]): void {
+    const delayMs = Math.max(VIEW_DEBOUNCE_MS.least, VIEW_DEBOUNCE_MS.perWorker * this.#sessions.size);
+    for (const [worker, { views }] of this.#sessions) if (views.invalidate(changed)) this.#views.wake(worker, delayMs);
   }
 
   #hello(worker: HostId, { session, key, features }: RequestOf<typeof helloCall>) {

@@ -98,7 +98,10 @@ export class Mesh {
       isJoinOpen: () => this.isJoinOpen,
       addressesOf: (hostId) => this.#addresses.get(hostId) ?? [],
       evictionNotice: (hostId) => this.evictionNotices.get(hostId),
-      workers: { stateOf: (hostId) => this.workers.get(hostId), onRefused: (_, method) => void this.refused.push(method) },
+      workers: {
+        stateOf: (hostId) => this.workers.get(hostId),
+        onRefused: (_, method) => void this.refused.push(method),
+      },
     };
   }
 

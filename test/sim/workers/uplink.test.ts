@@ -5,6 +5,7 @@ import { joinReplyCodec, joinRequestCodec } from '../../../agent/mesh/codec/join
 import { defineCall, defineStream, type Method } from '../../../agent/mesh/define-call.ts';
 import { FakeIdentity } from '../../../agent/mesh/identity-fake.ts';
 import { signedBytes } from '../../../agent/mesh/mesh-service.ts';
+import { secretVersionRecords } from '../../../agent/secrets/records.ts';
 import { recordCall, writeCall } from '../../../agent/workers/uplink-calls.ts';
 import { FEATURES } from '../../../protocol/features.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
@@ -17,16 +18,24 @@ const MEMBERS = [1, 2, 3];
 const W = 4;
 let mesh: MemoryMesh;
 
-const onWorker: Partial<VersionSpec> = { allowWorkers: true, constraints: [{ label: 'host', op: '==', values: ['h4'] }] };
+const onWorker: Partial<VersionSpec> = {
+  allowWorkers: true,
+  constraints: [{ label: 'host', op: '==', values: ['h4'] }],
+};
 const worker = () => mesh.host(W);
 const statusOn = (number: number) => mesh.host(number).services.view.host(worker().id)?.status;
-const uplinks = () => MEMBERS.filter((number) => worker().services.view.uplinksOf(worker().id).includes(mesh.host(number).id));
+const uplinks = () =>
+  MEMBERS.filter((number) => worker().services.view.uplinksOf(worker().id).includes(mesh.host(number).id));
 const firstUplink = () => mesh.host(uplinks()[0] ?? 0);
-const engineIds = () => worker().engine.containers.map(({ id }) => id);
-const anyCall = (method: Method) => defineCall(method, { request: Type.Any(), response: Type.Any(), timeoutMs: 5_000, toWorkers: true });
+const engineIds = () => worker().engine.containers.map(({ engineId }) => engineId);
+const anyCall = (method: Method) =>
+  defineCall(method, { request: Type.Any(), response: Type.Any(), timeoutMs: 5_000, toWorkers: true });
 
 async function connected(): Promise<void> {
-  await mesh.until('two uplinks', () => uplinks().length === 2 && MEMBERS.every((number) => statusOn(number) === 'alive'));
+  await mesh.until(
+    'two uplinks',
+    () => uplinks().length === 2 && MEMBERS.every((number) => statusOn(number) === 'alive'),
+  );
 }
 
 async function setSecret(secret: string, value: string): Promise<void> {
@@ -53,7 +62,7 @@ describe('a worker', () => {
     const { body } = await mesh.run(1, { kind: 'token.create', expiresInMs: 60_000, maxUses: 1, worker: true });
     const { tokenId, secret, addresses } = parseJoinToken((body as { token: string }).token);
     const agent = { features: FEATURES, protocolVersion: PROTOCOL_VERSION, agentVersion: 'test' };
-    const request = joinRequestCodec.encode({ ...agent, tokenId, secret, name: 'new', addresses: [] });
+    const request = joinRequestCodec.encode({ ...agent, tokenId, secret, name: 'new', addresses: ['/memory/new'] });
     const { hostId } = new FakeIdentity('new');
     const reply = joinReplyCodec.decode(await mesh.settle(mesh.network.dialJoin(hostId, addresses[0] ?? '', request)));
     expect(reply.meshKey).toHaveLength(0);
@@ -63,8 +72,8 @@ describe('a worker', () => {
   });
 
   it('is reached by every host through an uplink, with the true sender', async () => {
-    const [call, stream] = [anyCall('cron.claim'), defineStream('audit.copy', { request: Type.Any(), timeoutMs: 5_000, toWorkers: true })];
-    const echo = { ...call, method: 'test.echo' as Method };
+    const echo = anyCall('test.echo' as Method);
+    const stream = defineStream('audit.files', { request: Type.Any(), timeoutMs: 5_000, toWorkers: true });
     worker().services.calls.serve(echo, (_, { from }) => from);
     worker().services.calls.serveStream(stream, () => (duplex) => void duplex.pipe(duplex));
     for (const { id, services } of MEMBERS.map((number) => mesh.host(number))) {
@@ -79,7 +88,10 @@ describe('a worker', () => {
 
   it('costs its uplinks nothing while the rest of the catalog changes', async () => {
     await mesh.advance(1_000);
-    const views = () => firstUplink().services.controllers.queues().find(({ definition }) => definition.name === 'worker-views')?.runs;
+    const views = () =>
+      firstUplink()
+        .services.controllers.queues()
+        .find(({ definition }) => definition.name === 'worker-views')?.runs;
     const before = [views(), worker().disk.writes];
     for (let index = 0; index < 10; index++) await mesh.run(1, { kind: 'group.put', group: `other${index}` });
     await mesh.advance(2_000);
@@ -91,7 +103,11 @@ describe('a worker', () => {
     await deployed(mesh, 1, deployOf('short-lived', 1, { ...onWorker, secrets: [{ name: 'brief' }] }));
     expect(await worker().disk.text()).toContain('team/brief');
     await deployed(mesh, 1, { kind: 'app.scale', group: 'team', app: 'short-lived', cluster: 'default', replicas: 0 });
-    await mesh.until('the secret to leave', () => worker().services.catalog.keys('secret-versions/' as never).length === 1, 120_000);
+    await mesh.until(
+      'the secret to leave',
+      () => worker().services.catalog.keys(secretVersionRecords.prefix()).length === 1,
+      120_000,
+    );
     expect(await worker().disk.text()).not.toContain('team/brief');
   });
 
@@ -118,7 +134,11 @@ describe('a worker', () => {
     worker().engine.exit(engineIds()[0] ?? '', 1);
     await mesh.restart(W);
     await mesh.until('the restart', () => onEngines(mesh, 'web').length === 1);
-    expect(worker().engine.containers[0]?.files.get('/run/secrets/db')).toBe('password');
+    expect(
+      worker()
+        .engine.startedWith(engineIds()[0] ?? '')
+        .files.get('/run/secrets/db'),
+    ).toBe('password');
     mesh.heal();
     await connected();
   });
@@ -129,26 +149,53 @@ describe('a hostile worker', () => {
     const { services, transport } = worker().agent ?? expect.unreachable();
     const { id: uplink } = firstUplink();
     const key = hostIntentRecords.key(uplink);
-    const refused = (attempt: Promise<unknown>) => expect(mesh.settle(attempt)).rejects.toMatchObject({ code: 'forbidden' });
-    await refused(services.catalog.commit(services.catalog.draft([{ key, value: { hostId: uplink, labels: {}, cordoned: true } }])));
-    await refused(services.commands.run({ kind: 'member.evict', hostId: uplink }, { actor: { id: 'admin', role: 'admin' }, signal: new AbortController().signal }));
-    for (const number of MEMBERS) await refused(services.calls.call(mesh.host(number).id, anyCall('catalog.store'), []));
+    const refused = (attempt: Promise<unknown>) =>
+      expect(mesh.settle(attempt)).rejects.toMatchObject({ code: 'forbidden' });
+    await refused(
+      services.catalog.commit(services.catalog.draft([{ key, value: { hostId: uplink, labels: {}, cordoned: true } }])),
+    );
+    await refused(
+      services.commands.run(
+        { kind: 'member.evict', hostId: uplink },
+        { actor: { id: 'admin', role: 'admin' }, signal: new AbortController().signal },
+      ),
+    );
+    for (const number of MEMBERS)
+      await refused(services.calls.call(mesh.host(number).id, anyCall('catalog.store'), []));
     await refused(transport.call(uplink, 'recovery.catalog', new Uint8Array(), { timeoutMs: 1_000 }));
-    const envelope = { from: mesh.host(1).id, isFromWorker: false, to: uplink, method: 'command', timeoutMs: 1, hops: 0 };
-    await refused(transport.call(uplink, 'uplink.relay', Buffer.from(`${JSON.stringify(envelope)}\n`), { timeoutMs: 1_000 }));
+    const envelope = {
+      from: mesh.host(1).id,
+      isFromWorker: false,
+      to: uplink,
+      method: 'command',
+      timeoutMs: 1,
+      hops: 0,
+    };
+    await refused(
+      transport.call(uplink, 'uplink.relay', Buffer.from(`${JSON.stringify(envelope)}\n`), { timeoutMs: 1_000 }),
+    );
     transport.send(uplink, { type: 'ping', seq: 1, incarnation: 1 });
     await mesh.advance(2_000);
     await connected();
     const calls = ['catalog.store', 'recovery.catalog', 'relay command', 'gossip'].map((what) => `workerCall ${what}`);
-    expect(await refusals()).toEqual(expect.arrayContaining([`workerWrite ${key}`, 'workerCommand member.evict', ...calls]));
+    expect(await refusals()).toEqual(
+      expect.arrayContaining([`workerWrite ${key}`, 'workerCommand member.evict', ...calls]),
+    );
     expect(mesh.host(1).services.view.host(uplink)).toMatchObject({ cordoned: false, status: 'alive' });
   });
 
   it("cannot publish another host's record", async () => {
     const victim = mesh.host(1).services.view.recordOf(mesh.host(5).id);
-    const record = { incarnation: 2 ** 44, sequence: 1, payload: JSON.stringify({ ...victim, agentVersion: 'forged' }) };
+    const record = {
+      incarnation: 2 ** 44,
+      sequence: 1,
+      payload: JSON.stringify({ ...victim, agentVersion: 'forged' }),
+    };
     const signed = await worker().identity.sign(signedBytes({ ...record, payload: Buffer.from(record.payload) }));
-    const sent = worker().services.calls.call(firstUplink().id, recordCall, { ...record, signature: Buffer.from(signed).toString('base64') });
+    const sent = worker().services.calls.call(firstUplink().id, recordCall, {
+      ...record,
+      signature: Buffer.from(signed).toString('base64'),
+    });
     await expect(mesh.settle(sent)).rejects.toMatchObject({ code: 'forbidden' });
     expect(await refusals()).toContain('workerRecord invalid host record');
   });

@@ -48,6 +48,10 @@ async function measure(worker: RealHost) {
 
 /** Returns the bytes that a process's host has received and sent on its link. */
 function linkBytes(pid: number | string): number {
-  const fields = /^\s*eth0:(.*)$/m.exec(readFileSync(`/proc/${pid}/net/dev`, 'utf8'))?.[1]?.trim().split(/\s+/) ?? [];
+  const fields =
+    /^\s*eth0:(.*)$/m
+      .exec(readFileSync(`/proc/${pid}/net/dev`, 'utf8'))?.[1]
+      ?.trim()
+      .split(/\s+/) ?? [];
   return Number(fields[0]) + Number(fields[8]);
 }
