@@ -108,6 +108,8 @@ admitted_name() { sed -n 's/.*"name":"\([^"]*\)".*/\1/p' "$STATE/mesh.json" 2>/d
 check_name() {
   [ "$REJOIN" = no ] || return 0
   admitted=$(admitted_name)
+  # A worker is named by its token, so the command that it joined with can be run again.
+  if [ -n "$admitted" ] && is_worker; then SHOAL_NAME=$admitted; fi
   [ -z "${SHOAL_NAME:-}" ] || [ -z "$admitted" ] || [ "$(host_name)" = "$admitted" ] ||
     die "this host joined its mesh as '$admitted' and cannot be renamed" 'omit the name, or run install.sh uninstall --purge and join again'
 }
