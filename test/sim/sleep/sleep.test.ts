@@ -187,7 +187,9 @@ it('the routed services of a preview sleep by default, and wake together', { tag
     await mesh.until('the release', () => !isHeld());
     expect(running().sort()).toEqual(['api', 'db', 'web']);
     await mesh.until('sleep', () => running().join() === 'db');
+    await mesh.run(1, { kind: 'app.put', group, app: 'api', sleepAfterMs: 15_000 });
     await shows(push(7, files('x-shoal: { sleepAfter: off }')), 'succeeded');
+    expect(platform.app(group, 'api')?.item.sleepAfterMs).toBe(15_000);
     await mesh.until('sleep without web', () => running().sort().join() === 'db,web');
   }),
 );
