@@ -7,8 +7,15 @@ import type { Maintainer } from './maintainer.ts';
 
 /** The only folder that shoal-reboot.path watches. */
 const WATCHED = '/var/lib/shoal/reboot';
+const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 
 const linesOf = async (path: string) => (await readIfPresent(path))?.toString().split('\n') ?? [];
+
+/** In a system container such as LXC, the agent's sandbox has a /proc of its own, which shows the boot ID of the outer machine. */
+async function readBootId(): Promise<string> {
+  const [bootId = ''] = await linesOf(existsSync(`/proc/1/root${BOOT_ID}`) ? `/proc/1/root${BOOT_ID}` : BOOT_ID);
+  return bootId;
+}
 
 /** Debian writes /run/reboot-required only if unattended-upgrades is installed. dpkg keeps a file's mtime, but not its ctime. */
 async function hasNewKernel(): Promise<boolean> {
@@ -21,7 +28,7 @@ async function hasNewKernel(): Promise<boolean> {
 /** Talks to bin/shoal-reboot, which describes the files in `folder`. */
 export const systemMaintainer = (folder: string): Maintainer => ({
   status: async () => ({
-    bootId: (await linesOf('/proc/sys/kernel/random/boot_id'))[0] ?? '',
+    bootId: await readBootId(),
     isSupported:
       folder === WATCHED && ['/run/systemd/system', '/etc/systemd/system/shoal-reboot.path'].every(existsSync),
     needsReboot: existsSync('/run/reboot-required') || (await hasNewKernel()),

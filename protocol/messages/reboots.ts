@@ -13,7 +13,7 @@ export const reboots = {
   'reboots.cancelled': 'Cancelled. Shoal restores the cordon state of the current host as soon as it is healthy.',
   'reboots.timed-out': 'gave up after {time} of waiting for {what}',
   'reboots.upgrade-failed': 'the package upgrade failed ({failure}). See journalctl -u shoal-reboot on the host',
-  'reboots.reboot-failed': 'systemd refused to reboot ({failure})',
+  'reboots.reboot-failed': 'the reboot did not start ({failure})',
   'reboots.drain-undone': 'its drain was cancelled, or it was uncordoned',
   'reboots.wait-response': 'the host to respond',
   'reboots.wait-members': '{hosts} to be healthy',

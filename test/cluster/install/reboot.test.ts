@@ -66,7 +66,8 @@ it('upgrades and reboots all hosts, including the one that started the run', { t
     .poll(() => on('h2', BOOT_ID).catch(() => before[1]), { timeout: 180_000, interval: 1_000 })
     .not.toBe(before[1]);
   await eventually('h2', 'shoal host ls').toContain('h1');
-  expect(await on('h2', `shoal op watch ${id}`)).toContain('h1 done');
+  const out = await on('h2', `shoal op watch ${id}`);
+  expect(out).toContain('h1 done');
   expect(await on('h1', BOOT_ID)).not.toBe(before[0]);
   for (const state of await onAll('dpkg-query -W demo; cat /etc/demo')) expect(state).toBe('demo\t2\nedited');
   expect(await on('h1', 'shoal host ls')).not.toMatch(/cordoned|drain/);

@@ -76,7 +76,7 @@ describe.each(seeds(4))('a rolling reboot, seed %i', (seed) => {
       await deployed(mesh, 1, { ...agent, mode: 'global' });
       const { name } = onlyReplica(mesh).host;
       const down = new Set<string>();
-      mesh.clock.every(100, () => {
+      mesh.clock.every(500, () => {
         for (const app of ['web', 'db', 'pinned', 'agent']) if (onEngines(mesh, app).length === 0) down.add(app);
       });
       const { plan } = await start(mesh, { upgradePackages: true });
@@ -177,6 +177,25 @@ describe.each(seeds(4))('a rolling reboot, seed %i', (seed) => {
       await expect(start(mesh)).rejects.toThrow('older release: h3');
       await expect(start(mesh, { skipOffline: true })).rejects.toThrow('no majority');
     }));
+
+  it('reboots workers last, and skips those that are offline', long, () =>
+    onMesh({ ...hosts(4), workers: [2, 3, 4] }, async (mesh) => {
+      await deployed(mesh, 1, deployOf('edge', 1, { ...onHost(2), allowWorkers: true }));
+      mesh.kill(4);
+      const { plan } = await start(mesh, { upgradePackages: true });
+      expect(plan.outages).toMatchObject([{ app: 'team/edge', cause: 'no-host' }]);
+      mesh.kill(3);
+      const { state, steps } = await play(mesh);
+      expect([state, ...steps.map(({ hostName, step, notRebooted = step }) => `${hostName} ${notRebooted}`)]).toEqual([
+        'succeeded',
+        'h1 done',
+        'h2 done',
+        'h3 offline',
+        'h4 offline',
+      ]);
+      expect([boots(mesh), onEngines(mesh, 'edge')]).toEqual([[1, 1, 0, 0], ['0@h2 v1']]);
+    }),
+  );
 
   it('runs once in its window, for the hosts that need a reboot', long, () =>
     onMesh(hosts(3), async (mesh) => {

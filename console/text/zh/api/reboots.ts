@@ -11,7 +11,7 @@ export const reboots: Record<keyof typeof english, string> = {
   'reboots.cancelled': '已取消。当前主机恢复健康后，Shoal 会还原其调度状态。',
   'reboots.timed-out': '等待{what}已超过 {time}',
   'reboots.upgrade-failed': '软件包升级失败（{failure}）。请在主机上查看 journalctl -u shoal-reboot',
-  'reboots.reboot-failed': 'systemd 拒绝重启（{failure}）',
+  'reboots.reboot-failed': '重启未能开始（{failure}）',
   'reboots.drain-undone': '其排空被取消，或已恢复调度',
   'reboots.wait-response': '主机响应',
   'reboots.wait-members': ' {hosts} 恢复健康',
