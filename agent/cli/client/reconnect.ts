@@ -26,7 +26,9 @@ export async function* reconnecting<Event>(
         yield event;
       }
     } catch (error) {
-      if (error instanceof ApiError || error instanceof SyntaxError) throw error;
+      // A member that is stopping or starting responds with 503, and a proxy in front of it with 502 or 504.
+      const isRestarting = error instanceof ApiError && error.problem.status >= 502 && extraWaitMs() > 0;
+      if ((error instanceof ApiError && !isRestarting) || error instanceof SyntaxError) throw error;
     }
     signal.throwIfAborted();
   }
