@@ -96,6 +96,7 @@ export const daemonOnlyFiles: Readonly<Record<string, string>> = {
   notifications: 'post-webhook send-mail',
   operations: 'resource-of-operation',
   previews: 'deps forges/http-forges',
+  reboots: 'system-maintainer',
   releases: 'disk-installation',
   disks: 'system-disk-scanner',
   runtime: 'disk-mount-files net-prober system-machine disk-guard/system-disk-meter',
