@@ -1,5 +1,6 @@
 /** @module-tag long */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { Host } from '../../../protocol/schemas/host.ts';
 import { containersOf, type DeployOptions, deploy, deployed, pathOf } from '../../framework/deploys.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 import { waitFor } from '../../framework/wait.ts';
@@ -46,6 +47,8 @@ beforeAll(async () => {
     nat: { h2: 'random', h3: 'random' },
   });
   const h1 = cluster.host(1);
+  const hasRelay = async () => (await h1.api<Host>('GET', '/v1/hosts/h2')).body.natPaths?.[0]?.relayName === 'h1';
+  await waitFor('a path between the workers', hasRelay, PATIENCE_MS);
   for (const group of ['team', 'other']) await h1.api('PUT', `/v1/groups/${group}`, { body: {} });
   await Promise.all([
     deployed(h1, 'team/db', server('db', 'h1')),
