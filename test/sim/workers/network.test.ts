@@ -2,12 +2,13 @@ import Type from 'typebox';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { subnetRecords } from '../../../agent/hosts/records.ts';
 import { defineCall } from '../../../agent/mesh/define-call.ts';
+import { linkRecords } from '../../../agent/network/records.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onEngines } from '../framework/agent-scenario.ts';
 import { FakeRouters, siteOf } from '../network/fake-routers.ts';
 
-/** h1 is a member. The others are workers, of which h2 and h3 are behind routers. */
+/** h1 and h5 are members, and the others are workers. h2, h3 and h5 are behind routers. */
 let mesh: MemoryMesh;
 let wire: FakeRouters;
 
@@ -27,9 +28,10 @@ const callFrom = (host: number, method: 'network.subnet' | 'network.withdraw' | 
 };
 
 beforeAll(async () => {
-  const routers = [undefined, ...[2, 3].map((byte) => ({ address: `198.51.100.${byte}`, ports: 'preserve' as const }))];
-  const sites = [1, 2, 3, 4].map((host) => siteOf(host, routers[host - 1]));
-  mesh = await MemoryMesh.start({ hosts: 4, workers: [2, 3, 4], sites, latencyMs: 1 });
+  const behind = (byte: number) => ({ address: `198.51.100.${byte}`, ports: 'preserve' as const });
+  const routers = [undefined, behind(2), behind(3), undefined, behind(5)];
+  const sites = routers.map((router, index) => siteOf(index + 1, router));
+  mesh = await MemoryMesh.start({ hosts: 5, workers: [2, 3, 4], sites, latencyMs: 1 });
   wire = new FakeRouters(mesh, routers);
   await mesh.run(1, { kind: 'network.create', network: 'private' });
   const networks = [{ name: 'default', aliases: ['store'] }, { name: 'private' }];
@@ -62,13 +64,32 @@ describe('a worker', () => {
     await mesh.until('a direct path', () => wire.path(2, 3) === 'direct', 120_000);
   });
 
+  it('reaches a member behind NAT only through a relay', async () => {
+    await mesh.until('the relay', () => wire.path(2, 5) === 'h1');
+    expect(stateOn(5).nat?.paths?.[mesh.host(2).id]).toEqual({ relay: mesh.host(1).id });
+  });
+
+  it('reaches a linked database in another group, and no other app there', async () => {
+    await mesh.run(1, { kind: 'group.put', group: 'data' });
+    for (const app of ['orders', 'payroll']) await deployed(mesh, 1, { ...deployOf(app, 1, on(1)), group: 'data' });
+    const link = { group: 'team', app: 'web', env: 'DATABASE_URL', database: { group: 'data', name: 'orders' } };
+    const value = { ...link, createdAt: new Date(0).toISOString(), createdBy: 'admin' };
+    const { catalog } = mesh.host(1).services;
+    await mesh.settle(catalog.commit(catalog.draft([{ key: linkRecords.key(link), value }])));
+    const networksOf = (host: number, name: string) => stateOn(host).containers.find(({ app }) => app === name)?.networks;
+    await mesh.until('the link', () => networksOf(2, 'orders')?.length === 1);
+    const [shared] = networksOf(2, 'orders') ?? [];
+    for (const host of [1, 2]) for (const app of ['web', 'orders']) expect(networksOf(host, app)).toContain(shared);
+    expect([networksOf(2, 'payroll'), networksOf(3, 'orders')]).toEqual([undefined, undefined]);
+  });
+
   it('gets the traffic of routes, but serves none', async () => {
     await mesh.run(1, { kind: 'route.put', group: 'team', app: 'web', protocol: 'tcp', port: 8000, targetPort: 80 });
     await mesh.until('the route', () => stateOn(1).portForwards.length === 1);
     expect(endpointsOn(1, 'web')).toMatchObject([{ hostId: mesh.host(2).id }]);
     expect(stateOn(2).portForwards).toEqual([]);
     const { hosts } = await mesh.settle(mesh.host(1).platform.ingress.status());
-    expect(hosts.map(({ hostName }) => hostName)).toEqual(['h1']);
+    expect(hosts.map(({ hostName }) => hostName)).toEqual(['h1', 'h5']);
   });
 
   it('stops a replica only when the connections of members to it have ended', async () => {
@@ -132,7 +153,7 @@ describe('a hostile worker', () => {
   });
 
   it('cannot make a member report itself as cut off', async () => {
-    for (const { subnet } of stateOn(1).peers) mesh.host(1).dataplane.blocked.add(subnet);
+    for (const worker of [2, 3, 4]) mesh.host(1).dataplane.blocked.add(stateOn(worker).subnet);
     await mesh.advance(40_000);
     expect(mesh.host(1).platform.host('h1')).not.toHaveProperty('networkProblem');
   });
