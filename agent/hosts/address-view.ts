@@ -26,6 +26,7 @@ export abstract class AddressView {
   }
 
   abstract recordOf(hostId: HostId): HostRecord | undefined;
+  abstract isWorker(hostId: string): boolean;
 
   /** Returns a member's multiaddrs, without the peer id. Those in its host record come before those that it joined with. */
   addressesOf(hostId: HostId): readonly string[] {
@@ -70,13 +71,13 @@ export abstract class AddressView {
    */
   directAddressOf(hostId: HostId): string | undefined {
     const own = this.addressesOf(hostId);
-    const addresses = hostId === this.#self ? own : directAddresses(this.reachabilityOf(hostId), own, this.#self);
+    const addresses = hostId === this.#self ? own : this.#directAddresses(hostId, own);
     return addresses[0]?.split('/')[2];
   }
 
   /** Returns the IP addresses and names at which this host reaches the servers of another, best first. The tunnel leads behind NAT. */
   serverAddressesOf(hostId: HostId): readonly string[] {
-    const direct = hostsIn(directAddresses(this.reachabilityOf(hostId), this.addressesOf(hostId), this.#self));
+    const direct = hostsIn(this.#directAddresses(hostId, this.addressesOf(hostId)));
     const tunnel = this.isBehindNat(hostId) ? this.tunnelAddressOf(hostId) : undefined;
     return tunnel === undefined ? direct : [...direct, tunnel];
   }
@@ -88,6 +89,11 @@ export abstract class AddressView {
   dialAddressesOf(hostId: HostId, own: readonly string[]): readonly string[] {
     const usesTunnel = this.#self !== undefined && this.isBehindNat(this.#self) && this.isBehindNat(hostId);
     const tunnel = usesTunnel ? agentAt(this.tunnelAddressOf(hostId), own) : [];
-    return [...directAddresses(this.reachabilityOf(hostId), own, this.#self), ...tunnel];
+    return [...this.#directAddresses(hostId, own), ...tunnel];
+  }
+
+  /** A worker chooses the addresses in its record, which could name a loopback or internal service. So no host dials them. */
+  #directAddresses(hostId: HostId, own: readonly string[]): readonly string[] {
+    return this.isWorker(hostId) ? [] : directAddresses(this.reachabilityOf(hostId), own, this.#self);
   }
 }

@@ -79,8 +79,7 @@ export class NetworkHosts {
     const isDegraded = record !== undefined && (isSilent || isTunnelDown(hostId) || record.engine.state !== 'ready');
     const condition = isSilent && this.#prober.isUnreachable(hostId) ? 'lost' : isDegraded ? 'standby' : 'up';
     const isWorker = view.isWorker(hostId);
-    // A worker chooses the addresses in its record, so no packet is sent to them.
-    const address = isWorker ? undefined : view.directAddressOf(hostId);
+    const address = view.directAddressOf(hostId);
     const zone = record && view.zoneOf(hostId);
     const old = this.#hosts.get(hostId);
     const isSame =

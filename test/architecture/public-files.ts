@@ -33,7 +33,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   forks: 'core/copy-volumes core/cron-settings core/forks core/leftovers core/links core/secret-filter',
   hosts: `send-to-all-hosts check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
     uplink-candidates token-issuer core/admission core/clusters core/constraints core/hosts core/members core/placed-container
-    core/outside-pause core/path-between core/usable-feature core/join-labels core/worker-rules routes/token-command`,
+    core/outside-pause core/path-between core/trusted-network core/usable-feature core/join-labels core/worker-rules routes/token-command`,
   http: 'auth command event-stream list-changes pages permission resolve-time route-context schemas typed upload',
   images: `engine-pushes images receive-image registry-backend core/image-access core/images core/quotas
     core/repository-contents core/sizes`,
@@ -50,7 +50,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/merged-view worker/relay worker/worker-mesh`,
   network: `dataplane host-resolvers network-extension core/address-plan core/build-rules core/check-attachments
     core/desired-state core/network-checks core/network-state core/networks core/prefer-zone core/ruleset
-    core/database-links core/floating core/literals core/public-dns`,
+    core/database-links core/floating core/literals core/network-model core/public-dns`,
   operations: 'change-operation run-operation running-operations core/lifecycle core/messages',
   placement: `auction-calls auction-codec auctioneer core/affinity core/ask core/auction-types core/capacity
     core/entry-bytes core/filter core/free-capacity core/ledger core/planned-auction core/platforms

@@ -59,6 +59,8 @@ describe('a worker', () => {
     for (const worker of [2, 3, 4]) {
       expect(peerOn(1, worker)).toMatchObject({ isWorker: true });
       expect(peerOn(1, worker)).not.toHaveProperty('endpoint');
+      const [{ view }, { id }] = [mesh.host(1).services, mesh.host(worker)];
+      expect([...view.serverAddressesOf(id), ...view.dialAddressesOf(id, view.addressesOf(id))]).toEqual([]);
     }
     expect(peerOn(2, 1)).toMatchObject({ endpoint: '203.0.113.1:7423' });
     await mesh.until('a direct path', () => wire.path(2, 3) === 'direct', 120_000);
@@ -76,11 +78,14 @@ describe('a worker', () => {
     const value = { ...link, createdAt: new Date(0).toISOString(), createdBy: 'admin' };
     const { catalog } = mesh.host(1).services;
     await mesh.settle(catalog.commit(catalog.draft([{ key: linkRecords.key(link), value }])));
-    const networksOf = (host: number, name: string) => stateOn(host).containers.find(({ app }) => app === name)?.networks;
+    const networksOf = (host: number, name: string) =>
+      stateOn(host).containers.find(({ app }) => app === name)?.networks;
     await mesh.until('the link', () => networksOf(2, 'orders')?.length === 1);
     const [shared] = networksOf(2, 'orders') ?? [];
     for (const host of [1, 2]) for (const app of ['web', 'orders']) expect(networksOf(host, app)).toContain(shared);
     expect([networksOf(2, 'payroll'), networksOf(3, 'orders')]).toEqual([undefined, undefined]);
+    await mesh.settle(catalog.commit(catalog.draft([{ key: linkRecords.key(link), value: undefined }])));
+    await mesh.until('the end of the link', () => networksOf(2, 'orders') === undefined);
   });
 
   it('gets the traffic of routes, but serves none', async () => {

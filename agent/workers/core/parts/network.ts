@@ -30,9 +30,15 @@ import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
 
 /** Stands in for a required field that the worker must not learn. */
 const HIDDEN = 'hidden';
-const NO_CAPACITY = {
-  ...{ memoryBytes: 0, reserveBytes: 0, unmanagedBytes: 0, allocatableBytes: 0, promisedBytes: 0, heldBytes: 0 },
-  ...{ cpuMilli: 0, promisedCpuMilli: 0 },
+const NO_RESOURCES = {
+  memoryBytes: 0,
+  reserveBytes: 0,
+  unmanagedBytes: 0,
+  allocatableBytes: 0,
+  promisedBytes: 0,
+  heldBytes: 0,
+  cpuMilli: 0,
+  promisedCpuMilli: 0,
 };
 
 /** Gives a worker its tunnel's peers, the egress rules of its replicas, and the names and addresses that they can reach. */
@@ -176,8 +182,16 @@ function redactedHost(scope: WorkerScope, record: HostRecord): HostRecord {
   const { problem: _, ...report } = network ?? {};
   const containers = neighboursOf(scope).containers.get(hostId) ?? [];
   return {
-    ...{ hostId, name, addresses, protocolVersion, zone: zone ?? '', labels: zone === undefined ? {} : { zone } },
-    ...{ agentVersion: HIDDEN, capacity: NO_CAPACITY, unmanaged: [], images: [] },
+    hostId,
+    name,
+    addresses,
+    protocolVersion,
+    zone: zone ?? '',
+    labels: zone === undefined ? {} : { zone },
+    agentVersion: HIDDEN,
+    capacity: NO_RESOURCES,
+    unmanaged: [],
+    images: [],
     engine: { state: engine.state, version: HIDDEN },
     containers: containers.flatMap((each) =>
       each.networkMode === 'host' && !isWorker ? [] : redactedContainer(scope, each),
@@ -192,8 +206,24 @@ function redactedContainer(scope: WorkerScope, container: ContainerState): Conta
   const { id, name, group, app, appUid, cluster, version, replica, phase, wanted, ready, createdAt } = container;
   const { address, hostname, roles, networkMode } = container;
   return {
-    ...{ id, name, group, app, appUid, cluster, version, replica, phase, wanted, createdAt },
-    ...{ specHash: HIDDEN, operationId: HIDDEN, image: HIDDEN, memoryBytes: 0, cpuMilli: 0, ports: [], restarts: 0 },
+    id,
+    name,
+    group,
+    app,
+    appUid,
+    cluster,
+    version,
+    replica,
+    phase,
+    wanted,
+    createdAt,
+    specHash: HIDDEN,
+    operationId: HIDDEN,
+    image: HIDDEN,
+    memoryBytes: 0,
+    cpuMilli: 0,
+    ports: [],
+    restarts: 0,
     health: 'none',
     ready,
     ...(networkMode ? { networkMode } : attachedTo(neighboursOf(scope).sharedBy(group, container))),
