@@ -5,7 +5,7 @@ export const workers = {
   'workers.role-fixed':
     '{host} has already joined, and cannot change between worker and full member or join another cluster this way. Remove the host, delete its data directory and join again.',
   'workers.team-cluster':
-    'The hosts of team {team} must join one of its private clusters as workers. Name that cluster.',
+    'The hosts of team {team} must be workers in one of its private clusters. Ask for a worker, and name that cluster.',
   'workers.not-allowed':
     'it is a worker, and the app has not asked for workers (allowWorkers, or the cluster of the worker)',
   'workers.needs-own-host': "the app uses host options that its team may use only on the team's own hosts",

@@ -1,15 +1,16 @@
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Actor } from '../../../agent/catalog/core/permission.ts';
-import { hostIntentRecords } from '../../../agent/hosts/records.ts';
+import { hostIntentRecords, supportedFeatureRecords } from '../../../agent/hosts/records.ts';
 import { FakeIdentity } from '../../../agent/mesh/identity-fake.ts';
+import { FEATURES, WORKER_HOSTS } from '../../../protocol/features.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/private-cluster.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { VersionSpec } from '../../../protocol/schemas/version.ts';
 import { parseJoinToken } from '../../../protocol/token.ts';
 import { MemoryMesh } from '../../framework/memory-mesh.ts';
-import { deployed, deployOf, drain, onEngines } from '../framework/agent-scenario.ts';
+import { deployed, deployOf, drain, onEngines, onMesh } from '../framework/agent-scenario.ts';
 
 /** h4 is a worker of the mesh admins, and h5 belongs to the team red. h3 is a member in red's cluster. */
 const [SHARED, OWN] = [4, 5];
@@ -185,3 +186,13 @@ it("lets a team's admins manage only the team's own hosts, which stay in its clu
     () => mesh.host(2).services.view.assignmentsOn(mesh.host(OWN).id).length === 0,
   );
 });
+
+it('refuses workers until every member supports them', () =>
+  onMesh({ hosts: 2 }, async (older) => {
+    const { catalog } = older.host(1).services;
+    const features = FEATURES.filter((feature) => feature !== WORKER_HOSTS);
+    const write = { key: supportedFeatureRecords.key(older.host(2).id), value: { features } };
+    await older.settle(catalog.commit(catalog.draft([write])));
+    const creating = older.run(1, { kind: 'token.create', worker: true, expiresInMs: 60_000, maxUses: 1 });
+    await expect(creating).rejects.toThrow(/worker-hosts.*h2|h2.*worker-hosts/);
+  }));
