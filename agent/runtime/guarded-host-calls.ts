@@ -127,7 +127,16 @@ export class GuardedHostCalls extends HostCalls {
   #assignmentOf(hostId: HostId, award: Award, { containerId, replica }: Assignment): WorkerAssignment {
     const { group, app, appUid, cluster, version, specHash, operationId, spec } = award;
     return {
-      ...{ hostId, containerId, group, app, appUid, cluster, version, specHash, replica, operationId },
+      hostId,
+      containerId,
+      group,
+      app,
+      appUid,
+      cluster,
+      version,
+      specHash,
+      replica,
+      operationId,
       name: engineName(group, app, replica, containerId),
       image: spec.image,
       ...(spec.resolvedImage && { resolvedImage: spec.resolvedImage }),

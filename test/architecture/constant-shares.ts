@@ -45,6 +45,7 @@ export const undivided = {
 /** Limits that need no share, by the reason. */
 export const notShared = {
   'a cache or a list of recent items, which forgets the oldest': `
+    terminal/revocation-checks:REMEMBERED_MAX mesh/merged-view:FLOORS_MAX
     machine-pools/machine-requests:DEMANDS_MAX
     apps/tick-votes:GRANTS_MAX catalog/retry-slots:FREE_MAX hosts/mesh-view:STEWARD_CACHE_MAX http/auth:ADDRESSES_MAX
     http/list-changes:CHANGES_MAX http/list-changes:REMOVED_MAX images/audited-gate:RECENT_LOGINS_MAX images/auth-cache:CACHE_MAX
@@ -56,10 +57,12 @@ export const notShared = {
     docker/brief-pauses:RECENT_EXECS_MAX
     runtime/bidder:UNAWARDED_MAX runtime/supervisor:GONE_MAX users/attempt-limit:KEYS_MAX backups/volume-backups:CACHED_VOLUMES_MAX`,
   'applies to one group, team or user': `
+    teams/own-hosts:HOSTS_EVER_MAX teams/own-hosts:HOSTS_MAX teams/own-hosts:TOKENS_MAX
     builds/definitions:DEFINITIONS_PER_GROUP_MAX builds/queue:queueLimits builds/trigger-controller:RUNNING_PER_GROUP_MAX
     files/mesh-files:SESSIONS_PER_ACTOR_MAX quotas/quota-guard:MAX_WAITING_PER_TEAM ssh/keys:KEYS_PER_OWNER_MAX ssh/listen-ssh:PER_ACTOR_MAX
     ssh/port-forwards:PER_ACTOR_MAX previews/http-forges:PAGES_MAX previews/http-forges:PAGE_ITEMS_MAX previews/send-statuses:REFUSALS_MAX`,
   'only mesh admins and hosts use it': `
+    daemon/worker-health:CONNECTIONS_MAX
     blobs/uplink-client:STREAMS_MAX
     dns/apply-changes:BATCH_RECORDS_MAX dns/cloudflare:PAGES_MAX dns/rfc2136:TRANSFER_BYTES_MAX
     network/default-bridge:WAITING_MAX network/port-filter:WAITING_MAX network/host-resolvers:RESOLVERS_MAX runtime/disk-pressure:LOW_MARK_MAX
@@ -74,6 +77,7 @@ export const notShared = {
     network/network-service:WAITING_ROUNDS_MAX network/peer-prober:PROBES_MAX releases/host-upgrader:WAITING_MAX
     reboots/serve-machine:WAITING_MAX`,
   'the size of one batch of work': `
+    runtime/define-assignments:REMOVALS_MAX
     notifications/advance:HELD_FAILURES_MAX
     runtime/disk-pressure:SCANS_MAX images/replicator:TAGS_MAX
     builds/plan-poll:BUILDS_PER_POLL_MAX images/garbage-collector:WRITES_MAX
@@ -81,6 +85,7 @@ export const notShared = {
     ingress/traffic-monitor:EVENTS_MAX integrity/next-repair:RESTORED_MAX integrity/versions:ADOPTED_MAX
     catalog/values-under:DELETES_MAX`,
   'applies to one item, request or connection': `
+    hosts/controller-health:FAILURES_MAX hosts/uplink-candidates:CANDIDATES_MAX mesh/relay:HOPS_MAX mesh/worker-gate:OPEN_MAX
     backups/plan-restore:NOTICES_MAX backups/read-stack:KEPT_BYTES_MAX backups/run-drills:DRILL_HOURS_MAX
     network/respond:ADDRESSES_MAX network/respond:TCP_RECORDS_MAX
     stacks/lost-variables:LOADS_MAX backups/volume-backups:MISSES_MAX

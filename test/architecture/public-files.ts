@@ -53,7 +53,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/database-links core/floating core/literals core/network-model core/public-dns`,
   operations: 'change-operation run-operation running-operations core/lifecycle core/messages',
   placement: `auction-calls auction-codec auctioneer core/affinity core/ask core/auction-types core/capacity
-    core/entry-bytes core/filter core/free-capacity core/ledger core/planned-auction core/platforms
+    core/entry-bytes core/filter core/free-capacity core/ledger core/planned-auction core/platforms core/trusted-bid
     core/ports core/rebalance core/recent-failures core/requirement core/resolved-spec core/share-limits
     core/preemption core/shortfall core/types core/victims`,
   runtime: `core/disk-pressure container-network container-secrets container-volumes host-calls image-fetcher labels machine options

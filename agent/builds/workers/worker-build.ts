@@ -78,7 +78,12 @@ export class WorkerBuild {
     const allowList = job.allowList();
     return {
       ...(await this.#resolveImages(job)),
-      ...{ recipe, repository, cacheScope, limits, isUnconfined, annotations },
+      recipe,
+      repository,
+      cacheScope,
+      limits,
+      isUnconfined,
+      annotations,
       ...(commit && { commit }),
       ...(allowList && { allowList: [...allowList] }),
       noCache: job.noCache === true,

@@ -22,7 +22,7 @@ const ownId = () => mesh.host(W).id;
 async function audited(action: string): Promise<string[]> {
   const search = { actor: 'worker:h4', action, limit: 500 };
   const { items } = await mesh.settle(mesh.host(1).platform.audit.search(search, { id: 'admin', role: 'admin' }));
-  return items.map(({ target }) => target);
+  return items.map(({ target = '' }) => target);
 }
 function setSecret(group: string, secret: string, value: string) {
   const encrypted = mesh.host(1).platform.secrets.encrypt(group, secret, Buffer.from(value));
@@ -94,7 +94,7 @@ it('cannot write the catalog, run commands, or declare a member dead', async () 
   const context = { actor: { id: 'admin', role: 'admin' } as const, signal: new AbortController().signal };
   const evicting = commands.run({ kind: 'member.evict', hostId: victim }, context);
   await expect(mesh.settle(evicting)).rejects.toMatchObject({ code: 'forbidden' });
-  const update = { hostId: victim, status: 'dead', incarnation: Number.MAX_SAFE_INTEGER } as const;
+  const update = { hostId: victim, by: ownId(), status: 'dead', incarnation: Number.MAX_SAFE_INTEGER } as const;
   mesh
     .host(W)
     .agent?.transport.send(mesh.host(2).id, { type: 'delta', id: 'x', hops: 0, delta: { kind: 'liveness', update } });
