@@ -1,17 +1,7 @@
 import type { HostId } from '../../protocol/ids.ts';
-import type { Capacity, Host } from '../../protocol/schemas/host.ts';
+import type { Host } from '../../protocol/schemas/host.ts';
+import { unknownCapacity } from '../../protocol/unknown-capacity.ts';
 import type { HostView } from './mesh-view.ts';
-
-const unknownCapacity: Capacity = {
-  memoryBytes: 0,
-  reserveBytes: 0,
-  unmanagedBytes: 0,
-  allocatableBytes: 0,
-  promisedBytes: 0,
-  heldBytes: 0,
-  cpuMilli: 0,
-  promisedCpuMilli: 0,
-};
 
 /** Converts a host to its API form. Until its first host record arrives, its capacity is zero and its engine is unreachable. */
 export function hostItem(host: HostView, self: HostId): Host {

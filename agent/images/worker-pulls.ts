@@ -17,7 +17,7 @@ import type { Calls } from '../mesh/calls.ts';
 import { defineCall } from '../mesh/define-call.ts';
 import { blobsOf, reachedFrom } from './core/sizes.ts';
 import type { ImageCatalog } from './image-catalog.ts';
-import type { MeshRegistry } from './mesh-registry.ts';
+import type { RegistryBackend } from './registry-backend.ts';
 
 /** Asks an uplink for a manifest's record. Its content is then read as a blob. */
 export const manifestCall = defineCall('images.worker-manifest', {
@@ -36,7 +36,7 @@ export interface WorkerPullsDeps {
   readonly peers: Pick<BlobPeers, 'uplink'>;
   readonly workerReads: WorkerReads;
   readonly heldTickets: HeldTickets;
-  readonly registry: () => Pick<MeshRegistry, 'manifest'>;
+  readonly registry: () => Pick<RegistryBackend, 'manifest'>;
   /** Returns the versions of the replicas that are assigned to a worker. */
   readonly versionsOnWorker: (worker: HostId) => readonly Version[];
 }

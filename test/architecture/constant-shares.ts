@@ -86,6 +86,7 @@ export const notShared = {
     catalog/values-under:DELETES_MAX`,
   'applies to one item, request or connection': `
     hosts/controller-health:FAILURES_MAX hosts/uplink-candidates:CANDIDATES_MAX mesh/relay:HOPS_MAX mesh/worker-gate:OPEN_MAX
+    workers/uplink-calls:WRITES_MAX workers/worker-sessions:UPLINKS_MAX
     backups/plan-restore:NOTICES_MAX backups/read-stack:KEPT_BYTES_MAX backups/run-drills:DRILL_HOURS_MAX
     network/respond:ADDRESSES_MAX network/respond:TCP_RECORDS_MAX
     stacks/lost-variables:LOADS_MAX backups/volume-backups:MISSES_MAX

@@ -88,7 +88,8 @@ it('serves a peer more streams than all pools of streams hold together', () => {
     'agent/terminal/shell-calls.ts': constantOf('terminal/mesh-shells', 'CONNECTIONS_MAX'),
   };
   const servers = globSync('agent/**/*.ts').filter((path) => read(path).includes('calls.serveStream('));
-  expect(servers.sort()).toEqual(Object.keys(pools));
+  // The other streams lead from or to a worker, and `limits.workerStreams` applies to them.
+  expect(servers.filter((path) => !path.includes('worker')).sort()).toEqual(Object.keys(pools));
   expect(Object.values(pools).reduce((sum, size) => sum + size)).toBeLessThan(limits.streamsPerPeer);
 });
 

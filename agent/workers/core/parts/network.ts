@@ -1,3 +1,4 @@
+import { unknownCapacity } from '../../../../protocol/unknown-capacity.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { newVersionPercent } from '../../../../protocol/rollout-phase.ts';
 import { isAwaitedRoute } from '../../../../protocol/route-ports.ts';
@@ -30,16 +31,6 @@ import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
 
 /** Stands in for a required field that the worker must not learn. */
 const HIDDEN = 'hidden';
-const NO_RESOURCES = {
-  memoryBytes: 0,
-  reserveBytes: 0,
-  unmanagedBytes: 0,
-  allocatableBytes: 0,
-  promisedBytes: 0,
-  heldBytes: 0,
-  cpuMilli: 0,
-  promisedCpuMilli: 0,
-};
 
 /** Gives a worker its tunnel's peers, the egress rules of its replicas, and the names and addresses that they can reach. */
 export const networkPart: ViewPart = {
@@ -189,7 +180,7 @@ function redactedHost(scope: WorkerScope, record: HostRecord): HostRecord {
     zone: zone ?? '',
     labels: zone === undefined ? {} : { zone },
     agentVersion: HIDDEN,
-    capacity: NO_RESOURCES,
+    capacity: unknownCapacity,
     unmanaged: [],
     images: [],
     engine: { state: engine.state, version: HIDDEN },
