@@ -1,4 +1,3 @@
-import { unknownCapacity } from '../../../../protocol/unknown-capacity.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { newVersionPercent } from '../../../../protocol/rollout-phase.ts';
 import { isAwaitedRoute } from '../../../../protocol/route-ports.ts';
@@ -7,6 +6,7 @@ import type { ContainerState, HostRecord } from '../../../../protocol/schemas/ho
 import { shortIdOf } from '../../../../protocol/schemas/nat-paths.ts';
 import type { NetworkAttachment } from '../../../../protocol/schemas/network.ts';
 import type { Version } from '../../../../protocol/schemas/version.ts';
+import { unknownCapacity } from '../../../../protocol/unknown-capacity.ts';
 import { ownerOf } from '../../../access/core/access.ts';
 import { allowListRecords, ownerRecords } from '../../../access/records.ts';
 import { runningOperation } from '../../../apps/core/operations.ts';
