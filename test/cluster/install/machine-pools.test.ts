@@ -1,6 +1,6 @@
 /** @module-tag long */
 import { execFile } from 'node:child_process';
-import { cp, mkdir, mkdtempDisposable, readdir, readFile } from 'node:fs/promises';
+import { cp, mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -9,14 +9,16 @@ import { RealCluster, TEST_IMAGES } from '../../framework/real-cluster.ts';
 import { rootShell } from '../../framework/root-shell.ts';
 import { waitFor } from '../../framework/wait.ts';
 
-// Runs the whole cycle of a pool on Debian machines with systemd. The driver keeps its machines as files in the shared folder,
+// Runs the whole cycle of a pool on Debian machines with systemd. The driver keeps its machines as files,
 // and the test is the provider: it boots a host for each, runs the user data as cloud-init does, and cuts the power after a deletion.
 
 const PACKAGE = join(import.meta.dirname, '../../../scripts/package');
+/** The agent's sandbox lets a driver write only there. */
+const CLOUD = '/var/lib/shoal/lab/machines';
 const DRIVER = String.raw`#!/bin/sh
 set -e
 [ "$LAB_TOKEN" = hunter2 ] || { echo "wrong token $LAB_TOKEN" >&2; exit 1; }
-cd /mnt/cloud
+mkdir -p ${CLOUD}; cd ${CLOUD}
 request=$(cat)
 field() { printf %s "$request" | sed "s/.*\"$1\":\"\([a-z0-9-]*\)\".*/\1/"; }
 case $1 in
@@ -28,7 +30,7 @@ esac
 
 let cluster: RealCluster;
 const { on, eventually } = rootShell(() => cluster);
-const machines = () => readdir(join(cluster.sharedFolder, 'cloud'));
+const machines = async () => (await on('h1', `ls ${CLOUD}`)).split('\n').filter(Boolean);
 
 beforeAll(async () => {
   await using release = await mkdtempDisposable(join(tmpdir(), 'shoal-release-'));
@@ -36,12 +38,9 @@ beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'pool', hosts: 2, systemd: true });
   await cluster.script('off', 'h2');
   await cp(release.path, cluster.sharedFolder, { recursive: true });
-  await mkdir(join(cluster.sharedFolder, 'cloud'));
   await cluster.script('registry');
   const image = [`docker-archive:${TEST_IMAGES}:shoal-test:1`, 'docker://127.0.0.1:5000/library/web:1'];
   await cluster.script('exec', 'registry', '--', 'skopeo', 'copy', '--dest-tls-verify=false', ...image);
-  const unit = '/etc/systemd/system/shoal.service.d';
-  await on('h1', `mkdir -p ${unit}; printf '[Service]\\nReadWritePaths=/mnt\\n' >${unit}/cloud.conf`);
   await on(
     'h1',
     'tar -xf /mnt/shoal-[0-9]*.tar.gz; INSTALL_SHOAL_ARCHIVE=$(ls /mnt/shoal-[0-9]*.tar.gz) SHOAL_MEMORY=1g shoal*/install.sh',
@@ -54,7 +53,7 @@ afterAll(() => cluster?.down());
 it('creates a machine for a deploy, and deletes it once the rest can hold its replicas', async ({ onTestFailed }) => {
   onTestFailed(async () =>
     console.error(
-      await on('h1', 'shoal host pool show lab; shoal host ls; shoal ps; shoal events; journalctl -n 20 -u shoal'),
+      await on('h1', 'shoal host pool show lab; shoal host ls; shoal ps; shoal event ls; cat deploy.log; journalctl -n 20 -u shoal'),
     ),
   );
   const set = 'shoal host pool set lab --memory 2g --cpu 1 --max 1 --idle 30s --price 0.1 --credentials-file - 2>&1';
@@ -72,7 +71,7 @@ it('creates a machine for a deploy, and deletes it once the rest can hold its re
 
   await on('h1', `${deploy} --memory 600m --replicas 2 --route shop.localhost:80 >deploy.log 2>&1 &`);
   const name = await waitFor('a machine', async () => (await machines())[0]);
-  const { userData } = JSON.parse(await readFile(join(cluster.sharedFolder, 'cloud', name), 'utf8'));
+  const { userData } = JSON.parse(await on('h1', `cat ${CLOUD}/${name}`));
   await cluster.script('on', 'h2');
   await on(
     'h2',
@@ -92,5 +91,5 @@ it('creates a machine for a deploy, and deletes it once the rest can hold its re
   expect(await on('h1', 'shoal host ls')).not.toContain(name);
   expect(await on('h1', "curl -sf -m 3 'shop.localhost/cgi-bin/version?[1-20]' | sort -u | wc -l")).toBe('2');
   await on('h1', 'shoal host pool rm lab --yes --wait');
-  expect(await on('h1', 'journalctl -u shoal; shoal audit ls --json || true')).not.toContain('hunter2');
+  expect(await on('h1', 'journalctl -u shoal; shoal event ls')).not.toContain('hunter2');
 });
