@@ -1,3 +1,4 @@
+import { reportRows } from '../../../agent/quotas/core/report.ts';
 import { hash } from 'node:crypto';
 import { afterAll, expect, it } from 'vitest';
 import { memberRecords, tokenRecords } from '../../../agent/hosts/records.ts';
@@ -151,7 +152,8 @@ it('keeps machines with a volume or a job, unreachable and unknown ones, and all
   const on = (machine?: FakeMachine) => ({ constraints: [{ label: 'host', op: '==', values: [machine?.name] }] });
   await mesh.run(self, { kind: 'group.put', group: 'shop' });
   await mesh.run(self, { kind: 'volume.create', group: 'shop', volume: 'data' });
-  await mesh.finished(self, await deploy('db', 1, { ...on(withVolume), volumes: [{ name: 'data', target: '/data' }] }));
+  const db = await deploy('db', 1, { ...on(withVolume), volumes: [{ name: 'data', target: '/data' }] });
+  expect((await mesh.finished(self, db)).problem?.detail).toBeUndefined();
   await mesh.run(self, { kind: 'app.scale', group: 'shop', app: 'db', cluster: 'default', replicas: 0 });
   await deploy('report', 1, on(withJob), 'job');
   mesh.kill(numbers.get(lost?.id ?? '') ?? 0);
@@ -208,4 +210,37 @@ it('lets a rollout and a job wait beyond their deadlines, and stops growing if a
   await boot(1);
   expect((await mesh.finished(self, large, 2 * MINUTE_MS)).problem?.detail).toContain('took no replica');
   expect(cloud.createdCount).toBe(3);
+});
+
+it("does not believe a machine that claims more than the pool's size, and bills its price", { tags: 'long' }, async () => {
+  const { mesh, cloud, self, platform, put, boot, deploy, phases } = await startCloud(2);
+  await mesh.run(self, { kind: 'team.put', team: 'blue' });
+  await mesh.run(self, { kind: 'group.put', group: 'shop' });
+  await mesh.run(self, { kind: 'owner.set', type: 'group', name: 'shop', team: 'blue' });
+  await put({ memoryCapacityBytes: 768 * MiB, pricePerHour: 3.6 });
+  const id = await deploy('web', 2, { memoryBytes: 400 * MiB, constraints: [{ label: 'pool', op: '==', values: ['cloud'] }] });
+  await boot(2);
+  expect((await mesh.finished(self, id)).state).toBe('succeeded');
+  await mesh.advance(3 * MINUTE_MS);
+  expect(phases()).toBe('joined joined');
+  const [row] = reportRows(platform.quotas.usageOn(platform.quotas.today(), undefined), 'team', {});
+  // Each machine reports 1 GiB.
+  expect((row?.cost ?? 0) / (row?.memoryGibHours ?? 0)).toBeCloseTo(3.6, 1);
+  await put({});
+  await mesh.until('one machine', () => cloud.machines.length === 1, 2 * MINUTE_MS);
+  expect(platform.containers().filter(({ ready }) => ready)).toHaveLength(2);
+});
+
+it('cancels a drain when replicas need the room', { tags: 'long' }, async () => {
+  const { mesh, cloud, self, put, boot, deploy, phases } = await startCloud(1);
+  await put({ max: 1 });
+  const id = await deploy('web', 4);
+  await boot(1);
+  await mesh.finished(self, id);
+  await mesh.run(self, { kind: 'app.scale', group: 'shop', app: 'web', cluster: 'default', replicas: 3 });
+  cloud.refused.add('create');
+  await mesh.until('the drain', () => phases() === 'draining', 3 * MINUTE_MS);
+  const other = await deploy('other', 1);
+  expect((await mesh.finished(self, other)).problem?.detail).toBeUndefined();
+  expect([phases(), cloud.machines.length]).toEqual(['joined', 1]);
 });
