@@ -50,10 +50,15 @@ beforeAll(async () => {
 }, 600_000);
 afterAll(() => cluster?.down());
 
-it('creates a machine for a deploy, and deletes it once the rest can hold its replicas', { timeout: 600_000 }, async ({ onTestFailed }) => {
+it('creates a machine for a deploy, and deletes it once the rest can hold its replicas', { timeout: 600_000 }, async ({
+  onTestFailed,
+}) => {
   onTestFailed(async () =>
     console.error(
-      await on('h1', 'shoal host pool show lab; shoal host ls; shoal ps; shoal event ls; cat deploy.log; journalctl -n 20 -u shoal'),
+      await on(
+        'h1',
+        'shoal host pool show lab; shoal host ls; shoal ps; shoal event ls; cat deploy.log; journalctl -n 20 -u shoal',
+      ),
     ),
   );
   const set = 'shoal host pool set lab --memory 2g --cpu 1 --max 1 --idle 30s --price 0.1 --credentials-file - 2>&1';

@@ -1,9 +1,9 @@
-import { reportRows } from '../../../agent/quotas/core/report.ts';
 import { hash } from 'node:crypto';
 import { afterAll, expect, it } from 'vitest';
 import { memberRecords, tokenRecords } from '../../../agent/hosts/records.ts';
 import type { FakeMachine } from '../../../agent/machine-pools/pool-driver-fake.ts';
 import { STEWARD_KEY } from '../../../agent/machine-pools/records.ts';
+import { reportRows } from '../../../agent/quotas/core/report.ts';
 import type { MachinePoolRequest } from '../../../protocol/schemas/machine-pool.ts';
 import { MemoryMesh } from '../../framework/memory-mesh.ts';
 
@@ -149,7 +149,9 @@ it('keeps machines with a volume or a job, unreachable and unknown ones, and all
   await boot(3);
   await mesh.until('the joins', () => phases() === 'joined joined joined');
   const [withVolume, withJob, lost] = cloud.machines;
-  const on = (machine?: FakeMachine) => ({ constraints: [{ label: 'host', op: '==', values: [machine?.name] }] });
+  for (const [id, number] of numbers)
+    await mesh.run(self, { kind: 'host.set', hostId: mesh.host(number).id, labels: { id } });
+  const on = (machine?: FakeMachine) => ({ constraints: [{ label: 'id', op: '==', values: [machine?.id] }] });
   await mesh.run(self, { kind: 'group.put', group: 'shop' });
   await mesh.run(self, { kind: 'volume.create', group: 'shop', volume: 'data' });
   const db = await deploy('db', 1, { ...on(withVolume), volumes: [{ name: 'data', target: '/data' }] });
@@ -212,13 +214,18 @@ it('lets a rollout and a job wait beyond their deadlines, and stops growing if a
   expect(cloud.createdCount).toBe(3);
 });
 
-it("does not believe a machine that claims more than the pool's size, and bills its price", { tags: 'long' }, async () => {
+it("does not believe a machine that claims more than the pool's size, and bills its price", {
+  tags: 'long',
+}, async () => {
   const { mesh, cloud, self, platform, put, boot, deploy, phases } = await startCloud(2);
   await mesh.run(self, { kind: 'team.put', team: 'blue' });
   await mesh.run(self, { kind: 'group.put', group: 'shop' });
-  await mesh.run(self, { kind: 'owner.set', type: 'group', name: 'shop', team: 'blue' });
+  await mesh.run(self, { kind: 'owner.set', type: 'group', name: 'shop', team: 'blue', from: null });
   await put({ memoryCapacityBytes: 768 * MiB, pricePerHour: 3.6 });
-  const id = await deploy('web', 2, { memoryBytes: 400 * MiB, constraints: [{ label: 'pool', op: '==', values: ['cloud'] }] });
+  const id = await deploy('web', 2, {
+    memoryBytes: 400 * MiB,
+    constraints: [{ label: 'pool', op: '==', values: ['cloud'] }],
+  });
   await boot(2);
   expect((await mesh.finished(self, id)).state).toBe('succeeded');
   await mesh.advance(3 * MINUTE_MS);
